@@ -5,7 +5,9 @@
 #include "crmd/core/coordination.h"
 #include "crmd/core/durability.h"
 #include "lib/base/strings.h"
+#include "lib/cib/attribute_sets.h"
 #include "lib/cib/sections.h"
+#include "lib/model/scalars.h"
 #include "lib/xml/write.h"
 #include "lib/xml/xpath.h"
 
@@ -144,17 +146,13 @@ cib::Origin origin_of(const std::string& node, const CibRequest& request, const 
 
 std::string cluster_property(const ControllerState& state, std::string_view name,
                              std::string_view fallback) {
-  const cib::Section* section = cib::section_named("crm_config");
-  const xml::Element config = cib::find_section(state.replica.document.root(), *section);
-  if (!config) return std::string(fallback);
-  for (const xml::Element set : config.children("cluster_property_set")) {
-    for (const xml::Element pair : set.children("nvpair")) {
-      if (pair.attribute_or("name", "") == name) {
-        return std::string(pair.attribute_or("value", fallback));
-      }
-    }
-  }
-  return std::string(fallback);
+  return std::string(cib::cluster_property(state.replica.document.root(), name).value_or(fallback));
+}
+
+Milliseconds property_duration(const ControllerState& state, std::string_view name,
+                               Milliseconds fallback) {
+  const auto length = model::read_interval_ms(cluster_property(state, name, ""));
+  return length ? std::min(Milliseconds(*length), kLongest) : fallback;
 }
 
 xml::Element node_state(const ControllerState& state, std::string_view id) {

@@ -38,9 +38,12 @@ void set_root_attribute(ControllerState& state, std::string_view name, std::stri
 /// Who asked and when, for the stamps of the CIB.
 cib::Origin origin_of(const std::string& node, const CibRequest& request, const Now& now);
 
-/// The value of a property of the cluster (first set that has it), else `fallback`.
+/// The value of a property of the cluster (lib/cib/attribute_sets.h), else `fallback`.
 std::string cluster_property(const ControllerState& state, std::string_view name,
                              std::string_view fallback);
+/// The same as a length of time, `kLongest` at most; `fallback` also for what is none.
+Milliseconds property_duration(const ControllerState& state, std::string_view name,
+                               Milliseconds fallback);
 
 /// The `node_state` of that id; null when there is none.
 xml::Element node_state(const ControllerState& state, std::string_view id);

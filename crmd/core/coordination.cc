@@ -35,13 +35,6 @@ bool has_unseen_nodes(const ControllerState& state) {
       [&](const ConfiguredNode& node) { return !state.replica.peers.contains(node.number); });
 }
 
-Milliseconds property_duration(const ControllerState& state, std::string_view name,
-                               Milliseconds fallback) {
-  const std::string text = cluster_property(state, name, "");
-  if (text.empty()) return fallback;
-  return std::min(base::parse_duration(text).value_or(fallback), kLongest);
-}
-
 void become_coordinator(ControllerState& state) {
   Coordination& coordination = state.coordination;
   coordination.active = true;

@@ -10,9 +10,9 @@
 #include <sstream>
 
 #include "lib/base/strings.h"
+#include "lib/cib/attribute_sets.h"
 #include "lib/cib/digest.h"
 #include "lib/ipc/compression.h"
-#include "lib/xml/xpath.h"
 
 namespace systole::crmd {
 namespace {
@@ -37,13 +37,8 @@ const SeriesInfo& info(InputSeries series) {
 }
 
 long limit_of(InputSeries series, const xml::Document& cib) {
-  const std::string expression =
-      base::cat("/cib/configuration/crm_config/cluster_property_set/nvpair[@name='",
-                info(series).option, "']");
-  const auto found = xml::xpath(cib.root(), expression);
-  if (!found || found->empty()) return info(series).limit;
-  const auto value = base::parse_integer<long>(found->front().attribute_or("value", {}));
-  return value.value_or(info(series).limit);
+  const auto property = cib::cluster_property(cib.root(), info(series).option);
+  return base::parse_integer<long>(property.value_or("")).value_or(info(series).limit);
 }
 
 Result<void> write_file(const std::string& path, std::string_view bytes) {

@@ -12,7 +12,7 @@ systole_library(fencing_shell
     replies.cc
     request_reader.cc
     stonith_service.cc
-  DEPS fencing_core lib_base lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib
+  DEPS fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib
 )
 systole_executable(pacemaker_fenced OUTPUT pacemaker-fenced
   SOURCES main.cc

@@ -9,19 +9,19 @@
 #include "lib/base/pattern.h"
 #include "lib/base/score.h"
 #include "lib/base/strings.h"
-#include "lib/xml/xpath.h"
+#include "lib/cib/attribute_sets.h"
 
 namespace systole::fencing {
 namespace {
 
 using base::Score;
+using cib::Values;
 using xml::Element;
-using Values = std::map<std::string, std::string>;
 
 class Reader {
  public:
   Reader(Element cib, const std::string& local)
-      : configuration_(cib.first_child("configuration")), local_(local) {}
+      : cib_(cib), configuration_(cib.first_child("configuration")), local_(local) {}
 
   Configuration read();
 
@@ -34,28 +34,29 @@ class Reader {
   Element section(std::string_view name) const {
     return configuration_ ? configuration_.first_child(name) : Element();
   }
-  Element resolve(Element element, std::string_view name) const;
+  Element resolve(Element element) const {
+    return element ? cib::resolve_reference(configuration_, element) : element;
+  }
   Element template_of(Element primitive) const;
+  void merge_where(std::optional<bool> verdict, Element owner, std::string_view sets,
+                   Values& values) const;
   void merge(Element owner, std::string_view sets, Values& values) const;
   bool is_stopped(Element resource) const;
   bool allowed_here(const std::vector<std::string>& ids) const;
+  std::vector<std::string> names_of(Element primitive, const std::vector<std::string>& ids) const;
   bool concerns(Element constraint, const std::vector<std::string>& ids) const;
   std::optional<Score> score_here(Element constraint) const;
-  std::string_view property(std::string_view name) const;
+  std::string_view property(std::string_view name) const {
+    return cib::cluster_property(cib_, name).value_or("");
+  }
   bool is_symmetric() const;
 
+  Element cib_;
   Element configuration_;
   const std::string& local_;
   Values here_;  ///< attributes of the local node, for rules
   Configuration result_;
 };
-
-/// The element itself, or the one that its id-ref names.
-Element Reader::resolve(Element element, std::string_view name) const {
-  const auto reference = element.attribute("id-ref");
-  if (!reference) return element;
-  return xml::find(configuration_, name, *reference);
-}
 
 Element Reader::template_of(Element primitive) const {
   const auto id = primitive.attribute("template");
@@ -63,35 +64,43 @@ Element Reader::template_of(Element primitive) const {
   return id && resources ? resources.first_child("template", *id) : Element();
 }
 
-/// Adds the name-value pairs of the owner's sets, best score first; what is there stays.
+/// Adds the name-value pairs of the owner's sets whose rules come to this verdict; what is there
+/// stays.
+void Reader::merge_where(std::optional<bool> verdict, Element owner, std::string_view sets,
+                         Values& values) const {
+  for (const Element set : cib::ranked_sets(configuration_, owner, sets)) {
+    const Element rule = resolve(set.first_child("rule"));
+    const std::optional<bool> holds = rule ? rule_holds(rule, here_) : true;
+    if (holds == verdict) cib::collect_values(configuration_, set, values);
+  }
+}
+
+/// Sets that may or may not hold only give what no other does.
 void Reader::merge(Element owner, std::string_view sets, Values& values) const {
-  std::vector<std::pair<Score, Element>> found;
-  for (const Element child : owner.children(sets)) {
-    const Element set = resolve(child, sets);
-    if (!set) continue;
-    const Element rule = set.first_child("rule");
-    if (rule && rule_holds(rule, here_) == false) continue;
-    const auto score = base::parse_score(set.attribute_or("score", "0"));
-    found.emplace_back(score ? *score : Score(), set);
-  }
-  std::stable_sort(found.begin(), found.end(),
-                   [](const auto& a, const auto& b) { return a.first > b.first; });
-  for (const auto& [score, set] : found) {
-    for (const Element child : set.children("nvpair")) {
-      const Element pair = resolve(child, "nvpair");
-      if (!pair) continue;
-      const std::string_view name = child.attribute_or("name", pair.attribute_or("name", ""));
-      values.emplace(name, pair.attribute_or("value", ""));
-    }
-  }
+  merge_where(true, owner, sets, values);
+  merge_where(std::nullopt, owner, sets, values);
 }
 
 bool Reader::is_stopped(Element resource) const {
   Values meta;
-  merge(resource, "meta_attributes", meta);
-  if (const Element base = template_of(resource)) merge(base, "meta_attributes", meta);
+  merge_where(true, resource, "meta_attributes", meta);
+  if (const Element base = template_of(resource)) merge_where(true, base, "meta_attributes", meta);
   const auto role = meta.find("target-role");
   return role != meta.end() && base::equal_ignoring_case(role->second, "Stopped");
+}
+
+/// `ids` and what else constraints may call the primitive by: its tags and its template.
+std::vector<std::string> Reader::names_of(Element primitive,
+                                          const std::vector<std::string>& ids) const {
+  std::vector<std::string> names = ids;
+  if (const auto base = primitive.attribute("template")) names.emplace_back(*base);
+  const Element tags = section("tags");
+  if (!tags) return names;
+  for (const Element tag : tags.children("tag")) {
+    const auto is_tagged = [&](const std::string& id) { return tag.first_child("obj_ref", id); };
+    if (std::any_of(ids.begin(), ids.end(), is_tagged)) names.emplace_back(tag.id());
+  }
+  return names;
 }
 
 bool Reader::concerns(Element constraint, const std::vector<std::string>& ids) const {
@@ -100,9 +109,10 @@ bool Reader::concerns(Element constraint, const std::vector<std::string>& ids) c
   };
   if (const auto id = constraint.attribute("rsc")) return is_one(*id);
   if (const auto pattern = constraint.attribute("rsc-pattern")) {
-    const auto compiled = base::Pattern::compile(*pattern);
-    return compiled && std::any_of(ids.begin(), ids.end(),
-                                   [&](const std::string& id) { return compiled->matches(id); });
+    const bool inverted = pattern->starts_with('!');
+    const auto compiled = base::Pattern::compile(pattern->substr(inverted ? 1 : 0));
+    // Patterns are about resources that are part of no other.
+    return compiled && compiled->matches(ids.front()) != inverted;
   }
   for (const Element set : constraint.children("resource_set")) {
     for (const Element reference : set.children("resource_ref")) {
@@ -121,24 +131,13 @@ std::optional<Score> Reader::score_here(Element constraint) const {
   }
   std::optional<Score> sum;
   for (const Element child : constraint.children("rule")) {
-    const Element rule = resolve(child, "rule");
-    if (!rule || rule_holds(rule, here_) != true) continue;
-    const auto score = base::parse_score(rule.attribute_or("score", "0"));
-    sum = sum.value_or(Score()) + (score ? *score : Score());
+    const Element rule = resolve(child);
+    if (!rule) continue;
+    const Score score = base::parse_score(rule.attribute_or("score", "0")).value_or(Score());
+    // What cannot be judged here speaks for the device.
+    if (rule_holds(rule, here_).value_or(score >= Score())) sum = sum.value_or(Score()) + score;
   }
   return sum;
-}
-
-/// The value in the first set that has the property; else nothing.
-std::string_view Reader::property(std::string_view name) const {
-  const Element options = section("crm_config");
-  if (!options) return {};
-  for (const Element set : options.children("cluster_property_set")) {
-    for (const Element pair : set.children("nvpair")) {
-      if (pair.attribute_or("name", "") == name) return pair.attribute_or("value", "");
-    }
-  }
-  return {};
 }
 
 bool Reader::is_symmetric() const {
@@ -149,7 +148,8 @@ bool Reader::allowed_here(const std::vector<std::string>& ids) const {
   std::optional<Score> sum;
   if (const Element constraints = section("constraints")) {
     for (const Element constraint : constraints.children("rsc_location")) {
-      if (!concerns(constraint, ids)) continue;
+      const std::string_view role = constraint.attribute_or("role", "");
+      if (role == "Promoted" || role == "Master" || !concerns(constraint, ids)) continue;
       if (const auto score = score_here(constraint)) sum = sum.value_or(Score()) + *score;
     }
   }
@@ -163,10 +163,12 @@ void Reader::read_nodes() {
   for (const Element node : nodes.children("node")) {
     const std::string name(node.attribute_or("uname", ""));
     if (name.empty()) continue;
-    merge(node, "instance_attributes", result_.node_attributes[name]);
+    Values attributes;
+    merge(node, "instance_attributes", attributes);
+    result_.node_attributes[name].insert(attributes.begin(), attributes.end());
     if (const auto id = base::parse_integer<std::uint32_t>(node.id())) result_.node_ids[name] = *id;
     if (!base::equal_ignoring_case(name, local_)) continue;
-    here_ = result_.node_attributes[name];
+    here_ = attributes;
     here_["#id"] = node.id();
   }
   here_["#uname"] = local_;
@@ -178,12 +180,14 @@ void Reader::read_device(Element primitive, const std::vector<std::string>& ids)
   const auto own = [&](std::string_view name) {
     return primitive.attribute_or(name, base ? base.attribute_or(name, "") : std::string_view());
   };
-  if (own("class") != "stonith" || !allowed_here(ids)) return;
+  if (own("class") != "stonith" || !allowed_here(names_of(primitive, ids))) return;
   Device device;
   device.id = primitive.id();
   device.agent = own("type");
-  merge(primitive, "instance_attributes", device.parameters);
-  if (base) merge(base, "instance_attributes", device.parameters);
+  Values parameters;
+  merge(primitive, "instance_attributes", parameters);
+  if (base) merge(base, "instance_attributes", parameters);
+  device.parameters.insert(parameters.begin(), parameters.end());
   Values meta;
   merge(primitive, "meta_attributes", meta);
   if (base) merge(base, "meta_attributes", meta);

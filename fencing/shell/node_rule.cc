@@ -1,45 +1,29 @@
 #include "fencing/shell/node_rule.h"
 
-#include <compare>
-
-#include "lib/base/strings.h"
+#include "lib/model/comparison.h"
 
 namespace systole::fencing {
 namespace {
 
 using xml::Element;
-using Attributes = std::map<std::string, std::string>;
 
-std::strong_ordering compare(std::string_view left, std::string_view right, std::string_view type) {
-  if (type == "number" || type == "integer") {
-    const auto a = base::parse_integer<long long>(left);
-    const auto b = base::parse_integer<long long>(right);
-    if (a && b) return *a <=> *b;
-  }
-  return left.compare(right) <=> 0;
-}
-
-std::optional<bool> expression_holds(Element expression, const Attributes& attributes) {
-  const std::string_view operation = expression.attribute_or("operation", "");
-  const auto found = attributes.find(std::string(expression.attribute_or("attribute", "")));
-  const bool defined = found != attributes.end();
-  if (operation == "defined") return defined;
-  if (operation == "not_defined") return !defined;
-  if (!defined) return operation == "ne";
-  const auto order = compare(found->second, expression.attribute_or("value", ""),
-                             expression.attribute_or("type", "string"));
-  if (operation == "eq") return order == 0;
-  if (operation == "ne") return order != 0;
-  if (operation == "lt") return order < 0;
-  if (operation == "lte") return order <= 0;
-  if (operation == "gt") return order > 0;
-  if (operation == "gte") return order >= 0;
-  return std::nullopt;
+std::optional<bool> expression_holds(Element element, const cib::Values& attributes) {
+  const model::AttributeExpression expression{
+      .attribute = element.attribute_or("attribute", ""),
+      .operation = element.attribute_or("operation", ""),
+      .value = element.attribute("value"),
+      .value_source = element.attribute_or("value-source", "literal"),
+      .type = element.attribute_or("type", "")};
+  if (expression.value_source != "literal") return std::nullopt;
+  const auto found = attributes.find(expression.attribute);
+  const auto actual = found == attributes.end() ? std::nullopt : std::optional(found->second);
+  return model::expression_holds(expression, actual, expression.value);
 }
 
 }  // namespace
 
-std::optional<bool> rule_holds(Element rule, const Attributes& attributes) {
+std::optional<bool> rule_holds(Element rule, const cib::Values& attributes) {
+  if (rule.attribute("id-ref")) return std::nullopt;
   const bool any = rule.attribute_or("boolean-op", "and") == "or";
   bool unknown = false;
   for (const Element child : rule.children()) {

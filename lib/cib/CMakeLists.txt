@@ -5,6 +5,7 @@ systole_library(lib_cib
   SOURCES
     access.cc
     apply_changes.cc
+    attribute_sets.cc
     compare.cc
     digest.cc
     document.cc

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "lib/base/strings.h"
+#include "lib/cib/attribute_sets.h"
 #include "lib/xml/xpath.h"
 
 namespace systole::cib {
@@ -246,15 +247,7 @@ class Check {
 }  // namespace
 
 bool access_control_enabled(xml::Element root) {
-  const xml::Element section = configuration_section(root, "crm_config");
-  if (!section) return false;
-  for (const xml::Element set : section.children("cluster_property_set")) {
-    for (const xml::Element pair : set.children("nvpair")) {
-      if (pair.attribute("name") != "enable-acl") continue;
-      return base::parse_bool(pair.attribute_or("value", {})).value_or(false);
-    }
-  }
-  return false;
+  return base::parse_bool(cluster_property(root, "enable-acl").value_or("false")).value_or(false);
 }
 
 bool is_exempt(std::string_view user) {

@@ -72,6 +72,64 @@ TEST(CibReader, SaysWhetherWatchdogsCount_AndWhetherAResourceSpeaksForThem) {
   EXPECT_TRUE(stopped.devices.empty());
 }
 
+TEST(CibReader, TakesTheLaterOfTwoSets_AsThePolicyEngineDoes) {
+  const Configuration configuration = read(
+      "<resources><primitive id='f' class='stonith' type='fence_x'>"
+      "<instance_attributes id='i'><nvpair id='p' name='ip' value='old'/></instance_attributes>"
+      "<instance_attributes id='j'><nvpair id='q' name='ip' value='new'/></instance_attributes>"
+      "</primitive></resources>");
+  ASSERT_THAT(configuration.devices, SizeIs(1));
+  EXPECT_EQ(configuration.devices[0].parameter("ip"), "new");
+}
+
+TEST(CibReader, KeepsADeviceAsItIs_WhateverSetsSayOfOtherTimes) {
+  const std::string rule =
+      "<rule id='r'><date_expression id='d' operation='lt' end='2020'/></rule>";
+  const Configuration configuration = read(base::cat(
+      "<resources><primitive id='f' class='stonith' type='fence_x'>"
+      "<instance_attributes id='i'><nvpair id='p' name='ip' value='usual'/></instance_attributes>"
+      "<instance_attributes id='j'>",
+      rule,
+      "<nvpair id='q' name='ip' value='rare'/></instance_attributes>"
+      "<meta_attributes id='m'><rule id-ref='r'/><nvpair id='t' name='target-role' "
+      "value='Stopped'/>"
+      "</meta_attributes></primitive></resources><constraints>"
+      "<rsc_location id='l' rsc-pattern='.*' role='Promoted' node='n1' "
+      "score='-INFINITY'/></constraints>"));
+  ASSERT_THAT(configuration.devices, SizeIs(1));
+  EXPECT_EQ(configuration.devices[0].parameter("ip"), "usual");
+}
+
+/// The devices of n1 in a cluster that is not symmetric, with this one location constraint.
+std::vector<std::string> devices_permitted_by(const std::string& location) {
+  return devices(
+      base::cat("<crm_config><cluster_property_set id='o'><nvpair id='s' name='symmetric-cluster' "
+                "value='false'/></cluster_property_set></crm_config>",
+                kNodes,
+                "<resources><template id='t' class='stonith' type='fence_x'/><primitive id='f' "
+                "template='t'/><primitive id='g' class='stonith' type='fence_x'/></resources>"
+                "<tags><tag id='power'><obj_ref id='g'/></tag></tags>"
+                "<constraints><rsc_location id='l' ",
+                location, "</rsc_location></constraints>"));
+}
+
+TEST(CibReader, FollowsConstraints_OfTagsTemplatesAndInvertedPatterns) {
+  EXPECT_THAT(devices_permitted_by("rsc='power' node='n1' score='0'>"), ElementsAre("g"));
+  EXPECT_THAT(devices_permitted_by("rsc='t' node='n1' score='0'>"), ElementsAre("f"));
+  EXPECT_THAT(devices_permitted_by("rsc-pattern='!^f' node='n1' score='0'>"), ElementsAre("g"));
+  EXPECT_THAT(devices_permitted_by("rsc-pattern='power' node='n1' score='0'>"), IsEmpty());
+}
+
+TEST(CibReader, ComparesInRules_AsThePolicyEngineDoes) {
+  const auto permits = [](const std::string& test) {
+    return !devices_permitted_by("rsc='g'><rule id='r' score='0'>" + test + "</rule>").empty();
+  };
+  EXPECT_TRUE(permits("<expression id='e' attribute='#uname' operation='eq' value='N1'/>"));
+  EXPECT_TRUE(permits("<expression id='e' attribute='rack' operation='lt' value='10'/>"));
+  EXPECT_FALSE(permits("<expression id='e' attribute='rack' operation='gt' value='10'/>"));
+  EXPECT_TRUE(permits("<date_expression id='e' operation='gt' start='2020-01-01'/>"));
+}
+
 TEST(CibReader, LeavesOutStoppedDevices) {
   EXPECT_THAT(devices("<resources><primitive id='f' class='stonith' type='fence_x'>"
                       "<meta_attributes id='m'><nvpair id='p' name='target-role' value='Stopped'/>"

@@ -1,6 +1,7 @@
 systole_test(lib_cib_test
   SOURCES
     access_test.cc
+    attribute_sets_test.cc
     digest_test.cc
     document_property_test.cc
     document_test.cc
