@@ -1,6 +1,7 @@
 # Target crmd_core: the controller as a deterministic state machine.
 systole_core_library(crmd_core
   SOURCES
+    action_limits.cc
     actions.cc
     agreement.cc
     alerts.cc
@@ -30,6 +31,7 @@ systole_core_library(crmd_core
     operation.cc
     permission.cc
     remote_nodes.cc
+    shutdown.cc
     shutdown_locks.cc
     silence.cc
     transition.cc

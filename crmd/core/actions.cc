@@ -1,8 +1,6 @@
 #include "crmd/core/actions.h"
 
-#include <algorithm>
-#include <limits>
-
+#include "crmd/core/action_limits.h"
 #include "crmd/core/change.h"
 #include "crmd/core/coordination.h"
 #include "crmd/core/fences.h"
@@ -35,9 +33,8 @@ std::string transition_key(const ControllerState& state, const GraphAction& acti
   return to_string(key);
 }
 
-/// The node whose executor does it: for remote nodes the one that holds the connection.
 std::optional<NodeNumber> target_of(const ControllerState& state, const GraphAction& action) {
-  return node_number(state, action.router_node.empty() ? action.node : action.router_node);
+  return node_number(state, executing_node(action));
 }
 
 Operation operation_of(const ControllerState& state, const GraphAction& action) {
@@ -182,90 +179,37 @@ bool awaits_end_of_its_node(const ControllerState& state, const GraphAction& act
   return is_being_fenced(state, node) || state.coordination.transition->has_fencing_left(node);
 }
 
-/// Limits of the cluster; 0 is none.
-struct Limits {
-  std::size_t batch = 0;
-  std::size_t migrations = 0;
-  std::size_t per_node = 0;
-};
-
-std::size_t limit_of(std::string_view text) {
-  const auto number = base::parse_integer<std::int64_t>(text);
-  return number && *number > 0 ? static_cast<std::size_t>(*number) : 0;
+bool has_to_wait(const ControllerState& state, const GraphAction& action) {
+  if (action.kind == GraphActionKind::kFence) return false;
+  const std::optional<NodeNumber> target = target_of(state, action);
+  if (target && awaits_controller(state, *target)) return true;
+  // What a probe may still find on the node has to be stopped before the node leaves.
+  if (action.operation == "do_shutdown") {
+    return state.coordination.transition->has_operations_left(action.node);
+  }
+  return awaits_end_of_its_node(state, action);
 }
-
-/// Operations that the executors have or are about to be given.
-class Load {
- public:
-  explicit Load(const ControllerState& state) {
-    for (const auto& [key, flight] : state.replica.in_flight) {
-      add(flight.target, flight.operation.task);
-    }
-    all_ += state.coordination.sent.size();
-  }
-
-  bool allows(const Limits& limits, NodeNumber node, std::string_view task) const {
-    const auto count = [&](const std::map<NodeNumber, std::size_t>& counts) {
-      const auto found = counts.find(node);
-      return found == counts.end() ? std::size_t{0} : found->second;
-    };
-    if (limits.batch != 0 && all_ >= limits.batch) return false;
-    if (limits.per_node != 0 && count(nodes_) >= limits.per_node) return false;
-    return limits.migrations == 0 || !is_migration(task) || count(migrations_) < limits.migrations;
-  }
-
-  void add(NodeNumber node, std::string_view task) {
-    ++all_;
-    ++nodes_[node];
-    if (is_migration(task)) ++migrations_[node];
-  }
-
- private:
-  static bool is_migration(std::string_view task) {
-    return task == "migrate_to" || task == "migrate_from";
-  }
-
-  std::size_t all_ = 0;
-  std::map<NodeNumber, std::size_t> nodes_;
-  std::map<NodeNumber, std::size_t> migrations_;
-};
 
 }  // namespace
 
 void start_ready_actions(ControllerState& state) {
   Transition& transition = *state.coordination.transition;
-  const Limits limits{limit_of(transition.graph().batch_limit),
-                      limit_of(transition.graph().migration_limit),
-                      limit_of(cluster_property(state, "node-action-limit", "0"))};
-  Load load(state);
+  ActionLimits limits(state);
+  const auto has_room = [&](std::string_view node) { return limits.has_room(node); };
   std::vector<std::uint32_t> postponed;
   std::vector<std::uint32_t> left_out;
-  while (const GraphAction* action = transition.take_ready()) {
+  while (const GraphAction* action = transition.take_ready(has_room)) {
     if (state.coordination.only_fencings && action->kind != GraphActionKind::kFence) {
       left_out.push_back(action->id);
       continue;
     }
-    const std::optional<NodeNumber> target = target_of(state, *action);
-    const bool waits =
-        (target && awaits_controller(state, *target)) || awaits_end_of_its_node(state, *action);
-    if (waits && action->kind != GraphActionKind::kFence) {
-      postponed.push_back(action->id);
-      continue;
-    }
-    if (action->kind == GraphActionKind::kResource && target) {
-      if (!load.allows(limits, *target, action->operation)) {
-        postponed.push_back(action->id);
-        continue;
-      }
-      load.add(*target, action->operation);
-    }
-    // What a probe may still find on the node has to be stopped before the node leaves.
-    if (action->operation == "do_shutdown" && transition.has_operations_left(action->node)) {
+    if (has_to_wait(state, *action) || limits.holds_back_migration(*action)) {
       postponed.push_back(action->id);
       continue;
     }
     switch (start_action(state, *action)) {
       case Started::kOutstanding:
+        limits.add(*action);
         break;
       case Started::kDone:
         transition.confirm(action->id);

@@ -5,7 +5,7 @@
 namespace systole::crmd {
 
 /// Starts every action of the current transition that may start now, within the limits of the
-/// cluster (batch-limit, migration-limit, node-action-limit).
+/// cluster (action_limits.h).
 void start_ready_actions(ControllerState& state);
 
 }  // namespace systole::crmd

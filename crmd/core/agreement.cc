@@ -59,6 +59,7 @@ void send_summary(ControllerState& state) {
   if (boot != state.boots.end()) summary.present = state.now.steady - boot->second.since;
   summary.incarnation = state.boot.incarnation;
   summary.feature_set = cib::kFeatureSet;
+  summary.capacity = state.boot.capacity;
   summary.has_watchdog = state.boot.watchdog > Milliseconds::zero();
   summary.attributes = state.replica.attributes.values_of(node_name(state, state.self()));
   state.multicast(summary);

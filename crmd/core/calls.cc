@@ -438,26 +438,4 @@ void on_remove_node_call(ControllerState& state, const event::RemoveNodeCall& ca
   state.multicast(message::RemoveNode{state.now, call.name, call.id});
 }
 
-void on_shutdown_request(ControllerState& state, const event::ShutdownRequested& request) {
-  if (!request.remote.empty()) {
-    state.multicast(message::ShutdownWish{state.now, request.remote});
-    return;
-  }
-  if (state.shutdown_wished) return;
-  state.shutdown_wished = true;
-  if (!in_group(state)) {
-    state.exiting = true;
-    state.out.push_back(
-        effect::Exit{effect::After::kEnd, "shut down before it joined the cluster"});
-    return;
-  }
-  state.multicast(message::ShutdownWish{state.now, {}});
-}
-
-void on_shutdown_wish(ControllerState& state, NodeNumber sender,
-                      const message::ShutdownWish& message) {
-  const std::string node = message.remote.empty() ? node_name(state, sender) : message.remote;
-  set_attribute(state, node, "shutdown", std::to_string(wall_seconds(message.now)));
-}
-
 }  // namespace systole::crmd

@@ -13,7 +13,6 @@ void on_attribute_query(ControllerState& state, const event::AttributeQueryCall&
 void on_resource_call(ControllerState& state, const event::ResourceCall& call);
 void on_ping_call(ControllerState& state, const event::PingCall& call);
 void on_remove_node_call(ControllerState& state, const event::RemoveNodeCall& call);
-void on_shutdown_request(ControllerState& state, const event::ShutdownRequested& request);
 
 void on_cib_change(ControllerState& state, NodeNumber sender, const message::CibChange& message);
 void on_resource(ControllerState& state, NodeNumber sender, const message::Resource& message);
@@ -24,7 +23,5 @@ void on_pong(ControllerState& state, const message::Pong& message);
 void note_unheard(ControllerState& state, const event::ViewChanged& event);
 /// The members have agreed, and all answers of those that left are there.
 void answer_unheard(ControllerState& state);
-void on_shutdown_wish(ControllerState& state, NodeNumber sender,
-                      const message::ShutdownWish& message);
 
 }  // namespace systole::crmd

@@ -19,6 +19,7 @@
 #include "crmd/core/executor_link.h"
 #include "crmd/core/membership.h"
 #include "crmd/core/node_names.h"
+#include "crmd/core/shutdown.h"
 #include "crmd/core/silence.h"
 #include "crmd/core/state.h"
 #include "crmd/core/watchdog.h"
@@ -104,6 +105,9 @@ void on_timer(ControllerState& state, const TimerId& timer) {
       break;
     case TimerId::Kind::kAttributes:
       on_attribute_timer(state, timer.number);
+      break;
+    case TimerId::Kind::kShutdown:
+      on_shutdown_overdue(state);
       break;
     case TimerId::Kind::kReset:
       on_reset_timer(state);

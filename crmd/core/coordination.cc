@@ -53,6 +53,7 @@ void become_coordinator(ControllerState& state) {
 void stop_coordinating(ControllerState& state) {
   Coordination& coordination = state.coordination;
   coordination.active = false;
+  coordination.collecting_since.reset();
   coordination.transition.reset();
   coordination.planning.reset();
   coordination.sent.clear();
@@ -81,18 +82,27 @@ bool may_plan(const ControllerState& state) {
   return coordination.startup_over || !has_unseen_nodes(state);
 }
 
-void request_plan(ControllerState& state) {
+/// Whether more news is waited for before the next plan. transition-delay counts from the first
+/// news: were it to begin anew with each, an attribute that keeps changing would stop all recovery.
+bool collects_news(ControllerState& state) {
   Coordination& coordination = state.coordination;
-  if (!coordination.dirty) {
-    const Milliseconds wait = coordination.last_plan_at + kCollect - state.now.steady;
-    if (coordination.plans > 0 && wait > Milliseconds::zero()) {
-      if (!coordination.soft_delay) {
-        coordination.soft_delay = true;
-        state.out.push_back(effect::ArmTimer{{TimerId::Kind::kPlan, 0}, wait});
-      }
-      return;
-    }
+  if (!coordination.collecting_since) coordination.collecting_since = state.now.steady;
+  Milliseconds due =
+      *coordination.collecting_since + property_duration(state, "transition-delay", {});
+  if (!coordination.dirty && coordination.plans > 0) {
+    due = std::max(due, coordination.last_plan_at + kCollect);
   }
+  if (due <= state.now.steady) return false;
+  if (std::exchange(coordination.plan_timer, due) != due) {
+    state.out.push_back(effect::ArmTimer{{TimerId::Kind::kPlan, 0}, due - state.now.steady});
+  }
+  return true;
+}
+
+void request_plan(ControllerState& state) {
+  if (collects_news(state)) return;
+  Coordination& coordination = state.coordination;
+  coordination.collecting_since.reset();
   coordination.dirty = false;
   coordination.soft_dirty = false;
   coordination.plan_again = false;
@@ -123,7 +133,13 @@ void finish_transition(ControllerState& state) {
 void wind_down(ControllerState& state) {
   Coordination& coordination = state.coordination;
   Transition& transition = *coordination.transition;
-  transition.wind_down();
+  if (coordination.dirty) {
+    transition.wind_down();
+  } else {
+    // Agents set attributes as they start. What a limit holds back would else wait for the slowest
+    // operation of the cluster, and copies would not be told of those that have started.
+    transition.wind_down_after_ready();
+  }
   start_ready_actions(state);
   const bool under_way = !state.replica.in_flight.empty() || !coordination.sent.empty();
   if (!transition.has_duties_left() && transition.finished()) {
@@ -367,7 +383,7 @@ void on_coordination_timer(ControllerState& state, const TimerId& timer) {
       need_plan(state, Urgency::kHard);
       break;
     case TimerId::Kind::kPlan:
-      coordination.soft_delay = false;
+      coordination.plan_timer.reset();
       break;
     case TimerId::Kind::kFence:
       request_postponed_fencings(state);

@@ -12,6 +12,7 @@
 #include "crmd/core/node_names.h"
 #include "crmd/core/node_removal.h"
 #include "crmd/core/remote_nodes.h"
+#include "crmd/core/shutdown.h"
 #include "crmd/core/silence.h"
 
 namespace systole::crmd {

@@ -34,6 +34,7 @@ struct Started {
   std::string cluster_name;
   std::vector<ConfiguredNode> nodes;
   Milliseconds watchdog{};  ///< after what time sbd resets this node; zero: sbd is not in use
+  Capacity capacity;
   std::optional<StoredCib> stored;  ///< absent: nothing on disk, or nothing that could be read
 };
 

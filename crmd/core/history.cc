@@ -205,7 +205,10 @@ void on_result(ControllerState& state, NodeNumber sender, const message::Result&
     operation_left_executor(state, result);
   }
   const std::int64_t shutdown_lock = under_way ? flight->second.operation.shutdown_lock : 0;
-  if (under_way) state.replica.in_flight.erase(flight);
+  if (under_way) {
+    state.replica.in_flight.erase(flight);
+    state.last_operation_end = state.now.steady;
+  }
   if (is_notification(operation)) {
     operation_ended(state, operation.transition_key, true);
     return;

@@ -26,7 +26,8 @@ void fields(Codec& codec, AttributeValue& v) {
 template <typename Codec>
 void fields(Codec& codec, Summary& v) {
   codec(v.round, v.valid, v.name, v.stamp, v.version, v.digest, v.continued, v.seniority,
-        v.own_seniority, v.present, v.incarnation, v.feature_set, v.attributes, v.has_watchdog);
+        v.own_seniority, v.present, v.incarnation, v.feature_set, v.attributes, v.has_watchdog,
+        v.capacity.processors, v.capacity.action_limit);
 }
 
 template <typename Codec>

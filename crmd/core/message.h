@@ -65,6 +65,7 @@ struct Summary {
   std::string feature_set;
   std::vector<AttributeValue> attributes;  ///< the sender's own transient attributes
   bool has_watchdog = false;               ///< sbd guards the sender's node
+  Capacity capacity;
 };
 
 /// The authoritative replica, for those whose digests differ.

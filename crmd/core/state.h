@@ -220,7 +220,8 @@ struct Coordination {
   bool dirty = false;            ///< something changed that a plan may depend on
   bool soft_dirty = false;       ///< attributes changed
   bool plan_again = false;       ///< the transition leaves something to do
-  bool soft_delay = false;       ///< attribute changes are being collected
+  std::optional<Milliseconds> collecting_since;  ///< news for the next plan (steady)
+  std::optional<Milliseconds> plan_timer;        ///< when that fires (steady)
   Milliseconds last_plan_at{};
   std::uint64_t plans = 0;
   /// When an operation was last refused for want of a connection (steady).
@@ -259,7 +260,8 @@ struct ControllerState {
   bool live = false;  ///< the replica was a group's, not only the disk's
   bool exiting = false;
   bool shutdown_wished = false;
-  bool stays_down = false;                       ///< once this node has left; see watchdog.h
+  std::optional<Milliseconds> last_operation_end;  ///< on any node (steady); see shutdown.h
+  bool stays_down = false;                         ///< once this node has left; see watchdog.h
   std::optional<cib::Version> watchdog_checked;  ///< the configuration for which that was looked at
   bool published = false;  ///< this node's standard attributes, since the last agreement
   Replica replica;

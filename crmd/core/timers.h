@@ -22,6 +22,7 @@ struct TimerId {
     kReset,        ///< this node is condemned and has not left by then
     kSilence,      ///< members that the others wait for have said nothing
     kWord,         ///< the coordinator has said nothing since there is something to plan
+    kShutdown,     ///< this node was asked to leave, and is still there
   };
   Kind kind = Kind::kSync;
   std::uint64_t number = 0;

@@ -7,6 +7,10 @@
 
 namespace systole::crmd {
 
+model::Text executing_node(const model::GraphAction& action) {
+  return action.router_node.empty() ? action.node : action.router_node;
+}
+
 Transition::Transition(model::TransitionGraph graph, std::uint32_t number)
     : graph_(std::move(graph)), number_(number), steps_(graph_.synapses.size()) {
   for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
@@ -18,20 +22,32 @@ Transition::Transition(model::TransitionGraph graph, std::uint32_t number)
       const auto source = by_id_.find(input);
       if (source != by_id_.end()) steps_[source->second].dependents.push_back(place);
     }
-    if (steps_[place].inputs_left == 0) {
-      steps_[place].state = State::kReady;
-      ready_.insert(place);
-    }
+    if (steps_[place].inputs_left == 0) make_ready(place);
   }
   unstarted_ = steps_.size();
 }
 
-const model::GraphAction* Transition::take_ready() {
-  if (ready_.empty()) return nullptr;
-  const std::size_t place = *ready_.begin();
-  ready_.erase(ready_.begin());
+void Transition::make_ready(std::size_t place) {
+  const model::GraphAction& action = graph_.synapses[place].action;
+  const bool needs_executor = action.kind == model::GraphActionKind::kResource;
+  ready_[needs_executor ? executing_node(action) : model::Text()].insert(place);
+  steps_[place].state = State::kReady;
+}
+
+const model::GraphAction* Transition::take_ready(
+    const std::function<bool(model::Text node)>& has_room) {
+  auto first = ready_.end();
+  for (auto queue = ready_.begin(); queue != ready_.end(); ++queue) {
+    const auto& [node, places] = *queue;
+    if (first != ready_.end() && *first->second.begin() < *places.begin()) continue;
+    if (node.empty() || has_room(node)) first = queue;
+  }
+  if (first == ready_.end()) return nullptr;
+  const std::size_t place = *first->second.begin();
+  first->second.erase(place);
+  if (first->second.empty()) ready_.erase(first);
   steps_[place].state = State::kTaken;
-  ++outstanding_;
+  outstanding_.insert(place);
   --unstarted_;
   return &graph_.synapses[place].action;
 }
@@ -41,13 +57,13 @@ bool Transition::is_duty(std::size_t place) const {
 }
 
 void Transition::wind_down() {
-  if (winding_down_) return;
   winding_down_ = true;
-  std::erase_if(ready_, [this](std::size_t place) {
-    if (is_duty(place)) return false;
-    steps_[place].state = State::kWaiting;
-    return true;
-  });
+  for (const auto& [node, places] : std::exchange(ready_, {})) {
+    for (const std::size_t place : places) {
+      steps_[place].state = State::kWaiting;
+      if (is_duty(place)) make_ready(place);
+    }
+  }
 }
 
 bool Transition::has_duties_left() const {
@@ -73,10 +89,9 @@ bool Transition::has_duties_left() const {
 void Transition::put_back(std::uint32_t action_id) {
   const auto found = by_id_.find(action_id);
   if (found == by_id_.end() || steps_[found->second].state != State::kTaken) return;
-  const bool again = may_start(found->second);
-  steps_[found->second].state = again ? State::kReady : State::kWaiting;
-  if (again) ready_.insert(found->second);
-  --outstanding_;
+  steps_[found->second].state = State::kWaiting;
+  if (may_start(found->second)) make_ready(found->second);
+  outstanding_.erase(found->second);
   ++unstarted_;
 }
 
@@ -84,7 +99,7 @@ void Transition::leave_out(std::uint32_t action_id) {
   const auto found = by_id_.find(action_id);
   if (found == by_id_.end() || steps_[found->second].state != State::kTaken) return;
   steps_[found->second].state = State::kLeftOut;
-  --outstanding_;
+  outstanding_.erase(found->second);
   ++unstarted_;
 }
 
@@ -94,14 +109,19 @@ void Transition::confirm(std::uint32_t action_id) {
   Step& step = steps_[found->second];
   if (step.state != State::kTaken) return;
   step.state = State::kConfirmed;
-  --outstanding_;
+  outstanding_.erase(found->second);
   for (const std::size_t place : step.dependents) {
     Step& dependent = steps_[place];
     if (--dependent.inputs_left != 0 || dependent.state != State::kWaiting) continue;
-    if (!may_start(place)) continue;
-    dependent.state = State::kReady;
-    ready_.insert(place);
+    if (may_start(place)) make_ready(place);
   }
+}
+
+std::vector<const model::GraphAction*> Transition::outstanding() const {
+  std::vector<const model::GraphAction*> actions;
+  actions.reserve(outstanding_.size());
+  for (const std::size_t place : outstanding_) actions.push_back(&graph_.synapses[place].action);
+  return actions;
 }
 
 bool Transition::waits_for(std::uint32_t action_id) const {

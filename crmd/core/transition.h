@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
 #include <string_view>
@@ -10,7 +11,11 @@
 
 namespace systole::crmd {
 
-/// A graph being carried out: which of its actions may start now. Knows no nodes and no time.
+/// The member that carries an action out: for a remote node the one that holds its connection.
+model::Text executing_node(const model::GraphAction& action);
+
+/// A graph being carried out: which of its actions may start now. Knows nodes by name only, and no
+/// time.
 class Transition {
  public:
   Transition(model::TransitionGraph graph, std::uint32_t number);
@@ -19,8 +24,9 @@ class Transition {
   const model::TransitionGraph& graph() const { return graph_; }
 
   /// The next action in graph order whose inputs are all confirmed and that was not taken yet;
-  /// null when there is none now.
-  const model::GraphAction* take_ready();
+  /// null when there is none now. Operations of resources are passed over where their executing
+  /// node has no room, at a cost that grows with the nodes and not with the operations that wait.
+  const model::GraphAction* take_ready(const std::function<bool(model::Text node)>& has_room);
   /// Puts back what was taken last and could not be started yet.
   void put_back(std::uint32_t action_id);
 
@@ -30,6 +36,8 @@ class Transition {
   /// From now on only what has to be done once it was begun: telling copies of a resource of what
   /// has been done to others of them, and the points in the order that lead there.
   void wind_down();
+  /// The same, but what is ready already and waits only for room may still start.
+  void wind_down_after_ready() { winding_down_ = true; }
   bool winds_down() const { return winding_down_; }
   /// While it winds down: whether the end of what is under way, fencing apart, lets more of that
   /// start.
@@ -44,10 +52,11 @@ class Transition {
   bool has_operations_left(std::string_view node) const;
   /// Whether this node is still to be fenced.
   bool has_fencing_left(std::string_view node) const;
-  std::size_t outstanding() const { return outstanding_; }
+  /// The actions that it waits for.
+  std::vector<const model::GraphAction*> outstanding() const;
 
   /// Nothing is outstanding and nothing can start any more.
-  bool finished() const { return outstanding_ == 0 && ready_.empty(); }
+  bool finished() const { return outstanding_.empty() && ready_.empty(); }
   /// Actions that were never started; not empty after the end only for graphs with loops.
   std::size_t unstarted() const { return unstarted_; }
 
@@ -59,6 +68,7 @@ class Transition {
     std::vector<std::size_t> dependents;
   };
 
+  void make_ready(std::size_t place);
   bool is_duty(std::size_t place) const;
   bool may_start(std::size_t place) const { return !winding_down_ || is_duty(place); }
 
@@ -67,8 +77,9 @@ class Transition {
   bool winding_down_ = false;
   std::vector<Step> steps_;                     ///< as graph_.synapses
   std::map<std::uint32_t, std::size_t> by_id_;  ///< action id to place
-  std::set<std::size_t> ready_;                 ///< places
-  std::size_t outstanding_ = 0;
+  /// Places, by the node whose executor they need (no name: none). No set is empty.
+  std::map<model::Text, std::set<std::size_t>> ready_;
+  std::set<std::size_t> outstanding_;  ///< places
   std::size_t unstarted_ = 0;
 };
 

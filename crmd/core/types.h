@@ -52,6 +52,12 @@ struct ConfiguredNode {
   bool operator==(const ConfiguredNode&) const = default;
 };
 
+/// How much a node can do at a time, as it says itself; see action_limits.h.
+struct Capacity {
+  std::uint32_t processors = 0;    ///< 0: not known
+  std::uint32_t action_limit = 0;  ///< PCMK_node_action_limit; 0: not set
+};
+
 using cib::Version;
 
 /// How far a replica is to be trusted against another one. Written to disk together with the

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "crmd/core/calls.h"
 #include "crmd/core/change.h"
 #include "crmd/core/coordination.h"
 #include "crmd/core/membership.h"
+#include "crmd/core/shutdown.h"
 #include "lib/base/strings.h"
 #include "lib/base/watchdog_timeout.h"
 

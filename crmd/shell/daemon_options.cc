@@ -7,6 +7,9 @@ using Option = DaemonOption;
 
 constexpr std::string_view kQuorumChoices = "stop freeze ignore demote suicide";
 
+constexpr std::string_view kNoJoinTimeout =
+    "Has no effect: a member that says nothing for 30 seconds is left out";
+
 constexpr Option kNoQuorumPolicy = {
     .name = "no-quorum-policy",
     .type = "select",
@@ -53,11 +56,13 @@ constexpr Option kController[] = {
     {.name = "load-threshold",
      .type = "percentage",
      .default_value = "80%",
-     .summary = "Load of a node above which it gets fewer jobs at a time"},
+     .summary = "Has no effect",
+     .detail = "Recovery is not slowed down by the load of nodes; node-action-limit bounds it"},
     {.name = "node-action-limit",
      .type = "integer",
      .default_value = "0",
-     .summary = "Most jobs that run on one node at a time (0: twice its cores)"},
+     .summary = "Most jobs that run on one node at a time (0: twice its cores)",
+     .detail = "PCMK_node_action_limit in the settings of a node goes before it"},
     {.name = "fence-reaction",
      .type = "string",
      .default_value = "stop",
@@ -71,27 +76,26 @@ constexpr Option kController[] = {
      .default_value = "2min",
      .advanced = true,
      .summary = "",
-     .detail =
-         "Bound for the choice of a coordinator. A need to change it is a defect worth a report"},
+     .detail = "Has no effect: the most senior member is the coordinator, without an election"},
     {.name = "shutdown-escalation",
      .type = "time",
      .default_value = "20min",
      .advanced = true,
      .summary = "",
-     .detail = "A node that has not finished its shutdown after this time exits without its peers"},
+     .detail = "A node that has not finished its shutdown after this time gives up once no "
+               "operation is under way, and is fenced. Never with zero, or without fencing"},
     {.name = "join-integration-timeout",
      .type = "time",
      .default_value = "3min",
      .advanced = true,
      .summary = "",
-     .detail =
-         "Bound for the answers of joining nodes. A need to change it is a defect worth a report"},
+     .detail = kNoJoinTimeout},
     {.name = "join-finalization-timeout",
      .type = "time",
      .default_value = "30min",
      .advanced = true,
      .summary = "",
-     .detail = "Bound for the completion of joins. A need to change it is a defect worth a report"},
+     .detail = kNoJoinTimeout},
     {.name = "transition-delay",
      .type = "time",
      .default_value = "0s",
@@ -108,7 +112,8 @@ constexpr Option kController[] = {
     {.name = "stonith-max-attempts",
      .type = "integer",
      .default_value = "10",
-     .summary = "How often fencing of a node may fail before it is no longer tried again at once"},
+     .summary = "Has no effect",
+     .detail = "A fencing that failed is tried again after 1 to 32 seconds, until it succeeds"},
     kNoQuorumPolicy,
     kShutdownLock,
 };
@@ -182,11 +187,11 @@ constexpr Option kScheduler[] = {
     {.name = "batch-limit",
      .type = "integer",
      .default_value = "0",
-     .summary = "Most jobs that run in the cluster at a time (0: by load)"},
+     .summary = "Most jobs that run in the cluster at a time (0: no limit)"},
     {.name = "migration-limit",
      .type = "integer",
      .default_value = "-1",
-     .summary = "Most live migrations on one node at a time (-1: no limit)"},
+     .summary = "Most live migrations from or to one node at a time (-1: no limit)"},
     {.name = "stop-all-resources",
      .type = "boolean",
      .default_value = "false",
@@ -251,8 +256,8 @@ constexpr Option kBased[] = {
     {.name = "cluster-ipc-limit",
      .type = "integer",
      .default_value = "500",
-     .summary = "How many messages may wait for a slow daemon before it is disconnected",
-     .detail = "Resources times nodes is a good value for large clusters"},
+     .summary = "Has no effect",
+     .detail = "A slow client is disconnected when 32 MiB wait for it, in however many messages"},
 };
 
 constexpr DaemonDescription kDaemons[] = {

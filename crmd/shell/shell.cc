@@ -12,8 +12,10 @@
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
 #include "lib/daemon/demand_file.h"
+#include "lib/daemon/environment.h"
 #include "lib/daemon/own_node.h"
 #include "lib/daemon/reset_demand.h"
+#include "lib/process/processor.h"
 
 namespace systole::crmd {
 
@@ -32,6 +34,15 @@ std::int64_t wall_clock_seconds() {
   return std::chrono::duration_cast<std::chrono::seconds>(
              std::chrono::system_clock::now().time_since_epoch())
       .count();
+}
+
+Capacity own_capacity() {
+  const std::string text = daemon::environment("PCMK_node_action_limit");
+  const auto limit = base::parse_integer<std::uint32_t>(text);
+  if (!limit && !text.empty()) {
+    log(LogLevel::kWarning, "PCMK_node_action_limit is '", text, "', which is no count, ignoring");
+  }
+  return {.processors = process::processor_count(), .action_limit = limit.value_or(0)};
 }
 
 EndCode end_code_of(effect::After after) {
@@ -93,6 +104,7 @@ Result<event::Started> Shell::make_started() {
   started.cluster_name = cluster_.cluster().name();
   started.nodes = cluster_.nodes();
   started.watchdog = daemon::watchdog_time();
+  started.capacity = own_capacity();
   auto incarnation = uptime_token(settings_.run + "/systole-uptime");
   if (!incarnation) return incarnation.error();
   started.incarnation = *incarnation;

@@ -4,6 +4,13 @@
 
 namespace systole::process {
 
+unsigned processor_count() {
+  cpu_set_t allowed;
+  // It fails on a machine with more processors than the set holds.
+  if (sched_getaffinity(0, sizeof allowed, &allowed) != 0) return CPU_SETSIZE;
+  return static_cast<unsigned>(CPU_COUNT(&allowed));
+}
+
 int current_processor() {
   return sched_getcpu();
 }

@@ -2,6 +2,9 @@
 
 namespace systole::process {
 
+/// How many processors the calling thread may use.
+unsigned processor_count();
+
 /// The processor that the calling thread is on. Negative where the system does not say.
 int current_processor();
 

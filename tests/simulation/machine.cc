@@ -52,6 +52,7 @@ void Machine::start_controller() {
   started.transition_uuid = base::cat("simulated-", process_);
   started.nodes = nodes_;
   started.watchdog = surroundings_.watchdog();
+  started.capacity.processors = number_.value();
   started.stored = disk_.stored;
   step(started);
   later(Microseconds(random_.between(100, 50000)), [this] { connect_executor(); });

@@ -1,6 +1,7 @@
 # Tests of crmd/core.
 systole_test(crmd_core_test
   SOURCES
+    action_limits_test.cc
     agreement_test.cc
     alerts_test.cc
     attribute_pattern_test.cc
@@ -8,6 +9,7 @@ systole_test(crmd_core_test
     attribute_table_test.cc
     bootstrap_test.cc
     calls_test.cc
+    coordination_test.cc
     dampening_test.cc
     durability_test.cc
     fencing_test.cc
@@ -19,6 +21,7 @@ systole_test(crmd_core_test
     permission_test.cc
     receipts_test.cc
     remote_nodes_test.cc
+    shutdown_test.cc
     silence_test.cc
     transition_test.cc
     watchdog_test.cc

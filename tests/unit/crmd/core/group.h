@@ -15,6 +15,12 @@
 
 namespace systole::crmd {
 
+/// Text of graphs.
+inline model::Text keep(const std::string& text) {
+  static model::TextPool pool;
+  return pool.keep(text);
+}
+
 /// Controllers whose messages arrive at once, everywhere and in one order, with disks that write at
 /// once unless told otherwise. Plans are asked for and never answered unless a test does.
 class Group {
@@ -40,6 +46,7 @@ class Group {
     started.transition_uuid = base::cat("uuid-", node);
     started.nodes = nodes_known_to(node);
     started.watchdog = watchdogs[node];
+    started.capacity = capacities[node];
     const auto disk = disks_.find(node);
     if (disk != disks_.end()) started.stored = disk->second;
     step(node, started);
@@ -192,6 +199,7 @@ class Group {
   }
   std::map<std::uint32_t, event::StoredCib>& disks() { return disks_; }
   std::map<std::uint32_t, Milliseconds> watchdogs;  ///< sbd's times, of controllers started later
+  std::map<std::uint32_t, Capacity> capacities;     ///< of controllers started later
   void pass(Milliseconds time) { now_.steady += time, now_.wall += time; }
 
  private:

@@ -12,12 +12,6 @@ using event::LeaveReason;
 using model::GraphAction;
 using model::GraphActionKind;
 
-/// Text of graphs.
-model::Text keep(const std::string& text) {
-  static model::TextPool pool;
-  return pool.keep(text);
-}
-
 GraphAction action(std::uint32_t id, model::Text task, std::uint32_t node,
                    std::vector<model::NameValue> attributes = {}) {
   GraphAction out;

@@ -12,11 +12,6 @@ using model::GraphAction;
 
 constexpr const char* kFar = "far";
 
-model::Text keep(const std::string& text) {
-  static model::TextPool pool;
-  return pool.keep(text);
-}
-
 GraphAction action(const std::string& task, const model::GraphResource& resource) {
   GraphAction out;
   out.kind = model::GraphActionKind::kResource;

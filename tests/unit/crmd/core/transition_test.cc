@@ -5,6 +5,10 @@
 namespace systole::crmd {
 namespace {
 
+bool anywhere(model::Text) {
+  return true;
+}
+
 model::TransitionGraph graph_of(const std::vector<std::vector<std::uint32_t>>& inputs) {
   model::TransitionGraph graph;
   for (std::size_t i = 0; i < inputs.size(); ++i) {
@@ -20,14 +24,15 @@ model::TransitionGraph graph_of(const std::vector<std::vector<std::uint32_t>>& i
 
 std::vector<std::uint32_t> take_all(Transition& transition) {
   std::vector<std::uint32_t> ids;
-  while (const model::GraphAction* action = transition.take_ready()) ids.push_back(action->id);
+  while (const model::GraphAction* action = transition.take_ready(anywhere))
+    ids.push_back(action->id);
   return ids;
 }
 
 TEST(Transition, TakesInGraphOrder_ActionsWithoutInputs) {
   Transition transition(graph_of({{}, {10}, {}}), 1);
   EXPECT_EQ(take_all(transition), (std::vector<std::uint32_t>{10, 12}));
-  EXPECT_EQ(transition.outstanding(), 2U);
+  EXPECT_EQ(transition.outstanding().size(), 2U);
 }
 
 TEST(Transition, WaitsForAllInputs_BeforeAnActionIsReady) {
@@ -82,10 +87,10 @@ TEST(Transition, NeverStarts_WhatHasAMissingInput) {
 
 TEST(Transition, OffersAgain_WhatWasPutBack) {
   Transition transition(graph_of({{}}), 1);
-  const model::GraphAction* action = transition.take_ready();
+  const model::GraphAction* action = transition.take_ready(anywhere);
   ASSERT_NE(action, nullptr);
   transition.put_back(action->id);
-  EXPECT_EQ(transition.outstanding(), 0U);
+  EXPECT_EQ(transition.outstanding().size(), 0U);
   EXPECT_FALSE(transition.finished());
   EXPECT_EQ(take_all(transition), (std::vector<std::uint32_t>{10}));
 }

@@ -1,0 +1,49 @@
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string_view>
+
+#include "crmd/core/state.h"
+#include "lib/model/graph.h"
+
+namespace systole::crmd {
+
+/// How many more operations of the current transition may be ordered now.
+///
+/// - In the cluster, batch-limit at a time.
+/// - On a node, what it says itself (PCMK_node_action_limit), else node-action-limit, else twice
+/// its
+///   processors: timeouts are chosen for services that do not all start at once. Operations of a
+///   remote node count for the node that holds its connection.
+/// - From and to a node, migration-limit live migrations.
+///
+/// An operation counts from the moment that it is ordered, not from the order's delivery, until its
+/// first result. To be made anew in each step; that costs as much as there is under way.
+class ActionLimits {
+ public:
+  explicit ActionLimits(const ControllerState& state);
+
+  /// Whether the executor of a member may be given one more operation.
+  bool has_room(std::string_view node) const;
+  /// Whether the action is a migration too many for one of its two nodes.
+  bool holds_back_migration(const model::GraphAction& action) const;
+  /// The action is ordered.
+  void add(const model::GraphAction& action);
+
+ private:
+  using Counts = std::map<std::string_view, std::size_t>;
+
+  std::size_t limit_of_node(std::string_view node) const;
+
+  const ControllerState& state_;
+  // 0: no limit.
+  std::size_t batch_limit_;
+  std::size_t node_limit_;
+  std::size_t migration_limit_;
+  std::size_t total_ = 0;
+  Counts operations_;
+  Counts migrations_;
+};
+
+}  // namespace systole::crmd
