@@ -6,7 +6,7 @@ systole_library(fencing_tools
     history_output.cc
     options.cc
     stonith_admin.cc
-  DEPS lib_base lib_xml lib_ipc lib_client lib_cli lib_ocf lib_process lib_daemon
+  DEPS lib_base lib_xml lib_ipc lib_client lib_cli lib_cli_fence_history lib_ocf lib_process lib_daemon
 )
 systole_executable(tool_stonith_admin OUTPUT stonith_admin
   SOURCES main.cc

@@ -14,6 +14,7 @@
 #include "fencing/tools/history_output.h"
 #include "fencing/tools/options.h"
 #include "lib/base/strings.h"
+#include "lib/cli/fence_history.h"
 #include "lib/cli/help.h"
 
 namespace systole::fencing {
@@ -226,7 +227,7 @@ base::Result<std::vector<client::FenceEvent>> Admin::read_history(int options, F
                          all ? nullptr : &input, failure);
   if (!reply) return base::Error{Errc::kInternal, failure.text};
   auto events = client::read_fence_history(reply->root());
-  sort_history(events);
+  cli::sort_history(events);
   return events;
 }
 

@@ -6,10 +6,14 @@ systole_library(lib_cli
     heap.cc
     help.cc
     html_page.cc
+    local_time.cc
     output.cc
     tool.cc
   DEPS lib_base lib_xml
 )
+
+# Apart, since most tools talk to no fencer.
+systole_library(lib_cli_fence_history SOURCES fence_history.cc DEPS lib_cli lib_client)
 
 # Whoever links this gets other global operators new and delete: crm_simulate. Sanitizers have their own.
 if(SYSTOLE_SANITIZE)

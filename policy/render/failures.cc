@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/strings.h"
+#include "lib/cli/local_time.h"
 #include "lib/model/execution.h"
 #include "policy/render/times.h"
 #include "policy/render/words.h"
@@ -75,7 +76,7 @@ std::string failure_sentence(const Status& status, const FailedOperation& failur
   std::string text = base::cat(request_text(status, failure), " on ",
                                status.node(failure.node).name, " ", fate_text(failure));
   if (op.last_change && *op.last_change > 0) {
-    text += base::cat(" at ", local_time_text(*op.last_change));
+    text += base::cat(" at ", cli::local_time_text(*op.last_change));
   }
   const std::int64_t took = milliseconds(op.exec_time);
   if (took > 0) text += base::cat(" after ", seconds_text(took));
@@ -90,7 +91,7 @@ std::string failure_record(const Status& status, const FailedOperation& failure)
                 "): call=", op.call_id.value_or(0), ", status='", status_text(failure), "'");
   if (!op.exit_reason.empty()) text += base::cat(", exitreason='", op.exit_reason, "'");
   if (op.last_change && *op.last_change > 0) {
-    text += base::cat(", last-rc-change='", local_time_text(*op.last_change), "'");
+    text += base::cat(", last-rc-change='", cli::local_time_text(*op.last_change), "'");
     if (!op.queue_time.empty()) text += base::cat(", queued=", milliseconds(op.queue_time), "ms");
     if (!op.exec_time.empty()) text += base::cat(", exec=", milliseconds(op.exec_time), "ms");
   }
@@ -161,7 +162,7 @@ void add_failures_xml(const Status& status, const ListOptions& options, cli::Ele
     element.set("call", std::to_string(op.call_id.value_or(0)));
     element.set("status", status_text(*failure));
     if (op.last_change && *op.last_change > 0) {
-      element.set("last-rc-change", sortable_time_text(*op.last_change));
+      element.set("last-rc-change", cli::sortable_time_text(*op.last_change));
       if (!op.queue_time.empty()) {
         element.set("queued", std::to_string(milliseconds(op.queue_time)));
       }

@@ -5,9 +5,9 @@
 #include <limits>
 
 #include "lib/base/strings.h"
+#include "lib/cli/local_time.h"
 #include "lib/model/execution.h"
 #include "policy/render/node_text.h"
-#include "policy/render/times.h"
 #include "policy/render/words.h"
 #include "policy/status/fail_counts.h"
 #include "policy/status/queries.h"
@@ -101,7 +101,7 @@ std::string entry_text(const Status& status, const Entry& entry, bool operations
     text += base::cat(" fail-count=", std::to_string(entry.failures.count.value()));
   }
   if (entry.failures.last_failure > 0) {
-    text += base::cat(" last-failure='", local_time_text(entry.failures.last_failure), "'");
+    text += base::cat(" last-failure='", cli::local_time_text(entry.failures.last_failure), "'");
   }
   return text;
 }
@@ -111,7 +111,7 @@ std::string operation_text(const HistoryOperation& op, bool timing) {
   if (op.interval_ms != 0) details += base::cat(" interval=\"", op.interval_ms, "ms\"");
   if (timing) {
     if (op.last_change && *op.last_change > 0) {
-      details += base::cat(" last-rc-change=\"", local_time_text(*op.last_change), "\"");
+      details += base::cat(" last-rc-change=\"", cli::local_time_text(*op.last_change), "\"");
     }
     if (!op.exec_time.empty()) details += base::cat(" exec-time=\"", op.exec_time, "ms\"");
     if (!op.queue_time.empty()) details += base::cat(" queue-time=\"", op.queue_time, "ms\"");
@@ -132,7 +132,7 @@ void add_operation_xml(const HistoryOperation& op, cli::Element& parent) {
   element.set("rc_text", model::describe(model::ExitCode{rc}));
   if (op.interval_ms != 0) element.set("interval", base::cat(op.interval_ms, "ms"));
   if (op.last_change && *op.last_change > 0) {
-    element.set("last-rc-change", local_time_text(*op.last_change));
+    element.set("last-rc-change", cli::local_time_text(*op.last_change));
   }
   if (!op.exec_time.empty()) element.set("exec-time", base::cat(op.exec_time, "ms"));
   if (!op.queue_time.empty()) element.set("queue-time", base::cat(op.queue_time, "ms"));
@@ -184,7 +184,7 @@ void add_node_history_xml(const Status& status, const ListOptions& options, Hist
         child.set("fail-count", std::to_string(entry.failures.count.value()));
       }
       if (entry.failures.last_failure > 0) {
-        child.set("last-failure", local_time_text(entry.failures.last_failure));
+        child.set("last-failure", cli::local_time_text(entry.failures.last_failure));
       }
       if (!operations) continue;
       for (const HistoryOperation* op : entry.operations) add_operation_xml(*op, child);

@@ -1,45 +1,10 @@
 #include "policy/render/times.h"
 
 #include <array>
-#include <ctime>
 
 #include "lib/base/strings.h"
 
 namespace systole::policy::render {
-namespace {
-
-std::string formatted(const std::tm& parts, const char* format) {
-  std::array<char, 64> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), format, &parts)};
-}
-
-std::tm local_parts(std::int64_t seconds) {
-  const std::time_t time = seconds;
-  std::tm parts{};
-  localtime_r(&time, &parts);
-  return parts;
-}
-
-}  // namespace
-
-std::string local_time_text(std::int64_t seconds) {
-  return formatted(local_parts(seconds), "%a %b %e %H:%M:%S %Y");
-}
-
-std::string sortable_time_text(std::int64_t seconds) {
-  const std::tm parts = local_parts(seconds);
-  if (parts.tm_gmtoff == 0) return formatted(parts, "%Y-%m-%d %H:%M:%SZ");
-  std::string offset = formatted(parts, "%z");
-  offset.insert(3, ":");
-  return base::cat(formatted(parts, "%Y-%m-%d %H:%M:%S "), offset);
-}
-
-std::string utc_time_text(std::int64_t seconds) {
-  const std::time_t time = seconds;
-  std::tm parts{};
-  gmtime_r(&time, &parts);
-  return formatted(parts, "%Y-%m-%d %H:%M:%SZ");
-}
 
 std::string seconds_text(std::int64_t milliseconds) {
   struct Unit {

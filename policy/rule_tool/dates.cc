@@ -5,8 +5,8 @@
 #include "lib/base/iso8601.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/cli/local_time.h"
 #include "policy/rule_tool/duration_text.h"
-#include "policy/rule_tool/local_time.h"
 
 namespace systole::policy::rule_tool {
 namespace {
@@ -93,7 +93,7 @@ struct Request {
 };
 
 ExitCode read_request(const cli::CommandLine& line, Request& request, cli::Output& output) {
-  request.now = local_now();
+  request.now = cli::local_now();
   if (line.has(kNow)) {
     request.date = request.now;
   } else if (const auto text = line.value(kDate)) {

@@ -2,8 +2,8 @@
 
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
+#include "lib/cli/local_time.h"
 #include "policy/input/source.h"
-#include "policy/rule_tool/local_time.h"
 #include "policy/rule_tool/rule_check.h"
 
 namespace systole::policy::rule_tool {
@@ -87,7 +87,7 @@ const cli::Program kRuleProgram = {
 ExitCode run_rule(const cli::CommandLine& line, cli::Output& output) {
   if (!line.has(kCheck)) return fail(output, ExitCode::kUsage, "No mode operation given");
   if (!line.has(kRule)) return fail(output, ExitCode::kUsage, "--check requires use of --rule=");
-  base::Timestamp now = local_now();
+  base::Timestamp now = cli::local_now();
   if (const auto date = line.value(kAtDate)) {
     const auto time = base::parse_timestamp(*date, now);
     if (!time) {

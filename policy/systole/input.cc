@@ -1,6 +1,5 @@
 #include "policy/systole/input.h"
 
-#include <ctime>
 #include <fstream>
 #include <iostream>
 #include <iterator>
@@ -8,6 +7,7 @@
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
+#include "lib/cli/local_time.h"
 #include "lib/client/cib_client.h"
 #include "lib/xml/document.h"
 
@@ -55,12 +55,10 @@ const std::array<cli::Option, 4> kInputOptions = {
 
 base::Result<std::unique_ptr<model::Snapshot>> read_input(const cli::CommandLine& line,
                                                           std::string_view program) {
-  const std::time_t now = std::time(nullptr);
-  std::tm local{};
-  localtime_r(&now, &local);
+  const base::Timestamp now = cli::local_now();
   cib_model::ReadOptions options;
-  options.now = now;
-  options.utc_offset = static_cast<std::int32_t>(local.tm_gmtoff);
+  options.now = now.seconds;
+  options.utc_offset = now.utc_offset;
   options.from_file = line.has(kInputFile) || line.has(kInputPipe);
   if (const auto date = line.value(kInputDate)) {
     const auto time = base::parse_timestamp(*date, {options.now, options.utc_offset});

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
-#include <ctime>
 #include <filesystem>
 
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
+#include "lib/cli/local_time.h"
 #include "policy/plan.h"
 
 namespace systole::policy::tool {
@@ -36,7 +36,9 @@ double seconds_for(const std::filesystem::path& file, const Settings& settings) 
   for (int i = 0; i < settings.repeat; ++i) {
     const auto configuration = input::read(input::File{file.string()}, "crm_simulate");
     if (!configuration) continue;
-    cib_model::ReadOptions options{.now = std::time(nullptr), .from_file = true};
+    const base::Timestamp now = cli::local_now();
+    cib_model::ReadOptions options{
+        .now = now.seconds, .utc_offset = now.utc_offset, .from_file = true};
     if (settings.time) {
       options.now = settings.time->seconds;
       options.utc_offset = settings.time->utc_offset;

@@ -1,10 +1,10 @@
 #include "policy/tool/settings.h"
 
 #include <array>
-#include <ctime>
 #include <variant>
 
 #include "lib/base/strings.h"
+#include "lib/cli/local_time.h"
 #include "policy/tool/options.h"
 
 namespace systole::policy::tool {
@@ -80,11 +80,8 @@ void assign(const std::array<Row<Owner>, N>& table, const cli::GivenOption& give
 
 base::Result<void> read_time(Settings& settings) {
   if (!settings.date) return {};
-  const std::time_t now = std::time(nullptr);
-  std::tm local{};
-  localtime_r(&now, &local);
-  const auto time =
-      base::parse_timestamp(*settings.date, {now, static_cast<std::int32_t>(local.tm_gmtoff)});
+  const base::Timestamp now = cli::local_now();
+  const auto time = base::parse_timestamp(*settings.date, now);
   if (!time) return {base::Errc::kUsage, base::cat("Invalid date: ", time.error().message)};
   settings.time = *time;
   return {};

@@ -1,6 +1,5 @@
 #include "policy/tool/simulate.h"
 
-#include <ctime>
 #include <memory>
 
 #include "lib/base/strings.h"
@@ -10,6 +9,7 @@
 #include "lib/cib_model/histories.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/cli/heap.h"
+#include "lib/cli/local_time.h"
 #include "policy/input/schema_check.h"
 #include "policy/input/stream.h"
 #include "policy/plan.h"
@@ -95,11 +95,9 @@ class Simulation {
 
   base::Result<void> read() {
     cib_model::ReadOptions options;
-    const std::time_t now = std::time(nullptr);
-    std::tm local{};
-    localtime_r(&now, &local);
-    options.now = now;
-    options.utc_offset = static_cast<std::int32_t>(local.tm_gmtoff);
+    const base::Timestamp now = cli::local_now();
+    options.now = now.seconds;
+    options.utc_offset = now.utc_offset;
     options.from_file = !settings_.is_live();
     options.histories = histories_.get();
     if (settings_.time) {

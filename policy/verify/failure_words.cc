@@ -1,7 +1,7 @@
 #include "policy/verify/failure_words.h"
 
+#include "lib/cli/local_time.h"
 #include "lib/model/execution.h"
-#include "policy/render/times.h"
 
 namespace systole::policy::verify {
 namespace {
@@ -27,7 +27,7 @@ bool is_missing(const remark::FailureRecorded& failure) {
 /// "Nov 22 04:25:54 2026": the day of the week is left out here.
 std::string time_of(const model::HistoryOperation& operation) {
   if (!operation.last_change || *operation.last_change <= 0) return "unknown time";
-  return render::local_time_text(*operation.last_change).substr(std::string_view("Sun ").size());
+  return cli::local_time_text(*operation.last_change).substr(std::string_view("Sun ").size());
 }
 
 /// The names and words that the sentences are made of.

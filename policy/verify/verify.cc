@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <ctime>
 
 #include "lib/base/strings.h"
 #include "lib/cib/upgrade/upgrade.h"
 #include "lib/cib/version.h"
 #include "lib/cib_model/snapshot_reader.h"
+#include "lib/cli/local_time.h"
 #include "policy/input/schema_check.h"
 #include "policy/input/stream.h"
 #include "policy/plan.h"
@@ -105,8 +105,9 @@ Verdict check_meaning(xml::Document& document, int verbosity) {
       return Verdict::kErrors;
     }
   }
-  const base::Result<model::Snapshot> snapshot =
-      cib_model::read_snapshot(document.root(), {.now = std::time(nullptr), .from_file = true});
+  const base::Timestamp now = cli::local_now();
+  const base::Result<model::Snapshot> snapshot = cib_model::read_snapshot(
+      document.root(), {.now = now.seconds, .utc_offset = now.utc_offset, .from_file = true});
   if (!snapshot) {
     complain(base::cat("(read_snapshot) \terror: ", snapshot.error().message));
     return Verdict::kErrors;

@@ -26,7 +26,7 @@ LAYERS = {
     "lib/cib_model": ["lib/base", "lib/model", "lib/xml", "lib/cib"],
     "lib/ocf": ["lib/base", "lib/model", "lib/xml", "lib/process"],
     "lib/history": ["lib/base"],
-    "lib/cli": ["lib/base", "lib/xml", "lib/model", "lib/cib_model", "policy"],
+    "lib/cli": ["lib/base", "lib/xml", "lib/model", "lib/cib_model", "lib/client", "policy"],
     "lib/remote": ["lib/base", "lib/daemon", "lib/ipc", "lib/process"],
     "lib/client": ["lib/base", "lib/model", "lib/xml", "lib/ipc", "lib/cib", "lib/daemon", "lib/ocf", "lib/remote"],
     "policy": ["lib/base", "lib/model"],

@@ -1,13 +1,13 @@
 #include "crmd/tools/crm_resource/context.h"
 
 #include <algorithm>
-#include <ctime>
 
 #include "crmd/tools/crm_resource/options.h"
 #include "crmd/tools/failure_text.h"
 #include "crmd/tools/schema_notice.h"
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
+#include "lib/cli/local_time.h"
 #include "policy/status/queries.h"
 
 namespace systole::crmd::crm_resource {
@@ -16,13 +16,9 @@ using base::Errc;
 using base::Result;
 
 Result<ClusterView> read_view(xml::Document document, bool is_live) {
-  const std::time_t now = std::time(nullptr);
-  std::tm local{};
-  ::localtime_r(&now, &local);
+  const base::Timestamp now = cli::local_now();
   Result<model::Snapshot> snapshot = cib_model::read_snapshot(
-      document.root(), {.now = now,
-                        .utc_offset = static_cast<std::int32_t>(local.tm_gmtoff),
-                        .from_file = !is_live});
+      document.root(), {.now = now.seconds, .utc_offset = now.utc_offset, .from_file = !is_live});
   if (!snapshot) return snapshot.error();
   auto kept = std::make_unique<model::Snapshot>(std::move(*snapshot));
   policy::Status status = policy::read_status(*kept);

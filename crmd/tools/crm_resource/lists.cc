@@ -1,11 +1,11 @@
 #include <algorithm>
-#include <ctime>
 #include <optional>
 #include <unordered_map>
 
 #include "crmd/tools/crm_resource/commands.h"
 #include "crmd/tools/crm_resource/options.h"
 #include "lib/base/strings.h"
+#include "lib/cli/local_time.h"
 #include "lib/model/execution.h"
 #include "policy/render/resource_line.h"
 #include "policy/render/resource_text.h"
@@ -103,15 +103,6 @@ std::vector<ListedOperation> operations_of(const Context& context, bool active_o
   return all;
 }
 
-std::string time_text(std::int64_t seconds) {
-  const std::time_t time = seconds;
-  std::tm local{};
-  ::localtime_r(&time, &local);
-  char text[64];
-  const std::size_t length = std::strftime(text, sizeof text, "%a %b %e %H:%M:%S %Y", &local);
-  return {text, length};
-}
-
 std::string status_text(const model::HistoryOperation& operation) {
   const auto status = model::execution_status(operation.status.value_or(-2));
   return status ? std::string(model::describe(*status)) : "UNKNOWN";
@@ -132,7 +123,7 @@ void print_operation(const Context& context, const ListedOperation& listed) {
                     " (node=", listed.state->name, ", call=", number_text(operation.call_id),
                     ", rc=", number_text(operation.rc));
   if (operation.last_change) {
-    text += base::cat(", last-rc-change='", time_text(*operation.last_change), "'");
+    text += base::cat(", last-rc-change='", cli::local_time_text(*operation.last_change), "'");
   }
   if (!operation.exec_time.empty()) text += base::cat(", exec=", operation.exec_time, "ms");
   context.out.line(base::cat(text, "): ", status_text(operation)));
@@ -156,7 +147,8 @@ void add_operation(const policy::Status& status, const ListedOperation& listed,
   element.set("rc", number_text(operation.rc)).set("status", status_text(operation));
   element.set("rsc", subject_of(status, listed));
   element.set("agent", base::cat(agent.standard, ":", agent.provider, ":", agent.type));
-  if (operation.last_change) element.set("last-rc-change", time_text(*operation.last_change));
+  if (operation.last_change)
+    element.set("last-rc-change", cli::local_time_text(*operation.last_change));
   if (!operation.exec_time.empty()) element.set("exec-time", operation.exec_time);
 }
 

@@ -9,6 +9,7 @@
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 #include "lib/cib/sections.h"
+#include "lib/cli/local_time.h"
 #include "policy/status/queries.h"
 
 namespace systole::crmd::crm_resource {
@@ -66,7 +67,7 @@ Result<std::string> end_of_lifetime(Context& context) {
         "durations");
     return {Errc::kUsage, ""};
   }
-  return base::format_utc(base::add({.seconds = std::time(nullptr)}, *period).seconds);
+  return base::format_timestamp(base::add(cli::local_now(), *period));
 }
 
 void tell_end(Context& context, const std::string& end) {
@@ -227,7 +228,7 @@ bool has_expired(xml::Element constraint, std::int64_t now) {
   const xml::Element date = rule ? rule.first_child("date_expression") : xml::Element();
   if (!date || date.attribute_or("operation", "") != "lt") return false;
   const Result<base::Timestamp> end =
-      base::parse_timestamp(date.attribute_or("end", ""), {.seconds = now});
+      base::parse_timestamp(date.attribute_or("end", ""), cli::local_time(now));
   return end && end->seconds < now;
 }
 

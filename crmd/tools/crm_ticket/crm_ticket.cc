@@ -11,6 +11,7 @@
 #include "crmd/tools/schema_notice.h"
 #include "crmd/tools/xml_input.h"
 #include "lib/base/strings.h"
+#include "lib/cli/local_time.h"
 #include "lib/model/scalars.h"
 #include "lib/xml/document.h"
 #include "lib/xml/name.h"
@@ -24,23 +25,12 @@ using base::Result;
 using cli::ExitCode;
 using cli::Output;
 
-/// Seconds of the epoch as the C library's ctime() writes them, in local time; the number itself
-/// when it is beyond every calendar.
-std::string format_time(std::int64_t seconds) {
-  const std::time_t time = seconds;
-  std::tm parts{};
-  std::array<char, 64> text{};
-  if (::localtime_r(&time, &parts) == nullptr) return std::to_string(seconds);
-  const std::size_t length =
-      std::strftime(text.data(), text.size(), "%a %b %e %H:%M:%S %Y", &parts);
-  return {text.data(), length};
-}
-
 /// "name=value", times readable.
 std::string describe_attribute(const std::string& name, const std::string& value) {
   const bool is_time = name == "last-granted" || name == "expires";
   if (!is_time) return base::cat(name, "=", value);
-  return base::cat(name, "='", format_time(model::leading_integer(value).value_or(0)), "'");
+  return base::cat(name, "='", cli::local_time_text(model::leading_integer(value).value_or(0)),
+                   "'");
 }
 
 std::string describe_ticket(const Ticket& ticket, bool with_details) {
@@ -53,7 +43,7 @@ std::string describe_ticket(const Ticket& ticket, bool with_details) {
     }
     if (!attributes.empty()) out += base::cat(" (", base::join(attributes, ", "), ")");
   } else if (ticket.last_granted.value_or(-1) > -1) {
-    out += base::cat(" last-granted='", format_time(*ticket.last_granted), "'");
+    out += base::cat(" last-granted='", cli::local_time_text(*ticket.last_granted), "'");
   }
   return out;
 }

@@ -9,6 +9,7 @@
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 #include "lib/cli/help.h"
+#include "lib/cli/local_time.h"
 #include "lib/client/cib_client.h"
 #include "lib/client/controller_client.h"
 #include "lib/client/supervisor_client.h"
@@ -185,7 +186,7 @@ ExitCode show_supervisor(const Settings& settings, Output& output) {
                : no_connection(kSupervisorDaemon, health.error(), output);
   }
   const std::string updated =
-      health->last_updated > 0 ? base::format_utc(health->last_updated) : "";
+      health->last_updated > 0 ? cli::sortable_time_text(health->last_updated) : "";
   if (output.is_structured()) {
     cli::Element& element = output.root().add("pacemakerd");
     element.set("sys_from", health->sender).set("state", health->state);

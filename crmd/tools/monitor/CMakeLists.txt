@@ -17,7 +17,8 @@ systole_library(crmd_monitor
     summary.cc
     terminal.cc
     tickets.cc
-  DEPS crmd_schema_notice crmd_tickets policy_render policy_core lib_cib_model lib_client lib_process lib_cli lib_xml
+  DEPS crmd_schema_notice crmd_tickets policy_render policy_core lib_cib_model lib_client lib_process lib_cli
+    lib_cli_fence_history lib_xml
 )
 
 systole_executable(crm_mon OUTPUT crm_mon SOURCES main.cc DEPS crmd_monitor INSTALL sbin)

@@ -312,9 +312,7 @@ void show_fence_history(View& view, int level) {
     view.sections.set(Section::kFencingPending);
   }
   if (level >= 2) view.sections.set(Section::kFencingSucceeded);
-  view.fence_detail = level == kMostFenceHistory ? FenceDetail::kFull
-                      : level == 2               ? FenceDetail::kLatest
-                                                 : FenceDetail::kFailures;
+  view.fence_detail = level == kMostFenceHistory ? FenceDetail::kFull : FenceDetail::kLatest;
 }
 
 base::Result<Settings> read_settings(const cli::CommandLine& command_line,

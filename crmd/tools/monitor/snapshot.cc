@@ -1,7 +1,5 @@
 #include "crmd/tools/monitor/snapshot.h"
 
-#include <ctime>
-
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "policy/placement/tickets.h"
@@ -10,12 +8,9 @@ namespace systole::crmd::monitor {
 
 base::Result<Snapshot> take_snapshot(const xml::Document& cib, const Settings& settings,
                                      std::int64_t now) {
-  const std::time_t time = now;
-  std::tm local{};
-  ::localtime_r(&time, &local);
   base::Result<model::Snapshot> read = cib_model::read_snapshot(
       cib.root(),
-      {.now = now, .utc_offset = static_cast<std::int32_t>(local.tm_gmtoff), .explicit_now = true});
+      {.now = now, .utc_offset = cli::local_time(now).utc_offset, .explicit_now = true});
   if (!read) return read.error();
   Snapshot snapshot;
   snapshot.model = std::make_unique<model::Snapshot>(*std::move(read));

@@ -199,7 +199,8 @@ std::string supervisor_text(const client::SupervisorHealth& supervisor) {
 void print_supervisor(const View& view, cli::Output& output) {
   if (!view.supervisor) return;
   output.line(base::cat("Status of pacemakerd: '", supervisor_text(*view.supervisor),
-                        "' (last updated ", utc_time_text(view.supervisor->last_updated), ")"));
+                        "' (last updated ", sortable_time_text(view.supervisor->last_updated),
+                        ")"));
 }
 
 void print_summary(const View& view, Page& page) {
@@ -243,7 +244,7 @@ void add_summary_xml(const View& view, cli::Element& root) {
     root.add("pacemakerd")
         .set("sys_from", view.supervisor->sender)
         .set("state", view.supervisor->state)
-        .set("last_updated", utc_time_text(view.supervisor->last_updated));
+        .set("last_updated", sortable_time_text(view.supervisor->last_updated));
   }
   const policy::Status& status = *view.status;
   const Facts facts = facts_of(view);

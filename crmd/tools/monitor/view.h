@@ -7,6 +7,7 @@
 
 #include "crmd/tools/monitor/sections.h"
 #include "lib/base/result.h"
+#include "lib/cli/local_time.h"
 #include "lib/client/fencer_message.h"
 #include "lib/client/supervisor_client.h"
 #include "lib/xml/element.h"
@@ -17,7 +18,7 @@
 
 namespace systole::crmd::monitor {
 
-enum class FenceDetail { kFailures, kLatest, kFull };
+enum class FenceDetail { kLatest, kFull };
 
 /// Everything that a status page is made from.
 struct View {
@@ -33,15 +34,14 @@ struct View {
   Sections sections;
   policy::render::ListOptions list;
   std::string bans_prefix;
-  FenceDetail fence_detail = FenceDetail::kFailures;
+  FenceDetail fence_detail = FenceDetail::kLatest;
   bool by_node = false;
   bool timing = false;
   bool headers = true;
 };
 
-using policy::render::local_time_text;
+using cli::local_time_text;
+using cli::sortable_time_text;
 using policy::render::seconds_text;
-using policy::render::sortable_time_text;
-using policy::render::utc_time_text;
 
 }  // namespace systole::crmd::monitor

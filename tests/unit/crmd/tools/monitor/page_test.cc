@@ -238,12 +238,11 @@ TEST_F(StatusPage, BansIncludeThoseOfRulesThatHold) {
 TEST_F(StatusPage, FencingNamesItsPartsInDetail) {
   fencing_ = {fencing_of("x", 4), fencing_of("y", 2)};
   settings_.view.sections.set(Section::kFencingFailed);
-  settings_.view.sections.set(Section::kFencingSucceeded);
   EXPECT_THAT(text(), HasSubstr("  * reboot of x by beta for tool.7@alpha last failed at 2026-"));
   settings_.view.list.detail = true;
   EXPECT_THAT(text(), HasSubstr("  * reboot of x failed: delegate=beta, client=tool.7, "
                                 "origin=alpha, last-failed='2026-"));
-  settings_.view.fence_detail = FenceDetail::kFull;
+  settings_.view.sections.set(Section::kFencingSucceeded);
   EXPECT_THAT(text(), HasSubstr("  * reboot of y successful: delegate=beta, client=tool.7, "
                                 "origin=alpha, completed='2026-"));
 }
