@@ -128,6 +128,8 @@ void on_timer(ControllerState& state, const TimerId& timer) {
 struct Handler {
   ControllerState& state;
 
+  void respell(std::string& node) const { node = known_spelling(state, node); }
+
   void operator()(const event::Started& e) const { on_started(state, e); }
   void operator()(const event::NodesConfigured& e) const {
     state.boot.nodes = e.nodes;
@@ -139,18 +141,34 @@ struct Handler {
   void operator()(const event::QuorumChanged& e) const { on_quorum_changed(state, e); }
   void operator()(const event::Delivered& e) const { on_delivered(state, e); }
   void operator()(const event::CibCall& e) const { on_cib_call(state, e); }
-  void operator()(const event::AttributeCall& e) const { on_attribute_call(state, e); }
-  void operator()(const event::AttributeQueryCall& e) const { on_attribute_query(state, e); }
-  void operator()(const event::ResourceCall& e) const { on_resource_call(state, e); }
-  void operator()(const event::PingCall& e) const { on_ping_call(state, e); }
-  void operator()(const event::RemoveNodeCall& e) const { on_remove_node_call(state, e); }
+  void operator()(event::AttributeCall e) const {
+    respell(e.request.node);
+    on_attribute_call(state, e);
+  }
+  void operator()(event::AttributeQueryCall e) const {
+    respell(e.query.node);
+    on_attribute_query(state, e);
+  }
+  void operator()(event::ResourceCall e) const {
+    respell(e.request.node);
+    on_resource_call(state, e);
+  }
+  void operator()(event::PingCall e) const {
+    respell(e.node);
+    on_ping_call(state, e);
+  }
+  void operator()(event::RemoveNodeCall e) const {
+    respell(e.name);
+    on_remove_node_call(state, e);
+  }
   void operator()(const event::ShutdownRequested& e) const { on_shutdown_request(state, e); }
   void operator()(const event::TimerFired& e) const { on_timer(state, e.timer); }
   void operator()(const event::ExecutorConnected& e) const { on_executor_connected(state, e); }
   void operator()(const event::ExecutorLost& e) const { on_executor_lost(state, e); }
   void operator()(const event::OperationFinished& e) const { on_operation_finished(state, e); }
   void operator()(const event::FenceFinished& e) const { on_fence_finished(state, e); }
-  void operator()(const event::FenceObserved& e) const {
+  void operator()(event::FenceObserved e) const {
+    respell(e.target);
     alert_of_fencing(state, e);
     on_fence_observed(state, e);
   }

@@ -3,6 +3,8 @@
 #include <string>
 
 #include "crmd/core/membership.h"
+#include "crmd/core/remote_nodes.h"
+#include "lib/base/strings.h"
 
 namespace systole::crmd {
 namespace {
@@ -31,6 +33,17 @@ std::string own_name(const ControllerState& state) {
     if (node.number == state.self()) return node.name;
   }
   return std::to_string(state.self().value());
+}
+
+std::string known_spelling(const ControllerState& state, const std::string& name) {
+  if (name.empty() || node_number(state, name)) return name;
+  for (const auto& [node, known] : state.replica.names) {
+    if (base::equal_ignoring_case(known, name)) return known;
+  }
+  for (const std::string& known : remote_nodes(state)) {
+    if (base::equal_ignoring_case(known, name)) return known;
+  }
+  return name;
 }
 
 void take_own_names(ControllerState& state) {

@@ -11,6 +11,10 @@ namespace systole::crmd {
 /// What this node is called by its own configuration; nobody knows better.
 std::string own_name(const ControllerState& state);
 
+/// The name by which the cluster knows the node that a client means: host names are the same in any
+/// case. That of a stranger stays as it is.
+std::string known_spelling(const ControllerState& state, const std::string& name);
+
 /// A round is over: its members are called what they call themselves.
 void take_own_names(ControllerState& state);
 

@@ -7,7 +7,7 @@ namespace systole::fencing {
 std::vector<HistoryEntry> visible_history(const State& state, const std::string& target) {
   std::vector<HistoryEntry> entries;
   const auto wanted = [&target](const HistoryEntry& entry) {
-    return target.empty() || entry.target == target;
+    return target.empty() || base::equal_ignoring_case(entry.target, target);
   };
   for (const HistoryEntry& entry : state.history.entries()) {
     if (wanted(entry)) entries.push_back(entry);
@@ -31,9 +31,16 @@ NodeNumber node_number(const State& state, const std::string& name) {
   for (const auto& [number, known] : state.names) {
     if (base::equal_ignoring_case(known, name)) return number;
   }
-  const auto& ids = state.configuration.node_ids;
-  const auto found = ids.find(name);
-  return found == ids.end() ? NodeNumber() : NodeNumber(found->second);
+  for (const auto& [known, id] : state.configuration.node_ids) {
+    if (base::equal_ignoring_case(known, name)) return NodeNumber(id);
+  }
+  return {};
+}
+
+std::string known_spelling(const State& state, const std::string& name) {
+  const std::optional<std::string> known = node_name(state, node_number(state, name));
+  // The configuration may have another name for the number of a member.
+  return known && base::equal_ignoring_case(*known, name) ? *known : name;
 }
 
 }  // namespace systole::fencing

@@ -126,6 +126,10 @@ std::optional<std::string> node_name(const State& state, NodeNumber number);
 /// The other way round; zero when it is unknown.
 NodeNumber node_number(const State& state, const std::string& name);
 
+/// The name by which the cluster knows the node that a client means: host names are the same in any
+/// case. That of a stranger stays as it is.
+std::string known_spelling(const State& state, const std::string& name);
+
 /// What the handlers of one event share.
 struct Context {
   State& state;

@@ -16,10 +16,11 @@ namespace {
 
 using base::cat;
 
-HistoryEntry new_entry(const Context& context, std::string id, std::string target, Action action) {
+HistoryEntry new_entry(const Context& context, std::string id, const std::string& target,
+                       Action action) {
   HistoryEntry entry;
   entry.id = std::move(id);
-  entry.target = std::move(target);
+  entry.target = known_spelling(context.state, target);
   entry.action = action;
   entry.origin = context.state.self.name;
   entry.date = context.input.wall;
@@ -57,7 +58,8 @@ struct Dispatcher {
   }
 
   void operator()(const CleanupRequested& event) {
-    context.emit(Multicast{CleanupMessage{.target = event.target, .token = event.token}});
+    context.emit(Multicast{CleanupMessage{.target = known_spelling(context.state, event.target),
+                                          .token = event.token}});
   }
 
   void operator()(const ExecRequested& event) {

@@ -6,6 +6,7 @@
 #include "lib/base/strings.h"
 #include "policy/placement/placer.h"
 #include "policy/placement/references.h"
+#include "policy/status/node_named.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -111,10 +112,10 @@ void Placer::add_location(const model::LocationConstraint& config, RscId rsc, Te
   if (config.rule) {
     evaluate_location_rule(config, score, submatches, location);
   } else {
-    const auto node = status_.node_by_name.find(config.node);
-    if (node == status_.node_by_name.end() || config.node.empty()) return;
+    const std::optional<NodeId> node = node_named(status_, config.node);
+    if (!node) return;
     const auto value = model::read_score(score, status_.options.health);
-    location.scores.emplace_back(node->second, value.value_or(base::Score()));
+    location.scores.emplace_back(*node, value.value_or(base::Score()));
   }
   locations_of_[rsc.value()].push_back(locations_.size());
   locations_.push_back(std::move(location));

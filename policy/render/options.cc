@@ -1,4 +1,5 @@
 #include "policy/render/options.h"
+#include "policy/status/node_named.h"
 
 #include <algorithm>
 #include <set>
@@ -39,6 +40,7 @@ void show_only_node(const Status& status, std::string_view name, ListOptions& op
   for (std::size_t i = 0; i < status.nodes.size(); ++i) {
     options.nodes[i] = is_named(name, tag, status.nodes[i].name);
   }
+  if (const auto named = node_named(status, name)) options.nodes[named->value()] = true;
 }
 
 void show_only_resource(const Status& status, std::string_view id, ListOptions& options) {

@@ -5,6 +5,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/explain/explanation.h"
+#include "policy/status/node_named.h"
 #include "policy/status/queries.h"
 #include "policy/systole/explain_text.h"
 #include "policy/systole/explain_tree.h"
@@ -83,8 +84,8 @@ base::Result<Question> read_question(const cli::CommandLine& line, const Status&
   }
   out.resource = *rsc;
   if (line.arguments.size() < 2) return out;
-  const auto node = status.node_by_name.find(line.arguments[1]);
-  if (node == status.node_by_name.end()) {
+  const auto node = node_named(status, line.arguments[1]);
+  if (!node) {
     std::string known;
     for (const NodeId id : status.node_order) {
       known += base::cat(known.empty() ? "" : ", ", status.node(id).name);
@@ -92,7 +93,7 @@ base::Result<Question> read_question(const cli::CommandLine& line, const Status&
     return {base::Errc::kNotFound,
             base::cat("there is no node '", line.arguments[1], "'; there are: ", known)};
   }
-  out.node = node->second;
+  out.node = node;
   return out;
 }
 

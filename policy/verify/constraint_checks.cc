@@ -4,6 +4,7 @@
 
 #include "lib/base/pattern.h"
 #include "lib/model/scalars.h"
+#include "policy/status/node_named.h"
 #include "policy/status/queries.h"
 #include "policy/verify/checks.h"
 
@@ -101,7 +102,7 @@ void check_location(const Subject& subject, xml::Element location) {
   if (const xml::Element lifetime = location.first_child("lifetime")) {
     for (const xml::Element rule : lifetime.children("rule")) check_rule(subject, rule, false);
   }
-  if (node && !subject.status.node_by_name.contains(*node)) {
+  if (node && !node_named(subject.status, *node)) {
     subject.problems.remark(Problem::Severity::kNotice, "Constraint '", id, "' names no node '",
                             *node, "'");
   }

@@ -8,6 +8,7 @@
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/cli/local_time.h"
+#include "policy/status/node_named.h"
 #include "policy/status/queries.h"
 
 namespace systole::crmd::crm_resource {
@@ -49,21 +50,14 @@ Result<void> Context::reload() {
   if (!view) return view.error();
   view_ = std::move(*view);
   if (naming_) resources_ = resources_named(status(), id_, *naming_);
-  if (node_) {
-    const auto found = status().node_by_name.find(line.value(kNode).value_or(""));
-    node_ = found == status().node_by_name.end() ? std::nullopt
-                                                 : std::optional<policy::NodeId>(found->second);
-  }
+  if (node_) node_ = policy::node_named(status(), line.value(kNode).value_or(""));
   return {};
 }
 
 Result<void> Context::resolve(std::optional<Naming> naming) {
   if (const std::optional<std::string> name = line.value(kNode); name) {
-    const auto found = status().node_by_name.find(*name);
-    if (found == status().node_by_name.end()) {
-      return {Errc::kNotFound, base::cat("Node '", *name, "' not found")};
-    }
-    node_ = found->second;
+    node_ = policy::node_named(status(), *name);
+    if (!node_) return {Errc::kNotFound, base::cat("Node '", *name, "' not found")};
   }
   if (const std::optional<std::string> id = line.value(kResource); id) {
     id_ = *id;
@@ -78,7 +72,7 @@ Result<void> Context::resolve(std::optional<Naming> naming) {
 }
 
 std::string Context::node_name() const {
-  return line.value(kNode).value_or("");
+  return node_ ? std::string(status().node(*node_).name) : line.value(kNode).value_or("");
 }
 
 bool Context::quiet() const {

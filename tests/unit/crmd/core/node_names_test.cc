@@ -26,6 +26,15 @@ void set_attribute(Group& group, std::uint32_t asked, const std::string& node) {
   group.handle(asked, event::AttributeCall{request});
 }
 
+TEST(NodeNames, MayBeWrittenInAnyCase_ByClients) {
+  Group group(3);
+  group.form({1, 2, 3});
+  set_attribute(group, 1, "NODE2");
+  EXPECT_TRUE(xml::find(group.node_state(3, 2), "nvpair", "status-2-a1"));
+  group.handle(1, event::PingCall{CallToken(1), "Node3"});
+  EXPECT_EQ(group.effects<effect::ReplyPing>(1).size(), 1U);
+}
+
 TEST(NodeNames, AreWhatNodesCallThemselves_WhereTheConfigurationHasNone) {
   Group group(3);
   call_by_number(group, 3);
