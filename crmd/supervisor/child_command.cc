@@ -86,6 +86,8 @@ base::Result<process::Command> child_command(Child child, const ChildOptions& op
   if (variables["PCMK_logfacility"] != "none") {
     variables["HA_LOGFACILITY"] = variables["PCMK_logfacility"];
   }
+  // The shell functions of agents append their messages to this file.
+  if (variables["PCMK_logfile"] != "none") variables["HA_LOGFILE"] = variables["PCMK_logfile"];
   variables["PCMK_watchdog"] = options.watchdog ? "true" : "false";
   if (options.standby) variables["PCMK_node_start_state"] = "standby";
   if (ran_before) variables["PCMK_respawned"] = "true";

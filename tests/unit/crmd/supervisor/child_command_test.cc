@@ -47,7 +47,8 @@ TEST(ChildCommand, EnvironmentIsWhatDaemonsExpectOfTheirParent) {
   for (const char* expected :
        {"LC_ALL=C", "PCMK_mcp=true", "HA_mcp=true", "PCMK_cluster_type=corosync",
         "HA_quorum_type=corosync", "PCMK_watchdog=true", "PCMK_logfacility=local1",
-        "HA_LOGFACILITY=local1", "PCMK_logfile=/var/log/pacemaker/pacemaker.log"}) {
+        "HA_LOGFACILITY=local1", "HA_LOGFILE=/var/log/pacemaker/pacemaker.log",
+        "PCMK_logfile=/var/log/pacemaker/pacemaker.log"}) {
     EXPECT_THAT(first.environment, Contains(expected));
   }
   EXPECT_THAT(first.environment, Not(Contains(HasSubstr("PCMK_respawned"))));
