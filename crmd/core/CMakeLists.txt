@@ -31,6 +31,7 @@ systole_core_library(crmd_core
     operation.cc
     permission.cc
     remote_nodes.cc
+    running_parameters.cc
     shutdown.cc
     shutdown_locks.cc
     silence.cc

@@ -4,6 +4,7 @@
 #include "crmd/core/change.h"
 #include "crmd/core/coordination.h"
 #include "crmd/core/fences.h"
+#include "crmd/core/history_entry.h"
 #include "crmd/core/node_state.h"
 #include "crmd/core/remote_nodes.h"
 #include "crmd/core/transition_key.h"
@@ -37,6 +38,18 @@ std::optional<NodeNumber> target_of(const ControllerState& state, const GraphAct
   return node_number(state, executing_node(action));
 }
 
+/// When the configuration names another agent, what runs is still the old one's: only that can stop
+/// it.
+void keep_recorded_agent(const ControllerState& state, Operation& operation) {
+  const std::string_view task = operation.task;
+  if (task == "start" || task == "migrate_from" || task == "delete" || is_probe(operation)) return;
+  const xml::Element record = recorded_resource(state, operation.node_id, operation.resource);
+  if (!record || !is_of_another_agent(record, operation)) return;
+  operation.standard = record.attribute_or("class", "");
+  operation.provider = record.attribute_or("provider", "");
+  operation.type = record.attribute_or("type", "");
+}
+
 Operation operation_of(const ControllerState& state, const GraphAction& action) {
   Operation out;
   out.transition_key = transition_key(state, action);
@@ -61,6 +74,10 @@ Operation operation_of(const ControllerState& state, const GraphAction& action) 
   if (action.attributes) {
     for (const auto& [name, value] : action.attributes->odd) add(name, value);
   }
+  keep_recorded_agent(state, out);
+  const auto running = state.replica.running.find(out.node_id);
+  if (out.task == "stop" && running != state.replica.running.end())
+    stop_as_it_runs(running->second, out);
   return out;
 }
 

@@ -15,6 +15,7 @@
 #include "crmd/core/image.h"
 #include "crmd/core/membership.h"
 #include "crmd/core/node_names.h"
+#include "crmd/core/node_state.h"
 #include "crmd/core/silence.h"
 #include "lib/base/strings.h"
 #include "lib/xml/write.h"
@@ -114,6 +115,8 @@ OwnReport own_report(const ControllerState& state) {
   if (!state.live) return report;
   report.history = history_text(state, state.self());
   report.replaces_history = true;
+  const auto running = state.replica.running.find(node_id(state.self()));
+  if (running != state.replica.running.end()) report.running = running->second;
   for (const auto& [key, flight] : state.replica.in_flight) {
     if (flight.target == state.self()) report.operations.push_back(flight.operation);
   }

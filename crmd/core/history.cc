@@ -53,9 +53,9 @@ void record_result(ControllerState& state, const OperationResult& result, Cause 
   const xml::Document status = xml::Document::create("status");
   const xml::Element resources = append_resources(state, status.root(), result.operation);
   const std::optional<TransitionKey> key = parse_transition_key(result.operation.transition_key);
-  const bool unexpectedly_active =
-      result.operation.task == "monitor" && !is_recurring(result.operation) &&
-      (result.rc == 0 || result.rc == kPromotedRc) && key && key->target_rc != result.rc;
+  const bool unexpectedly_active = is_probe(result.operation) &&
+                                   (result.rc == 0 || result.rc == kPromotedRc) && key &&
+                                   key->target_rc != result.rc;
   const xml::Element resource = append_lrm_resource(resources, result.operation);
   append_result(resource, result, is_failure(result) || unexpectedly_active);
   record_lock(state, result, shutdown_lock, resource);
@@ -154,7 +154,10 @@ void on_execute(ControllerState& state, NodeNumber sender, const message::Execut
     // An instance that is too many may share its name with one that runs there, and stays.
     const xml::Element record = recorded_resource(state, operation.node_id, operation.resource);
     if (!record || !is_recorded_as_active(record)) {
-      forget_resource(state, operation.node_id, operation.resource, Cause::kExpected);
+      // What a new agent stands for has to be looked for before it is started.
+      const bool replaced = record && is_of_another_agent(record, operation);
+      forget_resource(state, operation.node_id, operation.resource,
+                      replaced ? Cause::kOutside : Cause::kExpected);
       if (message.target == state.self()) {
         to_executor(state, effect::ForgetResource{operation.resource, remote});
       }
@@ -163,6 +166,7 @@ void on_execute(ControllerState& state, NodeNumber sender, const message::Execut
     return;
   }
   state.replica.in_flight[operation.transition_key] = InFlight{message.target, operation};
+  note_order(state.replica.running[operation.node_id], operation);
   operation_started(state, operation);
   if (!is_notification(operation)) record_pending(state, operation, message.now);
   if (message.target != state.self()) return;
@@ -206,6 +210,8 @@ void on_result(ControllerState& state, NodeNumber sender, const message::Result&
   }
   const std::int64_t shutdown_lock = under_way ? flight->second.operation.shutdown_lock : 0;
   if (under_way) {
+    const Operation& order = flight->second.operation;
+    if (!message.never_ran) note_result(state.replica.running[order.node_id], order, result);
     state.replica.in_flight.erase(flight);
     state.last_operation_end = state.now.steady;
   }

@@ -176,6 +176,14 @@ bool is_recorded_as_active(xml::Element lrm_resource) {
   return rc == 0 || rc == kPromotedRc;
 }
 
+bool is_of_another_agent(xml::Element lrm_resource, const Operation& operation) {
+  const auto differs = [&](std::string_view name, std::string_view value) {
+    return lrm_resource.attribute_or(name, value) != value;
+  };
+  return differs("class", operation.standard) || differs("type", operation.type) ||
+         (!operation.provider.empty() && differs("provider", operation.provider));
+}
+
 bool was_overtaken(xml::Element lrm_resource, xml::Element entry) {
   constexpr std::int64_t kPending = -1;
   const std::int64_t call = call_of(entry);

@@ -32,4 +32,7 @@ std::string history_id(const Operation& operation);
 /// Whether the newest of its operations leaves the resource running.
 bool is_recorded_as_active(xml::Element lrm_resource);
 
+/// Whether the record names an agent, and not that of the operation.
+bool is_of_another_agent(xml::Element lrm_resource, const Operation& operation);
+
 }  // namespace systole::crmd

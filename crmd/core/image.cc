@@ -29,6 +29,7 @@ struct Image {
   std::map<std::string, std::string> remote_incarnations;
   std::uint64_t next_seniority = 1;
   std::map<std::string, InFlight> in_flight;
+  std::map<std::string, RunningParameters> running;
   bool continued = false;
   bool under_way = false;
 };
@@ -36,7 +37,7 @@ struct Image {
 template <typename Codec>
 void fields(Codec& codec, Image& v) {
   codec(v.document, v.stamp, v.attributes, v.names, v.peers, v.remote_incarnations,
-        v.next_seniority, v.in_flight, v.continued, v.under_way);
+        v.next_seniority, v.in_flight, v.running, v.continued, v.under_way);
 }
 
 Image image_of(const ControllerState& state) {
@@ -50,6 +51,7 @@ Image image_of(const ControllerState& state) {
   image.remote_incarnations = state.replica.remote_incarnations;
   image.next_seniority = state.replica.next_seniority;
   image.in_flight = state.replica.in_flight;
+  image.running = state.replica.running;
   image.continued = state.replica.continued;
   image.under_way = state.replica.under_way;
   return image;
@@ -86,6 +88,7 @@ base::Result<void> adopt_image(ControllerState& state, std::string_view bytes) {
   replica.remote_incarnations = std::move(image.remote_incarnations);
   replica.next_seniority = image.next_seniority;
   replica.in_flight = std::move(image.in_flight);
+  replica.running = std::move(image.running);
   replica.continued = image.continued;
   replica.under_way = image.under_way;
   return {};

@@ -30,6 +30,7 @@ void forget_operations(ControllerState& state, NodeNumber node) {
 
 void clear_history(ControllerState& state, NodeNumber node, Cause cause) {
   delete_path(state, node_state_path(node) + "/lrm", cause);
+  state.replica.running.erase(node_id(node));
 }
 
 void clear_attributes(ControllerState& state, NodeNumber node, Cause cause) {
@@ -210,6 +211,7 @@ void send_report(ControllerState& state) {
     report.history = state.report->history;
     report.replaces_history = state.report->replaces_history;
     report.operations = state.report->operations;
+    report.running = state.report->running;
   }
   state.multicast(report);
 }
@@ -229,6 +231,7 @@ void on_report(ControllerState& state, NodeNumber sender, const message::Report&
   }
   if (message.replaces_history) {
     replace_history(state, sender, message.history);
+    state.replica.running[node_id(sender)] = message.running;
     std::erase_if(state.replica.in_flight,
                   [&](const auto& entry) { return entry.second.target == sender; });
     for (const Operation& operation : message.operations) {

@@ -37,7 +37,7 @@ void fields(Codec& codec, ReplicaImage& v) {
 
 template <typename Codec>
 void fields(Codec& codec, Report& v) {
-  codec(v.incarnation, v.history, v.replaces_history, v.operations);
+  codec(v.incarnation, v.history, v.replaces_history, v.operations, v.running);
 }
 
 template <typename Codec>

@@ -13,6 +13,7 @@
 
 #include "crmd/core/operation.h"
 #include "crmd/core/requests.h"
+#include "crmd/core/running_parameters.h"
 #include "crmd/core/types.h"
 #include "lib/base/result.h"
 
@@ -83,6 +84,7 @@ struct Report {
   bool replaces_history = false;
   /// What its executor had not answered then, as far as that replica knew.
   std::vector<Operation> operations;
+  RunningParameters running{};  ///< of the resources in `history`
 };
 
 struct CibChange {

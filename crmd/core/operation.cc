@@ -9,6 +9,10 @@ bool is_recurring(const Operation& operation) {
   return operation.interval > Milliseconds::zero();
 }
 
+bool is_probe(const Operation& operation) {
+  return operation.task == "monitor" && !is_recurring(operation);
+}
+
 bool is_notification(const Operation& operation) {
   return operation.task == "notify";
 }
@@ -23,7 +27,7 @@ bool is_failure(const OperationResult& result) {
   const std::optional<TransitionKey> key = parse_transition_key(result.operation.transition_key);
   const int expected = key ? key->target_rc : 0;
   // A probe that finds the resource as it should not be is news and no failure.
-  if (result.operation.task == "monitor" && !is_recurring(result.operation)) {
+  if (is_probe(result.operation)) {
     return result.rc != expected && result.rc != 0 && result.rc != 7 && result.rc != 8;
   }
   return result.rc != expected;

@@ -59,6 +59,7 @@ struct Operation {
 };
 
 bool is_recurring(const Operation& operation);
+bool is_probe(const Operation& operation);
 
 /// Notifications tell a resource what happens around it: how it takes them says nothing of its
 /// state, is not recorded, and holds nothing up.

@@ -93,6 +93,7 @@ bool remote_node_fenced(ControllerState& state, const message::Fenced& message) 
   const bool expected = !connected || awaits_fencing(state, message);
   const Cause cause = expected ? Cause::kExpected : Cause::kOutside;
   delete_path(state, path + "/lrm", cause);
+  state.replica.running.erase(name);
   delete_path(state, path + "/transient_attributes", cause);
   state.replica.attributes.erase_node(name);
   write_node_state(state, name, "false", connected ? "1" : nullptr, cause);

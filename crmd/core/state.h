@@ -15,6 +15,7 @@
 #include "crmd/core/event.h"
 #include "crmd/core/message.h"
 #include "crmd/core/receipts.h"
+#include "crmd/core/running_parameters.h"
 #include "crmd/core/transition.h"
 #include "crmd/core/types.h"
 #include "lib/cib/document.h"
@@ -61,7 +62,8 @@ struct Replica {
   /// Of remote nodes, by name: what connected them last. A later connection may be to a later boot.
   std::map<std::string, std::string> remote_incarnations;
   std::uint64_t next_seniority = 1;
-  std::map<std::string, InFlight> in_flight;  ///< by transition key
+  std::map<std::string, InFlight> in_flight;         ///< by transition key
+  std::map<std::string, RunningParameters> running;  ///< by the id of the node
   /// It descends from that of the group that made its generation, through members that lived on:
   /// what it tells of members and their order is the cluster's. A generation is of one group, so
   /// two such replicas with one generation count seniority alike.
@@ -159,6 +161,7 @@ struct OwnReport {
   std::string history;
   bool replaces_history = false;
   std::vector<Operation> operations;
+  RunningParameters running;
   /// Results delivered since the takeover: not in `history`, which replaces what they changed.
   std::vector<message::Result> results;
 };

@@ -21,6 +21,7 @@ systole_test(crmd_core_test
     permission_test.cc
     receipts_test.cc
     remote_nodes_test.cc
+    running_parameters_test.cc
     shutdown_test.cc
     silence_test.cc
     transition_test.cc

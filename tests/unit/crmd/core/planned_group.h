@@ -63,8 +63,9 @@ class PlannedGroup : public testing::Test {
   }
 
   /// The executor of a node has done one of its orders, counted from 0.
-  void finish(std::uint32_t node, std::size_t order) {
+  void finish(std::uint32_t node, std::size_t order, int rc = 0) {
     event::OperationFinished finished;
+    finished.result.rc = rc;
     finished.receipt = ++receipt_;
     finished.result.operation = group_.effects<effect::Execute>(node).at(order).operation;
     group_.handle(node, finished);

@@ -453,6 +453,10 @@ TEST_F(RemoteNodes, ServiceWithTheNameOfAFormerConnection_IsTheExecutorsBusiness
   GraphAction monitor = on_connection("monitor", holder_);
   monitor.resource = std::make_shared<model::GraphResource>(
       model::GraphResource{kFar, "", "ocf", "pacemaker", "Dummy"});
+  GraphAction start = on_connection("start", holder_);
+  start.resource = monitor.resource;
+  plan({start});
+  finish(holder_, 0);
   monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
   plan({monitor});
   finish(holder_, 0);
