@@ -39,6 +39,14 @@ const std::string* find_ignoring_case(const std::map<std::string, std::string>& 
   return nullptr;
 }
 
+/// The parameter that names the target. "port" and "plug" are one thing to most agents, and the
+/// last that they read counts: beside one that is configured the other must not be given.
+std::string_view host_argument(const Device& device) {
+  if (const auto chosen = device.parameter("pcmk_host_argument"); !chosen.empty()) return chosen;
+  const bool only_plug = device.capabilities.plug && !device.capabilities.port;
+  return only_plug || !device.parameter("plug").empty() ? "plug" : "port";
+}
+
 }  // namespace
 
 std::map<std::string, std::string> parse_host_map(std::string_view text) {
@@ -167,7 +175,9 @@ std::optional<int> Device::action_limit() const {
 }
 
 Action Device::effective_action(Action action) const {
-  return action == Action::kReboot && !capabilities.reboot ? Action::kOff : action;
+  // The older way to keep a node off. Other values are not followed: "status" would fence nobody.
+  const bool stays_off = parameter("action") == "off" && parameter("pcmk_reboot_action").empty();
+  return action == Action::kReboot && (!capabilities.reboot || stays_off) ? Action::kOff : action;
 }
 
 std::map<std::string, std::string> Device::agent_input(Action action, const Target& target) const {
@@ -181,8 +191,7 @@ std::map<std::string, std::string> Device::agent_input(Action action, const Targ
   if (target.name.empty() || real == Action::kList || real == Action::kMonitor) return input;
   input["nodename"] = target.name;
   if (target.nodeid) input["nodeid"] = cat(*target.nodeid);
-  std::string_view argument = parameter("pcmk_host_argument");
-  if (argument.empty()) argument = capabilities.plug ? "plug" : "port";
+  const std::string_view argument = host_argument(*this);
   if (argument == "none" || agent == "fence_legacy") return input;
   const std::string_view fixed = parameter(argument);
   if (fixed.empty() || fixed == "dynamic") input[std::string(argument)] = port_of(target.name);

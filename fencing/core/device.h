@@ -87,7 +87,8 @@ struct Device {
   /// How many actions may run at once on this node (pcmk_action_limit); nothing = no limit.
   std::optional<int> action_limit() const;
 
-  /// The action that the agent is really asked for: an agent without reboot gets off.
+  /// The action that the agent is really asked for: off instead of reboot where it has none, or
+  /// where the parameter `action` says off.
   Action effective_action(Action action) const;
 
   /// What goes to the agent's standard input, name to value (fence-agents API).

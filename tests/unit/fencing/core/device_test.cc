@@ -75,6 +75,25 @@ TEST(AgentInput, NamesTheTargetAsTheAgentWantsIt) {
   EXPECT_EQ(made.agent_input(Action::kOff, {.name = "n1", .nodeid = {}}).count("port"), 0u);
 }
 
+TEST(AgentInput, NamesTheTargetOnce_WhereTheAgentHasTwoWordsForIt) {
+  const auto named = [](std::map<std::string, std::string> parameters) {
+    Device made = device(std::move(parameters));
+    made.capabilities.plug = made.capabilities.port = true;
+    auto input = made.agent_input(Action::kOff, {.name = "n1", .nodeid = {}});
+    return input["plug"] + "/" + input["port"];
+  };
+  EXPECT_EQ(named({}), "/n1");
+  EXPECT_EQ(named({{"port", "7"}}), "/7");
+  EXPECT_EQ(named({{"plug", "7"}}), "7/");
+  EXPECT_EQ(named({{"port", "dynamic"}}), "/n1");
+}
+
+TEST(AgentInput, KeepsANodeOff_WhereTheParameterActionSaysSo) {
+  EXPECT_EQ(device({{"action", "off"}}).effective_action(Action::kReboot), Action::kOff);
+  EXPECT_EQ(device({{"action", "off"}}).effective_action(Action::kOn), Action::kOn);
+  EXPECT_EQ(device({{"action", "status"}}).effective_action(Action::kReboot), Action::kReboot);
+}
+
 TEST(AgentInput, UsesTheUsersWordForAnAction) {
   EXPECT_EQ(device({{"pcmk_reboot_action", "cycle"}})
                 .agent_input(Action::kReboot, {.name = "n1", .nodeid = {}})
