@@ -114,6 +114,16 @@ Started start_resource_action(ControllerState& state, const GraphAction& action)
   return Started::kOutstanding;
 }
 
+void change_history(ControllerState& state, const GraphAction& action, ResourceRequest::Task task) {
+  message::Resource change;
+  change.now = state.now;
+  change.request.task = task;
+  change.request.node = action.node;
+  change.request.resource = action.resource->id;
+  change.request.cib_only = true;
+  state.multicast(change);
+}
+
 Started start_cluster_action(ControllerState& state, const GraphAction& action) {
   if (action.operation == "do_shutdown") {
     const std::optional<NodeNumber> target = target_of(state, action);
@@ -127,17 +137,12 @@ Started start_cluster_action(ControllerState& state, const GraphAction& action) 
     request.task = AttributeRequest::Task::kClearFailure;
     request.resource = action.resource->id.empty() ? action.resource->long_id : action.resource->id;
     request.node = action.node;
+    change_history(state, action, ResourceRequest::Task::kForgetFailure);
     state.multicast(message::AttributeChanges{state.now, {std::move(request)}});
     return Started::kDone;
   }
   if (action.operation == "lrm_delete") {
-    message::Resource forget;
-    forget.now = state.now;
-    forget.request.task = ResourceRequest::Task::kForget;
-    forget.request.node = action.node;
-    forget.request.resource = action.resource->id;
-    forget.request.cib_only = true;
-    state.multicast(forget);
+    change_history(state, action, ResourceRequest::Task::kForget);
     return Started::kDone;
   }
   return Started::kImpossible;

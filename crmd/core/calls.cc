@@ -324,6 +324,9 @@ void on_resource(ControllerState& state, NodeNumber sender, const message::Resou
                                                   remote_node_of(state, request.node)});
       }
       break;
+    case Task::kForgetFailure:
+      forget_failures(state, attribute_node_id(state, request.node), request.resource);
+      break;
     case Task::kFail:
       if (!has_resource(state, request)) {
         answer = {kGenericFailure, static_cast<int>(OpStatus::kError),

@@ -39,6 +39,13 @@ bool quotable(std::string_view text) {
   return text.find('\'') == std::string_view::npos;
 }
 
+void forget_entry(ControllerState& state, const std::string& node, const std::string& resource,
+                  const std::string& id) {
+  if (!quotable(resource) || !quotable(node)) return;
+  delete_path(state, base::cat(resource_path(node, resource), "/lrm_rsc_op[@id='", id, "']"),
+              Cause::kExpected);
+}
+
 void record_pending(ControllerState& state, const Operation& operation, const Now& now) {
   const xml::Document status = xml::Document::create("status");
   const xml::Element resources = append_resources(state, status.root(), operation);
@@ -63,23 +70,30 @@ void record_result(ControllerState& state, const OperationResult& result, Cause 
 }
 
 void forget_operation(ControllerState& state, const Operation& operation) {
-  if (!quotable(operation.resource) || !quotable(operation.node_id)) return;
-  delete_path(state,
-              base::cat(resource_path(operation.node_id, operation.resource), "/lrm_rsc_op[@id='",
-                        history_id(operation), "']"),
-              Cause::kExpected);
+  forget_entry(state, operation.node_id, operation.resource, history_id(operation));
+}
+
+void forget_failures(ControllerState& state, const std::string& node, const std::string& resource) {
+  const xml::Element record = recorded_resource(state, node, resource);
+  if (!record) return;
+  const std::vector<std::string> failures = past_failures(record);
+  // The transition goes on: a restart that it has begun would else end after the demotion.
+  for (const std::string& id : failures) forget_entry(state, node, resource, id);
+  if (!failures.empty()) need_plan(state, Urgency::kAfterwards);
 }
 
 namespace {
 
 bool counts_as_failure(const Operation& operation) {
   if (operation.task == "monitor") return is_recurring(operation);
+  // It says nothing of whether the resource can run on either node: a stop and a start follow.
+  if (operation.task == "migrate_to" || operation.task == "migrate_from") return false;
   return operation.task != "delete" && operation.task != "cancel";
 }
 
 void count_failure(ControllerState& state, const message::Result& message) {
   const Operation& operation = message.result.operation;
-  if (!counts_as_failure(operation)) return;
+  if (!counts_as_failure(operation) || is_degradation(message.result)) return;
   const bool fatal_start =
       base::parse_bool(cluster_property(state, "start-failure-is-fatal", "true")).value_or(true);
   const bool fatal = operation.task == "stop" || (operation.task == "start" && fatal_start);

@@ -33,4 +33,7 @@ bool may_forget_resource(ControllerState& state, const Actor& actor, const std::
 void forget_resource(ControllerState& state, const std::string& node, const std::string& resource,
                      Cause cause);
 
+/// Removes the entries of failures whose count is cleared. `node` is its id.
+void forget_failures(ControllerState& state, const std::string& node, const std::string& resource);
+
 }  // namespace systole::crmd

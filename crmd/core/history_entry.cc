@@ -4,6 +4,7 @@
 #include <array>
 #include <vector>
 
+#include "crmd/core/transition_key.h"
 #include "lib/base/strings.h"
 #include "lib/cib/digest.h"
 #include "lib/cib/version.h"
@@ -116,6 +117,16 @@ void append_entry(xml::Element lrm_resource, const std::string& id, const Operat
   add_digests(entry, result);
 }
 
+std::string last_failure_id(std::string_view resource) {
+  return base::cat(resource, "_last_failure_0");
+}
+
+bool has_failed(xml::Element entry) {
+  const auto key = parse_transition_key(entry.attribute_or("transition-key", ""));
+  const auto rc = base::parse_integer<int>(entry.attribute_or("rc-code", ""));
+  return key && !is_pending(entry) && rc != key->target_rc;
+}
+
 }  // namespace
 
 xml::Element append_lrm_resource(xml::Element resources, const Operation& operation) {
@@ -143,7 +154,7 @@ void append_pending(xml::Element lrm_resource, const Operation& operation, std::
 void append_result(xml::Element lrm_resource, const OperationResult& result, bool failure) {
   append_entry(lrm_resource, history_id(result.operation), result);
   if (failure) {
-    append_entry(lrm_resource, base::cat(result.operation.resource, "_last_failure_0"), result);
+    append_entry(lrm_resource, last_failure_id(result.operation.resource), result);
   }
 }
 
@@ -174,6 +185,20 @@ bool is_recorded_as_active(xml::Element lrm_resource) {
   if (!newest || newest.attribute_or("operation", "") == "stop") return false;
   const auto rc = base::parse_integer<int>(newest.attribute_or("rc-code", ""));
   return rc == 0 || rc == kPromotedRc;
+}
+
+std::vector<std::string> past_failures(xml::Element lrm_resource) {
+  const xml::Element last =
+      lrm_resource.first_child("lrm_rsc_op", base::cat(lrm_resource.id(), "_last_0"));
+  const bool stopped =
+      last && last.attribute("operation") == "stop" && !is_pending(last) && !has_failed(last);
+  std::vector<std::string> ids;
+  for (const xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
+    const bool is_over = stopped && entry.attribute("operation") == "monitor" &&
+                         has_failed(entry) && was_overtaken(lrm_resource, entry);
+    if (is_over || entry.id() == last_failure_id(lrm_resource.id())) ids.emplace_back(entry.id());
+  }
+  return ids;
 }
 
 bool is_of_another_agent(xml::Element lrm_resource, const Operation& operation) {

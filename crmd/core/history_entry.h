@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "crmd/core/operation.h"
 #include "lib/xml/element.h"
@@ -31,6 +32,10 @@ std::string history_id(const Operation& operation);
 
 /// Whether the newest of its operations leaves the resource running.
 bool is_recorded_as_active(xml::Element lrm_resource);
+
+/// The ids of the entries that tell of a failure and are not needed to know the resource's state:
+/// the copy of the last one, and once the resource is stopped its monitors that failed.
+std::vector<std::string> past_failures(xml::Element lrm_resource);
 
 /// Whether the record names an agent, and not that of the operation.
 bool is_of_another_agent(xml::Element lrm_resource, const Operation& operation);

@@ -2,6 +2,7 @@
 
 #include "crmd/core/transition_key.h"
 #include "lib/base/strings.h"
+#include "lib/model/execution.h"
 
 namespace systole::crmd {
 
@@ -31,6 +32,16 @@ bool is_failure(const OperationResult& result) {
     return result.rc != expected && result.rc != 0 && result.rc != 7 && result.rc != 8;
   }
   return result.rc != expected;
+}
+
+bool is_degradation(const OperationResult& result) {
+  using model::ExitCode;
+  const std::optional<TransitionKey> key = parse_transition_key(result.operation.transition_key);
+  const auto expected = static_cast<ExitCode>(key ? key->target_rc : 0);
+  const auto code = static_cast<ExitCode>(result.rc);
+  return result.status == OpStatus::kDone &&
+         ((expected == ExitCode::kOk && code == ExitCode::kDegraded) ||
+          (expected == ExitCode::kRunningPromoted && code == ExitCode::kDegradedPromoted));
 }
 
 }  // namespace systole::crmd

@@ -86,4 +86,8 @@ struct OperationResult {
 /// Whether a result is a failure: done, with another code than the one its key expects.
 bool is_failure(const OperationResult& result);
 
+/// Whether it says that the resource is as expected, but may fail soon (OCF 1.1, codes 190 and
+/// 191). That is shown like a failure and does not count as one.
+bool is_degradation(const OperationResult& result);
+
 }  // namespace systole::crmd

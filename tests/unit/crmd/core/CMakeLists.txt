@@ -14,6 +14,7 @@ systole_test(crmd_core_test
     durability_test.cc
     fencing_test.cc
     history_entry_test.cc
+    history_test.cc
     membership_test.cc
     message_test.cc
     node_names_test.cc

@@ -1,0 +1,54 @@
+#include "tests/unit/crmd/core/planned_group.h"
+
+namespace systole::crmd {
+namespace {
+
+class Failures : public PlannedGroup {
+ protected:
+  Failures() { form(); }
+
+  void monitor_answers(int rc, model::Text expected) {
+    settle();
+    graph_ = {};
+    add("monitor", "node2", {{"CRM_meta_interval", "1000"}, {"CRM_meta_op_target_rc", expected}});
+    carry_out_graph();
+    finish(2, 0, rc);
+  }
+
+  bool is_counted() { return group_.cib(3).find("fail-count-r0") != std::string::npos; }
+  bool is_shown() { return group_.cib(3).find("r0_last_failure_0") != std::string::npos; }
+};
+
+TEST_F(Failures, OfADegradedResource_AreShownAndNotCounted) {
+  monitor_answers(190, "0");
+  monitor_answers(191, "8");
+  EXPECT_TRUE(is_shown());
+  EXPECT_FALSE(is_counted());
+  monitor_answers(190, "8");
+  EXPECT_TRUE(is_counted()) << "it has lost its role";
+}
+
+TEST_F(Failures, OfALiveMigration_AreShownAndNotCounted) {
+  add("migrate_from", "node2");
+  carry_out_graph();
+  finish(2, 0, 1);
+  EXPECT_TRUE(is_shown());
+  EXPECT_FALSE(is_counted());
+}
+
+TEST_F(Failures, ThatAPlanClears_AreNotShownAnyLonger) {
+  monitor_answers(1, "0");
+  ASSERT_TRUE(is_shown() && is_counted());
+  settle();
+  graph_ = {};
+  add("clear_failcount", "node2");
+  graph_.synapses.back().action.kind = model::GraphActionKind::kCluster;
+  carry_out_graph();
+  EXPECT_FALSE(is_shown());
+  EXPECT_FALSE(is_counted());
+  EXPECT_TRUE(xml::find(group_.node_state(3, 2), "lrm_rsc_op", "r0_monitor_1000"))
+      << "the resource is still to be recovered";
+}
+
+}  // namespace
+}  // namespace systole::crmd
