@@ -30,6 +30,8 @@ class GraphBuilder {
     add_maintenance();
     for (std::size_t i = plan_.size(); i-- > 0;) emit(ActionId(static_cast<std::uint32_t>(i)));
     find_missing();
+    // Last: the parameters of actions may have rules.
+    graph_.recheck_by = status_.next_change.when();
     return std::move(graph_);
   }
 
@@ -41,7 +43,6 @@ class GraphBuilder {
     graph_.failed_start_offset = options.start_failure_is_fatal ? "INFINITY" : "1";
     graph_.batch_limit = options.batch_limit;
     graph_.migration_limit = options.migration_limit;
-    graph_.recheck_by = status_.next_change.when();
   }
 
   std::size_t count_executed() const {

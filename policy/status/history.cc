@@ -176,10 +176,7 @@ Status read_status(const model::Snapshot& snapshot, Reasons reasons) {
   status.remarks = Remarks(reasons != Reasons::kNone);
   status.snapshot = &snapshot;
   status.quorate = snapshot.quorate;
-  RuleContext context;
-  context.now = {snapshot.now, snapshot.utc_offset};
-  context.next_change = &status.next_change;
-  status.options = read_options(snapshot, context);
+  status.options = read_options(snapshot, time_context(status));
   for (const model::TicketState& ticket : snapshot.tickets) {
     status.tickets.emplace(ticket.id, ticket);
   }

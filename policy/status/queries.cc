@@ -9,6 +9,7 @@ namespace systole::policy {
 RuleContext time_context(const Status& status) {
   RuleContext context;
   context.now = {status.snapshot->now, status.snapshot->utc_offset};
+  context.next_change = &status.next_change;
   return context;
 }
 

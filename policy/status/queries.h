@@ -8,7 +8,7 @@
 
 namespace systole::policy {
 
-/// The context for rules that see the time alone.
+/// The context for rules that see the time alone. They tell `status.next_change` when they change.
 RuleContext time_context(const Status& status);
 
 /// The outermost resource around `rsc`; for what runs inside a bundle, its clone unless

@@ -40,7 +40,8 @@ std::string label_of(const model::GraphAction& action) {
   if (action.operation == "do_shutdown") return base::cat("shutdown ", action.node);
   if (action.resource) {
     const bool probe = action.operation == "monitor" && action.key.ends_with("_0");
-    return base::cat(action.resource->id, " ", probe ? "probe" : action.operation, " ", action.node);
+    return base::cat(action.resource->id, " ", probe ? "probe" : action.operation, " ",
+                     action.node);
   }
   return base::cat(action.key, " ", action.operation, " ", action.node);
 }
@@ -74,6 +75,7 @@ class Checker {
     if (verb == "reason") return check_reason(words, line);
     if (verb == "score") return check_score(words);
     if (verb == "weighs") return check_weighs(words);
+    if (verb == "recheck") return check_recheck(words);
     if (verb == "idle") return check_idle();
     return "is no expectation";
   }
@@ -127,6 +129,12 @@ class Checker {
       if (matches) return base::cat("but ", label, " is in the plan");
     }
     return {};
+  }
+
+  std::string check_recheck(const Words& words) const {
+    const auto when = plan_.graph.recheck_by;
+    const std::string actual = when ? std::to_string(*when - plan_.status->snapshot->now) : "never";
+    return actual == words.at(1) ? "" : "but is " + actual;
   }
 
   std::string check_idle() const {

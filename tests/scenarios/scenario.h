@@ -20,6 +20,7 @@ namespace systole::scenarios {
 ///   reason RSC TASK TEXT                      why the action is done, or is not
 ///   score RSC NODE VALUE                      the final score of a node
 ///   weighs RSC NODE CAUSE AMOUNT              the cause is one of the score's summands
+///   recheck SECONDS | recheck never           when time alone may lead to another plan
 ///   idle                                      no agent and no fence device is called
 std::vector<std::string> unmet_expectations(const std::string& folder);
 
