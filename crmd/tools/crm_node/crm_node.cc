@@ -72,6 +72,7 @@ ExitCode show_node(const CommandLine& line, int command, ControllerClient& contr
   }
   if (command == kQuorum) {
     output.line(node->have_quorum ? "1" : "0");
+    output.root().add("cluster-info").set("quorum", node->have_quorum);
     return ExitCode::kOk;
   }
   const std::string& shown = command == kClusterId ? node->id : node->name;
@@ -80,6 +81,7 @@ ExitCode show_node(const CommandLine& line, int command, ControllerClient& contr
     return ExitCode::kNoHost;
   }
   output.line(shown);
+  output.root().add("node-info", {{"nodeid", node->id}, {"uname", node->name}});
   return ExitCode::kOk;
 }
 
@@ -95,12 +97,13 @@ ExitCode show_members(int command, ControllerClient& controller, Output& output)
               return base::naturally_less(a.name, b.name);
             });
   std::string partition;
+  cli::Element& nodes = output.root().add("nodes");
   for (const client::MemberInfo& member : *members) {
-    if (command == kList) {
-      output.line(base::cat(member.id, " ", member.name, " ", member.state));
-    } else if (member.state == "member") {
-      partition += member.name + " ";
-    }
+    if (command == kPartition && member.state != "member") continue;
+    if (command == kList) output.line(base::cat(member.id, " ", member.name, " ", member.state));
+    partition += member.name + " ";
+    nodes.add("node",
+              {{"id", base::cat(member.id)}, {"name", member.name}, {"state", member.state}});
   }
   if (command == kPartition) output.line(partition);
   return ExitCode::kOk;
@@ -132,7 +135,6 @@ const cli::Program kProgram = {
     .groups = kGroups,
     .usage_tail = {},
     .epilogue = {},
-    .formats = {},
 };
 
 ExitCode run(const CommandLine& line, Output& output) {
@@ -151,6 +153,7 @@ ExitCode run(const CommandLine& line, Output& output) {
   if (const char* name = std::getenv("OCF_RESKEY_CRM_meta_on_node");
       command == kName && name != nullptr) {
     output.line(name);
+    output.root().add("node-info").set("uname", name);
     return ExitCode::kOk;
   }
   const base::Result<std::unique_ptr<ControllerClient>> controller =

@@ -56,12 +56,13 @@ TEST_F(SmallToolsTest, CrmadminTakesLengthsOfTimeWithUnits) {
 TEST_F(SmallToolsTest, CrmNodeAnswersAgentsWithTheirNode) {
   ::setenv("OCF_RESKEY_CRM_meta_on_node", "guest7", 1);
   EXPECT_EQ(crm_node({"-n"}).out, "guest7\n");
+  EXPECT_NE(crm_node({"--output-as=xml", "-n"}).out.find(R"(<node-info uname="guest7"/>)"),
+            std::string::npos);
 }
 
 TEST_F(SmallToolsTest, CrmNodeRefusesWhatNeedsForce) {
   EXPECT_EQ(crm_node({"-R", "node1"}).code, 64);
   EXPECT_EQ(crm_node({}).code, 64);
-  EXPECT_EQ(crm_node({"--output-as=xml", "-n"}).err, "crm_node: Unknown option --output-as=xml\n");
 }
 
 TEST_F(SmallToolsTest, AttrdUpdaterNeedsAName) {
