@@ -1,6 +1,9 @@
-"""crm_mon that stays: it keeps a page in a file up to date and tells an external agent what happens."""
+"""crm_mon that stays: it keeps a terminal or a page in a file up to date and tells an external agent what happens."""
 
 import os
+import select
+import subprocess
+import termios
 
 import lab as labs
 from cluster import ClusterTest, configuration, dummy
@@ -45,6 +48,36 @@ class StayingMonitor(ClusterTest):
         labs.wait_until(lambda: "Stopped (disabled)" in self.text("page.html"), 20, "the page shows that it stopped")
         self.first.run("kill", self.text("pid").strip())
         labs.wait_until(lambda: not self.path("pid").exists(), 10, "the pid file is gone")
+
+    def test_a_terminal_follows_the_cluster_and_the_keys_and_is_left_as_it_was(self):
+        keyboard, terminal = os.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        termios.tcsetwinsize(terminal, (60, 160))
+        modes = termios.tcgetattr(terminal)
+        monitor = subprocess.Popen(self.first.command("env", "TERM=xterm", "crm_mon"), stdin=terminal, stdout=terminal)
+
+        def press(key, expected):
+            os.write(keyboard, key)
+            drawn = bytearray()
+
+            def shown():
+                while select.select([keyboard], [], [], 0)[0]:
+                    drawn.extend(os.read(keyboard, 4096))
+                return expected in drawn
+            labs.wait_until(shown, 20, f"{expected} after the key {key}")
+
+        press(b"", b"Active Resources:")
+        press(b"r", b"Full List of Resources:")
+        press(b"?", b"* r:")
+        press(b" ", b"Cluster Summary:")
+        self.first.run("attrd_updater", "--name", "weather", "--update", "rainy")
+        press(b"A", b"rainy")
+        self.first.run("attrd_updater", "--name", "weather", "--update", "sunny")
+        press(b"", b"sunny")
+        os.write(keyboard, b"q")
+        self.assertEqual(monitor.wait(20), 0)
+        self.assertEqual(termios.tcgetattr(terminal), modes)
 
     def test_a_second_one_is_refused_while_the_first_lives(self):
         self.monitor_in_background("--output-as", "text", "--output-to", "/srv/page.txt")
