@@ -1,14 +1,15 @@
 #!/bin/bash
-# Boots systemd as process 1 of the root file system $1, in the namespaces that its caller has made. The network is a cable
-# of its own with 10.99.9.1 on it.
+# Boots systemd as process 1 of the root file system $1, in the namespaces that its caller has made. It is node number $2,
+# with that address in 10.99.9.0/24 on a cable whose other end is loose.
 set -eu
-root=$1
+root=$1 number=$2
 ip link set lo up
-ip link add eth0 type veth peer name eth1
-ip link set eth1 up
-ip addr add 10.99.9.1/24 dev eth0
+ip link add eth0 type veth peer name "plug$number"
+ip link set "plug$number" up
+ip addr add "10.99.9.$number/24" dev eth0
 ip link set eth0 up
-hostname node1
+hostname "node$number"
+echo "node$number" >"$root/etc/hostname"
 mount -t proc proc "$root/proc"
 mount -t sysfs -o ro sysfs "$root/sys"
 mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"

@@ -26,10 +26,11 @@ def wait_until(condition, seconds, what):
 class Machine:
     """Runs `root`, which has systemd installed, until `stop`."""
 
-    def __init__(self, root):
+    def __init__(self, root, number=1):
         self.root = root
+        self.number = number
         self.groups = root.path.parent / "cgroup"
-        self.group = self.groups / f"systole-package-test-{os.getpid()}"
+        self.group = self.groups / f"systole-package-test-{os.getpid()}-{number}"
         self.process = None
         self.init = None
 
@@ -39,12 +40,21 @@ class Machine:
         self.group.mkdir()
         # What systemd makes in its tree of control groups stays below this one.
         script = f'echo $$ >"{self.group}/cgroup.procs"; exec unshare --mount --uts --ipc --net --pid --cgroup --fork ' \
-                 f'--kill-child "{HERE}/boot.sh" "{self.root.path}"'
+                 f'--kill-child "{HERE}/boot.sh" "{self.root.path}" {self.number}'
         self.process = subprocess.Popen(["bash", "-c", script], stdin=subprocess.DEVNULL)
         self.init = wait_until(self.find_init, 20, "systemd is there")
         wait_until(lambda: self.run("systemctl is-system-running", check=False).stdout.strip() in ("running", "degraded"), 300,
                    lambda: "systemd is up: " + self.run("systemctl list-jobs --no-pager", check=False).stdout)
         return self
+
+    def connect(self, other):
+        """Plugs the cables of two running machines into a switch, and tells each the names."""
+        roots.run("nsenter", "-t", other.init, "-n", "ip", "link", "set", f"plug{other.number}", "netns", self.init)
+        self.run("ip link add switch up type bridge")
+        hosts = "127.0.0.1 localhost\n" + "".join(f"10.99.9.{each.number} node{each.number}\n" for each in (self, other))
+        for each in (self, other):
+            self.run(f"ip link set plug{each.number} master switch up")
+            each.root.file("/etc/hosts").write_text(hosts)
 
     def find_init(self):
         """The number of its process 1 here, once that is systemd."""

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Installs the packages on a clean Debian: install, upgrade, remove, purge, and the switch from Pacemaker and back,
-of a stopped node and of a running one under systemd.
+of a stopped node and of a running one under systemd. Then pcs and crmsh each make a cluster of such machines.
 
 Usage: run.py --packages DIR --work DIR [TEST...]. DIR of --packages has the .deb files; --work keeps the base system and
 downloads between runs. Needs root and the mirror that apt on this machine uses.
@@ -13,11 +13,12 @@ import sys
 import time
 import traceback
 
+import founding
 import live
 import root as roots
 import scenarios
 
-TESTS = {**scenarios.TESTS, "live": live.live}
+TESTS = {**scenarios.TESTS, "live": live.live, "pcs": founding.with_pcs, "crmsh": founding.with_crmsh}
 
 
 def main():

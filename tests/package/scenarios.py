@@ -42,6 +42,16 @@ class Lab:
             shutil.copy(package, made.file("/packages"))
         return made
 
+    def copies(self, root, count):
+        """So many roots that begin as `root` is, which cannot be used any longer."""
+        self.mounted.remove(root)
+        root.unmount()
+        for number in range(1, count + 1):
+            name = f"{root.name}-{number}"
+            shutil.rmtree(self.work / name, ignore_errors=True)
+            self.mounted.append(roots.Root(self.work, name, root.upper, *root.layers).mount())
+        return self.mounted[-count:]
+
 
 def expect(actual, expected, what):
     assert actual == expected, f"{what}: {actual!r} instead of {expected!r}"
