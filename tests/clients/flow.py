@@ -1,7 +1,8 @@
 """Flows: what a client is asked, step by step, read from the TOML files below flows/CLIENT/.
 
 A flow is `title`, optional `mask` (more patterns that hide a value in all its steps), optional `fresh = true` (it begins
-on a new cluster) and `steps`. A client is a folder with client.toml (Client below) and a file for each flow; `alone` in
+on a new cluster), optional `kills_daemons = true` (a node of Debian's that does not recover is booted) and `steps`.
+A client is a folder with client.toml (Client below) and a file for each flow; `alone` in
 its client.toml says why Debian's Pacemaker cannot do this, and that it runs on our daemons only. A step has
 
     run       a shell command (required, unless `power` is given)
@@ -63,6 +64,7 @@ class Flow:
     steps: list
     mask: list
     fresh: bool
+    kills_daemons: bool
 
 
 @dataclasses.dataclass(frozen=True)
@@ -104,7 +106,8 @@ def load_flow(path):
     except tomllib.TOMLDecodeError as error:
         raise FlowError(f"{path.name}: {error}") from error
     steps = [make_step(step, f"{path.name}, step {number}") for number, step in enumerate(values["steps"], 1)]
-    return Flow(path.stem, values["title"], steps, values.get("mask", []), values.get("fresh", False))
+    return Flow(path.stem, values["title"], steps, values.get("mask", []), values.get("fresh", False),
+                values.get("kills_daemons", False))
 
 
 def load_client(folder):

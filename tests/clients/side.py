@@ -110,6 +110,7 @@ class Side:
         first = self.lab.nodes[0]
         self.shell(first, "/usr/sbin/cibadmin -R --force -o configuration -x /srv/begin.xml")
         self.shell(first, SETTLE)
+        self.sort_states()
 
     def shell(self, node, script, text="", seconds=STEP_SECONDS):
         """Runs a shell script on a node with an environment of its own; what it prints is kept apart from its messages."""
@@ -151,7 +152,19 @@ class Side:
             self.start()
         else:
             self.reset()
-        return [self.run_step(step) for step in flow.steps]
+        run = self.run_or_boot if flow.kills_daemons and self.party.daemons == "debian" else self.run_step
+        return [run(step) for step in flow.steps]
+
+    def run_or_boot(self, step):
+        """Now and then Debian's pacemakerd does not start a killed daemon again, "until cluster returns", which is never."""
+        node = self.lab.node(step.node)
+        if step.until:
+            self.run_step(dataclasses.replace(step, seconds=10, settle=False))
+            if "Not respawning" in node.log().rpartition("Starting Pacemaker 2")[2]:
+                node.kill()
+                labs.wait_until(lambda: node.unshare_pid is None, 10, f"{node.name} is off")
+                node.start()
+        return self.run_step(step)
 
 
 def together(*jobs):
