@@ -82,7 +82,7 @@ class Side:
         They come in the order in which they were first written, which follows from when who was coordinator."""
         first = self.lab.nodes[0]
         status = ElementTree.fromstring(self.shell(first, "/usr/sbin/cibadmin -Q -o status").out)
-        states = sorted(status, key=lambda state: state.get("id"))
+        states = sorted(status, key=lambda state: (state.tag, state.get("id", "")))
         if states == list(status):
             return
         status[:] = states
