@@ -1,11 +1,12 @@
 """Measures the cluster as a whole: failover, process crashes, cold start, memory, requests, updates. Prints medians.
 
-usage: bench.py --stage DIR [--runs N] [failover crash start memory requests updates]
+usage: bench.py --stage DIR [--runs N] [--reference] [failover crash start memory requests updates services]
 
-`requests` and `updates` also measure a stage without this project's programs, which is the Pacemaker that the machine has.
+With --reference the last three measure the Pacemaker that the machine has (`./dev deps reference`).
 """
 
 import argparse
+import glob
 import os
 import pathlib
 import re
@@ -55,7 +56,7 @@ def report(what, values, unit="s"):
 
 
 def started(args):
-    lab = labs.Lab(args.lab, pathlib.Path(args.stage).resolve())
+    lab = labs.Lab(args.lab, None if args.reference else pathlib.Path(args.stage).resolve())
     lab.create()
     demo.prepare_web_pages(lab)
     begin = time.monotonic()
@@ -203,13 +204,12 @@ def timed(node, script):
     return time.monotonic() - begin
 
 
-def load_resources(node):
-    """A configuration of 200 resources that are not started: the requests alone are measured."""
+def load_resources(node, role):
+    """A configuration of 200 resources with this target role."""
     rows = "".join(
         f'<primitive id="r{i}" class="ocf" provider="heartbeat" type="Dummy"><meta_attributes id="r{i}-m">'
-        f'<nvpair id="r{i}-t" name="target-role" value="Stopped"/></meta_attributes></primitive>' for i in range(RESOURCES))
+        f'<nvpair id="r{i}-t" name="target-role" value="{role}"/></meta_attributes></primitive>' for i in range(RESOURCES))
     (node.directory / "srv" / "resources.xml").write_text(f"<resources>{rows}</resources>")
-    node.run("crm_attribute", "-t", "crm_config", "-n", "stonith-enabled", "-v", "false")
     node.run("cibadmin", "--replace", "--scope", "resources", "--xml-file", "/srv/resources.xml")
 
 
@@ -252,10 +252,11 @@ def count_attribute_up(node, args, *how):
 
 
 def probed(node):
-    """Gives the node's cluster 200 resources and the time that their probes take."""
+    """Gives the node's cluster 200 resources that are not started, and waits for their probes."""
     labs.wait_until(lambda: has_coordinator(node), 120, "a coordinator", 0.5)
-    load_resources(node)
-    time.sleep(20)
+    node.run("crm_attribute", "-t", "crm_config", "-n", "stonith-enabled", "-v", "false")
+    load_resources(node, "Stopped")
+    node.run("crm_resource", "--wait", timeout=600)
 
 
 def updates(args):
@@ -292,13 +293,39 @@ def requests(args):
         lab.destroy()
 
 
-MEASURES = {"failover": failover, "crash": crash, "start": start, "memory": memory, "requests": requests, "updates": updates}
+def services(args):
+    """200 resources that were probed are started by one change, and stopped by another."""
+    lab, _begin = started(args)
+
+    def running():
+        # By the agents' own files: asking the cluster would take the processors from it.
+        return sum(len(glob.glob(f"/proc/{node.init_pid}/root/run/resource-agents/Dummy-r*.state")) for node in lab.nodes)
+
+    def change(role, wanted):
+        begin = time.monotonic()
+        load_resources(lab.nodes[0], role)
+        labs.wait_until(lambda: running() == wanted, 300, f"{wanted} resources run", 0.05)
+        seconds = time.monotonic() - begin
+        lab.nodes[0].run("crm_resource", "--wait", timeout=300)
+        return seconds
+
+    try:
+        probed(lab.nodes[0])
+        starts, stops = zip(*[(change("Started", RESOURCES), change("Stopped", 0)) for _ in range(args.runs)])
+        report(f"{RESOURCES} resources started on three nodes", starts)
+        report(f"{RESOURCES} resources stopped on three nodes", stops)
+    finally:
+        lab.destroy()
+
+
+MEASURES = {measure.__name__: measure for measure in (failover, crash, start, memory, requests, updates, services)}
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--stage", default="build/stage")
     parser.add_argument("--lab", default="bench", help="name of the lab: two runs at a time need two")
+    parser.add_argument("--reference", action="store_true", help="the machine's Pacemaker instead of the stage")
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("what", nargs="*", choices=[*MEASURES, []])
     args = parser.parse_args()
