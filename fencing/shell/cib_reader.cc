@@ -129,13 +129,19 @@ std::optional<Score> Reader::score_here(Element constraint) const {
     const auto score = base::parse_score(constraint.attribute_or("score", "0"));
     return score ? *score : Score();
   }
+  // What no node has in the configuration is one of the status, if anything.
+  const MayHave is_transient = [this](std::string_view name) {
+    return std::none_of(result_.node_attributes.begin(), result_.node_attributes.end(),
+                        [&](const auto& node) { return node.second.contains(std::string(name)); });
+  };
   std::optional<Score> sum;
   for (const Element child : constraint.children("rule")) {
     const Element rule = resolve(child);
     if (!rule) continue;
     const Score score = base::parse_score(rule.attribute_or("score", "0")).value_or(Score());
     // What cannot be judged here speaks for the device.
-    if (rule_holds(rule, here_).value_or(score >= Score())) sum = sum.value_or(Score()) + score;
+    const bool holds = rule_holds(rule, here_, is_transient).value_or(score >= Score());
+    if (holds) sum = sum.value_or(Score()) + score;
   }
   return sum;
 }

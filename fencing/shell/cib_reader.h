@@ -12,8 +12,8 @@ namespace systole::fencing {
 /// topology, the nodes with their permanent attributes, and whether watchdogs count. What is
 /// malformed is left out and logged by whoever applies it.
 ///
-/// A location rule that needs more than node attributes (times) forbids nothing: a device too many
-/// costs a failed attempt, one too few a node that cannot be fenced.
+/// A location rule that needs more than permanent attributes (times, transient attributes) forbids
+/// nothing: a device too many costs a failed attempt, one too few a node that cannot be fenced.
 Configuration read_configuration(xml::Element cib, const std::string& local);
 
 }  // namespace systole::fencing

@@ -170,6 +170,17 @@ TEST(CibReader, DoesNotForbidADevice_ForARuleAboutTimes) {
               ElementsAre("f"));
 }
 
+TEST(CibReader, DoesNotForbidADevice_ForAnAttributeOfTheStatus) {
+  const auto banned_without = [](std::string_view attribute) {
+    return base::cat(kNodes, kDevice,
+                     "<constraints><rsc_location id='l' rsc='f'><rule id='r' score='-INFINITY'>"
+                     "<expression id='e' operation='not_defined' attribute='",
+                     attribute, "'/></rule></rsc_location></constraints>");
+  };
+  EXPECT_THAT(devices(banned_without("pingd"), "n2"), ElementsAre("f"));
+  EXPECT_THAT(devices(banned_without("rack"), "n2"), IsEmpty());
+}
+
 TEST(CibReader, TakesLevelsAndNodes) {
   const Configuration configuration =
       read(std::string(kNodes) +
