@@ -1,5 +1,6 @@
 #include "crmd/supervisor/reset_guard.h"
 
+#include <link.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/eventfd.h>
@@ -10,6 +11,7 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <span>
 #include <utility>
 
 #include "lib/base/log.h"
@@ -23,11 +25,23 @@ base::Error failure(std::string_view what, const std::string& folder) {
   return {base::Errc::kIo, base::cat("cannot ", what, " ", folder, ": ", std::strerror(errno))};
 }
 
+/// For dl_iterate_phdr(): reads a program or library in and keeps it. Not 0 when it cannot.
+int lock_object(dl_phdr_info* object, std::size_t /*size*/, void* /*context*/) {
+  // 30 MiB of character tables, which come with libxml2: mlockall() would keep them, too.
+  if (std::strstr(object->dlpi_name, "/libicudata.") != nullptr) return 0;
+  for (const auto& segment : std::span(object->dlpi_phdr, object->dlpi_phnum)) {
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): ELF has addresses as numbers.
+    const auto* address = reinterpret_cast<const void*>(object->dlpi_addr + segment.p_vaddr);
+    if (segment.p_type == PT_LOAD && mlock(address, segment.p_memsz) != 0) return errno;
+  }
+  return 0;
+}
+
 void lock_program() {
   // Pages that lie on the disk that is gone could never be had when they are needed.
-  if (mlockall(MCL_CURRENT) != 0) {
+  if (const int error = dl_iterate_phdr(lock_object, nullptr); error != 0) {
     base::log(base::LogLevel::kInfo,
-              "cannot keep the supervisor in memory: ", std::strerror(errno));
+              "cannot keep the supervisor in memory: ", std::strerror(error));
   }
 }
 
