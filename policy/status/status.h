@@ -212,7 +212,7 @@ struct Status {
   /// Recurring operations whose failure expired: they must be started anew.
   std::unordered_set<const model::HistoryOperation*> expired;
   std::unordered_map<std::string_view, model::TicketState> tickets;
-  /// Later stages judge rules too, and add to it through time_context(). No decision reads it.
+  /// Later stages judge rules too, and add to it through time_context() (decision 0013).
   mutable NextChange next_change;
   int spare_resources = 0;       ///< of copies beyond one for each node
   std::vector<RscId> curtailed;  ///< clones and bundles of more copies than are made
