@@ -9,5 +9,6 @@ systole_library(lib_ocf
     secrets.cc
     service_metadata.cc
     stonith_plugin.cc
+    unit_name.cc
   DEPS lib_base lib_model lib_xml lib_process
 )

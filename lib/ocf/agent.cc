@@ -86,7 +86,16 @@ std::string to_string(const AgentName& agent) {
   return base::cat(agent.standard, ":", agent.provider, ":", agent.type);
 }
 
+std::string resolved_standard(const AgentName& agent, const AgentRoots& roots) {
+  if (agent.standard != "service") return agent.standard;
+  const base::Result<std::string> script =
+      agent_path({.standard = "lsb", .type = agent.type}, roots);
+  std::error_code error;
+  return script && is_program(fs::directory_entry(*script, error)) ? "lsb" : "systemd";
+}
+
 base::Result<std::string> agent_path(const AgentName& agent, const AgentRoots& roots) {
+  if (agent.standard == "lsb" && agent.type.starts_with('/')) return agent.type;
   if (!is_file_name(agent.type) || (agent.standard == "ocf" && !is_file_name(agent.provider))) {
     return {Errc::kInvalidArgument, base::cat("no agent can be called ", to_string(agent))};
   }

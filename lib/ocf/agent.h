@@ -27,13 +27,19 @@ struct AgentRoots {
   std::string lsb = "/etc/init.d";
   std::string fence = "/usr/sbin";  ///< files called fence_*, and stonith for plugins
   /// Unit files of systemd, first match first.
-  std::vector<std::string> units = {"/etc/systemd/system", "/run/systemd/system",
-                                    "/lib/systemd/system", "/usr/lib/systemd/system"};
+  std::vector<std::string> units = {"/etc/systemd/system",        "/run/systemd/system",
+                                    "/run/systemd/generator",     "/usr/local/lib/systemd/system",
+                                    "/lib/systemd/system",        "/usr/lib/systemd/system",
+                                    "/run/systemd/generator.late"};
 };
 
-/// The program of an agent, whether it exists or not. kInvalidArgument for names that no file can
-/// have (with a slash, or beginning with a dot), kUnsupported for standards whose agents are no
-/// programs.
+/// The standard that the agent follows on this machine: a `service` is an init script where there
+/// is one, else a unit of systemd.
+std::string resolved_standard(const AgentName& agent, const AgentRoots& roots = {});
+
+/// The program of an agent, whether it exists or not. The type of an init script may be a full
+/// path. kInvalidArgument for other names that no file can have (with a slash, or beginning with a
+/// dot), kUnsupported for standards whose agents are no programs.
 base::Result<std::string> agent_path(const AgentName& agent, const AgentRoots& roots = {});
 
 /// The standards of which there are agents that are programs, sorted: lsb, ocf, stonith.

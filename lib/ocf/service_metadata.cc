@@ -5,10 +5,10 @@
 #include <fstream>
 #include <optional>
 #include <set>
-#include <sstream>
 #include <vector>
 
 #include "lib/base/strings.h"
+#include "lib/ocf/unit_name.h"
 
 namespace systole::ocf {
 namespace {
@@ -16,7 +16,11 @@ namespace {
 using base::Errc;
 namespace fs = std::filesystem;
 
-constexpr std::string_view kUnitSuffix = ".service";
+/// The kinds of units that are offered as agents.
+constexpr std::string_view kListedSuffixes[] = {kServiceSuffix, ".mount", ".path", ".socket",
+                                                ".timer"};
+/// Far more than a header or a unit file has: a configuration may name any file as an init script.
+constexpr std::streamsize kMostRead = 65536;
 constexpr std::string_view kHeaderBegin = "### BEGIN INIT INFO";
 constexpr std::string_view kHeaderEnd = "### END INIT INFO";
 constexpr std::string_view kDescription = "Description";
@@ -122,21 +126,21 @@ std::string find_in(const std::vector<std::pair<std::string, std::string>>& head
   return found == header.end() ? std::string() : found->second;
 }
 
-base::Result<std::string> read_text(const std::string& path) {
-  std::ifstream file(path);
-  if (!file) return {Errc::kNoSuchFile, base::cat(path, " cannot be read")};
-  std::stringstream text;
-  text << file.rdbuf();
-  return text.str();
+base::Result<std::string> read_beginning(const std::string& path) {
+  std::error_code error;
+  std::ifstream file;
+  if (fs::is_regular_file(path, error)) file.open(path);
+  if (!file.is_open()) return {Errc::kNoSuchFile, base::cat(path, " cannot be read")};
+  std::string text(kMostRead, '\0');
+  text.resize(static_cast<std::size_t>(file.read(text.data(), kMostRead).gcount()));
+  return text;
 }
 
-std::optional<std::string> unit_path(std::string_view type, const AgentRoots& roots) {
-  std::string file(type);
-  if (!type.ends_with(kUnitSuffix)) file += kUnitSuffix;
+std::optional<std::string> unit_path(const std::string& file, const AgentRoots& roots) {
   // The file of an instance is its template's.
   const std::size_t at = file.find('@');
   const std::string pattern =
-      at == file.npos ? file : base::cat(file.substr(0, at + 1), kUnitSuffix);
+      at == file.npos ? file : base::cat(file.substr(0, at + 1), file.substr(file.rfind('.')));
   for (const std::string& folder : roots.units) {
     for (const std::string& name : {file, pattern}) {
       std::error_code error;
@@ -172,18 +176,19 @@ std::string init_script_metadata(std::string_view name, std::string_view script)
 }
 
 base::Result<std::string> service_metadata(const AgentName& agent, const AgentRoots& roots) {
-  if (agent.standard == "lsb" || agent.standard == "service") {
+  if (resolved_standard(agent, roots) == "lsb") {
     const base::Result<std::string> path =
         agent_path({.standard = "lsb", .type = agent.type}, roots);
     if (!path) return path.error();
-    const base::Result<std::string> script = read_text(*path);
-    if (script) return init_script_metadata(agent.type, *script);
-    if (agent.standard == "lsb") return script.error();
+    const base::Result<std::string> script = read_beginning(*path);
+    if (!script) return script.error();
+    return init_script_metadata(agent.type, *script);
   }
-  if (const std::optional<std::string> path = unit_path(agent.type, roots)) {
-    const base::Result<std::string> file = read_text(*path);
-    if (!file) return file.error();
-    return unit_metadata(agent.type, *file);
+  if (const std::string unit = unit_name(agent.type); !unit.empty()) {
+    if (const std::optional<std::string> path = unit_path(unit, roots)) {
+      return unit_metadata(agent.type, read_beginning(*path).value_or(""));
+    }
+    if (agent.standard == "systemd") return unit_metadata(agent.type, "");
   }
   return {Errc::kNoSuchFile, base::cat(to_string(agent), " is not installed")};
 }
@@ -194,10 +199,10 @@ std::vector<std::string> list_units(const AgentRoots& roots) {
     std::error_code error;
     for (fs::directory_iterator file(folder, error), end; !error && file != end;
          file.increment(error)) {
-      std::string name = file->path().filename().string();
-      if (!name.ends_with(kUnitSuffix) || name.find("@.") != std::string::npos) continue;
-      name.resize(name.size() - kUnitSuffix.size());
-      names.insert(std::move(name));
+      const fs::path name = file->path().filename();
+      const std::string suffix = name.extension();
+      if (std::count(std::begin(kListedSuffixes), std::end(kListedSuffixes), suffix) == 0) continue;
+      names.insert(suffix == kServiceSuffix ? name.stem() : name);
     }
   }
   return {names.begin(), names.end()};

@@ -24,6 +24,15 @@ def new_machines(lab, count, packages):
         yield made
 
 
+def introduce(first, second):
+    """Makes two machines ready for `pcs cluster setup`."""
+    first.connect(second)
+    # Debian's corosync comes with a cluster of one node.
+    for machine in (first, second):
+        machine.run("pcs cluster destroy && echo hacluster:secret | chpasswd")
+    first.run("pcs host auth node1 node2 -u hacluster -p secret")
+
+
 def expect_status(machine, *patterns):
     def status():
         return machine.run("crm_mon -1 -r", check=False).stdout
@@ -49,11 +58,7 @@ def expect_second_removed(first, second):
 
 def with_pcs(lab):
     with new_machines(lab, 2, "pcs") as (first, second):
-        first.connect(second)
-        # Debian's corosync comes with a cluster of one node.
-        for machine in (first, second):
-            machine.run("pcs cluster destroy && echo hacluster:secret | chpasswd")
-        first.run("pcs host auth node1 node2 -u hacluster -p secret")
+        introduce(first, second)
         first.run("pcs cluster setup shop node1 --start --enable --wait=120")
         first.run("pcs property set stonith-enabled=false")
         first.run("pcs resource create web ocf:pacemaker:Dummy --wait=60")

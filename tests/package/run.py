@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Installs the packages on a clean Debian: install, upgrade, remove, purge, and the switch from Pacemaker and back,
-of a stopped node and of a running one under systemd. Then pcs and crmsh each make a cluster of such machines.
+of a stopped node and of a running one under systemd. Then pcs and crmsh each make a cluster of such machines,
+and units of systemd run as resources.
 
 Usage: run.py --packages DIR --work DIR [TEST...]. DIR of --packages has the .deb files; --work keeps the base system and
 downloads between runs. Needs root and the mirror that apt on this machine uses.
@@ -17,8 +18,9 @@ import founding
 import live
 import root as roots
 import scenarios
+import units
 
-TESTS = {**scenarios.TESTS, "live": live.live, "pcs": founding.with_pcs, "crmsh": founding.with_crmsh}
+TESTS = {**scenarios.TESTS, "live": live.live, "pcs": founding.with_pcs, "crmsh": founding.with_crmsh, "units": units.units}
 
 
 def main():

@@ -76,13 +76,9 @@ AgentRunner::AgentRunner(daemon::EventLoop& loop, AgentRunnerSettings settings, 
       managers_(managers),
       handlers_(std::move(handlers)) {}
 
-/// A service is an init script where there is one, else a unit.
 Agent AgentRunner::resolved(const Agent& agent) const {
-  if (agent.standard != "service") return agent;
   Agent found = agent;
-  found.standard = "lsb";
-  const base::Result<std::string> path = ocf::agent_path(name_of(found), settings_.roots);
-  if (!path || access(path->c_str(), X_OK) != 0) found.standard = "systemd";
+  found.standard = ocf::resolved_standard(name_of(agent), settings_.roots);
   return found;
 }
 

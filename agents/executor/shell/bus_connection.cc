@@ -52,8 +52,9 @@ struct BusConnection::Callbacks {
     Call* call = static_cast<Call*>(data);
     BusConnection* self = call->connection;
     if (const sd_bus_error* error = sd_bus_message_get_error(message)) {
+      const bool left = sd_bus_error_has_name(error, SD_BUS_ERROR_NO_REPLY) != 0;
       self->answer(call->number,
-                   base::Error{Errc::kInternal,
+                   base::Error{left ? Errc::kBusy : Errc::kInternal,
                                base::cat(error->name, ": ", error->message ? error->message : "")});
     } else {
       self->answer(call->number, message);

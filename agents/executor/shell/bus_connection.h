@@ -44,7 +44,7 @@ class BusConnection {
     const char* interface;
     const char* name;
   };
-  /// Calls a method whose arguments are strings.
+  /// Calls a method whose arguments are strings. kBusy: the other left the bus without an answer.
   void call(const Method& method, const std::vector<std::string>& arguments, Reply reply);
 
   /// Calls `signal` for each signal `name` of `interface` by `sender` (nullptr: by anybody).

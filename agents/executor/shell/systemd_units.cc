@@ -2,7 +2,6 @@
 
 #include <systemd/sd-bus.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -12,6 +11,7 @@
 #include "agents/executor/shell/agent_result.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/ocf/unit_name.h"
 
 namespace systole::executor {
 namespace {
@@ -24,14 +24,18 @@ namespace fs = std::filesystem;
 constexpr const char* kManagerPath = "/org/freedesktop/systemd1";
 constexpr const char* kManager = "org.freedesktop.systemd1.Manager";
 constexpr const char* kUnit = "org.freedesktop.systemd1.Unit";
+constexpr const char* kService = "org.freedesktop.systemd1.Service";
 constexpr const char* kProperties = "org.freedesktop.DBus.Properties";
 constexpr const char* kDropIn = "50-pacemaker.conf";
+constexpr Milliseconds kBeforeAskingAgain{100};
 /// The LoadState of a unit that can be started.
 constexpr std::string_view kLoaded = "loaded";
 
-constexpr std::string_view kSuffixes[] = {".service",   ".socket", ".device", ".mount",
-                                          ".automount", ".swap",   ".target", ".path",
-                                          ".timer",     ".slice",  ".scope"};
+/// Whether the start job of a service of this Type is done as soon as there is a process, which has
+/// not even read its configuration then (systemd.service(5)).
+bool starts_unconfirmed(std::string_view type) {
+  return type == "simple" || type == "exec" || type == "idle";
+}
 
 AgentResult succeeded() {
   return {.code = ExitCode::kOk, .status = ExecutionStatus::kDone};
@@ -66,17 +70,6 @@ fs::path drop_in_folder_of(const SystemdSettings& settings, const std::string& u
 
 }  // namespace
 
-std::string systemd_unit_name(std::string_view type) {
-  const bool impossible = type.empty() || type.front() == '.' ||
-                          type.find('/') != std::string_view::npos ||
-                          type.find('\0') != std::string_view::npos;
-  if (impossible) return {};
-  const bool has_suffix =
-      std::any_of(std::begin(kSuffixes), std::end(kSuffixes),
-                  [type](std::string_view suffix) { return type.ends_with(suffix); });
-  return has_suffix ? std::string(type) : base::cat(type, ".service");
-}
-
 std::optional<AgentResult> unit_state_result(std::string_view active_state) {
   if (active_state == "active" || active_state == "reloading") return succeeded();
   if (active_state == "activating" || active_state == "deactivating") return std::nullopt;
@@ -106,7 +99,7 @@ const char* SystemdUnits::destination() const {
 void SystemdUnits::run(const Agent& agent, const Operation& operation, Done done) {
   const TaskId id = ++last_;
   Task& task = tasks_[id];
-  task.unit = systemd_unit_name(agent.type);
+  task.unit = ocf::unit_name(agent.type);
   task.action = operation.action;
   task.done = std::move(done);
   task.begun = std::chrono::steady_clock::now();
@@ -168,8 +161,10 @@ void SystemdUnits::begin(TaskId id) {
 }
 
 void SystemdUnits::look_at_unit(TaskId id) {
-  tasks_.at(id).waits_for_state = false;
-  ask_property(id, "LoadState", [this, id](const std::string& state) { act(id, state); });
+  Task& task = tasks_.at(id);
+  task.waits_for_state = false;
+  if (!task.job.empty()) return confirm(id);
+  ask_property(id, kUnit, "LoadState", [this, id](const std::string& state) { act(id, state); });
 }
 
 void SystemdUnits::act(TaskId id, const std::string& load_state) {
@@ -178,9 +173,7 @@ void SystemdUnits::act(TaskId id, const std::string& load_state) {
   if (task.action == "stop") {
     stop(id, load_state);
   } else if (task.action == "monitor" || task.action == "status") {
-    monitor(id, load_state);
-  } else if (load_state != kLoaded) {
-    finish(id, not_loaded(task.unit, load_state));
+    monitor(id);
   } else if (task.action == "start") {
     start(id);
   } else if (task.action == "restart") {
@@ -195,7 +188,13 @@ void SystemdUnits::start(TaskId id) {
   if (const base::Result<void> written = write_drop_in(tasks_.at(id).unit); !written) {
     base::log(base::LogLevel::kWarning, written.error().message, ", ignoring");
   }
-  ask_manager(id, "Reload", {}, [this, id](sd_bus_message*) { run_job(id, "StartUnit"); });
+  ask_manager(id, "Reload", {}, [this, id](sd_bus_message*) {
+    // Not before the reload: its file may have come just now, with a shared disk.
+    ask_property(id, kUnit, "LoadState", [this, id](const std::string& state) {
+      if (state == kLoaded) return run_job(id, "StartUnit");
+      finish(id, not_loaded(tasks_.at(id).unit, state));
+    });
+  });
 }
 
 /// The drop-in orders the stop after that of the cluster manager, which waits for this one when it
@@ -208,7 +207,7 @@ void SystemdUnits::stop(TaskId id, const std::string& load_state) {
     // Also when it is inactive: a start of it may be queued.
     run_job(id, "StopUnit");
   } else {
-    ask_property(id, "ActiveState", [this, id](const std::string& state) {
+    ask_property(id, kUnit, "ActiveState", [this, id](const std::string& state) {
       if (state == "inactive") {
         finish(id, succeeded());  // systemd refuses a job for what it does not know.
       } else {
@@ -229,25 +228,60 @@ void SystemdUnits::job_ended(sd_bus_message* message) {
   const char* unit = nullptr;
   const char* result = nullptr;
   if (sd_bus_message_read(message, "uoss", &number, &job, &unit, &result) < 0) return;
-  const auto found = std::find_if(tasks_.begin(), tasks_.end(),
-                                  [job](const auto& each) { return each.second.job == job; });
-  if (found == tasks_.end()) return;
-  const bool good = std::string_view(result) == "done" || std::string_view(result) == "skipped";
-  const AgentResult answer = good
-                                 ? succeeded()
-                                 : refused(ExitCode::kGenericError, ExecutionStatus::kDone,
-                                           base::cat("systemd's ", found->second.action, " job of ",
-                                                     found->second.unit, " ended: ", result));
-  finish(found->first, answer);
+  // Several resources may name one unit, whose jobs systemd merges.
+  std::vector<TaskId> waiting;
+  for (const auto& [id, task] : tasks_) {
+    if (task.job == job) waiting.push_back(id);
+  }
+  for (const TaskId id : waiting) conclude(id, result);
 }
 
-void SystemdUnits::monitor(TaskId id, const std::string& load_state) {
-  ask_property(id, "ActiveState", [this, id, load_state](const std::string& state) {
+void SystemdUnits::conclude(TaskId id, std::string_view result) {
+  const Task& task = tasks_.at(id);
+  if (result != "done" && result != "skipped") {
+    finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kDone,
+                       base::cat("systemd's ", task.action, " job of ", task.unit,
+                                 " ended: ", result)));
+  } else if (task.action != "stop" && task.unit.ends_with(ocf::kServiceSuffix)) {
+    confirm_service(id);
+  } else {
+    confirm(id);
+  }
+}
+
+void SystemdUnits::confirm_service(TaskId id) {
+  ask_property(id, kService, "Type", [this, id](const std::string& type) {
+    if (!starts_unconfirmed(type)) return confirm(id);
+    tasks_.at(id).pause = loop_.call_after(settings_.probation, [this, id] { confirm(id); });
+  });
+}
+
+/// A job is also "done" when a condition of the unit does not hold, or its process has ended. If
+/// that were left to the monitor, the unit would be restarted on this node for ever; a start that
+/// fails sends it to another.
+void SystemdUnits::confirm(TaskId id) {
+  ask_property(id, kUnit, "ActiveState", [this, id](const std::string& state) {
+    Task& task = tasks_.at(id);
+    const std::optional<AgentResult> found = unit_state_result(state);
+    const ExitCode wanted = task.action == "stop" ? ExitCode::kNotRunning : ExitCode::kOk;
+    if (!found) {
+      task.waits_for_state = true;
+    } else if (found->code == wanted) {
+      finish(id, succeeded());
+    } else {
+      finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kDone,
+                         base::cat(task.unit, " is ", state, " after its ", task.action)));
+    }
+  });
+}
+
+/// A unit without a file is "not running". "Not installed" would ban it from the node, where its
+/// file may be by the time of its start.
+void SystemdUnits::monitor(TaskId id) {
+  ask_property(id, kUnit, "ActiveState", [this, id](const std::string& state) {
     std::optional<AgentResult> result = unit_state_result(state);
     if (!result) {
       tasks_.at(id).waits_for_state = true;
-    } else if (result->code != ExitCode::kOk && load_state != kLoaded) {
-      finish(id, not_loaded(tasks_.at(id).unit, load_state));
     } else {
       finish(id, *std::move(result));
     }
@@ -271,9 +305,12 @@ base::Result<void> SystemdUnits::write_drop_in(const std::string& unit) {
   std::ofstream file(folder / kDropIn, std::ios::trunc);
   file << "[Unit]\n"
        << "Description=Cluster Controlled " << unit.substr(0, unit.rfind('.')) << "\n"
-       << "Before=pacemaker.service pacemaker_remote.service\n\n"
-       << "[Service]\nRestart=no\n";
+       << "Before=pacemaker.service pacemaker_remote.service\n";
+  if (unit.ends_with(ocf::kServiceSuffix)) file << "\n[Service]\nRestart=no\n";
   file.close();
+  // Of a file that not everybody may read systemd warns at each reload.
+  fs::permissions(folder, fs::perms{0755}, error);
+  fs::permissions(folder / kDropIn, fs::perms{0644}, error);
   if (file) return {};
   return {Errc::kIo, base::cat("cannot write ", (folder / kDropIn).string())};
 }
@@ -291,10 +328,10 @@ void SystemdUnits::ask_manager(TaskId id, const char* method,
   ask(id, {destination(), kManagerPath, kManager, method}, arguments, next);
 }
 
-void SystemdUnits::ask_property(TaskId id, const char* property,
+void SystemdUnits::ask_property(TaskId id, const char* interface, const char* property,
                                 const std::function<void(const std::string&)>& next) {
   const std::string path = tasks_.at(id).path;
-  ask(id, {destination(), path.c_str(), kProperties, "Get"}, {kUnit, property},
+  ask(id, {destination(), path.c_str(), kProperties, "Get"}, {interface, property},
       [next](sd_bus_message* message) { next(read_variant_string(message)); });
 }
 
@@ -302,10 +339,13 @@ void SystemdUnits::ask(TaskId id, const BusConnection::Method& method,
                        const std::vector<std::string>& arguments, const Next& next) {
   bus_->call(method, arguments, [this, id, next](const base::Result<sd_bus_message*>& reply) {
     if (!tasks_.contains(id)) return;  // It ran out of time.
-    if (!reply) {
-      fail(id, reply.error().message);
-    } else {
+    if (reply) {
       next(*reply);
+    } else if (reply.error().code == Errc::kBusy) {
+      // systemd executes itself anew, as after each upgrade of libc: that says nothing of the unit.
+      tasks_.at(id).pause = loop_.call_after(kBeforeAskingAgain, [this, id] { begin(id); });
+    } else {
+      fail(id, reply.error().message);
     }
   });
 }

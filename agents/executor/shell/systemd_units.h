@@ -14,10 +14,6 @@
 
 namespace systole::executor {
 
-/// "nginx.service" for "nginx"; a name that has the suffix of a kind of unit stays as it is. Empty
-/// for a name that no unit can have.
-std::string systemd_unit_name(std::string_view type);
-
 /// What a unit in this ActiveState means for a monitor; nothing while it is on its way to another
 /// state (org.freedesktop.systemd1, property ActiveState).
 std::optional<AgentResult> unit_state_result(std::string_view active_state);
@@ -29,6 +25,8 @@ struct SystemdSettings {
   std::string bus_name = "org.freedesktop.systemd1";
   /// Where units get settings that hold until the next boot.
   std::string drop_in_folder = "/run/systemd/system";
+  /// How long a service that does not tell when it is ready has to last to count as started.
+  Milliseconds probation{500};
 };
 
 /// The system bus of this machine ($DBUS_SYSTEM_BUS_ADDRESS). kNotConnected.
@@ -36,7 +34,7 @@ base::Result<BusHandle> open_system_bus();
 
 /// Units of systemd as resources, over D-Bus. While the cluster runs a unit, systemd does not
 /// restart it by itself, and stops it at shutdown only after the cluster manager: a drop-in says
-/// so. Every operation ends with its job or at its timeout; nothing polls.
+/// so. An operation ends with a look at the unit after its job, or at its timeout; nothing polls.
 class SystemdUnits final : public UnitManager {
  public:
   SystemdUnits(daemon::EventLoop& loop, SystemdSettings settings);
@@ -52,9 +50,10 @@ class SystemdUnits final : public UnitManager {
     Done done{};
     std::chrono::steady_clock::time_point begun{};
     std::string path{};  ///< of the unit, once it is loaded
-    std::string job{};   ///< that is waited for
+    std::string job{};   ///< once systemd has made one
     bool waits_for_state = false;
     daemon::Timer timer{};
+    daemon::Timer pause{};  ///< before the next question
   };
   using Next = std::function<void(sd_bus_message*)>;
 
@@ -65,8 +64,11 @@ class SystemdUnits final : public UnitManager {
   void start(TaskId id);
   void run_job(TaskId id, const char* method);
   void job_ended(sd_bus_message* message);
+  void conclude(TaskId id, std::string_view result);
+  void confirm_service(TaskId id);
+  void confirm(TaskId id);
   void stop(TaskId id, const std::string& load_state);
-  void monitor(TaskId id, const std::string& load_state);
+  void monitor(TaskId id);
   void state_changed(sd_bus_message* message);
 
   base::Result<void> write_drop_in(const std::string& unit);
@@ -74,7 +76,7 @@ class SystemdUnits final : public UnitManager {
   /// Calls a method of the manager; an error ends the task.
   void ask_manager(TaskId id, const char* method, const std::vector<std::string>& arguments,
                    const Next& next);
-  void ask_property(TaskId id, const char* property,
+  void ask_property(TaskId id, const char* interface, const char* property,
                     const std::function<void(const std::string&)>& next);
   void ask(TaskId id, const BusConnection::Method& method,
            const std::vector<std::string>& arguments, const Next& next);

@@ -39,15 +39,17 @@ std::string subject(const AgentAction& action) {
 }
 
 Result<process::Command> command_for(const AgentAction& action, Parameters parameters) {
-  Result<std::string> path = ocf::agent_path(action.agent, action.roots);
+  ocf::AgentName agent = action.agent;
+  agent.standard = ocf::resolved_standard(agent, action.roots);
+  if (agent.standard != "ocf" && agent.standard != "lsb") {
+    return {Errc::kUnsupported,
+            base::cat("Manual execution of the ", agent.standard, " standard is unsupported")};
+  }
+  Result<std::string> path = ocf::agent_path(agent, action.roots);
   if (!path) return path.error();
-  if (action.agent.standard == "lsb") {
+  if (agent.standard == "lsb") {
     return process::Command{.argv = {std::move(*path), std::string(ocf::lsb_action(action.action))},
                             .environment = ocf::plain_environment(own_environment())};
-  }
-  if (action.agent.standard != "ocf") {
-    return {Errc::kUnsupported, base::cat("Manual execution of the ", action.agent.standard,
-                                          " standard is unsupported")};
   }
   ocf::EnvironmentRequest request{.agent = action.agent,
                                   .resource = action.resource.empty() ? "test" : action.resource,

@@ -5,5 +5,6 @@ systole_test(lib_ocf_test
     environment_test.cc
     metadata_test.cc
     service_metadata_test.cc
+    unit_name_test.cc
   DEPS lib_ocf
 )

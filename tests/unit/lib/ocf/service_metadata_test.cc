@@ -64,6 +64,7 @@ class Services : public testing::Test {
     roots_.lsb = folder_ / "init.d";
     roots_.units = {folder_ / "units", folder_ / "nowhere"};
     std::ofstream(folder_ / "init.d" / "both") << kScript;
+    fs::permissions(folder_ / "init.d" / "both", fs::perms::owner_all);
     std::ofstream(folder_ / "units" / "both.service") << "Description=the unit\n";
     std::ofstream(folder_ / "units" / "new.service") << "Description=only a unit\n";
     std::ofstream(folder_ / "units" / "many@.service") << "Description=a template\n";
@@ -80,12 +81,25 @@ TEST_F(Services, AServiceIsItsInitScriptWhereThereIsOne) {
   EXPECT_THAT(*service_metadata({"systemd", "", "both"}, roots_), HasSubstr("the unit"));
   EXPECT_THAT(*service_metadata({"service", "", "new"}, roots_), HasSubstr("only a unit"));
   EXPECT_THAT(*service_metadata({"systemd", "", "many@one"}, roots_), HasSubstr("a template"));
-  EXPECT_FALSE(service_metadata({"systemd", "", "nosuch"}, roots_));
+  EXPECT_FALSE(service_metadata({"service", "", "nosuch"}, roots_));
   EXPECT_FALSE(service_metadata({"lsb", "", "../units/new.service"}, roots_));
 }
 
-TEST_F(Services, TemplatesAreNotListed) {
-  EXPECT_THAT(list_units(roots_), ElementsAre("both", "new"));
+TEST_F(Services, UnitsOfEveryKindHaveMetadata_AlsoWithoutAFile) {
+  EXPECT_THAT(*service_metadata({"systemd", "", "x.timer"}, roots_), HasSubstr("no service"));
+  EXPECT_TRUE(service_metadata({"systemd", "", "elsewhere"}, roots_));
+  EXPECT_FALSE(service_metadata({"systemd", "", "../units/new"}, roots_));
+}
+
+TEST_F(Services, AnInitScriptMayLieAnywhere_ButIsAFile) {
+  const std::string path = folder_ / "init.d" / "both";
+  EXPECT_THAT(*service_metadata({"lsb", "", path}), HasSubstr("browsers"));
+  EXPECT_EQ(resolved_standard({"service", "", path}), "lsb");
+  EXPECT_FALSE(service_metadata({"lsb", "", "/dev/zero"}));
+}
+
+TEST_F(Services, UnitsAreListedAsResourcesNameThem) {
+  EXPECT_THAT(list_units(roots_), ElementsAre("both", "many@", "new", "x.timer"));
 }
 
 }  // namespace

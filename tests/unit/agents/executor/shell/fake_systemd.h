@@ -21,6 +21,7 @@ class FakeSystemd {
     std::string load_state = "loaded";
     std::string active_state = "inactive";
     std::string load_state_once_reloaded = load_state;
+    std::string type = "notify";
   };
 
   explicit FakeSystemd(daemon::EventLoop& loop) {
@@ -85,6 +86,7 @@ class FakeSystemd {
   std::map<std::string, Unit> units;
   std::vector<std::string> calls;
   std::string job_result = "done";  ///< empty: jobs last until end_job()
+  std::string leaves_at;  ///< the method whose next call gets the bus's answer for one who left
 
  private:
   void serve(daemon::EventLoop& loop, sd_bus* bus) {
@@ -102,6 +104,10 @@ class FakeSystemd {
 
   int answer(sd_bus_message* message) {
     const std::string member = sd_bus_message_get_member(message);
+    if (member == leaves_at) {
+      leaves_at.clear();
+      return sd_bus_reply_method_errorf(message, SD_BUS_ERROR_NO_REPLY, "Recipient disconnected");
+    }
     if (member == "Get") return answer_property(message);
     const char* unit = "";
     if (member != "Reload" && member != "Subscribe") sd_bus_message_read(message, "s", &unit);
@@ -134,9 +140,9 @@ class FakeSystemd {
     sd_bus_message_read(message, "ss", &interface, &property);
     const std::string path = sd_bus_message_get_path(message);
     const Unit& unit = units[base::cat(path.substr(path.rfind('/') + 1), ".service")];
-    const std::string& value =
-        std::string_view(property) == "LoadState" ? unit.load_state : unit.active_state;
-    return sd_bus_reply_method_return(message, "v", "s", value.c_str());
+    const std::map<std::string, std::string> values = {
+        {"LoadState", unit.load_state}, {"ActiveState", unit.active_state}, {"Type", unit.type}};
+    return sd_bus_reply_method_return(message, "v", "s", values.at(property).c_str());
   }
 
   int client_end_ = -1;

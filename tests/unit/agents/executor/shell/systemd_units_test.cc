@@ -82,6 +82,34 @@ TEST_F(SystemdUnitsTest, AJobThatFailsSaysHow) {
   EXPECT_THAT(result.exit_reason, HasSubstr("web.service ended: failed"));
 }
 
+TEST_F(SystemdUnitsTest, AJobThatIsDoneFails_WhenTheUnitIsNotAsWanted) {
+  systemd_.job_result = "";
+  const auto ending_as = [this](const std::string& action, const std::string& state) {
+    systemd_.calls.clear();
+    begin(action);
+    loop_.run_until(
+        [this] { return !systemd_.calls.empty() && systemd_.calls.back().starts_with("St"); }, 5s);
+    systemd_.set_state("web.service", "activating");
+    systemd_.end_job("done");
+    EXPECT_FALSE(loop_.run_until([this] { return result_.has_value(); }, 20ms));
+    systemd_.set_state("web.service", state);
+    return wait();
+  };
+  EXPECT_EQ(ending_as("start", "inactive").exit_reason, "web.service is inactive after its start");
+  EXPECT_EQ(ending_as("stop", "active").code, ExitCode::kGenericError);
+  EXPECT_EQ(ending_as("stop", "failed").code, ExitCode::kOk);
+}
+
+TEST_F(SystemdUnitsTest, AServiceThatDoesNotTellWhenItIsReadyHasToLastAMoment) {
+  systemd_.units["web.service"].type = "simple";
+  EXPECT_EQ(run("start").code, ExitCode::kOk);
+  begin("start");
+  loop_.run_until([this] { return systemd_.calls.size() == 7; }, 5s);
+  EXPECT_FALSE(loop_.run_until([this] { return result_.has_value(); }, 20ms));
+  systemd_.set_state("web.service", "failed");
+  EXPECT_EQ(wait().code, ExitCode::kGenericError);
+}
+
 TEST_F(SystemdUnitsTest, AJobThatLastsTooLongTimesOut) {
   systemd_.job_result = "";
   begin("start", 50ms);
@@ -102,12 +130,18 @@ TEST_F(SystemdUnitsTest, AMonitorWaitsForAUnitOnItsWay) {
 }
 
 TEST_F(SystemdUnitsTest, AUnitThatDoesNotExistIsNotInstalled_ButStopped) {
-  systemd_.units["web.service"].load_state = "not-found";
+  systemd_.units["web.service"] = {.load_state = "not-found"};
   EXPECT_EQ(run("start").code, ExitCode::kNotInstalled);
-  EXPECT_EQ(run("monitor").code, ExitCode::kNotInstalled);
+  EXPECT_EQ(run("monitor").code, ExitCode::kNotRunning);
   EXPECT_EQ(run("stop").code, ExitCode::kOk);
   begin("start", 5s, "../etc");
   EXPECT_EQ(wait().code, ExitCode::kNotInstalled);
+}
+
+TEST_F(SystemdUnitsTest, AUnitIsStarted_WhoseFileCameAfterItsProbe) {
+  systemd_.units["web.service"] = {.load_state = "not-found", .load_state_once_reloaded = "loaded"};
+  EXPECT_EQ(run("monitor").code, ExitCode::kNotRunning);
+  EXPECT_EQ(run("start").code, ExitCode::kOk);
 }
 
 TEST_F(SystemdUnitsTest, AUnitThatRunsIsThereAndIsStopped_WhateverBecameOfItsFile) {
@@ -117,7 +151,7 @@ TEST_F(SystemdUnitsTest, AUnitThatRunsIsThereAndIsStopped_WhateverBecameOfItsFil
     EXPECT_EQ(run("monitor").code, ExitCode::kOk);
     EXPECT_EQ(run("stop").code, ExitCode::kOk);
     EXPECT_EQ(systemd_.units["web.service"].active_state, "inactive");
-    EXPECT_EQ(run("monitor").code, ExitCode::kNotInstalled);
+    EXPECT_EQ(run("monitor").code, ExitCode::kNotRunning);
   }
 }
 
@@ -129,6 +163,28 @@ TEST_F(SystemdUnitsTest, AUnitThatEndedByItselfIsStopped_WhenItsFileIsGone) {
 
 TEST_F(SystemdUnitsTest, WhatAUnitCannotDoIsNotSupported) {
   EXPECT_EQ(run("promote").status, ExecutionStatus::kNotSupported);
+}
+
+TEST_F(SystemdUnitsTest, OperationsOutlastThatSystemdExecutesItselfAnew) {
+  for (const auto& [action, method] :
+       {std::pair{"start", "StartUnit"}, {"monitor", "Get"}, {"stop", "Reload"}}) {
+    systemd_.leaves_at = method;
+    const AgentResult result = run(action);
+    EXPECT_EQ(result.code, ExitCode::kOk) << action << ": " << result.exit_reason;
+    EXPECT_EQ(systemd_.leaves_at, "");
+  }
+}
+
+TEST_F(SystemdUnitsTest, OneJobEndsTheOperationsOfAllResourcesOfItsUnit) {
+  systemd_.job_result = "";
+  int stopped = 0;
+  for (const char* type : {"web", "web.service"}) {
+    units_.run({"systemd", "", type}, {.resource = type, .action = "stop"},
+               [&](const AgentResult& result) { stopped += result.code == ExitCode::kOk ? 1 : 0; });
+  }
+  loop_.run_until([this] { return systemd_.calls.size() == 5; }, 5s);
+  systemd_.end_job("done");
+  EXPECT_TRUE(loop_.run_until([&] { return stopped == 2; }, 5s));
 }
 
 TEST_F(SystemdUnitsTest, ALostBusEndsWhatIsUnderWay) {
@@ -189,14 +245,6 @@ TEST_F(SystemdOnABus, JobsAndStatesAreHeardOf) {
   EXPECT_EQ(run("monitor"), ExitCode::kOk);
   EXPECT_EQ(run("stop"), ExitCode::kOk);
   EXPECT_EQ(run("monitor"), ExitCode::kNotRunning);
-}
-
-TEST(SystemdUnitNames, ServicesNeedNoSuffix) {
-  EXPECT_EQ(systemd_unit_name("nginx"), "nginx.service");
-  EXPECT_EQ(systemd_unit_name("getty@tty1"), "getty@tty1.service");
-  EXPECT_EQ(systemd_unit_name("backup.timer"), "backup.timer");
-  EXPECT_EQ(systemd_unit_name("php8.2-fpm"), "php8.2-fpm.service");
-  EXPECT_EQ(systemd_unit_name("a/b"), "");
 }
 
 }  // namespace
