@@ -49,6 +49,17 @@ bool show(xml::Element target, xml::Element current, std::string_view name, cons
   return true;
 }
 
+/// Attributes that were set for a node before anybody knew its number stand under its name, as
+/// those of a remote node do. They move: no node has two states.
+void adopt_early_attributes(ControllerState& state, NodeNumber node, Cause cause) {
+  const std::string name = node_name(state, node);
+  if (name == node_id(node) || name.find('\'') != std::string::npos) return;
+  const xml::Element early = node_state(state, name);
+  if (!early || early.attribute("uname") != name || early.attribute("remote_node")) return;
+  delete_path(state, base::cat("/cib/status/node_state[@id='", name, "']"), cause);
+  write_attributes_of(state, name);
+}
+
 }  // namespace
 
 std::string node_id(NodeNumber node) {
@@ -99,6 +110,7 @@ void show_members(ControllerState& state, Cause cause) {
   }
   if (changed) modify_status(state, status, cause);
   for (auto& [node, peer] : state.replica.peers) {
+    adopt_early_attributes(state, node, cause);
     switch (peer.state) {
       case State::kLeft:
         // What a node that left set for this time does not hold for the next one.

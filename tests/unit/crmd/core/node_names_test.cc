@@ -50,6 +50,18 @@ TEST(NodeNames, AreWhatNodesCallThemselves_WhereTheConfigurationHasNone) {
   EXPECT_EQ(group.cib(1).find("Node"), std::string::npos) << group.cib(1);
 }
 
+TEST(NodeNames, BringAlongWhatWasSetForThem_BeforeTheirNodeWasKnown) {
+  Group group(3);
+  call_by_number(group, 3);
+  group.form({1, 2});
+  set_attribute(group, 1, "node3");
+  group.start(3);
+  group.view({1, 2, 3}, {3}, {}, true);
+  EXPECT_TRUE(group.same_everywhere());
+  EXPECT_TRUE(xml::find(group.node_state(1, 3), "nvpair", "status-3-a1"));
+  EXPECT_FALSE(xml::find(group[1].document().root(), "node_state", "node3"));
+}
+
 TEST(NodeNames, StayWhatANodeCalledItself_WhenItIsLost) {
   Group group(3);
   call_by_number(group, 3);
