@@ -129,6 +129,7 @@ class ClusterTest(unittest.TestCase):
 
     def fence_events(self, target, node=None):
         """Completed successful fencing of a node, as another (the first that runs) remembers it."""
-        done = (node or self.running()[0]).run("stonith_admin", "--history", target, "--output-as=xml", check=False)
+        # Without --verbose there is the last one only.
+        done = (node or self.running()[0]).run("stonith_admin", "--history", target, "--verbose", "--output-as=xml", check=False)
         root = ET.fromstring(done.stdout)
         return [e for e in root.iter("fence_event") if e.get("target") == target and e.get("status") == "success"]
