@@ -234,7 +234,7 @@ void on_operation_finished(ControllerState& state, const event::OperationFinishe
   message::Result result;
   result.now = state.now;
   result.receipt = event.receipt;
-  result.result = event.result;
+  result.result = excused_by_maintenance(state, event.result);
   if (result.result.operation.node.empty()) {
     result.result.operation.node = node_name(state, state.self());
     result.result.operation.node_id = node_id(state.self());

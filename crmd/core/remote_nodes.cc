@@ -151,6 +151,27 @@ void connection_changed(ControllerState& state, const Operation& operation) {
   }
 }
 
+OperationResult excused_by_maintenance(const ControllerState& state, OperationResult result) {
+  Operation& operation = result.operation;
+  const bool watches = is_recurring(operation) || operation.task == "asyncmon";
+  if (!watches || result.status != OpStatus::kError || !is_connection(operation)) return result;
+  for (const auto& [key, flight] : state.replica.in_flight) {
+    // What a transition waits for gets its own answer; and while the node is probed, the record
+    // does not say what runs there.
+    if (key == operation.transition_key || flight.operation.node == operation.resource)
+      return result;
+  }
+  const xml::Element node = node_state(state, operation.resource);
+  if (!node || node.attribute_or("node_in_maintenance", "") != "1") return result;
+  operation.task = "stop";
+  operation.interval = Milliseconds::zero();
+  operation.key = operation_key(operation.resource, operation.task, operation.interval);
+  result.rc = 0;
+  result.status = OpStatus::kDone;
+  result.reason.clear();
+  return result;
+}
+
 std::vector<std::string> remote_nodes(const ControllerState& state) {
   std::vector<std::string> out;
   const xml::Element status = state.replica.document.root().first_child("status");

@@ -41,6 +41,11 @@ bool is_connection(const model::GraphResource& resource);
 /// An operation of a connection ended well: the node is there, or is not any more.
 void connection_changed(ControllerState& state, const Operation& operation);
 
+/// The result as it counts. A connection that is lost while its node is in maintenance has stopped,
+/// not failed: that is when its daemon is upgraded, and a failure would have it fenced. What runs
+/// there stays on record, so the node is fenced after all if it cannot be connected again.
+OperationResult excused_by_maintenance(const ControllerState& state, OperationResult result);
+
 /// Tells the group of every operation that is on record as begun on a remote node and is not under
 /// way: the node that held the connection was lost with it. Returns whether there are any. A plan
 /// would take a service that was to be stopped for one that does not run.

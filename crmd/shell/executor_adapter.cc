@@ -1,5 +1,6 @@
 #include "crmd/shell/executor_adapter.h"
 
+#include <algorithm>
 #include <ctime>
 #include <utility>
 
@@ -214,6 +215,9 @@ void ExecutorAdapter::on_result(const client::ExecutorResult& result) {
     learn_agent(result.operation.resource);
     return;
   }
+  // Its end would be taken for that of its successor.
+  const bool ended = result.status == model::ExecutionStatus::kCancelled;
+  if (place_.remote && ended && is_replaced(result.operation)) return;
   results_.push(translate(result));
 }
 
@@ -275,7 +279,7 @@ void ExecutorAdapter::execute(const Operation& operation) {
               done.error().message);
         });
   }
-  if (is_recurring(operation)) forget_replaced(operation);
+  if (is_recurring(operation)) end_replaced(operation);
   executed_[operation.transition_key] = operation;
   if (!is_reload(operation.task)) {
     send(operation, operation.task);
@@ -288,8 +292,20 @@ void ExecutorAdapter::execute(const Operation& operation) {
 
 /// The executor repeats an operation under the name it was last asked for with. Nothing more comes
 /// under the earlier ones that would end them here.
-void ExecutorAdapter::forget_replaced(const Operation& operation) {
+void ExecutorAdapter::end_replaced(const Operation& operation) {
   std::erase_if(executed_, [&](const auto& entry) { return entry.second.key == operation.key; });
+  if (!place_.remote) return;
+  // pacemaker-remoted would go on with the old parameters. Mostly there is nothing to cancel.
+  client_.cancel(operation.resource, operation.task, operation.interval,
+                 [](const base::Result<void>&) {});
+}
+
+/// Whether the recurring operation has been ordered again since, under another name.
+bool ExecutorAdapter::is_replaced(const client::ExecutorOperation& operation) const {
+  if (executed_.contains(operation.user_data)) return false;
+  const std::string key = operation_key(operation);
+  return std::any_of(executed_.begin(), executed_.end(),
+                     [&](const auto& entry) { return entry.second.key == key; });
 }
 
 void ExecutorAdapter::send(const Operation& operation, std::string_view action) {

@@ -88,7 +88,8 @@ class ExecutorAdapter {
   /// The result in the controller's terms, without its agent's traits.
   event::OperationFinished translate(const client::ExecutorResult& result);
   Operation operation_of(const client::ExecutorOperation& executed) const;
-  void forget_replaced(const Operation& operation);
+  void end_replaced(const Operation& operation);
+  bool is_replaced(const client::ExecutorOperation& operation) const;
   /// Has the executor do an operation whose resource it knows, by the agent's name of the action.
   void send(const Operation& operation, std::string_view action);
   void refused(const Operation& operation, const base::Error& error);

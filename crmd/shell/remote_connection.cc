@@ -91,6 +91,15 @@ void RemoteConnection::execute(const Operation& operation) {
   }
 }
 
+void RemoteConnection::cancel(const std::string& key) {
+  const auto ended = monitors_.extract(key);
+  if (ended && !ended.mapped().told) finish(ended.mapped().operation, 0, OpStatus::kCancelled);
+}
+
+void RemoteConnection::cancel_all() {
+  while (!monitors_.empty()) cancel(monitors_.begin()->first);
+}
+
 void RemoteConnection::start(const Operation& operation) {
   if (up_) hang_up();
   start_.emplace(Start{operation, address_of(operation), "it does not answer",
@@ -205,7 +214,10 @@ void RemoteConnection::monitor(const Operation& operation) {
   } else if (operation.interval == Milliseconds::zero()) {
     finish(operation, 0, OpStatus::kDone);
   } else {
-    monitors_[operation.key].operation = operation;
+    Monitor& monitor = monitors_[operation.key];
+    monitor.operation = operation;
+    // One that is ordered again, with other parameters, is waited for like a new one.
+    monitor.told = false;
     check(operation.key);
   }
 }

@@ -38,9 +38,9 @@ class RemoteConnection {
                    Handlers handlers);
 
   void execute(const Operation& operation);
-  /// Ends a recurring monitor.
-  void cancel(const std::string& key) { monitors_.erase(key); }
-  void cancel_all() { monitors_.clear(); }
+  /// Ends a recurring monitor. One that has had no result yet gets that of a cancelled one.
+  void cancel(const std::string& key);
+  void cancel_all();
 
   /// Null unless connected.
   ExecutorAdapter* executor() { return up_ ? executor_.get() : nullptr; }

@@ -122,6 +122,56 @@ class RemoteNodes(ClusterTest):
         self.wait_where("web", ["remote1"])
         self.assertEqual(self.node_kind("remote1"), "remote")
 
+    def settle(self):
+        self.running()[0].run("crm_resource", "--wait", "--timeout", f"{SETTLE_SECONDS}s", timeout=2 * SETTLE_SECONDS)
+
+    def change(self, *command):
+        self.running()[0].run(*command)
+        self.settle()
+
+    def test_a_connection_outlasts_a_change_that_it_can_reload(self):
+        before = self.started_at(), self.peers_of_far()
+        self.change("crm_resource", "--resource", "remote1", "--set-parameter", "reconnect_interval", "--parameter-value", "60")
+        self.assertEqual((self.started_at(), self.peers_of_far()), before)
+
+    def test_a_monitor_there_gets_changed_parameters(self):
+        self.settle()
+        self.change("cibadmin", "--modify", "--xml-text",
+                    '<op id="web-monitor"><instance_attributes id="traced"><nvpair id="trace" name="trace_ra" value="1"/>'
+                    '<nvpair id="trace-dir" name="trace_dir" value="/srv/trace"/></instance_attributes></op>')
+        labs.wait_until((self.far.directory / "srv/trace").exists, SETTLE_SECONDS, "the monitor writes its trace")
+
+    def lose_in_maintenance(self, lose):
+        self.settle()
+        self.change("crm_attribute", "--name", "maintenance-mode", "--update", "true")
+        lose()
+        labs.wait_until(lambda: self.node_kind("remote1") is None, SETTLE_SECONDS, "the node is missed")
+        self.running()[0].run("crm_attribute", "--name", "maintenance-mode", "--delete")
+
+    def test_its_daemon_is_restarted_in_maintenance_and_the_service_goes_on(self):
+        before = self.started_at(), len(self.fence_events("remote1"))
+        self.lose_in_maintenance(lambda: self.far.run("kill", "-9", *self.far.pids("pacemaker-remoted")))
+        self.settle()
+        self.assertEqual(self.node_kind("remote1"), "remote")
+        self.assertEqual((self.started_at(), len(self.fence_events("remote1"))), before)
+
+    def test_cut_off_in_maintenance_it_is_fenced_before_its_service_starts_elsewhere(self):
+        self.change("cibadmin", "--modify", "--xml-text", '<primitive id="remote1"><operations>'
+                    '<op id="remote1-start" name="start" interval="0" timeout="3s"/></operations></primitive>')
+        fenced = len(self.fence_events("remote1"))
+
+        def cut_off():
+            self.far.run("sh", "-c", "echo another >/srv/other && mount --bind /srv/other /srv/authkey")
+            self.far.run("kill", "-9", *self.far.pids("pacemaker-remoted"))
+            self.running()[0].run("crm_resource", "--resource", "web", "--ban", "--node", "remote1")
+
+        self.lose_in_maintenance(cut_off)
+        running = "test -e /run/resource-agents/Dummy-web.state"
+        labs.wait_until(lambda: any(node.run(running, check=False).returncode == 0 for node in self.lab.nodes), SETTLE_SECONDS,
+                        "the service runs elsewhere")
+        self.assertGreater(len(self.fence_events("remote1")), fenced)
+        self.change("crm_resource", "--cleanup")
+
     def test_its_own_tools_reach_the_cluster(self):
         self.assertEqual(self.far.run("crm_node", "--name").stdout.strip(), "remote1")
         self.far.run("attrd_updater", "--name", "colour", "--update", "red")

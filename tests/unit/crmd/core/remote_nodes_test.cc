@@ -150,6 +150,30 @@ TEST_F(RemoteNodes, AreThere_OnceConnected) {
   EXPECT_TRUE(group_.same_everywhere());
 }
 
+TEST_F(RemoteNodes, MayLoseTheirConnectionInMaintenance_UnlessTheyAreBeingProbed) {
+  event::OperationFinished lost;
+  lost.result.operation = group_.effects<effect::Execute>(holder_).back().operation;
+  lost.result.operation.task = "asyncmon";
+  lost.result.operation.key = "far_asyncmon_0";
+  lost.result.rc = 1;
+  lost.result.status = OpStatus::kError;
+  plan({});
+  CibRequest request;
+  request.operation = "cib_modify";
+  request.section = "status";
+  request.input = R"(<node_state id="far" node_in_maintenance="1"/>)";
+  group_.ask(coordinator_, request);
+  group_.handle(holder_, lost);
+  EXPECT_EQ(connection_on(holder_), "stop");
+  EXPECT_EQ(group_.cib(coordinator_).find("fail-count-far"), std::string::npos);
+
+  plan({});
+  connect(holder_, "start");
+  plan({on_far("monitor", holder_)});
+  group_.handle(holder_, lost);
+  EXPECT_NE(group_.cib(coordinator_).find("fail-count-far"), std::string::npos);
+}
+
 TEST_F(RemoteNodes, ArePlannedFor_OnceTheyCome) {
   EXPECT_FALSE(group_.effects<effect::Plan>(coordinator_).empty());
 }
