@@ -68,13 +68,9 @@ class MachineTest(cluster.ClusterTest):
     def expect_fencing(self, node, cause):
         """Calls `cause`, after which the other machine must fence this one, and waits for that."""
         other = next(each for each in self.lab.nodes if each is not node)
-
-        def fencings():  # The last of each kind is remembered.
-            return [event.get("completed") for event in self.fence_events(node.name, other)]
-
-        before = fencings()
+        before = len(self.fence_events(node.name, other))
         cause()
-        self.wait(lambda: fencings() != before, f"{node.name} is fenced")
+        self.wait(lambda: len(self.fence_events(node.name, other)) > before, f"{node.name} is fenced")
 
 
 class Writer(threading.Thread):

@@ -37,7 +37,8 @@ class ReplicatedDisk(MachineTest):
         first.run("drbdadm new-current-uuid --clear-bitmap r0/0 && drbdadm primary r0 && mkfs.ext4 -q /dev/drbd0 && sync")
         first.run("drbdadm secondary r0")
         for node in (first, second):
-            node.run("drbdadm down r0")
+            # The power cut must not take the configuration with it.
+            node.run("drbdadm down r0 && sync")
 
     def test_no_acknowledged_data_is_lost_with_the_machine_that_writes(self):
         self.make_file_system()

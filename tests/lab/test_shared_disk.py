@@ -36,8 +36,9 @@ class SharedDiskMixin:
         for writer in writers:
             writer.stop()
             self.assertEqual(writer.lost(first), [], writer.path)
-        # The lock manager asked the cluster's fencer itself, and was content with its answer.
-        self.assertIn("stonith-api", first.log())
+        # The lock manager asked the cluster's fencer itself, and was content with its answer. The fencer's log does not
+        # show that: of a machine that is fenced already, only the history is asked for.
+        self.assertRegex((first.directory / "console.log").read_text(errors="replace"), r"fence result 2 pid \d+ result 0 ")
 
     def test_a_machine_whose_lock_manager_dies_is_fenced(self):
         first, second = self.lab.nodes
