@@ -401,7 +401,7 @@ void on_pong(ControllerState& state, const message::Pong& message) {
 
 void note_unheard(ControllerState& state, const event::ViewChanged& event) {
   for (auto& [token, question] : state.questions) {
-    const auto is_asked = [&](NodeNumber node) { return node == question.asked; };
+    const auto is_asked = [asked = question.asked](NodeNumber node) { return node == asked; };
     question.unheard =
         question.unheard || std::any_of(event.joined.begin(), event.joined.end(), is_asked) ||
         std::any_of(event.left.begin(), event.left.end(),

@@ -30,8 +30,8 @@ Result<ClusterView> read_view(xml::Document document, bool is_live) {
 Result<void> Context::load() {
   source_ = client::cib_source_from_environment(kProgram.name);
   if (const std::optional<std::string> file = line.value(kXmlFile); file) source_.file = *file;
-  if (const Result<void> opened = reconnect(); !opened) return opened;
-  const Result<void> loaded = reload();
+  if (Result<void> opened = reconnect(); !opened) return opened;
+  Result<void> loaded = reload();
   if (loaded) print_schema_notice(view_->document);
   return loaded;
 }
