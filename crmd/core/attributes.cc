@@ -146,7 +146,7 @@ void rewrite_all(ControllerState& state) {
 }
 
 std::string transient_path(std::string_view node_id) {
-  return base::cat("/cib/status/node_state[@id='", node_id, "']/transient_attributes");
+  return base::cat(node_state_path(node_id), "/transient_attributes");
 }
 
 void forget_node(ControllerState& state, const std::string& node) {

@@ -136,7 +136,7 @@ void forget_at_executor(ControllerState& state, const std::string& node, const s
 void forget_all(ControllerState& state, const std::string& node, const Actor& actor) {
   const std::string id = attribute_node_id(state, node);
   if (id.find('\'') != std::string::npos) return;
-  const std::string path = base::cat("/cib/status/node_state[@id='", id, "']/lrm");
+  const std::string path = base::cat(node_state_path(id), "/lrm");
   if (!may_delete(state, actor, path)) return;
   if (node == node_name(state, state.self()) || state.remote_executors.contains(node)) {
     forget_at_executor(state, node, id);

@@ -30,8 +30,8 @@ xml::Element append_resources(const ControllerState& state, xml::Element status,
 }
 
 std::string resource_path(const std::string& id, const std::string& resource) {
-  return base::cat("/cib/status/node_state[@id='", id, "']/lrm[@id='", id,
-                   "']/lrm_resources/lrm_resource[@id='", resource, "']");
+  return base::cat(node_state_path(id), "/lrm[@id='", id, "']/lrm_resources/lrm_resource[@id='",
+                   resource, "']");
 }
 
 /// Names that cannot stand inside the quotes of a path name nothing.

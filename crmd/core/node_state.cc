@@ -56,7 +56,7 @@ void adopt_early_attributes(ControllerState& state, NodeNumber node, Cause cause
   if (name == node_id(node) || name.find('\'') != std::string::npos) return;
   const xml::Element early = node_state(state, name);
   if (!early || early.attribute("uname") != name || early.attribute("remote_node")) return;
-  delete_path(state, base::cat("/cib/status/node_state[@id='", name, "']"), cause);
+  delete_path(state, node_state_path(name), cause);
   write_attributes_of(state, name);
 }
 
@@ -66,8 +66,12 @@ std::string node_id(NodeNumber node) {
   return std::to_string(node.value());
 }
 
+std::string node_state_path(std::string_view id) {
+  return base::cat("/cib/status/node_state[@id='", id, "']");
+}
+
 std::string node_state_path(NodeNumber node) {
-  return base::cat("/cib/status/node_state[@id='", node.value(), "']");
+  return node_state_path(node_id(node));
 }
 
 xml::Element append_node_state(const ControllerState& state, xml::Element status, NodeNumber node) {

@@ -11,7 +11,8 @@ namespace systole::crmd {
 /// A node's id in the CIB: its number in decimal.
 std::string node_id(NodeNumber node);
 
-/// "/cib/status/node_state[@id='N']"
+/// "/cib/status/node_state[@id='ID']", for an id without an apostrophe.
+std::string node_state_path(std::string_view id);
 std::string node_state_path(NodeNumber node);
 
 /// Appends a `node_state` that names the node to `status`, to be merged into the CIB.

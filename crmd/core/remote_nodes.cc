@@ -33,10 +33,6 @@ bool quotable(std::string_view text) {
   return text.find('\'') == std::string_view::npos;
 }
 
-std::string path_of(const std::string& name) {
-  return base::cat("/cib/status/node_state[@id='", name, "']");
-}
-
 /// Whether another node than the operation's has the connection: it was moved there.
 bool is_held_elsewhere(const ControllerState& state, const Operation& operation) {
   for (const auto& [node, peer] : state.replica.peers) {
@@ -85,7 +81,7 @@ bool remote_node_fenced(ControllerState& state, const message::Fenced& message) 
   if (remote_incarnation(state, name) != message.incarnation) return false;
   // Without a record of the node there is nothing to erase.
   if (!quotable(name) || !node_state(state, name)) return true;
-  const std::string path = path_of(name);
+  const std::string path = node_state_path(name);
   const xml::Element resources =
       cib::find_section(state.replica.document.root(), *cib::section_named("resources"));
   const bool connected = resources && has_connection_resource(resources, name);
@@ -145,7 +141,7 @@ void connection_changed(ControllerState& state, const Operation& operation) {
     // one that connects again for as long as a fencing takes would be followed by its like.
     if (!was_there) need_plan(state, Urgency::kAfterwards);
   } else if (operation.task == "stop" && !is_held_elsewhere(state, operation) && quotable(name)) {
-    delete_path(state, base::cat(path_of(name), "/transient_attributes"), Cause::kExpected);
+    delete_path(state, base::cat(node_state_path(name), "/transient_attributes"), Cause::kExpected);
     state.replica.attributes.erase_node(name);
     write_node_state(state, name, "false", nullptr, Cause::kExpected);
   }
@@ -158,8 +154,9 @@ OperationResult excused_by_maintenance(const ControllerState& state, OperationRe
   for (const auto& [key, flight] : state.replica.in_flight) {
     // What a transition waits for gets its own answer; and while the node is probed, the record
     // does not say what runs there.
-    if (key == operation.transition_key || flight.operation.node == operation.resource)
+    if (key == operation.transition_key || flight.operation.node == operation.resource) {
       return result;
+    }
   }
   const xml::Element node = node_state(state, operation.resource);
   if (!node || node.attribute_or("node_in_maintenance", "") != "1") return result;
