@@ -100,7 +100,7 @@ Report report_of(const AgentAction& action, const process::Outcome& outcome) {
     return report;
   }
   report.code = outcome.code;
-  if (action.agent.standard == "lsb") {
+  if (ocf::resolved_standard(action.agent, action.roots) == "lsb") {
     report.code = static_cast<int>(ocf::lsb_answer(action.action, outcome.code));
   }
   report.code_text = model::describe(model::ExitCode{report.code});
