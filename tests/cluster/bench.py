@@ -237,9 +237,7 @@ def processor_seconds(lab):
 def count_attribute_up(node, args, *how):
     """Updates a second through one node, how many of them are not in the value on another node, and what they cost."""
     program = pathlib.Path(args.stage).resolve().parent / "release" / "tests" / "cluster_attribute_load"
-    copy = node.directory / "srv" / "load"
-    copy.write_bytes(program.read_bytes())
-    copy.chmod(0o755)
+    node.install("load", program.read_bytes())
     before = processor_seconds(node.lab)
     seconds = node.run("/srv/load", UPDATES, *how, timeout=300).stdout.split()[-2]
     after = processor_seconds(node.lab)

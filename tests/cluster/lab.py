@@ -198,6 +198,16 @@ class Node:
             words = ("sh", "-c", words[0])
         return run(*self.command(*words), check=check, timeout=timeout, **options)
 
+    def install(self, name, content):
+        """Makes text or bytes the program /srv/`name`, whether the node is on or off.
+
+        By renaming: a file that is being executed cannot be written, nor one that is being written executed."""
+        new = self.directory / "srv" / f"{name}.new"
+        new.parent.mkdir(parents=True, exist_ok=True)
+        new.write_bytes(content.encode() if isinstance(content, str) else content)
+        new.chmod(0o755)
+        new.replace(new.with_name(name))
+
     def pids(self, program):
         """Numbers (in the node) of the processes whose argv[0] ends with /`program` or is it."""
         script = ('for d in /proc/[0-9]*; do { read -r -d "" a <"$d/cmdline"; } 2>/dev/null; '

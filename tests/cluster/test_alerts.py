@@ -37,9 +37,8 @@ class Alerts(ClusterTest):
         folder = node.directory / "srv/alerts"
         folder.mkdir(parents=True, exist_ok=True)
         folder.chmod(0o777)
-        for name, text in (("agent", AGENT), ("slow", "#!/bin/sh\nsleep 60\n")):
-            (node.directory / "srv" / name).write_text(text)
-            (node.directory / "srv" / name).chmod(0o755)
+        node.install("agent", AGENT)
+        node.install("slow", "#!/bin/sh\nsleep 60\n")
 
     def told(self, node, kind):
         """The variables of each alert of a kind that a node's agent was run for, in order of their numbers."""

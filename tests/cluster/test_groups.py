@@ -1,7 +1,6 @@
 """Process groups keep their promises while members come, crash and are cut off."""
 
 import os
-import shutil
 import pathlib
 import subprocess
 import time
@@ -40,7 +39,7 @@ class Groups(unittest.TestCase):
             labs.wait_until(lambda n=node: "Quorate:          Yes" in n.run("corosync-quorumtool", "-s", check=False).stdout,
                             30, f"{node.name} is quorate")
             # A node has folders of its own over some of the host's, perhaps over this checkout.
-            shutil.copy(PROBE, node.directory / "srv" / PROBE.name)
+            node.install(PROBE.name, PROBE.read_bytes())
         self.count = 0
         self.logs = []
 

@@ -18,9 +18,7 @@ class StayingMonitor(ClusterTest):
 
     def setUp(self):
         self.first = self.lab.nodes[0]
-        agent = self.first.directory / "srv" / "agent"
-        agent.write_text(AGENT)
-        agent.chmod(0o755)
+        self.first.install("agent", AGENT)
         self.first.run("chmod", "755", "/srv")
         self.load(configuration(dummy("one")))
         labs.wait_until(lambda: self.where("one"), 30, "one runs")

@@ -47,9 +47,7 @@ class Report(ClusterTest):
             self.assertNotIn("hunter2", text, name)
 
     def test_other_nodes_send_their_part(self):
-        shell = self.first.directory / "srv" / "rsh"
-        shell.write_text(REMOTE_SHELL)
-        shell.chmod(0o755)
+        self.first.install("rsh", REMOTE_SHELL)
         files = self.report("--nodes", "node9", "--rsh", "/srv/rsh")
         self.assertIn("report/node9/crm_mon.txt", files)
         self.assertIn("report/here/crm_mon.txt", files)

@@ -23,10 +23,7 @@ exec pacemakerd
 class GuardedNode(labs.Node):
 
     def start(self):
-        script = self.directory / "srv" / "manager"
-        script.parent.mkdir(parents=True, exist_ok=True)
-        script.write_text(MANAGER)
-        script.chmod(0o755)
+        self.install("manager", MANAGER)
         super().start()
 
 
