@@ -163,15 +163,10 @@ void SystemdUnits::begin(TaskId id) {
 void SystemdUnits::look_at_unit(TaskId id) {
   Task& task = tasks_.at(id);
   task.waits_for_state = false;
-  if (!task.job.empty()) return confirm(id);
-  ask_property(id, kUnit, "LoadState", [this, id](const std::string& state) { act(id, state); });
-}
-
-void SystemdUnits::act(TaskId id, const std::string& load_state) {
-  const Task& task = tasks_.at(id);
-  // What runs goes on when its file is masked, removed or broken.
-  if (task.action == "stop") {
-    stop(id, load_state);
+  if (!task.job.empty()) {
+    confirm(id);
+  } else if (task.action == "stop") {
+    ask_property(id, kUnit, "LoadState", [this, id](const std::string& state) { stop(id, state); });
   } else if (task.action == "monitor" || task.action == "status") {
     monitor(id);
   } else if (task.action == "start") {
@@ -207,6 +202,7 @@ void SystemdUnits::stop(TaskId id, const std::string& load_state) {
     // Also when it is inactive: a start of it may be queued.
     run_job(id, "StopUnit");
   } else {
+    // What runs goes on when its file is masked, removed or broken.
     ask_property(id, kUnit, "ActiveState", [this, id](const std::string& state) {
       if (state == "inactive") {
         finish(id, succeeded());  // systemd refuses a job for what it does not know.

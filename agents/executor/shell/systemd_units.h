@@ -60,7 +60,6 @@ class SystemdUnits final : public UnitManager {
   base::Result<void> connect();
   void begin(TaskId id);
   void look_at_unit(TaskId id);
-  void act(TaskId id, const std::string& load_state);
   void start(TaskId id);
   void run_job(TaskId id, const char* method);
   void job_ended(sd_bus_message* message);
