@@ -327,6 +327,9 @@ void on_resource(ControllerState& state, NodeNumber sender, const message::Resou
     case Task::kForgetFailure:
       forget_failures(state, attribute_node_id(state, request.node), request.resource);
       break;
+    case Task::kDoubt:
+      doubt_resource(state, request.node, request.resource);
+      break;
     case Task::kFail:
       if (!has_resource(state, request)) {
         answer = {kGenericFailure, static_cast<int>(OpStatus::kError),

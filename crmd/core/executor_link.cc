@@ -130,7 +130,8 @@ void forget_unknown(ControllerState& state, const ExecutorLink& link) {
     if (known) continue;
     message::Resource forget;
     forget.now = state.now;
-    forget.request.task = ResourceRequest::Task::kForget;
+    forget.request.task =
+        link.remote.empty() ? ResourceRequest::Task::kForget : ResourceRequest::Task::kDoubt;
     forget.request.node = name_of(state, link);
     forget.request.resource = id;
     forget.request.cib_only = true;

@@ -17,15 +17,15 @@ namespace {
 
 /// `status/node_state/lrm/lrm_resources` of a node, to be merged into the CIB.
 xml::Element append_resources(const ControllerState& state, xml::Element status,
-                              const Operation& operation) {
+                              const std::string& id, const std::string& name) {
   xml::Element entry = status.append("node_state");
-  entry.set_attribute("id", operation.node_id);
-  if (!node_state(state, operation.node_id)) {
-    entry.set_attribute("uname", operation.node);
-    if (!remote_node_of(state, operation.node).empty()) entry.set_attribute("remote_node", "true");
+  entry.set_attribute("id", id);
+  if (!node_state(state, id)) {
+    entry.set_attribute("uname", name);
+    if (!remote_node_of(state, name).empty()) entry.set_attribute("remote_node", "true");
   }
   xml::Element lrm = entry.append("lrm");
-  lrm.set_attribute("id", operation.node_id);
+  lrm.set_attribute("id", id);
   return lrm.append("lrm_resources");
 }
 
@@ -48,7 +48,8 @@ void forget_entry(ControllerState& state, const std::string& node, const std::st
 
 void record_pending(ControllerState& state, const Operation& operation, const Now& now) {
   const xml::Document status = xml::Document::create("status");
-  const xml::Element resources = append_resources(state, status.root(), operation);
+  const xml::Element resources =
+      append_resources(state, status.root(), operation.node_id, operation.node);
   append_pending(append_lrm_resource(resources, operation), operation, wall_seconds(now));
   modify_status(state, status, Cause::kExpected);
 }
@@ -58,7 +59,8 @@ void record_pending(ControllerState& state, const Operation& operation, const No
 void record_result(ControllerState& state, const OperationResult& result, Cause cause,
                    std::int64_t shutdown_lock) {
   const xml::Document status = xml::Document::create("status");
-  const xml::Element resources = append_resources(state, status.root(), result.operation);
+  const xml::Element resources =
+      append_resources(state, status.root(), result.operation.node_id, result.operation.node);
   const std::optional<TransitionKey> key = parse_transition_key(result.operation.transition_key);
   const bool unexpectedly_active = is_probe(result.operation) &&
                                    (result.rc == 0 || result.rc == kPromotedRc) && key &&
@@ -271,6 +273,19 @@ void forget_resource(ControllerState& state, const std::string& node, const std:
                      Cause cause) {
   if (!quotable(node) || !quotable(resource)) return;
   delete_path(state, resource_path(node, resource), cause);
+}
+
+void doubt_resource(ControllerState& state, const std::string& remote,
+                    const std::string& resource) {
+  const xml::Element record = recorded_resource(state, remote, resource);
+  if (!record || !may_be_running(record)) {
+    forget_resource(state, remote, resource, Cause::kOutside);
+    return;
+  }
+  const xml::Document status = xml::Document::create("status");
+  append_doubt(append_resources(state, status.root(), remote, remote), record);
+  forget_resource(state, remote, resource, Cause::kOutside);
+  modify_status(state, status, Cause::kOutside);
 }
 
 }  // namespace systole::crmd

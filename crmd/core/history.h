@@ -33,6 +33,10 @@ bool may_forget_resource(ControllerState& state, const Actor& actor, const std::
 void forget_resource(ControllerState& state, const std::string& node, const std::string& resource,
                      Cause cause);
 
+/// Removes the record of a resource on a remote node whose executor does not know it any more. Of
+/// one that may be running that much is kept: else nobody might look for it (decision 0015).
+void doubt_resource(ControllerState& state, const std::string& remote, const std::string& resource);
+
 /// Removes the entries of failures whose count is cleared. `node` is its id.
 void forget_failures(ControllerState& state, const std::string& node, const std::string& resource);
 

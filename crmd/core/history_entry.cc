@@ -8,12 +8,14 @@
 #include "lib/base/strings.h"
 #include "lib/cib/digest.h"
 #include "lib/cib/version.h"
+#include "lib/model/execution.h"
 
 namespace systole::crmd {
 namespace {
 
 constexpr std::string_view kMeta = "CRM_meta_";
 constexpr int kPendingRc = 193;
+constexpr const char* kWasActive = "was-active";
 
 /// Names that travel with the parameters and are none.
 constexpr std::array<std::string_view, 6> kNoParameters = {
@@ -121,6 +123,10 @@ std::string last_failure_id(std::string_view resource) {
   return base::cat(resource, "_last_failure_0");
 }
 
+xml::Element last_entry(xml::Element lrm_resource) {
+  return lrm_resource.first_child("lrm_rsc_op", base::cat(lrm_resource.id(), "_last_0"));
+}
+
 bool has_failed(xml::Element entry) {
   const auto key = parse_transition_key(entry.attribute_or("transition-key", ""));
   const auto rc = base::parse_integer<int>(entry.attribute_or("rc-code", ""));
@@ -187,9 +193,38 @@ bool is_recorded_as_active(xml::Element lrm_resource) {
   return rc == 0 || rc == kPromotedRc;
 }
 
+bool may_be_running(xml::Element lrm_resource) {
+  using model::ExitCode;
+  xml::Element newest;
+  for (const xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
+    if (is_pending(entry)) {
+      if (entry.attribute("operation") != "monitor") return true;
+    } else if (!newest || call_of(entry) >= call_of(newest)) {
+      newest = entry;
+    }
+  }
+  if (!newest) return lrm_resource.attribute(kWasActive) == "true";
+  const auto ended_with = [&](ExitCode code) {
+    return base::parse_integer<int>(newest.attribute_or("rc-code", "")) == static_cast<int>(code);
+  };
+  if (newest.attribute("operation") == "stop") return !ended_with(ExitCode::kOk);
+  constexpr std::array kAbsent = {ExitCode::kNotRunning, ExitCode::kNotInstalled,
+                                  ExitCode::kInvalidArgument};
+  const bool probed =
+      newest.attribute("operation") == "monitor" && newest.attribute("interval") == "0";
+  return !probed || std::ranges::none_of(kAbsent, ended_with);
+}
+
+void append_doubt(xml::Element resources, xml::Element lrm_resource) {
+  xml::Element out = resources.append("lrm_resource");
+  for (const char* name : {"id", "type", "class", "provider", "container"}) {
+    if (const auto value = lrm_resource.attribute(name)) out.set_attribute(name, *value);
+  }
+  out.set_attribute(kWasActive, "true");
+}
+
 std::vector<std::string> past_failures(xml::Element lrm_resource) {
-  const xml::Element last =
-      lrm_resource.first_child("lrm_rsc_op", base::cat(lrm_resource.id(), "_last_0"));
+  const xml::Element last = last_entry(lrm_resource);
   const bool stopped =
       last && last.attribute("operation") == "stop" && !is_pending(last) && !has_failed(last);
   std::vector<std::string> ids;

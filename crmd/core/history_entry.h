@@ -33,6 +33,13 @@ std::string history_id(const Operation& operation);
 /// Whether the newest of its operations leaves the resource running.
 bool is_recorded_as_active(xml::Element lrm_resource);
 
+/// Whether it is active, or has failed or is on its way and was not stopped since.
+bool may_be_running(xml::Element lrm_resource);
+
+/// Appends to `resources` a record without operations, which says only that the resource of
+/// `lrm_resource` may be running.
+void append_doubt(xml::Element resources, xml::Element lrm_resource);
+
 /// The ids of the entries that tell of a failure and are not needed to know the resource's state:
 /// the copy of the last one, and once the resource is stopped its monitors that failed.
 std::vector<std::string> past_failures(xml::Element lrm_resource);

@@ -100,6 +100,8 @@ model::HistoryResource read_resource(model::TextPool& pool, Attributes attribute
       out.container = keep(pool, value, known.container);
     } else if (name == "shutdown-lock") {
       out.shutdown_lock = model::leading_time(value).value_or(0);
+    } else if (name == "was-active") {
+      out.was_active = value == "true";
     }
   }
   return out;

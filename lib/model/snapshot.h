@@ -48,6 +48,9 @@ struct HistoryResource {
   Agent agent;
   Text container;
   std::int64_t shutdown_lock = 0;  ///< seconds since the epoch, 0: none
+  /// It may have been running when its executor, a remote node's, lost all memory of it. Says
+  /// nothing once an operation tells its state (decision 0015).
+  bool was_active = false;
   std::vector<HistoryOperation> operations;
 };
 

@@ -46,7 +46,7 @@ void Planner::check_histories() {
     const bool checked = status_.node(node).available() || status_.node(node).maintenance;
     if (!checked || state == nullptr) continue;
     for (const model::HistoryResource& entry : state->history) {
-      if (entry.operations.empty()) continue;
+      if (entry.operations.empty() && !entry.was_active) continue;
       std::vector<RscId> named;
       const auto [first, last] = by_name.equal_range(entry.id);
       for (auto found = first; found != last; ++found) named.push_back(found->second);

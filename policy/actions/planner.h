@@ -64,6 +64,7 @@ class Planner {
   void probe_bundle(RscId bundle, NodeId node);
   void order_after_probe(RscId probed, const std::vector<RscId>& waiting);
   void probe(RscId rsc, NodeId node);
+  bool wants_discovery(RscId rsc, NodeId node);
   bool may_probe(RscId rsc, NodeId node);
   bool may_probe_guest(RscId rsc, NodeId node);
 

@@ -7,14 +7,13 @@
 namespace systole::policy {
 
 void Planner::create_probes() {
-  if (!status_.options.enable_startup_probes) return;
   for (const NodeId node : status_.node_order) {
-    const Node& at = status_.node(node);
+    if (!status_.options.enable_startup_probes && status_.node(node).doubted.empty()) continue;
     if (!is_online(node)) {
       if (is_connection_lost(node)) demand_fence(node, "the connection is unrecoverable");
       continue;
     }
-    if (plan_.node(node).unclean || !at.discovery) continue;
+    if (plan_.node(node).unclean) continue;
     for (const RscId id : placement_.order) probe_tree(id, node);
   }
 }
@@ -42,7 +41,7 @@ void Planner::probe_clone(RscId id, NodeId node) {
     for (const RscId instance : clone.children) probe_tree(instance, node);
     return;
   }
-  if (plan_.resource(id).exclusive_discovery) {
+  if (plan_.resource(id).exclusive_discovery && !is_doubted_on(status_, id, node)) {
     const TableCell& cell = placement_.tables.at(id, node);
     if (!cell.present || cell.discovery != Discovery::kExclusive) return;
   }
@@ -115,6 +114,18 @@ bool Planner::may_probe_guest(RscId id, NodeId node) {
   return false;
 }
 
+/// What the configuration says of looking for the resource there.
+bool Planner::wants_discovery(RscId id, NodeId node) {
+  const Node& at = status_.node(node);
+  if (!status_.options.enable_startup_probes || !at.discovery) return false;
+  const RscId top = top_of(status_, id);
+  const TableCell& cell = placement_.tables.at(id, node);
+  if (plan_.resource(id).exclusive_discovery || plan_.resource(top).exclusive_discovery) {
+    return cell.present && cell.discovery == Discovery::kExclusive;
+  }
+  return cell.present ? cell.discovery != Discovery::kNever : !at.probe_nothing;
+}
+
 bool Planner::may_probe(RscId id, NodeId node) {
   const Resource& resource = rsc(id);
   const Node& at = status_.node(node);
@@ -124,13 +135,8 @@ bool Planner::may_probe(RscId id, NodeId node) {
   }
   if (resource.launcher && !resource.is_remote_connection) return false;
   if (resource.removed || is_known_on(resource, node)) return false;
-  const RscId top = top_of(status_, id);
-  const TableCell& cell = placement_.tables.at(id, node);
-  if (plan_.resource(id).exclusive_discovery || plan_.resource(top).exclusive_discovery) {
-    if (!cell.present || cell.discovery != Discovery::kExclusive) return false;
-  }
-  if (cell.present ? cell.discovery == Discovery::kNever : at.probe_nothing) return false;
-  return !at.is_guest() || may_probe_guest(id, node);
+  if (is_doubted_on(status_, id, node)) return true;
+  return wants_discovery(id, node) && (!at.is_guest() || may_probe_guest(id, node));
 }
 
 void Planner::probe(RscId id, NodeId node) {
@@ -147,11 +153,15 @@ void Planner::probe(RscId id, NodeId node) {
   const RscId top = top_of(status_, id);
   const RscId followed = rsc(top).is_clone() ? top : id;
   effect::Bits effects = effect::kOrder;
-  if (!plan_.action(action).runnable && rsc(followed).active_on.empty()) {
+  const bool doubted = is_doubted_on(status_, id, node);
+  if (doubted || (!plan_.action(action).runnable && rsc(followed).active_on.empty())) {
     effects |= effect::kUnrunnableBlocks;
   }
   for (const Task task : {Task::kStart, Task::kReload}) {
     plan_.store({action, ResourceTask{followed, task}, effects});
+  }
+  if (doubted && in_promotable(status_, id)) {
+    plan_.store({action, ResourceTask{*clone_of(status_, id), Task::kPromote}, effects});
   }
   if (probed_[id.value()]) return;
   probed_[id.value()] = true;

@@ -145,6 +145,12 @@ void Planner::order_on_guest(ActionId id) {
     default:
       // Monitors begin again with each new connection; nothing has to be cancelled for it.
       if (action.task == Task::kCancel) return;
+      // Only such a resource is probed on a guest that leaves.
+      if (is_doubted_on(status_, *action.resource, node) &&
+          state_of(plan_, connection) == Connection::kStopped) {
+        plan_.store({id, ResourceTask{connection, Task::kStop}, kGuestAllowed});
+        return;
+      }
       after(connection,
             kUnrunnableBlocks | (action.key.interval_ms > 0 ? kFirstImpliesThen : kNone));
   }

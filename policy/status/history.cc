@@ -44,11 +44,26 @@ void read_shutdown_lock(Status& status, RscId id, NodeId node,
   status.resource(id).lock_time = record.shutdown_lock;
 }
 
+/// What may have been left running is probed for. Where no probe would tell, it counts as active,
+/// and as promoted if it can be (decision 0015).
+void read_doubt(HistoryEntry& entry) {
+  Resource& rsc = entry.resource();
+  Node& node = entry.at();
+  const bool unchanged =
+      !rsc.removed && rsc.agent == entry.record.agent && rsc.executor_name() == entry.record.id;
+  if (node.online && !node.unclean && unchanged && !rsc.launcher) {
+    node.doubted.push_back(entry.record.id);
+  } else {
+    rsc.role = in_promotable(entry.status, entry.id) ? Role::kPromoted : Role::kStarted;
+  }
+}
+
 void read_entry(Status& status, NodeId node, const model::HistoryResource& record) {
-  if (record.operations.empty() && !status.options.shutdown_lock) return;
+  const bool blank = record.operations.empty() && !record.was_active;
+  if (blank && !status.options.shutdown_lock) return;
   std::optional<RscId> id = map_entry(status, node, record);
   if (!id) {
-    if (record.operations.empty()) return;
+    if (blank) return;
     id = add_removed_resource(status, record);
   }
   name_after_history(status, *id, record.id);
@@ -58,6 +73,7 @@ void read_entry(Status& status, NodeId node, const model::HistoryResource& recor
   const Role before = entry.resource().role;
   entry.resource().role = Role::kUnknown;
   for (const model::HistoryOperation* op : entry.operations) interpret(entry, *op);
+  if (record.was_active && entry.resource().role == Role::kUnknown) read_doubt(entry);
   find_recurring(entry);
   conclude(entry, before);
 }

@@ -106,6 +106,17 @@ bool is_active_on(const Resource& rsc, NodeId node) {
   return std::find(rsc.active_on.begin(), rsc.active_on.end(), node) != rsc.active_on.end();
 }
 
+bool is_doubted_on(const Status& status, RscId id, NodeId node) {
+  const std::vector<model::Text>& names = status.node(node).doubted;
+  if (names.empty()) return false;
+  bool found = false;
+  for_each_primitive(status, id, [&](RscId member) {
+    const model::Text name = status.resource(member).executor_name();
+    found = found || std::ranges::find(names, name) != names.end();
+  });
+  return found;
+}
+
 bool is_known_on(const Resource& rsc, NodeId node) {
   return std::find(rsc.known_on.begin(), rsc.known_on.end(), node) != rsc.known_on.end();
 }

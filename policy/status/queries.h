@@ -38,6 +38,8 @@ CurrentNode current_node(const Status& status, RscId rsc,
 
 bool is_active_on(const Resource& rsc, NodeId node);
 bool is_known_on(const Resource& rsc, NodeId node);
+/// Whether the resource, or a member of it, may have been left running there (`Node::doubted`).
+bool is_doubted_on(const Status& status, RscId id, NodeId node);
 /// Whether what is listed on `node` of a primitive counts as running there: on a node that is
 /// surely down it does not, unless nobody manages it.
 bool is_running_on(const Status& status, const Resource& primitive, NodeId node);

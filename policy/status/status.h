@@ -48,6 +48,8 @@ struct Node {
   std::optional<RscId> connection;  ///< of a remote, guest or bundle node
   std::string_view fence_reason;    ///< empty: fencing was never asked for
   const model::NodeState* state = nullptr;
+  /// Names in its history of what is to be probed here even where probes are switched off.
+  std::vector<model::Text> doubted;
 
   bool is_remote_kind() const { return kind != NodeKind::kCluster; }
   bool is_guest() const { return kind == NodeKind::kGuest || kind == NodeKind::kBundle; }
@@ -169,6 +171,8 @@ struct Resource {
   bool needs_fencing() const { return need == Requires::kFencing || need == Requires::kUnfencing; }
   /// The name under which histories and failure counts know it.
   model::Text history_name() const { return alias.empty() ? id : alias; }
+  /// Under which new operations are recorded: instances of an anonymous clone share one name.
+  model::Text executor_name() const { return unique ? id : base_id; }
 };
 
 /// Something that the reading of the status found must be done, in the order found.

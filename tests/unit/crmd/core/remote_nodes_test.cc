@@ -362,6 +362,35 @@ TEST_F(RemoteNodes, Record_IsForgotten_WhenTheirExecutorWasStartedAnew) {
   EXPECT_EQ(service(), "nothing");
 }
 
+TEST_F(RemoteNodes, Record_KeepsWhatMayBeRunning_HoweverOftenTheirExecutorIsStartedAnew) {
+  struct Case {
+    const char* task;
+    int rc;
+    bool kept;
+  };
+  for (const auto& [task, rc, kept] : {Case{"start", 0, true},
+                                       {"stop", 0, false},
+                                       {"start", 1, true},
+                                       {"monitor", 7, false},
+                                       {"stop", 1, true},
+                                       {"monitor", 5, false},
+                                       {"migrate_from", 1, true},
+                                       {"monitor", 2, false},
+                                       {"monitor", 8, true}}) {
+    SCOPED_TRACE(base::cat(task, " ", rc));
+    plan({on_far(task, holder_)});
+    finish(holder_, rc);
+    for (int restarts = 0; restarts < 2; ++restarts) {
+      group_.handle(holder_, event::ExecutorLost{kFar});
+      connect(holder_, "start", {});
+      const xml::Element record = find(far(), "lrm_resource", "d1");
+      EXPECT_EQ(record && record.attribute("was-active") == "true", kept);
+      EXPECT_EQ(service(), "nothing");
+    }
+  }
+  EXPECT_TRUE(group_.same_everywhere());
+}
+
 TEST_F(RemoteNodes, Record_IsForgotten_WhenTheyComeWhileTheGroupAgrees) {
   plan({on_far("start", holder_)});
   finish(holder_, 0);
