@@ -61,8 +61,23 @@ class ClusterTest(unittest.TestCase):
 
     @classmethod
     def wait_for_coordinator(cls):
-        labs.wait_until(lambda: cls.coordinator() is not None and len(cls.online()) == len(cls.running()),
-                        cls.form_seconds, "every running node is online under a coordinator")
+        def formed():
+            nodes = cls.running()
+            return nodes and all(cls.coordinator(node) is not None and len(cls.online(node)) == len(nodes) for node in nodes)
+        labs.wait_until(formed, cls.form_seconds, "every running node sees all of them online under a coordinator")
+
+    @classmethod
+    def wait_for_replicas(cls):
+        """Until all running nodes have one configuration: a change is acknowledged once most of them have it."""
+        def epochs():
+            return {ET.fromstring(node.run("cibadmin", "--query", "--local", "--no-children").stdout).get("epoch")
+                    for node in cls.running()}
+        labs.wait_until(lambda: len(epochs()) == 1, SETTLE_SECONDS, "all replicas are of one epoch")
+
+    @classmethod
+    def settle(cls):
+        """Until the cluster has nothing left to do."""
+        cls.running()[0].run("crm_resource", "--wait", "--timeout", f"{SETTLE_SECONDS}s", timeout=2 * SETTLE_SECONDS)
 
     def run(self, result=None):
         done = super().run(result)
@@ -127,9 +142,28 @@ class ClusterTest(unittest.TestCase):
         labs.wait_until(lambda: self.where(resource) == sorted(places), seconds,
                         f"{resource} is active on {' '.join(places) or 'no node'} (now: {self.where(resource)})")
 
+    def wait_for_move(self, resource, places, seconds=SETTLE_SECONDS):
+        """Until a Dummy runs on one of these nodes, as their files tell; it must never be seen on two."""
+        def runs_on(node):
+            try:
+                return node.run(f"test -e /run/resource-agents/Dummy-{resource}.state", check=False).returncode == 0
+            except labs.LabError:
+                return False  # it is off, or was reset at this moment
+
+        def moved():
+            # The places first: a move between two looks would else be taken for two copies.
+            holders = [node.name for node in sorted(self.lab.nodes, key=lambda n: n.name not in places) if runs_on(node)]
+            self.assertLessEqual(len(holders), 1, f"{resource} runs once")
+            return holders and holders[0] in places
+        labs.wait_until(moved, seconds, f"{resource} runs on one of {' '.join(places)}")
+
     def fence_events(self, target, node=None):
-        """Completed successful fencing of a node, as another (the first that runs) remembers it."""
-        # Without --verbose there is the last one only.
-        done = (node or self.running()[0]).run("stonith_admin", "--history", target, "--verbose", "--output-as=xml", check=False)
-        root = ET.fromstring(done.stdout)
+        """Completed successful fencing of a node, as another (the one that is up longest) remembers it."""
+        node = node or min(self.running(), key=lambda n: (n.name == target, n.pid_file.stat().st_mtime))
+
+        def answer():
+            # Without --verbose there is the last one only.
+            done = node.run("stonith_admin", "--history", target, "--verbose", "--output-as=xml", check=False)
+            return done.returncode == 0 and done.stdout
+        root = ET.fromstring(labs.wait_until(answer, FORM_SECONDS, f"the fencer of {node.name} answers"))
         return [e for e in root.iter("fence_event") if e.get("target") == target and e.get("status") == "success"]

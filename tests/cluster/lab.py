@@ -177,6 +177,7 @@ class Node:
         if pid is not None:
             os.kill(pid, signal.SIGKILL)
         self.cut_network()
+        wait_until(lambda: pid is None or self.unshare_pid != pid, 10, f"{self.name} is off", 0.01)
 
     def cut_network(self):
         run("ip", "netns", "del", self.netns, check=False)
@@ -198,6 +199,11 @@ class Node:
             words = ("sh", "-c", words[0])
         return run(*self.command(*words), check=check, timeout=timeout, **options)
 
+    def wait_for_output(self, expected, *words, seconds=30):
+        """Runs a command until it prints this."""
+        wait_until(lambda: self.run(*words, check=False).stdout.strip() == expected, seconds,
+                   f"{' '.join(words)} prints {expected} on {self.name}")
+
     def install(self, name, content):
         """Makes text or bytes the program /srv/`name`, whether the node is on or off.
 
@@ -209,10 +215,13 @@ class Node:
         new.replace(new.with_name(name))
 
     def pids(self, program):
-        """Numbers (in the node) of the processes whose argv[0] ends with /`program` or is it."""
-        script = ('for d in /proc/[0-9]*; do { read -r -d "" a <"$d/cmdline"; } 2>/dev/null; '
-                  '[ "${a##*/}" = "$0" ] && echo "${d#/proc/}"; done; true')
-        return [int(pid) for pid in self.run("bash", "-c", script, program).stdout.split()]
+        """Numbers (in the node) of the processes whose argv[0] ends with /`program` or is it.
+
+        Without their children, which have that name until they execute something else."""
+        script = ('for d in /proc/[0-9]*; do read -r -d "" a <"$d/cmdline" && [ "${a##*/}" = "$0" ] && '
+                  'read -r pid _ _ parent _ <"$d/stat" && echo "$pid $parent"; done 2>/dev/null; true')
+        parents = dict(line.split() for line in self.run("bash", "-c", script, program).stdout.splitlines())
+        return [int(pid) for pid, parent in parents.items() if parent not in parents]
 
     def log(self):
         """The text of the manager's log on this node."""

@@ -48,6 +48,7 @@ class Access(ClusterTest):
     def setUp(self):
         text = configuration(WEB, options=[("enable-acl", "true")])
         self.load(text.replace("</configuration>", ACLS + "</configuration>"))
+        self.wait_for_replicas()
 
     def act(self, user, *words, node=0, environment=""):
         """Runs a command as a user whose group lets it connect."""
@@ -63,6 +64,7 @@ class Access(ClusterTest):
 
     def value(self, pair, attribute="value"):
         """What every node's replica says, which has to be the same."""
+        self.wait_for_replicas()
         found = set()
         for node in self.lab.nodes:
             text = node.run("cibadmin", "--query", "--local", "--xpath", f"//*[not(self::lrm_resource) and @id='{pair}']").stdout
@@ -125,7 +127,9 @@ class Access(ClusterTest):
     def test_attributes_and_history_are_the_status_section_for_users_too(self):
         self.act("ann", "attrd_updater", "--name", "ann-was-here", "--update", "1")
         self.act("eve", "attrd_updater", "--name", "eve-was-here", "--update", "1", node=1)
-        self.assertEqual(self.value("status-2-eve-was-here"), "1")
+        for node in self.lab.nodes:
+            node.wait_for_output("1", "crm_attribute", "--node", "node2", "--lifetime", "reboot", "--name", "eve-was-here",
+                                 "--query", "--quiet")
         text = self.lab.nodes[0].run("cibadmin", "--query", "--local", "--scope", "status").stdout
         self.assertNotIn("ann-was-here", text)
         refused = self.act("ann", "crm_resource", "--refresh", "--resource", "web")

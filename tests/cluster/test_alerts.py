@@ -1,5 +1,7 @@
 """Alert agents are told what happens, by the nodes that are to tell it, and once."""
 
+import time
+
 import lab as labs
 from cluster import ClusterTest, configuration, dummy
 
@@ -32,6 +34,8 @@ class Alerts(ClusterTest):
         self.load(configuration(dummy("service"), '<rsc_location id="l2" rsc="service" node="node2" score="50"/>')
                   .replace("</configuration>", ALERTS + "</configuration>"))
         self.wait_where("service", ["node2"])
+        self.settle()
+        self.wait_for_replicas()
 
     def prepare(self, node):
         folder = node.directory / "srv/alerts"
@@ -47,14 +51,14 @@ class Alerts(ClusterTest):
             user, *lines = file.read_text().splitlines()
             run = dict(line.split("=", 1) for line in lines if "=" in line)
             run["user"] = user
-            if run.get("CRM_alert_kind") == kind:
+            happened = int(run["CRM_alert_timestamp_epoch"]) + int(run["CRM_alert_timestamp_usec"]) / 1e6
+            if run["CRM_alert_kind"] == kind and happened >= self.since:
                 runs.append(run)
         return sorted(runs, key=lambda run: int(run["CRM_alert_node_sequence"]))
 
     def forget(self):
-        for node in self.lab.nodes:
-            for file in (node.directory / "srv/alerts").glob("*.alert"):
-                file.unlink()
+        """What has happened so far does not count, though its agents may still be on their way."""
+        self.since = time.time()
 
     def wait_told(self, where, kind, /, **wanted):
         """The one alert of a node with these values."""
@@ -121,6 +125,8 @@ class Alerts(ClusterTest):
         self.lab.node(coordinator).run("cibadmin", "--delete", "--scope", "alerts", "--xml-text", '<alert id="all"/>')
         self.forget()
         self.lab.node(coordinator).run("attrd_updater", "-n", "color", "-U", "green")
+        # Unlike the update, this is answered only once the change is made.
+        self.lab.node(coordinator).run("attrd_updater", "-n", "color", "--query")
         (self.lab.node(coordinator).directory / "srv/alerts.xml").write_text(ALERTS)
         self.lab.node(coordinator).run("cibadmin", "--replace", "--scope", "alerts", "--xml-file", "/srv/alerts.xml")
         self.lab.node(coordinator).run("attrd_updater", "-n", "color", "-U", "blue")

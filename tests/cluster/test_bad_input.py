@@ -38,6 +38,7 @@ class BadInput(ClusterTest):
         return self.cibadmin("--query", "--no-children").stdout
 
     def test_broken_xml_is_refused_with_the_reason(self):
+        self.settle()
         before = self.version()
         done = self.cibadmin("--replace", text="<cib><configuration></cib>")
         self.assertNotEqual(done.returncode, 0)
@@ -45,6 +46,7 @@ class BadInput(ClusterTest):
         self.assertEqual(self.version(), before)
 
     def test_a_configuration_that_fits_no_schema_is_refused(self):
+        self.settle()
         before = self.version()
         done = self.cibadmin("--create", "--scope", "resources", text='<primitive id="x" klass="ocf"/>')
         self.assertEqual(done.returncode, 78, done.stdout)

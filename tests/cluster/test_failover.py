@@ -46,6 +46,7 @@ class Failover(ClusterTest):
         # Alone, before it meets the others, it is its own coordinator.
         labs.wait_until(lambda: victim.init_pid is not None and len(self.online(victim)) == len(self.lab.nodes), 30,
                         f"{victim.name} sees all nodes online")
+        self.wait_for_coordinator()
         self.assertEqual({self.coordinator(node) for node in self.lab.nodes}, {before})
 
     def test_a_failed_monitor_restarts_the_service_where_it_is(self):
@@ -59,18 +60,18 @@ class Failover(ClusterTest):
     def test_a_monitor_that_begins_later_holds_nothing_up(self):
         node = self.lab.nodes[0]
         self.load(configuration(dummy("service").replace('timeout="20s"', 'timeout="20s" start-delay="1h"')))
-        node.run("crm_resource", "--wait", "--timeout", "30")
+        self.settle()
         calls = "grep -o 'id=\"service_monitor[^>]*call-id=\"[0-9]*\"'"
         ordered = node.run("sh", "-c", f"cibadmin --query --scope status | {calls}").stdout
         node.run("crm_resource", "--resource", "service", "--meta", "--set-parameter", "target-role",
                  "--parameter-value", "Stopped")
         self.wait_where("service", [])
         self.load(configuration(dummy("service").replace('timeout="20s"', 'timeout="20s" start-delay="1h"')))
-        node.run("crm_resource", "--wait", "--timeout", "30")
+        self.settle()
         first = node.run("sh", "-c", f"cibadmin --query --scope status | {calls}").stdout
         self.assertNotEqual(first, ordered)
         node.run("crm_attribute", "--name", "some-reason-to-plan", "--update", "1")
-        node.run("crm_resource", "--wait", "--timeout", "30")
+        self.settle()
         again = node.run("sh", "-c", f"cibadmin --query --scope status | {calls}").stdout
         self.assertEqual(again, first, "it is not ordered once more")
 

@@ -3,7 +3,6 @@
 import lab as labs
 from cluster import ClusterTest, configuration, dummy
 
-STATE = "/run/resource-agents/Dummy-service.state"
 LOCATION = '<rsc_location id="l2" rsc="service" node="node2" score="50"/>'
 
 
@@ -16,27 +15,14 @@ class FalseFencing(ClusterTest):
             node.start()
         self.wait_for_coordinator()
 
-    def runs_on(self, node):
-        return node.unshare_pid is not None and node.run("test -e " + STATE, check=False).returncode == 0
-
-    def holders(self):
-        return [node.name for node in self.lab.nodes if self.runs_on(node)]
-
-    def wait_for_move(self, seconds):
-        """Waits until the service runs on another node than node2; it must never be seen on two."""
-        def moved():
-            holders = self.holders()
-            self.assertLessEqual(len(holders), 1, "the service runs once")
-            return holders in (["node1"], ["node3"])
-        labs.wait_until(moved, seconds, "the service runs on another node")
-
     def test_a_live_node_that_a_person_confirms_dead_is_shut_down_and_stays_down(self):
         self.load(configuration(dummy("service"), LOCATION))
         self.wait_where("service", ["node2"])
         confirmed = self.lab.node("node2")
         self.lab.node("node1").run("stonith_admin", "--confirm", "node2")
-        self.wait_for_move(60)
-        labs.wait_until(lambda: not confirmed.pids("pacemaker-controld"), 30, "its cluster manager has ended")
+        self.wait_for_move("service", ["node1", "node3"])
+        labs.wait_until(lambda: not confirmed.pids("pacemaker-controld") + confirmed.pids("pacemakerd"), 30,
+                        "its cluster manager has ended")
         self.assertIsNotNone(confirmed.unshare_pid, "it was not reset")
         self.assertNotIn("node2", self.online())
         self.assertTrue(self.fence_events("node2"))
@@ -49,7 +35,7 @@ class FalseFencing(ClusterTest):
         before = confirmed.unshare_pid
         self.lab.node("node1").run("stonith_admin", "--confirm", "node2")
         labs.wait_until(lambda: confirmed.unshare_pid != before, 30, "the node was reset")
-        self.wait_for_move(60)
+        self.wait_for_move("service", ["node1", "node3"])
 
     def test_a_node_with_fence_reaction_panic_resets_itself(self):
         self.confirm_a_node_that_panics()

@@ -22,10 +22,14 @@ class StayingMonitor(ClusterTest):
         self.first.run("chmod", "755", "/srv")
         self.load(configuration(dummy("one")))
         labs.wait_until(lambda: self.where("one"), 30, "one runs")
+        self.settle()
 
     def tearDown(self):
         for pid in self.first.pids("crm_mon"):
             self.first.run("kill", pid, check=False)
+        labs.wait_until(lambda: not self.first.pids("crm_mon"), 20, "crm_mon has ended")
+        for name in ("pid", "told", "page.txt"):
+            self.path(name).unlink(missing_ok=True)
 
     def path(self, name):
         return self.first.directory / "srv" / name
@@ -36,6 +40,10 @@ class StayingMonitor(ClusterTest):
     def monitor_in_background(self, *words):
         self.first.run("crm_mon", "--daemonize", "--pid-file", "/srv/pid", *words)
         labs.wait_until(lambda: self.text("pid").strip(), 10, "a pid file")
+
+    def agent_in_background(self, *words):
+        self.monitor_in_background("--output-as", "text", "--output-to", "/srv/page.txt", *words)
+        labs.wait_until(lambda: "Started node" in self.text("page.txt"), 20, "it has seen the cluster")
 
     def test_a_page_follows_the_cluster_and_ends_with_its_process(self):
         self.monitor_in_background("--output-as", "html", "--output-to", "/srv/page.html", "--inactive")
@@ -84,10 +92,8 @@ class StayingMonitor(ClusterTest):
         self.assertIn("already running", done.stdout)
 
     def test_an_agent_learns_of_a_failure_and_its_recovery(self):
-        self.monitor_in_background("--external-agent", "/srv/agent", "--external-recipient", "ops")
-        labs.wait_until(lambda: self.first.pids("crm_mon"), 10, "crm_mon runs")
+        self.agent_in_background("--external-agent", "/srv/agent", "--external-recipient", "ops")
         place = self.where("one")[0]
-        labs.wait_until(lambda: self.first.run("sleep", "1"), 5, "it has seen the cluster")
         self.lab.node(place).run("crm_resource", "--force-stop", "--resource", "one")
         labs.wait_until(lambda: f"ops {place} one monitor rc=7 target=0" in self.text("told"), 20, "the failure is told")
         labs.wait_until(lambda: "one start rc=0 target=0 status=0" in self.text("told"), 20, "the start is told")
@@ -95,6 +101,9 @@ class StayingMonitor(ClusterTest):
 
     def test_an_agent_learns_of_fencing_when_asked_to(self):
         self.monitor_in_background("-E", "/srv/agent", "-e", "ops", "--watch-fencing")
-        self.first.run("sleep", "1")
-        self.first.run("stonith_admin", "--confirm", "node9")
-        labs.wait_until(lambda: "ops node9 - st_notify_fence" in self.text("told"), 20, "the fencing is told")
+
+        def told():
+            """Without a page nothing shows from when on it listens."""
+            self.first.run("stonith_admin", "--confirm", "node9")
+            return "ops node9 - st_notify_fence" in self.text("told")
+        labs.wait_until(told, 20, "the fencing is told", interval=0.5)

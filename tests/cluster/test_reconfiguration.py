@@ -15,7 +15,7 @@ class Reconfiguration(ClusterTest):
     def change(self, resources):
         """Loads these resources and returns the service addresses that the nodes' kernels have then."""
         self.load(configuration(resources))
-        self.lab.nodes[0].run("crm_resource", "--wait", "--timeout", "50")
+        self.settle()
         return re.findall(r"inet (10\.99\.0\.2\d\d)/", "".join(node.run("ip", "address").stdout for node in self.lab.nodes))
 
     def test_the_old_address_goes_when_it_is_changed_replaced_or_deleted(self):

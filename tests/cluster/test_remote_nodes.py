@@ -31,6 +31,7 @@ class RemoteNodes(ClusterTest):
         labs.wait_until(lambda: len([n for n in self.online() if n.startswith("node")]) == 3, 60, "all cluster nodes are online")
         self.load(configuration(FENCING + connection("remote1", self.far.address) + dummy("web"), PREFERENCE))
         self.wait_where("web", ["remote1"])
+        self.settle()
 
     def node_kind(self, name):
         """What kind of node is online under that name, as crm_mon says; None if there is none."""
@@ -83,6 +84,7 @@ class RemoteNodes(ClusterTest):
         connected = FENCING + connection("remote1", self.far.address)
         self.load(configuration(connected + slow, there.format("remote1")))
         self.wait_where("slow", ["remote1"])
+        self.settle()
         fenced = len(self.fence_events("remote1"))
         holder = self.holder()
         target = next(node for node in self.lab.nodes if node is not holder)
@@ -94,7 +96,7 @@ class RemoteNodes(ClusterTest):
         both = []
 
         def moved():
-            places = [node.name for node in (self.far, target) if node.run(running, check=False).returncode == 0]
+            places = [node.name for node in (target, self.far) if node.run(running, check=False).returncode == 0]
             both.extend([places] if len(places) > 1 else [])
             return places == [target.name]
 
@@ -122,9 +124,6 @@ class RemoteNodes(ClusterTest):
         self.wait_where("web", ["remote1"])
         self.assertEqual(self.node_kind("remote1"), "remote")
 
-    def settle(self):
-        self.running()[0].run("crm_resource", "--wait", "--timeout", f"{SETTLE_SECONDS}s", timeout=2 * SETTLE_SECONDS)
-
     def change(self, *command):
         self.running()[0].run(*command)
         self.settle()
@@ -135,14 +134,12 @@ class RemoteNodes(ClusterTest):
         self.assertEqual((self.started_at(), self.peers_of_far()), before)
 
     def test_a_monitor_there_gets_changed_parameters(self):
-        self.settle()
         self.change("cibadmin", "--modify", "--xml-text",
                     '<op id="web-monitor"><instance_attributes id="traced"><nvpair id="trace" name="trace_ra" value="1"/>'
                     '<nvpair id="trace-dir" name="trace_dir" value="/srv/trace"/></instance_attributes></op>')
         labs.wait_until((self.far.directory / "srv/trace").exists, SETTLE_SECONDS, "the monitor writes its trace")
 
     def lose_in_maintenance(self, lose):
-        self.settle()
         self.change("crm_attribute", "--name", "maintenance-mode", "--update", "true")
         lose()
         labs.wait_until(lambda: self.node_kind("remote1") is None, SETTLE_SECONDS, "the node is missed")
@@ -154,6 +151,17 @@ class RemoteNodes(ClusterTest):
         self.settle()
         self.assertEqual(self.node_kind("remote1"), "remote")
         self.assertEqual((self.started_at(), len(self.fence_events("remote1"))), before)
+
+    def test_its_service_is_looked_for_after_such_a_restart_though_nothing_else_is(self):
+        self.change("cibadmin", "--modify", "--xml-text", '<rsc_location id="web-there" resource-discovery="never"/>')
+
+        def restart():
+            self.far.run("kill", "-9", *self.far.pids("pacemaker-remoted"))
+            self.running()[0].run("cibadmin", "--modify", "--xml-text", '<rsc_location id="web-there" score="-1000"/>')
+
+        self.lose_in_maintenance(restart)
+        labs.wait_until(lambda: self.where("web") not in (None, [], ["remote1"]), SETTLE_SECONDS, "the service runs elsewhere")
+        self.far.run("test ! -e /run/resource-agents/Dummy-web.state")
 
     def test_cut_off_in_maintenance_it_is_fenced_before_its_service_starts_elsewhere(self):
         self.change("cibadmin", "--modify", "--xml-text", '<primitive id="remote1"><operations>'
@@ -176,9 +184,10 @@ class RemoteNodes(ClusterTest):
         self.assertEqual(self.far.run("crm_node", "--name").stdout.strip(), "remote1")
         self.far.run("attrd_updater", "--name", "colour", "--update", "red")
         self.far.run("env", "OCF_RESOURCE_INSTANCE=web", "crm_attribute", "--promotion", "--update", "7")
-        asked = self.running()[0].run("crm_attribute", "--node", "remote1", "--lifetime", "reboot", "--name", "colour",
-                                      "--query", "--quiet")
-        self.assertEqual(asked.stdout.strip(), "red")
+        for node in self.running():
+            for name, value in (("colour", "red"), ("master-web", "7")):
+                node.wait_for_output(value, "crm_attribute", "--node", "remote1", "--lifetime", "reboot", "--name", name,
+                                     "--query", "--quiet")
         status = self.far.run("cibadmin", "--query", "--scope", "status").stdout
         self.assertIn('id="status-remote1-master-web"', status)
         self.assertIn("remote1", self.far.run("crm_mon", "--one-shot").stdout)

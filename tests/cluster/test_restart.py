@@ -32,7 +32,7 @@ class Restart(ClusterTest):
             '<rsc_order id="after" first="address" then="database"/>'))
         self.wait_where("database", ["node2"])
         self.first = self.lab.nodes[0]
-        self.first.run("crm_resource", "--wait", "--timeout", "60")
+        self.settle()
 
     def role(self):
         return self.first.run("crm_resource --resource address --meta --get-parameter target-role").stdout
@@ -90,7 +90,7 @@ class RestartOfMany(ClusterTest):
             '<rsc_order id="then" first="servers" then="users"/>'))
         self.wait_where("user", ["node1", "node2", "node3"])
         self.first = self.lab.nodes[0]
-        self.first.run("crm_resource", "--wait", "--timeout", "60")
+        self.settle()
 
     def starts(self, resource):
         """The last calls of the resource's agents to start, by which one sees that there were others."""

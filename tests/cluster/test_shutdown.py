@@ -49,7 +49,7 @@ class Shutdown(ClusterTest):
                         "the service is kept for the node")
         # A new plan does not change that.
         self.running()[0].run("crm_attribute", "--name", "stonith-timeout", "--update", "70s")
-        self.running()[0].run("crm_resource", "--wait")
+        self.settle()
         self.assertEqual(self.where("web"), [])
         self.lab.node("node3").start()
         self.wait_where("web", ["node3"])

@@ -28,6 +28,7 @@ class Upgrade(ClusterTest):
         ET.SubElement(root, "status")
         (node.directory / "srv" / "old.xml").write_text(ET.tostring(root, "unicode"))
         node.run("cibadmin", "--replace", "--xml-file", "/srv/old.xml")
+        self.wait_for_replicas()
 
     def test_an_old_configuration_runs_and_is_upgraded_on_every_node_alike(self):
         self.load_old()
@@ -38,6 +39,7 @@ class Upgrade(ClusterTest):
         self.assertEqual(refused.returncode, 78, refused.stdout)
 
         self.lab.nodes[1].run("cibadmin", "--upgrade", "--force")
+        self.wait_for_replicas()
         texts = set()
         for node in self.lab.nodes:
             cib = self.cib(node)

@@ -6,7 +6,6 @@ import unittest
 import lab as labs
 from cluster import FENCING, ClusterTest, configuration, dummy
 
-STATE = "/run/resource-agents/Dummy-service.state"
 LOCATION = '<rsc_location id="l2" rsc="service" node="node2" score="50"/>'
 
 # sbd runs without a watchdog device (-W twice) and resets the node itself, which ends its namespace of processes. The
@@ -54,42 +53,23 @@ class Watchdog(ClusterTest):
         self.load(configuration(dummy("service"), LOCATION, options).replace(FENCING, ""))
         self.wait_where("service", ["node2"])
 
-    @staticmethod
-    def runs_on(node):
-        try:
-            return node.run("test -e " + STATE, check=False).returncode == 0
-        except labs.LabError:
-            return False  # it is off, or was reset at this moment
-
-    def holders(self):
-        return [node.name for node in self.lab.nodes if self.runs_on(node)]
-
-    def wait_for_move(self):
-        """Waits until the service runs on another node than node2; it must never be seen on two."""
-        def moved():
-            holders = self.holders()
-            self.assertLessEqual(len(holders), 1, "the service runs once")
-            return holders in (["node1"], ["node3"])
-        labs.wait_until(moved, 90, "the service runs on another node")
-
     def test_the_cluster_knows_that_sbd_is_there(self):
         node = self.lab.node("node1")
-        answer = node.run("crm_attribute", "--type", "crm_config", "--name", "have-watchdog", "--query", "--quiet")
-        self.assertEqual(answer.stdout.strip(), "true")
+        node.wait_for_output("true", "crm_attribute", "--type", "crm_config", "--name", "have-watchdog", "--query", "--quiet")
         self.assertIn("watchdog", node.run("stonith_admin", "--list-registered").stdout)
         self.assertIn("watchdog", node.run("stonith_admin", "--list", "node2").stdout)
 
     def test_services_of_a_node_without_power_start_elsewhere(self):
         self.lab.node("node2").kill()
-        self.wait_for_move()
+        self.wait_for_move("service", ["node1", "node3"], 90)
         self.assertTrue(self.fence_events("node2"))
 
     def test_services_of_a_node_that_is_cut_off_start_elsewhere_once_it_has_ended(self):
         self.lab.node("node2").link(False)
-        self.wait_for_move()
+        self.wait_for_move("service", ["node1", "node3"], 90)
         self.assertIsNone(self.lab.node("node2").unshare_pid, "sbd has reset it")
 
     def test_a_live_node_resets_itself_when_it_is_to_be_fenced(self):
         self.lab.node("node1").run("stonith_admin", "--reboot", "node2", timeout=90)
         self.assertIsNone(self.lab.node("node2").unshare_pid)
-        self.wait_for_move()
+        self.wait_for_move("service", ["node1", "node3"], 90)
