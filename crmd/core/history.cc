@@ -282,6 +282,9 @@ void doubt_resource(ControllerState& state, const std::string& remote,
     forget_resource(state, remote, resource, Cause::kOutside);
     return;
   }
+  // Then the plan knows, and probes. To end it each time it connects would be a circle.
+  const bool connected = node_state(state, remote).attribute("in_ccm") == "true";
+  if (connected && !record.first_child("lrm_rsc_op")) return;
   const xml::Document status = xml::Document::create("status");
   append_doubt(append_resources(state, status.root(), remote, remote), record);
   forget_resource(state, remote, resource, Cause::kOutside);

@@ -203,7 +203,7 @@ bool may_be_running(xml::Element lrm_resource) {
       newest = entry;
     }
   }
-  if (!newest) return lrm_resource.attribute(kWasActive) == "true";
+  if (!newest) return was_doubted(lrm_resource);
   const auto ended_with = [&](ExitCode code) {
     return base::parse_integer<int>(newest.attribute_or("rc-code", "")) == static_cast<int>(code);
   };
@@ -221,6 +221,10 @@ void append_doubt(xml::Element resources, xml::Element lrm_resource) {
     if (const auto value = lrm_resource.attribute(name)) out.set_attribute(name, *value);
   }
   out.set_attribute(kWasActive, "true");
+}
+
+bool was_doubted(xml::Element lrm_resource) {
+  return lrm_resource.attribute(kWasActive) == "true";
 }
 
 std::vector<std::string> past_failures(xml::Element lrm_resource) {

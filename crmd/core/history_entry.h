@@ -40,6 +40,9 @@ bool may_be_running(xml::Element lrm_resource);
 /// `lrm_resource` may be running.
 void append_doubt(xml::Element resources, xml::Element lrm_resource);
 
+/// Whether the record began as such a one.
+bool was_doubted(xml::Element lrm_resource);
+
 /// The ids of the entries that tell of a failure and are not needed to know the resource's state:
 /// the copy of the last one, and once the resource is stopped its monitors that failed.
 std::vector<std::string> past_failures(xml::Element lrm_resource);

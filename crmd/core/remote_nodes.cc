@@ -61,6 +61,15 @@ Operation recorded_operation(xml::Element resource, xml::Element entry, const st
   return out;
 }
 
+bool has_doubts(const ControllerState& state, const std::string& name) {
+  const xml::Element resources = recorded_resources(state, name);
+  if (!resources) return false;
+  for (const xml::Element resource : resources.children("lrm_resource")) {
+    if (was_doubted(resource)) return true;
+  }
+  return false;
+}
+
 void write_node_state(ControllerState& state, const std::string& name, const char* in_ccm,
                       const char* fenced, Cause cause) {
   const xml::Document status = xml::Document::create("status");
@@ -88,6 +97,8 @@ bool remote_node_fenced(ControllerState& state, const message::Fenced& message) 
   // A guest is fenced by the plan alone.
   const bool expected = !connected || awaits_fencing(state, message);
   const Cause cause = expected ? Cause::kExpected : Cause::kOutside;
+  // The plan has held back what waited for a probe there.
+  if (has_doubts(state, name)) need_plan(state, Urgency::kAfterwards);
   delete_path(state, path + "/lrm", cause);
   state.replica.running.erase(name);
   delete_path(state, path + "/transient_attributes", cause);

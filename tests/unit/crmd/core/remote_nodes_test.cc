@@ -391,6 +391,29 @@ TEST_F(RemoteNodes, Record_KeepsWhatMayBeRunning_HoweverOftenTheirExecutorIsStar
   EXPECT_TRUE(group_.same_everywhere());
 }
 
+TEST_F(RemoteNodes, WhatIsInDoubtAlready_EndsNoPlanThatConnectsAgain) {
+  plan({on_far("start", holder_)});
+  finish(holder_, 0);
+  connect(holder_, "start", {});
+  plan_in_order({{0, on_connection("start", holder_), {}}, {0, on_far("monitor", holder_), {0}}});
+  event::ExecutorConnected connected;
+  connected.remote = kFar;
+  group_.handle(holder_, connected);
+  finish(holder_, 0);
+  EXPECT_EQ(group_.effects<effect::Execute>(holder_).back().operation.key, "d1_monitor_0");
+}
+
+TEST_F(RemoteNodes, FencingThatEndsADoubt_LeadsToAPlan) {
+  configure_connection();
+  plan({on_far("start", holder_)});
+  finish(holder_, 0);
+  connect(holder_, "start", {});
+  plan({fence_far()});
+  const auto fence = group_.effects<effect::Fence>(coordinator_).at(0);
+  group_.handle(coordinator_, event::FenceFinished{fence.token, true, ""});
+  EXPECT_FALSE(group_.effects<effect::Plan>(coordinator_).empty());
+}
+
 TEST_F(RemoteNodes, Record_IsForgotten_WhenTheyComeWhileTheGroupAgrees) {
   plan({on_far("start", holder_)});
   finish(holder_, 0);
