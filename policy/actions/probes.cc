@@ -8,12 +8,13 @@ namespace systole::policy {
 
 void Planner::create_probes() {
   for (const NodeId node : status_.node_order) {
-    if (!status_.options.enable_startup_probes && status_.node(node).doubted.empty()) continue;
+    const Node& at = status_.node(node);
+    if (!status_.options.enable_startup_probes && at.doubted.empty()) continue;
     if (!is_online(node)) {
       if (is_connection_lost(node)) demand_fence(node, "the connection is unrecoverable");
       continue;
     }
-    if (plan_.node(node).unclean) continue;
+    if (plan_.node(node).unclean || (!at.discovery && at.doubted.empty())) continue;
     for (const RscId id : placement_.order) probe_tree(id, node);
   }
 }
