@@ -282,7 +282,8 @@ void doubt_resource(ControllerState& state, const std::string& remote,
     forget_resource(state, remote, resource, Cause::kOutside);
     return;
   }
-  // Then the plan knows, and probes. To end it each time it connects would be a circle.
+  // A plan probes for what is doubted on a connected node. To write the doubt anew would abort
+  // every plan that connects again, without end.
   const bool connected = node_state(state, remote).attribute("in_ccm") == "true";
   if (connected && !record.first_child("lrm_rsc_op")) return;
   const xml::Document status = xml::Document::create("status");

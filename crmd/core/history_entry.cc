@@ -123,10 +123,6 @@ std::string last_failure_id(std::string_view resource) {
   return base::cat(resource, "_last_failure_0");
 }
 
-xml::Element last_entry(xml::Element lrm_resource) {
-  return lrm_resource.first_child("lrm_rsc_op", base::cat(lrm_resource.id(), "_last_0"));
-}
-
 bool has_failed(xml::Element entry) {
   const auto key = parse_transition_key(entry.attribute_or("transition-key", ""));
   const auto rc = base::parse_integer<int>(entry.attribute_or("rc-code", ""));
@@ -228,7 +224,8 @@ bool was_doubted(xml::Element lrm_resource) {
 }
 
 std::vector<std::string> past_failures(xml::Element lrm_resource) {
-  const xml::Element last = last_entry(lrm_resource);
+  const xml::Element last =
+      lrm_resource.first_child("lrm_rsc_op", base::cat(lrm_resource.id(), "_last_0"));
   const bool stopped =
       last && last.attribute("operation") == "stop" && !is_pending(last) && !has_failed(last);
   std::vector<std::string> ids;

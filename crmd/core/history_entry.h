@@ -40,7 +40,7 @@ bool may_be_running(xml::Element lrm_resource);
 /// `lrm_resource` may be running.
 void append_doubt(xml::Element resources, xml::Element lrm_resource);
 
-/// Whether the record began as such a one.
+/// Whether `append_doubt` began this record. It stays so when operations have ended the doubt.
 bool was_doubted(xml::Element lrm_resource);
 
 /// The ids of the entries that tell of a failure and are not needed to know the resource's state:
