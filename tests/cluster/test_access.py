@@ -130,6 +130,7 @@ class Access(ClusterTest):
         for node in self.lab.nodes:
             node.wait_for_output("1", "crm_attribute", "--node", "node2", "--lifetime", "reboot", "--name", "eve-was-here",
                                  "--query", "--quiet")
+        self.assertEqual(self.value("status-2-eve-was-here"), "1")
         text = self.lab.nodes[0].run("cibadmin", "--query", "--local", "--scope", "status").stdout
         self.assertNotIn("ann-was-here", text)
         refused = self.act("ann", "crm_resource", "--refresh", "--resource", "web")
