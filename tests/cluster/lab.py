@@ -6,6 +6,7 @@ user database, and this project's programs laid over /usr. Nothing outside of th
 lab's own directory changes. Needs root; asserts nothing about time.
 """
 
+import fcntl
 import hashlib
 import json
 import os
@@ -147,8 +148,13 @@ class Node:
 
     def start(self):
         """Power on: the network is made anew, what was on disk is still there."""
-        if self.unshare_pid is not None:
-            return
+        # A test and the fence device may press the button at once: there would be two of this node.
+        with open(self.lab.directory / f"{self.name}.lock", "w") as button:
+            fcntl.flock(button, fcntl.LOCK_EX)
+            if self.unshare_pid is None:
+                self.boot_namespaces()
+
+    def boot_namespaces(self):
         if not pathlib.Path(f"/run/netns/{self.netns}").exists():
             self.make_network()
         self.make_disk()
