@@ -9,6 +9,7 @@ systole_core_library(lib_base
     md5.cc
     natural_order.cc
     pattern.cc
+    peer_protocol.cc
     score.cc
     strings.cc
     watchdog_timeout.cc

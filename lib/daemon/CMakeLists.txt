@@ -7,6 +7,7 @@ systole_library(lib_daemon
     own_node.cc
     printable.cc
     process_setup.cc
+    protocol_setting.cc
     reset_demand.cc
     service_notify.cc
   DEPS lib_base

@@ -8,6 +8,7 @@ systole_test(lib_base_test
     md5_test.cc
     natural_order_test.cc
     pattern_test.cc
+    peer_protocol_test.cc
     result_test.cc
     score_test.cc
     strings_test.cc
