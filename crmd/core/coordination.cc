@@ -75,7 +75,7 @@ bool may_plan(const ControllerState& state) {
   if (coordination.planning || coordination.transition || !coordination.sent.empty()) return false;
   // A plan would have the same node fenced again.
   if (!coordination.telling.empty()) return false;
-  if (has_reporters(state)) return false;
+  if (!is_membership_recorded(state)) return false;
   if (!state.replica.in_flight.empty() && !(coordination.dirty && has_nodes_to_fence(state))) {
     return false;
   }

@@ -374,6 +374,10 @@ bool has_reporters(const ControllerState& state) {
                      [](const auto& entry) { return entry.second.state == State::kReporting; });
 }
 
+bool is_membership_recorded(const ControllerState& state) {
+  return !has_reporters(state);
+}
+
 void announce_replacement(ControllerState& state, const xml::Document& old) {
   const xml::Element root = state.replica.document.root();
   std::optional<xml::Document> patchset = cib::create_patchset(old.root(), root);

@@ -46,6 +46,8 @@ bool is_gone_without_goodbye(const Peer& peer);
 /// The most senior member; nothing before the first agreement.
 std::optional<NodeNumber> coordinator_of(const ControllerState& state);
 bool has_reporters(const ControllerState& state);
+/// Whether the CIB shows everything that is known about the nodes, so that a plan can be made.
+bool is_membership_recorded(const ControllerState& state);
 
 /// Brings `node_state`, have-quorum and dc-uuid up to what the group knows.
 void show_members(ControllerState& state, Cause cause = Cause::kOutside);

@@ -11,13 +11,14 @@
 
 #include "crmd/core/attribute_queue.h"
 #include "crmd/core/attribute_table.h"
+#include "crmd/core/coordination_state.h"
 #include "crmd/core/effect.h"
 #include "crmd/core/event.h"
 #include "crmd/core/message.h"
 #include "crmd/core/receipts.h"
 #include "crmd/core/running_parameters.h"
-#include "crmd/core/transition.h"
 #include "crmd/core/types.h"
+#include "lib/base/peer_protocol.h"
 #include "lib/cib/document.h"
 
 namespace systole::crmd {
@@ -87,6 +88,8 @@ struct Agreement {
   std::vector<NodeNumber> view;   ///< those of them that take part, ascending
   std::set<NodeNumber> silent;    ///< those that do not; see silence.h
   message::RoundId round;
+  /// The protocol level of the group. All members change it at the end of the same round.
+  base::ProtocolLevel level = base::kSupportedProtocol.highest;
   bool round_quorate = false;
   std::uint32_t round_disks = 1;
   bool begin_sent = false;
@@ -184,65 +187,6 @@ struct ExecutorLink {
   std::set<std::string> resources;             ///< that a remote node's executor knows
   /// Results that came before this node was in the group.
   std::vector<message::Result> unsent;
-};
-
-/// A request to the fencer that it has not answered.
-struct PendingFence {
-  std::string target;
-  std::string action;
-  std::string incarnation;  ///< of the target when it was asked for
-  std::uint32_t action_id = 0;
-  std::uint32_t transition = 0;
-  std::string device_digests;  ///< as in message::Fenced
-  std::string open_device_digests;
-  /// When a device said that it succeeded, although the target is alive as far as is known.
-  std::optional<Milliseconds> succeeded_at;
-  bool doubted = false;  ///< the group was told that the target is alive
-  bool told = false;     ///< the group was told that the target was fenced
-};
-
-/// Fencings of one kind of a target that failed, since the last that did not.
-struct FailedFencings {
-  int count = 0;
-  Milliseconds next_try{};  ///< steady
-};
-
-/// A fencing of a transition that waits for the time at which it may be tried again.
-struct PostponedFencing {
-  std::uint32_t transition = 0;
-  model::GraphAction action;
-};
-
-/// Deciding when to plan, and carrying plans out. Used on the coordinator only.
-struct Coordination {
-  bool active = false;           ///< this node is the coordinator
-  Milliseconds since{};          ///< when it became that (steady)
-  bool described = false;        ///< wrote what describes the cluster
-  std::set<NodeNumber> arrived;  ///< members whose entry in the configuration may be missing
-  bool startup_over = false;     ///< nodes never seen are not waited for any longer
-  bool dirty = false;            ///< something changed that a plan may depend on
-  bool soft_dirty = false;       ///< attributes changed
-  bool plan_again = false;       ///< the transition leaves something to do
-  std::optional<Milliseconds> collecting_since;  ///< news for the next plan (steady)
-  std::optional<Milliseconds> plan_timer;        ///< when that fires (steady)
-  Milliseconds last_plan_at{};
-  std::uint64_t plans = 0;
-  /// When an operation was last refused for want of a connection (steady).
-  std::optional<Milliseconds> unreachable_at;
-  std::optional<PlanId> planning;
-  /// The plan in question is used for its fencings alone, since operations are under way.
-  bool only_fencings = false;
-  std::uint32_t transitions = 0;  ///< transitions of this process so far
-  std::optional<Transition> transition;
-  /// Transition keys of orders sent and not yet delivered, or of cancellations not yet answered.
-  std::set<std::string> sent;
-  std::uint64_t next_fence = 1;
-  std::map<FenceToken, PendingFence> fencing;
-  /// By target and action: that a node is not let in says nothing of how to get rid of it.
-  std::map<std::pair<std::string, std::string>, FailedFencings> failed_fencings;
-  std::vector<PostponedFencing> postponed_fencings;
-  /// Targets of whose fencing by others the group was told, until it has heard of it.
-  std::set<std::string> telling;
 };
 
 /// What the others wait for from the coordinator since something happened that it has to act upon.
