@@ -1,5 +1,6 @@
 #include "lib/base/peer_protocol.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <tuple>
 
@@ -27,12 +28,14 @@ ProtocolChoice negotiate_protocol(const std::map<NodeNumber, ProtocolOffer>& off
   const auto support = [&](ProtocolLevel level) {
     std::size_t incumbents = 0;
     std::size_t nodes = 0;
+    Milliseconds oldest{};
     for (const auto& [node, offer] : offers) {
       if (!offer.range.contains(level)) continue;
       ++nodes;
+      oldest = std::max(oldest, offer.member_for);
       if (offer.incumbent) ++incumbents;
     }
-    return std::make_tuple(incumbents, nodes, level);
+    return std::make_tuple(incumbents, nodes, oldest, level);
   };
   // The best level is always the upper end of some node's range.
   ProtocolChoice choice;

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "lib/base/duration.h"
 #include "lib/base/ids.h"
 #include "lib/base/result.h"
 
@@ -41,7 +42,8 @@ Result<ProtocolRange> parse_protocol_range(std::string_view text);
 
 struct ProtocolOffer {
   ProtocolRange range;
-  bool incumbent = false;  ///< the node was already working in a cluster
+  bool incumbent = false;     ///< the node was already working in a cluster
+  Milliseconds member_for{};  ///< how long it has been in its group
 };
 
 struct ProtocolChoice {
@@ -50,8 +52,8 @@ struct ProtocolChoice {
 };
 
 /// Chooses the highest level that all nodes support. If there is none, it chooses the level that
-/// the most incumbents support, then the most nodes, so that a joining node never displaces a
-/// working cluster. All nodes get the same result from the same offers.
+/// the most incumbents support, then the most nodes, then the oldest member, so that a joining node
+/// never displaces a working cluster. All nodes get the same result from the same offers.
 ProtocolChoice negotiate_protocol(const std::map<NodeNumber, ProtocolOffer>& offers);
 
 }  // namespace systole::base

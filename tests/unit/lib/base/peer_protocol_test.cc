@@ -36,6 +36,12 @@ TEST(PeerProtocol, KeepsTheIncumbent_MoreNodesJoinWithAnotherLevel) {
   EXPECT_EQ(choice.incompatible, (std::set{kOne, kTwo}));
 }
 
+TEST(PeerProtocol, KeepsTheOlderMember_BothHadQuorumAlone) {
+  const ProtocolChoice choice = negotiate_protocol(
+      {{kOne, {{2, 2}, true, Milliseconds(50)}}, {kTwo, {{1, 1}, true, Milliseconds(90000)}}});
+  EXPECT_EQ(choice.incompatible, std::set{kOne});
+}
+
 TEST(PeerProtocol, KeepsTheLargerSet_ThereIsNoIncumbent) {
   const ProtocolChoice choice =
       negotiate_protocol({{kOne, {{1, 1}}}, {kTwo, {{1, 1}}}, {kThree, {{2, 2}}}});
