@@ -5,6 +5,7 @@ systole_core_library(crmd_core
     actions.cc
     agreement.cc
     alerts.cc
+    ancestry.cc
     attribute_pattern.cc
     attribute_queue.cc
     attribute_table.cc
@@ -12,6 +13,7 @@ systole_core_library(crmd_core
     bootstrap.cc
     calls.cc
     change.cc
+    checkpoint.cc
     condemnation.cc
     controller.cc
     coordination.cc
@@ -23,18 +25,24 @@ systole_core_library(crmd_core
     history.cc
     history_entry.cc
     image.cc
+    lineage.cc
     membership.cc
     message.cc
+    negotiation.cc
     node_names.cc
     node_removal.cc
     node_state.cc
     operation.cc
+    pending_nodes.cc
     permission.cc
+    redundancy.cc
     remote_nodes.cc
     running_parameters.cc
     shutdown.cc
     shutdown_locks.cc
     silence.cc
+    storage_notices.cc
+    takeover.cc
     transition.cc
     transition_key.cc
     watchdog.cc

@@ -4,21 +4,25 @@
 #include <limits>
 #include <tuple>
 
+#include "crmd/core/ancestry.h"
 #include "crmd/core/attribute_queue.h"
 #include "crmd/core/bootstrap.h"
 #include "crmd/core/calls.h"
 #include "crmd/core/change.h"
 #include "crmd/core/coordination.h"
+#include "crmd/core/disk.h"
 #include "crmd/core/dispatch.h"
 #include "crmd/core/durability.h"
 #include "crmd/core/executor_link.h"
 #include "crmd/core/image.h"
 #include "crmd/core/membership.h"
+#include "crmd/core/negotiation.h"
 #include "crmd/core/node_names.h"
 #include "crmd/core/node_state.h"
+#include "crmd/core/redundancy.h"
 #include "crmd/core/silence.h"
+#include "crmd/core/takeover.h"
 #include "lib/base/strings.h"
-#include "lib/xml/write.h"
 
 namespace systole::crmd {
 namespace {
@@ -63,6 +67,9 @@ void send_summary(ControllerState& state) {
   summary.capacity = state.boot.capacity;
   summary.has_watchdog = state.boot.watchdog > Milliseconds::zero();
   summary.attributes = state.replica.attributes.values_of(node_name(state, state.self()));
+  summary.protocol = state.boot.protocol;
+  summary.user_digest = user_digest(state.replica.document);
+  summary.working = is_working_partition(state);
   state.multicast(summary);
 }
 
@@ -76,6 +83,8 @@ bool worth_resending(const Message& message) {
          !std::holds_alternative<message::Quorum>(message) &&
          !std::holds_alternative<message::Durable>(message) &&
          !std::holds_alternative<message::Promised>(message) &&
+         !std::holds_alternative<message::Stored>(message) &&
+         !std::holds_alternative<message::Pending>(message) &&
          !std::holds_alternative<message::Report>(message);
 }
 
@@ -84,66 +93,6 @@ void send_held_again(ControllerState& state) {
     if (sender == state.self() && worth_resending(message)) state.multicast(message);
   }
   state.agreement.held.clear();
-}
-
-/// A change asked for here that the winning replica may or may not contain.
-void fail_pending_calls(ControllerState& state) {
-  for (auto call = state.calls.begin(); call != state.calls.end();) {
-    if (!call->second.applied) {
-      ++call;
-      continue;
-    }
-    CibAnswer answer;
-    answer.error = base::Error{base::Errc::kNotConnected,
-                               "partitions merged before the change was safe: the other "
-                               "partition's configuration is in effect now, look what it has"};
-    state.out.push_back(effect::ReplyCib{CallToken(call->first), std::move(answer)});
-    call = state.calls.erase(call);
-  }
-}
-
-std::string configuration_text(const ControllerState& state) {
-  const xml::Element part = state.replica.document.root().first_child("configuration");
-  return part ? xml::to_string(part) : std::string();
-}
-
-/// What only this replica knows of this node. Of a replica that was taken over itself and that has
-/// not heard this node's report yet, that is the report.
-OwnReport own_report(const ControllerState& state) {
-  if (state.report) return *state.report;
-  OwnReport report;
-  if (!state.live) return report;
-  report.history = history_text(state, state.self());
-  report.replaces_history = true;
-  const auto running = state.replica.running.find(node_id(state.self()));
-  if (running != state.replica.running.end()) report.running = running->second;
-  for (const auto& [key, flight] : state.replica.in_flight) {
-    if (flight.target == state.self()) report.operations.push_back(flight.operation);
-  }
-  return report;
-}
-
-/// Takes over the winner's replica, keeping what only this one knew.
-base::Result<void> replace_replica(ControllerState& state, const std::string& image) {
-  const Stamp old_stamp = state.stamp;
-  const std::string old_configuration = configuration_text(state);
-  const xml::Document old = state.replica.document.xml().clone();
-  OwnReport report = own_report(state);
-  if (base::Result<void> adopted = adopt_image(state, image); !adopted) return adopted;
-  const xml::Element old_part = old.root().first_child("configuration");
-  const bool worth_keeping = old_part && !only_describes(old_part);
-  if (old_stamp.provisional && worth_keeping && old_configuration != configuration_text(state)) {
-    state.log(base::LogLevel::kWarning,
-              "configuration changes made without quorum lost against the configuration of the "
-              "partition that had it; they are kept in a conflict file");
-    state.out.push_back(effect::KeepConflict{old.indented(), old_stamp});
-  }
-  state.report = std::move(report);
-  // What is on how many disks is known of the old one.
-  state.durability.phase = Durability::Phase::kNone;
-  fail_pending_calls(state);
-  announce_replacement(state, old);
-  return {};
 }
 
 /// Applies what the summaries say of members and their attributes, and what waited.
@@ -162,7 +111,9 @@ void complete(ControllerState& state) {
   for (const auto& [node, summary] : agreement.summaries) {
     promise = std::max({promise, summary.stamp.promised, summary.stamp.generation});
   }
+  agreement.pending_told = false;
   settle_members(state);
+  restart_redundancy(state);
   begin_generation(state, promise, agreement.round_disks);
   send_report(state);
   watch_silence(state);
@@ -189,33 +140,85 @@ void disregard_outdated_stamps(std::map<NodeNumber, message::Summary>& summaries
   for (auto& [node, summary] : summaries) {
     summary.stamp.generation = 0;
     summary.stamp.base = {};
+    summary.stamp.lineage.active_at = {};
   }
+}
+
+/// From level 2 on the configuration is chosen separately, so only the status is ranked here. The
+/// generation comes first: an older status may say that a node is down which has joined since.
+bool has_better_status(message::Summary a, NodeNumber node_a, message::Summary b,
+                       NodeNumber node_b) {
+  for (message::Summary* summary : {&a, &b}) {
+    summary->stamp = {.generation = summary->stamp.generation, .base = {}};
+    summary->version = {.num_updates = summary->version.num_updates};
+  }
+  return better(a, node_a, b, node_b);
+}
+
+void choose_authority(Agreement& agreement) {
+  auto& summaries = agreement.summaries;
+  agreement.has_release_one = false;
+  for (auto& [node, summary] : summaries) {
+    if (!summary.stamp.lineage.origin.empty()) continue;
+    summary.stamp.lineage = untracked_lineage(summary.stamp, summary.version, {});
+    agreement.has_release_one = true;
+  }
+  disregard_outdated_stamps(summaries);
+  NodeNumber& authority = agreement.authority;
+  authority = agreement.view.front();
+  for (const NodeNumber node : agreement.view) {
+    const bool wins =
+        agreement.level == 1
+            ? better(summaries[node], node, summaries[authority], authority)
+            : has_better_status(summaries[node], node, summaries[authority], authority);
+    if (wins) authority = node;
+  }
+  agreement.source = agreement.level == 1 ? authority : choose_configuration(summaries, authority);
+}
+
+/// Whether the members need the source's configuration, or only its lineage.
+bool needs_configuration(const Agreement& agreement) {
+  return agreement.summaries.at(agreement.source).digest !=
+         agreement.summaries.at(agreement.authority).digest;
+}
+
+void complete_when_transferred(ControllerState& state) {
+  Agreement& agreement = state.agreement;
+  if (!missing_senders(agreement).empty()) return;
+  const base::Result<void> done = take_over_replica(state);
+  agreement.image.reset();
+  agreement.configuration.reset();
+  if (!done) {
+    state.exiting = true;
+    state.out.push_back(
+        effect::Exit{effect::After::kRestart,
+                     base::cat("cannot take over the replica of node ",
+                               node_name(state, agreement.authority), ": ", done.error().message)});
+    return;
+  }
+  complete(state);
 }
 
 void decide(ControllerState& state) {
   Agreement& agreement = state.agreement;
-  disregard_outdated_stamps(agreement.summaries);
-  agreement.authority = agreement.view.front();
-  for (const NodeNumber node : agreement.view) {
-    if (better(agreement.summaries[node], node, agreement.summaries[agreement.authority],
-               agreement.authority)) {
-      agreement.authority = node;
-    }
-  }
+  if (!negotiate_level(state)) return;
+  choose_authority(agreement);
   const message::Summary& best = agreement.summaries[agreement.authority];
   agreement.outdated.clear();
   for (const auto& [node, summary] : agreement.summaries) {
     if (summary.digest != best.digest || !summary.valid) agreement.outdated.insert(node);
   }
   agreement.outdated.erase(agreement.authority);
-  if (agreement.outdated.empty()) {
-    complete(state);
-    return;
-  }
   agreement.phase = Phase::kImage;
-  if (agreement.authority == state.self()) {
+  agreement.image.reset();
+  agreement.configuration.reset();
+  if (agreement.authority == state.self() && !agreement.outdated.empty()) {
     state.multicast(message::ReplicaImage{agreement.round, encode_image(state)});
   }
+  if (agreement.source == state.self() && needs_configuration(agreement)) {
+    state.multicast(message::Configuration{agreement.round, stored_text(state)});
+  }
+  complete_when_transferred(state);
 }
 
 /// Nodes that CPG saw go down and votequorum still counts.
@@ -249,6 +252,13 @@ bool better(const message::Summary& a, NodeNumber node_a, const message::Summary
   if (rank_a != rank_b) return rank_a > rank_b;
   if (a.digest != b.digest) return a.digest > b.digest;
   return node_a < node_b;
+}
+
+std::set<NodeNumber> missing_senders(const Agreement& agreement) {
+  std::set<NodeNumber> nodes;
+  if (!agreement.outdated.empty() && !agreement.image) nodes.insert(agreement.authority);
+  if (needs_configuration(agreement) && !agreement.configuration) nodes.insert(agreement.source);
+  return nodes;
 }
 
 std::optional<bool> settled_quorum(const ControllerState& state) {
@@ -362,17 +372,19 @@ void on_replica_image(ControllerState& state, NodeNumber sender,
       sender != agreement.authority) {
     return;
   }
-  if (agreement.outdated.contains(state.self())) {
-    if (const base::Result<void> done = replace_replica(state, message.image); !done) {
-      state.exiting = true;
-      state.out.push_back(
-          effect::Exit{effect::After::kRestart,
-                       base::cat("cannot take over the replica of node ", node_name(state, sender),
-                                 ": ", done.error().message)});
-      return;
-    }
+  agreement.image = message.image;
+  complete_when_transferred(state);
+}
+
+void on_configuration(ControllerState& state, NodeNumber sender,
+                      const message::Configuration& message) {
+  Agreement& agreement = state.agreement;
+  if (agreement.phase != Phase::kImage || message.round != agreement.round ||
+      sender != agreement.source) {
+    return;
   }
-  complete(state);
+  agreement.configuration = message.text;
+  complete_when_transferred(state);
 }
 
 bool hold(ControllerState& state, NodeNumber sender, Message& message) {

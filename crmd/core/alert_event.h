@@ -44,6 +44,15 @@ struct AttributeAlert {
   std::string value;
 };
 
-using AlertEvent = std::variant<NodeAlert, FencingAlert, ResourceAlert, AttributeAlert>;
+/// A node has saved a conflict file, or its ability to store the configuration has changed.
+struct ConfigurationAlert {
+  std::string node;
+  std::string node_id;
+  std::string task;  ///< conflict, disk-failed or disk-recovered
+  std::string description;
+};
+
+using AlertEvent =
+    std::variant<NodeAlert, FencingAlert, ResourceAlert, AttributeAlert, ConfigurationAlert>;
 
 }  // namespace systole::crmd

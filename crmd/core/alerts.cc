@@ -7,6 +7,7 @@
 #include "crmd/core/attributes.h"
 #include "crmd/core/change.h"
 #include "crmd/core/membership.h"
+#include "crmd/core/node_names.h"
 #include "crmd/core/node_state.h"
 #include "crmd/core/transition_key.h"
 #include "lib/cib/sections.h"
@@ -28,10 +29,8 @@ void tell(ControllerState& state, AlertEvent event) {
 /// A node that comes for the first time has not said its name yet; Corosync's configuration has it.
 std::string name_of(const ControllerState& state, NodeNumber node) {
   if (state.live && state.replica.names.contains(node)) return node_name(state, node);
-  const auto configured =
-      std::find_if(state.boot.nodes.begin(), state.boot.nodes.end(),
-                   [node](const ConfiguredNode& each) { return each.number == node; });
-  return configured == state.boot.nodes.end() ? std::to_string(node.value()) : configured->name;
+  const std::string name = configured_name(state, node);
+  return name.empty() ? std::to_string(node.value()) : name;
 }
 
 /// What the record says of the recurring operation that an end belongs to; null: nothing.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <utility>
+#include <vector>
 
 #include "crmd/core/change.h"
 #include "crmd/core/node_state.h"
@@ -13,6 +14,7 @@ namespace systole::crmd {
 namespace {
 
 constexpr std::string_view kOptions = "cib-bootstrap-options";
+constexpr std::string_view kLastRefresh = "last-lrm-refresh";
 /// The release whose behaviour this one reproduces; tools compare it.
 constexpr std::string_view kVersion = "2.1.5-a3f44794f94";
 
@@ -44,7 +46,7 @@ bool add_nodes(const ControllerState& state, bool all, xml::Element configuratio
     // Its name is on its way when the coordinator has just heard of it.
     const std::string name =
         state.replica.names.contains(node.number) ? node_name(state, node.number) : node.name;
-    if (entry && entry.attribute_or("uname", "") == name) continue;
+    if (name.empty() || (entry && entry.attribute_or("uname", "") == name)) continue;
     xml::Element added = nodes.append("node");
     added.set_attribute("id", node_id(node.number));
     added.set_attribute("uname", name);
@@ -102,6 +104,25 @@ bool only_describes(xml::Element configuration) {
   return true;
 }
 
+void remove_own_entries(xml::Element configuration) {
+  std::vector<xml::Element> own;
+  if (const xml::Element nodes = configuration.first_child("nodes")) {
+    for (const xml::Element node : nodes.children()) {
+      if (!node.first_child()) own.push_back(node);
+    }
+  }
+  const xml::Element crm_config = configuration.first_child("crm_config");
+  const xml::Element options =
+      crm_config ? crm_config.first_child("cluster_property_set", kOptions) : xml::Element();
+  if (options) {
+    for (const xml::Element pair : options.children()) {
+      if (is_own_option(pair) || pair.attribute("name") == kLastRefresh) own.push_back(pair);
+    }
+  }
+  for (xml::Element element : own) element.remove();
+  if (options && !options.first_child()) xml::Element(options).remove();
+}
+
 void note_configured(ControllerState& state) {
   if (state.stamp.configured) return;
   const xml::Element part = state.replica.document.root().first_child("configuration");
@@ -109,7 +130,7 @@ void note_configured(ControllerState& state) {
 }
 
 void note_refresh(ControllerState& state, const std::string& node, const Now& now) {
-  constexpr std::string_view kName = "last-lrm-refresh";
+  constexpr std::string_view kName = kLastRefresh;
   std::string set_id(kOptions);
   std::string pair_id = base::cat(kOptions, "-", kName);
   const cib::Section* section = cib::section_named("crm_config");

@@ -20,6 +20,9 @@ void note_refresh(ControllerState& state, const std::string& node, const Now& no
 /// Whether a configuration holds nothing but what describe_cluster() writes.
 bool only_describes(xml::Element configuration);
 
+/// Removes from `configuration` what describe_cluster() and note_refresh() write.
+void remove_own_entries(xml::Element configuration);
+
 /// Sets the stamp's `configured` when the replica holds more than that.
 void note_configured(ControllerState& state);
 

@@ -11,6 +11,7 @@
 #include "crmd/core/executor_link.h"
 #include "crmd/core/history.h"
 #include "crmd/core/membership.h"
+#include "crmd/core/node_names.h"
 #include "crmd/core/node_removal.h"
 #include "crmd/core/node_state.h"
 #include "crmd/core/permission.h"
@@ -259,10 +260,15 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   }
   std::optional<Present> present;
   if (replaces_all(parsed->request)) present.emplace(state);
-  const cib::Outcome outcome = apply_change(state, parsed->request, Cause::kOutside);
+  const bool by_controller = message.token == 0 && message.request.client == "crmd";
+  const cib::Outcome outcome = by_controller
+                                   ? apply_change(state, parsed->request, Cause::kOutside)
+                                   : apply_user_change(state, parsed->request, sender, message.now);
   CibAnswer answer = answer_of(outcome);
   if (present && outcome.verdict && outcome.changed) present->restore(state);
   if (outcome.changed) complete(state, outcome, parsed->request, message.now);
+  // A node that Corosync knows only by its address may have been given a name.
+  if (outcome.configuration_changed) tell_node_names(state);
   if (!ours) return;
   if (outcome.verdict && changed_stored(outcome)) {
     answer_when_durable(state, token, std::move(answer), outcome.after);

@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include "crmd/core/ancestry.h"
 #include "crmd/core/coordination.h"
 #include "crmd/core/durability.h"
 #include "lib/base/strings.h"
@@ -65,18 +66,31 @@ cib::Request own_request(cib::Operation operation) {
   return request;
 }
 
-}  // namespace
-
-cib::Outcome apply_change(ControllerState& state, const cib::Request& request, Cause cause) {
-  cib::Outcome outcome = state.replica.document.apply(request);
+void react_to_change(ControllerState& state, const cib::Request& request,
+                     const cib::Outcome& outcome, Cause cause) {
   notify(state, request, outcome);
-  if (!outcome.changed) return outcome;
+  if (!outcome.changed) return;
   if (changed_stored(outcome)) configuration_changed(state, outcome.before);
   if (outcome.configuration_changed || cause == Cause::kOutside) {
     need_plan(state, Urgency::kHard);
   } else if (cause == Cause::kAttribute) {
     need_plan(state, Urgency::kSoft);
   }
+}
+
+}  // namespace
+
+cib::Outcome apply_change(ControllerState& state, const cib::Request& request, Cause cause) {
+  cib::Outcome outcome = state.replica.document.apply(request);
+  react_to_change(state, request, outcome, cause);
+  return outcome;
+}
+
+cib::Outcome apply_user_change(ControllerState& state, const cib::Request& request,
+                               NodeNumber sender, const Now& now) {
+  cib::Outcome outcome = state.replica.document.apply(request);
+  if (changed_stored(outcome)) note_user_change(state, sender, now);
+  react_to_change(state, request, outcome, Cause::kOutside);
   return outcome;
 }
 

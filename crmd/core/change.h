@@ -20,6 +20,11 @@ enum class Cause : std::uint8_t {
 /// is needed. All changes of the replica go through here, in the order of delivery.
 cib::Outcome apply_change(ControllerState& state, const cib::Request& request, Cause cause);
 
+/// The same for a request of a client of `sender`. If it changes the configuration, the lineage
+/// records that.
+cib::Outcome apply_user_change(ControllerState& state, const cib::Request& request,
+                               NodeNumber sender, const Now& now);
+
 /// Whether what is kept on disk changed: the configuration, or its version by hand.
 bool changed_stored(const cib::Outcome& outcome);
 

@@ -7,10 +7,12 @@
 
 #include "crmd/core/agreement.h"
 #include "crmd/core/alerts.h"
+#include "crmd/core/ancestry.h"
 #include "crmd/core/attribute_queue.h"
 #include "crmd/core/attributes.h"
 #include "crmd/core/bootstrap.h"
 #include "crmd/core/calls.h"
+#include "crmd/core/checkpoint.h"
 #include "crmd/core/condemnation.h"
 #include "crmd/core/coordination.h"
 #include "crmd/core/disk.h"
@@ -19,9 +21,11 @@
 #include "crmd/core/executor_link.h"
 #include "crmd/core/membership.h"
 #include "crmd/core/node_names.h"
+#include "crmd/core/pending_nodes.h"
 #include "crmd/core/shutdown.h"
 #include "crmd/core/silence.h"
 #include "crmd/core/state.h"
+#include "crmd/core/storage_notices.h"
 #include "crmd/core/watchdog.h"
 #include "lib/base/strings.h"
 
@@ -53,6 +57,9 @@ void on_started(ControllerState& state, const event::Started& event) {
   state.boot = event;
   if (event.stored) load_stored(state, *event.stored);
   state.boot.stored.reset();
+  state.boot.checkpoint.clear();
+  start_lineage(state, event.stored && event.stored->edited_offline);
+  restore_checkpoint(state, event.checkpoint);
 }
 
 void on_quorum_changed(ControllerState& state, const event::QuorumChanged& event) {
@@ -64,6 +71,10 @@ void on_quorum_changed(ControllerState& state, const event::QuorumChanged& event
   quorum.quorate = event.quorate;
   quorum.expected_votes = event.expected_votes;
   std::erase_if(quorum.stale, [&](NodeNumber node) { return !quorum.members.contains(node); });
+  std::erase_if(state.agreement.incompatible,
+                [&](NodeNumber node) { return !quorum.members.contains(node); });
+  // No message confirms a request at level 1.
+  if (state.agreement.level == 1) state.agreement.pending_told = false;
   begin_round_if_ready(state, false);
   check_absent_nodes(state);
   tell_quorum(state);
@@ -118,6 +129,9 @@ void on_timer(ControllerState& state, const TimerId& timer) {
     case TimerId::Kind::kPersist:
       on_persist_retry(state);
       break;
+    case TimerId::Kind::kDiskStalled:
+      on_disk_stalled(state);
+      break;
     default:
       on_coordination_timer(state, timer);
       break;
@@ -134,6 +148,7 @@ struct Handler {
   void operator()(const event::NodesConfigured& e) const {
     state.boot.nodes = e.nodes;
     tell_node_names(state);
+    tell_quorum(state);
     state.coordination.described = false;
     need_plan(state, Urgency::kHard);
   }
@@ -174,6 +189,7 @@ struct Handler {
   }
   void operator()(const event::Persisted& e) const { on_persisted(state, e); }
   void operator()(const event::PlanReady& e) const { on_plan_ready(state, e); }
+  void operator()(const event::ConflictsListed& e) const { on_conflicts_listed(state, e); }
 };
 
 }  // namespace
@@ -188,10 +204,8 @@ std::string node_name(const ControllerState& state, NodeNumber node) {
     const auto known = state.replica.names.find(node);
     return known == state.replica.names.end() ? std::to_string(node.value()) : known->second;
   }
-  for (const ConfiguredNode& configured : state.boot.nodes) {
-    if (configured.number == node) return configured.name;
-  }
-  return std::to_string(node.value());
+  const std::string name = configured_name(state, node);
+  return name.empty() ? std::to_string(node.value()) : name;
 }
 
 std::optional<NodeNumber> node_number(const ControllerState& state, std::string_view name) {
@@ -202,7 +216,9 @@ std::optional<NodeNumber> node_number(const ControllerState& state, std::string_
     return std::nullopt;
   }
   for (const ConfiguredNode& configured : state.boot.nodes) {
-    if (configured.name == name) return configured.number;
+    if (!name.empty() && configured_name(state, configured.number) == name) {
+      return configured.number;
+    }
   }
   return std::nullopt;
 }
@@ -223,7 +239,12 @@ Effects Controller::step(const Event& event, const Now& now) {
   publish_own_attributes(*state_);
   watch_own_condemnation(*state_);
   check_own_watchdog(*state_);
+  publish_storage_notices(*state_);
+  tell_pending_nodes(*state_);
   coordinate(*state_);
+  const auto* delivered = std::get_if<event::Delivered>(&event);
+  const bool applied = delivered != nullptr && delivered->sender == state_->self();
+  update_checkpoint(*state_, applied ? std::string_view(delivered->bytes) : std::string_view());
   Effects effects;
   effects.swap(state_->out);
   return effects;
@@ -238,7 +259,9 @@ std::vector<NodeView> Controller::nodes() const {
   for (const auto& [node, peer] : state_->replica.peers) names[node] = node_name(*state_, node);
   for (const ConfiguredNode& node : state_->boot.nodes) {
     const bool known = state_->replica.names.contains(node.number);
-    names[node.number] = known ? node_name(*state_, node.number) : node.name;
+    std::string name =
+        known ? node_name(*state_, node.number) : configured_name(*state_, node.number);
+    if (!name.empty()) names[node.number] = std::move(name);
   }
   std::vector<NodeView> out;
   for (const auto& [node, name] : names) {
@@ -259,6 +282,10 @@ bool Controller::quorate() const {
 
 std::uint64_t Controller::generation() const {
   return state_->stamp.generation;
+}
+
+std::uint64_t Controller::replaced_configurations() const {
+  return state_->replaced_configurations;
 }
 
 std::size_t Controller::size_by_pattern(const AttributeRequest& change) const {

@@ -56,6 +56,9 @@ class Controller {
   /// Of the configuration in the replica (Stamp::generation).
   std::uint64_t generation() const;
 
+  /// How often the configuration was replaced by that of another member.
+  std::uint64_t replaced_configurations() const;
+
   /// The bytes that a change of node attributes by a pattern takes in messages at most: it becomes
   /// one change of each attribute that there is or that is on its way.
   std::size_t size_by_pattern(const AttributeRequest& change) const;

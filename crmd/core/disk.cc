@@ -8,6 +8,20 @@ namespace systole::crmd {
 namespace {
 
 constexpr Milliseconds kRetryWrite = std::chrono::seconds(2);
+/// The other members stop waiting for this node's disk when a write takes longer than this.
+constexpr std::chrono::seconds kStalledWrite{3};
+
+void start_write(ControllerState& state) {
+  Disk& disk = state.disk;
+  disk.outdated = false;
+  Disk::Write write{PersistId(disk.next_write++),
+                    {state.stamp, stored_part(state.replica.document.version()), disk.change}};
+  disk.in_progress = write;
+  state.out.push_back(effect::Persist{write.id, write.content.stamp, stored_text(state)});
+  state.out.push_back(effect::ArmTimer{{TimerId::Kind::kDiskStalled, 0}, kStalledWrite});
+}
+
+}  // namespace
 
 std::string stored_text(const ControllerState& state) {
   const xml::Element root = state.replica.document.root();
@@ -21,23 +35,14 @@ std::string stored_text(const ControllerState& state) {
   return stored.indented();
 }
 
-void start_write(ControllerState& state) {
-  Disk& disk = state.disk;
-  disk.outdated = false;
-  Disk::Write write{PersistId(disk.next_write++),
-                    {state.stamp, stored_part(state.replica.document.version())}};
-  disk.in_progress = write;
-  state.out.push_back(effect::Persist{write.id, write.content.stamp, stored_text(state)});
-}
-
-}  // namespace
-
 Version stored_part(Version version) {
   version.num_updates = 0;
   return version;
 }
 
 void persist(ControllerState& state) {
+  // The checkpoint's image holds the stamp, which replayed messages do not reproduce.
+  state.checkpoint.outdated = true;
   if (state.disk.in_progress) {
     state.disk.outdated = true;
   } else {
@@ -50,6 +55,9 @@ bool finish_write(ControllerState& state, const event::Persisted& event) {
   if (!disk.in_progress || disk.in_progress->id != event.id) return false;
   const Disk::Content content = disk.in_progress->content;
   disk.in_progress.reset();
+  state.out.push_back(effect::CancelTimer{{TimerId::Kind::kDiskStalled, 0}});
+  disk.health = event.error ? DiskHealth::kFailed : DiskHealth::kWorking;
+  disk.error = event.error ? event.error->message : std::string();
   if (event.error) {
     disk.outdated = true;
     state.log(base::LogLevel::kError,
@@ -59,6 +67,13 @@ bool finish_write(ControllerState& state, const event::Persisted& event) {
   }
   disk.content = content;
   if (disk.outdated) start_write(state);
+  return true;
+}
+
+bool mark_stalled(Disk& disk) {
+  if (!disk.in_progress || disk.health != DiskHealth::kWorking) return false;
+  disk.health = DiskHealth::kStalled;
+  disk.error = base::cat("a write has not finished after ", kStalledWrite.count(), " s");
   return true;
 }
 

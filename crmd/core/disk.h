@@ -1,5 +1,7 @@
 #pragma once
 
+#include <string>
+
 #include "crmd/core/event.h"
 #include "crmd/core/state.h"
 
@@ -9,11 +11,17 @@ namespace systole::crmd {
 /// The part of a version that is stored: status changes do not count.
 Version stored_part(Version version);
 
+/// The replica's document without its status.
+std::string stored_text(const ControllerState& state);
+
 /// Writes replica and stamp, now or when the write in progress is done.
 void persist(ControllerState& state);
 
 /// A write has ended; false where it is not the one in progress. One that failed is tried again.
 bool finish_write(ControllerState& state, const event::Persisted& event);
+
+/// The write in progress is overdue. Returns false if the disk's health does not change by that.
+bool mark_stalled(Disk& disk);
 
 void on_persist_retry(ControllerState& state);
 

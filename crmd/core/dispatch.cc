@@ -7,10 +7,13 @@
 #include "crmd/core/condemnation.h"
 #include "crmd/core/coordination.h"
 #include "crmd/core/durability.h"
+#include "crmd/core/fences.h"
 #include "crmd/core/history.h"
 #include "crmd/core/membership.h"
 #include "crmd/core/node_names.h"
 #include "crmd/core/node_removal.h"
+#include "crmd/core/pending_nodes.h"
+#include "crmd/core/redundancy.h"
 #include "crmd/core/remote_nodes.h"
 #include "crmd/core/shutdown.h"
 #include "crmd/core/silence.h"
@@ -60,15 +63,24 @@ struct Applier {
   void operator()(const message::Condemned& m) const { on_condemned(state, m); }
   void operator()(const message::Resource& m) const { on_resource(state, sender, m); }
   void operator()(const message::ResourceReply& m) const { on_resource_reply(state, m); }
-  void operator()(const message::Ping& m) const { on_ping(state, sender, m); }
+  void operator()(const message::Ping& m) const {
+    if (sender == state.self()) note_working_ring(state);
+    on_ping(state, sender, m);
+  }
   void operator()(const message::Pong& m) const { on_pong(state, m); }
   void operator()(const message::ShutdownWish& m) const { on_shutdown_wish(state, sender, m); }
   void operator()(const message::RemoveNode& m) const { on_remove_node(state, m); }
   void operator()(const message::NodeNames& m) const { on_node_names(state, sender, m); }
+  void operator()(const message::Pending& m) const { on_pending(state, sender, m); }
+  void operator()(const message::Stored& m) const {
+    on_stored(state, sender, m);
+    answer_waiting(state);
+  }
   // Of the agreement itself: handled before.
   void operator()(const message::SyncBegin&) const {}
   void operator()(const message::Summary&) const {}
   void operator()(const message::ReplicaImage&) const {}
+  void operator()(const message::Configuration&) const {}
 };
 
 }  // namespace
@@ -85,6 +97,8 @@ void dispatch(ControllerState& state, NodeNumber sender, Message message) {
     on_summary(state, sender, std::move(*summary));
   } else if (const auto* image = std::get_if<message::ReplicaImage>(&message)) {
     on_replica_image(state, sender, *image);
+  } else if (const auto* configuration = std::get_if<message::Configuration>(&message)) {
+    on_configuration(state, sender, *configuration);
   } else {
     const bool own_attributes =
         sender == state.self() && std::holds_alternative<message::AttributeChanges>(message);

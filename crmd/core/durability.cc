@@ -4,6 +4,7 @@
 
 #include "crmd/core/bootstrap.h"
 #include "crmd/core/disk.h"
+#include "crmd/core/redundancy.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -19,7 +20,9 @@ void tell_what_is_stored(ControllerState& state) {
       !durability.promised.contains(state.self())) {
     state.multicast(message::Promised{durability.generation});
   }
-  state.multicast(message::Durable{false, {}, stored.stamp.generation, stored.version});
+  if (state.agreement.level == 1) {
+    state.multicast(message::Durable{false, {}, stored.stamp.generation, stored.version});
+  }
 }
 
 /// No majority of disks can be reached, whatever happens: changes are provisional.
@@ -33,7 +36,9 @@ bool on_enough_disks(const Durability& durability, const Version& version) {
   return static_cast<std::size_t>(disks) >= durability.needed;
 }
 
-bool safe(const ControllerState& state, const Version& version) {
+bool safe(const ControllerState& state, const PendingCall& call) {
+  if (state.agreement.level > 1) return is_stored_redundantly(state, call.change);
+  const Version& version = call.version;
   const Durability& durability = state.durability;
   if (only_provisional(state)) {
     const Disk::Content& stored = state.disk.content;
@@ -46,7 +51,8 @@ bool safe(const ControllerState& state, const Version& version) {
 /// lack is provisional.
 void need_disks(ControllerState& state, std::uint32_t disks) {
   Durability& durability = state.durability;
-  const bool undecided = durability.established() && !on_enough_disks(durability, state.stamp.base);
+  const bool undecided = state.agreement.level == 1 && durability.established() &&
+                         !on_enough_disks(durability, state.stamp.base);
   durability.needed = disks;
   if (undecided && only_provisional(state)) state.stamp.provisional = true;
 }
@@ -60,6 +66,7 @@ void wait_for(ControllerState& state, const Version& newest) {
 
 /// So many members cannot write that waiting is of no use.
 bool hopeless(const ControllerState& state) {
+  if (state.agreement.level > 1) return have_all_disks_failed(state);
   const Durability& durability = state.durability;
   if (only_provisional(state)) return durability.failed.contains(state.self());
   const auto works = [&](NodeNumber node) { return !durability.failed.contains(node); };
@@ -68,29 +75,29 @@ bool hopeless(const ControllerState& state) {
          state.durability.needed;
 }
 
+}  // namespace
+
 void answer_waiting(ControllerState& state) {
   // Whether a change is provisional is known when the members have agreed.
   if (!state.synchronized()) return;
   const bool lost = hopeless(state);
   for (auto call = state.calls.begin(); call != state.calls.end();) {
     PendingCall& pending = call->second;
-    if (!pending.applied || (!lost && !safe(state, pending.version))) {
+    if (!pending.applied || (!lost && !safe(state, pending))) {
       ++call;
       continue;
     }
-    if (!safe(state, pending.version)) {
+    if (!safe(state, pending)) {
       pending.answer.error =
           base::Error{base::Errc::kNoSpace,
                       "the change is in effect, but too few nodes could write it to disk: it is "
                       "lost if they lose power"};
     }
-    pending.answer.provisional = only_provisional(state);
+    pending.answer.provisional = !state.replica.quorate;
     state.out.push_back(effect::ReplyCib{CallToken(call->first), std::move(pending.answer)});
     call = state.calls.erase(call);
   }
 }
-
-}  // namespace
 
 std::uint32_t disks_to_ask_for(const ControllerState& state) {
   const std::size_t nodes = std::max<std::size_t>(state.boot.nodes.size(), 1);
@@ -101,6 +108,7 @@ std::uint32_t disks_to_ask_for(const ControllerState& state) {
 }
 
 void configuration_changed(ControllerState& state, const Version& before) {
+  ++state.disk.change;
   note_configured(state);
   const Version after = stored_part(state.replica.document.version());
   if (after <= stored_part(before)) {
@@ -153,11 +161,16 @@ void on_persisted(ControllerState& state, const event::Persisted& event) {
     tell_what_is_stored(state);
   } else {
     state.durability.failed.insert(state.self());
-    if (state.synchronized()) {
+    if (state.synchronized() && state.agreement.level == 1) {
       state.multicast(message::Durable{true, event.error->message, 0, {}});
     }
   }
+  tell_stored(state);
   answer_waiting(state);
+}
+
+void on_disk_stalled(ControllerState& state) {
+  if (mark_stalled(state.disk)) tell_stored(state);
 }
 
 void on_durable(ControllerState& state, NodeNumber sender, const message::Durable& message) {
@@ -198,6 +211,7 @@ void answer_when_durable(ControllerState& state, CallToken token, CibAnswer answ
   PendingCall& pending = state.calls[token.value()];
   pending.applied = true;
   pending.version = stored_part(version);
+  pending.change = state.disk.change;
   pending.answer = std::move(answer);
   answer_waiting(state);
 }

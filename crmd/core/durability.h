@@ -8,14 +8,14 @@
 
 /// Which configuration is on how many disks, and who may be told that his change is safe.
 ///
-/// Why no minority's power cut loses an acknowledged change: it is acknowledged when a majority has
-/// it on disk under the generation of the quorate view. A generation is used by one view only,
-/// since before its use a majority has promised it on disk, and the next quorate view shares a node
-/// with that majority and so takes a higher one. Every quorate view has a node that stores all
-/// acknowledged changes, and that node's stamp is the highest there. Where the quorum rules let two
-/// halves act, such as two nodes that each have quorum, the one that fenced the other takes a
-/// higher generation. One exception: a configuration, however made, comes before a generation of a
-/// cluster that nobody has configured.
+/// Each quorate view takes a generation, which a majority of disks promises before it is used.
+/// Where quorum is a majority, the next quorate view shares a node with that majority and so takes
+/// a higher one. At protocol level 1 the highest generation decides which configuration wins, and a
+/// change is acknowledged when a majority has it on disk under the view's generation.
+///
+/// That fails where two quorate partitions need not share a node. From level 2 on the generation
+/// only ranks the status; ancestry.h chooses the configuration, and redundancy.h decides when a
+/// change is acknowledged.
 namespace systole::crmd {
 
 /// The replica's configuration was changed by a request just applied; `before` is the version that
@@ -35,6 +35,7 @@ void end_generation(ControllerState& state, std::uint32_t disks);
 void renew_generation(ControllerState& state);
 
 void on_persisted(ControllerState& state, const event::Persisted& event);
+void on_disk_stalled(ControllerState& state);
 void on_durable(ControllerState& state, NodeNumber sender, const message::Durable& message);
 void on_promised(ControllerState& state, NodeNumber sender, const message::Promised& message);
 
@@ -42,6 +43,9 @@ void on_promised(ControllerState& state, NodeNumber sender, const message::Promi
 /// need not be.
 void answer_when_durable(ControllerState& state, CallToken token, CibAnswer answer,
                          const Version& version);
+
+/// Answers the clients whose changes have become safe, or cannot become safe.
+void answer_waiting(ControllerState& state);
 
 /// How many nodes must have a change on disk, as this node's quorum information says. The group
 /// uses what its leader or coordinator told.

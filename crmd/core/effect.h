@@ -113,10 +113,18 @@ struct Persist {
   std::string text;
 };
 
-/// Keep a configuration that lost against that of a quorate partition, beside the CIB.
+/// Save an overridden configuration as a conflict file; answered by event ConflictsListed. Until
+/// that has succeeded every later Persist must fail, because it would overwrite the only copy.
 struct KeepConflict {
   std::string text;
-  Stamp stamp;
+};
+
+/// Change the checkpoint (checkpoint.h) before the next effect is carried out. It has to survive
+/// this process, but not a reboot. If a record cannot be written, discard the whole checkpoint.
+struct Checkpoint {
+  enum class Action : std::uint8_t { kReplace, kAppend, kDiscard };
+  Action action = Action::kDiscard;
+  std::string record;
 };
 
 /// Calculate. The document to use is `Controller::document()` as it is when the effect is handled:
@@ -162,7 +170,8 @@ using Effect =
                  effect::ReplyResource, effect::ReplyPing, effect::NotifyCib, effect::ArmTimer,
                  effect::CancelTimer, effect::Execute, effect::CancelOperation,
                  effect::ForgetResource, effect::ReleaseResult, effect::Fence, effect::Persist,
-                 effect::KeepConflict, effect::Plan, effect::Alert, effect::Exit, effect::Log>;
+                 effect::KeepConflict, effect::Checkpoint, effect::Plan, effect::Alert,
+                 effect::Exit, effect::Log>;
 
 using Effects = std::vector<Effect>;
 

@@ -9,6 +9,7 @@
 #include "crmd/core/requests.h"
 #include "crmd/core/timers.h"
 #include "crmd/core/types.h"
+#include "lib/base/peer_protocol.h"
 #include "lib/base/result.h"
 #include "lib/model/graph.h"
 
@@ -19,6 +20,8 @@ namespace systole::crmd::event {
 struct StoredCib {
   std::string text;
   Stamp stamp;
+  /// Another program changed the file after the stamp was written.
+  bool edited_offline = false;
 };
 
 /// The first event of a process, once.
@@ -36,6 +39,10 @@ struct Started {
   Milliseconds watchdog{};  ///< after what time sbd resets this node; zero: sbd is not in use
   Capacity capacity;
   std::optional<StoredCib> stored;  ///< absent: nothing on disk, or nothing that could be read
+  base::ProtocolRange protocol = base::kSupportedProtocol;  ///< the levels that this node offers
+  /// The records of the previous controller's checkpoint. Empty unless this process replaces one
+  /// that has just died.
+  std::vector<std::string> checkpoint;
 };
 
 /// The nodelist of Corosync was changed while running.
@@ -177,6 +184,12 @@ struct Persisted {
   std::optional<base::Error> error;
 };
 
+/// The conflict files on this node's disk have changed. Deleting a file dismisses its conflict.
+struct ConflictsListed {
+  std::vector<std::string> files;  ///< all of them, sorted
+  bool at_start = false;           ///< they were there before this process
+};
+
 /// Answer to effect Plan.
 struct PlanReady {
   PlanId id;
@@ -193,6 +206,6 @@ using Event =
                  event::ResourceCall, event::PingCall, event::RemoveNodeCall,
                  event::ShutdownRequested, event::TimerFired, event::ExecutorConnected,
                  event::ExecutorLost, event::OperationFinished, event::FenceFinished,
-                 event::FenceObserved, event::Persisted, event::PlanReady>;
+                 event::FenceObserved, event::Persisted, event::PlanReady, event::ConflictsListed>;
 
 }  // namespace systole::crmd

@@ -79,7 +79,7 @@ bool booted_lately(const ControllerState& state, const std::string& name) {
 }
 
 bool is_fresh(const ControllerState& state, const ControllerState::SeenFencing& seen) {
-  return state.now.steady - seen.at < kFencingShows;
+  return seen.awaits_ring || state.now.steady - seen.at < kFencingShows;
 }
 
 /// Keeps a fencing for later if the last ones like it failed a moment ago.
@@ -294,6 +294,19 @@ void on_fence_observed(ControllerState& state, const event::FenceObserved& event
       message::Fenced{state.now, event.target, incarnation_of(state, event.target), event.action,
                       true},
       state.now.steady, event.by_hand};
+  // Corosync needs its token and consensus timeouts to miss the target, and they have no upper
+  // limit. It delivers nothing meanwhile, so the fencing starts to age when this ping comes back.
+  const std::optional<NodeNumber> node = node_number(state, event.target);
+  if (node && in_view(state, *node)) {
+    state.fenced[event.target].awaits_ring = true;
+    state.multicast(message::Ping{0, event.target});
+  }
+}
+
+void note_working_ring(ControllerState& state) {
+  for (auto& [target, seen] : state.fenced) {
+    if (std::exchange(seen.awaits_ring, false)) seen.at = state.now.steady;
+  }
 }
 
 void announce_fencings(ControllerState& state) {

@@ -24,4 +24,7 @@ void request_postponed_fencings(ControllerState& state);
 /// Tells the group of fencings by others that it does not know of yet.
 void announce_fencings(ControllerState& state);
 
+/// Corosync has delivered a ping of this node, so the membership that it reports is current.
+void note_working_ring(ControllerState& state);
+
 }  // namespace systole::crmd

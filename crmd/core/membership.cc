@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "crmd/core/ancestry.h"
 #include "crmd/core/attributes.h"
 #include "crmd/core/change.h"
 #include "crmd/core/coordination.h"
@@ -10,6 +11,7 @@
 #include "crmd/core/executor_link.h"
 #include "crmd/core/node_names.h"
 #include "crmd/core/node_state.h"
+#include "crmd/core/pending_nodes.h"
 #include "crmd/core/remote_nodes.h"
 #include "crmd/core/shutdown_locks.h"
 #include "lib/base/strings.h"
@@ -135,7 +137,8 @@ bool is_in_group(const Peer& peer) {
 }
 
 bool is_gone_without_goodbye(const Peer& peer) {
-  return peer.state == State::kGrace || peer.state == State::kOverdue || peer.state == State::kLost;
+  return peer.state == State::kGrace || peer.state == State::kOverdue ||
+         peer.state == State::kLost || peer.state == State::kIncompatible;
 }
 
 void note_departures(ControllerState& state, const event::ViewChanged& event) {
@@ -272,7 +275,14 @@ void on_grace_over(ControllerState& state, NodeNumber node) {
   const auto peer = state.replica.peers.find(node);
   if (peer == state.replica.peers.end() || peer->second.state != State::kGrace) return;
   if (!state.synchronized() || coordinator_of(state) != state.self()) return;
+  if (state.agreement.incompatible.contains(node)) return;
   state.multicast(message::GivenUp{state.agreement.round, node, true});
+}
+
+void mark_incompatible(ControllerState& state, NodeNumber node) {
+  state.replica.peers.at(node).state = State::kIncompatible;
+  forget_operations(state, node);
+  show_members(state);
 }
 
 void check_absent_nodes(ControllerState& state) {
@@ -290,7 +300,8 @@ void on_given_up(ControllerState& state, NodeNumber sender, const message::Given
   if (found == state.replica.peers.end() || is_in_group(found->second)) return;
   Peer& peer = found->second;
   peer.in_cluster = message.in_cluster;
-  if (peer.state == State::kGrace || peer.state == State::kOverdue) {
+  if (peer.state == State::kGrace || peer.state == State::kOverdue ||
+      (peer.state == State::kIncompatible && !message.in_cluster)) {
     peer.state = message.in_cluster ? State::kOverdue : State::kLost;
     state.log(base::LogLevel::kWarning,
               base::cat("node ", node_name(state, message.node),
@@ -330,6 +341,7 @@ bool on_fenced(ControllerState& state, const message::Fenced& message) {
   clear_history(state, *node, cause);
   clear_attributes(state, *node, cause);
   show_members(state, cause);
+  note_fencing(state, message.now);
   renew_generation(state);
   return true;
 }
@@ -375,7 +387,7 @@ bool has_reporters(const ControllerState& state) {
 }
 
 bool is_membership_recorded(const ControllerState& state) {
-  return !has_reporters(state);
+  return !has_reporters(state) && are_pending_nodes_shown(state);
 }
 
 void announce_replacement(ControllerState& state, const xml::Document& old) {

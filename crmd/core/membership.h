@@ -29,6 +29,9 @@ void on_report(ControllerState& state, NodeNumber sender, const message::Report&
 std::string history_text(const ControllerState& state, NodeNumber node);
 
 void on_grace_over(ControllerState& state, NodeNumber node);
+/// The node's controller has died, and its successor has no protocol level in common with the
+/// group.
+void mark_incompatible(ControllerState& state, NodeNumber node);
 /// votequorum's member list or the coordinator changed: it gives up nodes that Corosync has lost.
 void check_absent_nodes(ControllerState& state);
 void on_given_up(ControllerState& state, NodeNumber sender, const message::GivenUp& message);

@@ -23,11 +23,35 @@ void fields(Codec& codec, AttributeValue& v) {
   codec(v.name, v.value, v.set, v.user, v.dampening, v.is_private);
 }
 
+/// Release 1 rejects a summary with additional fields, but never reads `feature_set`. The fields of
+/// later releases therefore travel inside that string, after a newline. Each release may append
+/// more; the range comes first, so that every release can read it.
+template <typename Codec>
+void extension_fields(Codec& codec, Summary& v) {
+  codec(v.protocol.lowest, v.protocol.highest, v.stamp.lineage, v.user_digest, v.working);
+}
+
 template <typename Codec>
 void fields(Codec& codec, Summary& v) {
+  constexpr bool kDecoding = std::is_same_v<Codec, Decoder>;
+  std::string carrier;
+  if constexpr (!kDecoding) {
+    Encoder extension;
+    extension_fields(extension, v);
+    carrier = base::cat(v.feature_set, "\n", extension.take());
+  }
   codec(v.round, v.valid, v.name, v.stamp, v.version, v.digest, v.continued, v.seniority,
-        v.own_seniority, v.present, v.incarnation, v.feature_set, v.attributes, v.has_watchdog,
+        v.own_seniority, v.present, v.incarnation, carrier, v.attributes, v.has_watchdog,
         v.capacity.processors, v.capacity.action_limit);
+  if constexpr (kDecoding) {
+    const std::size_t end = carrier.find('\n');
+    v.feature_set = carrier.substr(0, end);
+    if (end == std::string::npos) return;
+    Decoder extension(std::string_view(carrier).substr(end + 1));
+    extension_fields(extension, v);
+    // Only the range matters of a release that has no level in common with this one.
+    if (!extension.ok() && v.protocol.lowest <= base::kSupportedProtocol.highest) codec.fail();
+  }
 }
 
 template <typename Codec>
@@ -146,6 +170,21 @@ void fields(Codec& codec, NodeNames& v) {
   codec(v.names);
 }
 
+template <typename Codec>
+void fields(Codec& codec, Configuration& v) {
+  codec(v.round, v.text);
+}
+
+template <typename Codec>
+void fields(Codec& codec, Stored& v) {
+  codec(v.round, v.changes, v.health);
+}
+
+template <typename Codec>
+void fields(Codec& codec, Pending& v) {
+  codec(v.round, v.nodes);
+}
+
 }  // namespace message
 
 namespace {
@@ -153,6 +192,12 @@ namespace {
 /// First bytes of every message: ours, and which form. Controllers of other releases answer a
 /// number they do not know by ignoring the message.
 constexpr std::uint32_t kMagic = 0x53797301;
+
+constexpr std::uint64_t kSummaryKind = 1;
+static_assert(std::is_same_v<std::variant_alternative_t<kSummaryKind, Message>, message::Summary>);
+/// The kind of a summary whose sender does not support level 1. Release 1 does not know this kind,
+/// so it cannot complete a round with that sender and take it for a member.
+constexpr std::uint64_t kSummaryKindAfterLevelOne = 1000;
 
 /// Field lists take mutable references, for the decoder; an encoder changes nothing.
 template <typename Codec, typename T>
@@ -177,6 +222,8 @@ std::string encode(const Message& message) {
   Encoder encoder;
   std::uint32_t magic = kMagic;
   std::uint64_t index = message.index();
+  const auto* summary = std::get_if<message::Summary>(&message);
+  if (summary != nullptr && !summary->protocol.contains(1)) index = kSummaryKindAfterLevelOne;
   encoder(magic, index);
   std::visit([&](const auto& v) { put(encoder, v); }, message);
   return encoder.take();
@@ -202,6 +249,7 @@ base::Result<Message> decode(std::string_view bytes) {
   if (!decoder.ok() || magic != kMagic) {
     return {base::Errc::kProtocol, "message of a controller does not start as one"};
   }
+  if (index == kSummaryKindAfterLevelOne) index = kSummaryKind;
   Message message;
   if (!decode_alternative(index, decoder, message)) {
     return {base::Errc::kProtocol, base::cat("unknown kind of message, ", index)};

@@ -15,6 +15,7 @@
 #include "crmd/core/requests.h"
 #include "crmd/core/running_parameters.h"
 #include "crmd/core/types.h"
+#include "lib/base/peer_protocol.h"
 #include "lib/base/result.h"
 
 /// What controllers tell each other. Delivered to all members of the group in one order, so that
@@ -67,6 +68,10 @@ struct Summary {
   std::vector<AttributeValue> attributes;  ///< the sender's own transient attributes
   bool has_watchdog = false;               ///< sbd guards the sender's node
   Capacity capacity;
+  // Release 1 sends none of the following, nor the lineage of the stamp.
+  base::ProtocolRange protocol = base::kReleaseOneProtocol;
+  std::string user_digest;  ///< see ancestry.h
+  bool working = false;     ///< is_working_partition() before this round
 };
 
 /// The authoritative replica, for those whose digests differ.
@@ -241,10 +246,32 @@ struct NodeNames {
   std::map<NodeNumber, std::string> names;
 };
 
+/// Level 2: the configuration that the round has chosen, if the authority has another one.
+struct Configuration {
+  RoundId round;
+  std::string text;  ///< the CIB without its status
+};
+
+/// Level 2: what the sender's disk holds. It replaces Durable.
+struct Stored {
+  RoundId round;
+  /// How many configuration changes of this round it has; absent if it does not even have the
+  /// configuration that the round began with.
+  std::optional<std::uint64_t> changes;
+  DiskHealth health = DiskHealth::kWorking;
+};
+
+/// Level 2: all members of Corosync that the coordinator waits for; see pending_nodes.h.
+struct Pending {
+  RoundId round;
+  std::set<NodeNumber> nodes;
+};
+
 }  // namespace systole::crmd::message
 
 namespace systole::crmd {
 
+/// The position of an alternative is its number on the wire: add new ones at the end.
 using Message =
     std::variant<message::SyncBegin, message::Summary, message::ReplicaImage, message::Report,
                  message::CibChange, message::Durable, message::Promised, message::Quorum,
@@ -252,7 +279,8 @@ using Message =
                  message::Cancel, message::Leave, message::GivenUp, message::Result,
                  message::Fenced, message::Resource, message::ResourceReply, message::Ping,
                  message::Pong, message::ShutdownWish, message::RemoveNode, message::Condemned,
-                 message::NodeNames, message::OperationLost>;
+                 message::NodeNames, message::OperationLost, message::Configuration,
+                 message::Stored, message::Pending>;
 
 std::string encode(const Message& message);
 

@@ -3,8 +3,10 @@
 #include <string>
 
 #include "crmd/core/membership.h"
+#include "crmd/core/node_state.h"
 #include "crmd/core/remote_nodes.h"
 #include "lib/base/strings.h"
+#include "lib/cib/sections.h"
 
 namespace systole::crmd {
 namespace {
@@ -35,6 +37,16 @@ std::string own_name(const ControllerState& state) {
   return std::to_string(state.self().value());
 }
 
+std::string configured_name(const ControllerState& state, NodeNumber node) {
+  for (const ConfiguredNode& configured : state.boot.nodes) {
+    if (configured.number == node && !configured.name.empty()) return configured.name;
+  }
+  const xml::Element nodes =
+      cib::find_section(state.replica.document.root(), *cib::section_named("nodes"));
+  const xml::Element entry = nodes ? nodes.first_child("node", node_id(node)) : xml::Element();
+  return entry ? std::string(entry.attribute_or("uname", "")) : std::string();
+}
+
 std::string known_spelling(const ControllerState& state, const std::string& name) {
   if (name.empty() || node_number(state, name)) return name;
   for (const auto& [node, known] : state.replica.names) {
@@ -56,7 +68,8 @@ void tell_node_names(ControllerState& state) {
   if (!state.synchronized() || state.exiting || coordinator_of(state) != state.self()) return;
   message::NodeNames message;
   for (const ConfiguredNode& node : state.boot.nodes) {
-    if (may_name(state, node.number, node.name)) message.names[node.number] = node.name;
+    const std::string name = configured_name(state, node.number);
+    if (!name.empty() && may_name(state, node.number, name)) message.names[node.number] = name;
   }
   if (!message.names.empty()) state.multicast(message);
 }

@@ -11,6 +11,10 @@ namespace systole::crmd {
 /// What this node is called by its own configuration; nobody knows better.
 std::string own_name(const ControllerState& state);
 
+/// The node's name in Corosync's nodelist. If that has only an address, it is the name that the
+/// CIB remembers for the node's number; empty if there is none either.
+std::string configured_name(const ControllerState& state, NodeNumber node);
+
 /// The name by which the cluster knows the node that a client means: host names are the same in any
 /// case. That of a stranger stays as it is.
 std::string known_spelling(const ControllerState& state, const std::string& name);

@@ -29,6 +29,9 @@ Shown shown(const Peer& peer, bool known) {
       return known ? Shown{} : Shown{in_ccm, "online", "pending", "member"};
     case State::kGrace:
       return {};
+    case State::kIncompatible:
+      // Pending but expected: its resources stay where they are, and it is fenced if it is lost.
+      return {in_ccm, "online", "pending", "member"};
     case State::kOverdue:
     case State::kLost:
       // Somebody may have taken the entry away: who was not expected to be here is not fenced.
@@ -123,6 +126,7 @@ void show_members(ControllerState& state, Cause cause) {
         break;
       case State::kOverdue:
       case State::kLost:
+      case State::kIncompatible:
         // It was asked to leave in good order and did not: who is gone with a shutdown asked for
         // counts as cleanly gone (policy/status/node_states.cc), and its services would be started
         // beside it. A node that comes back tells of the request itself.

@@ -34,7 +34,7 @@ std::set<NodeNumber> awaited(const ControllerState& state) {
       }
       break;
     case Phase::kImage:
-      out.insert(agreement.authority);
+      out = missing_senders(agreement);
       break;
     case Phase::kDone:
       for (const auto& [node, peer] : state.replica.peers) {

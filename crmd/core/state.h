@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -20,6 +21,7 @@
 #include "crmd/core/types.h"
 #include "lib/base/peer_protocol.h"
 #include "lib/cib/document.h"
+#include "lib/cib/storage_notices.h"
 
 namespace systole::crmd {
 
@@ -33,6 +35,9 @@ struct Peer {
     kLost,       ///< its node is not a member of Corosync any more
     kLeft,       ///< left in good order
     kFenced,     ///< fenced since it was seen
+    /// Level 2: its controller was replaced by one without a common protocol level. The node is a
+    /// member of Corosync and may still run resources.
+    kIncompatible,
   };
   State state = State::kReporting;
   std::string incarnation;
@@ -80,7 +85,7 @@ struct Agreement {
     kAlone,      ///< not in the group
     kWaiting,    ///< for the leader's SyncBegin
     kSummaries,  ///< for the members' summaries
-    kImage,      ///< for the authoritative replica
+    kImage,      ///< for the authoritative replica and the chosen configuration
     kDone,
   };
   Phase phase = Phase::kAlone;
@@ -90,12 +95,21 @@ struct Agreement {
   message::RoundId round;
   /// The protocol level of the group. All members change it at the end of the same round.
   base::ProtocolLevel level = base::kSupportedProtocol.highest;
+  bool has_release_one = false;  ///< a member of this round keeps no lineage
   bool round_quorate = false;
   std::uint32_t round_disks = 1;
   bool begin_sent = false;
   std::uint64_t begins = 0;  ///< how many rounds this process has led
   std::map<NodeNumber, message::Summary> summaries;
-  NodeNumber authority;
+  NodeNumber authority;  ///< whose status the group uses
+  NodeNumber source;     ///< whose configuration the group uses
+  /// What those two have sent. Both are applied in one step, so that an interrupted round leaves
+  /// this node's replica as it was.
+  std::optional<std::string> image;
+  std::optional<std::string> configuration;
+  /// Members of Corosync whose last controller had no protocol level in common with the group.
+  std::set<NodeNumber> incompatible;
+  bool pending_told = false;      ///< this node's news of pending nodes is on its way
   std::set<NodeNumber> outdated;  ///< who needs the authority's replica
   /// Delivered since the change of members, to be applied once there is one replica.
   std::vector<std::pair<NodeNumber, Message>> held;
@@ -119,11 +133,22 @@ struct Durability {
   bool established() const { return phase == Phase::kEstablished; }
 };
 
+/// What the members have stored in this round; see redundancy.h.
+struct Redundancy {
+  struct Member {
+    std::optional<std::uint64_t> changes;  ///< as in message::Stored
+    DiskHealth health = DiskHealth::kWorking;
+  };
+  std::uint64_t first_change = 0;  ///< Disk::change when the round completed
+  std::map<NodeNumber, Member> members;
+};
+
 /// What is on the disk of this node.
 struct Disk {
   struct Content {
     Stamp stamp;
     Version version;
+    std::uint64_t change = 0;
   };
   struct Write {
     PersistId id;
@@ -133,11 +158,31 @@ struct Disk {
   std::optional<Write> in_progress;
   bool outdated = false;  ///< there is something newer than what is being written
   std::uint64_t next_write = 1;
+  /// Numbers the configurations of this process: it grows with each change and each round.
+  std::uint64_t change = 0;
+  DiskHealth health = DiskHealth::kWorking;
+  std::string error;  ///< why the disk is not working; empty while it is
+};
+
+/// See storage_notices.h.
+struct Notices {
+  std::vector<std::string> conflict_files;
+  bool disk_reported = false;               ///< the last alert said that the disk does not work
+  std::optional<cib::StorageNotices> sent;  ///< multicast, and not seen in the CIB yet
+};
+
+/// See checkpoint.h.
+struct CheckpointState {
+  bool exists = false;
+  bool outdated = false;  ///< the image has to be written again
+  std::size_t image_bytes = 0;
+  std::size_t journal_bytes = 0;
 };
 
 /// A client of this node that waits for its change.
 struct PendingCall {
-  Version version;  ///< to be durable; meaningful once applied
+  Version version;           ///< to be durable; meaningful once applied
+  std::uint64_t change = 0;  ///< the same as a value of Disk::change
   bool applied = false;
   CibAnswer answer;
 };
@@ -215,7 +260,12 @@ struct ControllerState {
   Stamp stamp;
   Agreement agreement;
   Durability durability;
+  Redundancy redundancy;
   Disk disk;
+  Notices notices;
+  CheckpointState checkpoint;
+  /// How often a round has replaced this node's configuration by a different one.
+  std::uint64_t replaced_configurations = 0;
   LocalQuorum quorum;
   ExecutorLink executor;
   /// To the remote nodes whose connections this node holds, by name.
@@ -234,6 +284,8 @@ struct ControllerState {
     Milliseconds at{};  ///< steady
     bool by_hand = false;
     bool doubted = false;  ///< the group was told that the target is alive
+    /// Corosync has not delivered this node's ping since, so it may not have missed the target yet.
+    bool awaits_ring = false;
   };
   /// Fencings that the fencers announced and the group has not recorded, by target.
   std::map<std::string, SeenFencing> fenced;

@@ -23,6 +23,7 @@ struct TimerId {
     kSilence,      ///< members that the others wait for have said nothing
     kWord,         ///< the coordinator has said nothing since there is something to plan
     kShutdown,     ///< this node was asked to leave, and is still there
+    kDiskStalled,  ///< a write to the disk is taking too long
   };
   Kind kind = Kind::kSync;
   std::uint64_t number = 0;

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "crmd/core/lineage.h"
 #include "lib/base/duration.h"
 #include "lib/base/ids.h"
 #include "lib/cib/version.h"
@@ -46,7 +47,7 @@ using FenceToken = base::Id<struct FenceTokenTag, std::uint64_t>;
 /// A node as Corosync's nodelist (cmap) gives it.
 struct ConfiguredNode {
   NodeNumber number;
-  std::string name;
+  std::string name;  ///< empty if the nodelist has only an address
   std::uint32_t votes = 1;
 
   bool operator==(const ConfiguredNode&) const = default;
@@ -64,8 +65,9 @@ using cib::Version;
 /// document it describes, in one atomic step: a stamp of another document would let a replica win
 /// that should not.
 struct Stamp {
-  /// The quorate view under which the document was last known to be the cluster's. A generation is
-  /// used by one quorate component only, since a majority must have promised it on disk first.
+  /// The quorate view under which the document was last known to be the cluster's. Where quorum
+  /// is a majority, only one component uses a generation, since a majority must have promised it on
+  /// disk first.
   std::uint64_t generation = 0;
   /// The highest generation this node took part in preparing; at least `generation`.
   std::uint64_t promised = 0;
@@ -79,8 +81,16 @@ struct Stamp {
   bool from_outside = false;
   /// Somebody has configured more than the cluster writes by itself, now or at any time before.
   bool configured = false;
+  /// Not part of the stamp in messages and images, whose format is that of release 1.
+  Lineage lineage{};
 
   bool operator==(const Stamp&) const = default;
+};
+
+enum class DiskHealth : std::uint8_t {
+  kWorking,
+  kStalled,  ///< a write is taking too long
+  kFailed,   ///< the last write failed
 };
 
 }  // namespace systole::crmd

@@ -20,8 +20,10 @@ systole_library(crmd_shell
     alert_calls.cc
     alert_time.cc
     attribute_endpoint.cc
+    checkpoint_file.cc
     cib_endpoint.cc
     cluster_adapter.cc
+    conflict_files.cc
     controller_endpoint.cc
     endpoint_context.cc
     executor_adapter.cc

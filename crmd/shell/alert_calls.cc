@@ -32,6 +32,7 @@ struct KindOf {
   Kind operator()(const FencingAlert&) const { return {"fencing", "select_fencing"}; }
   Kind operator()(const ResourceAlert&) const { return {"resource", "select_resources"}; }
   Kind operator()(const AttributeAlert&) const { return {"attribute", "select_attributes", false}; }
+  Kind operator()(const ConfigurationAlert&) const { return {"configuration", "select_nodes"}; }
 };
 
 /// What an event tells, by the names of the variables without their prefixes.
@@ -61,6 +62,9 @@ struct VariablesOf {
             {"nodeid", a.node_id},
             {"attribute_name", a.name},
             {"attribute_value", a.value}};
+  }
+  Variables operator()(const ConfigurationAlert& a) const {
+    return {{"node", a.node}, {"nodeid", a.node_id}, {"task", a.task}, {"desc", a.description}};
   }
 };
 

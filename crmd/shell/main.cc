@@ -17,6 +17,7 @@
 #include "lib/cluster/cluster.h"
 #include "lib/daemon/event_loop.h"
 #include "lib/daemon/process_setup.h"
+#include "lib/daemon/protocol_setting.h"
 #include "lib/process/descriptor_limit.h"
 
 namespace systole::crmd {
@@ -56,9 +57,14 @@ int run() {
   Settings settings;
   // It is about the start of the node's cluster software, not about that of this process.
   const char* start_state = std::getenv("PCMK_node_start_state");
-  if (start_state != nullptr && std::getenv("PCMK_respawned") == nullptr) {
-    settings.start_state = start_state;
+  settings.respawned = std::getenv("PCMK_respawned") != nullptr;
+  if (start_state != nullptr && !settings.respawned) settings.start_state = start_state;
+  const auto protocol = daemon::offered_protocol();
+  if (!protocol) {
+    log(LogLevel::kCritical, protocol.error().message);
+    return code(EndCode::kFatal);
   }
+  settings.protocol = *protocol;
   if (auto prepared = prepare(settings); !prepared) {
     log(LogLevel::kCritical, prepared.error().message);
     return code(EndCode::kFatal);
@@ -81,8 +87,9 @@ int run() {
   if (auto started = shell.start(); !started) {
     log(LogLevel::kCritical,
         "This node cannot take part in the cluster: ", started.error().message);
-    const bool served = started.error().code == base::Errc::kExists;
-    return code(served ? EndCode::kFatal : EndCode::kError);
+    const base::Errc reason = started.error().code;
+    const bool permanent = reason == base::Errc::kExists || reason == base::Errc::kUnsupported;
+    return code(permanent ? EndCode::kFatal : EndCode::kError);
   }
   loop.run();
   log(LogLevel::kNotice, "Ended with status ", code(shell.end_code()));

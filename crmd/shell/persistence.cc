@@ -1,6 +1,6 @@
 #include "crmd/shell/persistence.h"
 
-#include <ctime>
+#include <chrono>
 #include <utility>
 
 #include "lib/base/log.h"
@@ -15,19 +15,25 @@ using base::log;
 using base::LogLevel;
 using base::Result;
 
+/// How often the conflict files are checked for a dismissal. A node without any does not poll.
+constexpr std::chrono::seconds kConflictPoll{2};
+
 Persistence::Persistence(daemon::EventLoop& loop, const std::string& directory, Done done)
     : loop_(loop),
       store_(directory),
       stamp_path_(directory + "/systole-stamps"),
-      done_(std::make_shared<Done>(std::move(done))) {}
+      done_(std::make_shared<Done>(std::move(done))),
+      conflicts_(directory) {}
 
 Persistence::~Persistence() = default;
 
 Result<Persistence::Start> Persistence::load() {
   Start start;
+  auto stamps = load_stamps(stamp_path_);
+  // Before the CIB is loaded, which may move files that it cannot read.
+  if (!stamps && stamps.error().code == Errc::kUnsupported) return stamps.error();
   auto loaded = store_.load();
   if (!loaded && loaded.error().code != Errc::kDigestMismatch) return loaded.error();
-  auto stamps = load_stamps(stamp_path_);
   if (!stamps && stamps.error().code == Errc::kPermission) return stamps.error();
   if (!stamps) {
     start.problems.push_back(base::cat(stamps.error().message,
@@ -45,8 +51,9 @@ Result<Persistence::Start> Persistence::load() {
   // A backup in the place of a damaged file is older than what this node had.
   const bool from_outside = found.problems.empty() && !known.contains(signature_);
   stamp_ = from_outside ? stamp_from_outside(known) : stamp_for(known, signature_);
+  from_backup_ = !found.problems.empty();
   for (std::string& problem : found.problems) start.problems.push_back(std::move(problem));
-  start.stored = event::StoredCib{found.cib.compact(), stamp_};
+  start.stored = event::StoredCib{found.cib.compact(), stamp_, from_outside};
   return start;
 }
 
@@ -75,7 +82,6 @@ void Persistence::write_pending() {
     log(LogLevel::kNotice, "The CIB can be written to disk again");
   }
   last_failure_ = failure;
-  if (written && !conflicts_.empty()) write_conflicts();
   for (const effect::Persist& request : requests) {
     event::Persisted result{request.id, std::nullopt};
     if (!written) result.error = written.error();
@@ -86,6 +92,8 @@ void Persistence::write_pending() {
 }
 
 Result<void> Persistence::write(const effect::Persist& request) {
+  // The file that is about to be replaced may be the only copy of an overridden configuration.
+  if (auto saved = save_conflicts(); !saved) return saved;
   auto document = xml::Document::parse(request.text);
   if (!document) return document.error();
   const std::string text = cib::file_text(document->root());
@@ -94,39 +102,50 @@ Result<void> Persistence::write(const effect::Persist& request) {
   if (!signature_.empty()) stamps.insert_or_assign(signature_, stamp_);
   stamps.insert_or_assign(signature, request.stamp);
   if (auto saved = save_stamps(stamp_path_, stamps); !saved) return saved;
-  if (signature != signature_) {
+  if (signature != signature_ || from_backup_) {
     if (auto saved = store_.save(text, signature); !saved) return saved;
   }
+  from_backup_ = false;
   signature_ = signature;
   stamp_ = request.stamp;
   return {};
 }
 
 void Persistence::keep_conflict(effect::KeepConflict request) {
-  worker_.submit([this, request = std::move(request)] {
-    auto document = xml::Document::parse(request.text);
-    conflicts_.push_back({base::cat("conflict-", std::time(nullptr), "-", ++conflicts_met_),
-                          document ? document->indented() : request.text});
-    write_conflicts();
+  worker_.submit([this, request = std::move(request)]() mutable {
+    conflicts_.add(std::move(request.text));
+    if (const Result<void> saved = save_conflicts(); !saved) {
+      log(LogLevel::kCritical,
+          "An overridden configuration cannot be saved as a conflict file: ", saved.error().message,
+          "; cib.xml is not replaced until it is saved");
+    }
   });
 }
 
-void Persistence::write_conflicts() {
-  while (!conflicts_.empty()) {
-    const Conflict& oldest = conflicts_.front();
-    auto path = store_.keep_aside(oldest.name, oldest.text);
-    if (!path) {
-      // Not the text itself: it has passwords, and messages end up in many places.
-      log(LogLevel::kCritical, "A configuration that lost against that of the quorate partition ",
-          "cannot be kept as '", oldest.name, "' (", oldest.text.size(),
-          " bytes): ", path.error().message,
-          "; it is lost unless this node can write before it ends");
-      return;
+Result<void> Persistence::save_conflicts() {
+  if (!conflicts_.has_unsaved()) return {};
+  Result<void> saved = conflicts_.flush();
+  list_conflicts(false);
+  return saved;
+}
+
+void Persistence::watch_conflicts(Listed listed) {
+  listed_ = std::move(listed);
+  worker_.submit([this] { list_conflicts(true); });
+}
+
+void Persistence::list_conflicts(bool at_start) {
+  Result<std::vector<std::string>> files = conflicts_.list();
+  loop_.post([this, alive = std::weak_ptr(done_), files = std::move(files), at_start] {
+    if (alive.expired()) return;
+    if (files && *files != known_conflicts_) {
+      known_conflicts_ = *files;
+      if (listed_) listed_({*files, at_start});
     }
-    log(LogLevel::kError, "A configuration changed without quorum lost against that of the ",
-        "quorate partition and is kept in '", *path, "'");
-    conflicts_.erase(conflicts_.begin());
-  }
+    if (known_conflicts_.empty()) return;
+    conflict_poll_ = loop_.call_after(
+        kConflictPoll, [this] { worker_.submit([this] { list_conflicts(false); }); });
+  });
 }
 
 }  // namespace systole::crmd

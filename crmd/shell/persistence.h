@@ -9,14 +9,12 @@
 
 #include "crmd/core/effect.h"
 #include "crmd/core/event.h"
+#include "crmd/shell/conflict_files.h"
 #include "crmd/shell/stamp_file.h"
 #include "crmd/shell/worker.h"
 #include "lib/base/result.h"
 #include "lib/cib/store/store.h"
-
-namespace systole::daemon {
-class EventLoop;
-}
+#include "lib/daemon/event_loop.h"
 
 namespace systole::crmd {
 
@@ -24,6 +22,7 @@ namespace systole::crmd {
 class Persistence {
  public:
   using Done = std::function<void(event::Persisted)>;
+  using Listed = std::function<void(event::ConflictsListed)>;
 
   /// `done` is called from the loop once for each persist(), in their order. `loop` outlives this.
   Persistence(daemon::EventLoop& loop, const std::string& directory, Done done);
@@ -36,37 +35,41 @@ class Persistence {
   };
   /// The newest usable CIB. Blocks; to be called before the first persist(). kPermission and kIo
   /// when the files are there but cannot be read: starting without them could lose them.
+  /// kUnsupported when a newer release wrote them.
   base::Result<Start> load();
 
   /// Writes that wait for the disk are joined to the newest of them.
   void persist(effect::Persist request);
 
-  /// Puts a configuration that lost aside as a file. Where that cannot be written it is kept in
-  /// memory and tried again after each write that works.
+  /// Saves an overridden configuration as a conflict file. Until that succeeds, each persist()
+  /// tries it again and fails.
   void keep_conflict(effect::KeepConflict request);
 
+  /// `listed` is called from the loop whenever the set of conflict files has changed.
+  void watch_conflicts(Listed listed);
+
  private:
-  struct Conflict {
-    std::string name;
-    std::string text;
-  };
   void write_pending();
-  void write_conflicts();
+  base::Result<void> save_conflicts();
+  void list_conflicts(bool at_start);
   base::Result<void> write(const effect::Persist& request);
 
   daemon::EventLoop& loop_;
   cib::Store store_;
   std::string stamp_path_;
   std::shared_ptr<Done> done_;
+  Listed listed_;
+  std::vector<std::string> known_conflicts_;
+  daemon::Timer conflict_poll_;
   std::mutex mutex_;
   std::vector<effect::Persist> pending_;  ///< guarded by mutex_
   // Of the thread, once it has work.
   std::string signature_;  ///< of the CIB on disk; empty: unknown
   Stamp stamp_;
   std::string last_failure_;
-  unsigned conflicts_met_ = 0;
-  std::vector<Conflict> conflicts_;  ///< not written yet
-  Worker worker_;                    ///< last: it uses the others
+  bool from_backup_ = false;  ///< cib.xml is missing, although `signature_` is known
+  ConflictFiles conflicts_;
+  Worker worker_;  ///< last: it uses the others
 };
 
 }  // namespace systole::crmd

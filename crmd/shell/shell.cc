@@ -1,5 +1,6 @@
 #include "crmd/shell/shell.h"
 
+#include <algorithm>
 #include <chrono>
 #include <ctime>
 #include <utility>
@@ -88,6 +89,7 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
       timers_(loop, [this](TimerId timer) { deliver(event::TimerFired{timer}); }),
       persistence_(loop, settings_.cib,
                    [this](event::Persisted done) { deliver(std::move(done)); }),
+      checkpoint_(settings_.run + "/systole-checkpoint"),
       planner_(loop, settings_.plan_inputs, std::move(calculate),
                [this](event::PlanReady plan) { deliver(std::move(plan)); }),
       agents_(loop),
@@ -121,6 +123,11 @@ Result<event::Started> Shell::make_started() {
   if (!started.stored) {
     log(LogLevel::kNotice, "There is no CIB in ", settings_.cib, ", beginning with an empty one");
   }
+  started.protocol = settings_.protocol;
+  // After any other kind of start, the resources may have been unsupervised for a long time.
+  auto records = checkpoint_.take();
+  if (!records) log(LogLevel::kWarning, records.error().message, ", ignoring");
+  if (records && settings_.respawned) started.checkpoint = std::move(*records);
   return started;
 }
 
@@ -129,6 +136,7 @@ Result<void> Shell::start() {
   auto started = make_started();
   if (!started) return started.error();
   deliver(std::move(*started));
+  persistence_.watch_conflicts([this](event::ConflictsListed list) { deliver(std::move(list)); });
   auto cib = CibEndpoint::start(context_);
   if (!cib) return cib.error();
   cib_endpoint_ = std::move(*cib);
@@ -201,13 +209,21 @@ void Shell::open_when_ready() {
       "), is part of the cluster");
 }
 
-/// Without quorum the change would be lost against the configuration of those that have it.
+/// The start state does not count as a user's change, so a node that has yet to join can replace
+/// it with its newer configuration. It is therefore set again until all nodes have joined.
 void Shell::take_start_state() {
   if (settings_.start_state.empty() || !controller_.synchronized() || !controller_.quorate())
     return;
-  auto request = start_state_request(std::exchange(settings_.start_state, {}), context_.self,
-                                     context_.self_name);
-  if (request) events_.push_back(event::CibCall{CallToken(), std::move(*request)});
+  const std::uint64_t replaced = controller_.replaced_configurations();
+  if (std::exchange(start_state_set_at_, replaced) != replaced) {
+    auto request = start_state_request(settings_.start_state, context_.self, context_.self_name);
+    if (request) events_.push_back(event::CibCall{CallToken(), std::move(*request)});
+  }
+  const std::vector<NodeView> nodes = controller_.nodes();
+  if (std::all_of(nodes.begin(), nodes.end(),
+                  [](const NodeView& node) { return node.controller; })) {
+    settings_.start_state.clear();
+  }
 }
 
 void Shell::stop(EndCode code) {
@@ -289,6 +305,13 @@ void Shell::carry_out(effect::Persist effect) {
 
 void Shell::carry_out(effect::KeepConflict effect) {
   persistence_.keep_conflict(std::move(effect));
+}
+
+void Shell::carry_out(const effect::Checkpoint& effect) {
+  if (auto written = checkpoint_.apply(effect); !written) {
+    log(LogLevel::kWarning, "The cluster status would not survive a restart of the controller: ",
+        written.error().message);
+  }
 }
 
 void Shell::carry_out(const effect::Plan& effect) {

@@ -2,10 +2,12 @@
 
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "crmd/core/controller.h"
 #include "crmd/shell/attribute_endpoint.h"
+#include "crmd/shell/checkpoint_file.h"
 #include "crmd/shell/cib_endpoint.h"
 #include "crmd/shell/cluster_adapter.h"
 #include "crmd/shell/controller_endpoint.h"
@@ -30,6 +32,8 @@ struct Settings {
   std::string plan_inputs = "/var/lib/pacemaker/pengine";
   std::string run = "/run/crm";
   std::string start_state{};  ///< standby or online: what the node becomes at its start
+  bool respawned = false;     ///< the supervisor has started this process in place of a dead one
+  base::ProtocolRange protocol = base::kSupportedProtocol;
   std::string remote_login = "/usr/lib/pacemaker/systole-remote-login";
 };
 
@@ -78,6 +82,7 @@ class Shell {
   void carry_out(const effect::Fence& effect);
   void carry_out(effect::Persist effect);
   void carry_out(effect::KeepConflict effect);
+  void carry_out(const effect::Checkpoint& effect);
   void carry_out(const effect::Plan& effect);
   void carry_out(const effect::Alert& effect);
   void carry_out(const effect::Exit& effect);
@@ -91,12 +96,15 @@ class Shell {
   bool stepping_ = false;
   bool stopping_ = false;
   std::uint64_t last_token_ = 0;
+  /// Controller::replaced_configurations() when the start state was last set.
+  std::optional<std::uint64_t> start_state_set_at_;
   base::EndCode end_code_ = base::EndCode::kOk;
 
   ClusterAdapter cluster_;
   EndpointContext context_;
   Timers timers_;
   Persistence persistence_;
+  CheckpointFile checkpoint_;
   Planner planner_;
   AgentCatalogue agents_;
   ExecutorAdapter executor_;

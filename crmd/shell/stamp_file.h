@@ -14,9 +14,10 @@ namespace systole::crmd {
 /// own; a CIB that something else than the controller wrote has none.
 using Stamps = std::map<std::string, Stamp>;
 
+/// Format 4: a heading, then one line for each stamp. Format 3, of release 1, lacks the lineage.
 std::string encode_stamps(const Stamps& stamps);
 
-/// kIo for text that encode_stamps() did not make.
+/// Reads formats 3 and 4. kUnsupported for a newer format, kIo for any other text.
 base::Result<Stamps> decode_stamps(std::string_view text);
 
 /// The stamp of the CIB with `signature`. What was promised counts whichever CIB it was promised

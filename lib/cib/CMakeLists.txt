@@ -20,6 +20,7 @@ systole_library(lib_cib
     request.cc
     schemas.cc
     sections.cc
+    storage_notices.cc
     upgrade/language_2.cc
     upgrade/language_3.cc
     upgrade/language_4.cc

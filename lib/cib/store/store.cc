@@ -184,10 +184,4 @@ Result<std::optional<Loaded>> Store::load() const {
           base::cat("no usable CIB in '", directory_, "': ", base::join(problems, "; "))};
 }
 
-Result<std::string> Store::keep_aside(std::string_view name, std::string_view text) const {
-  const std::string path = base::cat(directory_, "/", name, ".xml");
-  if (auto written = replace_file(path, text); !written) return written.error();
-  return path;
-}
-
 }  // namespace systole::cib

@@ -42,10 +42,6 @@ class Store {
   /// folder does not exist.
   base::Result<std::optional<Loaded>> load() const;
 
-  /// Keeps `text` beside the CIB as NAME.xml: a provisional version that lost, or one that could
-  /// not be accepted. Returns the path.
-  base::Result<std::string> keep_aside(std::string_view name, std::string_view text) const;
-
   const std::string& directory() const { return directory_; }
 
  private:

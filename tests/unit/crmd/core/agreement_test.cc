@@ -132,6 +132,7 @@ TEST(Agreement, VersionsDecide_WhereSomethingElseWroteAConfiguration) {
   event::StoredCib& changed = group.disks()[1];
   changed.text = std::regex_replace(changed.text, std::regex(R"( epoch="\d+")"), " epoch=\"90\"");
   changed.stamp.from_outside = true;
+  changed.edited_offline = true;
   group.form({1, 2});
   EXPECT_NE(group.cib(2).find(R"( epoch="9)"), std::string::npos);
   EXPECT_FALSE(group.disks()[1].stamp.from_outside);

@@ -23,6 +23,7 @@ struct Describe {
   std::string operator()(const AttributeAlert& a) const {
     return base::cat(a.name, " of ", a.node, " ", a.node_id, ": ", a.value);
   }
+  std::string operator()(const ConfigurationAlert& a) const { return a.description; }
 };
 
 using Told = std::vector<std::string>;

@@ -34,8 +34,9 @@ TEST(Durability, WaitsWithTheAnswer_WhileAMinorityHasIt) {
   EXPECT_EQ(group.effects<effect::ReplyCib>(1).size(), 1U);
 }
 
-TEST(Durability, SaysSo_WhenTooManyDisksAreFull) {
+TEST(Durability, SaysSo_WhenTooManyDisksAreFullAtLevelOne) {
   Group group(3);
+  group.protocols[3] = base::kReleaseOneProtocol;
   group.form({1, 2, 3});
   group.fail_disk(1);
   group.fail_disk(2);
@@ -118,7 +119,7 @@ TEST(Durability, ChangeOfAnOlderView_LosesAgainstAnAcknowledgedOne) {
   EXPECT_EQ(group.cib(3).find("o-p0"), std::string::npos);
 }
 
-TEST(Durability, ControllersThatAreNoMajority_AcknowledgeProvisionally) {
+TEST(Durability, ControllersThatAreNoMajority_DoNotDenyTheQuorumOfCorosync) {
   Group group(3);
   group.form({1, 2, 3});
   group.view(
@@ -128,7 +129,7 @@ TEST(Durability, ControllersThatAreNoMajority_AcknowledgeProvisionally) {
   group.clear();
   group.ask(1, Group::option("a", "1"));
   ASSERT_EQ(group.effects<effect::ReplyCib>(1).size(), 1U);
-  EXPECT_TRUE(group.effects<effect::ReplyCib>(1)[0].answer.provisional);
+  EXPECT_FALSE(group.effects<effect::ReplyCib>(1)[0].answer.provisional);
 }
 
 TEST(Durability, WhoIsLeftAloneWithQuorum_AcknowledgesForGood_OnceTheOthersNodeIsGone) {

@@ -49,8 +49,17 @@ class Group {
     started.capacity = capacities[node];
     const auto disk = disks_.find(node);
     if (disk != disks_.end()) started.stored = disk->second;
+    if (protocols.contains(node)) started.protocol = protocols[node];
+    started.checkpoint = std::exchange(respawned_with_, {});
+    checkpoints.erase(node);
     step(node, started);
     step(node, event::ExecutorConnected{});
+  }
+
+  /// Replaces the controller as the supervisor does after its death.
+  void respawn(std::uint32_t node, std::string incarnation = "first") {
+    respawned_with_ = checkpoints[node];
+    start(node, std::move(incarnation));
   }
 
   /// Corosync's configuration on `node` calls another one so.
@@ -200,6 +209,8 @@ class Group {
   std::map<std::uint32_t, event::StoredCib>& disks() { return disks_; }
   std::map<std::uint32_t, Milliseconds> watchdogs;  ///< sbd's times, of controllers started later
   std::map<std::uint32_t, Capacity> capacities;     ///< of controllers started later
+  std::map<std::uint32_t, base::ProtocolRange> protocols;  ///< of controllers started later
+  std::map<std::uint32_t, std::vector<std::string>> checkpoints;
   void pass(Milliseconds time) { now_.steady += time, now_.wall += time; }
 
  private:
@@ -219,6 +230,10 @@ class Group {
         } else {
           persist(node, *write);
         }
+      } else if (const auto* checkpoint = std::get_if<effect::Checkpoint>(&effect)) {
+        using Action = effect::Checkpoint::Action;
+        if (checkpoint->action != Action::kAppend) checkpoints[node].clear();
+        if (checkpoint->action != Action::kDiscard) checkpoints[node].push_back(checkpoint->record);
       }
     }
   }
@@ -238,6 +253,7 @@ class Group {
   std::map<std::uint32_t, std::unique_ptr<Controller>> controllers_;
   std::map<std::uint32_t, std::vector<Effect>> effects_;
   std::map<std::uint32_t, event::StoredCib> disks_;
+  std::vector<std::string> respawned_with_;
   std::set<std::uint32_t> broken_;
   std::set<std::uint32_t> held_disks_;
   std::map<std::uint32_t, std::vector<effect::Persist>> held_writes_;

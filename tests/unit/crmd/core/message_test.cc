@@ -31,15 +31,16 @@ TEST(Message, ComesBackAsItWas_AfterEncoding) {
 
 TEST(Message, EveryKind_ComesBackAsTheSameKind) {
   const std::vector<Message> kinds = {
-      message::SyncBegin{},      message::Summary{},   message::ReplicaImage{},
-      message::Report{},         message::CibChange{}, message::Durable{},
-      message::Promised{},       message::Quorum{},    message::AttributeChanges{},
-      message::AttributeFlush{}, message::Execute{},   message::Cancel{},
-      message::Leave{},          message::GivenUp{},   message::Result{},
-      message::Fenced{},         message::Resource{},  message::ResourceReply{},
-      message::Ping{},           message::Pong{},      message::ShutdownWish{},
-      message::RemoveNode{},     message::Condemned{}, message::NodeNames{},
-      message::OperationLost{}};
+      message::SyncBegin{},      message::Summary{},       message::ReplicaImage{},
+      message::Report{},         message::CibChange{},     message::Durable{},
+      message::Promised{},       message::Quorum{},        message::AttributeChanges{},
+      message::AttributeFlush{}, message::Execute{},       message::Cancel{},
+      message::Leave{},          message::GivenUp{},       message::Result{},
+      message::Fenced{},         message::Resource{},      message::ResourceReply{},
+      message::Ping{},           message::Pong{},          message::ShutdownWish{},
+      message::RemoveNode{},     message::Condemned{},     message::NodeNames{},
+      message::OperationLost{},  message::Configuration{}, message::Stored{},
+      message::Pending{}};
   EXPECT_EQ(kinds.size(), std::variant_size_v<Message>);
   for (const Message& kind : kinds) {
     const base::Result<Message> decoded = decode(encode(kind));

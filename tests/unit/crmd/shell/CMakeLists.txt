@@ -3,6 +3,7 @@ systole_test(crmd_shell_test
     agent_traits_test.cc
     alert_calls_test.cc
     attribute_protocol_test.cc
+    checkpoint_file_test.cc
     cib_protocol_test.cc
     controller_protocol_test.cc
     daemon_metadata_test.cc
@@ -19,6 +20,7 @@ systole_test(crmd_shell_test
     save_queue_test.cc
     stamp_file_test.cc
     start_state_test.cc
+    stored_formats_test.cc
     worker_test.cc
   DEPS crmd_shell
 )

@@ -54,6 +54,19 @@ std::string recipients(const std::string& alerts, const AlertEvent& event) {
   return out;
 }
 
+TEST(AlertCalls, OfAConflict_GoToAgentsThatWantNodeAlerts) {
+  const AlertEvent conflict = ConfigurationAlert{"node2", "2", "conflict", "text"};
+  const auto selecting = [](const std::string& kind) {
+    return base::cat(R"(<alert id="a" path="/agent"><select><)", kind, "/></select></alert>");
+  };
+  EXPECT_EQ(recipients(selecting("select_nodes"), conflict), "-");
+  EXPECT_EQ(recipients(selecting("select_resources"), conflict), "");
+  auto variables = environment(calls(R"(<alert id="a" path="/agent"/>)", conflict).at(0));
+  EXPECT_EQ(variables["CRM_alert_kind"], "configuration");
+  EXPECT_EQ(variables["CRM_alert_task"], "conflict");
+  EXPECT_EQ(variables["CRM_alert_desc"], "text");
+}
+
 TEST(AlertCalls, OfANode_TellItsNameAndState) {
   const auto runs = calls(R"(<alert id="a" path="/agent"/>)", node_event());
   ASSERT_EQ(runs.size(), 1U);

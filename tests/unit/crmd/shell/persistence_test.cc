@@ -119,7 +119,7 @@ TEST_F(PersistenceTest, MissingFolder_IsAnErrorOfTheWrite) {
 TEST_F(PersistenceTest, ConflictThatCannotBeKept_IsKeptOnceADiskCanBeWritten) {
   const auto folder = folder_ / "later";
   auto persistence = make(folder);
-  persistence->keep_conflict({cib(5), stamp(2)});
+  persistence->keep_conflict({cib(5)});
   persistence->persist({PersistId(1), stamp(1), cib(1)});
   ASSERT_TRUE(wait_for(1));
   ASSERT_TRUE(done_[0].error);
@@ -190,7 +190,7 @@ TEST_F(PersistenceTest, CibWrittenWithoutTheController_GoesOnFromWhatThisNodeHad
 }
 
 TEST_F(PersistenceTest, ConflictIsKeptBeside) {
-  make(folder_)->keep_conflict({cib(4), stamp(1)});
+  make(folder_)->keep_conflict({cib(4)});
   int kept = 0;
   for (const auto& entry : std::filesystem::directory_iterator(folder_)) {
     kept += entry.path().filename().string().find("conflict") == 0 ? 1 : 0;

@@ -209,12 +209,5 @@ TEST_F(StoreTest, DiskFull_KeepsThePreviousVersionAndNoRemains) {
   EXPECT_EQ(loaded_epoch(), "3");
 }
 
-TEST_F(StoreTest, KeepAside_WritesBeside) {
-  const auto path = store_.keep_aside("conflict", "<cib/>");
-  ASSERT_TRUE(path.ok());
-  EXPECT_EQ(read("conflict.xml"), "<cib/>");
-  EXPECT_EQ(loaded_epoch(), "nothing");
-}
-
 }  // namespace
 }  // namespace systole::cib

@@ -1,0 +1,1 @@
+e1117cc58b67b6d5eb4ab2cb05e0f1f3
