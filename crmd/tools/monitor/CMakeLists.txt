@@ -14,6 +14,7 @@ systole_library(crmd_monitor
     page.cc
     sections.cc
     snapshot.cc
+    storage.cc
     summary.cc
     terminal.cc
     tickets.cc

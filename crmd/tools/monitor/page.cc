@@ -18,6 +18,7 @@ void print_page(const View& view, cli::Output& output) {
   if (view.sections.has(Section::kAttributes)) print_attributes(view, page);
   print_history(view, page);
   if (view.sections.has(Section::kFailures)) print_failures(view, page);
+  print_storage(view, page);
   print_fencing(view, page);
   if (view.sections.has(Section::kTickets)) print_tickets(view, page);
   if (view.sections.has(Section::kBans)) print_bans(view, page);
@@ -50,6 +51,7 @@ void add_page_xml(const View& view, cli::Element& root) {
   }
   if (view.sections.has(Section::kAttributes)) add_attributes_xml(view, root);
   add_history_xml(view, root);
+  add_storage_xml(view, root);
   if (view.sections.has(Section::kFailures)) add_failures_xml(view, root);
   add_fencing_xml(view, root);
   if (view.sections.has(Section::kTickets)) add_tickets_xml(view, root);

@@ -23,6 +23,10 @@ void add_history_xml(const View& view, cli::Element& root);
 void print_failures(const View& view, Page& page);
 void add_failures_xml(const View& view, cli::Element& root);
 
+/// Conflict files and disk errors that nodes report; nothing if there are none.
+void print_storage(const View& view, Page& page);
+void add_storage_xml(const View& view, cli::Element& root);
+
 void print_fencing(const View& view, Page& page);
 void add_fencing_xml(const View& view, cli::Element& root);
 

@@ -440,6 +440,21 @@ TEST(MonitorTerminal, LongLinesGoOnInTheNextRow) {
   EXPECT_EQ(rows_of("0123456789\nnext", 10), (std::vector<std::string>{"0123456789", "next"}));
 }
 
+TEST_F(StatusPage, ShowsConflictFiles_AndDiskErrorsOfOnlineNodes) {
+  EXPECT_EQ(text().find("Configuration Warnings"), std::string::npos);
+  EXPECT_EQ(as_xml().find("configuration_warnings"), std::string::npos);
+  for (xml::Element state : cib_.root().first_child("status").children("node_state")) {
+    state.set_attribute("cib-disk-error", "disk full");
+    if (state.id() == "2") state.set_attribute("cib-conflicts", "/cib/conflict-1.xml");
+  }
+  const std::string page = text();
+  EXPECT_THAT(page, testing::HasSubstr("saved on that node in /cib/conflict-1.xml"));
+  EXPECT_THAT(page, testing::HasSubstr("Node alpha cannot write"));
+  EXPECT_THAT(page, testing::Not(testing::HasSubstr("Node beta cannot write")));
+  EXPECT_THAT(as_xml(),
+              testing::HasSubstr(R"(<conflict node="beta" file="/cib/conflict-1.xml"/>)"));
+}
+
 TEST(MonitorTimes, ShortTimesAreInMilliseconds) {
   EXPECT_EQ(seconds_text(250), "250ms");
   EXPECT_EQ(seconds_text(60000), "60s");
