@@ -3,6 +3,7 @@ systole_library(simulation
   SOURCES
     agents.cc
     cluster.cc
+    cluster_changes.cc
     cluster_checks.cc
     cluster_faults.cc
     cluster_watchdogs.cc
@@ -11,6 +12,7 @@ systole_library(simulation
     remote_link.cc
     remote_machine.cc
     test_planner.cc
+    votequorum.cc
   DEPS crmd_core lib_cib lib_cib_model policy_core
 )
 systole_executable(systole_sim

@@ -27,7 +27,9 @@ std::vector<crmd::ConfiguredNode> node_list(std::uint32_t count) {
 }  // namespace
 
 Cluster::Cluster(const Options& options)
-    : options_(options), random_(options.seed), network_(schedule_, random_, machines_) {
+    : options_(options),
+      random_(options.seed),
+      network_(schedule_, random_, machines_, Votequorum(options.quorum, options.nodes)) {
   const std::vector<crmd::ConfiguredNode> nodes = node_list(options.nodes);
   Surroundings& surroundings = *this;
   for (const crmd::ConfiguredNode& node : nodes) {
@@ -86,17 +88,10 @@ void Cluster::plan(Machine& from, const effect::Plan& order) {
                   });
 }
 
-void Cluster::replied(Machine& from, const effect::ReplyCib& reply) {
-  const auto asked = asked_.find({from.process(), reply.token.value()});
-  if (asked == asked_.end()) return;
-  const bool safe = !reply.answer.error && !reply.answer.provisional;
-  trace(base::cat(from.name(), safe ? " acknowledges " : " does not promise ", asked->second,
-                  reply.answer.error ? base::cat(": ", reply.answer.error->message) : ""));
-  if (safe) {
-    acknowledged_.insert(asked->second);
-    ++verdict_.acknowledged;
-  }
-  asked_.erase(asked);
+base::ProtocolRange Cluster::protocol() {
+  const bool old = options_.protocol == Protocol::kLevelOne ||
+                   (options_.protocol == Protocol::kMixed && random_.chance(40));
+  return old ? base::kReleaseOneProtocol : base::kSupportedProtocol;
 }
 
 void Cluster::boot(Machine& machine, Microseconds delay) {
@@ -104,8 +99,19 @@ void Cluster::boot(Machine& machine, Microseconds delay) {
     if (machine.powered()) return;
     trace(base::cat(machine.name(), " boots"));
     machine.power_on();
-    machine.start_controller();
+    network_.votequorum().restart(machine.number());
     network_.changed(Microseconds(random_.between(1000, 300000)));
+    if (machine.boots() == 1 || !random_.chance(25)) return machine.start_controller();
+    // Only Corosync is enabled, and somebody starts the cluster manager by hand.
+    schedule_.after(Microseconds(random_.between(1000000, 45000000)),
+                    [this, &machine, boots = machine.boots()] {
+                      if (!machine.powered() || machine.boots() != boots || machine.first_start()) {
+                        return;
+                      }
+                      trace(base::cat(machine.name(), ": controller started late"));
+                      machine.start_controller();
+                      network_.changed(Microseconds(random_.between(100, 50000)));
+                    });
   });
 }
 
@@ -145,7 +151,7 @@ void Cluster::kill_controller(Machine& machine) {
   schedule_.after(Microseconds(random_.between(50000, 600000)), [this, &machine] {
     if (!machine.powered() || machine.has_controller()) return;
     trace(base::cat(machine.name(), ": controller restarted"));
-    machine.start_controller();
+    machine.respawn_controller();
     network_.changed(Microseconds(random_.between(100, 50000)));
   });
 }
@@ -165,16 +171,17 @@ void Cluster::controller_exited(Machine& from, const effect::Exit& exit) {
   network_.changed(Microseconds(random_.between(100, 5000)));
   const Microseconds pause = clean ? Microseconds(random_.between(2000000, 20000000))
                                    : Microseconds(random_.between(50000, 600000));
-  schedule_.after(pause, [this, &from] {
+  schedule_.after(pause, [this, &from, clean] {
     if (!from.powered() || from.has_controller()) return;
     trace(base::cat(from.name(), ": controller started again"));
-    from.start_controller();
+    clean ? from.start_controller() : from.respawn_controller();
     network_.changed(Microseconds(random_.between(100, 50000)));
   });
 }
 
 void Cluster::fence(Machine& from, const effect::Fence& order) {
   trace(base::cat(from.name(), " fences ", order.target));
+  check_fencing(from, order.target);
   if (options_.watchdogs) {
     const Machine* target = find_machine(order.target);
     CHECK(target != nullptr);
@@ -243,6 +250,7 @@ Verdict Cluster::run() {
   if (options_.watchdogs) {
     for (const auto& machine : machines_) watch(*machine, {});
   }
+  if (options_.quorum == QuorumMode::kLastManStanding) watch_last_man_standing();
   schedule_.after(std::chrono::seconds(8), [this] { configure_resources(); });
   schedule_.after(std::chrono::seconds(20), [this] { inject(); });
   const Microseconds faulty_end = options_.faulty;

@@ -21,9 +21,18 @@ namespace systole::simulation {
 /// The resource that stands for the fence devices.
 inline constexpr std::string_view kFenceDevice = "fence";
 
+/// The peer protocol levels that the controllers offer.
+enum class Protocol : std::uint8_t {
+  kCurrent,
+  kLevelOne,  ///< configurations are ranked as in release 1
+  kMixed,     ///< each controller that starts offers the one or the other
+};
+
 struct Options {
   std::uint64_t seed = 1;
   std::uint32_t nodes = 3;
+  QuorumMode quorum = QuorumMode::kMajority;
+  Protocol protocol = Protocol::kCurrent;
   std::uint32_t remotes = 0;  ///< nodes that are no members; for the policy engine alone
   int resources = 5;
   bool watchdogs = false;  ///< the machines reset themselves, and nothing else fences them
@@ -42,6 +51,7 @@ struct Verdict {
   std::uint64_t plans = 0;
   std::uint64_t acknowledged = 0;
   std::uint64_t fencings = 0;
+  std::uint64_t conflicts = 0;
   std::string fingerprint;  ///< equal for equal runs
 };
 
@@ -63,6 +73,8 @@ class Cluster : private Surroundings {
                                                  const crmd::effect::Plan& order) const;
   void controller_exited(Machine& from, const crmd::effect::Exit& exit) override;
   void replied(Machine& from, const crmd::effect::ReplyCib& reply) override;
+  void conflict_found(Machine& from, const std::string& overridden) override;
+  base::ProtocolRange protocol() override;
   std::chrono::seconds watchdog() const override;
   RemoteMachine& remote(const std::string& name) override;
   void trace(const std::string& line) override;
@@ -96,6 +108,10 @@ class Cluster : private Surroundings {
   void inject();
   void trouble_remote();
   void partition();
+  /// All machines lose power, at once or one after the other, and boot in any order.
+  void cold_start();
+  void trouble_quorum();
+  void watch_last_man_standing();
   void hang(Machine& victim);
   void confirm_by_hand(Machine& target);
   /// Whether a word that a machine is dead, untrue, can be told from the truth: all see that it
@@ -114,6 +130,7 @@ class Cluster : private Surroundings {
   void check_coordinator(const Network::Group& group);
   void check_shown(const Network::Group& group);
   void check_acknowledged(const crmd::Controller& controller);
+  void check_fencing(const Machine& from, const std::string& target_name);
   void check_healed();
   void check_remotes_healed();
   void count_plan();
@@ -134,7 +151,8 @@ class Cluster : private Surroundings {
   bool healing_ = false;
   std::uint64_t next_token_ = 1;
   std::map<std::pair<std::uint64_t, std::uint64_t>, std::string> asked_;  ///< process, token: id
-  std::set<std::string> acknowledged_;
+  std::set<std::string> acknowledged_;  ///< must be in effect or in a reported conflict file
+  std::set<std::string> on_majority_;   ///< must be in effect
   std::map<crmd::NodeNumber, std::uint64_t> checked_versions_;
   std::uint64_t changes_ = 0;
   Microseconds whole_until_{};  ///< no partition before

@@ -1,7 +1,6 @@
 // What must hold in a simulated cluster after every event, and in the end.
 #include "crmd/core/controller.h"
 #include "lib/base/strings.h"
-#include "lib/cib/digest.h"
 #include "tests/simulation/cluster.h"
 
 namespace systole::simulation {
@@ -13,8 +12,9 @@ void Cluster::violate(const std::string& what) {
     if (!options_.verbose || !machine->has_controller()) continue;
     trace(base::cat(machine->name(), " has\n", machine->controller().document().xml().indented()));
   }
-  verdict_.violation = base::cat("seed ", options_.seed, ", ", options_.nodes, " nodes, at ",
-                                 schedule_.now().count(), " us: ", what);
+  verdict_.violation =
+      base::cat("seed ", options_.seed, ", ", options_.nodes, " nodes, quorum ",
+                to_string(options_.quorum), ", at ", schedule_.now().count(), " us: ", what);
 }
 
 void Cluster::check() {
@@ -60,6 +60,8 @@ void Cluster::check_groups() {
 /// Whoever coordinates a group with quorum and most of the controllers goes on in the next one that
 /// it is in.
 void Cluster::check_coordinator(const Network::Group& group) {
+  // In the other modes a minority can take a generation, too, which this check cannot follow.
+  if (options_.quorum != QuorumMode::kMajority) return;
   if (reign_ && group.id < reign_->group) return;
   // Fewer cannot make their word last.
   if (group.members.size() * 2 <= machines_.size()) return;
@@ -117,9 +119,10 @@ void Cluster::check_replicas(const Network::Group& group) {
   std::uint64_t& checked = checked_versions_[group.members.front()->number()];
   if (checked == number) return;
   checked = number;
-  const std::string digest = cib::file_digest(first.root());
+  const std::string text = first.xml().compact();
   for (const Machine* member : group.members) {
-    if (cib::file_digest(member->controller().document().root()) != digest) {
+    if (member != group.members.front() &&
+        member->controller().document().xml().compact() != text) {
       violate(base::cat("replicas of ", member->name(), " and ", group.members.front()->name(),
                         " differ"));
       return;
@@ -127,15 +130,14 @@ void Cluster::check_replicas(const Network::Group& group) {
   }
 }
 
-void Cluster::check_acknowledged(const crmd::Controller& controller) {
-  std::set<std::string> present;
-  const xml::Element config =
-      controller.document().root().first_child("configuration").first_child("crm_config");
-  if (const xml::Element set = config.first_child("cluster_property_set", "load")) {
-    for (const xml::Element pair : set.children("nvpair")) present.insert(std::string(pair.id()));
-  }
-  for (const std::string& id : acknowledged_) {
-    if (!present.contains(id)) violate(base::cat("acknowledged ", id, " is lost"));
+/// A node that has been a member of Corosync for as long as the other controller has run, and whose
+/// own manager has not started, is pending. In larger clusters a third node may know more.
+void Cluster::check_fencing(const Machine& from, const std::string& target_name) {
+  const Machine* target = find_machine(target_name);
+  if (options_.nodes != 2 || options_.protocol != Protocol::kCurrent || target == nullptr) return;
+  if (!target->powered() || target->first_start() || !from.runs_first_controller()) return;
+  if (network_.members(from).size() == 2 && network_.stable_since(from) < *from.first_start()) {
+    violate(base::cat(target_name, " is fenced although only its manager has not started"));
   }
 }
 

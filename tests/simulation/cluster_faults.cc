@@ -17,7 +17,12 @@ void Cluster::inject() {
              random_.chance(30) ? 50 : 0, random_.chance(40) ? 60 : 0, random_.chance(20) ? 50 : 0,
              random_.chance(30) ? 40 : 0};
   faults_.fencing_lies = random_.chance(20) ? 60 : 0;
+  faults_.disk_hangs = random_.chance(10) ? 20 : 0;
   Machine& victim = any_machine();
+  if (random_.chance(25)) trouble_quorum();
+  if (random_.chance(2)) cold_start();
+  // Changes during the faults are what makes configurations diverge.
+  if (random_.chance(25)) change_configuration();
   if (!remotes_.empty() && random_.chance(30)) trouble_remote();
   switch (random_.between(0, 15)) {
     case 0:
@@ -66,6 +71,43 @@ void Cluster::inject() {
       break;
   }
   schedule_.after(Microseconds(random_.between(10000, 4000000)), [this] { inject(); });
+}
+
+void Cluster::cold_start() {
+  if (schedule_.now() < whole_until_) return;
+  const std::int64_t spread = random_.chance(50) ? 1000 : 15000000;
+  for (const auto& machine : machines_) {
+    schedule_.after(Microseconds(random_.between(0, spread)), [this, &victim = *machine] {
+      if (healing_ || !victim.powered()) return;
+      crash(victim, Microseconds(random_.between(1000000, 40000000)));
+    });
+  }
+}
+
+void Cluster::trouble_quorum() {
+  if (schedule_.now() < whole_until_) return;
+  Votequorum& votequorum = network_.votequorum();
+  if (options_.quorum == QuorumMode::kDevice) {
+    const bool reachable = random_.chance(75);
+    trace(reachable ? "the quorum device is reachable" : "the quorum device is unreachable");
+    votequorum.set_device_reachable(reachable);
+  } else {
+    const Machine& chosen = any_machine();
+    if (!chosen.powered() || votequorum.is_quorate(chosen.number())) return;
+    trace(base::cat("an operator tries to unblock ", chosen.name()));
+    votequorum.unblock(network_.members(chosen));
+  }
+  network_.changed(Microseconds(random_.between(100, 5000)));
+}
+
+void Cluster::watch_last_man_standing() {
+  constexpr std::chrono::seconds kWindow{10};
+  for (const auto& machine : machines_) {
+    if (!machine->powered() || schedule_.now() - network_.stable_since(*machine) < kWindow)
+      continue;
+    network_.votequorum().window_passed(network_.members(*machine));
+  }
+  schedule_.after(std::chrono::seconds(1), [this] { watch_last_man_standing(); });
 }
 
 void Cluster::trouble_remote() {
@@ -204,6 +246,7 @@ void Cluster::start_healing() {
   trace("healing begins");
   healing_ = true;
   faults_ = {};
+  network_.votequorum().set_device_reachable(true);
   network_.heal();
   for (const auto& machine : machines_) {
     if (!machine->powered()) boot(*machine, std::chrono::seconds(1));

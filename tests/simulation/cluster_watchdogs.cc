@@ -17,7 +17,7 @@ std::chrono::seconds Cluster::watchdog() const {
 }
 
 bool Cluster::has_quorum(const Machine& machine) const {
-  return network_.members(machine).size() * 2 > machines_.size();
+  return !network_.members(machine).empty() && network_.votequorum().is_quorate(machine.number());
 }
 
 /// Looks at the machine again and again. `quorate_at` is when it last had quorum in this boot;

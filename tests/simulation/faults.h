@@ -12,6 +12,7 @@ struct Faults {
   int fencing_lies = 0;  ///< the device says that it succeeded, and the node lives on
   int disk_full = 0;
   int disk_slow = 0;
+  int disk_hangs = 0;  ///< a write takes up to a minute
 };
 
 }  // namespace systole::simulation

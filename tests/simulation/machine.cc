@@ -40,9 +40,19 @@ void Machine::power_off() {
   kill_controller();
   agents_.power_off();
   powered_ = false;
+  checkpoint_.clear();
+  first_start_.reset();
+  starts_ = 0;
+  disk_free_at_ = {};
 }
 
 void Machine::start_controller() {
+  checkpoint_.clear();
+  respawn_controller();
+}
+
+void Machine::respawn_controller() {
+  if (++starts_ == 1) first_start_ = schedule_.now();
   controller_ = std::make_unique<crmd::Controller>(nullptr);
   process_ = random_.next() | 1;
   event::Started started;
@@ -54,7 +64,10 @@ void Machine::start_controller() {
   started.watchdog = surroundings_.watchdog();
   started.capacity.processors = number_.value();
   started.stored = disk_.stored;
+  started.protocol = surroundings_.protocol();
+  started.checkpoint = std::exchange(checkpoint_, {});
   step(started);
+  list_conflicts(true);
   later(Microseconds(random_.between(100, 50000)), [this] { connect_executor(); });
 }
 
@@ -62,6 +75,8 @@ void Machine::kill_controller() {
   controller_.reset();
   hangs_ = false;
   missed_.clear();
+  unsaved_conflicts_.clear();
+  disk_free_at_ = std::min(disk_free_at_, schedule_.now());
   timers_.clear();
   links_.clear();
   agents_.disconnect();
@@ -136,8 +151,9 @@ void Machine::carry_out(crmd::Effect& order) {
   } else if (const auto* log = std::get_if<effect::Log>(&order)) {
     surroundings_.trace(base::cat(name_, ": ", log->message));
   } else if (const auto* conflict = std::get_if<effect::KeepConflict>(&order)) {
-    surroundings_.trace(
-        base::cat(name_, " keeps a conflict file of ", conflict->text.size(), " bytes"));
+    keep_conflict(*conflict);
+  } else if (const auto* checkpoint = std::get_if<effect::Checkpoint>(&order)) {
+    change_checkpoint(*checkpoint);
   } else if (const auto* exit = std::get_if<effect::Exit>(&order)) {
     surroundings_.trace(base::cat(name_, " exits: ", exit->reason));
     const effect::Exit copy = *exit;
@@ -206,20 +222,54 @@ void Machine::arm(const effect::ArmTimer& order) {
   });
 }
 
-void Machine::persist(const effect::Persist& order) {
-  const bool slow = random_.chance(faults_.disk_slow);
-  const Microseconds time(slow ? random_.between(200000, 2000000) : random_.between(500, 8000));
+void Machine::write(std::function<void(bool)> done) {
+  Microseconds time(random_.between(500, 8000));
+  if (random_.chance(faults_.disk_slow)) time = Microseconds(random_.between(200000, 2000000));
+  if (random_.chance(faults_.disk_hangs)) time = Microseconds(random_.between(4000000, 60000000));
   disk_free_at_ = std::max(disk_free_at_, schedule_.now()) + time;
-  const bool full = random_.chance(faults_.disk_full);
-  const int boot = boots_;
-  // The machine's kernel finishes what a controller began, unless the power goes.
-  schedule_.after(disk_free_at_ - schedule_.now(), [this, order, full, boot, process = process_] {
-    if (!powered_ || boot != boots_) return;
-    if (!full) disk_.stored = event::StoredCib{order.text, order.stamp};
+  later(disk_free_at_ - schedule_.now(),
+        [done = std::move(done), full = random_.chance(faults_.disk_full)] { done(!full); });
+}
+
+void Machine::persist(const effect::Persist& order) {
+  write([this, order](bool succeeded) {
     event::Persisted done{order.id, std::nullopt};
-    if (full) done.error = base::Error{base::Errc::kNoSpace, "the disk is full"};
-    if (controller_ && process == process_) step(done);
+    if (succeeded) {
+      save_conflicts();
+      disk_.stored = event::StoredCib{order.text, order.stamp};
+    } else {
+      done.error = base::Error{base::Errc::kNoSpace, "the disk is full"};
+    }
+    // The controller can die between the write and the news of it.
+    later(Microseconds(random_.between(10, 400)), [this, done] { step(done); });
   });
+}
+
+void Machine::keep_conflict(const effect::KeepConflict& order) {
+  surroundings_.conflict_found(*this, order.text);
+  unsaved_conflicts_.push_back(order.text);
+  write([this](bool succeeded) {
+    if (succeeded) save_conflicts();
+  });
+}
+
+void Machine::save_conflicts() {
+  if (unsaved_conflicts_.empty()) return;
+  for (std::string& text : std::exchange(unsaved_conflicts_, {})) {
+    disk_.conflicts.emplace(base::cat("conflict-", disk_.conflicts.size()), std::move(text));
+  }
+  list_conflicts(false);
+}
+
+void Machine::list_conflicts(bool at_start) {
+  event::ConflictsListed listed{{}, at_start};
+  for (const auto& [file, text] : disk_.conflicts) listed.files.push_back(file);
+  if (!listed.files.empty()) later(Microseconds(0), [this, listed] { step(listed); });
+}
+
+void Machine::change_checkpoint(const effect::Checkpoint& order) {
+  if (order.action != effect::Checkpoint::Action::kAppend) checkpoint_.clear();
+  if (order.action != effect::Checkpoint::Action::kDiscard) checkpoint_.push_back(order.record);
 }
 
 }  // namespace systole::simulation

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "crmd/core/controller.h"
 #include "lib/cib/document.h"
@@ -29,6 +30,10 @@ class Surroundings {
   virtual void plan(Machine& from, const crmd::effect::Plan& order) = 0;
   virtual void controller_exited(Machine& from, const crmd::effect::Exit& exit) = 0;
   virtual void replied(Machine& from, const crmd::effect::ReplyCib& reply) = 0;
+  /// The controller has replaced its configuration and asks for the old one to be saved.
+  virtual void conflict_found(Machine& from, const std::string& overridden) = 0;
+  /// The protocol levels of a controller that starts now.
+  virtual base::ProtocolRange protocol() = 0;
   /// After what time a watchdog resets a machine without quorum; zero: there are none.
   virtual std::chrono::seconds watchdog() const = 0;
   /// The machine behind a connection resource.
@@ -41,6 +46,7 @@ class Machine {
  public:
   struct Disk {
     std::optional<crmd::event::StoredCib> stored;
+    std::map<std::string, std::string> conflicts;  ///< by file name
   };
 
   Machine(Schedule& schedule, Random& random, const Faults& faults, Surroundings& surroundings,
@@ -54,7 +60,14 @@ class Machine {
   bool powered() const { return powered_; }
   int boots() const { return boots_; }
 
+  /// As the administrator or the init system does.
   void start_controller();
+  /// As the supervisor does after the controller's death: it gets the checkpoint.
+  void respawn_controller();
+  /// When the first controller of this boot was started; absent if none was.
+  std::optional<Microseconds> first_start() const { return first_start_; }
+  /// No controller of this boot has ended.
+  bool runs_first_controller() const { return controller_ && starts_ == 1; }
   void kill_controller();
   /// The controller does nothing for so long, and then all that it has missed.
   void hang(Microseconds time);
@@ -79,6 +92,12 @@ class Machine {
  private:
   void carry_out(crmd::Effect& effect);
   void persist(const crmd::effect::Persist& order);
+  /// Runs `done` when the disk has handled one more write, with whether that succeeded.
+  void write(std::function<void(bool)> done);
+  void keep_conflict(const crmd::effect::KeepConflict& order);
+  void save_conflicts();
+  void list_conflicts(bool at_start);
+  void change_checkpoint(const crmd::effect::Checkpoint& order);
   void arm(const crmd::effect::ArmTimer& order);
   void execute(const crmd::effect::Execute& order);
   void cancel(const crmd::effect::CancelOperation& order);
@@ -101,6 +120,10 @@ class Machine {
   bool powered_ = false;
   int boots_ = 0;
   Disk disk_;
+  std::vector<std::string> unsaved_conflicts_;  ///< in the controller's memory
+  std::vector<std::string> checkpoint_;
+  std::optional<Microseconds> first_start_;
+  int starts_ = 0;  ///< of controllers, in this boot
   Agents agents_;
   std::unique_ptr<crmd::Controller> controller_;
   std::map<std::string, std::unique_ptr<RemoteLink>> links_;  ///< by connection resource

@@ -12,6 +12,18 @@ struct Arguments {
   std::uint64_t seeds = 10;
 };
 
+bool parse_choice(std::string_view option, std::string_view value,
+                  systole::simulation::Options& out) {
+  using systole::simulation::Protocol;
+  if (option == "--quorum") {
+    const auto mode = systole::simulation::quorum_mode_named(value);
+    out.quorum = mode.value_or(out.quorum);
+    return mode.has_value();
+  }
+  out.protocol = value == "1" ? Protocol::kLevelOne : Protocol::kMixed;
+  return value == "1" || value == "mixed";
+}
+
 bool parse(int argc, char** argv, Arguments& out) {
   for (int i = 1; i < argc; ++i) {
     const std::string_view word = argv[i];
@@ -28,6 +40,10 @@ bool parse(int argc, char** argv, Arguments& out) {
       continue;
     }
     if (i + 1 >= argc) return false;
+    if (word == "--quorum" || word == "--protocol") {
+      if (!parse_choice(word, argv[++i], out.options)) return false;
+      continue;
+    }
     const auto number = systole::base::parse_integer<std::uint64_t>(argv[++i]);
     if (!number) return false;
     if (word == "--seeds") {
@@ -61,7 +77,9 @@ int main(int argc, char** argv) {
     std::fputs(
         "usage: systole-sim [--seeds N] [--first SEED] [--seed SEED] [--nodes N] "
         "[--remotes N] [--resources N] [--seconds N] [--simple-planner] [--watchdogs] "
-        "[--verbose]\n",
+        "[--protocol 1|mixed] [--quorum MODE] [--verbose]\n"
+        "modes: majority two-node two-node-no-wait device tie-breaker last-man-standing weighted "
+        "lowered-votes\n",
         stderr);
     return 2;
   }
@@ -73,17 +91,19 @@ int main(int argc, char** argv) {
         systole::simulation::Cluster(arguments.options).run();
     if (verdict.violation) {
       ++failed;
-      std::printf(
-          "FAILED %s\n  again with: systole-sim --seed %llu --nodes %u --remotes %u --verbose\n",
-          verdict.violation->c_str(), static_cast<unsigned long long>(arguments.options.seed),
-          arguments.options.nodes, arguments.options.remotes);
+      std::printf("FAILED %s\n  again with the same options and: --seed %llu --verbose\n",
+                  verdict.violation->c_str(),
+                  static_cast<unsigned long long>(arguments.options.seed));
     } else {
-      std::printf("seed %llu: %llu events, %llu plans, %llu changes acknowledged, %llu fencings\n",
-                  static_cast<unsigned long long>(arguments.options.seed),
-                  static_cast<unsigned long long>(verdict.events),
-                  static_cast<unsigned long long>(verdict.plans),
-                  static_cast<unsigned long long>(verdict.acknowledged),
-                  static_cast<unsigned long long>(verdict.fencings));
+      std::printf(
+          "seed %llu: %llu events, %llu plans, %llu changes acknowledged, %llu fencings, %llu "
+          "conflicts\n",
+          static_cast<unsigned long long>(arguments.options.seed),
+          static_cast<unsigned long long>(verdict.events),
+          static_cast<unsigned long long>(verdict.plans),
+          static_cast<unsigned long long>(verdict.acknowledged),
+          static_cast<unsigned long long>(verdict.fencings),
+          static_cast<unsigned long long>(verdict.conflicts));
     }
     std::fflush(stdout);
   }

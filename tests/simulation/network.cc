@@ -58,6 +58,11 @@ std::vector<NodeNumber> Network::members(const Machine& machine) const {
   return known == corosync_of_.end() ? std::vector<NodeNumber>() : known->second;
 }
 
+Microseconds Network::stable_since(const Machine& machine) const {
+  const auto since = stable_since_.find(machine.number());
+  return since == stable_since_.end() ? schedule_.now() : since->second;
+}
+
 void Network::changed(Microseconds delay) {
   schedule_.after(delay, [this] { reconfigure(); });
 }
@@ -72,6 +77,12 @@ void Network::reconfigure() {
     }
     components[component_of_.empty() ? 0 : component_of_[i]].push_back(machines_[i].get());
   }
+  std::vector<Votequorum::Partition> partitions;
+  for (const auto& [number, component] : components) {
+    Votequorum::Partition& partition = partitions.emplace_back();
+    for (const Machine* member : component) partition.push_back(member->number());
+  }
+  votequorum_.recalculate(partitions);
   for (const auto& [number, component] : components) form(component);
 }
 
@@ -149,7 +160,10 @@ void Network::form(const std::vector<Machine*>& component) {
   if (!same_group) replace_rings(component, next, from);
   for (Machine* member : component) {
     std::vector<NodeNumber>& known = corosync_of_[member->number()];
-    if (known == next->corosync) continue;
+    const bool quorate = votequorum_.is_quorate(member->number());
+    const bool same_quorum = std::exchange(known_quorum_[member->number()], quorate) == quorate;
+    if (known == next->corosync && same_quorum) continue;
+    if (known != next->corosync) stable_since_[member->number()] = schedule_.now();
     known = next->corosync;
     if (same_group) tell_quorum(*member, *next);
   }
@@ -189,8 +203,8 @@ void Network::announce(Machine& member, const Ring& next, const RingPtr& previou
 void Network::tell_quorum(Machine& member, const Ring& ring) {
   event::QuorumChanged quorum;
   quorum.members = ring.corosync;
-  quorum.expected_votes = static_cast<std::uint32_t>(machines_.size());
-  quorum.quorate = ring.corosync.size() * 2 > machines_.size();
+  quorum.expected_votes = votequorum_.expected_votes(member.number());
+  quorum.quorate = votequorum_.is_quorate(member.number());
   member.step(quorum);
 }
 

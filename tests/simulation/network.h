@@ -5,9 +5,11 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tests/simulation/machine.h"
+#include "tests/simulation/votequorum.h"
 
 namespace systole::simulation {
 
@@ -15,8 +17,12 @@ namespace systole::simulation {
 /// delivered to all who go on together before each change of members.
 class Network {
  public:
-  Network(Schedule& schedule, Random& random, std::vector<std::unique_ptr<Machine>>& machines)
-      : schedule_(schedule), random_(random), machines_(machines) {}
+  Network(Schedule& schedule, Random& random, std::vector<std::unique_ptr<Machine>>& machines,
+          Votequorum votequorum)
+      : schedule_(schedule),
+        random_(random),
+        machines_(machines),
+        votequorum_(std::move(votequorum)) {}
 
   void multicast(Machine& from, std::string bytes);
 
@@ -28,6 +34,13 @@ class Network {
 
   /// The machines that Corosync on `machine` counts as members.
   std::vector<crmd::NodeNumber> members(const Machine& machine) const;
+
+  /// Since when those members have been the same.
+  Microseconds stable_since(const Machine& machine) const;
+
+  /// Call changed() after a change to it.
+  Votequorum& votequorum() { return votequorum_; }
+  const Votequorum& votequorum() const { return votequorum_; }
 
   /// A machine or a controller came or went: noticed after `delay`.
   void changed(Microseconds delay);
@@ -71,6 +84,9 @@ class Network {
   Schedule& schedule_;
   Random& random_;
   std::vector<std::unique_ptr<Machine>>& machines_;
+  Votequorum votequorum_;
+  std::map<crmd::NodeNumber, bool> known_quorum_;  ///< as of the last reconfiguration
+  std::map<crmd::NodeNumber, Microseconds> stable_since_;
   std::vector<int> component_of_;
   Microseconds partition_changed_{};
   std::map<crmd::NodeNumber, RingPtr> ring_of_;  ///< of a group's member

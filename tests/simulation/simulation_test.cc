@@ -36,6 +36,35 @@ TEST(Simulation, KeepsItsPromises_ThreeNodesWithTheSimplePlanner) {
   run_seeds({.seed = 3000, .nodes = 3, .engine = false}, 12);
 }
 
+TEST(Simulation, KeepsItsPromises_TwoNodesInEveryQuorumMode) {
+  for (const QuorumMode mode : {QuorumMode::kTwoNode, QuorumMode::kTwoNodeNoWait,
+                                QuorumMode::kDevice, QuorumMode::kWeighted}) {
+    run_seeds({.seed = 6000, .nodes = 2, .quorum = mode}, 6);
+  }
+}
+
+TEST(Simulation, KeepsItsPromises_LargerClustersInEveryQuorumMode) {
+  run_seeds({.seed = 7000, .nodes = 4, .quorum = QuorumMode::kTieBreaker}, 3);
+  run_seeds({.seed = 7100, .nodes = 4, .quorum = QuorumMode::kLastManStanding}, 3);
+  run_seeds({.seed = 7200, .nodes = 3, .quorum = QuorumMode::kLoweredVotes}, 3);
+}
+
+TEST(Simulation, KeepsItsPromises_MixedProtocolLevels) {
+  run_seeds({.seed = 8000, .nodes = 3, .protocol = Protocol::kMixed}, 4);
+}
+
+/// The checks must be able to fail: level 1 ranks configurations by generation, as release 1 does.
+TEST(Simulation, FindsTheLoss_TwoNodesRankConfigurationsAtLevelOne) {
+  std::optional<std::string> violation;
+  for (std::uint64_t seed = 1; seed <= 100 && !violation; ++seed) {
+    const Options options{
+        .seed = seed, .nodes = 2, .quorum = QuorumMode::kDevice, .protocol = Protocol::kLevelOne};
+    violation = Cluster(options).run().violation;
+  }
+  ASSERT_TRUE(violation);
+  EXPECT_NE(violation->find("was replaced by its ancestor"), std::string::npos) << *violation;
+}
+
 TEST(Simulation, RepeatsBitForBit_TheSameSeed) {
   const Options options{.seed = 7, .nodes = 3};
   const Verdict first = Cluster(options).run();
