@@ -250,19 +250,22 @@ class Lab:
     """A switch and `count` nodes, all off until `start`, and so many that are reached by Pacemaker Remote.
 
     A node has this machine's root with the programs of `stage` over it, or one of its own: `root` lists the folders of which
-    that consists, the uppermost first."""
+    that consists, the uppermost first. `quorum` is the text of the quorum options in corosync.conf; without `named`, the
+    nodelist has only addresses."""
 
     node_class = Node
     control = HERE / "labctl"
 
     def __init__(self, name, stage=None, root=(), count=3, token=1000, coefficient=0, manager="pacemakerd", cluster_name=None,
-                 remotes=0):
+                 remotes=0, quorum=None, named=True):
         self.name = name
         self.stage = stage and pathlib.Path(stage)
         self.root = [str(layer) for layer in root]
         self.token = token
         self.coefficient = coefficient
         self.manager = manager
+        self.quorum = quorum
+        self.named = named
         self.cluster_name = cluster_name or name
         self.switch = f"{name}-switch"
         self.directory = STATE_ROOT / name
@@ -279,9 +282,11 @@ class Lab:
 
     def corosync_conf(self):
         nodes = "".join(
-            f"    node {{\n        ring0_addr: {node.address}\n        name: {node.name}\n        nodeid: {node.number}\n    }}\n"
-            for node in self.nodes)
+            f"    node {{\n        ring0_addr: {node.address}\n" + (f"        name: {node.name}\n" if self.named else "") +
+            f"        nodeid: {node.number}\n    }}\n" for node in self.nodes)
         quorum = "    two_node: 1\n    wait_for_all: 0\n" if len(self.nodes) == 2 else ""
+        if self.quorum is not None:
+            quorum = self.quorum
         return COROSYNC_CONF.format(cluster=self.cluster_name, token=self.token, coefficient=self.coefficient, nodes=nodes,
                                     quorum=quorum, realtime="yes" if realtime_permitted() else "no")
 
@@ -311,7 +316,8 @@ class Lab:
         (self.directory / "lab.json").write_text(json.dumps(
             {"name": self.name, "stage": self.stage and str(self.stage), "root": self.root, "count": len(self.nodes),
              "token": self.token, "coefficient": self.coefficient, "manager": self.manager,
-             "cluster_name": self.cluster_name, "remotes": len(self.remotes), **self.more_options()}))
+             "cluster_name": self.cluster_name, "remotes": len(self.remotes), "quorum": self.quorum, "named": self.named,
+             **self.more_options()}))
 
     def more_options(self):
         """What a derived class wants to be made with, besides."""
