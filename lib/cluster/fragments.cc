@@ -175,6 +175,7 @@ void FragmentSender::members_joined() {
 }
 
 void FragmentSender::ring_changed(const Ring& ring) {
+  if (ring_ == ring) return;
   ring_ = ring;
   start_over();
 }
@@ -246,6 +247,7 @@ void FragmentAssembler::view(const View& view) {
 }
 
 void FragmentAssembler::ring_changed(const Ring& ring) {
+  if (ring_ == ring) return;
   ring_ = ring;
   for (auto& [member, source] : sources_) source.partial.reset();
 }

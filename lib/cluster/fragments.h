@@ -71,7 +71,9 @@ class FragmentSender {
   /// A view with new members was delivered.
   void members_joined();
 
-  /// What follows was ordered in `ring`.
+  /// What follows was ordered in `ring`. The current ring is ignored: CPG reports a ring twice if
+  /// it forms between cpg_model_initialize() and cpg_join(). Pieces sent after the first report are
+  /// still valid, so sending them again would deliver them twice to every member.
   void ring_changed(const Ring& ring);
 
   /// Bytes of messages that have not all come back.
@@ -110,7 +112,7 @@ class FragmentAssembler {
   /// A view was delivered: forgets what cannot be completed any more.
   void view(const View& view);
 
-  /// What follows was ordered in `ring`.
+  /// What follows was ordered in `ring`. The current ring is ignored, as in FragmentSender.
   void ring_changed(const Ring& ring);
 
  private:

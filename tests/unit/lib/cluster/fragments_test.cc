@@ -153,6 +153,27 @@ TEST(Fragments, PieceOfAnEarlierRingIsDropped_AndSentAgain) {
   EXPECT_THAT(add(assembler, again[2]), ElementsAre(std::string(20, 'x')));
 }
 
+TEST(Fragments, NothingIsSentTwice_WhenTheRingIsReportedAgain) {
+  FragmentSender sender = sender_in(kRing);
+  sender.push("hello");
+  const auto pieces = take_all(sender);
+  ASSERT_EQ(pieces.size(), 1u);
+  sender.ring_changed(kRing);
+  EXPECT_THAT(take_all(sender), IsEmpty());
+  sender.delivered(pieces[0]);
+  EXPECT_EQ(sender.waiting_bytes(), 0u);
+}
+
+TEST(Fragments, PartialMessageIsKept_WhenTheRingIsReportedAgain) {
+  FragmentSender sender = sender_in(kRing);
+  sender.push(std::string(20, 'x'));
+  const auto pieces = take_all(sender);
+  FragmentAssembler assembler = assembler_in(kRing);
+  EXPECT_THAT(add(assembler, pieces[0]), IsEmpty());
+  assembler.ring_changed(kRing);
+  EXPECT_THAT(add(assembler, pieces[1]), ElementsAre(std::string(20, 'x')));
+}
+
 TEST(Fragments, MissedMessageIsNoticed) {
   FragmentSender sender = sender_in(kRing);
   for (int i = 0; i < 3; ++i) sender.push("message");
