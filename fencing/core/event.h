@@ -56,6 +56,8 @@ struct QuorumChanged {
   bool quorate = false;
   bool two_node = false;  ///< each of two nodes has quorum alone, and both may have it at once
   std::set<NodeNumber> members;
+  /// The expected votes were lowered so far that the absent nodes may have quorum as well.
+  bool split_possible = false;
 };
 struct Delivered {
   Delivery delivery;

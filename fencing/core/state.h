@@ -79,6 +79,9 @@ struct WatchdogWait {
 /// What fencing by watchdog goes by.
 struct Watchdogs {
   QuorumChanged quorum;
+  /// The other node left while two_node was set and has not been a member since. It still has that
+  /// setting, and with it quorum, even if a reload has turned two_node off here.
+  bool peer_left_under_two_node = false;
   std::map<NodeNumber, Incarnation> incarnations;  ///< of nodes, as they told last
   std::map<RunId, WatchdogWait> waits;
 };

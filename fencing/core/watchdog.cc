@@ -37,7 +37,9 @@ bool is_there(const State& state, NodeNumber node) {
 /// The target is where no quorum can be, as far as is known here.
 bool is_lost(const State& state, NodeNumber node) {
   const QuorumChanged& quorum = state.watchdogs.quorum;
-  return quorum.quorate && !quorum.two_node && !is_there(state, node);
+  const bool others_may_have_quorum =
+      quorum.two_node || quorum.split_possible || state.watchdogs.peer_left_under_two_node;
+  return quorum.quorate && !others_may_have_quorum && !is_there(state, node);
 }
 
 TimerKey timer_of(RunId run) {
@@ -88,6 +90,12 @@ std::string obstacle(const State& state, const Run& run, const WatchdogWait& wai
                run.target, "'");
   }
   if (!quorum.quorate) return "this part of the cluster has no quorum";
+  if (quorum.split_possible || state.watchdogs.peer_left_under_two_node) {
+    return cat(run.target, " may still have quorum because ",
+               quorum.split_possible ? "the expected votes were lowered here"
+                                     : "it left while two_node was set",
+               ". If it is down, run 'stonith_admin --confirm ", run.target, "'");
+  }
   return cat("nothing is known to reset ", run.target);
 }
 
@@ -207,6 +215,8 @@ void on_quorum(Context& context, const QuorumChanged& event) {
   const bool fewer = !std::includes(event.members.begin(), event.members.end(),
                                     known.members.begin(), known.members.end());
   known = event;
+  bool& peer_left = context.state.watchdogs.peer_left_under_two_node;
+  peer_left = event.members.size() == 1 && (peer_left || event.two_node);
   review(context, fewer || !event.quorate ? Clock::kRestarts : Clock::kGoesOn);
 }
 

@@ -15,7 +15,7 @@ namespace systole::fencing {
 // ended is that it comes back in another incarnation, or that it has been away for the time of
 // `stonith-watchdog-timeout`, during all of which this partition had quorum: the target was in none
 // that has, and sbd has reset it. As long as Corosync counts it as a member nothing is proven, and
-// where both of two nodes may have quorum neither is its absence.
+// neither is its absence where both sides may have quorum (two_node, lowered expected votes).
 //
 // That time is measured by each executor anew. A node that was stopped and goes on would find its
 // time to be over before it hears that it was thought lost itself; so the end of the time is sent

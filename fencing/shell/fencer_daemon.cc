@@ -192,18 +192,22 @@ void FencerDaemon::on_cib(const xml::Document& cib, xml::Element patch) {
 }
 
 void FencerDaemon::nodes_changed() {
+  quorum_changed(cluster_.quorum());
   configure(from_cib_);
 }
 
 void FencerDaemon::quorum_changed(const cluster::Quorum& quorum) {
-  feed(QuorumChanged{.quorate = quorum.quorate,
-                     .two_node = quorum.two_node,
-                     .members = {quorum.members.begin(), quorum.members.end()}});
+  feed(QuorumChanged{
+      .quorate = quorum.quorate,
+      .two_node = quorum.two_node,
+      .members = {quorum.members.begin(), quorum.members.end()},
+      .split_possible = cluster::expected_votes_allow_split(quorum, cluster_.nodes())});
 }
 
 void FencerDaemon::configure(Configuration configuration) {
   for (const cluster::ConfiguredNode& node : cluster_.nodes()) {
-    configuration.node_ids.emplace(node.name, node.number.value());
+    // The name of a node that has none in the nodelist comes from the CIB or from its fencer.
+    if (!node.name.empty()) configuration.node_ids.emplace(node.name, node.number.value());
   }
   for (Device& device : configuration.devices) {
     device.capabilities = runner_.capabilities(device.agent);

@@ -1,5 +1,6 @@
 systole_library(lib_cluster
   SOURCES
+    cluster.cc
     cmap.cc
     corosync_cluster.cc
     corosync_error.cc

@@ -31,7 +31,9 @@ inline constexpr const char* kFencerGroup = "systole-fencer";
 /// A node as Corosync's nodelist gives it.
 struct ConfiguredNode {
   NodeNumber number;
-  std::string name;         ///< its `name`, else its address where that is no number, else "NodeN"
+  /// Its `name`, else its ring0_addr if that is a host name. Empty if the nodelist has neither,
+  /// except for the local node, which then has the machine's host name.
+  std::string name;
   std::uint32_t votes = 1;  ///< quorum_votes
 
   bool operator==(const ConfiguredNode&) const = default;
@@ -44,7 +46,17 @@ struct Quorum {
   std::uint32_t expected_votes = 0;
   /// Corosync's option of that name: each of the two nodes has quorum alone, so both may have it.
   bool two_node = false;
+  bool wait_for_all = false;       ///< the option of that name, see votequorum(5)
+  bool last_man_standing = false;  ///< the option of that name
+  std::uint32_t device_votes = 0;  ///< votes of the quorum device; 0 if none is registered
+
+  bool operator==(const Quorum&) const = default;
 };
+
+/// Whether the expected votes are so far below the votes in `nodes` that the nodes outside this
+/// partition could have quorum as well. This happens after `corosync-quorumtool -e`, with a low
+/// `expected_votes`, and with `last_man_standing` without `wait_for_all`.
+bool expected_votes_allow_split(const Quorum& quorum, const std::vector<ConfiguredNode>& nodes);
 
 /// One process in a group.
 struct Member {
@@ -107,9 +119,9 @@ class Group {
 class Cluster {
  public:
   struct Handlers {
-    /// Membership or quorum changed; also once soon after start().
+    /// Any field of Quorum changed, also by a reload; also called once soon after start().
     std::function<void(const Quorum&)> on_quorum;
-    /// The nodelist was changed while running.
+    /// The nodelist or the cluster name was changed while running.
     std::function<void(const std::vector<ConfiguredNode>&)> on_nodes;
     /// An administrator asks whether Corosync may stop. False keeps it running.
     std::function<bool()> may_stop;
@@ -121,7 +133,8 @@ class Cluster {
   virtual ~Cluster() = default;
 
   virtual NodeNumber local_node() const = 0;
-  /// This node's name: that of its nodelist entry, else the host name.
+  /// This node's name: that of its nodelist entry, else the host name. It never changes while the
+  /// process runs.
   virtual const std::string& local_name() const = 0;
   /// totem.cluster_name; empty when it has none.
   virtual const std::string& name() const = 0;
@@ -136,9 +149,9 @@ class Cluster {
   virtual Result<std::unique_ptr<Group>> join(std::string_view name, Group::Handlers handlers) = 0;
 };
 
-/// Connects to the Corosync of this node. Tries again up to `limit` while it is starting; blocks
-/// meanwhile. kNotConnected when it is not there by then, kPermission when it does not let this
-/// user in (see permit_group()).
+/// Connects to the Corosync of this node. Blocks for up to `limit` while it is starting, and
+/// longer while it is running but busy. kNotConnected when it is not there by then, kPermission
+/// when it does not let this user in (see permit_group()).
 Result<std::unique_ptr<Cluster>> connect_corosync(daemon::EventLoop& loop,
                                                   std::chrono::milliseconds limit);
 

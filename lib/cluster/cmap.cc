@@ -31,11 +31,16 @@ std::optional<std::uint32_t> position_of(std::string_view key) {
   return base::parse_integer<std::uint32_t>(key.substr(0, key.find('.')));
 }
 
+// A key of another type counts as missing, as it does for Corosync itself.
+bool is_missing_key(cs_error_t code) {
+  return code == CS_ERR_NOT_EXIST || code == CS_ERR_INVALID_PARAM;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Cmap>> Cmap::open(std::chrono::milliseconds limit) {
   cmap_handle_t handle = 0;
-  const cs_error_t code = retry(limit, [&] { return cmap_initialize(&handle); });
+  const cs_error_t code = retry_connect(limit, [&] { return cmap_initialize(&handle); });
   if (code != CS_OK) return corosync_error("cannot read Corosync's configuration", code);
   return std::unique_ptr<Cmap>(new Cmap(handle));
 }
@@ -44,70 +49,91 @@ Cmap::~Cmap() {
   cmap_finalize(handle_);
 }
 
-std::optional<std::string> Cmap::text(const std::string& key) const {
+Result<std::optional<std::string>> Cmap::text(const std::string& key) const {
   char* value = nullptr;
-  if (cmap_get_string(handle_, key.c_str(), &value) != CS_OK) return std::nullopt;
-  std::string copy(value);
+  const cs_error_t code = cmap_get_string(handle_, key.c_str(), &value);
+  if (is_missing_key(code)) return std::optional<std::string>();
+  if (code != CS_OK) return corosync_error(cat("cannot read ", key), code);
+  std::optional<std::string> copy(value);
   std::free(value);
   return copy;
 }
 
-std::optional<std::uint32_t> Cmap::number(const std::string& key) const {
+Result<std::optional<std::uint32_t>> Cmap::number(const std::string& key) const {
   std::uint32_t value = 0;
-  if (cmap_get_uint32(handle_, key.c_str(), &value) != CS_OK) return std::nullopt;
-  return value;
+  const cs_error_t code = cmap_get_uint32(handle_, key.c_str(), &value);
+  if (is_missing_key(code)) return std::optional<std::uint32_t>();
+  if (code != CS_OK) return corosync_error(cat("cannot read ", key), code);
+  return std::optional(value);
 }
 
 Result<void> Cmap::set_byte(const std::string& key, std::uint8_t value) {
-  const cs_error_t code = cmap_set_uint8(handle_, key.c_str(), value);
+  const cs_error_t code =
+      retry_while_busy([&] { return cmap_set_uint8(handle_, key.c_str(), value); });
   if (code != CS_OK) return corosync_error(cat("cannot set ", key), code);
   return {};
 }
 
-std::vector<ConfiguredNode> Cmap::nodes() const {
-  std::vector<std::uint32_t> positions;
+Result<std::set<std::uint32_t>> Cmap::node_positions() const {
   cmap_iter_handle_t iterator = 0;
-  if (cmap_iter_init(handle_, std::string(kNodelist).c_str(), &iterator) == CS_OK) {
-    std::array<char, CMAP_KEYNAME_MAXLEN + 1> key{};
-    while (cmap_iter_next(handle_, iterator, key.data(), nullptr, nullptr) == CS_OK) {
-      const auto position = position_of(key.data());
-      if (position) positions.push_back(*position);
-    }
-    cmap_iter_finalize(handle_, iterator);
+  cs_error_t code = cmap_iter_init(handle_, std::string(kNodelist).c_str(), &iterator);
+  if (code != CS_OK) return corosync_error("cannot read the nodelist", code);
+  std::set<std::uint32_t> positions;
+  std::array<char, CMAP_KEYNAME_MAXLEN + 1> key{};
+  while ((code = cmap_iter_next(handle_, iterator, key.data(), nullptr, nullptr)) == CS_OK) {
+    if (const auto position = position_of(key.data())) positions.insert(*position);
   }
-  std::sort(positions.begin(), positions.end());
-  positions.erase(std::unique(positions.begin(), positions.end()), positions.end());
+  // If this fails, Corosync frees the iterator when the connection closes.
+  cmap_iter_finalize(handle_, iterator);
+  if (code != CS_ERR_NO_SECTIONS) return corosync_error("cannot read the nodelist", code);
+  return positions;
+}
 
+Result<std::optional<ConfiguredNode>> Cmap::node_at(std::uint32_t position) const {
+  const std::string prefix = cat(kNodelist, position, ".");
+  const auto id = number(prefix + "nodeid");
+  if (!id) return id.error();
+  if (id->value_or(0) == 0) return std::optional<ConfiguredNode>();
+  const auto name = text(prefix + "name");
+  if (!name) return name.error();
+  const auto address = text(prefix + "ring0_addr");
+  if (!address) return address.error();
+  const auto votes = number(prefix + "quorum_votes");
+  if (!votes) return votes.error();
+  ConfiguredNode node{.number = NodeNumber(id->value_or(0)),
+                      .name = name->value_or(""),
+                      .votes = votes->value_or(1)};
+  if (node.name.empty() && !is_address(address->value_or(""))) node.name = address->value_or("");
+  return std::optional(std::move(node));
+}
+
+Result<std::vector<ConfiguredNode>> Cmap::nodes() const {
+  const auto positions = node_positions();
+  if (!positions) return positions.error();
   std::vector<ConfiguredNode> nodes;
-  for (const std::uint32_t position : positions) {
-    const std::string prefix = cat(kNodelist, position, ".");
-    const auto number_found = number(prefix + "nodeid");
-    if (!number_found || *number_found == 0) continue;
-    ConfiguredNode node{.number = NodeNumber(*number_found), .name = {}, .votes = 1};
-    node.name = text(prefix + "name").value_or("");
-    if (node.name.empty()) {
-      const std::string address = text(prefix + "ring0_addr").value_or("");
-      node.name = address.empty() || is_address(address) ? cat("Node", *number_found) : address;
-    }
-    node.votes = number(prefix + "quorum_votes").value_or(1);
-    nodes.push_back(std::move(node));
+  for (const std::uint32_t position : *positions) {
+    const auto found = node_at(position);
+    if (!found) return found.error();
+    if (const std::optional<ConfiguredNode>& node = *found) nodes.push_back(*node);
   }
   std::sort(nodes.begin(), nodes.end(),
             [](const auto& a, const auto& b) { return a.number < b.number; });
   return nodes;
 }
 
-Result<void> Cmap::track(const std::string& prefix, std::function<void()> changed) {
+Result<void> Cmap::track(const std::vector<std::string>& prefixes, std::function<void()> changed) {
   changed_ = std::move(changed);
   const auto notify = [](cmap_handle_t, cmap_track_handle_t, std::int32_t, const char*,
                          cmap_notify_value, cmap_notify_value,
                          void* data) { static_cast<Cmap*>(data)->changed_(); };
-  cmap_track_handle_t track = 0;
-  const cs_error_t code =
-      cmap_track_add(handle_, prefix.c_str(),
-                     CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY | CMAP_TRACK_PREFIX,
-                     notify, this, &track);
-  if (code != CS_OK) return corosync_error("cannot follow Corosync's configuration", code);
+  constexpr int kEvents =
+      CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY | CMAP_TRACK_PREFIX;
+  for (const std::string& prefix : prefixes) {
+    cmap_track_handle_t track = 0;
+    const cs_error_t code = retry_while_busy(
+        [&] { return cmap_track_add(handle_, prefix.c_str(), kEvents, notify, this, &track); });
+    if (code != CS_OK) return corosync_error("cannot follow Corosync's configuration", code);
+  }
   return {};
 }
 

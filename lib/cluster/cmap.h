@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,15 +23,20 @@ class Cmap {
   Cmap(const Cmap&) = delete;
   Cmap& operator=(const Cmap&) = delete;
 
-  std::optional<std::string> text(const std::string& key) const;
-  std::optional<std::uint32_t> number(const std::string& key) const;
+  /// The value of `key`, or nothing if there is no such key. Reads do not wait: they return kBusy
+  /// while Corosync is busy.
+  Result<std::optional<std::string>> text(const std::string& key) const;
+  Result<std::optional<std::uint32_t>> number(const std::string& key) const;
+
+  /// The nodelist, ascending by number. It is complete, or the result is an error.
+  Result<std::vector<ConfiguredNode>> nodes() const;
+
+  /// Blocks while Corosync is busy.
   Result<void> set_byte(const std::string& key, std::uint8_t value);
 
-  /// The nodelist, ascending by number.
-  std::vector<ConfiguredNode> nodes() const;
-
-  /// Calls `changed` from dispatch() for each key below `prefix` that changes. Once at most.
-  Result<void> track(const std::string& prefix, std::function<void()> changed);
+  /// Calls `changed` from dispatch() for each key that changes below one of `prefixes`. Call it at
+  /// most once. Blocks while Corosync is busy.
+  Result<void> track(const std::vector<std::string>& prefixes, std::function<void()> changed);
 
   int fd() const;
   /// False when Corosync is gone.
@@ -38,6 +44,9 @@ class Cmap {
 
  private:
   explicit Cmap(cmap_handle_t handle) : handle_(handle) {}
+
+  Result<std::set<std::uint32_t>> node_positions() const;
+  Result<std::optional<ConfiguredNode>> node_at(std::uint32_t position) const;
 
   cmap_handle_t handle_;
   std::function<void()> changed_;

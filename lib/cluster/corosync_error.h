@@ -15,21 +15,32 @@ base::Error corosync_error(std::string_view what, cs_error_t code);
 /// Whether the same call may succeed a little later.
 bool is_transient(cs_error_t code);
 
-/// Repeats `call` while its answer is transient or Corosync is not there yet, sleeping between, up
-/// to `limit`. Only for start-up, where there is nothing else to do.
-template <typename Call>
-cs_error_t retry(std::chrono::milliseconds limit, Call call);
+/// How long a starting daemon waits for a busy Corosync. Corosync refuses most calls while a
+/// membership forms, which takes the consensus timeout plus the sync_timeout of a quorum device.
+inline constexpr std::chrono::milliseconds kBusyLimit{120000};
 
-/// Sleeps before the next try: true until `deadline`. For retry().
+/// Sleeps before the next attempt. Returns false, without sleeping, if that would pass `deadline`.
 bool pause_before_retry(std::chrono::steady_clock::time_point deadline, int attempt);
 
+/// Repeats `call` while Corosync is busy, for up to `limit`. It blocks, so it is only for start-up
+/// and shutdown.
 template <typename Call>
-cs_error_t retry(std::chrono::milliseconds limit, Call call) {
+cs_error_t retry_while_busy(Call call, std::chrono::milliseconds limit = kBusyLimit) {
   const auto deadline = std::chrono::steady_clock::now() + limit;
   for (int attempt = 0;; ++attempt) {
     const cs_error_t code = call();
-    const bool again = is_transient(code) || code == CS_ERR_LIBRARY;
-    if (!again || !pause_before_retry(deadline, attempt)) return code;
+    if (!is_transient(code) || !pause_before_retry(deadline, attempt)) return code;
+  }
+}
+
+/// Like retry_while_busy(), for a call that opens a connection: it also waits up to `limit` for
+/// Corosync to start.
+template <typename Call>
+cs_error_t retry_connect(std::chrono::milliseconds limit, Call call) {
+  const auto deadline = std::chrono::steady_clock::now() + limit;
+  for (int attempt = 0;; ++attempt) {
+    const cs_error_t code = retry_while_busy(call);
+    if (code != CS_ERR_LIBRARY || !pause_before_retry(deadline, attempt)) return code;
   }
 }
 

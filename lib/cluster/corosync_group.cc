@@ -19,7 +19,8 @@ using base::LogLevel;
 
 namespace {
 
-constexpr std::chrono::milliseconds kJoinLimit{10000};
+constexpr std::chrono::milliseconds kConnectLimit{10000};
+constexpr std::chrono::milliseconds kLeaveLimit{1000};
 constexpr std::chrono::milliseconds kRetryFirst{1};
 constexpr std::chrono::milliseconds kRetryMax{50};
 // CPG takes about a mebibyte; smaller pieces let others' messages through in between.
@@ -65,7 +66,7 @@ Result<std::unique_ptr<CorosyncGroup>> CorosyncGroup::join(daemon::EventLoop& lo
   model.cpg_totem_confchg_fn = on_ring;
   model.flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF;
   cpg_handle_t handle = 0;
-  cs_error_t code = retry(kJoinLimit, [&] {
+  cs_error_t code = retry_connect(kConnectLimit, [&] {
     return cpg_model_initialize(&handle, CPG_MODEL_V1, reinterpret_cast<cpg_model_data_t*>(&model),
                                 nullptr);
   });
@@ -73,7 +74,7 @@ Result<std::unique_ptr<CorosyncGroup>> CorosyncGroup::join(daemon::EventLoop& lo
   std::uint32_t limit = 0;
   unsigned node = 0;
   code = cpg_max_atomic_msgsize_get(handle, &limit);
-  if (code == CS_OK) code = retry(kJoinLimit, [&] { return cpg_local_get(handle, &node); });
+  if (code == CS_OK) code = retry_while_busy([&] { return cpg_local_get(handle, &node); });
   if (code != CS_OK) {
     cpg_finalize(handle);
     return corosync_error(cat("cannot join group ", name), code);
@@ -106,7 +107,7 @@ CorosyncGroup::~CorosyncGroup() {
     std::memcpy(group.value, name_.data(), name_.size());
     // Without the leave, the others would be told that this process died.
     const cs_error_t code =
-        retry(std::chrono::milliseconds(1000), [&] { return cpg_leave(handle_, &group); });
+        retry_while_busy([&] { return cpg_leave(handle_, &group); }, kLeaveLimit);
     if (code != CS_OK) {
       log(LogLevel::kWarning, corosync_error(cat("cannot leave group ", name_), code).message,
           ", ignoring");
@@ -128,7 +129,7 @@ Result<void> CorosyncGroup::start(cpg_handle_t handle, std::uint32_t node) {
   cpg_name group = {};
   group.length = static_cast<std::uint32_t>(name_.size());
   std::memcpy(group.value, name_.data(), name_.size());
-  code = retry(kJoinLimit, [&] { return cpg_join(handle_, &group); });
+  code = retry_while_busy([&] { return cpg_join(handle_, &group); });
   if (code != CS_OK) return corosync_error(cat("cannot join group ", name_), code);
   joined_ = true;
   return {};

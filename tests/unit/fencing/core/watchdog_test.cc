@@ -207,6 +207,55 @@ TEST(Watchdog, ProvesNothing_WhereBothOfTwoNodesHaveQuorum) {
   EXPECT_TRUE(world.cluster.up(2));
 }
 
+TEST(Watchdog, ProvesNothing_WhenTheExpectedVotesWereLowered) {
+  World world(1, 3);
+  world.start(1);
+  world.cluster.run(milliseconds(0));
+  world.cluster.give(
+      1, QuorumChanged{.quorate = true, .members = {NodeNumber(1)}, .split_possible = true});
+  world.cluster.fence(1, "n3", Action::kReboot);
+  world.cluster.run();
+  EXPECT_FALSE(world.only_reply().result.ok());
+  EXPECT_THAT(world.only_reply().result.reason, HasSubstr("expected votes"));
+}
+
+TEST(Watchdog, ProvesNothing_WhenTwoNodeWasTurnedOffDuringASplit) {
+  World world(1, 2);
+  world.two_node = true;
+  world.start_all();
+  world.split({{1, 0}, {2, 1}});
+  world.cluster.run(milliseconds(0));
+  world.cluster.give(1, QuorumChanged{.quorate = true, .members = {NodeNumber(1)}});
+  world.cluster.fence(1, "n2", Action::kReboot);
+  world.cluster.run();
+  EXPECT_FALSE(world.only_reply().result.ok());
+  EXPECT_TRUE(world.cluster.up(2));
+}
+
+TEST(Watchdog, Counts_OnceTwoNodeWasTurnedOffOnBothNodes) {
+  World world(1, 2);
+  world.two_node = true;
+  world.start_all();
+  world.cluster.give(1, QuorumChanged{.quorate = true, .members = {NodeNumber(1), NodeNumber(2)}});
+  world.cluster.crash(2);
+  world.cluster.give(1, QuorumChanged{.quorate = true, .members = {NodeNumber(1)}});
+  world.cluster.fence(1, "n2", Action::kReboot);
+  world.cluster.run();
+  EXPECT_TRUE(world.only_reply().result.ok()) << world.only_reply().result.reason;
+}
+
+TEST(Watchdog, FencesANode_WhoseNameIsKnownOnlyFromItsFencer) {
+  World world(1, 3);
+  world.start_all();
+  Configuration nameless = world.configuration();
+  nameless.node_ids.erase("n3");
+  for (const unsigned node : {1U, 2U}) world.cluster.give(node, ConfigurationChanged{nameless});
+  world.crash(3);
+  world.cluster.fence(1, "n3", Action::kReboot);
+  world.cluster.run();
+  EXPECT_TRUE(world.only_reply().result.ok()) << world.only_reply().result.reason;
+}
+
 TEST(Watchdog, ProvesNothing_WhileCorosyncCountsTheNode) {
   World world(1, 3);
   world.start_all();

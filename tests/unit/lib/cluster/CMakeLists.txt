@@ -1,6 +1,15 @@
 systole_test(lib_cluster_test
   SOURCES
+    cluster_test.cc
     fragments_test.cc
+  DEPS lib_cluster
+)
+
+# Replaces the functions of Corosync's libraries, so it is a program of its own.
+systole_test(lib_cluster_settings_test
+  SOURCES
+    fake_corosync.cc
+    settings_test.cc
   DEPS lib_cluster
 )
 

@@ -1,0 +1,39 @@
+#include "lib/cluster/cluster.h"
+
+#include <gtest/gtest.h>
+
+namespace systole::cluster {
+namespace {
+
+/// Nodes 1 to `present` of `configured` nodes, each with one vote, are members.
+bool allows_split(Quorum quorum, std::uint32_t present, std::uint32_t configured) {
+  std::vector<ConfiguredNode> nodes;
+  for (std::uint32_t number = 1; number <= configured; ++number) {
+    nodes.push_back({.number = NodeNumber(number), .name = {}, .votes = 1});
+    if (number <= present) quorum.members.emplace_back(number);
+  }
+  return expected_votes_allow_split(quorum, nodes);
+}
+
+TEST(ExpectedVotes, AllowNoSplit_WhenTheyCoverAllVotes) {
+  EXPECT_FALSE(allows_split({.members = {}, .expected_votes = 3}, 2, 3));
+  EXPECT_FALSE(allows_split({.members = {}, .expected_votes = 4}, 2, 4)) << "auto_tie_breaker";
+  EXPECT_FALSE(allows_split({.members = {}, .expected_votes = 3, .device_votes = 1}, 1, 2));
+}
+
+TEST(ExpectedVotes, AllowASplit_WhenLoweredForAMinority) {
+  EXPECT_TRUE(allows_split({.members = {}, .expected_votes = 1}, 1, 3));
+  EXPECT_TRUE(allows_split({.members = {}, .expected_votes = 1}, 1, 2));
+  EXPECT_TRUE(allows_split({.members = {}, .expected_votes = 2, .device_votes = 1}, 1, 2));
+  EXPECT_FALSE(allows_split({.members = {}, .expected_votes = 3}, 3, 5)) << "a true majority";
+}
+
+TEST(ExpectedVotes, OfLastManStanding_AllowASplitOnlyWithoutWaitForAll) {
+  Quorum quorum{.members = {}, .expected_votes = 3, .last_man_standing = true};
+  EXPECT_TRUE(allows_split(quorum, 2, 8));
+  quorum.wait_for_all = true;
+  EXPECT_FALSE(allows_split(quorum, 2, 8));
+}
+
+}  // namespace
+}  // namespace systole::cluster
