@@ -8,6 +8,7 @@
 
 #include "crmd/supervisor/process_finder.h"
 #include "lib/base/strings.h"
+#include "lib/daemon/log_sink.h"
 #include "lib/daemon/process_setup.h"
 
 namespace systole::supervisor {
@@ -72,7 +73,7 @@ base::Result<process::Command> child_command(Child child, const ChildOptions& op
     variables.erase(private_name);
   }
   variables["LC_ALL"] = "C";
-  variables["PCMK_service"] = "pacemakerd";
+  variables["PCMK_service"] = traits(child).program;
   set_option(variables, "mcp", "true");
   set_option(variables, "cluster_type", "corosync");
   set_option(variables, "quorum_type", "corosync");
@@ -88,6 +89,11 @@ base::Result<process::Command> child_command(Child child, const ChildOptions& op
   }
   // The shell functions of agents append their messages to this file.
   if (variables["PCMK_logfile"] != "none") variables["HA_LOGFILE"] = variables["PCMK_logfile"];
+  // Their debug messages go to this one.
+  if (variables["PCMK_logfile"] != "none" &&
+      daemon::log_settings_from_environment(traits(child).program).debug) {
+    variables["HA_DEBUGLOG"] = variables["PCMK_logfile"];
+  }
   variables["PCMK_watchdog"] = options.watchdog ? "true" : "false";
   if (options.standby) variables["PCMK_node_start_state"] = "standby";
   if (ran_before) variables["PCMK_respawned"] = "true";

@@ -10,6 +10,7 @@
 #include "lib/ocf/answer.h"
 #include "lib/ocf/environment.h"
 #include "lib/ocf/metadata_source.h"
+#include "lib/xml/clean_text.h"
 
 namespace systole::fencing {
 namespace {
@@ -17,7 +18,6 @@ namespace {
 using base::cat;
 
 constexpr std::size_t kReasonMax = 400;
-constexpr milliseconds kMetadataTimeout{30000};
 /// Between SIGTERM and SIGKILL; the cluster waits meanwhile.
 constexpr milliseconds kKillGrace{200};
 /// Agents of the older plugin interface are driven by this one.
@@ -32,7 +32,8 @@ std::vector<std::string> agent_environment() {
   for (char** variable = environ; variable != nullptr && *variable != nullptr; ++variable) {
     inherited.emplace_back(*variable);
   }
-  return ocf::plain_environment(inherited);
+  // Under this name the agents of fence-agents turn off their own short timeouts (disable_timeout).
+  return ocf::environment_with({{"PCMK_service", "pacemaker-fenced"}}, inherited);
 }
 
 /// The last line that says something.
@@ -41,6 +42,14 @@ std::string last_line(const std::string& text) {
   const std::size_t newline = rest.rfind('\n');
   if (newline != std::string_view::npos) rest.remove_prefix(newline + 1);
   return std::string(base::trim(rest).substr(0, kReasonMax));
+}
+
+/// A host list is parsed, so it is complete or an error: a host that is cut out cannot be fenced.
+ActionResult host_list_result(const std::string& what, const process::Outcome& outcome) {
+  const base::Result<std::string> text = outcome.out.complete();
+  if (text) return success(xml::clean_text(base::trim(*text)));
+  return failure(ExecutionStatus::kError, cat(what, " failed: ", text.error().message,
+                                              "; set pcmk_host_list or pcmk_host_map"));
 }
 
 /// What is assumed of an agent without readable metadata. Its "on" may be of the kind that means
@@ -84,6 +93,7 @@ ActionResult judge_outcome(const RunAgent& order, const process::Outcome& outcom
     case process::End::kLost:
       return failure(ExecutionStatus::kError, cat(what, ": nobody knows how it ended"));
   }
+  if (outcome.code == 0 && order.action == Action::kList) return host_list_result(what, outcome);
   if (outcome.code == 0) return success(out);
   const std::string said = last_line(ocf::printable_output({}, outcome.err.text()));
   ActionResult failed =
@@ -128,8 +138,8 @@ void AgentRunner::run(const RunAgent& order) {
   if (!input) return fail(order, ExecutionStatus::kNoSecrets, input.error().message);
   const process::Command command{
       .argv = {program(order.agent)}, .environment = environment_, .input = std::move(*input)};
-  const process::Limits limits{.timeout = std::max(order.timeout, milliseconds(1)),
-                               .grace = kKillGrace};
+  process::Limits limits{.timeout = std::max(order.timeout, milliseconds(1)), .grace = kKillGrace};
+  if (order.action == Action::kList) limits.head_bytes = process::kParsedOutputMax;
   auto started = runner_.start(
       command, limits, [this, order](const process::Outcome& outcome) { ended(order, outcome); });
   if (!started) return fail(order, ExecutionStatus::kNotInstalled, started.error().message);
@@ -178,7 +188,7 @@ void AgentRunner::describe(const std::string& agent, Described described) {
   const auto command = ocf::metadata_command(name, environment_, roots);
   const auto started =
       !command ? base::Result<process::RunNumber>(command.error())
-               : runner_.start(*command, {.timeout = kMetadataTimeout},
+               : runner_.start(*command, ocf::metadata_limits(),
                                [name, learn](const process::Outcome& outcome) {
                                  const auto text = ocf::metadata_text(name, outcome);
                                  learn(text ? ocf::parse_metadata(*text) : text.error());

@@ -124,8 +124,9 @@ base::Result<std::vector<std::string>> list_agents(std::string_view standard,
                                                    const AgentRoots& roots) {
   if (standard == "lsb") return names_in(roots.lsb, is_program);
   if (standard == "stonith") {
-    std::vector<std::string> all = StonithPlugin::list(roots);
-    for (std::string& name : fence_agents(roots)) all.push_back(std::move(name));
+    base::Result<std::vector<std::string>> all = StonithPlugin::list(roots);
+    if (!all) return all;
+    for (std::string& name : fence_agents(roots)) all->push_back(std::move(name));
     return all;
   }
   if (standard != "ocf") {

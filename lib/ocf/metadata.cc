@@ -1,6 +1,7 @@
 #include "lib/ocf/metadata.h"
 
 #include "lib/base/strings.h"
+#include "lib/process/command.h"
 #include "lib/xml/document.h"
 
 namespace systole::ocf {
@@ -9,7 +10,7 @@ namespace {
 using base::Errc;
 using xml::Element;
 
-constexpr std::size_t kMaxBytes = 1 << 20;
+constexpr std::size_t kMaxBytes = process::kParsedOutputMax;
 constexpr int kMaxDepth = 32;
 
 std::string text_of(Element parent, std::string_view name) {

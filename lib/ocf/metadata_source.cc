@@ -15,16 +15,18 @@ namespace {
 
 using base::Errc;
 
-process::Limits metadata_limits() {
-  return {.timeout = base::Milliseconds(30000), .head_bytes = 1 << 20, .tail_bytes = 4096};
-}
-
 /// Of these, the metadata is made of what is known about them.
 bool is_service(const AgentName& agent) {
   return agent.standard == "lsb" || agent.standard == "systemd" || agent.standard == "service";
 }
 
 }  // namespace
+
+process::Limits metadata_limits() {
+  return {.timeout = base::Milliseconds(30000),
+          .head_bytes = process::kParsedOutputMax,
+          .tail_bytes = 0};
+}
 
 base::Result<process::Command> metadata_command(const AgentName& agent,
                                                 const std::vector<std::string>& inherited,
@@ -58,10 +60,10 @@ base::Result<std::string> metadata_text(const AgentName& agent, const process::O
     return {Errc::kInternal,
             base::cat(to_string(agent), " printed no metadata: it ended with ", outcome.code)};
   }
-  if (outcome.out.dropped > 0) {
-    return {Errc::kTooLarge, base::cat("the metadata of ", to_string(agent), " is too long")};
-  }
-  return outcome.out.head;
+  base::Result<std::string> text = outcome.out.complete();
+  if (text) return text;
+  return {Errc::kTooLarge,
+          base::cat("the metadata of ", to_string(agent), " is too long: ", text.error().message)};
 }
 
 base::Result<std::string> read_metadata_text(const AgentName& agent,

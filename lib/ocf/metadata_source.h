@@ -21,7 +21,11 @@ base::Result<process::Command> metadata_command(const AgentName& agent,
                                                 const std::vector<std::string>& inherited,
                                                 const AgentRoots& roots = {});
 
-/// The text that an agent printed as its metadata. kInternal when it ended with an error, kTimeout.
+/// The limits with which to run a metadata_command().
+process::Limits metadata_limits();
+
+/// The complete text that an agent printed as its metadata. kInternal when it ended with an error,
+/// kTimeout, kTooLarge.
 base::Result<std::string> metadata_text(const AgentName& agent, const process::Outcome& outcome);
 
 /// Asks an agent and waits, 30 s at most. For tools.

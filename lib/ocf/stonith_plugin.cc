@@ -31,15 +31,17 @@ bool StonithPlugin::is_name(std::string_view type) {
          !type.starts_with("fence_") && std::all_of(type.begin(), type.end(), may_be_in_a_name);
 }
 
-std::vector<std::string> StonithPlugin::list(const AgentRoots& roots) {
+base::Result<std::vector<std::string>> StonithPlugin::list(const AgentRoots& roots) {
   const std::optional<std::string> program = driver(roots);
-  if (!program) return {};
+  std::vector<std::string> types;
+  if (!program) return types;
   const base::Result<process::Outcome> outcome = process::run(
       {.argv = {*program, "-L"}, .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"}},
-      {.timeout = kListTimeout, .head_bytes = 1 << 16, .tail_bytes = 0});
-  if (!outcome || outcome->end != process::End::kExited || outcome->code != 0) return {};
-  std::vector<std::string> types;
-  for (const std::string_view line : base::split(outcome->out.head, "\n")) {
+      {.timeout = kListTimeout, .head_bytes = process::kParsedOutputMax, .tail_bytes = 0});
+  if (!outcome || outcome->end != process::End::kExited || outcome->code != 0) return types;
+  const base::Result<std::string> text = outcome->out.complete();
+  if (!text) return {text.error().code, base::cat(*program, " -L: ", text.error().message)};
+  for (const std::string_view line : base::split(*text, "\n")) {
     const std::string_view type = base::trim(line);
     if (is_name(type)) types.emplace_back(type);
   }

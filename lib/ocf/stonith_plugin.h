@@ -17,8 +17,9 @@ struct StonithPlugin {
   /// Whether a type can be that of a plugin: no fence agent's, and nothing that an option or a way
   /// out of a folder could be made of.
   static bool is_name(std::string_view type);
-  /// The types that there are, sorted; none when the program is not installed or fails.
-  static std::vector<std::string> list(const AgentRoots& roots);
+  /// The types that there are, sorted; none when the program is not installed or fails. Returns
+  /// kTooLarge if the list exceeds process::kParsedOutputMax.
+  static base::Result<std::vector<std::string>> list(const AgentRoots& roots);
 };
 
 }  // namespace systole::ocf

@@ -9,6 +9,13 @@ std::string Output::text() const {
   return base::cat(head, "\n[", dropped, " bytes left out]\n", tail);
 }
 
+base::Result<std::string> Output::complete() const {
+  if (dropped == 0) return head + tail;
+  const std::size_t limit = head.size() + tail.size();
+  return {base::Errc::kTooLarge, base::cat("its output of ", limit + dropped,
+                                           " bytes exceeds the limit of ", limit, " bytes")};
+}
+
 std::string describe(const std::vector<Survivor>& survivors) {
   if (survivors.empty()) return {};
   std::string list;

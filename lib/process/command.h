@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "lib/base/duration.h"
+#include "lib/base/result.h"
 
 namespace systole::process {
 
@@ -50,6 +51,10 @@ struct Limits {
   std::size_t tail_bytes = 64 * 1024;
 };
 
+/// The most output of a program that is parsed, such as a host list or metadata. It is enough for
+/// about 100,000 hosts, and fits into one IPC message.
+inline constexpr std::size_t kParsedOutputMax = std::size_t{8} << 20;
+
 /// What is kept of an output stream.
 struct Output {
   std::string head{};
@@ -58,6 +63,10 @@ struct Output {
 
   /// Head, a line that tells how much is missing (if anything is), tail.
   std::string text() const;
+
+  /// The complete output, for parsing. Returns kTooLarge if any of it was dropped; set
+  /// Limits::head_bytes to kParsedOutputMax for such programs.
+  base::Result<std::string> complete() const;
 };
 
 /// A process of the group that SIGKILL did not remove in time (mostly it hangs in the kernel).

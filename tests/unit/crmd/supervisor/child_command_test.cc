@@ -39,6 +39,20 @@ TEST(ChildCommand, OnlyTheControllerIsUnprivileged) {
   EXPECT_FALSE(command_of(Child::kFencer, {.folder = "/f"}).user.has_value());
 }
 
+TEST(ChildCommand, ServiceIsTheDaemonsOwnName) {
+  EXPECT_THAT(command_of(Child::kFencer, {.folder = "/f"}).environment,
+              Contains("PCMK_service=pacemaker-fenced"));
+}
+
+TEST(ChildCommand, AgentsHaveADebugLog_OnlyWhenDebugging) {
+  EXPECT_THAT(command_of(Child::kExecutor, {.folder = "/f"}).environment,
+              Not(Contains(HasSubstr("HA_DEBUGLOG"))));
+  setenv("PCMK_debug", "yes", 1);
+  const auto command = command_of(Child::kExecutor, {.folder = "/f"});
+  unsetenv("PCMK_debug");
+  EXPECT_THAT(command.environment, Contains("HA_DEBUGLOG=/var/log/pacemaker/pacemaker.log"));
+}
+
 TEST(ChildCommand, EnvironmentIsWhatDaemonsExpectOfTheirParent) {
   setenv("PCMK_logfacility", "local1", 1);
   const auto first =

@@ -70,6 +70,43 @@ TEST_F(AgentRunnerTest, GivesParametersOnStandardInput) {
   EXPECT_EQ(result.output, "action=off\nplug=n1");
 }
 
+TEST_F(AgentRunnerTest, IdentifiesItselfAsTheFencer_WhateverItInherited) {
+  write_agent("fence_echo", "echo $PCMK_service");
+  setenv("PCMK_service", "pacemakerd", 1);
+  const ActionResult result = run(order("fence_echo", Action::kOff, milliseconds(5000)), folder_);
+  unsetenv("PCMK_service");
+  EXPECT_EQ(result.output, "pacemaker-fenced");
+}
+
+TEST_F(AgentRunnerTest, KeepsEveryHostOfALongList) {
+  write_agent("fence_many", "seq -f host-%.0f.example.com 20000");
+  const ActionResult result = run(order("fence_many", Action::kList, milliseconds(15000)), folder_);
+  const std::vector<std::string> hosts = parse_host_list(result.output);
+  ASSERT_EQ(hosts.size(), 20000U);
+  EXPECT_EQ(hosts[9999], "host-10000.example.com");
+}
+
+TEST_F(AgentRunnerTest, FailsAListOverTheLimit) {
+  write_agent("fence_many", "yes host | head -c 9000000");
+  const ActionResult result = run(order("fence_many", Action::kList, milliseconds(15000)), folder_);
+  EXPECT_FALSE(result.ok());
+  EXPECT_THAT(result.reason, HasSubstr("exceeds the limit"));
+  EXPECT_EQ(result.output, "");
+}
+
+TEST_F(AgentRunnerTest, ReadsLongMetadata) {
+  write_agent("fence_wordy", R"(echo '<resource-agent name="fence_wordy"><longdesc>'
+yes words | head -c 200000
+echo '</longdesc><actions><action name="list"/></actions></resource-agent>')");
+  daemon::EventLoop loop;
+  AgentRunner runner(loop, {.agents = folder_}, {});
+  bool described = false;
+  runner.describe("fence_wordy", [&](const std::string&, AgentCapabilities) { described = true; });
+  ASSERT_TRUE(loop.run_until([&] { return described; }, std::chrono::seconds(60)));
+  EXPECT_TRUE(runner.capabilities("fence_wordy").list);
+  EXPECT_FALSE(runner.capabilities("fence_wordy").on_on_target) << "assumed without metadata";
+}
+
 TEST_F(AgentRunnerTest, DoesNotLetAValueSmuggleAParameter) {
   write_agent("fence_echo", "sort");
   RunAgent evil = order("fence_echo", Action::kOff, milliseconds(5000));

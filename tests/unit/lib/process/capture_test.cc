@@ -44,5 +44,13 @@ TEST(Capture, KeepsNothing_WhenItsLimitsAreZero) {
   EXPECT_EQ(capture.take().dropped, 3u);
 }
 
+TEST(Capture, CompleteOutputHasHeadAndTail_OrIsAnError) {
+  Capture capture(2, 2);
+  capture.append("abcd");
+  EXPECT_EQ(capture.take().complete().value_or(""), "abcd");
+  capture.append("abcde");
+  EXPECT_EQ(capture.take().complete().error().code, base::Errc::kTooLarge);
+}
+
 }  // namespace
 }  // namespace systole::process
