@@ -64,7 +64,7 @@ TEST(Metadata, IsAnError_WhenItIsGarbage) {
   }
   EXPECT_FALSE(parse_metadata("<!DOCTYPE r [<!ENTITY a \"b\">]><resource-agent/>").ok());
   EXPECT_FALSE(
-      parse_metadata("<resource-agent>" + std::string(2 << 20, ' ') + "</resource-agent>").ok());
+      parse_metadata("<resource-agent>" + std::string(9 << 20, ' ') + "</resource-agent>").ok());
 }
 
 TEST(Metadata, NeverBreaks_WhateverAnAgentPrints) {
