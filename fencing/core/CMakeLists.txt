@@ -6,6 +6,7 @@ systole_core_library(fencing_core
     checks.cc
     device.cc
     history.cc
+    negotiation.cc
     plan.cc
     registry.cc
     requests.cc

@@ -83,6 +83,11 @@ struct LevelNotice {
 };
 /// The others go on without this fencer: it has to end, and to join them as a new one.
 struct LeftOut {};
+/// This fencer has no protocol level in common with the others. It has to leave the group, so that
+/// they do not wait for it, and to kill its agents.
+struct StayOut {
+  std::string reason;
+};
 /// Reset this node at once, with all that runs on it.
 struct ResetNode {
   std::string reason;
@@ -93,9 +98,10 @@ struct LogLine {
   std::string text;
 };
 
-using Effect = std::variant<Multicast, RunAgent, KillAgent, ArmTimer, CancelTimer, FenceReply,
-                            FenceTimeout, ExecReply, QueryReply, CleanupReply, FenceNotice,
-                            HistoryNotice, DeviceNotice, LevelNotice, LeftOut, LogLine, ResetNode>;
+using Effect =
+    std::variant<Multicast, RunAgent, KillAgent, ArmTimer, CancelTimer, FenceReply, FenceTimeout,
+                 ExecReply, QueryReply, CleanupReply, FenceNotice, HistoryNotice, DeviceNotice,
+                 LevelNotice, LeftOut, LogLine, ResetNode, StayOut>;
 using Effects = std::vector<Effect>;
 
 }  // namespace systole::fencing

@@ -9,6 +9,7 @@
 
 #include "fencing/core/incarnation.h"
 #include "fencing/core/operation.h"
+#include "lib/base/peer_protocol.h"
 
 namespace systole::fencing {
 
@@ -105,11 +106,21 @@ struct EndMessage {
   bool operator==(const EndMessage&) const = default;
 };
 
+/// The protocol levels that the sender supports; see negotiation.h. A fencer that supports level 1
+/// puts the same fields into its SyncMessage instead of sending this.
+struct OfferMessage {
+  std::uint64_t exchange = 0;
+  base::ProtocolRange protocol{};
+  bool incumbent = false;           ///< the sender has worked in a quorate partition
+  std::set<NodeNumber> left_out{};  ///< members that the sender ignores
+  bool operator==(const OfferMessage&) const = default;
+};
+
 struct SyncMessage;
 
 using Message = std::variant<RequestMessage, AnswerMessage, PlanMessage, ResultMessage,
                              GiveUpMessage, ConfirmMessage, CleanupMessage, MarkMessage,
-                             SyncMessage, WaitMessage, SilenceMessage, EndMessage>;
+                             SyncMessage, WaitMessage, SilenceMessage, EndMessage, OfferMessage>;
 
 /// A message with its sender.
 struct Delivery;
@@ -131,6 +142,8 @@ struct SyncMessage {
   std::map<NodeNumber, Incarnation> absent{};
   SyncState state;                  ///< empty unless the sender speaks for those that know the same
   std::set<NodeNumber> left_out{};  ///< members that the sender does not hear
+  base::ProtocolRange protocol = base::kReleaseOneProtocol;  ///< as in OfferMessage
+  bool incumbent = true;  ///< as in OfferMessage; assumed of release 1, which does not say
   bool operator==(const SyncMessage&) const = default;
 };
 

@@ -66,6 +66,7 @@ struct Self {
   NodeNumber number;
   std::string name;
   Incarnation incarnation{};
+  base::ProtocolRange protocol = base::kSupportedProtocol;  ///< the levels that this fencer offers
 };
 
 /// A run of the device "watchdog": waiting for the end of its target.
@@ -98,6 +99,14 @@ struct SyncProgress {
   std::vector<Delivery> backlog;  ///< held back since the last change
 };
 
+/// The choice of a protocol level; see negotiation.h.
+struct Negotiation {
+  std::map<NodeNumber, OfferMessage> offers;   ///< of the current or last exchange
+  std::optional<base::ProtocolChoice> choice;  ///< unset until all members have made an offer
+  bool incumbent = false;  ///< this fencer has completed an exchange and had quorum
+  bool excluded = false;   ///< it has no level in common with the others and ignores all events
+};
+
 /// Everything a fencer knows. Only `operations` and `history` are replicated.
 struct State {
   Self self;
@@ -110,6 +119,7 @@ struct State {
   std::vector<Operation> operations;  ///< in the order of their requests
   History history;
   SyncProgress sync;
+  Negotiation negotiation;
   std::set<std::string> answers_due;  ///< owned operations that wait no longer for all answers
   Failures failures;
 

@@ -106,8 +106,10 @@ struct Dispatcher {
 
 Effects step(State& state, const Input& input) {
   Effects effects;
+  if (state.negotiation.excluded) return effects;
   Context context{.state = state, .input = input, .effects = effects};
   std::visit(Dispatcher{.context = context}, input.event);
+  if (state.sync.complete && state.watchdogs.quorum.quorate) state.negotiation.incumbent = true;
   return effects;
 }
 

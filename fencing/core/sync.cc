@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "fencing/core/attempts.h"
+#include "fencing/core/negotiation.h"
 #include "fencing/core/requests.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/strings.h"
@@ -89,21 +90,34 @@ void hold_back(Context& context) {
   sync.complete = false;
   sync.exchange.reset();
   sync.received.clear();
+  context.state.negotiation.offers.clear();
+  context.state.negotiation.choice.reset();
   std::move(sync.backlog.begin(), sync.backlog.end(), std::back_inserter(sync.carried));
   sync.backlog.clear();
   context.emit(Multicast{MarkMessage{.exchange = context.input.random}});
   watch_silence(context);
 }
 
+/// Incompatible members that have sent their state. They may be of release 1 and stay in the group.
+/// The other incompatible members leave it, which starts a new exchange.
+std::set<NodeNumber> incompatible_senders(const State& state) {
+  std::set<NodeNumber> nodes;
+  if (state.negotiation.choice) nodes = state.negotiation.choice->incompatible;
+  std::erase_if(nodes, [&state](NodeNumber node) { return !state.sync.received.contains(node); });
+  return nodes;
+}
+
 void send_state(Context& context, std::uint64_t exchange) {
   State& state = context.state;
-  state.sync.exchange = exchange;
   SyncMessage message{.exchange = exchange,
                       .name = state.self.name,
                       .incarnation = state.self.incarnation,
                       .absent = state.watchdogs.incarnations,
                       .state = {},
-                      .left_out = state.sync.left_out};
+                      .left_out = state.sync.left_out,
+                      .protocol = state.self.protocol,
+                      .incumbent = state.negotiation.incumbent};
+  message.left_out.merge(incompatible_senders(state));
   for (const NodeNumber member : state.sync.members) message.absent.erase(member);
   if (speaks_for_component(state)) {
     message.state = {.history = state.history.entries(),
@@ -111,6 +125,16 @@ void send_state(Context& context, std::uint64_t exchange) {
                      .backlog = state.sync.carried};
   }
   context.emit(Multicast{std::move(message)});
+}
+
+void begin_exchange(Context& context, std::uint64_t exchange) {
+  State& state = context.state;
+  state.sync.exchange = exchange;
+  if (!defers_state(state)) return send_state(context, exchange);
+  context.emit(Multicast{OfferMessage{.exchange = exchange,
+                                      .protocol = state.self.protocol,
+                                      .incumbent = state.negotiation.incumbent,
+                                      .left_out = state.sync.left_out}});
 }
 
 /// A success that one side knows of stands against a failure on the other, which only says that
@@ -211,7 +235,7 @@ std::vector<Delivery> take_pending(SyncProgress& sync) {
   return pending;
 }
 
-void complete_exchange(Context& context) {
+void complete_exchange(Context& context, base::ProtocolLevel level) {
   SyncProgress& sync = context.state.sync;
   context.emit(CancelTimer{kSilenceTimer});
   agree_on_members(sync);
@@ -219,15 +243,26 @@ void complete_exchange(Context& context) {
   mark_returned_targets(context.state);
   sync.complete = true;
   sync.component = sync.members;
+  const std::set<NodeNumber> incompatible = incompatible_senders(context.state);
   const std::vector<Delivery> pending = take_pending(sync);
   settle_ended(context);
+  if (!incompatible.empty()) on_members_lost(context, incompatible);
   join_operations(context);
   for (const Delivery& delivery : pending) apply(context, delivery);
   context.log(base::LogLevel::kInfo,
               cat("in agreement with ", sync.members.size() - 1,
                   " other fencers: ", context.state.history.entries().size(), " fencings known, ",
-                  context.state.operations.size(), " under way"));
+                  context.state.operations.size(), " under way, peer protocol level ", level));
   context.emit(HistoryNotice{});
+}
+
+void on_offer(Context& context, NodeNumber sender, const OfferMessage& message) {
+  State& state = context.state;
+  if (state.negotiation.choice || state.sync.exchange != message.exchange) return;
+  state.negotiation.offers.emplace(sender, message);
+  if (!missing_offers(state).empty()) return;
+  choose_protocol(context);
+  if (!state.negotiation.excluded && defers_state(state)) send_state(context, message.exchange);
 }
 
 void on_sync(Context& context, NodeNumber sender, const SyncMessage& message) {
@@ -238,7 +273,15 @@ void on_sync(Context& context, NodeNumber sender, const SyncMessage& message) {
   context.state.watchdogs.incarnations.insert(message.absent.begin(), message.absent.end());
   if (sync.complete || sync.exchange != message.exchange) return;
   sync.received[sender] = message;
-  if (awaited(sync).empty()) complete_exchange(context);
+  on_offer(context, sender,
+           {.exchange = message.exchange,
+            .protocol = message.protocol,
+            .incumbent = message.incumbent,
+            .left_out = message.left_out});
+  const Negotiation& negotiation = context.state.negotiation;
+  if (negotiation.choice && !negotiation.excluded && awaited(sync).empty()) {
+    complete_exchange(context, negotiation.choice->level);
+  }
 }
 
 /// All members of the exchange do the same here, whomever they had left out before.
@@ -274,6 +317,7 @@ struct Applier {
   void operator()(const WaitMessage& message) { on_wait(context, sender, message); }
   void operator()(const SilenceMessage&) {}
   void operator()(const EndMessage&) {}
+  void operator()(const OfferMessage&) {}
 };
 
 }  // namespace
@@ -290,6 +334,7 @@ void on_view(Context& context, const ViewChanged& event) {
   if (!lost.empty()) forget_members(context, lost);
   if (sync.component.empty()) sync.component.insert(context.state.self.number);
   if (!sync.complete || !event.joined.empty()) hold_back(context);
+  withdraw_offers(context);
   on_fencers_changed(context, lost);
 }
 
@@ -297,11 +342,13 @@ void on_delivery(Context& context, const Delivery& delivery) {
   SyncProgress& sync = context.state.sync;
   if (const auto* mark = std::get_if<MarkMessage>(&delivery.message)) {
     // Of whoever is left out, too: new members do not know that yet, and all must take the same.
-    if (!sync.complete && !sync.exchange) send_state(context, mark->exchange);
+    if (!sync.complete && !sync.exchange) begin_exchange(context, mark->exchange);
   } else if (sync.left_out.count(delivery.sender) > 0) {
     return;
   } else if (const auto* message = std::get_if<SyncMessage>(&delivery.message)) {
     on_sync(context, delivery.sender, *message);
+  } else if (const auto* offer = std::get_if<OfferMessage>(&delivery.message)) {
+    on_offer(context, delivery.sender, *offer);
   } else if (const auto* silence = std::get_if<SilenceMessage>(&delivery.message)) {
     on_silence(context, *silence);
   } else if (const auto* end = std::get_if<EndMessage>(&delivery.message)) {
@@ -318,7 +365,9 @@ void on_silence_due(Context& context) {
   const SyncProgress& sync = context.state.sync;
   if (sync.complete) return;
   watch_silence(context);
-  std::set<NodeNumber> silent = awaited(sync);
+  // Before the choice of a level, a member that defers its state is waiting, not silent.
+  std::set<NodeNumber> silent =
+      context.state.negotiation.choice ? awaited(sync) : missing_offers(context.state);
   // What this node said did not come back: it is not the others that nothing is heard of.
   if (!sync.exchange || silent.count(context.state.self.number) > 0) return;
   context.emit(Multicast{SilenceMessage{.exchange = *sync.exchange, .silent = std::move(silent)}});

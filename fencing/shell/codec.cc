@@ -36,6 +36,11 @@ void put(Element parent, std::string_view row, const std::set<NodeNumber>& nodes
   for (const NodeNumber node : nodes) parent.append(row).set_attribute("node", node.value());
 }
 
+void put_offer(Element element, const base::ProtocolRange& protocol, bool incumbent) {
+  element.set_attribute("protocol", base::to_string(protocol));
+  element.set_attribute("incumbent", incumbent ? 1 : 0);
+}
+
 void put(Element element, const HistoryEntry& entry) {
   element.set_attribute("id", entry.id);
   element.set_attribute("target", entry.target);
@@ -160,6 +165,7 @@ struct Writer {
     root.set_attribute("name", message.name);
     root.set_attribute("incarnation", message.incarnation.id);
     root.set_attribute("watchdog", message.incarnation.watchdog.count());
+    put_offer(root, message.protocol, message.incumbent);
     for (const auto& [node, incarnation] : message.absent) {
       Element row = root.append("absent");
       row.set_attribute("node", node.value());
@@ -194,6 +200,12 @@ struct Writer {
     root.set_attribute("incarnation", message.incarnation);
     root.set_attribute("run", cat(message.run));
     root.set_attribute("proof", cat(message.proof));
+  }
+  void operator()(const OfferMessage& message) {
+    root.set_attribute("kind", "offer");
+    root.set_attribute("exchange", cat(message.exchange));
+    put_offer(root, message.protocol, message.incumbent);
+    put(root, "left-out", message.left_out);
   }
   void attempt(const std::string& operation, std::uint32_t number, const ActionResult& result,
                WallTime date) {
@@ -350,13 +362,27 @@ Incarnation incarnation(Element element) {
 
 base::Result<Message> read_message(Element root);
 
+/// The defaults are those of release 1, which sends neither attribute.
+base::Result<OfferMessage> read_offer(Element root) {
+  const auto protocol = base::parse_protocol_range(root.attribute_or("protocol", "1"));
+  if (!protocol) return Error{Errc::kProtocol, protocol.error().message};
+  return OfferMessage{.exchange = number<std::uint64_t>(root, "exchange"),
+                      .protocol = *protocol,
+                      .incumbent = root.attribute_or("incumbent", "1") != "0",
+                      .left_out = nodes(root, "left-out")};
+}
+
 base::Result<Message> read_sync(Element root) {
+  const auto offer = read_offer(root);
+  if (!offer) return offer.error();
   SyncMessage message{.exchange = number<std::uint64_t>(root, "exchange"),
                       .name = text(root, "name"),
                       .incarnation = incarnation(root),
                       .absent = {},
                       .state = {},
-                      .left_out = nodes(root, "left-out")};
+                      .left_out = offer->left_out,
+                      .protocol = offer->protocol,
+                      .incumbent = offer->incumbent};
   for (const Element row : root.children("absent")) {
     message.absent.emplace(node(row, "node"), incarnation(row));
   }
@@ -402,6 +428,11 @@ base::Result<Message> read_message(Element root) {
     return Message(MarkMessage{.exchange = number<std::uint64_t>(root, "exchange")});
   }
   if (kind == "sync") return read_sync(root);
+  if (kind == "offer") {
+    auto offer = read_offer(root);
+    if (!offer) return offer.error();
+    return Message(std::move(*offer));
+  }
   if (kind == "silence") {
     return Message(SilenceMessage{.exchange = number<std::uint64_t>(root, "exchange"),
                                   .silent = nodes(root, "silent")});

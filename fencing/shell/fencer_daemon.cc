@@ -17,6 +17,10 @@
 namespace systole::fencing {
 namespace {
 
+/// How long a fencer without a common protocol level stays out before it tries again. Each attempt
+/// costs the others an exchange.
+constexpr milliseconds kStayOutTime{30000};
+
 WallTime wall_now() {
   timespec now{};
   clock_gettime(CLOCK_REALTIME, &now);
@@ -53,7 +57,8 @@ FencerDaemon::FencerDaemon(daemon::EventLoop& loop, cluster::Cluster& cluster, O
               }),
       service_(
           state_, [this](Event event) { on_client(std::move(event)); }, access()) {
-  state_.self = {.number = cluster.local_node(), .name = cluster.local_name()};
+  state_.self = {
+      .number = cluster.local_node(), .name = cluster.local_name(), .protocol = options_.protocol};
 }
 
 FencerDaemon::~FencerDaemon() = default;
@@ -142,6 +147,15 @@ void FencerDaemon::act(const ArmTimer& effect) {
 
 void FencerDaemon::act(const LeftOut&) {
   failed_({Errc::kNeedResync, "the others heard nothing of this fencer and go on without it"});
+}
+
+void FencerDaemon::act(const StayOut& effect) {
+  base::log(base::LogLevel::kCritical, effect.reason);
+  group_.reset();
+  // A fencer that was serving exits at once: that kills its agents and disconnects its clients.
+  restart_ = loop_.call_after(serving_ ? milliseconds(0) : kStayOutTime, [this] {
+    failed_({Errc::kNeedResync, "restarting to negotiate the peer protocol again"});
+  });
 }
 
 void FencerDaemon::act(const LogLine& effect) {

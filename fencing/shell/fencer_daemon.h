@@ -23,6 +23,7 @@ class FencerDaemon {
     std::string secrets_folder = std::string(ocf::kSecretsFolder);
     std::string run = "/run/crm";  ///< where the supervisor waits for the demand of a reset
     bool watch_cib = true;
+    base::ProtocolRange protocol = base::kSupportedProtocol;  ///< the levels to offer
   };
 
   /// `loop` and `cluster`, which must be started already, outlive this. `failed` is called when the
@@ -62,6 +63,7 @@ class FencerDaemon {
   void act(const ArmTimer& effect);
   void act(const CancelTimer& effect) { timers_.erase(effect.timer); }
   void act(const LeftOut& effect);
+  void act(const StayOut& effect);
   void act(const LogLine& effect);
   void act(const ResetNode& effect);
   template <typename ForClients>
@@ -81,6 +83,7 @@ class FencerDaemon {
   StonithService service_;
   std::unique_ptr<client::CibWatcher> watcher_;
   std::unique_ptr<cluster::Group> group_;
+  daemon::Timer restart_;  ///< runs while this fencer stays out
   bool serving_ = false;
 };
 

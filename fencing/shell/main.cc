@@ -15,6 +15,7 @@
 #include "lib/base/end_code.h"
 #include "lib/base/log.h"
 #include "lib/daemon/process_setup.h"
+#include "lib/daemon/protocol_setting.h"
 #include "lib/process/descriptor_limit.h"
 
 namespace systole::fencing {
@@ -98,7 +99,7 @@ int exit_code_for(base::Errc code) {
 }
 
 /// Runs until a signal or until the daemon cannot go on.
-int serve(const Arguments& arguments) {
+int serve(const Arguments& arguments, const base::ProtocolRange& protocol) {
   daemon::EventLoop loop;
   auto cluster = connect(loop, arguments);
   if (!cluster) {
@@ -135,6 +136,7 @@ int serve(const Arguments& arguments) {
                                           .may_stop = [] { return true; },
                                           .on_lost = fail});
   FencerDaemon::Options options;
+  options.protocol = protocol;
   options.watch_cib = !arguments.lone && !arguments.without_cib;
   fencer = std::make_unique<FencerDaemon>(loop, **cluster, options, fail);
   if (!started) {
@@ -165,7 +167,12 @@ int run(int argc, char** argv) {
   if (arguments.verbose) setenv("PCMK_debug", "yes", 1);
   daemon::set_up_process("pacemaker-fenced");
   process::raise_descriptor_limit();
-  return serve(arguments);
+  const auto protocol = daemon::offered_protocol();
+  if (!protocol) {
+    base::log(base::LogLevel::kCritical, "cannot start: ", protocol.error().message);
+    return static_cast<int>(base::EndCode::kFatal);
+  }
+  return serve(arguments, *protocol);
 }
 
 }  // namespace

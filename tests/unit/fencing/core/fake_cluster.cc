@@ -27,6 +27,7 @@ Configuration make_configuration(unsigned count, std::vector<Device> devices) {
 
 FakeCluster::FakeCluster(std::uint64_t seed) : random(seed) {
   on_power_off = [this](unsigned node) { crash(node); };
+  on_stay_out = [this](unsigned node) { crash(node); };
   on_left_out = [this](unsigned node) {
     const Configuration configuration = state(node).configuration;
     crash(node);
@@ -141,6 +142,10 @@ void FakeCluster::handle(unsigned number, const Event& event) {
     return std::holds_alternative<LeftOut>(effect);
   };
   if (std::any_of(effects.begin(), effects.end(), is_left_out)) on_left_out(number);
+  const auto stays_out = [](const Effect& effect) {
+    return std::holds_alternative<StayOut>(effect);
+  };
+  if (std::any_of(effects.begin(), effects.end(), stays_out)) on_stay_out(number);
   if (check) check();
 }
 

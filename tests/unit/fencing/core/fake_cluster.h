@@ -60,6 +60,8 @@ class FakeCluster {
   std::function<void(unsigned node)> on_power_off;
   /// A fencer was left out by the others and ends. The default starts it again.
   std::function<void(unsigned node)> on_left_out;
+  /// A fencer has no protocol level in common with the others. The default makes it leave.
+  std::function<void(unsigned node)> on_stay_out;
   /// Called after every event.
   std::function<void()> check;
 

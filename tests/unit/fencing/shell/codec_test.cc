@@ -89,6 +89,20 @@ TEST(Codec, ReadsBackAWholeState) {
   expect_same(message);
 }
 
+TEST(Codec, ReadsBackProtocolOffers) {
+  expect_same(OfferMessage{
+      .exchange = 5, .protocol = {2, 3}, .incumbent = true, .left_out = {NodeNumber(2)}});
+  expect_same(SyncMessage{.name = "n1", .state = {}, .protocol = {1, 2}, .incumbent = false});
+  EXPECT_FALSE(decode("<fencer format='1' kind='offer' protocol='2-1'/>").ok());
+}
+
+TEST(Codec, ReadsTheStateOfReleaseOne_AsAnOfferOfLevelOne) {
+  const auto read = decode(
+      R"(<fencer format="1" kind="sync" exchange="7" name="n1" incarnation="i" watchdog="0"/>)");
+  ASSERT_TRUE(read.ok());
+  EXPECT_EQ(std::get<SyncMessage>(*read).protocol, base::kReleaseOneProtocol);
+}
+
 TEST(Codec, CutsNamesThatAClientGivesItself) {
   HistoryEntry asked = entry();
   asked.client = std::string(100000, 'c');
