@@ -30,6 +30,7 @@ constexpr int kFirstFree = 4;  // Descriptors 0 to 3 are set; sources must not b
 /// runs in our memory and may neither allocate nor lock.
 struct Launch {
   const char* path;
+  int program;
   char* const* argv;
   char* const* environment;
   const char* directory;
@@ -79,7 +80,11 @@ __attribute__((no_sanitize("address", "undefined"))) int child_main(void* argume
   if (chdir(launch.directory) != 0 && chdir("/") != 0) launch.error = errno;
   if (launch.error == 0 && launch.change_user && !become(launch)) launch.error = errno;
   if (launch.error == 0) {
-    execve(launch.path, launch.argv, launch.environment);
+    if (launch.program >= 0) {
+      syscall(SYS_execveat, launch.program, "", launch.argv, launch.environment, AT_EMPTY_PATH);
+    } else {
+      execve(launch.path, launch.argv, launch.environment);
+    }
     launch.error = errno;
   }
   _exit(127);
@@ -116,8 +121,9 @@ base::Error exec_error(const std::string& path, int error) {
 }
 
 /// Copies of the descriptors above those that the child will overwrite.
-base::Result<void> lift(const Descriptors& descriptors, std::array<UniqueFd, 4>& lifted) {
-  const std::array sources{descriptors.in, descriptors.out, descriptors.err, descriptors.extra};
+base::Result<void> lift(const Descriptors& descriptors, std::array<UniqueFd, 5>& lifted) {
+  const std::array sources{descriptors.in, descriptors.out, descriptors.err, descriptors.extra,
+                           descriptors.program};
   for (std::size_t i = 0; i < sources.size(); ++i) {
     if (sources[i] < 0) continue;
     lifted[i] = UniqueFd(fcntl(sources[i], F_DUPFD_CLOEXEC, kFirstFree));
@@ -143,12 +149,13 @@ class SignalsBlocked {
 
 base::Result<Spawned> spawn(const Command& command, const Descriptors& descriptors) {
   if (command.argv.empty()) return {Errc::kInvalidArgument, "a command without a program"};
-  std::array<UniqueFd, 4> lifted;
+  std::array<UniqueFd, 5> lifted;
   if (base::Result<void> done = lift(descriptors, lifted); !done) return done.error();
   const std::vector<char*> argv = pointers(command.argv);
   const std::vector<char*> environment = pointers(command.environment);
   const std::optional<rlimit> limit = raised_descriptor_limit();
   Launch launch{.path = command.argv[0].c_str(),
+                .program = lifted[4].get(),
                 .argv = argv.data(),
                 .environment = environment.data(),
                 .directory = command.directory.c_str(),

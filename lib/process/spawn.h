@@ -17,6 +17,8 @@ struct Descriptors {
   int err = -1;
   /// Becomes descriptor 3 of the program; -1: nothing but 0, 1 and 2 is open.
   int extra = -1;
+  /// An open binary (not a script) to execute instead of the path in argv[0]; -1: use the path.
+  int program = -1;
 };
 
 struct Spawned {

@@ -2,8 +2,12 @@
 //
 // Watches one run of an agent in the executor's stead, so that the run goes on and its result is
 // kept when the executor is killed. Descriptor 3 is the run file. SIGTERM stops the agent.
+//
+// An executor of release 1 starts whichever keeper is installed, so these arguments and the format
+// of the run file must keep working after a package upgrade.
 
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -46,6 +50,8 @@ int main(int argc, char** argv) {
   const std::optional<Milliseconds> grace = milliseconds(argv[2]);
   if (!timeout || !grace) return 64;
   const int stop = stop_requests();
+  // The kernel names a process that was executed from a descriptor after the descriptor's number.
+  prctl(PR_SET_NAME, "systole-agent-keeper");
   systole::executor::write_keeper(systole::executor::kRunFileDescriptor, getpid());
   Command command{.argv = std::vector<std::string>(argv + 3, argv + argc), .directory = "."};
   for (char** variable = environ; *variable != nullptr; ++variable) {

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "agents/executor/keeper/format_version.h"
 #include "agents/executor/keeper/netstring.h"
 
 namespace systole::executor {
@@ -163,7 +164,9 @@ base::Result<RunFile> read_run_file(const std::string& path) {
   const base::Result<std::string> text = read_all(file.get());
   if (!text) return {Errc::kIo, base::cat("cannot read ", path, ": ", text.error().message)};
   FieldReader fields(*text);
-  if (fields.text() != kMagic) return run;
+  const std::string format = fields.text();
+  if (auto known = refuse_newer_format(path, format, kMagic); !known) return known.error();
+  if (format != kMagic) return run;
   run.keeper = fields.number<pid_t>();
   run.outcome = take_result(fields);
   return run;

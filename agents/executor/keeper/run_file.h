@@ -40,7 +40,8 @@ base::Result<process::UniqueFd> reopen_without_lock(int fd);
 /// The path under which this process can read an open file.
 std::string path_of_open_file(int fd);
 
-/// Reads a run file. kNoSuchFile when there is none. A file whose end is missing has no outcome.
+/// Reads a run file. kNoSuchFile when there is none, kVersion when a newer release wrote it. A file
+/// whose end is missing has no outcome.
 base::Result<RunFile> read_run_file(const std::string& path);
 
 /// For the keeper: says who keeps this run.

@@ -73,8 +73,18 @@ AgentRunner::AgentRunner(daemon::EventLoop& loop, AgentRunnerSettings settings, 
                          Handlers handlers)
     : loop_(loop),
       settings_(std::move(settings)),
+      keeper_program_(open(settings_.keeper_path.c_str(), O_PATH | O_CLOEXEC)),
       managers_(managers),
       handlers_(std::move(handlers)) {}
+
+base::Result<void> AgentRunner::check_run_files() const {
+  std::error_code error;
+  for (const fs::directory_entry& entry : fs::directory_iterator(settings_.run_folder, error)) {
+    const base::Result<RunFile> file = read_run_file(entry.path());
+    if (!file && file.error().code == Errc::kVersion) return file.error();
+  }
+  return {};
+}
 
 Agent AgentRunner::resolved(const Agent& agent) const {
   Agent found = agent;
@@ -173,8 +183,12 @@ base::Result<pid_t> AgentRunner::start_keeper(const StartAgent& start, const std
       .umask = kAgentUmask,
       .leads = process::Leads::kSession,
   };
-  const base::Result<process::Spawned> spawned = process::spawn(
-      keeper, {.in = null.get(), .out = null.get(), .err = null.get(), .extra = file->get()});
+  const base::Result<process::Spawned> spawned =
+      process::spawn(keeper, {.in = null.get(),
+                              .out = null.get(),
+                              .err = null.get(),
+                              .extra = file->get(),
+                              .program = keeper_program_.get()});
   if (!spawned) {
     clean_up(start.run);
     return spawned.error();

@@ -47,6 +47,9 @@ class AgentRunner {
   AgentRunner(daemon::EventLoop& loop, AgentRunnerSettings settings, Managers managers,
               Handlers handlers);
 
+  /// Returns kVersion if the run folder holds a file that a newer release wrote.
+  base::Result<void> check_run_files() const;
+
   void start(const StartAgent& asked);
   /// Takes up a run that an earlier process started.
   void adopt(RunId run, const Agent& agent, const Operation& operation);
@@ -81,6 +84,9 @@ class AgentRunner {
 
   daemon::EventLoop& loop_;
   AgentRunnerSettings settings_;
+  /// The keeper as it was installed at the start. A package upgrade replaces the file, and a newer
+  /// keeper may take other arguments or write another format. If it is not open, the path is used.
+  process::UniqueFd keeper_program_;
   Managers managers_;
   Handlers handlers_;
   std::map<RunId, Run> runs_;

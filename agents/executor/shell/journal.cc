@@ -9,6 +9,7 @@
 #include <cstring>
 #include <utility>
 
+#include "agents/executor/keeper/format_version.h"
 #include "agents/executor/keeper/netstring.h"
 
 namespace systole::executor {
@@ -103,6 +104,9 @@ base::Result<Journal> Journal::open(const std::string& path) {
   journal.path_ = path;
   const base::Result<std::string> text = read_file(path);
   if (!text) return text.error();
+  if (auto known = refuse_newer_format(path, FieldReader(*text).text(), kMagic); !known) {
+    return known.error();
+  }
   if (!text->empty() && !read_entries(*text, journal.entries_)) {
     return {Errc::kInvalidArgument, base::cat(path, " is no journal of the executor")};
   }

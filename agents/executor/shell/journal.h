@@ -17,7 +17,8 @@ namespace systole::executor {
 class Journal {
  public:
   /// Opens or makes the journal `path` and reads it. An unreadable (kIo) or foreign file
-  /// (kInvalidArgument) is an error; a full file system is not, before something is to be written.
+  /// (kInvalidArgument) or one of a newer release (kVersion) is an error; a full file system is
+  /// not, before something is to be written.
   static base::Result<Journal> open(const std::string& path);
 
   /// What was found by open().
