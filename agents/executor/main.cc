@@ -14,6 +14,7 @@
 #include "agents/executor/shell/executor.h"
 #include "agents/executor/shell/fencer_devices.h"
 #include "agents/executor/shell/systemd_units.h"
+#include "lib/base/end_code.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/daemon/event_loop.h"
@@ -62,6 +63,7 @@ int main() {
   systole::daemon::EventLoop loop;
   systole::executor::ExecutorOptions options;
   options.keeper_path = program_folder() + "/systole-agent-keeper";
+  options.marker_folder = "/run/crm";
   options.environment = own_environment();
   systole::executor::FencerDevices fence_devices(loop);
   systole::executor::SystemdUnits units(loop, {.open = systole::executor::open_system_bus});
@@ -69,6 +71,9 @@ int main() {
       systole::executor::Executor::start(loop, std::move(options), {&fence_devices, &units});
   if (!executor) {
     systole::base::log(LogLevel::kCritical, "cannot start: ", executor.error().message);
+    if (executor.error().code == systole::base::Errc::kVersion) {
+      return static_cast<int>(systole::base::EndCode::kFatal);
+    }
     // Served already: the supervisor found another executor to be adopted.
     return executor.error().code == systole::base::Errc::kExists ? 0 : 1;
   }

@@ -59,4 +59,12 @@ void on_shutdown_overdue(ControllerState& state) {
       "the shutdown has not ended within shutdown-escalation; resources may still run here"});
 }
 
+bool has_leave_order(xml::Element cib, NodeNumber node) {
+  const xml::Element status = cib.first_child("status");
+  if (!status) return false;
+  const xml::Element entry = status.first_child("node_state", std::to_string(node.value()));
+  // A node that left or was fenced earlier is expected down as well, but is not a member.
+  return entry && entry.attribute("expected") == "down" && entry.attribute("join") == "member";
+}
+
 }  // namespace systole::crmd

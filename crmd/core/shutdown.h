@@ -17,4 +17,8 @@ void on_shutdown_wish(ControllerState& state, NodeNumber sender,
                       const message::ShutdownWish& message);
 void on_shutdown_overdue(ControllerState& state);
 
+/// Whether `cib` shows that the DC has told `node` to leave. It does so only after it has stopped
+/// all managed resources there; in maintenance mode there are none.
+bool has_leave_order(xml::Element cib, NodeNumber node);
+
 }  // namespace systole::crmd

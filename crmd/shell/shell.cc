@@ -6,12 +6,14 @@
 #include <utility>
 
 #include "crmd/core/remote_nodes.h"
+#include "crmd/core/shutdown.h"
 #include "crmd/shell/alert_calls.h"
 #include "crmd/shell/identity.h"
 #include "crmd/shell/start_state.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
+#include "lib/daemon/activity_marker.h"
 #include "lib/daemon/demand_file.h"
 #include "lib/daemon/environment.h"
 #include "lib/daemon/own_node.h"
@@ -154,6 +156,11 @@ Result<void> Shell::start() {
 }
 
 void Shell::request_stop() {
+  if (stopping_ && daemon::watchdog_time() > Milliseconds::zero()) {
+    log(LogLevel::kWarning,
+        "Shutdown is already in progress, and exiting now would reset this sbd node, ignoring");
+    return;
+  }
   if (stopping_) {
     log(LogLevel::kWarning,
         "Asked again to stop: ending without waiting for this node's resources");
@@ -331,6 +338,11 @@ void Shell::carry_out(const effect::Exit& effect) {
     if (auto demanded = daemon::demand_reset(settings_.run, effect.reason); !demanded) {
       log(LogLevel::kCritical, demanded.error().message);
     }
+  }
+  if (effect.after != effect::After::kReset &&
+      has_leave_order(controller_.document().root(), context_.self)) {
+    const auto cleared = daemon::clear_activity_marker(settings_.run);
+    if (!cleared) log(LogLevel::kError, cleared.error().message);
   }
   if (effect.after == effect::After::kStayDown) {
     const auto left =

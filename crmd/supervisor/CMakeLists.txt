@@ -11,6 +11,7 @@ systole_library(crmd_supervisor
     process_finder.cc
     protocol.cc
     reset_guard.cc
+    sbd_watcher.cc
     shell.cc
   DEPS crmd_supervisor_core lib_base lib_daemon lib_ipc lib_process lib_xml
 )

@@ -45,6 +45,10 @@ constexpr Milliseconds kReadyLimit{60000};
 // stop would be left running.
 constexpr int kFailedStopsMax = 3;
 
+// sbd pings every second, but only once it has connected to the CIB (sbd_watcher.h). Until then it
+// does not reset the node, so it need not learn of the shutdown.
+constexpr Milliseconds kSbdPollLimit{5000};
+
 constexpr std::array kStopOrder = {Child::kController, Child::kFencer, Child::kExecutor};
 
 // Whether a process that was told to stop did so. Of one that is not our child nobody knows better.
@@ -87,7 +91,8 @@ std::optional<Milliseconds> Core::last_check() const {
   return oldest;
 }
 
-void Core::on(const event::Started&) {
+void Core::on(const event::Started& event) {
+  inherited_resources_ = event.resources_may_be_active;
   if (settings_.wait_for_sbd) {
     announce(Phase::kWaitForPing);
   } else {
@@ -116,9 +121,11 @@ void Core::on(const event::Found& event) {
 
 void Core::on(const event::NotFound& event) {
   if (!std::exchange(of(event.child).finding, false)) return;
+  // Stopping inherited resources takes all three daemons.
+  const bool needed = inherited_resources_ && of(Child::kController).life != Life::kStopped;
   if (event.stay_down) {
     stay_down(event.child);
-  } else if (stopping_) {
+  } else if (stopping_ && !needed) {
     stop_next();
   } else {
     start(event.child);
@@ -219,6 +226,9 @@ void Core::on(const event::TimerFired& event) {
     case TimerKind::kCheck:
       if (alive(state)) check(event.child);
       break;
+    case TimerKind::kSbd:
+      if (!sbd_polls_) emit(effect::Exit{exit_code_});
+      break;
     case TimerKind::kEscalate:
       if (!alive(state)) break;
       if (!state.stopping) {
@@ -290,7 +300,9 @@ void Core::became_ready(Child child) {
 
 void Core::on(const event::Pinged& event) {
   pings_.push_back(event.token);
+  sbd_polls_ = sbd_polls_ || (sbd_watches_ && event.sbd);
   sbd_watches_ = sbd_watches_ || event.sbd;
+  sbd_seen_ = sbd_seen_ || event.sbd;
   if (event.sbd && phase_ == Phase::kWaitForPing) find_all();
   for (const Child child : kChildren) {
     const State& state = of(child);
@@ -309,6 +321,7 @@ void Core::answer_pings() {
 
 void Core::on(const event::StopRequested&) {
   if (stopping_) return;
+  if (phase_ == Phase::kWaitForPing && inherited_resources_) find_all();
   begin_stop(code_of(EndCode::kOk));
   stop_next();
 }
@@ -331,13 +344,33 @@ void Core::stop_next() {
   for (const Child child : kStopOrder) {
     if (stop_waits_for(child)) return;
   }
+  emit(effect::CheckResources{});
+}
+
+void Core::on(const event::ResourcesChecked& event) {
+  if (event.may_be_active && (settings_.sbd_active || sbd_seen_)) {
+    // The other nodes count on sbd before they start these resources. Exiting without a report is
+    // not enough: stopping Corosync next stops sbd, too, and that disarms the watchdog.
+    emit(effect::Panic{"cluster services stopped while resources may still be active"});
+    return;
+  }
+  if (event.may_be_active) {
+    report(LogLevel::kWarning, "cluster services stopped while resources may still be active");
+    emit(effect::Exit{exit_code_});
+    return;
+  }
   announce(Phase::kShutdownComplete);
   // sbd must learn that this end is a good one, or it resets the node; it leaves when it has.
-  if (!sbd_watches_) emit(effect::Exit{exit_code_});
+  if (sbd_watches_) {
+    emit(effect::ArmTimer{TimerKind::kSbd, Child::kController, kSbdPollLimit});
+  } else {
+    emit(effect::Exit{exit_code_});
+  }
 }
 
 void Core::on(const event::SbdLeft&) {
   sbd_watches_ = false;
+  sbd_polls_ = false;
   if (phase_ == Phase::kShutdownComplete) emit(effect::Exit{exit_code_});
 }
 
@@ -348,7 +381,7 @@ bool Core::stop_waits_for(Child child) {
   if (state.finding) return true;
   // A controller that is being started again may have resources to stop, and can do so once it is
   // ready. Any other child has nothing to lose.
-  const bool has_work = child == Child::kController && state.ever_ready;
+  const bool has_work = child == Child::kController && (state.ever_ready || inherited_resources_);
   if (state.life == Life::kReady || (state.life == Life::kStarting && !has_work)) {
     tell_to_stop(child);
     return true;

@@ -31,13 +31,14 @@ enum class Phase : std::uint8_t {
   kStartingDaemons,
   kRunning,
   kShuttingDown,
-  kShutdownComplete,
+  kShutdownComplete,  ///< no resource can be active; sbd stops watching the node when it sees this
 };
 
 enum class TimerKind : std::uint8_t {
   kRespawn,   ///< the pause before a child that keeps failing is over
   kCheck,     ///< it is time to see whether the child answers
   kEscalate,  ///< the child was told to stop and had its time
+  kSbd,       ///< sbd has not fetched the final state; the child means nothing
 };
 
 struct ExitStatus {
@@ -51,7 +52,9 @@ struct ExitStatus {
 };
 
 namespace event {
-struct Started {};
+struct Started {
+  bool resources_may_be_active = false;  ///< left by the daemons of an earlier supervisor
+};
 /// Answers to effect Find.
 struct Found {
   Child child{};
@@ -99,12 +102,16 @@ struct SbdLeft {};
 struct StopRequested {};
 /// Corosync is gone.
 struct ClusterLost {};
+/// The answer to effect CheckResources.
+struct ResourcesChecked {
+  bool may_be_active = true;
+};
 }  // namespace event
 
 using Event =
     std::variant<event::Started, event::Found, event::NotFound, event::Spawned, event::SpawnFailed,
                  event::Ended, event::Answered, event::Silent, event::TimerFired, event::Pinged,
-                 event::SbdLeft, event::StopRequested, event::ClusterLost>;
+                 event::SbdLeft, event::StopRequested, event::ClusterLost, event::ResourcesChecked>;
 
 namespace effect {
 /// Look for a process of this kind that runs already.
@@ -125,6 +132,8 @@ struct Check {
   Child child{};
   pid_t pid = 0;
 };
+/// Find out whether resources may be active on this node (lib/daemon/activity_marker.h).
+struct CheckResources {};
 /// One timer a kind and child; arming replaces it.
 struct ArmTimer {
   TimerKind kind{};
@@ -156,14 +165,16 @@ struct Exit {
 };
 }  // namespace effect
 
-using Effect = std::variant<effect::Find, effect::Spawn, effect::Signal, effect::Check,
-                            effect::ArmTimer, effect::CancelTimer, effect::Announce,
-                            effect::AnswerPing, effect::Report, effect::Panic, effect::Exit>;
+using Effect =
+    std::variant<effect::Find, effect::Spawn, effect::Signal, effect::Check, effect::ArmTimer,
+                 effect::CancelTimer, effect::Announce, effect::AnswerPing, effect::Report,
+                 effect::Panic, effect::Exit, effect::CheckResources>;
 using Effects = std::vector<Effect>;
 
 struct Settings {
   bool fail_fast = false;     ///< PCMK_fail_fast: a child that dies resets the node
   bool wait_for_sbd = false;  ///< sbd runs and wants to be there first (SBD_SYNC_RESOURCE_STARTUP)
+  bool sbd_active = false;    ///< sbd was running when the supervisor started
 };
 
 class Core {
@@ -217,6 +228,7 @@ class Core {
   void on(const event::SbdLeft& event);
   void on(const event::StopRequested& event);
   void on(const event::ClusterLost& event);
+  void on(const event::ResourcesChecked& event);
 
   State& of(Child child) { return states_[static_cast<std::size_t>(child)]; }
   static bool alive(const State& state) {
@@ -247,6 +259,9 @@ class Core {
   std::array<State, kChildren.size()> states_;
   std::vector<PingToken> pings_;
   bool sbd_watches_ = false;
+  bool sbd_polls_ = false;  ///< sbd has pinged more than once, so it has connected to the CIB
+  bool sbd_seen_ = false;   ///< sbd has pinged at least once
+  bool inherited_resources_ = false;  ///< resources may have been active at the start
   bool stopping_ = false;
   int exit_code_ = 0;
   Milliseconds now_{};

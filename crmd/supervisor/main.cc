@@ -5,6 +5,7 @@
 
 #include "crmd/supervisor/node_reset.h"
 #include "crmd/supervisor/reset_guard.h"
+#include "crmd/supervisor/sbd_watcher.h"
 #include "crmd/supervisor/shell.h"
 #include "lib/base/end_code.h"
 #include "lib/base/log.h"
@@ -14,6 +15,7 @@
 #include "lib/cli/version.h"
 #include "lib/client/supervisor_client.h"
 #include "lib/cluster/cluster.h"
+#include "lib/daemon/activity_marker.h"
 #include "lib/daemon/environment.h"
 #include "lib/daemon/process_setup.h"
 #include "lib/ipc/endpoints.h"
@@ -144,7 +146,9 @@ ExitCode supervise(bool standby) {
   const bool watchdog = sbd_is_active();
   Shell shell(loop,
               {.fail_fast = is_set("PCMK_fail_fast"),
-               .wait_for_sbd = watchdog && is_set("SBD_SYNC_RESOURCE_STARTUP")},
+               .wait_for_sbd = watchdog && is_set("SBD_SYNC_RESOURCE_STARTUP") &&
+                               !sbd_watcher_is_running(kRunFolder),
+               .sbd_active = watchdog},
               {.folder = daemon_folder(), .standby = standby, .watchdog = watchdog}, kRunFolder);
   const auto served = shell.serve(ipc::endpoint::kSupervisor);
   if (!served) return fail(served.error(), ExitCode::kFatal);
@@ -169,7 +173,7 @@ ExitCode supervise(bool standby) {
   const auto on_interrupt = loop.on_signal(SIGINT, stop);
   if (!on_terminate) return fail(on_terminate.error(), ExitCode::kOsError);
   if (!on_interrupt) return fail(on_interrupt.error(), ExitCode::kOsError);
-  shell.handle(event::Started{});
+  shell.handle(event::Started{daemon::has_activity_marker(kRunFolder)});
   loop.run();
   return static_cast<ExitCode>(shell.exit_code().value_or(0));
 }

@@ -10,9 +10,11 @@
 
 #include "crmd/supervisor/node_reset.h"
 #include "crmd/supervisor/process_finder.h"
+#include "crmd/supervisor/sbd_watcher.h"
 #include "lib/base/end_code.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/daemon/activity_marker.h"
 #include "lib/daemon/demand_file.h"
 #include "lib/daemon/log_sink.h"
 #include "lib/daemon/service_notify.h"
@@ -37,8 +39,7 @@ ExitStatus to_status(int wait_status) {
 // sbd calls itself "173_sbd:pcmk", but anybody can. What is taken for it is waited for at the end.
 bool is_sbd(const ipc::Peer& peer, const ClientRequest& request) {
   if (peer.uid != 0 || request.sender.find("sbd") == std::string::npos) return false;
-  const std::string program = program_of(peer.pid);
-  return program.substr(program.rfind('/') + 1) == "sbd";
+  return is_sbd_process(peer.pid);
 }
 
 }  // namespace
@@ -168,6 +169,10 @@ void Shell::apply(const effect::Check& check) {
                                                 });
 }
 
+void Shell::apply(const effect::CheckResources&) {
+  handle(event::ResourcesChecked{daemon::has_activity_marker(run_)});
+}
+
 void Shell::apply(const effect::ArmTimer& arm) {
   timers_[{arm.kind, arm.child}] = loop_.call_after(arm.delay, [this, arm] {
     handle(event::TimerFired{arm.kind, arm.child});
@@ -267,7 +272,10 @@ void Shell::answer(const ipc::Peer& peer, const ClientRequest& request) {
     const std::uint64_t token = next_ping_++;
     pings_[token] = WaitingPing{.connection = peer.connection, .request = request};
     const bool sbd = is_sbd(peer, request);
-    if (sbd) sbd_ = peer.connection;
+    if (sbd && std::exchange(sbd_, peer.connection) != peer.connection) {
+      const auto remembered = remember_sbd_watcher(run_, peer.pid);
+      if (!remembered) log(LogLevel::kWarning, remembered.error().message, ", ignoring");
+    }
     handle(event::Pinged{.token = PingToken(token), .sbd = sbd});
     return;
   }

@@ -46,6 +46,7 @@ class Shell {
   void apply(const effect::Spawn& spawn);
   void apply(const effect::Signal& signal);
   void apply(const effect::Check& check);
+  void apply(const effect::CheckResources& check);
   void apply(const effect::ArmTimer& arm);
   void apply(const effect::CancelTimer& cancel);
   void apply(const effect::Announce& announce);

@@ -1,5 +1,6 @@
 systole_library(lib_daemon
   SOURCES
+    activity_marker.cc
     demand_file.cc
     environment.cc
     event_loop.cc

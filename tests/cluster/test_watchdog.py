@@ -69,6 +69,36 @@ class Watchdog(ClusterTest):
         self.wait_for_move("service", ["node1", "node3"], 90)
         self.assertIsNone(self.lab.node("node2").unshare_pid, "sbd has reset it")
 
+    def test_a_clean_shutdown_in_maintenance_mode_and_a_fatal_start_reset_nothing(self):
+        node = self.lab.node("node2")
+        self.addCleanup(node.kill)
+        node.run("crm_attribute", "--name", "maintenance-mode", "--update", "true")
+        self.settle()
+        before = node.log().count("shutdown complete")
+        node.run("pacemakerd", "--shutdown")
+        labs.wait_until(lambda: not node.pids("pacemakerd"), 60, "the supervisor of node2 has exited")
+        # A controller that cannot join, like one with an incompatible protocol.
+        node.install("pacemaker-controld", "#!/bin/sh\nexit 100\n")
+        node.run("ln -sf /usr/lib/pacemaker/pacemaker-execd /usr/lib/pacemaker/pacemaker-fenced /srv")
+        # The second start finds sbd still waiting for the CIB, and gets no ping from it.
+        for _ in range(2):
+            done = node.run("env", "SYSTOLE_DAEMON_DIR=/srv", "SBD_SYNC_RESOURCE_STARTUP=yes", "PCMK_logfacility=none",
+                            "pacemakerd", check=False)
+            self.assertEqual(done.returncode, 100, done.stdout)
+        self.assertEqual(node.log().count("shutdown complete"), before + 3)
+        node.run("test -e /run/resource-agents/Dummy-service.state")
+
+    def test_a_shutdown_that_leaves_a_service_running_resets_the_node(self):
+        node = self.lab.node("node2")
+        before = node.log().count("shutdown complete")
+        # The controller cannot be started again, so nothing stops the service.
+        controller = node.pids("pacemaker-controld")[0]
+        node.run("mount", "--bind", "/bin/false", "/usr/lib/pacemaker/pacemaker-controld")
+        node.run("kill", "-KILL", controller)
+        node.run("pacemakerd", "--shutdown", check=False)
+        labs.wait_until(lambda: node.unshare_pid is None, 60, "node2 is reset")
+        self.assertEqual(node.log().count("shutdown complete"), before)
+
     def test_a_live_node_resets_itself_when_it_is_to_be_fenced(self):
         self.lab.node("node1").run("stonith_admin", "--reboot", "node2", timeout=90)
         self.assertIsNone(self.lab.node("node2").unshare_pid)

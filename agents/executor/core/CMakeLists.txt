@@ -2,6 +2,7 @@
 systole_core_library(agents_executor_core
   SOURCES
     action.cc
+    activity.cc
     requests.cc
     restore.cc
     results.cc

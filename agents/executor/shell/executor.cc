@@ -10,10 +10,12 @@
 #include <cstring>
 #include <utility>
 
+#include "agents/executor/core/activity.h"
 #include "agents/executor/core/step.h"
 #include "agents/executor/shell/agent_result.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/daemon/activity_marker.h"
 #include "lib/ipc/credentials.h"
 #include "lib/ocf/answer.h"
 #include "lib/ocf/environment.h"
@@ -81,6 +83,7 @@ base::Result<std::unique_ptr<Executor>> Executor::start(daemon::EventLoop& loop,
                                                         AgentRunner::Managers managers) {
   std::unique_ptr<Executor> executor(new Executor(loop, std::move(options), managers));
   if (base::Result<void> done = executor->prepare_folder(); !done) return done.error();
+  if (base::Result<void> done = executor->agents_.check_run_files(); !done) return done.error();
   if (base::Result<void> done = executor->open_journal(); !done) return done.error();
   executor->take_up();
   if (base::Result<void> done = executor->serve(); !done) return done.error();
@@ -196,6 +199,7 @@ void Executor::feed(const Event& event) {
 
 void Executor::carry_out(const Effects& effects) {
   for (const Effect& effect : effects) {
+    if (implies_activity(effect)) mark_activity();
     if (const auto* deliver = std::get_if<Deliver>(&effect)) log_result(deliver->result);
     std::visit([this](const auto& kind) { carry_out(kind); }, effect);
   }
@@ -209,6 +213,15 @@ void Executor::record(const base::Result<void>& written) {
     base::log(LogLevel::kNotice, "the journal is written again");
   }
   journal_fails_ = !written;
+}
+
+void Executor::mark_activity() const {
+  if (options_.marker_folder.empty()) return;
+  const base::Result<void> set = daemon::set_activity_marker(options_.marker_folder);
+  if (!set) {
+    base::log(LogLevel::kError, set.error().message,
+              "; sbd may take an incomplete shutdown of this node for a clean one");
+  }
 }
 
 void Executor::run_alert(const Alert& alert) {

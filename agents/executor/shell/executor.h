@@ -22,6 +22,8 @@ struct ExecutorOptions {
   /// Of root, on a file system in memory: what is in it survives the process and not the machine.
   std::string state_folder = "/run/systole-executor";
   std::string endpoint = "lrmd";
+  /// The folder of the activity marker (lib/daemon/activity_marker.h); empty for no marker.
+  std::string marker_folder{};
   std::string keeper_path{};
   std::vector<std::string> environment{};
   std::string working_directory = "/var/lib/pacemaker/cores";
@@ -33,7 +35,8 @@ struct ExecutorOptions {
 class Executor {
  public:
   /// Takes up what an earlier process left in the state folder, then serves the endpoint. Errors:
-  /// kExists when another executor uses the folder or the endpoint, kIo, kNoSpace.
+  /// kExists when another executor uses the folder or the endpoint, kIo, kNoSpace, and kVersion
+  /// when the folder holds a file of a newer release, which is left untouched.
   static base::Result<std::unique_ptr<Executor>> start(daemon::EventLoop& loop,
                                                        ExecutorOptions options,
                                                        AgentRunner::Managers managers);
@@ -60,6 +63,7 @@ class Executor {
   void feed(const Event& event);
   void carry_out(const Effects& effects);
   void record(const base::Result<void>& written);
+  void mark_activity() const;
   void run_alert(const Alert& alert);
   void arm_timer();
   bool relied_on() const { return !state_.runs.empty() || !state_.clients.empty(); }

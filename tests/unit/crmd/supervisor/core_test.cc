@@ -35,7 +35,7 @@ class Node {
     }
   }
 
-  void start() { send(event::Started{}); }
+  void start() { send(event::Started{resources_active}); }
 
   /// Lets time pass, firing timers in order.
   void pass(Milliseconds time) {
@@ -67,6 +67,7 @@ class Node {
   std::set<Child> cannot_spawn;
   std::map<Child, pid_t> found;  // run before the supervisor
   bool obey_term = true;
+  bool resources_active = false;
   std::vector<std::pair<Child, int>> signals;
   std::map<Child, int> spawns;
   std::vector<Phase> phases;
@@ -112,6 +113,9 @@ class Node {
     } else {
       queue_.push_back(event::Answered{check.child});
     }
+  }
+  void apply(const effect::CheckResources&) {
+    queue_.push_back(event::ResourcesChecked{resources_active});
   }
   void apply(const effect::ArmTimer& arm) { timers_[{arm.kind, arm.child}] = now_ + arm.delay; }
   void apply(const effect::CancelTimer& cancel) { timers_.erase({cancel.kind, cancel.child}); }
@@ -222,8 +226,8 @@ TEST(ExitCode, FatalEndThatNobodySaw_StopsWhatStillRuns) {
   }
   EXPECT_TRUE(told);
   int code = 0;
-  for (const Effect& effect :
-       core.step(event::Ended{Child::kExecutor, 5, exited(0)}, Milliseconds(2))) {
+  core.step(event::Ended{Child::kExecutor, 5, exited(0)}, Milliseconds(2));
+  for (const Effect& effect : core.step(event::ResourcesChecked{false}, Milliseconds(2))) {
     if (const auto* exit = std::get_if<effect::Exit>(&effect)) code = exit->code;
   }
   EXPECT_EQ(code, 100);
@@ -478,6 +482,85 @@ TEST(Sbd, IsToldOfTheGoodEnd) {
   EXPECT_EQ(node.pings.back(), 2u);
   node.send(event::SbdLeft{});
   EXPECT_EQ(node.exit_code, 0);
+}
+
+bool reported_complete(const Node& node) {
+  return testing::Value(node.phases, testing::Contains(Phase::kShutdownComplete));
+}
+
+/// Starts a node that sbd watches. Its controller then ends only when the test says so.
+void start_watched(Node& node) {
+  node.start();
+  node.pass(Milliseconds(1000));
+  node.send(event::Pinged{PingToken(1), true});
+  node.obey_term = false;
+}
+
+TEST(Sbd, NodeIsReset_HoweverTheControllerEndsWithActiveResources) {
+  for (const ExitStatus status : {exited(0), exited(1), exited(100), kKilled, ExitStatus{}}) {
+    Node node;
+    start_watched(node);
+    node.resources_active = true;
+    node.send(event::StopRequested{});
+    while (node.running.contains(Child::kController)) {
+      node.end(Child::kController, status);
+      node.pass(Milliseconds(10000));
+    }
+    node.pass(Milliseconds(100000));
+    EXPECT_FALSE(reported_complete(node)) << describe(status);
+    EXPECT_EQ(node.panics, 1) << describe(status);
+  }
+}
+
+TEST(Sbd, NodeWithoutResourcesStaysDown_WithoutAReset) {
+  Node node({.sbd_active = true});
+  start_watched(node);
+  node.obey_term = true;
+  node.end(Child::kController, exited(100));
+  EXPECT_TRUE(reported_complete(node));
+  EXPECT_EQ(node.panics, 0);
+  node.send(event::SbdLeft{});
+  EXPECT_EQ(node.exit_code, 100);
+}
+
+TEST(Sbd, IsAwaitedAtTheEnd_OnlyIfItPolls) {
+  for (const bool polls : {false, true}) {
+    Node node;
+    start_watched(node);
+    if (polls) node.send(event::Pinged{PingToken(2), true});
+    node.obey_term = true;
+    node.end(Child::kController, exited(100));
+    node.pass(Milliseconds(100000));
+    EXPECT_EQ(node.exit_code.has_value(), !polls);
+  }
+}
+
+TEST(Sbd, InheritedResourcesAreStopped_WhenTheStopComesBeforeTheFirstPing) {
+  Node node({.wait_for_sbd = true, .sbd_active = true});
+  node.resources_active = true;
+  node.obey_term = false;
+  node.start();
+  node.send(event::StopRequested{});
+  EXPECT_TRUE(node.all_running());
+  EXPECT_TRUE(node.signals.empty()) << "the controller has to join the cluster first";
+  node.pass(Milliseconds(1000));
+  EXPECT_THAT(node.signals, testing::ElementsAre(testing::Pair(Child::kController, SIGTERM)));
+  node.resources_active = false;
+  node.obey_term = true;
+  node.end(Child::kController, exited(0));
+  EXPECT_TRUE(reported_complete(node));
+  EXPECT_EQ(node.panics, 0);
+}
+
+TEST(Sbd, WithoutItActiveResourcesCauseNoReset) {
+  Node node;
+  node.start();
+  node.pass(Milliseconds(1000));
+  node.resources_active = true;
+  node.end(Child::kController, exited(100));
+  EXPECT_FALSE(reported_complete(node));
+  EXPECT_EQ(node.panics, 0);
+  EXPECT_EQ(node.exit_code, 100);
 }
 
 TEST(Cluster, LossEndsTheSupervisorAlone) {

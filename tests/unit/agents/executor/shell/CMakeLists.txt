@@ -8,6 +8,7 @@ systole_test(agents_executor_shell_test
     journal_test.cc
     run_file_test.cc
     secrets_test.cc
+    stored_formats_test.cc
     systemd_units_test.cc
   DEPS agents_executor_shell
 )

@@ -13,6 +13,7 @@
 #include "agents/executor/keeper/run_file.h"
 #include "lib/base/md5.h"
 #include "lib/client/executor_client.h"
+#include "lib/daemon/activity_marker.h"
 #include "lib/process/process_group.h"
 #include "tests/unit/agents/executor/shell/forked_executor.h"
 
@@ -114,6 +115,38 @@ class ExecutorTest : public ::testing::Test {
   std::vector<ExecutorResult> results_;
   int connections_ = 0;
 };
+
+TEST_F(ExecutorTest, SetsTheActivityMarker_BeforeAStartRuns) {
+  run({.resource = "web", .action = "monitor", .timeout = 5s, .parameters = {{"exit", "7"}}});
+  EXPECT_FALSE(daemon::has_activity_marker(executor_.folder));
+  execute({.resource = "web", .action = "start", .timeout = 5s, .parameters = {{"wait", "go"}}});
+  ASSERT_TRUE(wait_for_trace("start"));
+  EXPECT_TRUE(daemon::has_activity_marker(executor_.folder));
+  touch("go");
+  next_result();
+}
+
+TEST_F(ExecutorTest, SetsTheActivityMarker_WhenAProbeFindsAResource) {
+  run({.resource = "web", .action = "monitor", .timeout = 5s});
+  EXPECT_TRUE(daemon::has_activity_marker(executor_.folder));
+}
+
+TEST_F(ExecutorTest, KeepsUsingItsKeeper_WhenAnUpgradeReplacesTheFile) {
+  client_.reset();
+  executor_.kill_hard();
+  const std::filesystem::path installed = executor_.folder / "systole-agent-keeper";
+  std::filesystem::copy_file(executor_.keeper_path, installed);
+  executor_.keeper_path = installed;
+  executor_.add_agent("Parent", "cat /proc/$PPID/comm");
+  executor_.start();
+  make_client();
+  add_resource("other", {"ocf", "test", "Parent"});
+  std::filesystem::copy_file("/bin/false", executor_.folder / "new");
+  std::filesystem::rename(executor_.folder / "new", installed);
+  const ExecutorResult result = run({.resource = "other", .action = "start", .timeout = 5s});
+  EXPECT_EQ(result.code, ExitCode::kOk);
+  EXPECT_EQ(result.output, "systole-agent-k");
+}
 
 TEST_F(ExecutorTest, RunsAnAgentAndTellsAll) {
   const ExecutorResult result =

@@ -67,6 +67,7 @@ class ForkedExecutor {
 
   std::string endpoint;
   std::filesystem::path folder;
+  std::filesystem::path keeper_path = SYSTOLE_BINARY_DIR "/bin/systole-agent-keeper";
 
  private:
   static void add_program(const std::filesystem::path& path, const std::string& script) {
@@ -80,7 +81,8 @@ class ForkedExecutor {
         loop,
         {.state_folder = folder / "state",
          .endpoint = endpoint,
-         .keeper_path = SYSTOLE_BINARY_DIR "/bin/systole-agent-keeper",
+         .marker_folder = folder,
+         .keeper_path = keeper_path,
          .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "FOLDER=" + folder.string()},
          .working_directory = folder,
          .secrets_folder = folder / "secrets",
