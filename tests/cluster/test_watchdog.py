@@ -7,6 +7,14 @@ import lab as labs
 from cluster import FENCING, ClusterTest, configuration, dummy
 
 LOCATION = '<rsc_location id="l2" rsc="service" node="node2" score="50"/>'
+SLOW_TO_STOP = """
+<primitive id="slow" class="ocf" provider="heartbeat" type="Delay">
+  <instance_attributes id="slow-params">
+    <nvpair id="slow-start" name="startdelay" value="0"/>
+    <nvpair id="slow-monitor" name="mondelay" value="0"/>
+    <nvpair id="slow-stop" name="stopdelay" value="3"/>
+  </instance_attributes>
+</primitive>"""
 
 # sbd runs without a watchdog device (-W twice) and resets the node itself, which ends its namespace of processes. The
 # kernel's own trigger for resets would end this machine.
@@ -87,6 +95,20 @@ class Watchdog(ClusterTest):
             self.assertEqual(done.returncode, 100, done.stdout)
         self.assertEqual(node.log().count("shutdown complete"), before + 3)
         node.run("test -e /run/resource-agents/Dummy-service.state")
+
+    def test_a_second_sigterm_does_not_cut_the_shutdown_short(self):
+        node = self.lab.node("node2")
+        self.addCleanup(node.kill)
+        node.run("cibadmin", "--create", "--scope", "resources", "--xml-text", SLOW_TO_STOP)
+        node.run("crm_resource", "--resource", "slow", "--move", "--node", "node2")
+        self.wait_where("slow", ["node2"])
+        controller = node.pids("pacemaker-controld")[0]
+        before = node.log().count("its resources are stopped")
+        node.run("pacemakerd", "--shutdown")
+        self.wait_for_move("service", ["node1", "node3"])
+        node.run("kill", "-TERM", controller, check=False)
+        labs.wait_until(lambda: not node.pids("pacemakerd"), 60, "the supervisor of node2 has exited")
+        self.assertEqual(node.log().count("its resources are stopped"), before + 1)
 
     def test_a_shutdown_that_leaves_a_service_running_resets_the_node(self):
         node = self.lab.node("node2")
