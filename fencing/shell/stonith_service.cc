@@ -160,10 +160,18 @@ void StonithService::reply(const Pending& pending, const ActionResult& result) {
 }
 
 void StonithService::send(const Pending& pending, const Document& reply) {
-  const std::string text = reply.compact();
-  const auto sent = pending.expects_response
-                        ? server_->respond(pending.connection, pending.request_id, text)
-                        : server_->send_event(pending.connection, text);
+  const auto transmit = [&](const Document& document) {
+    const std::string text = document.compact();
+    return pending.expects_response ? server_->respond(pending.connection, pending.request_id, text)
+                                    : server_->send_event(pending.connection, text);
+  };
+  const auto sent = transmit(reply);
+  if (!sent && sent.error().code == Errc::kTooLarge) {
+    // Without any reply, the client would wait until its timeout.
+    const ActionResult refusal = failure(
+        ExecutionStatus::kError, "the reply exceeds the client's buffer; raise PCMK_ipc_buffer");
+    (void)transmit(make_reply(pending.frame, refusal)).ok();
+  }
   if (!sent && sent.error().code != Errc::kNotConnected) {
     base::log(base::LogLevel::kWarning, "reply to ", pending.frame.client_name, ": ",
               sent.error().message);

@@ -52,7 +52,7 @@ struct Limits {
 };
 
 /// The most output of a program that is parsed, such as a host list or metadata. It is enough for
-/// about 100,000 hosts, and fits into one IPC message.
+/// about 100,000 hosts.
 inline constexpr std::size_t kParsedOutputMax = std::size_t{8} << 20;
 
 /// What is kept of an output stream.
