@@ -342,7 +342,11 @@ Result<bool> Server::Impl::try_send(Connection& connection, Channel channel,
   const iovec pieces[] = {
       {const_cast<char*>(item.header.data()), item.header.size()},
       {const_cast<char*>(item.payload.bytes->data()), item.payload.bytes->size()}};
-  const auto rc = channel == Channel::kEvent
+  // libqb's vector calls do not check the size: they report a full ring, forever.
+  const bool fits = item.payload.frame_size() <=
+                    static_cast<std::size_t>(qb_ipcs_connection_get_buffer_size(connection.qb));
+  const auto rc = !fits ? -EMSGSIZE
+                  : channel == Channel::kEvent
                       ? qb_ipcs_event_sendv(connection.qb, pieces, std::size(pieces))
                       : qb_ipcs_response_sendv(connection.qb, pieces, std::size(pieces));
   if (rc >= 0) return true;

@@ -303,5 +303,14 @@ TEST(UniqueId, IsAUuid_AndDiffers) {
   EXPECT_NE(id, make_unique_id());
 }
 
+TEST_F(FencerDaemonTest, AnswersWithAnError_WhenAListExceedsTheClientsBuffer) {
+  use_agent("fence_many", "grep -q action=list && head -c 2000000 /dev/urandom | base64; exit 0");
+  connect();
+  ASSERT_TRUE(add_device("f", "n1", "pass", "fence_many").ok());
+  std::optional<base::Result<FencerResult>> answer;
+  client_->execute("f", "list", std::chrono::seconds(20), into(answer));
+  EXPECT_THAT(wait(answer).reason, HasSubstr("PCMK_ipc_buffer"));
+}
+
 }  // namespace
 }  // namespace systole::fencing
