@@ -1,4 +1,4 @@
-"""A cluster of release 1 is upgraded node by node. LAB_RELEASE_1 names its installed tree; `./dev test --long` builds it."""
+"""A cluster of release 1 is upgraded node by node. LAB_RELEASE_1 names its installed tree; `./dev upgrade` builds it."""
 
 import os
 import unittest
@@ -8,7 +8,7 @@ from operated import OperatedTest
 RELEASE_1 = os.environ.get("LAB_RELEASE_1")
 
 
-@unittest.skipUnless(RELEASE_1, "needs a build of release 1: ./dev test --long")
+@unittest.skipUnless(RELEASE_1, "needs a build of release 1: ./dev upgrade")
 class ThreeNodes(OperatedTest):
     """The configuration is changed at each step, on an old and on a new node where there are both."""
 
