@@ -10,6 +10,7 @@ systole_library(crmd_schema_notice SOURCES schema_notice.cc DEPS lib_xml policy_
 systole_library(crmd_tools
   SOURCES
     attrd_updater/attrd_updater.cc
+    cib_connector.cc
     cibadmin/access_view.cc
     cibadmin/cibadmin.cc
     cibadmin/options.cc

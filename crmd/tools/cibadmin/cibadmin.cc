@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <optional>
 
+#include "crmd/tools/cib_connector.h"
 #include "crmd/tools/cibadmin/access_view.h"
 #include "crmd/tools/cibadmin/options.h"
 #include "crmd/tools/failure_text.h"
@@ -198,7 +199,7 @@ ExitCode execute(const CommandLine& line, const Command& command, Output& output
   client::CibCall call = call_for(line, command);
   if (input) call.input = part_for_scope(input->root(), line);
   const client::CibSource source = client::cib_source_from_environment(kProgram.name);
-  base::Result<std::unique_ptr<client::CibClient>> cib = client::open_cib(source);
+  base::Result<std::unique_ptr<client::CibClient>> cib = CibConnector().open(source);
   if (!cib) return report_no_connection(source, cib.error(), output);
   const bool is_live = (*cib)->is_live();
   const base::Result<client::CibAnswer> answer = (*cib)->call(call);
@@ -211,11 +212,6 @@ ExitCode execute(const CommandLine& line, const Command& command, Output& output
     return lost ? ExitCode::kTimeout : cli::exit_code_for(answer.error().code);
   }
   if (!answer->verdict) return report_refusal(*answer, command, is_live, output);
-  if (answer->provisional) {
-    output.error(
-        "warning: This partition has no quorum: the change is provisional, and lost if a partition "
-        "with quorum has a different configuration");
-  }
   if (answer->data && command.operation == Operation::kQuery) {
     if (line.has(kNodePath) && line.has(kXpath)) {
       print_paths(*answer->data, output);

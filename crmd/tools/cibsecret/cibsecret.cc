@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 
+#include "crmd/tools/cib_connector.h"
 #include "crmd/tools/cibsecret/cib_parameter.h"
 #include "crmd/tools/daemons_needed.h"
 #include "lib/base/strings.h"
@@ -87,7 +88,7 @@ class Performer {
 
 Result<void> Performer::open_cib() {
   Result<std::unique_ptr<client::CibClient>> opened =
-      client::open_cib(client::cib_source_from_environment(kProgram.name));
+      CibConnector().open(client::cib_source_from_environment(kProgram.name));
   if (!opened) return opened.error();
   cib_ = std::move(*opened);
   Result<CibParameter> parameter = CibParameter::find(*cib_, name_);

@@ -1,5 +1,6 @@
 #include <memory>
 
+#include "crmd/tools/cib_connector.h"
 #include "crmd/tools/crm_attribute/crm_attribute.h"
 #include "crmd/tools/daemons_needed.h"
 #include "crmd/tools/failure_text.h"
@@ -68,7 +69,7 @@ Result<void> Performer::resolve_node() {
 
 ExitCode Performer::run() {
   const client::CibSource source = client::cib_source_from_environment(program_.name);
-  Result<std::unique_ptr<client::CibClient>> opened = client::open_cib(source);
+  Result<std::unique_ptr<client::CibClient>> opened = CibConnector().open(source);
   if (!opened) {
     return cli::fail(output_, program_, cib_connection_error(source, opened.error()));
   }

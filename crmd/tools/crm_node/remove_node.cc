@@ -1,5 +1,6 @@
 #include "crmd/tools/crm_node/remove_node.h"
 
+#include "crmd/tools/cib_connector.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/client/attribute_client.h"
@@ -22,9 +23,10 @@ struct Section {
 };
 constexpr Section kSections[] = {{"nodes", "node"}, {"status", "node_state"}};
 
-Result<void> delete_from_cib(std::string_view attribute, const std::string& value) {
+Result<void> delete_from_cib(const CibConnector& connector, std::string_view attribute,
+                             const std::string& value) {
   const Result<std::unique_ptr<client::CibClient>> cib =
-      client::open_cib(client::cib_source_from_environment(kTool));
+      connector.open(client::cib_source_from_environment(kTool));
   if (!cib) return cib.error();
   for (const Section& section : kSections) {
     xml::Document object = xml::Document::create(section.element);
@@ -76,7 +78,10 @@ Result<void> remove_node(const std::string& name, client::ControllerClient& cont
   if (Result<void> told = controller.forget_node(id, uname); !told) return told;
   note("the fencer", fencer_forget_node(id, uname));
   const std::string_view attribute = is_id ? "id" : "uname";
-  if (Result<void> deleted = delete_from_cib(attribute, name); !deleted) return explained(deleted);
+  const CibConnector connector;
+  if (Result<void> deleted = delete_from_cib(connector, attribute, name); !deleted) {
+    return explained(deleted);
+  }
 
   Result<std::unique_ptr<client::AttributeClient>> attributes =
       client::AttributeClient::connect(kTool);
@@ -84,7 +89,7 @@ Result<void> remove_node(const std::string& name, client::ControllerClient& cont
        attributes ? (*attributes)->forget_node(id, uname) : Result<void>(attributes.error()));
   note("pacemakerd", client::supervisor_forget_node(kTool, id, uname));
   // A daemon that had not forgotten yet may have written the node's state once more.
-  return delete_from_cib(attribute, name);
+  return delete_from_cib(connector, attribute, name);
 }
 
 }  // namespace systole::crmd::crm_node

@@ -37,7 +37,7 @@ Result<void> Context::load() {
 }
 
 Result<void> Context::reconnect() {
-  Result<std::unique_ptr<client::CibClient>> opened = client::open_cib(source_);
+  Result<std::unique_ptr<client::CibClient>> opened = connector_.open(source_);
   if (!opened) return cib_connection_error(source_, opened.error());
   cib_ = std::move(*opened);
   return {};

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "crmd/tools/cib_connector.h"
 #include "lib/base/result.h"
 #include "lib/cli/command_line.h"
 #include "lib/cli/output.h"
@@ -73,6 +74,7 @@ class Context {
 
  private:
   client::CibSource source_;
+  CibConnector connector_;
   std::unique_ptr<client::CibClient> cib_;
   std::optional<ClusterView> view_;
   std::string id_;

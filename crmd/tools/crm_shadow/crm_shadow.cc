@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 
+#include "crmd/tools/cib_connector.h"
 #include "crmd/tools/crm_shadow/shadow_file.h"
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
@@ -104,7 +105,7 @@ Result<std::unique_ptr<client::CibClient>> open_original() {
   client::CibSource source = client::cib_source_from_environment(kProgram.name);
   const char* file = std::getenv("CIB_file");
   source.file = file == nullptr ? "" : file;
-  Result<std::unique_ptr<client::CibClient>> cib = client::open_cib(source);
+  Result<std::unique_ptr<client::CibClient>> cib = CibConnector().open(source);
   if (cib) return cib;
   const Error& error = cib.error();
   return {error.code,

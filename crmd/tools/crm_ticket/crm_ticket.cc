@@ -4,6 +4,7 @@
 #include <ctime>
 #include <memory>
 
+#include "crmd/tools/cib_connector.h"
 #include "crmd/tools/crm_ticket/change.h"
 #include "crmd/tools/crm_ticket/options.h"
 #include "crmd/tools/crm_ticket/tickets.h"
@@ -99,7 +100,7 @@ class Performer {
 
 ExitCode Performer::run() {
   const client::CibSource source = client::cib_source_from_environment(kProgram.name);
-  Result<std::unique_ptr<client::CibClient>> opened = client::open_cib(source);
+  Result<std::unique_ptr<client::CibClient>> opened = CibConnector().open(source);
   if (!opened) {
     return cli::fail(output_, kProgram, cib_connection_error(source, opened.error()));
   }

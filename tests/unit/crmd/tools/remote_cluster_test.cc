@@ -6,6 +6,8 @@
 #include <thread>
 #include <utility>
 
+#include "crmd/tools/cibadmin/cibadmin.h"
+#include "crmd/tools/cibadmin/options.h"
 #include "crmd/tools/crm_attribute/crm_attribute.h"
 #include "crmd/tools/crm_resource/crm_resource.h"
 #include "crmd/tools/crm_resource/options.h"
@@ -45,6 +47,8 @@ class RemoteCluster {
   const std::string& port() const { return port_; }
   /// Makes the change number `change` from now on, and hangs up instead of answering it.
   void hang_up_at(int change) { until_hang_up_ = change; }
+  /// From now on changes of the configuration are answered as provisional.
+  void lose_quorum() { quorate_ = false; }
   /// REQUIRES: no tool runs.
   std::string cib() const { return cib_.xml().compact(); }
 
@@ -90,12 +94,16 @@ class RemoteCluster {
     reply.root().set_attribute("cib_callid", root.attribute_or("cib_callid", ""));
     reply.root().set_attribute(
         "cib_rc", outcome.verdict ? 0 : -base::legacy_number(outcome.verdict.error().code));
+    if (!quorate_ && outcome.configuration_changed) {
+      reply.root().set_attribute("cib_provisional", "true");
+    }
     if (outcome.output) reply.root().append("cib_calldata").append_copy(outcome.output);
     return reply.compact();
   }
 
   cib::Document cib_;
   std::atomic<int> until_hang_up_ = 0;
+  std::atomic<bool> quorate_ = true;
   bool hangs_up_ = false;
   int socket_;
   std::string port_;
@@ -181,6 +189,34 @@ TEST_F(RemoteClusterTest, WhatIsInTheCibCanBeChanged) {
   EXPECT_EQ(run_program(crm_standby::kProgram, crm_standby::run, {"-N", "node1", "-v", "on"}).code,
             0);
   EXPECT_NE(cluster_.cib().find("name=\"standby\""), std::string::npos);
+}
+
+void expect_one_provisional_warning(const ToolResult& result) {
+  EXPECT_EQ(result.code, 0) << result.err;
+  EXPECT_TRUE(result.err.starts_with("warning: This partition has no quorum")) << result.err;
+  EXPECT_NE(result.err.find("the change is provisional"), std::string::npos);
+  EXPECT_EQ(result.err.find('\n'), result.err.size() - 1) << result.err;
+  EXPECT_EQ(result.out.find("provisional"), std::string::npos);
+}
+
+TEST_F(RemoteClusterTest, EveryToolWarnsOnce_WhenItsChangeIsProvisional) {
+  EXPECT_EQ(crm_resource({"-r", "web", "-p", "fake", "-v", "2"}).err, "");
+  EXPECT_EQ(run_program(crm_shadow::kProgram, crm_shadow::run, {"-b", "-c", "plan"}).code, 0);
+  cluster_.lose_quorum();
+  EXPECT_EQ(crm_resource({"-r", "web", "-g", "fake"}).err, "");
+  expect_one_provisional_warning(
+      run_program(crm_attribute::kProgram, crm_attribute::run, {"-n", "batch-limit", "-v", "7"}));
+  expect_one_provisional_warning(
+      run_program(crm_standby::kProgram, crm_standby::run, {"-N", "node1", "-v", "on"}));
+  expect_one_provisional_warning(
+      run_program(cibadmin::kProgram, cibadmin::run, {"-D", "-X", "<rsc_location id='near'/>"}));
+  expect_one_provisional_warning(
+      crm_resource({"-r", "web", "-p", "fake", "-v", "3", "--output-as=xml"}));
+  expect_one_provisional_warning(crm_resource({"--ban", "-Q", "-r", "web", "-N", "node2"}));
+  // This makes two changes: it removes the ban and adds a preference.
+  expect_one_provisional_warning(crm_resource({"--move", "-Q", "-r", "web", "-N", "node2"}));
+  expect_one_provisional_warning(
+      run_program(crm_shadow::kProgram, crm_shadow::run, {"-b", "-C", "plan", "--force"}));
 }
 
 }  // namespace
