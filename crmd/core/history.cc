@@ -54,6 +54,16 @@ void record_pending(ControllerState& state, const Operation& operation, const No
   modify_status(state, status, Cause::kExpected);
 }
 
+/// An operation that runs once is recorded with the time at which it began, as in Pacemaker. Plans
+/// compare these times across nodes, and the end of a long migrate_to often falls into the same
+/// second as the operation that follows it.
+OperationResult with_recorded_time(const ControllerState& state, OperationResult result) {
+  if (state.agreement.level >= 2 && !is_recurring(result.operation) && result.last_run != 0) {
+    result.last_rc_change = result.last_run;
+  }
+  return result;
+}
+
 }  // namespace
 
 void record_result(ControllerState& state, const OperationResult& result, Cause cause,
@@ -66,7 +76,8 @@ void record_result(ControllerState& state, const OperationResult& result, Cause 
                                    (result.rc == 0 || result.rc == kPromotedRc) && key &&
                                    key->target_rc != result.rc;
   const xml::Element resource = append_lrm_resource(resources, result.operation);
-  append_result(resource, result, is_failure(result) || unexpectedly_active);
+  append_result(resource, with_recorded_time(state, result),
+                is_failure(result) || unexpectedly_active);
   record_lock(state, result, shutdown_lock, resource);
   modify_status(state, status, cause);
 }

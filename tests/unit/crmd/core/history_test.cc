@@ -50,5 +50,41 @@ TEST_F(Failures, ThatAPlanClears_AreNotShownAnyLonger) {
       << "the resource is still to be recovered";
 }
 
+class RecordedTime : public PlannedGroup {
+ protected:
+  RecordedTime() { form(); }
+
+  /// Fails the only operation of the graph. It runs from second 1000 to second 1030.
+  void fail_slowly() {
+    carry_out_graph();
+    event::OperationFinished finished;
+    finished.receipt = 1;
+    finished.result.operation = group_.effects<effect::Execute>(2).at(0).operation;
+    finished.result.rc = 1;
+    finished.result.last_run = 1000;
+    finished.result.last_rc_change = 1030;
+    group_.handle(2, finished);
+  }
+
+  std::string recorded(std::string_view id) {
+    return std::string(
+        xml::find(group_.node_state(3, 2), "lrm_rsc_op", id).attribute_or("last-rc-change", ""));
+  }
+};
+
+TEST_F(RecordedTime, OfASingleOperation_IsItsStart_WhileItsFailureCountsFromItsEnd) {
+  add("start", "node2");
+  fail_slowly();
+  EXPECT_EQ(recorded("r0_last_0"), "1000");
+  EXPECT_NE(group_.cib(3).find(R"(name="last-failure-r0#start_0" value="1030")"),
+            std::string::npos);
+}
+
+TEST_F(RecordedTime, OfARecurringOperation_IsTheChangeOfItsResult) {
+  add("monitor", "node2", {{"CRM_meta_interval", "1000"}});
+  fail_slowly();
+  EXPECT_EQ(recorded("r0_monitor_1000"), "1030");
+}
+
 }  // namespace
 }  // namespace systole::crmd
