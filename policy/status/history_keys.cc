@@ -72,10 +72,22 @@ Text base_name(Text id) {
   return number.find_first_not_of("0123456789") == Text::npos ? id.substr(0, colon) : id;
 }
 
+std::optional<bool> began_earlier(const HistoryOperation& a, const HistoryOperation& b) {
+  const auto left = parse_transition_key(a.transition_key);
+  const auto right = parse_transition_key(b.transition_key);
+  // A recurring operation keeps the key of the transition that started it.
+  const bool numbered = left && right && left->engine == right->engine && left->transition >= 0 &&
+                        right->transition >= 0 && a.interval_ms == 0 && b.interval_ms == 0;
+  if (numbered && left->transition != right->transition) {
+    return left->transition < right->transition;
+  }
+  if (!a.last_change || !b.last_change || *a.last_change == *b.last_change) return std::nullopt;
+  return *a.last_change < *b.last_change;
+}
+
 bool is_older(const HistoryOperation& a, const HistoryOperation& b, bool same_node) {
   if (same_node || is_pending(a) || is_pending(b)) return compare_age(a, b) < 0;
-  const bool timed = a.last_change && b.last_change && *a.last_change != *b.last_change;
-  return timed ? *a.last_change < *b.last_change : compare_age(a, b) < 0;
+  return began_earlier(a, b).value_or(compare_age(a, b) < 0);
 }
 
 std::vector<const HistoryOperation*> oldest_first(const model::HistoryResource& entry) {

@@ -22,8 +22,14 @@ int expected_rc(const model::HistoryOperation& op);
 /// `id` without the number of an instance at its end.
 model::Text base_name(model::Text id);
 
+/// Whether `a` began before `b`, for operations of different nodes; nothing if that is unknown. The
+/// transition numbers of one coordinator decide where they can: times have a resolution of one
+/// second and come from different clocks.
+std::optional<bool> began_earlier(const model::HistoryOperation& a,
+                                  const model::HistoryOperation& b);
+
 /// Whether `a` is older than `b`. Call ids count on their own node only; operations of two nodes
-/// are compared by time.
+/// are compared by began_earlier().
 bool is_older(const model::HistoryOperation& a, const model::HistoryOperation& b, bool same_node);
 
 /// The operations that tell a resource's state, oldest first.

@@ -59,10 +59,16 @@ bool has_completed_operation(const model::HistoryResource* record) {
   });
 }
 
-const HistoryOperation* find_migrate_from(const model::HistoryResource* record, Text source) {
+/// The migrate_from that belongs to `to`. That of an earlier migration between the same nodes stays
+/// on record. Taking it for this one's would hide that the resource may be active on the target,
+/// and the resource would be started a second time.
+const HistoryOperation* find_migrate_from(const model::HistoryResource* record,
+                                          const HistoryOperation& to) {
   if (record == nullptr) return nullptr;
   for (const HistoryOperation& op : record->operations) {
-    if (op.operation == "migrate_from" && op.migrate_source == source) return &op;
+    if (op.operation != "migrate_from" || op.migrate_source != to.migrate_source) continue;
+    const bool earlier = began_earlier(op, to).value_or(false) && has_newer_move(record, op, true);
+    if (!earlier) return &op;
   }
   return nullptr;
 }
@@ -113,7 +119,7 @@ void apply_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
   const auto target = node_named(entry.status, op.migrate_target);
   if (!source || !target || *source != entry.node) return;
   const Ends ends{*target, &entry.record, record_on(entry, *target)};
-  const HistoryOperation* from = find_migrate_from(ends.target_record, op.migrate_source);
+  const HistoryOperation* from = find_migrate_from(ends.target_record, op);
   const bool source_moved_on = has_newer_move(ends.source_record, op, true);
   if (source_moved_on && from != nullptr) return;
   const HistoryOperation& reference = from != nullptr ? *from : op;
@@ -146,7 +152,7 @@ void apply_failed_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
   rsc.role = Role::kStarted;
   if (!source || !target || *source != entry.node) return;
   const model::HistoryResource* record = record_on(entry, *target);
-  const HistoryOperation* from = find_migrate_from(record, op.migrate_source);
+  const HistoryOperation* from = find_migrate_from(record, op);
   const HistoryOperation& reference = from != nullptr ? *from : op;
   if (has_completed_operation(record) && !has_newer_state(record, reference, from != nullptr)) {
     if (entry.status.node(*target).online) add_active_node(entry.status, entry.id, *target);

@@ -41,6 +41,21 @@ TEST(Age, CountsCallsOnOneNode_AndTimeAcrossNodes) {
   EXPECT_TRUE(is_older(late, early, true));
 }
 
+TEST(Age, AcrossNodes_FollowsTheTransitionsOfOneCoordinator_WhateverTheClocksSay) {
+  model::HistoryOperation early = operation("migrate_to", 9);
+  model::HistoryOperation late = operation("stop", 3);
+  early.transition_key = "7:3:0:abc";
+  late.transition_key = "3:4:0:abc";
+  early.last_change = 100;
+  for (const int time : {99, 100, 101}) {
+    late.last_change = time;
+    EXPECT_TRUE(is_older(early, late, false)) << time;
+    EXPECT_FALSE(is_older(late, early, false)) << time;
+  }
+  late.transition_key = "3:1:0:other";
+  EXPECT_TRUE(is_older(early, late, false));
+}
+
 TEST(Age, OfPendingOperations_FollowsTheTransition) {
   model::HistoryOperation done = operation("start", 5);
   model::HistoryOperation pending = operation("monitor", -1);
