@@ -29,7 +29,9 @@ systole_core_library(policy_core
     ordering/inputs.cc
     ordering/loops.cc
     ordering/notifications.cc
+    ordering/obligations.cc
     ordering/orderer.cc
+    ordering/owed_work.cc
     ordering/pending_inputs.cc
     ordering/probe_order.cc
     ordering/propagation.cc

@@ -31,6 +31,22 @@ model::NodeState read_node_state(Reader& reader, xml::Element element, Histories
   return out;
 }
 
+/// An entry without an id is skipped: it could never be erased, so it would be repeated forever.
+void read_owed_work(xml::Element list, std::vector<model::OwedAction>& out) {
+  for (const xml::Element entry : list.children(model::kOwedActionElement)) {
+    if (entry.id().empty()) continue;
+    const auto text = [&](std::string_view name) {
+      return std::string(entry.attribute_or(name, ""));
+    };
+    out.push_back({.id = text("id"),
+                   .operation = text("operation"),
+                   .resource = text("resource"),
+                   .node = text("on_node"),
+                   .cause_resource = text("cause-resource"),
+                   .cause_operation = text("cause-operation")});
+  }
+}
+
 }  // namespace
 
 void read_status(Reader& reader, xml::Element status, Histories* histories,
@@ -45,6 +61,10 @@ void read_status(Reader& reader, xml::Element status, Histories* histories,
                                     model::is_true(ticket.attribute_or("standby", "false"))});
       }
     }
+  }
+  // The coordinator writes to the first such element only.
+  if (const xml::Element owed = status ? status.first_child(model::kOwedWorkElement) : status) {
+    read_owed_work(owed, snapshot.owed_work);
   }
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "lib/model/owed_work.h"
 #include "lib/model/text.h"
 
 namespace systole::model {
@@ -114,6 +115,7 @@ struct TransitionGraph {
   std::vector<Synapse> synapses;
   /// Inputs that no synapse provides; a graph with any can never be completed.
   std::vector<GraphActionHead> missing;
+  Obligations obligations;
   /// Where the text of actions lives.
   std::vector<std::shared_ptr<const TextPool>> texts;
 };

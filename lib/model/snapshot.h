@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "lib/model/configuration.h"
+#include "lib/model/owed_work.h"
 #include "lib/model/text.h"
 
 namespace systole::model {
@@ -102,6 +103,7 @@ struct Snapshot {
   std::vector<Constraint> constraints;
   std::vector<TicketState> tickets;
   std::vector<NodeState> states;
+  std::vector<OwedAction> owed_work;  ///< left by interrupted transitions
 
   const ResourceConfig& resource(ConfigId id) const { return resources[id.value()]; }
 };

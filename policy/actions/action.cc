@@ -34,8 +34,15 @@ constexpr std::array<std::string_view, 25> kTasks = {"",
                                                      "maintenance_nodes",
                                                      ""};
 
-constexpr std::array<std::string_view, 7> kPhases = {
-    "", "pre", "confirmed-pre", "post", "confirmed-post", "post", "confirmed-post"};
+constexpr std::array<std::string_view, 9> kPhases = {"",
+                                                     "pre",
+                                                     "confirmed-pre",
+                                                     "post",
+                                                     "confirmed-post",
+                                                     "post",
+                                                     "confirmed-post",
+                                                     "owed-post",
+                                                     "confirmed-owed-post"};
 
 }  // namespace
 

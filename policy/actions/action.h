@@ -53,6 +53,8 @@ enum class NotifyPhase : std::uint8_t {
   kConfirmedPost,
   kPostFence,
   kConfirmedPostFence,
+  kOwedPost,  ///< a post-notification that an interrupted transition did not complete
+  kConfirmedOwedPost,
 };
 std::string_view to_string(NotifyPhase phase);
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "lib/base/stable_vector.h"
+#include "lib/model/owed_work.h"
 #include "policy/actions/action.h"
 #include "policy/actions/relation.h"
 #include "policy/placement/placement.h"
@@ -75,6 +76,7 @@ class ActionPlan {
   Remarks remarks;                         ///< if the status has kept its own
   std::vector<ActionId> looped;            ///< left out: they wait for themselves
   std::vector<ImpliedStop> implied_stops;  ///< of instances that are told about each other
+  model::Obligations obligations;          ///< set when the actions are ordered
 
   /// Refined copies: deciding on actions changes some roles and makes some nodes unclean.
   std::vector<PlacedResource> resources;

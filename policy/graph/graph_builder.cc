@@ -30,6 +30,7 @@ class GraphBuilder {
     add_maintenance();
     for (std::size_t i = plan_.size(); i-- > 0;) emit(ActionId(static_cast<std::uint32_t>(i)));
     find_missing();
+    graph_.obligations = plan_.obligations;
     // Last: the parameters of actions may have rules.
     graph_.recheck_by = status_.next_change.when();
     return std::move(graph_);

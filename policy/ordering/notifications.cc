@@ -6,6 +6,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/ordering/orderer.h"
+#include "policy/ordering/owed_work.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -31,6 +32,26 @@ class Notice {
       add_state(id, placed.role, status_.node(rsc.active_on.front()).name);
     }
     for (const ActionId action : plan_.actions_of(id)) add_action(id, plan_.action(action));
+  }
+
+  /// Turns the collected lists into those of a transition that consists of the `owed` operations
+  /// alone. Agents expect the lists of states to describe the time before the operations.
+  void rewind(std::string_view operations, const std::vector<OwedNotification>& owed) {
+    for (const char* name : {"start", "stop", "promote", "demote"}) lists_.erase(name);
+    for (const OwedNotification& done : owed) {
+      const model::Text id = status_.resource(done.instance).id;
+      for (const char* name : {"inactive", "active", "unpromoted", "promoted"}) {
+        std::erase_if(lists_[name], [&](const Entry& entry) { return entry.first == id; });
+      }
+    }
+    for (const OwedNotification& done : owed) {
+      const model::Text node = status_.node(done.node).name;
+      Role before = in_promotable(status_, done.instance) ? Role::kUnpromoted : Role::kStarted;
+      if (done.task == Task::kStart) before = Role::kStopped;
+      if (done.task == Task::kDemote) before = Role::kPromoted;
+      add_state(done.instance, before, node);
+      add(operations, done.instance, node);
+    }
   }
 
   const std::vector<Entry>& list(std::string_view name) const {
@@ -307,13 +328,125 @@ class Notifier {
   std::optional<ActionId> confirmed_post_;
 };
 
+/// Makes the post-notifications that interrupted transitions owe to one clone. They come before all
+/// else that the plan does to the clone, so that agents learn of operations in their real order.
+class OwedNotifier {
+ public:
+  OwedNotifier(ActionPlan& plan, RscId clone)
+      : plan_(plan), status_(plan.status()), clone_(clone) {}
+
+  void run(const std::vector<OwedNotification>& all) {
+    for (const Task task : {Task::kDemote, Task::kStop, Task::kStart, Task::kPromote}) {
+      std::vector<OwedNotification> owed = all;
+      std::erase_if(owed, [&](const OwedNotification& notification) {
+        return notification.clone != clone_ || notification.task != task;
+      });
+      if (!owed.empty()) notify(task, owed);
+    }
+    if (!last_) return;
+    for (const ActionId id : plan_.actions_of(clone_)) {
+      if (plan_.action(id).key.phase == NotifyPhase::kPre) plan_.order(*last_, id, effect::kOrder);
+    }
+    for_each_primitive(status_, clone_, [&](RscId instance) {
+      for (const ActionId id : plan_.actions_of(instance)) {
+        const OpKey& key = plan_.action(id).key;
+        if (key.interval_ms > 0 || key.phase == NotifyPhase::kPostFence) {
+          plan_.order(*last_, id, effect::kOrder);
+        }
+      }
+    });
+  }
+
+ private:
+  void notify(Task task, const std::vector<OwedNotification>& owed) {
+    std::vector<std::pair<RscId, NodeId>> recipients;
+    for_each_primitive(status_, clone_, [&](RscId id) {
+      for (const NodeId node : status_.resource(id).active_on) {
+        if (can_be_notified(id, node)) recipients.emplace_back(id, node);
+      }
+    });
+    if (recipients.empty()) return;
+    Notice notice(plan_);
+    notice.collect(clone_);
+    notice.rewind(to_string(task), owed);
+    const MetaList lists = notice.meta(clone_);
+    const ActionId begin = plan_.add(make(task, NotifyPhase::kOwedPost));
+    const ActionId end = plan_.add(make(task, NotifyPhase::kConfirmedOwedPost));
+    if (last_) plan_.order(*last_, begin, effect::kOrder);
+    for (const auto& [id, node] : recipients) {
+      Action action = make(task, NotifyPhase::kOwedPost);
+      action.key.task = task;
+      action.resource = id;
+      action.node = node;
+      action.pseudo = false;
+      add_missing(action.meta, lists);
+      const ActionId notification = plan_.add(std::move(action));
+      plan_.order(begin, notification, effect::kOrder);
+      plan_.order(notification, end, effect::kOrder);
+    }
+    hold_back_dependents(task, end);
+    last_ = end;
+  }
+
+  Action make(Task task, NotifyPhase phase) const {
+    const bool confirmed = phase == NotifyPhase::kConfirmedOwedPost;
+    Action action;
+    action.task = confirmed ? Task::kNotified : Task::kNotify;
+    action.key = OpKey{.task = completion_of(task), .phase = phase};
+    action.resource = clone_;
+    action.pseudo = true;
+    action.optional = false;
+    action.priority = base::Score::kInfinity;
+    action.meta = {{"notify_key_type", confirmed ? "confirmed-post" : "post"},
+                   {"notify_key_operation", std::string(to_string(completion_of(task)))},
+                   {"notify_type", "post"},
+                   {"notify_operation", std::string(to_string(task))}};
+    return action;
+  }
+
+  /// Resources that are ordered after the operation wait for its notification, as they would have
+  /// in the interrupted transition.
+  void hold_back_dependents(Task task, ActionId notified) {
+    const OpKey key{.task = completion_of(task), .phase = NotifyPhase::kConfirmedPost};
+    const auto regular = plan_.find_key(clone_, key, std::nullopt);
+    if (!regular) return;
+    for (const std::uint32_t place : plan_.action(*regular).after) {
+      const Relation relation = plan_.relations[place];
+      if (relation.effects != effect::kNone) plan_.order(notified, relation.then, effect::kOrder);
+    }
+  }
+
+  /// Instances that are about to be recovered, or whose connection is, are left out: recovery must
+  /// not wait for a notification that may never be answered.
+  bool can_be_notified(RscId id, NodeId node) const {
+    const Resource& resource = status_.resource(id);
+    const Node& at = status_.node(node);
+    if (!plan_.resource(id).managed || (resource.failed && resource.must_stop)) return false;
+    if (!plan_.node(node).online || plan_.node(node).unclean || at.pending || at.needs_reset) {
+      return false;
+    }
+    if (!at.connection) return true;
+    const Resource& connection = status_.resource(*at.connection);
+    const auto start = plan_.find(*at.connection, {.task = Task::kStart});
+    return !connection.failed && !connection.active_on.empty() &&
+           (!start || plan_.action(*start).optional);
+  }
+
+  ActionPlan& plan_;
+  const Status& status_;
+  RscId clone_;
+  std::optional<ActionId> last_;  ///< the end of the latest notification that was made
+};
+
 }  // namespace
 
-void Orderer::notify() {
+void Orderer::notify(const std::vector<OwedNotification>& owed) {
   for (std::size_t i = 0; i < status_.resources.size(); ++i) {
     const Resource& rsc = status_.resources[i];
     if (rsc.is_clone() && rsc.clone.notify) {
-      Notifier(plan_, RscId(static_cast<std::uint32_t>(i))).run();
+      const RscId clone(static_cast<std::uint32_t>(i));
+      Notifier(plan_, clone).run();
+      OwedNotifier(plan_, clone).run(owed);
     }
   }
 }

@@ -1,6 +1,8 @@
 #include "policy/ordering/orderer.h"
 
 #include "policy/ordering/loops.h"
+#include "policy/ordering/obligations.h"
+#include "policy/ordering/owed_work.h"
 #include "policy/ordering/propagation.h"
 #include "policy/status/queries.h"
 
@@ -47,14 +49,18 @@ void Orderer::run() {
   for (const StoredRelation& stored : plan_.stored) bind(stored);
   Propagation(plan_).block_colocated();
   order_probes();
+  OwedWork owed(plan_, stored_);
+  owed.require_actions();
   Propagation propagation(plan_);
   propagation.settle();
   propagation.block_followers();
   complete_demotions();
   void_invalid_guest_orders();
   void_capacity_loops();
-  notify();
+  notify(owed.notifications());
   resolve_loops(plan_);
+  plan_.obligations = find_obligations(plan_, stored_);
+  owed.describe(plan_.obligations);
 }
 
 void Orderer::store(RscId first, Task first_task, RscId then, Task then_task,

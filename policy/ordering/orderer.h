@@ -8,6 +8,8 @@
 
 namespace systole::policy {
 
+struct OwedNotification;
+
 /// Puts actions in order and settles what that does to them. Rules live in one file each; the class
 /// holds what they share.
 class Orderer {
@@ -69,7 +71,7 @@ class Orderer {
   void order_probes_of_stored(const StoredRelation& stored);
 
   // notifications.cc
-  void notify();
+  void notify(const std::vector<OwedNotification>& owed);
 
   ActionPlan& plan_;
   const Status& status_;

@@ -1,0 +1,192 @@
+#include "policy/ordering/obligations.h"
+
+#include <map>
+#include <utility>
+
+#include "lib/base/strings.h"
+#include "policy/ordering/collectives.h"
+#include "policy/ordering/inputs.h"
+#include "policy/ordering/orderer.h"
+#include "policy/status/queries.h"
+
+namespace systole::policy {
+
+namespace {
+
+class ObligationFinder {
+ public:
+  explicit ObligationFinder(const ActionPlan& plan) : plan_(plan), status_(plan.status()) {}
+
+  void add_order(const ForcingOrder& order) {
+    const bool promotes = order.then.task == Task::kPromote;
+    const bool per_host = is_per_host(order);
+    std::map<std::optional<NodeId>, std::vector<ActionId>> forced;
+    for_each_primitive(status_, order.then.resource, [&](RscId id) {
+      if (promotes && plan_.resource(id).role != Role::kPromoted) return;
+      for (const NodeId node : status_.resource(id).active_on) {
+        const auto action = executed(id, {.task = promotes ? Task::kPromote : Task::kStop}, node);
+        if (!action || plan_.action(*action).pseudo) continue;
+        forced[per_host ? std::optional(host_of(node)) : std::nullopt].push_back(*action);
+      }
+    });
+    for (const auto& [host, actions] : forced) {
+      model::Obligations::Trigger trigger{.actions = causes(order.first, host), .entries = {}};
+      if (trigger.actions.empty()) continue;
+      for (const ActionId action : actions) {
+        trigger.entries.push_back(
+            add_entry(plan_.action(action), promotes ? Task::kPromote : Task::kStart,
+                      {status_.resource(order.first.resource).base_id, order.first.task}, action));
+      }
+      out_.triggers.push_back(std::move(trigger));
+    }
+  }
+
+  void add_notifications(RscId clone) {
+    for (const Task task : {Task::kDemote, Task::kStop, Task::kStart, Task::kPromote}) {
+      const auto notified = executed(
+          clone, {.task = completion_of(task), .phase = NotifyPhase::kConfirmedPost}, std::nullopt);
+      if (!notified) continue;
+      for_each_primitive(status_, clone, [&](RscId id) {
+        for (const ActionId action : executed_anywhere(id, task)) {
+          const Action& operation = plan_.action(action);
+          const std::size_t entry = add_entry(
+              operation, Task::kNotify, {status_.resource(id).executor_name(), task}, *notified);
+          out_.triggers.push_back({{graph_id(performed_by(operation))}, {entry}});
+        }
+      });
+    }
+  }
+
+  /// When an order restarts a promoted instance, the graph ends with its start, as Pacemaker's
+  /// does. Only the next plan promotes it again.
+  void add_missing_promotion(RscId id) {
+    const PlacedResource& placed = plan_.resource(id);
+    if (placed.role != Role::kPromoted || placed.next_role != Role::kPromoted) return;
+    if (!executed_anywhere(id, Task::kPromote).empty()) return;
+    for (const ActionId demotion : executed_anywhere(id, Task::kDemote)) {
+      out_.replan_after.push_back(graph_id(demotion));
+    }
+  }
+
+  model::Obligations take() && { return std::move(out_); }
+
+ private:
+  struct Cause {
+    model::Text resource;
+    Task task = Task::kNone;
+  };
+
+  static std::uint32_t graph_id(ActionId id) { return id.value() + 1; }
+
+  std::optional<ActionId> executed(RscId id, const OpKey& key, std::optional<NodeId> node) const {
+    const auto action = plan_.find_key(id, key, node);
+    return action && is_executed(plan_, plan_.action(*action)) ? action : std::nullopt;
+  }
+
+  std::vector<ActionId> executed_anywhere(RscId id, Task task) const {
+    std::vector<ActionId> actions;
+    plan_.find_all(id, OpKey{.task = task}, actions);
+    std::erase_if(actions, [&](ActionId action) {
+      const Action& at = plan_.action(action);
+      return at.optional || !at.node || !is_executed(plan_, at);
+    });
+    return actions;
+  }
+
+  /// A stop or demotion on a lost node takes effect with the node's fencing, long before its own
+  /// place in the graph is reached.
+  ActionId performed_by(const Action& action) const {
+    const auto fencing = plan_.fencing[action.node->value()];
+    const bool implied = action.pseudo && fencing && is_executed(plan_, plan_.action(*fencing));
+    return implied ? *fencing : action.id;
+  }
+
+  NodeId host_of(NodeId node) const {
+    const auto container = container_of_node(status_, node);
+    return container ? plan_.resource(*container).node.value_or(node) : node;
+  }
+
+  /// Whether only the instance on the same host forces the dependent resource, as in Propagation.
+  bool is_per_host(const ForcingOrder& order) const {
+    const auto has_instances = [&](RscId id) {
+      return status_.resource(id).is_clone() || status_.resource(id).is_bundle();
+    };
+    if (!has_instances(order.first.resource)) return false;
+    if (!has_instances(order.then.resource)) return true;
+    Action first;
+    first.resource = order.first.resource;
+    Action then;
+    then.resource = order.then.resource;
+    then.key.task = order.then.task;
+    return is_interleaved(status_, first, then);
+  }
+
+  /// The actions that make up the first side of an order. A live migration of that resource itself
+  /// forces nothing.
+  std::vector<std::uint32_t> causes(const ResourceTask& first, std::optional<NodeId> host) const {
+    std::vector<std::uint32_t> ids;
+    for_each_primitive(status_, first.resource, [&](RscId id) {
+      for (const ActionId action : executed_anywhere(id, first.task)) {
+        const Action& cause = plan_.action(action);
+        if (cause.migratable && id == first.resource) continue;
+        if (host && host_of(*cause.node) != *host) continue;
+        const auto migration = executed(id, {.task = Task::kMigrateTo}, std::nullopt);
+        ids.push_back(graph_id(migration ? *migration : performed_by(cause)));
+      }
+    });
+    return ids;
+  }
+
+  /// `subject` gives the resource and the node of the entry.
+  std::size_t add_entry(const Action& subject, Task owed, const Cause& cause, ActionId done_by) {
+    const Node& node = status_.node(*subject.node);
+    model::OwedAction entry;
+    entry.operation = to_string(owed);
+    entry.resource = status_.resource(*subject.resource).executor_name();
+    entry.node = node.name;
+    entry.cause_resource = cause.resource;
+    entry.cause_operation = to_string(cause.task);
+    entry.id = base::cat(entry.resource, "_", entry.operation, "@", node.id, "@",
+                         entry.cause_resource, "_", entry.cause_operation);
+    out_.entries.push_back({.action = std::move(entry), .done_by = graph_id(done_by)});
+    return out_.entries.size() - 1;
+  }
+
+  const ActionPlan& plan_;
+  const Status& status_;
+  model::Obligations out_;
+};
+
+}  // namespace
+
+std::optional<ForcingOrder> as_forcing_order(const Status& status, const StoredRelation& relation) {
+  if ((relation.effects & effect::kFirstImpliesThen) == 0) return std::nullopt;
+  const auto* const first = std::get_if<ResourceTask>(&relation.first);
+  const auto* const then = std::get_if<ResourceTask>(&relation.then);
+  if (first == nullptr || then == nullptr || first->resource == then->resource) return std::nullopt;
+  if (then->task != Task::kStart && then->task != Task::kStop && then->task != Task::kPromote) {
+    return std::nullopt;
+  }
+  if (is_ancestor(status, first->resource, then->resource) ||
+      is_ancestor(status, then->resource, first->resource)) {
+    return std::nullopt;
+  }
+  return ForcingOrder{{first->resource, base_of(first->task)}, *then};
+}
+
+model::Obligations find_obligations(const ActionPlan& plan,
+                                    const std::deque<StoredRelation>& orders) {
+  const Status& status = plan.status();
+  ObligationFinder finder(plan);
+  for (const StoredRelation& relation : orders) {
+    if (const auto order = as_forcing_order(status, relation)) finder.add_order(*order);
+  }
+  for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
+    const Resource& resource = status.resources[i];
+    if (resource.is_clone() && resource.clone.notify) finder.add_notifications(RscId(i));
+    if (resource.is_primitive()) finder.add_missing_promotion(RscId(i));
+  }
+  return std::move(finder).take();
+}
+
+}  // namespace systole::policy
