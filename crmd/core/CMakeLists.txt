@@ -33,6 +33,7 @@ systole_core_library(crmd_core
     node_removal.cc
     node_state.cc
     operation.cc
+    owed_work.cc
     pending_nodes.cc
     permission.cc
     redundancy.cc

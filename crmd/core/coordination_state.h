@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "crmd/core/owed_work.h"
 #include "crmd/core/transition.h"
 #include "crmd/core/types.h"
 
@@ -61,6 +62,10 @@ struct Coordination {
   bool only_fencings = false;
   std::uint32_t transitions = 0;  ///< transitions of this process so far
   std::optional<Transition> transition;
+  OwedWorkTracker owed_work;  ///< of the latest transition
+  /// Changes of the owed work that were multicast and not yet delivered. No plan is made meanwhile:
+  /// it would repeat work that is done.
+  std::uint32_t undelivered_owed_work = 0;
   /// Transition keys of orders sent and not yet delivered, or of cancellations not yet answered.
   std::set<std::string> sent;
   std::uint64_t next_fence = 1;
