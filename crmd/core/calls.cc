@@ -14,6 +14,7 @@
 #include "crmd/core/node_names.h"
 #include "crmd/core/node_removal.h"
 #include "crmd/core/node_state.h"
+#include "crmd/core/owed_work.h"
 #include "crmd/core/permission.h"
 #include "crmd/core/remote_nodes.h"
 #include "lib/base/strings.h"
@@ -260,10 +261,10 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   }
   std::optional<Present> present;
   if (replaces_all(parsed->request)) present.emplace(state);
-  const bool by_controller = message.token == 0 && message.request.client == "crmd";
-  const cib::Outcome outcome = by_controller
-                                   ? apply_change(state, parsed->request, Cause::kOutside)
-                                   : apply_user_change(state, parsed->request, sender, message.now);
+  const bool by_controller = message.token == 0 && message.request.client.starts_with("crmd");
+  const cib::Outcome outcome =
+      by_controller ? apply_change(state, parsed->request, note_cib_change(state, sender, message))
+                    : apply_user_change(state, parsed->request, sender, message.now);
   CibAnswer answer = answer_of(outcome);
   if (present && outcome.verdict && outcome.changed) present->restore(state);
   if (outcome.changed) complete(state, outcome, parsed->request, message.now);
