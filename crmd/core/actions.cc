@@ -6,6 +6,7 @@
 #include "crmd/core/fences.h"
 #include "crmd/core/history_entry.h"
 #include "crmd/core/node_state.h"
+#include "crmd/core/owed_work.h"
 #include "crmd/core/remote_nodes.h"
 #include "crmd/core/transition_key.h"
 #include "lib/base/strings.h"
@@ -229,12 +230,15 @@ void start_ready_actions(ControllerState& state) {
       postponed.push_back(action->id);
       continue;
     }
+    state.coordination.owed_work.action_starts(action->id);
+    write_owed_work(state);
     switch (start_action(state, *action)) {
       case Started::kOutstanding:
         limits.add(*action);
         break;
       case Started::kDone:
         transition.confirm(action->id);
+        state.coordination.owed_work.action_succeeded(action->id);
         break;
       case Started::kImpossible:
         state.log(base::LogLevel::kError,
@@ -243,6 +247,7 @@ void start_ready_actions(ControllerState& state) {
         break;
     }
   }
+  write_owed_work(state);
   for (const std::uint32_t id : postponed) transition.put_back(id);
   for (const std::uint32_t id : left_out) transition.leave_out(id);
 }

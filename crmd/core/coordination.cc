@@ -10,6 +10,7 @@
 #include "crmd/core/change.h"
 #include "crmd/core/fences.h"
 #include "crmd/core/membership.h"
+#include "crmd/core/owed_work.h"
 #include "crmd/core/remote_nodes.h"
 #include "crmd/core/silence.h"
 #include "crmd/core/transition_key.h"
@@ -58,6 +59,7 @@ void stop_coordinating(ControllerState& state) {
   coordination.planning.reset();
   coordination.sent.clear();
   coordination.telling.clear();
+  coordination.undelivered_owed_work = 0;
 }
 
 /// Nodes went away that may have to be fenced: that must not wait for slow operations elsewhere.
@@ -75,6 +77,7 @@ bool may_plan(const ControllerState& state) {
   if (coordination.planning || coordination.transition || !coordination.sent.empty()) return false;
   // A plan would have the same node fenced again.
   if (!coordination.telling.empty()) return false;
+  if (coordination.undelivered_owed_work != 0) return false;
   if (!is_membership_recorded(state)) return false;
   if (!state.replica.in_flight.empty() && !(coordination.dirty && has_nodes_to_fence(state))) {
     return false;
@@ -290,6 +293,7 @@ void pause_coordination(ControllerState& state) {
   coordination.planning.reset();
   coordination.sent.clear();
   coordination.telling.clear();
+  coordination.undelivered_owed_work = 0;
   coordination.only_fencings = false;
   coordination.dirty = true;
 }
@@ -328,6 +332,11 @@ void operation_ended(ControllerState& state, const std::string& transition_key, 
   const std::uint32_t action = parse_transition_key(transition_key)->action;
   if (as_expected) {
     state.coordination.transition->confirm(action);
+    state.coordination.owed_work.action_succeeded(action);
+    write_owed_work(state);
+    if (state.coordination.owed_work.requires_another_plan(action)) {
+      need_plan(state, Urgency::kAfterwards);
+    }
   } else {
     state.coordination.transition->leave_out(action);
     need_plan(state, Urgency::kHard);
@@ -368,6 +377,7 @@ void on_plan_ready(ControllerState& state, const event::PlanReady& event) {
   if (!coordination.telling.empty()) coordination.dirty = true;
   if (coordination.dirty) return;
   coordination.transition.emplace(*event.graph, ++coordination.transitions);
+  track_owed_work(state, event.graph->obligations);
   state.log(base::LogLevel::kInfo, base::cat("transition ", coordination.transitions, " with ",
                                              event.graph->synapses.size(), " actions"));
 }

@@ -13,7 +13,8 @@
 /// A plan is made from a state in which nothing is under way, and is dropped when something that it
 /// depends on changes before it is there. While it is carried out such a change ends it: no further
 /// action starts but notifications of what has been done, those under way are waited for, and the
-/// next plan is made. Where a node was lost nothing is waited for.
+/// next plan is made. Where a node was lost nothing is waited for. Restarts and notifications that
+/// the interrupted transition still owes reach the next plan through owed_work.h.
 namespace systole::crmd {
 
 enum class Urgency : std::uint8_t {

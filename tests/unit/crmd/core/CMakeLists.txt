@@ -36,3 +36,11 @@ systole_test(crmd_core_test
     winding_down_test.cc
   DEPS crmd_core
 )
+
+# The controller together with the policy engine.
+systole_test(crmd_transitions_test
+  SOURCES
+    interrupted_migration_test.cc
+    owed_work_test.cc
+  DEPS crmd_core lib_cib_model policy_core
+)

@@ -1,0 +1,39 @@
+// A live migration that is called off after migrate_to. The results here carry no times, like
+// those of operations that all begin within one second.
+#include "tests/unit/crmd/core/running_cluster.h"
+
+namespace systole::crmd {
+namespace {
+
+class InterruptedMigration : public RunningCluster {
+ protected:
+  void place_on(int node) {
+    configure(primitive("guest", meta("allow-migrate")), prefer("guest", node));
+  }
+
+  void call_off_migration() {
+    finished_.clear();
+    hold("migrate_to guest node1");
+    place_on(2);
+    place_on(1);
+    release("migrate_to guest node1");
+    ASSERT_EQ(finished_.size(), 4U);
+    EXPECT_EQ(finished("node2"), Names{"stop guest node2"}) << "the guest may run on the target";
+    EXPECT_EQ(finished_.back(), "start guest node1");
+    expect_settled();
+  }
+};
+
+TEST_F(InterruptedMigration, IsRecoveredOnce) {
+  place_on(1);
+  call_off_migration();
+}
+
+TEST_F(InterruptedMigration, IsNotMistakenForAnEarlierOneThatSucceeded) {
+  for (const int node : {1, 2, 1}) place_on(node);
+  expect_settled();
+  call_off_migration();
+}
+
+}  // namespace
+}  // namespace systole::crmd
