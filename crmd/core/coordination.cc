@@ -109,6 +109,7 @@ void request_plan(ControllerState& state) {
   coordination.dirty = false;
   coordination.soft_dirty = false;
   coordination.plan_again = false;
+  coordination.retry_due = false;
   coordination.last_plan_at = state.now.steady;
   coordination.planning = PlanId(++coordination.plans);
   coordination.only_fencings = !state.replica.in_flight.empty();
@@ -173,6 +174,16 @@ void carry_on(ControllerState& state) {
 bool is_quorum_outdated(const ControllerState& state) {
   if (state.replica.quorate) return state.quorum.known && !state.quorum.quorate;
   return settled_quorum(state) == true;
+}
+
+/// Whether a plan is being made, or is certain to be needed.
+bool is_plan_due(const ControllerState& state) {
+  const Coordination& coordination = state.coordination;
+  // The coordinator answers its own clients at once, ahead of their attribute changes.
+  const AttributeQueue& attributes = state.attribute_queue;
+  return !coordination.active || coordination.planning || coordination.dirty ||
+         coordination.soft_dirty || coordination.retry_due || is_quorum_outdated(state) ||
+         attributes.under_way || !attributes.waiting.empty();
 }
 
 std::uint64_t overdue_timer(std::string_view key) {
@@ -255,6 +266,7 @@ void need_plan(ControllerState& state, Urgency urgency) {
   } else if (urgency == Urgency::kAfterwards && coordination.transition) {
     coordination.plan_again = true;
   } else if (urgency == Urgency::kInAWhile) {
+    coordination.retry_due = true;
     state.out.push_back(effect::ArmTimer{{TimerId::Kind::kUnreachable, 0}, kUnreachableRetry});
   } else {
     coordination.dirty = true;
@@ -371,6 +383,7 @@ void on_plan_ready(ControllerState& state, const event::PlanReady& event) {
   coordination.planning.reset();
   if (!event.graph) {
     state.log(base::LogLevel::kError, base::cat("no plan: ", event.graph.error().message));
+    coordination.retry_due = true;
     return;
   }
   watch_time(state, *event.graph);
@@ -413,10 +426,11 @@ std::string coordination_state(const ControllerState& state) {
   const Coordination& coordination = state.coordination;
   if (has_reporters(state)) return "S_INTEGRATION";
   if (coordination.transition || !coordination.sent.empty()) return "S_TRANSITION_ENGINE";
-  if (coordination.planning || coordination.dirty || coordination.soft_dirty) {
-    return "S_POLICY_ENGINE";
-  }
-  return "S_IDLE";
+  if (is_plan_due(state)) return "S_POLICY_ENGINE";
+  // Operations outlive their transition when a node is lost.
+  const bool in_flight = !state.replica.in_flight.empty() || !coordination.telling.empty() ||
+                         coordination.undelivered_owed_work != 0;
+  return in_flight ? "S_TRANSITION_ENGINE" : "S_IDLE";
 }
 
 }  // namespace systole::crmd

@@ -59,7 +59,8 @@ void on_coordination_timer(ControllerState& state, const TimerId& timer);
 /// The property stonith-enabled.
 bool fencing_enabled(const ControllerState& state);
 
-/// S_IDLE, S_TRANSITION_ENGINE, S_NOT_DC ...
+/// S_IDLE, S_TRANSITION_ENGINE, S_NOT_DC ... `crm_resource --wait` returns on S_IDLE, so that state
+/// means that no work is in flight, owed or still to be planned.
 std::string coordination_state(const ControllerState& state);
 
 }  // namespace systole::crmd

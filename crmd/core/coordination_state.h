@@ -51,6 +51,8 @@ struct Coordination {
   bool dirty = false;            ///< something changed that a plan may depend on
   bool soft_dirty = false;       ///< attributes changed
   bool plan_again = false;       ///< the transition leaves something to do
+  /// Work is left for a later plan: the last one failed, or a remote node could not be reached.
+  bool retry_due = false;
   std::optional<Milliseconds> collecting_since;  ///< news for the next plan (steady)
   std::optional<Milliseconds> plan_timer;        ///< when that fires (steady)
   Milliseconds last_plan_at{};
