@@ -5,11 +5,24 @@
 #include "policy/status/queries.h"
 
 namespace systole::policy {
+namespace {
+
+/// Whether the promoted instance of the clone of `id` may be on `node`, where nobody can look.
+bool may_hide_promoted(const Status& status, RscId id, NodeId node) {
+  if (!status.node(node).pending) return false;
+  bool known = false;
+  for_each_primitive(status, *clone_of(status, id), [&](RscId instance) {
+    known = known || status.resource(instance).role == Role::kPromoted;
+  });
+  return !known;
+}
+
+}  // namespace
 
 void Planner::create_probes() {
   for (const NodeId node : status_.node_order) {
     const Node& at = status_.node(node);
-    if (!status_.options.enable_startup_probes && at.doubted.empty()) continue;
+    if (!status_.options.enable_startup_probes && !at.pending && at.doubted.empty()) continue;
     if (!is_online(node)) {
       if (is_connection_lost(node)) demand_fence(node, "the connection is unrecoverable");
       continue;
@@ -118,7 +131,8 @@ bool Planner::may_probe_guest(RscId id, NodeId node) {
 /// What the configuration says of looking for the resource there.
 bool Planner::wants_discovery(RscId id, NodeId node) {
   const Node& at = status_.node(node);
-  if (!status_.options.enable_startup_probes || !at.discovery) return false;
+  // The probe of a pending node cannot run; it holds back what may be active there.
+  if ((!status_.options.enable_startup_probes && !at.pending) || !at.discovery) return false;
   const RscId top = top_of(status_, id);
   const TableCell& cell = placement_.tables.at(id, node);
   if (plan_.resource(id).exclusive_discovery || plan_.resource(top).exclusive_discovery) {
@@ -161,8 +175,9 @@ void Planner::probe(RscId id, NodeId node) {
   for (const Task task : {Task::kStart, Task::kReload}) {
     plan_.store({action, ResourceTask{followed, task}, effects});
   }
-  if (doubted && in_promotable(status_, id)) {
-    plan_.store({action, ResourceTask{*clone_of(status_, id), Task::kPromote}, effects});
+  if (in_promotable(status_, id) && (doubted || may_hide_promoted(status_, id, node))) {
+    plan_.store({action, ResourceTask{*clone_of(status_, id), Task::kPromote},
+                 effects | effect::kUnrunnableBlocks});
   }
   if (probed_[id.value()]) return;
   probed_[id.value()] = true;
