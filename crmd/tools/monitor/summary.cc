@@ -68,6 +68,8 @@ std::string_view policy_name(policy::NoQuorumPolicy value) {
 bool is_mixed(const policy::Status& status) {
   std::set<std::string> feature_sets;
   for (const policy::NodeId id : status.node_order) {
+    // A pending node has not published its feature set.
+    if (status.node(id).pending) continue;
     std::string features = policy::render::node_feature_set(status, id);
     if (!features.empty()) feature_sets.insert(std::move(features));
   }

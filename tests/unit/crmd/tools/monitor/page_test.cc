@@ -455,6 +455,13 @@ TEST_F(StatusPage, ShowsConflictFiles_AndDiskErrorsOfOnlineNodes) {
               testing::HasSubstr(R"(<conflict node="beta" file="/cib/conflict-1.xml"/>)"));
 }
 
+TEST_F(StatusPage, PendingNodeIsNoOtherVersion) {
+  attribute("#feature-set", "3.16.1");
+  cib_.root().first_child("status").first_child("node_state", "2").set_attribute("in_ccm", "true");
+  EXPECT_THAT(text(), testing::HasSubstr("beta: pending"));
+  EXPECT_THAT(text(), testing::Not(testing::HasSubstr("MIXED-VERSION")));
+}
+
 TEST(MonitorTimes, ShortTimesAreInMilliseconds) {
   EXPECT_EQ(seconds_text(250), "250ms");
   EXPECT_EQ(seconds_text(60000), "60s");
