@@ -216,7 +216,7 @@ void decide(ControllerState& state) {
     state.multicast(message::ReplicaImage{agreement.round, encode_image(state)});
   }
   if (agreement.source == state.self() && needs_configuration(agreement)) {
-    state.multicast(message::Configuration{agreement.round, stored_text(state)});
+    state.multicast(message::Configuration{agreement.round, stored_text(state.replica.document)});
   }
   complete_when_transferred(state);
 }

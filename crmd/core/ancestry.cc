@@ -26,15 +26,16 @@ void note_activity(Lineage& lineage, const Now& now) {
   lineage.active_at = std::max(lineage.active_at + Milliseconds(1), now.wall);
 }
 
-bool provably_descends_from(const message::Summary& a, const message::Summary& b) {
-  // A node on which nothing was ever configured has nothing to lose.
-  if (a.stamp.configured != b.stamp.configured) return a.stamp.configured;
-  return contains(a.stamp.lineage, b.stamp.lineage, b.user_digest);
+/// The stamp's flag is also set by a start state, which no user has requested.
+bool was_ever_configured(const message::Summary& summary) {
+  static const std::string kEmptyDigest = user_digest(cib::Document::empty());
+  const Lineage& lineage = summary.stamp.lineage;
+  return summary.stamp.configured && (!lineage.branches.empty() || lineage.origin != kEmptyDigest);
 }
 
 auto rank_after_divergence(const message::Summary& summary) {
   const Lineage& lineage = summary.stamp.lineage;
-  return std::make_tuple(summary.stamp.configured, summary.version.admin_epoch, summary.working,
+  return std::make_tuple(was_ever_configured(summary), summary.version.admin_epoch, summary.working,
                          lineage.active_at, lineage.quorate, lineage.head);
 }
 
@@ -118,6 +119,12 @@ bool is_working_partition(const ControllerState& state) {
   return all_known || (state.replica.under_way && !shows_pending_nodes(state));
 }
 
+bool provably_descends_from(const message::Summary& a, const message::Summary& b) {
+  // A node on which nothing was ever configured has nothing to lose.
+  if (was_ever_configured(a) != was_ever_configured(b)) return was_ever_configured(a);
+  return contains(a.stamp.lineage, b.stamp.lineage, b.user_digest);
+}
+
 bool descends_from(const message::Summary& a, const message::Summary& b) {
   if (provably_descends_from(a, b)) return true;
   return !provably_descends_from(b, a) && presumably_contains(a.stamp.lineage, b.stamp.lineage);
@@ -138,7 +145,7 @@ NodeNumber choose_configuration(const std::map<NodeNumber, message::Summary>& su
     best.version = own.version;
     best.stamp = own.stamp;
     for (const auto& [number, other] : summaries) {
-      if (number != node && !(other.stamp.configured && descends_from(own, other))) continue;
+      if (number != node && !(was_ever_configured(other) && descends_from(own, other))) continue;
       best.working = best.working || other.working;
       best.stamp.lineage.active_at =
           std::max(best.stamp.lineage.active_at, other.stamp.lineage.active_at);

@@ -37,7 +37,9 @@ void note_fencing(ControllerState& state, const Now& now);
 /// waiting for the others after a boot does not, even if Corosync gives it quorum.
 bool is_working_partition(const ControllerState& state);
 
-/// Whether a's configuration is b's or a descendant of it.
+/// Whether the lineages show that a's configuration is b's or a descendant of it.
+bool provably_descends_from(const message::Summary& a, const message::Summary& b);
+/// The same, or the versions suggest it where release 1 has made changes.
 bool descends_from(const message::Summary& a, const message::Summary& b);
 
 /// The member whose configuration the group uses. A descendant always wins over its ancestor.

@@ -17,14 +17,14 @@ void start_write(ControllerState& state) {
   Disk::Write write{PersistId(disk.next_write++),
                     {state.stamp, stored_part(state.replica.document.version()), disk.change}};
   disk.in_progress = write;
-  state.out.push_back(effect::Persist{write.id, write.content.stamp, stored_text(state)});
+  state.out.push_back(effect::Persist{write.id, write.content.stamp, stored_text(state.replica.document)});
   state.out.push_back(effect::ArmTimer{{TimerId::Kind::kDiskStalled, 0}, kStalledWrite});
 }
 
 }  // namespace
 
-std::string stored_text(const ControllerState& state) {
-  const xml::Element root = state.replica.document.root();
+std::string stored_text(const cib::Document& document) {
+  const xml::Element root = document.root();
   const xml::Document stored = xml::Document::create(root.name());
   for (const xml::Attribute attribute : root.attributes()) {
     stored.root().set_attribute(attribute.name, attribute.value);

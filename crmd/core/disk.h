@@ -11,8 +11,8 @@ namespace systole::crmd {
 /// The part of a version that is stored: status changes do not count.
 Version stored_part(Version version);
 
-/// The replica's document without its status.
-std::string stored_text(const ControllerState& state);
+/// The document without its status.
+std::string stored_text(const cib::Document& document);
 
 /// Writes replica and stamp, now or when the write in progress is done.
 void persist(ControllerState& state);

@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "crmd/core/ancestry.h"
-#include "crmd/core/bootstrap.h"
 #include "crmd/core/disk.h"
 #include "crmd/core/image.h"
 #include "crmd/core/membership.h"
 #include "crmd/core/node_state.h"
+#include "lib/base/strings.h"
 
 namespace systole::crmd {
 namespace {
@@ -106,9 +106,7 @@ Lineage agreed_lineage(const ControllerState& state) {
 }  // namespace
 
 void keep_as_conflict(ControllerState& state, const cib::Document& document) {
-  const xml::Element configuration = document.root().first_child("configuration");
-  if (!configuration || only_describes(configuration)) return;
-  state.out.push_back(effect::KeepConflict{document.xml().indented()});
+  state.out.push_back(effect::KeepConflict{stored_text(document)});
 }
 
 base::Result<void> take_over_replica(ControllerState& state) {
@@ -137,6 +135,13 @@ base::Result<void> take_over_replica(ControllerState& state) {
   if (replaced) ++state.replaced_configurations;
   const bool overridden = replaced && may_have_own_changes(own, source);
   if (overridden) keep_as_conflict(state, old);
+  if (replaced && !overridden && !provably_descends_from(source, own)) {
+    state.log(base::LogLevel::kNotice,
+              base::cat("replacing configuration ", to_string(stored_part(own.version)),
+                        " by the higher version of node ", source.name,
+                        "; release 1 records no ancestry, so check that nothing is missing ",
+                        "(the old configuration is in the newest cib-*.raw backups)"));
+  }
   // What is on how many disks is known of the old one.
   state.durability.phase = Durability::Phase::kNone;
   if (overridden || agreement.level == 1) fail_pending_calls(state);

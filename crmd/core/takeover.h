@@ -13,8 +13,7 @@ namespace systole::crmd {
 /// they go to a conflict file first. After an error the controller must exit.
 base::Result<void> take_over_replica(ControllerState& state);
 
-/// Asks for `document` to be saved as a conflict file, unless it has nothing but what the cluster
-/// writes itself.
+/// Asks for the configuration of `document` to be saved as a conflict file.
 void keep_as_conflict(ControllerState& state, const cib::Document& document);
 
 }  // namespace systole::crmd

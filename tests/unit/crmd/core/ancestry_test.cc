@@ -228,6 +228,35 @@ TEST_F(TwoNodes, CleanupIsNoChange) {
   EXPECT_TRUE(conflicts(2).empty());
 }
 
+TEST_F(TwoNodes, ErasedConfigurationIsSaved_ItLoses) {
+  lose(group_, {2}, {1});
+  CibRequest erase;
+  erase.operation = "cib_replace";
+  erase.section = "crm_config";
+  erase.input = "<crm_config/>";
+  group_.ask(2, erase);
+  power_off(2);
+  lose(group_, {1}, {2});
+  group_.ask(1, Group::option("first", "1"));
+  join(2);
+  ASSERT_EQ(conflicts(2).size(), 1U);
+  EXPECT_EQ(conflicts(2)[0].text.find("<status"), std::string::npos);
+}
+
+TEST_F(TwoNodes, ConfigurationFromPacemakerWins_AnEmptyNodeHasOnlyItsStartState) {
+  power_off(1);
+  group_.disks()[1].stamp = {.base = {}, .provisional = true, .from_outside = true};
+  group_.disks().erase(2);
+  boot_alone(2);
+  CibRequest start_state = Group::option("standby", "on");
+  start_state.client = "crmd";
+  group_.handle(2, event::CibCall{CallToken(), start_state});
+  join(1);
+  EXPECT_TRUE(has_option(group_, 2, "common"));
+  EXPECT_TRUE(conflicts(1).empty());
+  EXPECT_TRUE(conflicts(2).empty());
+}
+
 TEST(Lineage, KeepsOnlyTheNewestBranches) {
   Lineage old;
   old.origin = "origin";
