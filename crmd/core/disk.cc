@@ -10,6 +10,12 @@ namespace {
 constexpr Milliseconds kRetryWrite = std::chrono::seconds(2);
 /// The other members stop waiting for this node's disk when a write takes longer than this.
 constexpr std::chrono::seconds kStalledWrite{3};
+constexpr std::chrono::seconds kRetestSlowDisk{10};
+
+void set_stalled(Disk& disk, bool stalled) {
+  disk.health = stalled ? DiskHealth::kStalled : DiskHealth::kWorking;
+  disk.error = stalled ? base::cat("a write took more than ", kStalledWrite.count(), " s") : "";
+}
 
 void start_write(ControllerState& state) {
   Disk& disk = state.disk;
@@ -17,7 +23,8 @@ void start_write(ControllerState& state) {
   Disk::Write write{PersistId(disk.next_write++),
                     {state.stamp, stored_part(state.replica.document.version()), disk.change}};
   disk.in_progress = write;
-  state.out.push_back(effect::Persist{write.id, write.content.stamp, stored_text(state.replica.document)});
+  state.out.push_back(
+      effect::Persist{write.id, write.content.stamp, stored_text(state.replica.document)});
   state.out.push_back(effect::ArmTimer{{TimerId::Kind::kDiskStalled, 0}, kStalledWrite});
 }
 
@@ -54,11 +61,12 @@ bool finish_write(ControllerState& state, const event::Persisted& event) {
   Disk& disk = state.disk;
   if (!disk.in_progress || disk.in_progress->id != event.id) return false;
   const Disk::Content content = disk.in_progress->content;
+  const bool overdue = disk.in_progress->overdue;
   disk.in_progress.reset();
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kDiskStalled, 0}});
-  disk.health = event.error ? DiskHealth::kFailed : DiskHealth::kWorking;
-  disk.error = event.error ? event.error->message : std::string();
   if (event.error) {
+    disk.health = DiskHealth::kFailed;
+    disk.error = event.error->message;
     disk.outdated = true;
     state.log(base::LogLevel::kError,
               base::cat("cannot write the CIB to disk: ", event.error->message));
@@ -66,14 +74,22 @@ bool finish_write(ControllerState& state, const event::Persisted& event) {
     return true;
   }
   disk.content = content;
-  if (disk.outdated) start_write(state);
+  // A disk that is always slow must not delay every change: only a timely write clears it.
+  set_stalled(disk, overdue);
+  if (disk.outdated) {
+    start_write(state);
+  } else if (overdue) {
+    disk.outdated = true;
+    state.out.push_back(effect::ArmTimer{{TimerId::Kind::kPersist, 0}, kRetestSlowDisk});
+  }
   return true;
 }
 
 bool mark_stalled(Disk& disk) {
-  if (!disk.in_progress || disk.health != DiskHealth::kWorking) return false;
-  disk.health = DiskHealth::kStalled;
-  disk.error = base::cat("a write has not finished after ", kStalledWrite.count(), " s");
+  if (!disk.in_progress) return false;
+  disk.in_progress->overdue = true;
+  if (disk.health != DiskHealth::kWorking) return false;
+  set_stalled(disk, true);
   return true;
 }
 

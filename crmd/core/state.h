@@ -153,6 +153,7 @@ struct Disk {
   struct Write {
     PersistId id;
     Content content;
+    bool overdue = false;
   };
   Content content;
   std::optional<Write> in_progress;

@@ -89,7 +89,7 @@ struct Stamp {
 
 enum class DiskHealth : std::uint8_t {
   kWorking,
-  kStalled,  ///< a write is taking too long
+  kStalled,  ///< the current or the last write took too long
   kFailed,   ///< the last write failed
 };
 

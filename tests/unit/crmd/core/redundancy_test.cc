@@ -62,9 +62,22 @@ TEST_F(Disks, ChangeNeedsBothDisksAgain_ThePeersDiskHasRecovered) {
   group_.ask(1, Group::option("a", "1"));
   stall(2);
   group_.release_disk(2);
+  group_.handle(2, event::TimerFired{{TimerId::Kind::kPersist, 0}});
+  EXPECT_EQ(notices().disk_error, "");
   group_.hold_disk(2);
   group_.ask(1, Group::option("b", "1"));
   EXPECT_EQ(replies().size(), 1U);
+}
+
+TEST_F(Disks, OnlyTheFirstChangeWaits_EveryWriteOfThePeerIsSlow) {
+  for (std::size_t change = 1; change <= 3; ++change) {
+    group_.hold_disk(2);
+    group_.ask(1, Group::option("a", std::to_string(change)));
+    EXPECT_EQ(replies().size(), change == 1 ? 0U : change);
+    stall(2);
+    group_.release_disk(2);
+  }
+  EXPECT_EQ(alerts(), std::vector<std::string>{"disk-failed"});
 }
 
 TEST_F(Disks, ChangeWaitsForOneDisk_AllDisksHang) {
