@@ -182,7 +182,7 @@ void fields(Codec& codec, Stored& v) {
 
 template <typename Codec>
 void fields(Codec& codec, Pending& v) {
-  codec(v.round, v.nodes);
+  codec(v.round, v.now, v.nodes);
 }
 
 }  // namespace message

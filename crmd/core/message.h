@@ -264,6 +264,7 @@ struct Stored {
 /// Level 2: all members of Corosync that the coordinator waits for; see pending_nodes.h.
 struct Pending {
   RoundId round;
+  Now now;
   std::set<NodeNumber> nodes;
 };
 

@@ -51,6 +51,28 @@ TEST_F(PendingNodes, NothingIsPlanned_UntilTheCibShowsTheNode) {
   EXPECT_EQ(group_.effects<effect::Plan>(1).size(), 1U);
 }
 
+TEST_F(PendingNodes, EntryHasItsTime_ThereIsAPendingTimeout) {
+  group_.ask(1, Group::option("node-pending-timeout", "10min"));
+  tell_corosync_members(group_, 1, {1});
+  tell_corosync_members(group_, 1, {1, 2});
+  EXPECT_EQ(group_.node_state(1, 2).attribute("in_ccm"), "1795200000");
+}
+
+TEST(PendingNodesAtLevelOne, IncompatibleNodeIsPending_ItWasNeverAMember) {
+  Group group(3);
+  group.protocols = {{1, base::kReleaseOneProtocol}, {2, base::kReleaseOneProtocol}, {3, {2, 2}}};
+  group.form({1, 2, 3});
+  ASSERT_EQ(group.effects<effect::Exit>(3).size(), 1U);
+  group.stop(3);
+  group.view({1, 2}, {}, {{NodeNumber(3), event::LeaveReason::kLeft}}, true);
+  ASSERT_TRUE(group.node_state(2, 3));
+  EXPECT_EQ(group.node_state(2, 3).attribute("in_ccm"), "true");
+  EXPECT_EQ(group.node_state(2, 3).attribute("expected"), "down");
+  const std::uint32_t coordinator = group[1].coordinator()->value();
+  group.handle(coordinator, event::TimerFired{{TimerId::Kind::kStartup, 0}});
+  EXPECT_FALSE(group.effects<effect::Plan>(coordinator).empty());
+}
+
 TEST(PendingNodesAtLevelOne, InheritedEntryIsRemoved_TheNodeLeavesCorosync) {
   Group group(3);
   group.start(1);
