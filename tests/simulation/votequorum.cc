@@ -80,8 +80,11 @@ bool Votequorum::has_quorum(const Partition& partition) {
   const std::uint32_t votes = votes_of(partition);
   std::uint32_t expected = votes;
   bool has_seen_all = partition.size() == nodes_;
+  // Nodes without quorum adopt the expected votes of a quorate partition that they join.
+  const bool had_quorum = std::any_of(partition.begin(), partition.end(),
+                                      [&](crmd::NodeNumber node) { return is_quorate(node); });
   for (const crmd::NodeNumber node : partition) {
-    expected = std::max(expected, expected_votes(node));
+    if (!had_quorum || is_quorate(node)) expected = std::max(expected, expected_votes(node));
     has_seen_all = has_seen_all || state_[node].has_seen_all;
   }
   for (const crmd::NodeNumber node : partition) {
