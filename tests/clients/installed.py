@@ -4,12 +4,12 @@ switch to this project's packages."""
 import dataclasses
 import pathlib
 import shutil
-import sys
+
+from tests.harness import lab as labs
+from tests.harness import root as roots
 
 HERE = pathlib.Path(__file__).resolve().parent
 SOURCE = HERE.parent.parent
-sys.path.insert(0, str(HERE.parent / "package"))
-import root as roots  # noqa: E402
 
 # What the nodes and the flows need besides the clients.
 PACKAGES = ("corosync", "iproute2", "procps", "kmod", "util-linux", "mount", "curl", "python3", "gcc", "libc6-dev", "openssl",
@@ -34,7 +34,7 @@ class Installed:
             path = layer / "usr/sbin" / name
             if path.exists():
                 return path
-        raise roots.PackageTestError(f"{name} is not installed for '{party}'")
+        raise labs.LabError(f"{name} is not installed for '{party}'")
 
 
 def install(packages, clients, work):

@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
 """Runs real clients, unmodified, as Debian packages them, on three-node clusters of namespaces, and compares the answers
 with those that Debian's Pacemaker gives to the same steps.
 
-usage: run.py [--packages DIR] [--against ours|debian|both] [CLIENT[/FLOW]...]
+usage: python3 -m tests.clients.run [--packages DIR] [--against ours|debian|both] [CLIENT[/FLOW]...]
 
   both     (default) every flow runs on a cluster of our daemons and on one of Debian's; a step passes when both meet its
            expectations and their answers are equal once times, versions and durations are hidden
@@ -20,10 +19,9 @@ import pathlib
 import sys
 import time
 
-import compare
-import flow as flows
-import installed
-import side as sides
+from tests.clients import compare, installed
+from tests.clients import flow as flows
+from tests.clients import side as sides
 
 
 class Tally:
@@ -148,5 +146,5 @@ def main():
 if __name__ == "__main__":
     try:
         sys.exit(main())
-    except (flows.FlowError, sides.labs.LabError, installed.roots.PackageTestError) as error:
+    except (flows.FlowError, sides.labs.LabError) as error:
         sys.exit(f"run.py: {error}")

@@ -1,18 +1,14 @@
 """A side of a comparison: a three-node lab with one party's daemons, on which flows are run."""
 
 import dataclasses
-import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import threading
 import time
 from xml.etree import ElementTree
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "cluster"))
-import lab as labs  # noqa: E402
+from tests.harness import lab as labs
 
 FORM_SECONDS = 90
 STEP_SECONDS = 120

@@ -1,6 +1,6 @@
 """Measures the cluster as a whole: failover, process crashes, cold start, memory, requests, updates. Prints medians.
 
-usage: bench.py --stage DIR [--runs N] [--reference] [failover crash start memory requests updates services]
+usage: python3 -m tests.cluster.bench --stage DIR [--runs N] [--reference] [failover crash start memory requests updates services]
 
 With --reference the last three measure the Pacemaker that the machine has (`./dev deps reference`).
 """
@@ -15,8 +15,8 @@ import sys
 import threading
 import time
 
-import demo
-import lab as labs
+from tests.cluster import demo
+from tests.harness import lab as labs
 
 PROGRAMS = ("pacemaker-controld", "pacemaker-execd", "pacemaker-fenced", "pacemakerd")
 

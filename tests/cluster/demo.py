@@ -5,7 +5,7 @@ import pathlib
 import sys
 import time
 
-import lab as labs
+from tests.harness import lab as labs
 
 NAME = "demo"
 ADDRESS = "10.99.0.100"

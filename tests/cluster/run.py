@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Runs the cluster tests: every test_*.py of this folder, on labs of real Corosync nodes.
 
-usage: run.py --stage DIR [NAME...]     NAME picks tests that contain it
+usage: python3 -m tests.cluster.run --stage DIR [NAME...]     NAME picks tests that contain it
 """
 
 import argparse
@@ -9,7 +8,7 @@ import os
 import pathlib
 import sys
 
-import suite
+from tests.harness import suite
 
 HERE = pathlib.Path(__file__).resolve().parent
 

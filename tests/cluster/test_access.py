@@ -2,7 +2,7 @@
 
 import xml.etree.ElementTree as ET
 
-from cluster import ClusterTest, configuration
+from tests.harness.cluster import ClusterTest, configuration
 
 WEB = """
 <primitive id="web" class="ocf" provider="heartbeat" type="Dummy" description="old">

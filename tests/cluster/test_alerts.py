@@ -2,8 +2,8 @@
 
 import time
 
-import lab as labs
-from cluster import ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration, dummy
 
 # One file for each run: its user first, then the variables.
 AGENT = """#!/bin/sh

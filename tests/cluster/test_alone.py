@@ -1,7 +1,7 @@
 """A node that is alone from the beginning, or left alone, can be looked at and says what it knows."""
 
-import lab as labs
-from cluster import ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration, dummy
 
 
 class Alone(ClusterTest):

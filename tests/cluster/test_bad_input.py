@@ -1,7 +1,7 @@
 """Broken input gets a clear error that names the thing, and nothing is lost."""
 
-import lab as labs
-from cluster import ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration, dummy
 
 # Connects to a libqb service by its set-up handshake and then writes junk into the socket.
 JUNK = r'''

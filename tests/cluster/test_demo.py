@@ -1,22 +1,21 @@
 """The demonstration that the README promises does what it says, and cleans up after itself."""
 
 import os
-import pathlib
 import re
 import subprocess
 import sys
 import unittest
 
-import lab as labs
+from tests.harness import lab as labs
 
-DEMO = pathlib.Path(__file__).resolve().parent / "demo.py"
+DEMO = "tests.cluster.demo"
 
 
 class Demo(unittest.TestCase):
 
     def demo(self, *words):
-        return subprocess.run([sys.executable, str(DEMO), *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, text=True, timeout=300, cwd=DEMO.parent.parent.parent)
+        return subprocess.run([sys.executable, "-m", DEMO, *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True, timeout=300, cwd=labs.SOURCE)
 
     def test_shows_the_recovery_and_leaves_the_cluster_running_until_it_is_stopped(self):
         if (labs.STATE_ROOT / "demo").exists():

@@ -1,7 +1,7 @@
 """A node dies: it is fenced first, then its services run elsewhere, and only once."""
 
-import lab as labs
-from cluster import ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration, dummy
 
 
 class Failover(ClusterTest):

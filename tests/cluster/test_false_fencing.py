@@ -1,7 +1,7 @@
 """A node that is said to have been fenced and is alive: it leaves, and what it ran starts elsewhere after that."""
 
-import lab as labs
-from cluster import ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration, dummy
 
 LOCATION = '<rsc_location id="l2" rsc="service" node="node2" score="50"/>'
 

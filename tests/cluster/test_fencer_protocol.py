@@ -4,7 +4,7 @@ import os
 import subprocess
 import unittest
 
-import lab as labs
+from tests.harness import lab as labs
 
 
 def fencer_command(protocol):

@@ -2,8 +2,8 @@
 
 import unittest
 
-import lab as labs
-from cluster import ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration, dummy
 
 
 class Formation(ClusterTest):

@@ -6,7 +6,7 @@ import subprocess
 import time
 import unittest
 
-import lab as labs
+from tests.harness import lab as labs
 
 PROBE = next((path for path in (labs.SOURCE / "build" / preset / "tests" / "cluster_group_probe"
                                 for preset in ("release", "debug")) if path.exists()), None)

@@ -1,6 +1,6 @@
 """A Corosync nodelist that has addresses and no names."""
 
-from operated import OperatedTest
+from tests.harness.operated import OperatedTest
 
 
 class NamelessNodes(OperatedTest):

@@ -5,8 +5,8 @@ import select
 import subprocess
 import termios
 
-import lab as labs
-from cluster import ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration, dummy
 
 AGENT = r'''#!/bin/sh
 echo "$CRM_notify_recipient $CRM_notify_node ${CRM_notify_rsc:--} $CRM_notify_task rc=$CRM_notify_rc \

@@ -3,7 +3,7 @@
 import json
 from xml.etree import ElementTree
 
-from cluster import ClusterTest
+from tests.harness.cluster import ClusterTest
 
 # A command, the path to an element of its answer, and attributes that it has.
 ANSWERS = (

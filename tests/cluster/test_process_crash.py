@@ -1,7 +1,7 @@
 """kill -9 of any of our processes: no service stops, nobody is fenced, the process comes back."""
 
-import lab as labs
-from cluster import ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration, dummy
 
 PROGRAMS = ("pacemaker-controld", "pacemaker-execd", "pacemaker-fenced", "pacemakerd")
 

@@ -1,6 +1,6 @@
 """Nodes that offer different ranges of peer protocol levels."""
 
-from operated import OperatedTest
+from tests.harness.operated import OperatedTest
 
 ON_NODE2 = '<rsc_location id="prefers" rsc="service" node="node2" score="50"/>'
 

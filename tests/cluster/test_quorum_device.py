@@ -2,8 +2,8 @@
 
 import subprocess
 
-import lab as labs
-from operated import OperatedTest
+from tests.harness import lab as labs
+from tests.harness.operated import OperatedTest
 
 QUORUM = """\
     device {

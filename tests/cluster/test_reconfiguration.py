@@ -2,7 +2,7 @@
 
 import re
 
-from cluster import ClusterTest, configuration
+from tests.harness.cluster import ClusterTest, configuration
 
 
 def address(ip):

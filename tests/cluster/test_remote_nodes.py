@@ -1,7 +1,7 @@
 """Machines without Corosync are nodes, too: Debian's pacemaker-remoted runs on them, unmodified."""
 
-import lab as labs
-from cluster import SETTLE_SECONDS, ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import SETTLE_SECONDS, ClusterTest, configuration, dummy
 
 FENCING = """
 <primitive id="far-fencing" class="stonith" type="fence_netns">

@@ -2,8 +2,8 @@
 
 import tarfile
 
-import lab as labs
-from cluster import ClusterTest, configuration
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration
 
 WITH_PASSWORD = """
 <primitive id="web" class="ocf" provider="heartbeat" type="Dummy">

@@ -2,8 +2,8 @@
 
 import xml.etree.ElementTree as ET
 
-import lab as labs
-from cluster import ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration, dummy
 
 
 def slow(name, parameter, seconds, role="Started"):

@@ -3,7 +3,7 @@
 import os
 import unittest
 
-from operated import OperatedTest
+from tests.harness.operated import OperatedTest
 
 RELEASE_1 = os.environ.get("LAB_RELEASE_1")
 

@@ -1,7 +1,7 @@
 """A machine is shut down in good order, and comes back."""
 
-import lab as labs
-from cluster import SETTLE_SECONDS, ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import SETTLE_SECONDS, ClusterTest, configuration, dummy
 
 PREFERENCE = '<rsc_location id="web-there" rsc="web" node="node3" score="100"/>'
 

@@ -1,6 +1,6 @@
 """Two nodes with Corosync's defaults: two_node, which implies wait_for_all."""
 
-from operated import OperatedTest
+from tests.harness.operated import OperatedTest
 
 NEEDS_ATTRIBUTE = ('<rsc_location id="needs" rsc="service"><rule id="needs-rule" score="-INFINITY">'
                    '<expression id="needs-link" attribute="link" operation="not_defined"/></rule></rsc_location>')

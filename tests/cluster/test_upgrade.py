@@ -2,8 +2,8 @@
 
 import xml.etree.ElementTree as ET
 
-import lab as labs
-from cluster import ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration, dummy
 
 OLD_OPTIONS = [("default-resource-stickiness", "7"), ("no_quorum_policy", "stop"), ("transition_idle_timeout", "60s")]
 

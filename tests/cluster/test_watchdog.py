@@ -3,8 +3,8 @@
 import pathlib
 import unittest
 
-import lab as labs
-from cluster import FENCING, ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import FENCING, ClusterTest, configuration, dummy
 
 LOCATION = '<rsc_location id="l2" rsc="service" node="node2" score="50"/>'
 SLOW_TO_STOP = """

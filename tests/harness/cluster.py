@@ -4,7 +4,7 @@ import os
 import unittest
 import xml.etree.ElementTree as ET
 
-import lab as labs
+from tests.harness import lab as labs
 
 FORM_SECONDS = 30
 SETTLE_SECONDS = 60

@@ -4,18 +4,24 @@ import argparse
 import os
 import sys
 
-import lab as labs
+from tests.harness import lab as labs
+from tests.harness import machines
 
 
-def main(kind):
-    """`kind` is the class of the labs that are looked after."""
-    parser = argparse.ArgumentParser(description=__doc__)
+def load(name):
+    """The running lab of that name, whether its nodes are namespaces or machines with their own kernels."""
+    options = labs.saved_options(name)
+    return machines.Machines(**options) if "kernel" in options else labs.Lab(**options)
+
+
+def main():
+    parser = argparse.ArgumentParser(prog="labctl", description=__doc__)
     parser.add_argument("--lab", default="demo", help="name of the lab (default: demo)")
     parser.add_argument("verb", choices=["on", "off", "exec", "list", "destroy"])
     parser.add_argument("words", nargs=argparse.REMAINDER)
     args = parser.parse_args()
     try:
-        obey(kind.load(args.lab), args.verb, args.words)
+        obey(load(args.lab), args.verb, args.words)
     except labs.LabError as error:
         sys.exit(f"labctl: {error}")
 
@@ -37,3 +43,7 @@ def obey(lab, verb, words):
         else:
             command = node.command(*(words[1:] or ["bash"]))
             os.execvp(command[0], command)
+
+
+if __name__ == "__main__":
+    main()

@@ -11,13 +11,14 @@ import hashlib
 import json
 import os
 import pathlib
+import shlex
 import shutil
 import signal
 import subprocess
 import sys
 import time
 
-import processes
+from tests.harness import processes
 
 HERE = pathlib.Path(__file__).resolve().parent
 SOURCE = HERE.parent.parent
@@ -65,19 +66,21 @@ def run(*command, check=True, timeout=60, **options):
     done = subprocess.run([str(word) for word in command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                           stdin=subprocess.DEVNULL, text=True, errors="replace", timeout=timeout, **options)
     if check and done.returncode != 0:
-        raise LabError(f"{' '.join(map(str, command))}: exit {done.returncode}\n{done.stdout}")
+        raise LabError(f"{' '.join(map(str, command))}: exit {done.returncode}\n{done.stdout[-4000:]}")
     return done
 
 
 def wait_until(condition, seconds, what, interval=0.05):
-    """Polls `condition` until it is true and returns its value; LabError naming `what` after `seconds`."""
+    """Polls `condition` until it is true and returns its value; LabError naming `what` after `seconds`.
+
+    `what` is a text, or a function that returns one."""
     end = time.monotonic() + seconds
     while True:
         value = condition()
         if value:
             return value
         if time.monotonic() > end:
-            raise LabError(f"not within {seconds} s: {what}")
+            raise LabError(f"not within {seconds} s: {what() if callable(what) else what}")
         time.sleep(interval)
 
 
@@ -254,7 +257,6 @@ class Lab:
     nodelist has only addresses."""
 
     node_class = Node
-    control = HERE / "labctl"
 
     def __init__(self, name, stage=None, root=(), count=3, token=1000, coefficient=0, manager="pacemakerd", cluster_name=None,
                  remotes=0, quorum=None, named=True):
@@ -303,10 +305,11 @@ class Lab:
         log = open(self.directory / "power.log", "ab")
         power = self.directory / "power"
         switch = subprocess.Popen(
-            ["nsenter", f"--net=/run/netns/{self.switch}", sys.executable, str(HERE / "power_switch"),
+            ["nsenter", f"--net=/run/netns/{self.switch}", sys.executable, "-m", "tests.harness.power_switch",
              "--socket", str(power / "socket"), "--port", str(POWER_PORT), "--nodes-dir", str(power),
-             "--on-command", f"{sys.executable} {self.control} --lab {self.name} on"],
-            stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+             "--on-command", shlex.join([sys.executable, "-m", "tests.harness.control", "--lab", self.name, "on"])],
+            # Python finds both modules through the working directory.
+            cwd=SOURCE, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
         log.close()
         self.children.append(switch)
         (self.directory / "power_switch.pid").write_text(processes.mark(switch.pid))
@@ -326,10 +329,7 @@ class Lab:
     @classmethod
     def load(cls, name):
         """The running lab of that name; LabError when there is none."""
-        try:
-            return cls(**json.loads((STATE_ROOT / name / "lab.json").read_text()))
-        except OSError as error:
-            raise LabError(f"no lab '{name}' is running") from error
+        return cls(**saved_options(name))
 
     def start(self):
         for node in self.nodes + self.remotes:
@@ -364,6 +364,14 @@ class Lab:
 
     def __exit__(self, *_):
         self.destroy()
+
+
+def saved_options(name):
+    """The constructor arguments of the running lab of that name; LabError when there is none."""
+    try:
+        return json.loads((STATE_ROOT / name / "lab.json").read_text())
+    except OSError as error:
+        raise LabError(f"no lab '{name}' is running") from error
 
 
 def realtime_permitted():

@@ -1,6 +1,6 @@
 """Clusters of machines with kernels of their own, as processes of this machine (user-mode Linux).
 
-As the labs of tests/cluster, but a node has a real kernel (file systems, locks, DRBD, IPVS) and real disks, and its power can
+As the labs of lab.py, but a node has a real kernel (file systems, locks, DRBD, IPVS) and real disks, and its power can
 be cut: what was not on the disk by then is lost. /dev/ubda is its system, /dev/ubdb a disk of its own, /dev/ubdc one that all
 nodes share.
 """
@@ -11,12 +11,11 @@ import shutil
 import subprocess
 import sys
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "cluster"))
-import lab as labs  # noqa: E402
-import processes  # noqa: E402
+from tests.harness import lab as labs
+from tests.harness import processes
 
-FILES = ("node_init.sh", "node_shell")
+HERE = pathlib.Path(__file__).resolve().parent
+FILES = ("machine_init.sh", "node_shell")
 
 
 def prefer(pid):
@@ -95,10 +94,9 @@ class Machine(labs.Node):
 
 
 class Machines(labs.Lab):
-    """A switch and `count` machines that start with `kernel` from copies of `disk` (image.py), all off until `start`."""
+    """A switch and `count` machines that start with `kernel` from copies of `disk` (tests/lab/image.py), all off until `start`."""
 
     node_class = Machine
-    control = HERE / "labctl"
 
     def __init__(self, name, kernel, disk, memory_mib=512, disk_mib=512, **options):
         super().__init__(name, **options)

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Process 1 of a lab node (tests/cluster/lab.py): lays out the node's own file systems, then starts
+# Process 1 of a lab node (lab.py): lays out the node's own file systems, then starts
 # Corosync, if the node has it, and the cluster manager and restarts the manager as its systemd unit would.
 set -eu
 

@@ -4,8 +4,8 @@ import os
 import pathlib
 import xml.etree.ElementTree as ET
 
-import lab as labs
-from cluster import SETTLE_SECONDS, ClusterTest, configuration, dummy
+from tests.harness import lab as labs
+from tests.harness.cluster import SETTLE_SECONDS, ClusterTest, configuration, dummy
 
 # Runs /srv/before-manager first, which may wait, start other daemons or set variables.
 MANAGER = """#!/bin/sh

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The power switch of a cluster whose nodes live in namespaces.
 
 Serves a UNIX socket that is bind-mounted into the nodes, which cannot see each other's processes, and a port for nodes with
@@ -30,7 +29,7 @@ import sys
 import threading
 import time
 
-import processes
+from tests.harness import processes
 
 NODE_NAME = re.compile(r"^[A-Za-z0-9][A-Za-z0-9._-]*$")
 DEATH_TIMEOUT = 10.0

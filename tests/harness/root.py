@@ -8,22 +8,16 @@ import hashlib
 import os
 import pathlib
 import shutil
-import subprocess
+
+from tests.harness import lab as labs
 
 NO_SERVICES = "#!/bin/sh\nexit 101\n"
 DEBIANS = ("pacemaker", "pacemaker-cli-utils", "pacemaker-common")
 
 
-class PackageTestError(Exception):
-    """A step failed; the message has the command and what it printed."""
-
-
-def run(*command, check=True, timeout=1800, **options):
-    done = subprocess.run([str(word) for word in command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, text=True, errors="replace", timeout=timeout, **options)
-    if check and done.returncode != 0:
-        raise PackageTestError(f"{' '.join(map(str, command))}: exit {done.returncode}\n{done.stdout[-4000:]}")
-    return done
+def run(*command, timeout=1800, **options):
+    """Runs a command of the host, with enough time to install packages."""
+    return labs.run(*command, timeout=timeout, **options)
 
 
 def host_release():
@@ -40,7 +34,7 @@ def host_mirror(release):
         uri, codename, component = line.split()
         if codename == release and component == "main":
             return uri
-    raise PackageTestError(f"apt on this machine has no source of {release} main")
+    raise labs.LabError(f"apt on this machine has no source of {release} main")
 
 
 def copy_apt_settings(root):

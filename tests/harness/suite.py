@@ -4,6 +4,8 @@ import sys
 import time
 import unittest
 
+from tests.harness import lab as labs
+
 
 class Result(unittest.TextTestResult):
     """Counts what passed, and prints each test's time beside its sentence."""
@@ -33,9 +35,9 @@ def flatten(suite):
 
 def run(folder, names):
     """Runs the tests whose names contain one of `names`, or all; returns the exit code."""
-    sys.path.insert(0, str(folder))
-    found = flatten(unittest.defaultTestLoader.discover(str(folder), "test_*.py"))
-    chosen = unittest.TestSuite(t for t in found if not names or any(name in t.id() for name in names))
+    package = f"tests.{folder.name}."
+    found = flatten(unittest.defaultTestLoader.discover(str(folder), "test_*.py", str(labs.SOURCE)))
+    chosen = unittest.TestSuite(t for t in found if not names or any(name in t.id().removeprefix(package) for name in names))
     result = unittest.TextTestRunner(sys.stdout, verbosity=2, resultclass=Result).run(chosen)
     failed = len(result.failures) + len(result.errors)
     print(f"{result.passed} passed, {failed} failed, {len(result.skipped)} skipped")

@@ -4,23 +4,16 @@ import os
 import pathlib
 import signal
 import subprocess
-import time
 
-import root as roots
+from tests.harness import lab as labs
+from tests.harness import root as roots
 
 HERE = pathlib.Path(__file__).resolve().parent
 
 
 def wait_until(condition, seconds, what):
     """Polls until `condition` is true and returns its value."""
-    end = time.monotonic() + seconds
-    while True:
-        value = condition()
-        if value:
-            return value
-        if time.monotonic() > end:
-            raise roots.PackageTestError(f"not within {seconds} s: {what() if callable(what) else what}")
-        time.sleep(0.3)
+    return labs.wait_until(condition, seconds, what, 0.3)
 
 
 class Machine:
@@ -40,7 +33,7 @@ class Machine:
         self.group.mkdir()
         # What systemd makes in its tree of control groups stays below this one.
         script = f'echo $$ >"{self.group}/cgroup.procs"; exec unshare --mount --uts --ipc --net --pid --cgroup --fork ' \
-                 f'--kill-child "{HERE}/boot.sh" "{self.root.path}" {self.number}'
+                 f'--kill-child "{HERE}/systemd_boot.sh" "{self.root.path}" {self.number}'
         self.process = subprocess.Popen(["bash", "-c", script], stdin=subprocess.DEVNULL)
         self.init = wait_until(self.find_init, 20, "systemd is there")
         wait_until(lambda: self.run("systemctl is-system-running", check=False).stdout.strip() in ("running", "degraded"), 300,

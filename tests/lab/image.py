@@ -3,12 +3,11 @@
 import dataclasses
 import pathlib
 import shutil
-import sys
+
+from tests.harness import root as roots
 
 HERE = pathlib.Path(__file__).resolve().parent
 SOURCE = HERE.parent.parent
-sys.path.insert(0, str(HERE.parent / "package"))
-import root as roots  # noqa: E402
 
 PACKAGES = ("corosync", "iproute2", "procps", "kmod", "util-linux", "mount", "e2fsprogs", "python3", "socat", "psmisc",
             "iputils-arping", "resource-agents", "udev", "user-mode-linux", "dlm-controld", "gfs2-utils", "ocfs2-tools", "drbd-utils",
@@ -19,7 +18,7 @@ INIT = """\
 #!/bin/sh
 mount -n -t proc proc /proc
 mount -n -t hostfs -o "$LAB_DIR" lab /lab
-exec bash /lab/node_init.sh
+exec bash /lab/machine_init.sh
 """
 DISK_SIZE = "4G"
 

@@ -4,9 +4,8 @@ import os
 import sys
 import threading
 
-import machines  # finds what tests/cluster shares
-import cluster
-from machines import labs
+from tests.harness import cluster, machines
+from tests.harness import lab as labs
 
 ADDRESS = "10.99.0.100"
 SECONDS = 300

@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Runs the tests on machines with kernels of their own: every test_*.py of this folder.
 
-usage: run.py [--packages DIR] [NAME...]     NAME picks tests that contain it
+usage: python3 -m tests.lab.run [--packages DIR] [NAME...]     NAME picks tests that contain it
 
 The machines are processes (user-mode Linux) that start from a Debian with the packages installed. Needs root.
 """
@@ -11,9 +10,9 @@ import os
 import pathlib
 import sys
 
-import image
-import machines  # noqa: F401  finds what tests/cluster shares
-import suite
+from tests.harness import lab as labs
+from tests.harness import suite
+from tests.lab import image
 
 HERE = pathlib.Path(__file__).resolve().parent
 
@@ -38,5 +37,5 @@ def main():
 if __name__ == "__main__":
     try:
         sys.exit(main())
-    except image.roots.PackageTestError as error:
+    except labs.LabError as error:
         sys.exit(f"run.py: {error}")

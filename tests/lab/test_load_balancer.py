@@ -3,8 +3,8 @@
 import subprocess
 import sys
 
-from machine_test import ADDRESS, MachineTest, primitive
-from machines import labs
+from tests.harness import lab as labs
+from tests.lab.machine_test import ADDRESS, MachineTest, primitive
 
 TABLE = f"""\
 checktimeout=10

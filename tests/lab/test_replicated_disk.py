@@ -1,6 +1,6 @@
 """A disk that one machine writes and another has a copy of (DRBD), with a file system and an address on it."""
 
-from machine_test import ADDRESS, MachineTest, Writer, clone, primitive
+from tests.lab.machine_test import ADDRESS, MachineTest, Writer, clone, primitive
 
 RESOURCE = """\
 resource r0 {

@@ -1,6 +1,6 @@
 """File systems that several machines write at the same time, with the kernel's distributed lock manager."""
 
-from machine_test import MachineTest, Writer, clone, primitive
+from tests.lab.machine_test import MachineTest, Writer, clone, primitive
 
 MANAGER = primitive("locks", "ocf:pacemaker:controld")
 AGENT = "OCF_ROOT=/usr/lib/ocf /usr/lib/ocf/resource.d/pacemaker/controld"

@@ -4,7 +4,6 @@
 Every message names the place and what to do instead. Exit status 1 when something was found.
 """
 
-import os
 import pathlib
 import re
 import subprocess
@@ -172,10 +171,8 @@ def check_format(files, problems):
 def check_python(files, problems):
     """Names that do not exist. Most of this code runs in the long tests only, which would find them after an hour."""
     sources = [str(f) for f in files if f.suffix == ".py"]
-    folders = sorted({str((ROOT / source).parent) for source in sources})
     done = subprocess.run(["pylint", "--disable=all", "--enable=E", "--disable=unsupported-membership-test",
-                           "--msg-template={path}:{line}: {msg}", *sources], cwd=ROOT, capture_output=True, text=True,
-                          env={**os.environ, "PYTHONPATH": os.pathsep.join(folders)})
+                           "--msg-template={path}:{line}: {msg}", *sources], cwd=ROOT, capture_output=True, text=True)
     problems.extend(re.findall(r"^\S+:\d+: .*", done.stdout, re.M))
 
 

@@ -4,8 +4,8 @@ joins and takes the service over, stops and starts, and the removal of a node.""
 import contextlib
 import re
 
-import machine as machines
-import scenarios
+from tests.harness import systemd_machine as machines
+from tests.package import scenarios
 
 SERVICE = "/run/Dummy-web.state"
 

@@ -1,8 +1,8 @@
 """The switch of a running node, as the README says it, with systemd as process 1: the services go on."""
 
-import machine as machines
-import root as roots
-import scenarios
+from tests.harness import systemd_machine as machines
+from tests.harness import root as roots
+from tests.package import scenarios
 
 SERVED = "[Service]\nExecStart=/bin/sleep infinity\n"
 RESOURCES = '<primitive id="served" class="systemd" type="served"/>'

@@ -1,9 +1,9 @@
-#!/usr/bin/env python3
 """Installs the packages on a clean Debian: install, upgrade, remove, purge, and the switch from Pacemaker and back,
 of a stopped node and of a running one under systemd. Then pcs and crmsh each make a cluster of such machines,
 and units of systemd run as resources.
 
-Usage: run.py --packages DIR --work DIR [TEST...]. DIR of --packages has the .deb files; --work keeps the base system and
+Usage: python3 -m tests.package.run --packages DIR --work DIR [TEST...].
+DIR of --packages has the .deb files; --work keeps the base system and
 downloads between runs. Needs root and the mirror that apt on this machine uses.
 """
 
@@ -14,11 +14,9 @@ import sys
 import time
 import traceback
 
-import founding
-import live
-import root as roots
-import scenarios
-import units
+from tests.harness import lab as labs
+from tests.harness import root as roots
+from tests.package import founding, live, scenarios, units
 
 TESTS = {**scenarios.TESTS, "live": live.live, "pcs": founding.with_pcs, "crmsh": founding.with_crmsh, "units": units.units}
 
@@ -32,7 +30,7 @@ def main():
     if "SYSTOLE_PACKAGE_TEST" not in os.environ:
         # Mounts and network of the test are its own, and go with it.
         os.environ["SYSTOLE_PACKAGE_TEST"] = "1"
-        os.execvp("unshare", ["unshare", "--mount", "--propagation", "private", sys.executable, *sys.argv])
+        os.execvp("unshare", ["unshare", "--mount", "--propagation", "private", sys.executable, *sys.orig_argv[1:]])
     packages = sorted(arguments.packages.resolve().glob("systole*.deb"))
     if not packages:
         sys.exit(f"no packages in {arguments.packages}: ./dev package builds them")
@@ -46,7 +44,7 @@ def main():
         try:
             TESTS[name](lab)
             word = "ok"
-        except (roots.PackageTestError, AssertionError) as error:
+        except (labs.LabError, AssertionError) as error:
             failed += 1
             word = "FAILED"
             if isinstance(error, AssertionError):

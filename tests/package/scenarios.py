@@ -5,7 +5,8 @@ import shutil
 import subprocess
 import time
 
-import root as roots
+from tests.harness import lab as labs
+from tests.harness import root as roots
 
 HERE = pathlib.Path(__file__).resolve().parent
 CIB = "/var/lib/pacemaker/cib/cib.xml"
@@ -265,7 +266,7 @@ def run_node(root):
     answers = root.file("/root/answers")
     result = {file.name: file.read_text().strip() for file in answers.iterdir()} if answers.exists() else {}
     if done.returncode != 0:
-        raise roots.PackageTestError(f"node.sh: exit {done.returncode}\n{done.stdout[-3000:]}\n{result}")
+        raise labs.LabError(f"node.sh: exit {done.returncode}\n{done.stdout[-3000:]}\n{result}")
     return result
 
 

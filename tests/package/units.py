@@ -1,7 +1,7 @@
 """Units of a real systemd and init scripts as resources, made with pcs on two machines."""
 
-import founding
-import scenarios
+from tests.package import founding
+from tests.package import scenarios
 
 SLEEPS = "[Service]\nExecStart=/bin/sleep infinity\n"
 # What works on the second machine only, though systemd says of each start that it is done.

@@ -54,8 +54,9 @@ class FenceNetnsTest : public testing::Test {
     folder_ = name;
     const std::string source = SYSTOLE_SOURCE_DIR;
     agent_ = source + "/fencing/agents/fence_netns";
-    switch_ = spawn({source + "/tests/cluster/power_switch", "--socket", folder_ + "/socket",
-                     "--nodes-dir", folder_, "--on-command", "/bin/echo started"});
+    switch_ =
+        spawn({"env", "-C", source, "python3", "-m", "tests.harness.power_switch", "--socket",
+               folder_ + "/socket", "--nodes-dir", folder_, "--on-command", "/bin/echo started"});
     for (int i = 0; i < 500 && access((folder_ + "/socket").c_str(), F_OK) != 0; ++i) {
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
     }

@@ -1,0 +1,1 @@
+"""Tests that run real clients against Systole and against Debian's Pacemaker."""

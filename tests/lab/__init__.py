@@ -1,0 +1,1 @@
+"""Tests on machines with their own kernels and disks."""

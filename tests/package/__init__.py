@@ -1,0 +1,1 @@
+"""Tests that install the Debian packages on a clean system."""
