@@ -66,7 +66,9 @@ NOT_CORES = (
 # What a core may not do -> what it does instead.
 BANNED_IN_CORES = {
     r"\b(system|steady|high_resolution)_clock::now\b": "take the time as an input",
-    r"(?<![.>:\w ])(time|clock_gettime|gettimeofday)\s*\(": "take the time as an input",
+    r"(?<![\w>])(std)?::time\s*\(|\b(clock_gettime|gettimeofday|timespec_get)\s*\(": "take the time as an input",
+    # The argument tells the C function from a member or a variable named time.
+    r"(\breturn |(?<![\w.:])(?<!->)(?<!\w ))time\s*\(\s*(nullptr|NULL|0|&[\w.>-]+)\s*\)": "take the time as an input",
     r"\bgetenv\s*\(": "take the value as an input",
     r"\b(rand|random|srand)\s*\(|std::random_device": "take the random number as an input",
     r"std::(cout|cerr|clog)\b|\bf?printf\s*\(": "return what happened; a shell prints it",
@@ -84,6 +86,9 @@ FORMATTED = (".cc", ".h")
 
 
 def tracked_files():
+    if not (ROOT / ".git").exists():
+        found = (pathlib.PurePosixPath(file.relative_to(ROOT)) for file in ROOT.rglob("*") if file.is_file())
+        return [path for path in found if path.parts[0] != "build"]
     out = subprocess.run(["git", "ls-files", "-co", "--exclude-standard"], cwd=ROOT, capture_output=True, text=True,
                          check=True).stdout
     return [pathlib.PurePosixPath(line) for line in out.splitlines() if (ROOT / line).is_file()]
