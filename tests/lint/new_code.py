@@ -1,0 +1,61 @@
+"""Runs pylint, mypy, shellcheck and clang-tidy on the files that were added since release 1.
+
+    python3 -m tests.lint.new_code [--list] [--tool TOOL] [PATH...]
+
+Uncommitted files count. A file that was moved is not new. mypy leaves out tests: everything below tests/, except the files
+in tests/harness and tests/lint that are not named test_*. Without the git history of release 1 (in a shallow clone or a
+source archive), the checks are skipped with a message. The exit status is 1 if a tool found something.
+"""
+
+import argparse
+import sys
+from pathlib import Path
+
+from tests.lint import history, scripts, tidy
+
+ROOT = Path(__file__).resolve().parents[2]
+RELEASE_1 = "c2cad39"
+SCRIPT_CHECKS = {"pylint": scripts.check_pylint, "mypy": scripts.check_mypy, "shellcheck": scripts.check_shellcheck}
+TOOLS = [*SCRIPT_CHECKS, "clang-tidy"]
+
+
+def parse_arguments() -> argparse.Namespace:
+    """Parses the command line, and exits if a path does not exist."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--list", action="store_true", help="print the new files instead of checking them")
+    parser.add_argument("--tool", action="append", choices=TOOLS, help="run only this tool; may be repeated")
+    parser.add_argument("paths", nargs="*", type=Path, metavar="PATH", help="check only the new files at or below these paths")
+    arguments = parser.parse_args()
+    for path in arguments.paths:
+        if not path.exists():
+            parser.error(f"{path} does not exist")
+    return arguments
+
+
+def main() -> int:
+    """Runs the checks and returns the exit status."""
+    arguments = parse_arguments()
+    tools = arguments.tool or TOOLS
+    try:
+        new = history.new_files(ROOT, RELEASE_1)
+    except history.MissingHistory as error:
+        print(f"lint: SKIPPED {', '.join(tools)}: cannot tell which files are new, because {error}")
+        return 0
+    scope = [path.resolve() for path in arguments.paths] or [ROOT]
+    paths = [path for path in new if any((ROOT / path).is_relative_to(folder) for folder in scope)]
+    if arguments.list:
+        print(*paths, sep="\n")
+        return 0
+    failed = []
+    for tool in tools:
+        reports = SCRIPT_CHECKS[tool](ROOT, paths) if tool in SCRIPT_CHECKS else tidy.check_clang_tidy(ROOT, paths, new)
+        if reports:
+            print(*reports, sep="\n", flush=True)
+            failed.append(tool)
+    outcome = f"findings from {', '.join(failed)}" if failed else f"no findings from {', '.join(tools)}"
+    print(f"lint: {len(paths)} files are new since {RELEASE_1}; {outcome}")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

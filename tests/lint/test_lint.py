@@ -1,0 +1,200 @@
+"""Self-tests of the lint: each check must fail on a planted example and pass on a clean one."""
+
+import dataclasses
+import shutil
+import tempfile
+import unittest
+from pathlib import Path
+
+from tests.lint import history, lint, scripts, tidy
+
+
+class FolderTest(unittest.TestCase):
+    """Gives each test a temporary project with the settings of the real one."""
+
+    def setUp(self):
+        self.folder = Path(tempfile.mkdtemp()).resolve()
+        self.addCleanup(shutil.rmtree, self.folder)
+        self.root = self.folder / "project"
+        self.root.mkdir()
+        for name in (".pylintrc", "mypy.ini", ".clang-tidy"):
+            shutil.copy(lint.ROOT / name, self.root)
+
+    def write(self, path, text):
+        """Writes a file of the project and returns `path`."""
+        (self.root / path).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / path).write_text(text, encoding="utf-8")
+        return path
+
+
+class NewFiles(FolderTest):
+    """Which files count as new."""
+
+    def setUp(self):
+        super().setUp()
+        self.git("init", "--quiet", "--initial-branch=main")
+        self.write("old", "old text\n" * 20)
+        self.commit()
+        self.base = self.git("rev-parse", "HEAD").strip()
+
+    def git(self, *words):
+        """Runs git without the user's settings."""
+        return history.git(self.root, "-c", "user.name=Test", "-c", "user.email=test@example.org", *words,
+                           environment={"GIT_CONFIG_GLOBAL": "/dev/null"})
+
+    def commit(self):
+        """Commits all changes."""
+        self.git("add", "--all")
+        self.git("commit", "--quiet", "--message=change")
+
+    def assert_new(self, *paths):
+        """Exactly these files are new."""
+        self.assertEqual(history.new_files(self.root, self.base), list(paths))
+
+    def test_committed_staged_and_untracked_files_are_new(self):
+        self.write("committed", "1\n")
+        self.commit()
+        self.git("add", self.write("staged", "2\n"))
+        self.write("untracked file", "3\n")
+        self.write("old", "rewritten\n")
+        self.assert_new("committed", "staged", "untracked file")
+
+    def test_a_file_that_was_moved_and_rewritten_on_a_merged_branch_is_old(self):
+        self.git("switch", "--quiet", "--create", "branch")
+        self.git("mv", "old", "moved")
+        self.commit()
+        self.write("moved", "rewritten\n")
+        self.write("old", "another file under the old name\n")
+        self.commit()
+        self.git("switch", "--quiet", "main")
+        self.write("added", "1\n")
+        self.commit()
+        self.git("merge", "--quiet", "--no-edit", "branch")
+        self.assert_new("added", "old")
+
+    def test_a_new_file_stays_new_when_it_is_moved(self):
+        self.write("added", "1\n")
+        self.commit()
+        self.git("mv", "added", "moved")
+        self.commit()
+        self.assert_new("moved")
+
+    def test_uncommitted_moves_are_followed_without_changing_the_index(self):
+        (self.root / "old").rename(self.root / "moved")
+        status = self.git("status", "--short")
+        self.assert_new()
+        self.assertEqual(self.git("status", "--short"), status)
+        self.git("add", "--all")
+        self.write("moved", "rewritten\n")
+        self.assert_new()
+
+    def test_a_shallow_clone_and_an_archive_are_reported(self):
+        self.write("added", "1\n")
+        self.commit()
+        clone = self.folder / "clone"
+        self.git("clone", "--quiet", "--depth=1", self.root.as_uri(), str(clone))
+        self.assertRaisesRegex(history.MissingHistory, "unshallow", history.new_files, clone, self.base)
+        shutil.rmtree(clone / ".git")
+        self.assertRaisesRegex(history.MissingHistory, "not a git checkout", history.new_files, clone, self.base)
+
+
+class Scripts(FolderTest):
+    """pylint, mypy and shellcheck."""
+
+    def test_pylint_reports_a_warning_in_a_script_without_a_suffix(self):
+        clean = '#!/usr/bin/env python3\n"""A tool."""\n'
+        self.assertEqual(scripts.check_pylint(self.root, [self.write("tool", clean)]), [])
+        self.assertIn("unused-import", scripts.check_pylint(self.root, [self.write("tool", clean + "import os\n")])[0])
+
+    def test_mypy_requires_annotations_except_in_tests(self):
+        untyped = "#!/usr/bin/python3\ndef same(value):\n    return value\n"
+        tests = [self.write(path, untyped) for path in ("tests/cluster/helper.py", "tests/lint/test_tool.py")]
+        self.assertEqual(scripts.check_mypy(self.root, tests), [])
+        for path in ("agents/tool", "tests/harness/node.py"):
+            self.assertIn("no-untyped-def", scripts.check_mypy(self.root, [self.write(path, untyped)])[0])
+
+    def test_shellcheck_reports_an_unquoted_variable(self):
+        self.assertEqual(scripts.check_shellcheck(self.root, [self.write("agent", '#!/bin/sh\nls "$1"\n')]), [])
+        self.assertIn("SC2086", scripts.check_shellcheck(self.root, [self.write("agent", "#!/bin/sh\nls $1\n")])[0])
+
+
+class ClangTidy(FolderTest):
+    """What clang-tidy reports, and when a cached result is used."""
+
+    CLEAN = "inline int one(int /*unused*/) { return 1; }\n"
+    FAULTY = "inline int one(int unused) { return 1; }\n"
+
+    def setUp(self):
+        super().setUp()
+        self.write("lib/a.h", self.CLEAN)
+        self.write("lib/a.cc", '#include "lib/a.h"\n')
+
+    def checker(self, *new, flags=()):
+        """A checker for which the files `new` are new."""
+        database = {self.root / "lib/a.cc": ["c++", f"-I{self.root}", *flags]}
+        return tidy.Checker(self.root, database, frozenset(self.root / path for path in new), self.folder / "cache", "1")
+
+    def check(self, *new, flags=()):
+        """Checks the first of the files `new`."""
+        return self.checker(*new, flags=flags).check(self.root / new[0])
+
+    def test_a_finding_in_a_source_is_reported_every_time(self):
+        self.write("lib/a.cc", self.FAULTY)
+        for _ in range(2):
+            self.assertIn("misc-unused-parameters", self.check("lib/a.cc").findings[0])
+
+    def test_a_finding_in_a_header_is_reported_only_if_the_header_is_new(self):
+        self.write("lib/a.h", self.FAULTY)
+        self.assertEqual(self.check("lib/a.cc").findings, [])
+        self.assertIn("lib/a.h:1:", self.check("lib/a.cc", "lib/a.h").findings[0])
+        self.assertIn("lib/a.h:1:", self.check("lib/a.h").findings[0])
+
+    def test_a_header_is_checked_with_the_flags_of_a_source(self):
+        self.write("lib/b.h", '#pragma once\n#include <cstddef>\n#include "lib/a.h"\n')
+        self.assertEqual(self.check("lib/b.h").findings, [])
+
+    def test_an_analyzer_finding_in_an_old_header_is_not_reported(self):
+        self.write("lib/a.h", "inline int divide(int by) { return 1 / by; }\n")
+        self.write("lib/a.cc", '#include "lib/a.h"\nint call() { return divide(0); }\n')
+        self.assertEqual(self.check("lib/a.cc").findings, [])
+        self.assertIn("DivideZero", self.check("lib/a.cc", "lib/a.h").findings[0])
+
+    def test_a_compiler_error_is_reported_even_in_an_old_header(self):
+        for text in ("unknown type;\n", '#include "missing.h"\n'):
+            self.write("lib/a.h", text)
+            self.assertTrue(self.check("lib/a.cc").findings)
+
+    def test_a_clean_result_is_shared_between_checkouts(self):
+        self.assertEqual(self.check("lib/a.cc"), tidy.Result([], cached=False))
+        self.root = self.root.rename(self.folder / "elsewhere")
+        self.assertEqual(self.check("lib/a.cc"), tidy.Result([], cached=True))
+
+    def test_each_input_invalidates_the_cache(self):
+        self.check("lib/a.cc")
+        for path in ("lib/a.cc", "lib/a.h", ".clang-tidy"):
+            self.write(path, (self.root / path).read_text(encoding="utf-8") + "\n")
+            self.assertEqual(self.check("lib/a.cc"), tidy.Result([], cached=False), path)
+        self.assertFalse(self.check("lib/a.cc", flags=["-DOTHER"]).cached)
+        self.assertFalse(dataclasses.replace(self.checker("lib/a.cc"), version="2").check(self.root / "lib/a.cc").cached)
+        self.assertTrue(self.check("lib/a.cc").cached)
+
+
+class ClockRule(unittest.TestCase):
+    """A core may not read the clock."""
+
+    def messages(self, line):
+        """The messages of the lint for this line in a core."""
+        found = []
+        lint.check_banned("lib/model/example.cc", line, lambda _, message: found.append(message))
+        return found
+
+    def test_calls_of_the_c_functions_are_reported(self):
+        for line in ("auto t = time(nullptr);", "return time(NULL);", "f(1, time(0));", "  time(&now);", "t = std::time(out);",
+                     "t = ::time(out);", "t = ::std::time(out);", "  clock_gettime(id, &now);", "r = ::gettimeofday(&now, 0);"):
+            self.assertTrue(self.messages(line), line)
+
+    def test_members_and_variables_named_time_are_accepted(self):
+        for line in ("t = event.time();", "t = event->time(0);", "Time time() const;", "Time Event::time(int zone) {",
+                     "f(time());", "Box<T>::time() {", "const hh_mm_ss time(local - day);", "Seconds time(0);",
+                     "t = start_time(nullptr);"):
+            self.assertEqual(self.messages(line), [], line)

@@ -1,0 +1,139 @@
+"""Runs clang-tidy on new C++ files, in parallel, and caches which of them were clean."""
+
+import dataclasses
+import hashlib
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+SUFFIXES = (".cc", ".h")
+# Configured but never built. The presets use unity builds, whose compilation databases do not list single files.
+BUILD_FOLDER = "build/tidy"
+DIAGNOSTIC = re.compile(r"^(.+?):\d+:\d+: (?:warning|error): .*", re.M)
+
+# Maps each source file to its compiler and flags.
+Database = dict[Path, list[str]]
+
+
+def configure(root: Path) -> Database:
+    """Configures BUILD_FOLDER and reads its compilation database."""
+    subprocess.run(["cmake", "--preset", "release", "-B", BUILD_FOLDER, "-DCMAKE_UNITY_BUILD=OFF", "-DSYSTOLE_WERROR=OFF"],
+                   cwd=root, stdout=subprocess.DEVNULL, check=True)
+    database: Database = {}
+    for entry in json.loads((root / BUILD_FOLDER / "compile_commands.json").read_text(encoding="utf-8")):
+        words = shlex.split(entry["command"])
+        # CMake ends each command with "-o OBJECT -c SOURCE".
+        database.setdefault(Path(entry["file"]).resolve(), words[:words.index("-o")])
+    return database
+
+
+def default_cache() -> Path:
+    """A folder beside ccache's, so that a machine that keeps one between runs keeps the other."""
+    if not shutil.which("ccache"):
+        return Path.home() / ".cache/systole-clang-tidy"
+    ccache = subprocess.run(["ccache", "--get-config", "cache_dir"], stdout=subprocess.PIPE, text=True, check=True).stdout
+    return Path(ccache.strip()).parent / "systole-clang-tidy"
+
+
+def compile_command(database: Database, file: Path) -> list[str]:
+    """The compiler and flags for `file`. A header, or a source that the preset does not build, borrows the nearest source's."""
+    if file in database:
+        return database[file]
+    nearest = max(sorted(database), key=lambda source: (len(os.path.commonpath([source, file])), source.stem == file.stem))
+    # The nearest source may use fewer libraries than this file.
+    folders = {words[at + 1] for words in database.values() for at, word in enumerate(words) if word == "-isystem"}
+    # With -xc++-header, clang-tidy 14 discards all flags.
+    return [*database[nearest], *(f"-isystem{folder}" for folder in sorted(folders)), "-xc++"]
+
+
+@dataclasses.dataclass(frozen=True)
+class Result:
+    """The outcome for one file. It is clean if there are no findings."""
+
+    findings: list[str]
+    cached: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class Checker:
+    """Checks files of the checkout at `root`. Findings in its files are reported only if the file is in `new`."""
+
+    root: Path
+    database: Database
+    new: frozenset[Path]
+    cache: Path
+    version: str
+
+    def cache_entry(self, file: Path, command: list[str], inputs: list[Path]) -> Path:
+        """The file whose existence records a clean result. Its name does not depend on the path of the checkout."""
+        settings = [folder / ".clang-tidy" for folder in file.parents if folder.is_relative_to(self.root)]
+        parts = [self.version, hashlib.sha256(Path(__file__).read_bytes()).hexdigest(), *command]
+        for path in [*inputs, *filter(Path.exists, settings)]:
+            parts.append(f"{path} {path in self.new} {hashlib.sha256(path.read_bytes()).hexdigest()}")
+        text = re.sub(re.escape(str(self.root)) + r"(?![\w.-])", "ROOT", "\n".join(parts))
+        return self.cache / hashlib.sha256(text.encode()).hexdigest()
+
+    def findings(self, done: subprocess.CompletedProcess[str]) -> list[str]:
+        """The diagnostics of a run, each with its notes, without those in old files.
+
+        The header filter is not enough: clang-tidy prints a finding in an old header if one of its notes is in a new file."""
+        matches = list(DIAGNOSTIC.finditer(done.stdout))
+        if done.returncode < 0 or (done.returncode != 0 and not matches):
+            return [f"clang-tidy exited with status {done.returncode}:\n{done.stdout}{done.stderr}"]
+        found = []
+        for match, end in zip(matches, [*(match.start() for match in matches[1:]), None]):
+            place = (self.root / match[1]).resolve()
+            is_old = place.is_relative_to(self.root) and place not in self.new
+            # A compiler error anywhere means that the file was not checked.
+            if not is_old or "[clang-diagnostic-error]" in match[0]:
+                found.append(done.stdout[match.start():end].rstrip().replace(f"{self.root}/", ""))
+        return found
+
+    def check(self, file: Path) -> Result:
+        """Checks one source or header, unless the cache has a clean result for the same inputs."""
+        command = compile_command(self.database, file)
+        listed = subprocess.run([*command, "-M", "-MT", "inputs", str(file)], capture_output=True, text=True, check=False)
+        if listed.returncode != 0:
+            return Result([f"{file}: cannot list the included files:\n{listed.stderr}"])
+        inputs = [Path(word).resolve() for word in shlex.split(listed.stdout.replace("\\\n", " "))[1:]]
+        entry = self.cache_entry(file, command, inputs)
+        if entry.exists():
+            return Result([], cached=True)
+        headers = "|".join(re.escape(str(path.relative_to(self.root))) for path in inputs if path in self.new)
+        started = time.monotonic()
+        done = subprocess.run(["clang-tidy", "--quiet", f"--header-filter=/({headers})$", str(file), "--", *command[1:]],
+                              cwd=self.root, capture_output=True, text=True, errors="replace", check=False)
+        print(f"clang-tidy: {file.relative_to(self.root)} ({time.monotonic() - started:.0f} s)", flush=True)
+        findings = self.findings(done)
+        # If an input was edited during the run, the result may not belong to this entry.
+        if not findings and entry == self.cache_entry(file, command, inputs):
+            self.cache.mkdir(parents=True, exist_ok=True)
+            entry.touch()
+        return Result(findings)
+
+
+def tool_version() -> str:
+    """The version of clang-tidy, without the lines that describe this machine."""
+    output = subprocess.run(["clang-tidy", "--version"], stdout=subprocess.PIPE, text=True, check=True).stdout
+    return "\n".join(line for line in output.splitlines() if "version" in line)
+
+
+def check_clang_tidy(root: Path, paths: list[str], new: list[str]) -> list[str]:
+    """Checks the C++ files among `paths` and returns the findings in the `new` files.
+
+    A header is checked as a file of its own, because the sources that include it may all be old."""
+    files = [root / path for path in paths if path.endswith(SUFFIXES)]
+    if not files:
+        return []
+    checker = Checker(root, configure(root), frozenset(root / path for path in new), default_cache(), tool_version())
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        results = list(pool.map(checker.check, files))
+    print(f"clang-tidy: {len(files)} files, {sum(result.cached for result in results)} cached in {checker.cache}")
+    # Every file that includes a header repeats its findings.
+    return list(dict.fromkeys(finding for result in results for finding in result.findings))
