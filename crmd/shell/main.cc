@@ -6,9 +6,9 @@
 #include <filesystem>
 #include <string_view>
 
+#include "crmd/shell/adapters/plan_calculation.h"
 #include "crmd/shell/daemon_metadata.h"
 #include "crmd/shell/daemon_options.h"
-#include "crmd/shell/plan_calculation.h"
 #include "crmd/shell/shell.h"
 #include "lib/base/end_code.h"
 #include "lib/base/log.h"

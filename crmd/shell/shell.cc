@@ -7,7 +7,7 @@
 
 #include "crmd/core/remote_nodes.h"
 #include "crmd/core/shutdown.h"
-#include "crmd/shell/alert_calls.h"
+#include "crmd/shell/adapters/alert_calls.h"
 #include "crmd/shell/identity.h"
 #include "crmd/shell/start_state.h"
 #include "lib/base/log.h"

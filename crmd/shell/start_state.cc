@@ -1,6 +1,6 @@
 #include "crmd/shell/start_state.h"
 
-#include "crmd/shell/element_text.h"
+#include "crmd/shell/endpoints/element_text.h"
 #include "lib/base/strings.h"
 #include "lib/cib/request.h"
 

@@ -1,7 +1,7 @@
 // Bytes of a peer on another machine, in pieces, with its first message read as a login: whatever
 // they are, the answers are messages or errors, and memory stays within the bound.
 
-#include "crmd/shell/remote_login.h"
+#include "crmd/shell/remote/remote_login.h"
 #include "lib/base/check.h"
 #include "lib/ipc/compression.h"
 #include "lib/remote/frame.h"

@@ -1,26 +1,26 @@
 systole_test(crmd_shell_test
   SOURCES
-    agent_traits_test.cc
-    alert_calls_test.cc
-    attribute_protocol_test.cc
-    checkpoint_file_test.cc
-    cib_protocol_test.cc
-    controller_protocol_test.cc
+    adapters/agent_traits_test.cc
+    adapters/alert_calls_test.cc
+    endpoints/attribute_protocol_test.cc
+    storage/checkpoint_file_test.cc
+    endpoints/cib_protocol_test.cc
+    endpoints/controller_protocol_test.cc
     daemon_metadata_test.cc
-    endpoints_test.cc
-    group_views_test.cc
+    endpoints/endpoints_test.cc
+    adapters/group_views_test.cc
     identity_test.cc
-    persistence_test.cc
-    plan_inputs_test.cc
-    proxied_request_test.cc
-    proxy_session_test.cc
-    remote_proxies_test.cc
-    remote_server_test.cc
-    result_queue_test.cc
-    save_queue_test.cc
-    stamp_file_test.cc
+    storage/persistence_test.cc
+    storage/plan_inputs_test.cc
+    remote/proxied_request_test.cc
+    remote/proxy_session_test.cc
+    remote/remote_proxies_test.cc
+    remote/remote_server_test.cc
+    adapters/result_queue_test.cc
+    storage/save_queue_test.cc
+    storage/stamp_file_test.cc
     start_state_test.cc
-    stored_formats_test.cc
+    storage/stored_formats_test.cc
     worker_test.cc
   DEPS crmd_shell
 )
