@@ -1,51 +1,51 @@
 # Target crmd_core: the controller as a deterministic state machine.
 systole_core_library(crmd_core
   SOURCES
-    action_limits.cc
-    actions.cc
-    agreement.cc
-    alerts.cc
-    ancestry.cc
-    attribute_pattern.cc
-    attribute_queue.cc
-    attribute_table.cc
-    attributes.cc
-    bootstrap.cc
+    transition/action_limits.cc
+    transition/actions.cc
+    replication/agreement.cc
+    replication/alerts.cc
+    replication/ancestry.cc
+    attributes/attribute_pattern.cc
+    attributes/attribute_queue.cc
+    attributes/attribute_table.cc
+    attributes/attributes.cc
+    replication/bootstrap.cc
     calls.cc
-    change.cc
+    replication/change.cc
     checkpoint.cc
-    condemnation.cc
+    membership/condemnation.cc
     controller.cc
-    coordination.cc
-    disk.cc
+    transition/coordination.cc
+    replication/disk.cc
     dispatch.cc
-    durability.cc
-    executor_link.cc
-    fences.cc
-    history.cc
-    history_entry.cc
+    replication/durability.cc
+    operations/executor_link.cc
+    transition/fences.cc
+    operations/history.cc
+    operations/history_entry.cc
     image.cc
-    lineage.cc
-    membership.cc
-    message.cc
-    negotiation.cc
-    node_names.cc
-    node_removal.cc
-    node_state.cc
-    operation.cc
-    owed_work.cc
-    pending_nodes.cc
-    permission.cc
-    redundancy.cc
-    remote_nodes.cc
-    running_parameters.cc
-    shutdown.cc
-    shutdown_locks.cc
-    silence.cc
-    storage_notices.cc
-    takeover.cc
-    transition.cc
-    transition_key.cc
-    watchdog.cc
+    wire/lineage.cc
+    membership/membership.cc
+    wire/message.cc
+    replication/negotiation.cc
+    replication/node_names.cc
+    membership/node_removal.cc
+    replication/node_state.cc
+    wire/operation.cc
+    transition/owed_work.cc
+    membership/pending_nodes.cc
+    replication/permission.cc
+    replication/redundancy.cc
+    operations/remote_nodes.cc
+    wire/running_parameters.cc
+    membership/shutdown.cc
+    operations/shutdown_locks.cc
+    replication/silence.cc
+    replication/storage_notices.cc
+    replication/takeover.cc
+    transition/transition.cc
+    wire/transition_key.cc
+    membership/watchdog.cc
   DEPS lib_base lib_model lib_cib
 )

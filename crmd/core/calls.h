@@ -1,8 +1,8 @@
 #pragma once
 
-#include "crmd/core/event.h"
-#include "crmd/core/message.h"
 #include "crmd/core/state.h"
+#include "crmd/core/wire/event.h"
+#include "crmd/core/wire/message.h"
 
 /// What clients of this node ask for, and what becomes of it in the group.
 namespace systole::crmd {

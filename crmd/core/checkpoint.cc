@@ -4,12 +4,12 @@
 #include <cstddef>
 #include <utility>
 
-#include "crmd/core/ancestry.h"
-#include "crmd/core/codec.h"
-#include "crmd/core/codec_fields.h"
 #include "crmd/core/dispatch.h"
 #include "crmd/core/image.h"
-#include "crmd/core/takeover.h"
+#include "crmd/core/replication/ancestry.h"
+#include "crmd/core/replication/takeover.h"
+#include "crmd/core/wire/codec.h"
+#include "crmd/core/wire/codec_fields.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "crmd/core/effect.h"
-#include "crmd/core/event.h"
-#include "crmd/core/types.h"
+#include "crmd/core/wire/effect.h"
+#include "crmd/core/wire/event.h"
+#include "crmd/core/wire/types.h"
 
 namespace systole::cib {
 class Document;

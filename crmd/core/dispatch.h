@@ -1,7 +1,7 @@
 #pragma once
 
-#include "crmd/core/message.h"
 #include "crmd/core/state.h"
+#include "crmd/core/wire/message.h"
 
 namespace systole::crmd {
 

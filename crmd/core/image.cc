@@ -1,7 +1,7 @@
 #include "crmd/core/image.h"
 
-#include "crmd/core/codec.h"
-#include "crmd/core/codec_fields.h"
+#include "crmd/core/wire/codec.h"
+#include "crmd/core/wire/codec_fields.h"
 #include "lib/base/md5.h"
 #include "lib/cib/digest.h"
 

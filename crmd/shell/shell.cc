@@ -5,8 +5,8 @@
 #include <ctime>
 #include <utility>
 
-#include "crmd/core/remote_nodes.h"
-#include "crmd/core/shutdown.h"
+#include "crmd/core/membership/shutdown.h"
+#include "crmd/core/operations/remote_nodes.h"
 #include "crmd/shell/adapters/alert_calls.h"
 #include "crmd/shell/identity.h"
 #include "crmd/shell/start_state.h"

@@ -3,8 +3,8 @@
 #include <optional>
 #include <string_view>
 
-#include "crmd/core/requests.h"
-#include "crmd/core/types.h"
+#include "crmd/core/wire/requests.h"
+#include "crmd/core/wire/types.h"
 
 namespace systole::crmd {
 

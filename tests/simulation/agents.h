@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "crmd/core/effect.h"
-#include "crmd/core/event.h"
+#include "crmd/core/wire/effect.h"
+#include "crmd/core/wire/event.h"
 #include "tests/simulation/faults.h"
 #include "tests/simulation/random.h"
 #include "tests/simulation/schedule.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "crmd/core/remote_nodes.h"
+#include "crmd/core/operations/remote_nodes.h"
 #include "lib/base/strings.h"
 
 namespace systole::simulation {

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "crmd/core/effect.h"
-#include "crmd/core/event.h"
-#include "crmd/core/operation.h"
+#include "crmd/core/wire/effect.h"
+#include "crmd/core/wire/event.h"
+#include "crmd/core/wire/operation.h"
 #include "tests/simulation/remote_machine.h"
 
 namespace systole::simulation {

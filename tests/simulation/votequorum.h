@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "crmd/core/types.h"
+#include "crmd/core/wire/types.h"
 
 namespace systole::simulation {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "crmd/core/operation.h"
+#include "crmd/core/wire/operation.h"
 #include "lib/base/result.h"
 #include "lib/ocf/agent.h"
 #include "lib/ocf/metadata.h"

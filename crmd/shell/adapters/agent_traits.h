@@ -3,7 +3,7 @@
 #include <optional>
 #include <string_view>
 
-#include "crmd/core/operation.h"
+#include "crmd/core/wire/operation.h"
 #include "lib/ocf/metadata.h"
 
 namespace systole::crmd {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "crmd/core/alert_event.h"
+#include "crmd/core/wire/alert_event.h"
 #include "lib/client/executor_message.h"
 #include "lib/xml/element.h"
 

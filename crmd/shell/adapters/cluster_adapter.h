@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "crmd/core/event.h"
+#include "crmd/core/wire/event.h"
 #include "crmd/shell/adapters/group_views.h"
 #include "lib/base/result.h"
 #include "lib/cluster/cluster.h"

@@ -4,7 +4,7 @@
 #include <ctime>
 #include <utility>
 
-#include "crmd/core/transition_key.h"
+#include "crmd/core/wire/transition_key.h"
 #include "crmd/shell/adapters/agent_traits.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"

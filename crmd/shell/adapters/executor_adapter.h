@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "crmd/core/effect.h"
-#include "crmd/core/event.h"
+#include "crmd/core/wire/effect.h"
+#include "crmd/core/wire/event.h"
 #include "crmd/shell/adapters/agent_catalogue.h"
 #include "crmd/shell/adapters/result_queue.h"
 #include "lib/client/executor_client.h"

@@ -3,8 +3,8 @@
 #include <functional>
 #include <map>
 
-#include "crmd/core/effect.h"
-#include "crmd/core/event.h"
+#include "crmd/core/wire/effect.h"
+#include "crmd/core/wire/event.h"
 #include "lib/client/fencer_client.h"
 
 namespace systole::daemon {

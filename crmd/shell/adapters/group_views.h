@@ -4,7 +4,7 @@
 #include <map>
 #include <vector>
 
-#include "crmd/core/event.h"
+#include "crmd/core/wire/event.h"
 #include "lib/cluster/cluster.h"
 
 namespace systole::crmd {

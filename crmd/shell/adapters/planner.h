@@ -9,8 +9,8 @@
 #include <optional>
 #include <string>
 
-#include "crmd/core/effect.h"
-#include "crmd/core/event.h"
+#include "crmd/core/wire/effect.h"
+#include "crmd/core/wire/event.h"
 #include "crmd/shell/storage/plan_inputs.h"
 #include "crmd/shell/storage/save_queue.h"
 #include "crmd/shell/worker.h"

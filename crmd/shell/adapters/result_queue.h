@@ -5,7 +5,7 @@
 #include <functional>
 #include <memory>
 
-#include "crmd/core/event.h"
+#include "crmd/core/wire/event.h"
 #include "crmd/shell/adapters/agent_catalogue.h"
 #include "lib/daemon/event_loop.h"
 

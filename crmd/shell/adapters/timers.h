@@ -3,8 +3,8 @@
 #include <functional>
 #include <map>
 
-#include "crmd/core/timers.h"
-#include "crmd/core/types.h"
+#include "crmd/core/wire/timers.h"
+#include "crmd/core/wire/types.h"
 #include "lib/daemon/event_loop.h"
 
 namespace systole::crmd {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "crmd/core/message.h"
+#include "crmd/core/wire/message.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cib/access.h"

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "crmd/core/effect.h"
+#include "crmd/core/wire/effect.h"
 #include "crmd/shell/endpoints/acknowledgement.h"
 #include "crmd/shell/endpoints/attribute_protocol.h"
 #include "crmd/shell/endpoints/endpoint_context.h"

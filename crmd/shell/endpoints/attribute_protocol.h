@@ -5,7 +5,7 @@
 #include <variant>
 #include <vector>
 
-#include "crmd/core/requests.h"
+#include "crmd/core/wire/requests.h"
 #include "lib/base/result.h"
 
 /// The messages of the endpoint attrd.

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "crmd/core/message.h"
+#include "crmd/core/wire/message.h"
 #include "crmd/shell/endpoints/acknowledgement.h"
 #include "crmd/shell/endpoints/element_text.h"
 #include "lib/base/log.h"

@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "crmd/core/effect.h"
+#include "crmd/core/wire/effect.h"
 #include "crmd/shell/endpoints/cib_protocol.h"
 #include "crmd/shell/endpoints/cib_transport.h"
 #include "crmd/shell/endpoints/endpoint_context.h"

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <variant>
 
-#include "crmd/core/effect.h"
-#include "crmd/core/requests.h"
+#include "crmd/core/wire/effect.h"
+#include "crmd/core/wire/requests.h"
 #include "lib/base/result.h"
 
 /// The messages of the endpoints cib_ro, cib_rw and cib_shm.

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "crmd/core/effect.h"
+#include "crmd/core/wire/effect.h"
 #include "crmd/shell/endpoints/controller_protocol.h"
 #include "crmd/shell/endpoints/endpoint_context.h"
 #include "lib/base/result.h"

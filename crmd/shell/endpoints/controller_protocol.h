@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "crmd/core/requests.h"
+#include "crmd/core/wire/requests.h"
 #include "lib/base/result.h"
 
 /// The messages of the endpoints crmd and pengine.

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "crmd/core/controller.h"
-#include "crmd/core/event.h"
+#include "crmd/core/wire/event.h"
 #include "lib/ipc/server.h"
 
 namespace systole::daemon {

@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "crmd/core/event.h"
-#include "crmd/core/operation.h"
+#include "crmd/core/wire/event.h"
+#include "crmd/core/wire/operation.h"
 #include "crmd/shell/adapters/agent_catalogue.h"
 #include "crmd/shell/adapters/executor_adapter.h"
 #include "crmd/shell/remote/remote_proxies.h"

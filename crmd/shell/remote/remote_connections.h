@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "crmd/core/effect.h"
-#include "crmd/core/event.h"
+#include "crmd/core/wire/effect.h"
+#include "crmd/core/wire/event.h"
 #include "crmd/shell/adapters/agent_catalogue.h"
 #include "crmd/shell/adapters/executor_adapter.h"
 #include "crmd/shell/adapters/result_queue.h"

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "crmd/core/effect.h"
+#include "crmd/core/wire/effect.h"
 #include "lib/base/result.h"
 #include "lib/process/unique_fd.h"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "crmd/core/effect.h"
-#include "crmd/core/event.h"
+#include "crmd/core/wire/effect.h"
+#include "crmd/core/wire/event.h"
 #include "crmd/shell/storage/conflict_files.h"
 #include "crmd/shell/storage/stamp_file.h"
 #include "crmd/shell/worker.h"

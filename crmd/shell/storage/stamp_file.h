@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "crmd/core/types.h"
+#include "crmd/core/wire/types.h"
 #include "lib/base/result.h"
 
 namespace systole::crmd {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "crmd/core/controller.h"
-#include "crmd/core/message.h"
+#include "crmd/core/wire/message.h"
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "crmd/core/controller.h"
-#include "crmd/core/message.h"
+#include "crmd/core/wire/message.h"
 #include "lib/cib/document.h"
 
 namespace systole::crmd {

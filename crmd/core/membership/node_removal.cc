@@ -1,0 +1,93 @@
+#include "crmd/core/membership/node_removal.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+
+#include "crmd/core/membership/membership.h"
+#include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_names.h"
+#include "crmd/core/replication/node_state.h"
+#include "crmd/core/transition/coordination.h"
+#include "lib/base/strings.h"
+#include "lib/cib/sections.h"
+
+namespace systole::crmd {
+namespace {
+
+bool is_present(const ControllerState& state, NodeNumber node, const Peer& peer) {
+  return is_in_group(peer) || in_view(state, node);
+}
+
+/// Nobody knows whether it still runs services.
+bool has_to_be_fenced(const ControllerState& state, const Peer& peer) {
+  return is_gone_without_goodbye(peer) && fencing_enabled(state);
+}
+
+bool has_entry(const cib::Document& document, std::string_view section, NodeNumber node) {
+  const xml::Element found = cib::find_section(document.root(), *cib::section_named(section));
+  return found && found.first_child(section == "nodes" ? "node" : "node_state", node_id(node));
+}
+
+bool may_delete_nodes(const cib::Request& request) {
+  constexpr std::array<std::string_view, 4> kElsewhere = {"resources", "constraints", "crm_config",
+                                                          "acls"};
+  const bool deletes = request.operation == cib::Operation::kDelete ||
+                       request.operation == cib::Operation::kDeleteAlt;
+  return deletes &&
+         std::find(kElsewhere.begin(), kElsewhere.end(), request.target) == kElsewhere.end();
+}
+
+}  // namespace
+
+void on_remove_node(ControllerState& state, const message::RemoveNode& message) {
+  const std::optional<NodeNumber> node = node_named(state, message.name, message.id);
+  if (!node || in_view(state, *node)) return;
+  const auto peer = state.replica.peers.find(*node);
+  if (peer != state.replica.peers.end() && has_to_be_fenced(state, peer->second)) {
+    state.log(base::LogLevel::kWarning, base::cat("node ", node_name(state, *node),
+                                                  " is not removed: it was lost and has to "
+                                                  "be fenced, or confirmed to be down, first"));
+    return;
+  }
+  state.replica.attributes.erase_node(node_name(state, *node));
+  state.replica.peers.erase(*node);
+  forget_node_name(state, *node);
+}
+
+base::Result<void> check_deletion(const ControllerState& state, const cib::Request& request) {
+  if (!may_delete_nodes(request)) return {};
+  cib::Document trial = state.replica.document.clone();
+  if (!trial.apply(request).changed) return {};
+  const auto deletes = [&](std::string_view section, NodeNumber node) {
+    return has_entry(state.replica.document, section, node) && !has_entry(trial, section, node);
+  };
+  for (const auto& [node, peer] : state.replica.peers) {
+    const bool lost = has_to_be_fenced(state, peer);
+    if (lost && (deletes("nodes", node) || deletes("status", node))) {
+      return {base::Errc::kBusy,
+              base::cat("node ", node_name(state, node),
+                        " was lost and has to be fenced, or confirmed to be down, first")};
+    }
+    if (is_present(state, node, peer) && deletes("nodes", node)) {
+      return {base::Errc::kBusy, base::cat("node ", node_name(state, node),
+                                           " is in the cluster: stop its cluster software first")};
+    }
+  }
+  return {};
+}
+
+void keep_nodes(ControllerState& state, const std::string& node, const Now& now) {
+  const xml::Document nodes = xml::Document::create("nodes");
+  for (const auto& [number, peer] : state.replica.peers) {
+    if (!is_present(state, number, peer) && !has_to_be_fenced(state, peer)) continue;
+    if (has_entry(state.replica.document, "nodes", number)) continue;
+    xml::Element entry = nodes.root().append("node");
+    entry.set_attribute("id", node_id(number));
+    entry.set_attribute("uname", node_name(state, number));
+  }
+  if (nodes.root().first_child()) modify_configuration(state, "nodes", nodes, node, now);
+}
+
+}  // namespace systole::crmd

@@ -1,0 +1,76 @@
+#include "crmd/core/membership/watchdog.h"
+
+#include <algorithm>
+
+#include "crmd/core/membership/membership.h"
+#include "crmd/core/membership/shutdown.h"
+#include "crmd/core/replication/change.h"
+#include "crmd/core/transition/coordination.h"
+#include "lib/base/strings.h"
+#include "lib/base/watchdog_timeout.h"
+
+namespace systole::crmd {
+namespace {
+
+bool others_have_one(const ControllerState& state) {
+  const auto& members = state.agreement.summaries;
+  return std::any_of(members.begin(), members.end(), [&](const auto& member) {
+    return member.first != state.self() && member.second.has_watchdog;
+  });
+}
+
+bool is_among(std::string_view names, std::string_view node) {
+  const auto list = base::split(names, ", ;\t\n");
+  return std::any_of(list.begin(), list.end(), [&](std::string_view name) {
+    return base::equal_ignoring_case(name.substr(0, name.find(':')), node);
+  });
+}
+
+/// Where the device "watchdog" is a resource that names its nodes, the others have no part in it.
+/// What it takes from elsewhere (a template, another set) is not looked up: to stay in the cluster
+/// by mistake costs less than to leave it.
+bool is_counted_on(const ControllerState& state) {
+  const xml::Element configuration = state.replica.document.root().first_child("configuration");
+  const xml::Element device = xml::find(configuration, "primitive", "watchdog");
+  if (!device || device.attribute_or("type", "fence_watchdog") != "fence_watchdog") return true;
+  bool for_all = !device.attribute("template");
+  for (const xml::Element set : device.children("instance_attributes")) {
+    for_all = for_all && !set.attribute("id-ref");
+    for (const xml::Element pair : set.children("nvpair")) {
+      const std::string_view name = pair.attribute_or("name", "");
+      if (name != "pcmk_host_list" && name != "pcmk_host_map") continue;
+      if (is_among(pair.attribute_or("value", ""), node_name(state, state.self()))) return true;
+      for_all = false;
+    }
+  }
+  return for_all;
+}
+
+}  // namespace
+
+void check_own_watchdog(ControllerState& state) {
+  // How long it takes does not matter: the fencers wait accordingly.
+  if (state.boot.watchdog > Milliseconds::zero()) return;
+  if (state.exiting || state.stays_down || !state.synchronized()) return;
+  cib::Version version = state.replica.document.version();
+  version.num_updates = 0;
+  if (state.watchdog_checked == version) return;
+  state.watchdog_checked = version;
+  const std::string property = cluster_property(state, "stonith-watchdog-timeout", "");
+  const Milliseconds time = base::parse_watchdog_timeout(property).wait(Milliseconds::zero());
+  if (time == Milliseconds::zero() || !fencing_enabled(state) || !is_counted_on(state)) return;
+  const std::string reason =
+      base::cat("stonith-watchdog-timeout is ", property, ", but sbd does not guard this node");
+  state.stays_down = true;
+  if (others_have_one(state)) {
+    // They could not fence this node, and would wait for that before they start anything.
+    state.log(base::LogLevel::kCritical, base::cat(reason, ": this node leaves the cluster"));
+    on_shutdown_request(state, {});
+    return;
+  }
+  // All nodes are like this one, most probably: services that were stopped would run nowhere.
+  state.exiting = true;
+  state.out.push_back(effect::Exit{effect::After::kStayDown, reason});
+}
+
+}  // namespace systole::crmd

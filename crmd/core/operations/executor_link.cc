@@ -1,0 +1,311 @@
+#include "crmd/core/operations/executor_link.h"
+
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "crmd/core/membership/membership.h"
+#include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/remote_nodes.h"
+#include "crmd/core/replication/node_state.h"
+#include "crmd/core/transition/coordination.h"
+#include "crmd/core/wire/transition_key.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd {
+namespace {
+
+void cancel_recurring(ControllerState& state, const ExecutorLink& link,
+                      const ExecutorLink::Recurring& recurring) {
+  TransitionKey key;
+  key.action = static_cast<std::uint32_t>(++state.own_cancels);
+  key.uuid = state.boot.transition_uuid;
+  to_executor(state, effect::CancelOperation{
+                         to_string(key),
+                         operation_key(recurring.resource, recurring.task, recurring.interval),
+                         recurring.resource, recurring.task, recurring.interval, link.remote});
+}
+
+std::string name_of(const ControllerState& state, const ExecutorLink& link) {
+  return link.remote.empty() ? node_name(state, state.self()) : link.remote;
+}
+
+std::string id_of(const ControllerState& state, const ExecutorLink& link) {
+  return link.remote.empty() ? node_id(state.self()) : link.remote;
+}
+
+/// Recurring operations of the executor's node in the group's record.
+std::set<ExecutorLink::Recurring> recorded_recurring(const ControllerState& state,
+                                                     const ExecutorLink& link) {
+  std::set<ExecutorLink::Recurring> out;
+  const xml::Element at = recorded_resources(state, id_of(state, link));
+  if (!at) return out;
+  for (const xml::Element resource : at.children("lrm_resource")) {
+    for (const xml::Element entry : resource.children("lrm_rsc_op")) {
+      const auto interval =
+          base::parse_integer<std::int64_t>(entry.attribute_or("interval", "0")).value_or(0);
+      // An entry of a failure repeats what another one tells.
+      if (interval <= 0 || entry.id() != entry.attribute_or("operation_key", "")) continue;
+      if (was_overtaken(resource, entry)) continue;
+      out.insert({std::string(resource.id()), std::string(entry.attribute_or("operation", "")),
+                  Milliseconds(interval)});
+    }
+  }
+  return out;
+}
+
+void tell_ended(ControllerState& state, const ExecutorLink& link,
+                const ExecutorLink::Recurring& recurring, const std::string& transition_key) {
+  message::Result ended;
+  ended.now = state.now;
+  Operation& operation = ended.result.operation;
+  operation.transition_key = transition_key;
+  operation.resource = recurring.resource;
+  operation.task = recurring.task;
+  operation.interval = recurring.interval;
+  operation.key = operation_key(recurring.resource, recurring.task, recurring.interval);
+  operation.node = name_of(state, link);
+  operation.node_id = id_of(state, link);
+  ended.result.status = OpStatus::kCancelled;
+  state.multicast(ended);
+}
+
+void reconcile_recurring(ControllerState& state, const ExecutorLink& link) {
+  const std::set<ExecutorLink::Recurring> recorded = recorded_recurring(state, link);
+  for (const ExecutorLink::Recurring& recurring : link.recurring) {
+    if (!recorded.contains(recurring)) cancel_recurring(state, link, recurring);
+  }
+  for (const ExecutorLink::Recurring& recurring : recorded) {
+    if (link.recurring.contains(recurring)) continue;
+    tell_ended(state, link, recurring, {});
+    need_plan(state, Urgency::kHard);
+  }
+}
+
+void give_up(ControllerState& state, const Operation& operation) {
+  message::Result result;
+  result.now = state.now;
+  result.result.operation = operation;
+  result.result.status = OpStatus::kNotConnected;
+  result.result.reason = "the operation never reached the executor";
+  result.never_ran = true;
+  result.concluded = true;
+  state.multicast(result);
+}
+
+/// Operations that are recorded as begun and that neither the group nor the executor knows: the
+/// group gave them up with this node's controller.
+void reconcile_pending(ControllerState& state) {
+  const xml::Element record = recorded_resources(state, node_id(state.self()));
+  if (!record) return;
+  for (const xml::Element resource : record.children("lrm_resource")) {
+    for (const xml::Element entry : resource.children("lrm_rsc_op")) {
+      Operation operation;
+      operation.transition_key = entry.attribute_or("transition-key", "");
+      const bool once = entry.attribute_or("interval", "0") == "0";
+      if (!once || !is_pending(entry) || state.executor.keys.contains(operation.transition_key) ||
+          state.replica.in_flight.contains(operation.transition_key)) {
+        continue;
+      }
+      operation.resource = resource.id();
+      operation.task = entry.attribute_or("operation", "");
+      operation.key = entry.attribute_or("operation_key", "");
+      operation.node = node_name(state, state.self());
+      operation.node_id = node_id(state.self());
+      give_up(state, operation);
+    }
+  }
+}
+
+/// What is on record of resources that whoever did their operations does not know any more is from
+/// before it was started anew: it has to be found out again.
+void forget_unknown(ControllerState& state, const ExecutorLink& link) {
+  const xml::Element record = recorded_resources(state, id_of(state, link));
+  if (!record) return;
+  for (const xml::Element resource : record.children("lrm_resource")) {
+    const std::string id(resource.id());
+    const bool known = link.remote.empty()
+                           ? !is_connection(resource) || state.connections.contains(id)
+                           : link.resources.contains(id);
+    if (known) continue;
+    message::Resource forget;
+    forget.now = state.now;
+    forget.request.task =
+        link.remote.empty() ? ResourceRequest::Task::kForget : ResourceRequest::Task::kDoubt;
+    forget.request.node = name_of(state, link);
+    forget.request.resource = id;
+    forget.request.cib_only = true;
+    state.multicast(forget);
+  }
+}
+
+const std::string& remote_of(const Effect& order) {
+  static const std::string kOwn;
+  if (const auto* execute = std::get_if<effect::Execute>(&order)) return execute->remote;
+  if (const auto* cancel = std::get_if<effect::CancelOperation>(&order)) return cancel->remote;
+  if (const auto* forget = std::get_if<effect::ForgetResource>(&order)) return forget->remote;
+  return kOwn;
+}
+
+/// The link to the executor of that node; null where this node does not hold its connection.
+ExecutorLink* link_to(ControllerState& state, const std::string& remote) {
+  if (remote.empty()) return &state.executor;
+  const auto found = state.remote_executors.find(remote);
+  return found == state.remote_executors.end() ? nullptr : &found->second;
+}
+
+/// There is no connection: what was to be done is not done, what was to end has ended.
+void answer_for_nobody(ControllerState& state, const Effect& order) {
+  if (const auto* execute = std::get_if<effect::Execute>(&order)) {
+    give_up(state, execute->operation);
+  } else if (const auto* cancel = std::get_if<effect::CancelOperation>(&order)) {
+    ExecutorLink gone;
+    gone.remote = cancel->remote;
+    tell_ended(state, gone, {cancel->resource, cancel->task, cancel->interval},
+               cancel->transition_key);
+  }
+}
+
+/// The executor of this node says what it has. Connections are not its business.
+void take_over(ControllerState& state, const event::ExecutorConnected& event) {
+  std::set<std::string> keys;
+  for (const event::ExecutorConnected::Running& running : event.running) {
+    keys.insert(running.transition_key);
+  }
+  for (const event::OperationFinished& held : event.held) {
+    keys.insert(held.result.operation.transition_key);
+  }
+  for (const auto& [key, flight] : state.replica.in_flight) {
+    if (state.executor.keys.contains(key) && is_connection(flight.operation)) keys.insert(key);
+  }
+  state.executor.keys = std::move(keys);
+  std::erase_if(state.executor.recurring, [&](const ExecutorLink::Recurring& recurring) {
+    return !state.connections.contains(recurring.resource);
+  });
+}
+
+}  // namespace
+
+void cancel_recurring_of(ControllerState& state, const Operation& operation) {
+  const ExecutorLink* link = link_to(state, remote_node_of(state, operation.node));
+  if (link == nullptr) return;
+  for (const ExecutorLink::Recurring& recurring : link->recurring) {
+    if (recurring.resource == operation.resource) cancel_recurring(state, *link, recurring);
+  }
+}
+
+void on_executor_connected(ControllerState& state, const event::ExecutorConnected& event) {
+  if (!event.remote.empty()) {
+    state.remote_executors[event.remote] = {};
+    state.remote_executors[event.remote].remote = event.remote;
+  }
+  ExecutorLink& link = *link_to(state, event.remote);
+  link.connected = true;
+  link.resources = {event.resources.begin(), event.resources.end()};
+  if (event.remote.empty()) take_over(state, event);
+  for (const event::ExecutorConnected::Running& running : event.running) {
+    if (running.interval <= Milliseconds::zero()) continue;
+    link.recurring.insert({running.resource, running.task, running.interval});
+  }
+  std::vector<Effect> waiting;
+  waiting.swap(link.waiting);
+  for (Effect& order : waiting) to_executor(state, std::move(order));
+  for (const event::OperationFinished& held : event.held) on_operation_finished(state, held);
+  reconcile_operations(state);
+}
+
+void on_executor_lost(ControllerState& state, const event::ExecutorLost& event) {
+  if (event.remote.empty()) {
+    state.executor.connected = false;
+    return;
+  }
+  const auto lost = state.remote_executors.extract(event.remote);
+  if (state.agreement.phase == Agreement::Phase::kAlone) return;
+  if (!lost.empty()) {
+    const ExecutorLink& link = lost.mapped();
+    for (const auto& [key, recurring] : link.cancelled) tell_ended(state, link, recurring, key);
+  }
+  for (const auto& [key, flight] : state.replica.in_flight) {
+    const Operation& operation = flight.operation;
+    if (flight.target == state.self() && operation.node == event.remote) give_up(state, operation);
+  }
+}
+
+void on_operation_finished(ControllerState& state, const event::OperationFinished& event) {
+  message::Result result;
+  result.now = state.now;
+  result.receipt = event.receipt;
+  result.result = excused_by_maintenance(state, event.result);
+  if (result.result.operation.node.empty()) {
+    result.result.operation.node = node_name(state, state.self());
+    result.result.operation.node_id = node_id(state.self());
+  }
+  if (state.agreement.phase == Agreement::Phase::kAlone) {
+    state.executor.unsent.push_back(std::move(result));
+  } else {
+    state.multicast(result);
+  }
+}
+
+void to_executor(ControllerState& state, Effect order) {
+  ExecutorLink* const link = link_to(state, remote_of(order));
+  if (link == nullptr) {
+    answer_for_nobody(state, order);
+    return;
+  }
+  if (const auto* execute = std::get_if<effect::Execute>(&order)) {
+    const Operation& operation = execute->operation;
+    link->keys.insert(operation.transition_key);
+    link->resources.insert(operation.resource);
+    if (is_connection(operation)) {
+      state.connections.insert(operation.resource);
+    } else if (execute->remote.empty()) {
+      state.connections.erase(operation.resource);
+    }
+    if (is_recurring(operation)) {
+      link->recurring.insert({operation.resource, operation.task, operation.interval});
+    }
+  } else if (const auto* cancel = std::get_if<effect::CancelOperation>(&order)) {
+    link->cancelled[cancel->transition_key] = {cancel->resource, cancel->task, cancel->interval};
+  } else if (const auto* forget = std::get_if<effect::ForgetResource>(&order)) {
+    std::erase_if(link->recurring, [&](const ExecutorLink::Recurring& recurring) {
+      return recurring.resource == forget->resource;
+    });
+  }
+  if (link->connected) {
+    state.out.push_back(std::move(order));
+  } else {
+    link->waiting.push_back(std::move(order));
+  }
+}
+
+void operation_left_executor(ControllerState& state, const OperationResult& result) {
+  const Operation& operation = result.operation;
+  ExecutorLink* const link = link_to(state, remote_node_of(state, operation.node));
+  if (link == nullptr) return;
+  link->keys.erase(operation.transition_key);
+  link->cancelled.erase(operation.transition_key);
+  if (result.status == OpStatus::kCancelled) {
+    link->recurring.erase({operation.resource, operation.task, operation.interval});
+  }
+}
+
+void reconcile_operations(ControllerState& state) {
+  if (!state.executor.connected || !state.synchronized()) return;
+  const auto self = state.replica.peers.find(state.self());
+  if (self == state.replica.peers.end() || self->second.state != Peer::State::kMember) return;
+  reconcile_recurring(state, state.executor);
+  forget_unknown(state, state.executor);
+  for (const auto& [name, link] : state.remote_executors) {
+    reconcile_recurring(state, link);
+    forget_unknown(state, link);
+  }
+  for (const auto& [key, flight] : state.replica.in_flight) {
+    if (flight.target != state.self()) continue;
+    const ExecutorLink* link = link_to(state, remote_node_of(state, flight.operation.node));
+    if (link == nullptr || !link->keys.contains(key)) give_up(state, flight.operation);
+  }
+  reconcile_pending(state);
+}
+
+}  // namespace systole::crmd

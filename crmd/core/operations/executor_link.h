@@ -1,0 +1,29 @@
+#pragma once
+
+#include "crmd/core/state.h"
+#include "crmd/core/wire/event.h"
+
+/// This node's executor and those of remote nodes whose connections it holds: what they are told,
+/// what they answer, and how the two come together again after either was started anew. Operations
+/// of the connections themselves go the way of this node's, though no executor does them.
+namespace systole::crmd {
+
+void on_executor_connected(ControllerState& state, const event::ExecutorConnected& event);
+void on_executor_lost(ControllerState& state, const event::ExecutorLost& event);
+void on_operation_finished(ControllerState& state, const event::OperationFinished& event);
+
+/// Hands an order to its executor, now or when that is connected. Without a connection to a remote
+/// node the group is told that nothing came of it.
+void to_executor(ControllerState& state, Effect order);
+
+/// Ends what the executor repeats of the operation's resource.
+void cancel_recurring_of(ControllerState& state, const Operation& operation);
+
+/// An executor of this node's has told this result.
+void operation_left_executor(ControllerState& state, const OperationResult& result);
+
+/// Makes the group's record and the executor agree: operations that it never had are given up,
+/// recurring ones that are not recorded end, and the record of those that it does not repeat goes.
+void reconcile_operations(ControllerState& state);
+
+}  // namespace systole::crmd

@@ -1,0 +1,54 @@
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "crmd/core/state.h"
+#include "crmd/core/wire/event.h"
+#include "crmd/core/wire/message.h"
+
+/// Maintains the lineage of this node's configuration, and chooses between the configurations of
+/// nodes that meet. doc/decisions/0016-configurations-carry-their-ancestry.md has the reasons.
+namespace systole::crmd {
+
+/// Digest of what users have configured. It ignores the entries that the cluster writes itself.
+std::string user_digest(const cib::Document& document);
+
+/// The lineage of a configuration that has only a stamp of release 1. `digest` is its
+/// user_digest(), or empty if the content is not known.
+Lineage untracked_lineage(const Stamp& stamp, const Version& version, std::string digest);
+
+/// Notes that a node of release 1 has `document`, too. That node stores no lineage, so the origin
+/// moves up to what it can be recognised by when it returns.
+void share_with_release_one(Lineage& lineage, const cib::Document& document);
+
+/// Completes the lineage of the configuration that the controller starts with. `edited_offline`
+/// is as in event::StoredCib.
+void start_lineage(ControllerState& state, bool edited_offline);
+
+/// Records a change that a client of `sender` requested at `now`. Call it after the change is
+/// applied and before it is persisted.
+void note_user_change(ControllerState& state, NodeNumber sender, const Now& now);
+
+/// Records that this partition fenced a node at `now`.
+void note_fencing(ControllerState& state, const Now& now);
+
+/// Whether this partition has quorum and does the work of the cluster. A node that is still
+/// waiting for the others after a boot does not, even if Corosync gives it quorum.
+bool is_working_partition(const ControllerState& state);
+
+/// Whether the lineages show that a's configuration is b's or a descendant of it.
+bool provably_descends_from(const message::Summary& a, const message::Summary& b);
+/// The same, or the versions suggest it where release 1 has made changes.
+bool descends_from(const message::Summary& a, const message::Summary& b);
+
+/// The member whose configuration the group uses. A descendant always wins over its ancestor.
+/// Among configurations that have diverged, the higher admin_epoch wins, then the partition that
+/// worked last. `preferred` wins ties.
+NodeNumber choose_configuration(const std::map<NodeNumber, message::Summary>& summaries,
+                                NodeNumber preferred);
+
+/// Whether `loser` may have changes that `winner` lacks.
+bool may_have_own_changes(const message::Summary& loser, const message::Summary& winner);
+
+}  // namespace systole::crmd

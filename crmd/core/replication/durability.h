@@ -1,0 +1,54 @@
+#pragma once
+
+#include <cstdint>
+
+#include "crmd/core/state.h"
+#include "crmd/core/wire/event.h"
+#include "crmd/core/wire/message.h"
+
+/// Which configuration is on how many disks, and who may be told that his change is safe.
+///
+/// Each quorate view takes a generation, which a majority of disks promises before it is used.
+/// Where quorum is a majority, the next quorate view shares a node with that majority and so takes
+/// a higher one. At protocol level 1 the highest generation decides which configuration wins, and a
+/// change is acknowledged when a majority has it on disk under the view's generation.
+///
+/// That fails where two quorate partitions need not share a node. From level 2 on the generation
+/// only ranks the status; ancestry.h chooses the configuration, and redundancy.h decides when a
+/// change is acknowledged.
+namespace systole::crmd {
+
+/// The replica's configuration was changed by a request just applied; `before` is the version that
+/// it had. A change that lowers the version begins a generation: within one, higher versions are
+/// newer.
+void configuration_changed(ControllerState& state, const Version& before);
+
+/// A view has one replica now. With quorum it starts to prepare a generation; without, what is not
+/// yet on enough disks is provisional from now on. `disks` must have a change.
+void begin_generation(ControllerState& state, std::uint64_t highest_promise, std::uint32_t disks);
+
+/// Quorum is gone, with the same consequence.
+void end_generation(ControllerState& state, std::uint32_t disks);
+
+/// A node was fenced. Where the quorum rules let each of two halves act, it may have used this
+/// view's generation as well: what this view has comes before that.
+void renew_generation(ControllerState& state);
+
+void on_persisted(ControllerState& state, const event::Persisted& event);
+void on_disk_stalled(ControllerState& state);
+void on_durable(ControllerState& state, NodeNumber sender, const message::Durable& message);
+void on_promised(ControllerState& state, NodeNumber sender, const message::Promised& message);
+
+/// Answers the client once its change, applied as `version`, is safe; at once for changes that
+/// need not be.
+void answer_when_durable(ControllerState& state, CallToken token, CibAnswer answer,
+                         const Version& version);
+
+/// Answers the clients whose changes have become safe, or cannot become safe.
+void answer_waiting(ControllerState& state);
+
+/// How many nodes must have a change on disk, as this node's quorum information says. The group
+/// uses what its leader or coordinator told.
+std::uint32_t disks_to_ask_for(const ControllerState& state);
+
+}  // namespace systole::crmd

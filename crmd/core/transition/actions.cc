@@ -1,0 +1,255 @@
+#include "crmd/core/transition/actions.h"
+
+#include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/remote_nodes.h"
+#include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_state.h"
+#include "crmd/core/transition/action_limits.h"
+#include "crmd/core/transition/coordination.h"
+#include "crmd/core/transition/fences.h"
+#include "crmd/core/transition/owed_work.h"
+#include "crmd/core/wire/transition_key.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd {
+namespace {
+
+using model::GraphAction;
+using model::GraphActionKind;
+
+constexpr Milliseconds kDefaultTimeout = std::chrono::seconds(20);
+
+Milliseconds milliseconds_of(const GraphAction& action, std::string_view name,
+                             Milliseconds fallback) {
+  const auto number = base::parse_integer<std::int64_t>(attribute_of(action, name));
+  return number ? Milliseconds(*number) : fallback;
+}
+
+std::string transition_key(const ControllerState& state, const GraphAction& action) {
+  TransitionKey key;
+  key.action = action.id;
+  key.transition = state.coordination.transition->number();
+  key.target_rc =
+      base::parse_integer<int>(attribute_of(action, "CRM_meta_op_target_rc")).value_or(0);
+  key.uuid = state.boot.transition_uuid;
+  return to_string(key);
+}
+
+std::optional<NodeNumber> target_of(const ControllerState& state, const GraphAction& action) {
+  return node_number(state, executing_node(action));
+}
+
+/// When the configuration names another agent, what runs is still the old one's: only that can stop
+/// it.
+void keep_recorded_agent(const ControllerState& state, Operation& operation) {
+  const std::string_view task = operation.task;
+  if (task == "start" || task == "migrate_from" || task == "delete" || is_probe(operation)) return;
+  const xml::Element record = recorded_resource(state, operation.node_id, operation.resource);
+  if (!record || !is_of_another_agent(record, operation)) return;
+  operation.standard = record.attribute_or("class", "");
+  operation.provider = record.attribute_or("provider", "");
+  operation.type = record.attribute_or("type", "");
+}
+
+Operation operation_of(const ControllerState& state, const GraphAction& action) {
+  Operation out;
+  out.transition_key = transition_key(state, action);
+  out.resource = action.resource ? action.resource->id : model::Text();
+  if (action.resource) {
+    out.standard = action.resource->standard;
+    out.provider = action.resource->provider;
+    out.type = action.resource->type;
+  }
+  out.task = action.operation;
+  out.interval = milliseconds_of(action, "CRM_meta_interval", Milliseconds::zero());
+  out.timeout = milliseconds_of(action, "CRM_meta_timeout", kDefaultTimeout);
+  out.start_delay = milliseconds_of(action, "CRM_meta_start_delay", Milliseconds::zero());
+  out.key = out.task == "notify" ? action.key : operation_key(out.resource, out.task, out.interval);
+  out.node = action.node;
+  out.node_id = action.node_uuid;
+  out.shutdown_lock = action.shutdown_lock.value_or(0);
+  const auto add = [&](model::Text name, model::Text value) {
+    out.parameters.emplace_back(name, value);
+  };
+  for_each_attribute(action, add);
+  if (action.attributes) {
+    for (const auto& [name, value] : action.attributes->odd) add(name, value);
+  }
+  keep_recorded_agent(state, out);
+  const auto running = state.replica.running.find(out.node_id);
+  if (out.task == "stop" && running != state.replica.running.end())
+    stop_as_it_runs(running->second, out);
+  return out;
+}
+
+/// The outcome of trying to start an action.
+enum class Started : std::uint8_t {
+  kOutstanding,
+  kDone,        ///< nobody has to answer
+  kImpossible,  ///< left out, with what waits for it
+};
+
+Started start_cancel(ControllerState& state, const GraphAction& action, NodeNumber target) {
+  message::Cancel cancel;
+  cancel.round = state.agreement.round;
+  cancel.now = state.now;
+  cancel.target = target;
+  cancel.transition_key = transition_key(state, action);
+  cancel.resource = action.resource ? action.resource->id : model::Text();
+  cancel.task = attribute_of(action, "CRM_meta_operation");
+  cancel.interval = milliseconds_of(action, "CRM_meta_interval", Milliseconds::zero());
+  cancel.key = operation_key(cancel.resource, cancel.task, cancel.interval);
+  cancel.node = action.node;
+  cancel_sent(state, cancel.transition_key);
+  state.multicast(cancel);
+  return Started::kOutstanding;
+}
+
+Started start_resource_action(ControllerState& state, const GraphAction& action) {
+  const std::optional<NodeNumber> target = target_of(state, action);
+  if (!target || !action.resource) return Started::kImpossible;
+  if (action.operation == "cancel") return start_cancel(state, action, *target);
+  message::Execute execute{state.agreement.round, state.now, *target, operation_of(state, action)};
+  state.coordination.sent.insert(execute.operation.transition_key);
+  state.multicast(execute);
+  return Started::kOutstanding;
+}
+
+void change_history(ControllerState& state, const GraphAction& action, ResourceRequest::Task task) {
+  message::Resource change;
+  change.now = state.now;
+  change.request.task = task;
+  change.request.node = action.node;
+  change.request.resource = action.resource->id;
+  change.request.cib_only = true;
+  state.multicast(change);
+}
+
+Started start_cluster_action(ControllerState& state, const GraphAction& action) {
+  if (action.operation == "do_shutdown") {
+    const std::optional<NodeNumber> target = target_of(state, action);
+    if (!target) return Started::kImpossible;
+    state.multicast(message::Leave{state.agreement.round, *target});
+    return Started::kDone;
+  }
+  if (!action.resource) return Started::kImpossible;
+  if (action.operation == "clear_failcount") {
+    AttributeRequest request;
+    request.task = AttributeRequest::Task::kClearFailure;
+    request.resource = action.resource->id.empty() ? action.resource->long_id : action.resource->id;
+    request.node = action.node;
+    change_history(state, action, ResourceRequest::Task::kForgetFailure);
+    state.multicast(message::AttributeChanges{state.now, {std::move(request)}});
+    return Started::kDone;
+  }
+  if (action.operation == "lrm_delete") {
+    change_history(state, action, ResourceRequest::Task::kForget);
+    return Started::kDone;
+  }
+  return Started::kImpossible;
+}
+
+/// Remote nodes that enter or leave maintenance are marked so.
+void record_maintenance(ControllerState& state, const GraphAction& action) {
+  const xml::Document status = xml::Document::create("status");
+  for (const auto& [id, on] : action.maintenance) {
+    xml::Element entry = status.root().append("node_state");
+    entry.set_attribute("id", id);
+    entry.set_attribute("node_in_maintenance", on ? "1" : "0");
+  }
+  message::CibChange change;
+  change.now = state.now;
+  change.request.operation = "cib_modify";
+  change.request.section = "status";
+  change.request.options = (cib::CallOption::kQuorumOverride | cib::CallOption::kCanCreate).bits();
+  change.request.input = status.compact();
+  change.request.client = "crmd";
+  state.multicast(change);
+}
+
+Started start_action(ControllerState& state, const GraphAction& action) {
+  switch (action.kind) {
+    case GraphActionKind::kPseudo:
+      if (!action.maintenance.empty()) record_maintenance(state, action);
+      if (action.operation == "stonith") tell_guest_fenced(state, action);
+      return Started::kDone;
+    case GraphActionKind::kFence:
+      request_fencing(state, action);
+      return Started::kOutstanding;
+    case GraphActionKind::kCluster:
+      return start_cluster_action(state, action);
+    case GraphActionKind::kResource:
+      return start_resource_action(state, action);
+  }
+  return Started::kImpossible;
+}
+
+/// The node's controller died a moment ago. Its return and the end of the waiting for it both lead
+/// to a new plan.
+bool awaits_controller(const ControllerState& state, NodeNumber node) {
+  const auto peer = state.replica.peers.find(node);
+  return peer != state.replica.peers.end() && peer->second.state == Peer::State::kGrace;
+}
+
+/// While a remote node is to be fenced, its connection stays as it is. The record of one that
+/// failed is all that tells the next plan, maybe another coordinator's, of the node's loss: without
+/// it the node's services would be started elsewhere at once. And a new one could be made to what
+/// is reset a moment later.
+bool awaits_end_of_its_node(const ControllerState& state, const GraphAction& action) {
+  const bool changes = action.operation == "start" || action.operation == "stop";
+  if (!changes || !action.resource || !is_connection(*action.resource)) return false;
+  const model::Text node = action.resource->id;
+  return is_being_fenced(state, node) || state.coordination.transition->has_fencing_left(node);
+}
+
+bool has_to_wait(const ControllerState& state, const GraphAction& action) {
+  if (action.kind == GraphActionKind::kFence) return false;
+  const std::optional<NodeNumber> target = target_of(state, action);
+  if (target && awaits_controller(state, *target)) return true;
+  // What a probe may still find on the node has to be stopped before the node leaves.
+  if (action.operation == "do_shutdown") {
+    return state.coordination.transition->has_operations_left(action.node);
+  }
+  return awaits_end_of_its_node(state, action);
+}
+
+}  // namespace
+
+void start_ready_actions(ControllerState& state) {
+  Transition& transition = *state.coordination.transition;
+  ActionLimits limits(state);
+  const auto has_room = [&](std::string_view node) { return limits.has_room(node); };
+  std::vector<std::uint32_t> postponed;
+  std::vector<std::uint32_t> left_out;
+  while (const GraphAction* action = transition.take_ready(has_room)) {
+    if (state.coordination.only_fencings && action->kind != GraphActionKind::kFence) {
+      left_out.push_back(action->id);
+      continue;
+    }
+    if (has_to_wait(state, *action) || limits.holds_back_migration(*action)) {
+      postponed.push_back(action->id);
+      continue;
+    }
+    state.coordination.owed_work.action_starts(action->id);
+    write_owed_work(state);
+    switch (start_action(state, *action)) {
+      case Started::kOutstanding:
+        limits.add(*action);
+        break;
+      case Started::kDone:
+        transition.confirm(action->id);
+        state.coordination.owed_work.action_succeeded(action->id);
+        break;
+      case Started::kImpossible:
+        state.log(base::LogLevel::kError,
+                  base::cat("action ", action->key, " on '", action->node, "' cannot be started"));
+        left_out.push_back(action->id);
+        break;
+    }
+  }
+  write_owed_work(state);
+  for (const std::uint32_t id : postponed) transition.put_back(id);
+  for (const std::uint32_t id : left_out) transition.leave_out(id);
+}
+
+}  // namespace systole::crmd

@@ -1,0 +1,436 @@
+#include "crmd/core/transition/coordination.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "crmd/core/attributes/attributes.h"
+#include "crmd/core/membership/membership.h"
+#include "crmd/core/operations/remote_nodes.h"
+#include "crmd/core/replication/agreement.h"
+#include "crmd/core/replication/bootstrap.h"
+#include "crmd/core/replication/change.h"
+#include "crmd/core/replication/silence.h"
+#include "crmd/core/transition/actions.h"
+#include "crmd/core/transition/fences.h"
+#include "crmd/core/transition/owed_work.h"
+#include "crmd/core/wire/transition_key.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd {
+namespace {
+
+constexpr Milliseconds kCollect = Milliseconds(100);
+/// What a remote node without a connection refused is not ordered more often than this.
+constexpr Milliseconds kUnreachableRetry = std::chrono::seconds(10);
+constexpr Milliseconds kDefaultStartupWait = std::chrono::seconds(20);
+constexpr Milliseconds kDefaultRecheck = std::chrono::minutes(15);
+
+bool is_coordinator(const ControllerState& state) {
+  return state.synchronized() && !state.exiting && coordinator_of(state) == state.self();
+}
+
+/// Nodes of the nodelist of which nobody has heard anything.
+bool has_unseen_nodes(const ControllerState& state) {
+  return std::any_of(
+      state.boot.nodes.begin(), state.boot.nodes.end(),
+      [&](const ConfiguredNode& node) { return !state.replica.peers.contains(node.number); });
+}
+
+void become_coordinator(ControllerState& state) {
+  Coordination& coordination = state.coordination;
+  coordination.active = true;
+  coordination.since = state.now.steady;
+  coordination.startup_over = state.replica.under_way;
+  coordination.described = false;
+  coordination.dirty = true;
+  coordination.failed_fencings.clear();
+  coordination.postponed_fencings.clear();
+  state.log(base::LogLevel::kNotice, "this node is the coordinator");
+  if (coordination.startup_over) return;
+  state.out.push_back(effect::ArmTimer{
+      {TimerId::Kind::kStartup, 0}, property_duration(state, "dc-deadtime", kDefaultStartupWait)});
+}
+
+void stop_coordinating(ControllerState& state) {
+  Coordination& coordination = state.coordination;
+  coordination.active = false;
+  coordination.collecting_since.reset();
+  coordination.transition.reset();
+  coordination.planning.reset();
+  coordination.sent.clear();
+  coordination.telling.clear();
+  coordination.undelivered_owed_work = 0;
+}
+
+/// Nodes went away that may have to be fenced: that must not wait for slow operations elsewhere.
+bool has_nodes_to_fence(const ControllerState& state) {
+  const auto& peers = state.replica.peers;
+  const bool lost = std::any_of(peers.begin(), peers.end(), [](const auto& entry) {
+    return entry.second.state == Peer::State::kLost || entry.second.state == Peer::State::kOverdue;
+  });
+  // Without fencing they stay as they are, maybe for long.
+  return lost && fencing_enabled(state);
+}
+
+bool may_plan(const ControllerState& state) {
+  const Coordination& coordination = state.coordination;
+  if (coordination.planning || coordination.transition || !coordination.sent.empty()) return false;
+  // A plan would have the same node fenced again.
+  if (!coordination.telling.empty()) return false;
+  if (coordination.undelivered_owed_work != 0) return false;
+  if (!is_membership_recorded(state)) return false;
+  if (!state.replica.in_flight.empty() && !(coordination.dirty && has_nodes_to_fence(state))) {
+    return false;
+  }
+  return coordination.startup_over || !has_unseen_nodes(state);
+}
+
+/// Whether more news is waited for before the next plan. transition-delay counts from the first
+/// news: were it to begin anew with each, an attribute that keeps changing would stop all recovery.
+bool collects_news(ControllerState& state) {
+  Coordination& coordination = state.coordination;
+  if (!coordination.collecting_since) coordination.collecting_since = state.now.steady;
+  Milliseconds due =
+      *coordination.collecting_since + property_duration(state, "transition-delay", {});
+  if (!coordination.dirty && coordination.plans > 0) {
+    due = std::max(due, coordination.last_plan_at + kCollect);
+  }
+  if (due <= state.now.steady) return false;
+  if (std::exchange(coordination.plan_timer, due) != due) {
+    state.out.push_back(effect::ArmTimer{{TimerId::Kind::kPlan, 0}, due - state.now.steady});
+  }
+  return true;
+}
+
+void request_plan(ControllerState& state) {
+  if (collects_news(state)) return;
+  Coordination& coordination = state.coordination;
+  coordination.collecting_since.reset();
+  coordination.dirty = false;
+  coordination.soft_dirty = false;
+  coordination.plan_again = false;
+  coordination.retry_due = false;
+  coordination.last_plan_at = state.now.steady;
+  coordination.planning = PlanId(++coordination.plans);
+  coordination.only_fencings = !state.replica.in_flight.empty();
+  state.out.push_back(effect::CancelTimer{{TimerId::Kind::kReplan, 0}});
+  state.out.push_back(effect::CancelTimer{{TimerId::Kind::kUnreachable, 0}});
+  state.out.push_back(
+      effect::Plan{*coordination.planning, wall_seconds(state.now), state.now.utc_offset});
+}
+
+void finish_transition(ControllerState& state) {
+  Coordination& coordination = state.coordination;
+  if (coordination.transition->unstarted() != 0 && !coordination.only_fencings &&
+      !coordination.transition->winds_down()) {
+    state.log(
+        base::LogLevel::kError,
+        base::cat("transition ", coordination.transition->number(), " ended with ",
+                  coordination.transition->unstarted(), " actions that could not be started"));
+  }
+  if (coordination.plan_again) coordination.dirty = true;
+  coordination.transition.reset();
+}
+
+/// Ends a transition that was overtaken once nothing more of it has to be done. A promotion that
+/// was begun is told to the other copies: they follow the one that was promoted.
+void wind_down(ControllerState& state) {
+  Coordination& coordination = state.coordination;
+  Transition& transition = *coordination.transition;
+  if (coordination.dirty) {
+    transition.wind_down();
+  } else {
+    // Agents set attributes as they start. What a limit holds back would else wait for the slowest
+    // operation of the cluster, and copies would not be told of those that have started.
+    transition.wind_down_after_ready();
+  }
+  start_ready_actions(state);
+  const bool under_way = !state.replica.in_flight.empty() || !coordination.sent.empty();
+  if (!transition.has_duties_left() && transition.finished()) {
+    finish_transition(state);
+  } else if (!transition.has_duties_left() || !under_way) {
+    coordination.transition.reset();
+  }
+}
+
+void carry_on(ControllerState& state) {
+  Coordination& coordination = state.coordination;
+  if (coordination.dirty && has_nodes_to_fence(state)) {
+    coordination.transition.reset();
+  } else if (coordination.dirty) {
+    wind_down(state);
+  } else {
+    start_ready_actions(state);
+    if (coordination.transition->finished()) {
+      finish_transition(state);
+    } else if (coordination.soft_dirty) {
+      wind_down(state);
+    }
+  }
+}
+
+/// What was planned, or would be, with a quorum that has changed is nothing to act upon. The group
+/// is told as soon as votequorum and CPG say the same.
+bool is_quorum_outdated(const ControllerState& state) {
+  if (state.replica.quorate) return state.quorum.known && !state.quorum.quorate;
+  return settled_quorum(state) == true;
+}
+
+/// Whether a plan is being made, or is certain to be needed.
+bool is_plan_due(const ControllerState& state) {
+  const Coordination& coordination = state.coordination;
+  // The coordinator answers its own clients at once, ahead of their attribute changes.
+  const AttributeQueue& attributes = state.attribute_queue;
+  return !coordination.active || coordination.planning || coordination.dirty ||
+         coordination.soft_dirty || coordination.retry_due || is_quorum_outdated(state) ||
+         attributes.under_way || !attributes.waiting.empty();
+}
+
+std::uint64_t overdue_timer(std::string_view key) {
+  std::uint64_t hash = 0xcbf29ce484222325U;
+  for (const char c : key) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3U;
+  return hash;
+}
+
+/// Every order ends: one that nobody answers for much longer than it may take failed.
+void watch_order(ControllerState& state, std::string_view transition_key, Milliseconds time) {
+  const Milliseconds margin = property_duration(state, "cluster-delay", std::chrono::seconds(60));
+  state.out.push_back(effect::ArmTimer{{TimerId::Kind::kAction, overdue_timer(transition_key)},
+                                       std::min(time + margin, kLongest)});
+}
+
+void watch_operation(ControllerState& state, const Operation& operation) {
+  watch_order(state, operation.transition_key, operation.timeout + operation.start_delay);
+}
+
+void watch_operations(ControllerState& state) {
+  for (const auto& [key, flight] : state.replica.in_flight) {
+    watch_operation(state, flight.operation);
+  }
+}
+
+void stop_watching(ControllerState& state, const std::string& transition_key) {
+  if (!is_coordinator(state)) return;
+  state.out.push_back(effect::CancelTimer{{TimerId::Kind::kAction, overdue_timer(transition_key)}});
+}
+
+/// Time alone changes what a plan says. When that is known exactly is told with the plan, by a
+/// clock that may yet be set: the interval is the bound.
+void watch_time(ControllerState& state, const model::TransitionGraph& graph) {
+  Milliseconds wait = property_duration(state, "cluster-recheck-interval", kDefaultRecheck);
+  if (wait == Milliseconds::zero()) wait = kLongest;
+  if (graph.recheck_by) {
+    const std::chrono::seconds exactly(*graph.recheck_by - wall_seconds(state.now));
+    wait = std::clamp<Milliseconds>(exactly, std::chrono::seconds(1), wait);
+  }
+  state.out.push_back(effect::ArmTimer{{TimerId::Kind::kReplan, 0}, wait});
+}
+
+void leave_out_operation(ControllerState& state, const std::string& transition_key) {
+  state.coordination.sent.erase(transition_key);
+  if (awaits_operation(state, transition_key)) {
+    state.coordination.transition->leave_out(parse_transition_key(transition_key)->action);
+  }
+}
+
+void on_operation_overdue(ControllerState& state, std::uint64_t number) {
+  const std::set<std::string>& sent = state.coordination.sent;
+  const auto cancel = std::find_if(sent.begin(), sent.end(), [&](const std::string& key) {
+    return overdue_timer(key) == number;
+  });
+  if (cancel != sent.end()) operation_refused(state, std::string(*cancel));
+  for (const auto& [key, flight] : state.replica.in_flight) {
+    if (overdue_timer(key) != number) continue;
+    message::Result result;
+    result.now = state.now;
+    result.result.operation = flight.operation;
+    result.result.status = OpStatus::kTimeout;
+    result.result.rc = 1;
+    result.result.reason = "the executor did not report a result in time";
+    result.result.last_rc_change = wall_seconds(state.now);
+    result.concluded = true;
+    state.multicast(result);
+  }
+}
+
+}  // namespace
+
+bool fencing_enabled(const ControllerState& state) {
+  return base::parse_bool(cluster_property(state, "stonith-enabled", "true")).value_or(true);
+}
+
+void need_plan(ControllerState& state, Urgency urgency) {
+  Coordination& coordination = state.coordination;
+  if (urgency == Urgency::kSoft) {
+    coordination.soft_dirty = true;
+  } else if (urgency == Urgency::kAfterwards && coordination.transition) {
+    coordination.plan_again = true;
+  } else if (urgency == Urgency::kInAWhile) {
+    coordination.retry_due = true;
+    state.out.push_back(effect::ArmTimer{{TimerId::Kind::kUnreachable, 0}, kUnreachableRetry});
+  } else {
+    coordination.dirty = true;
+    await_word(state);
+  }
+}
+
+void coordinate(ControllerState& state) {
+  Coordination& coordination = state.coordination;
+  if (!is_coordinator(state)) {
+    if (coordination.active && state.synchronized()) stop_coordinating(state);
+    return;
+  }
+  if (!coordination.active) {
+    become_coordinator(state);
+    flush_waiting_attributes(state);
+    watch_operations(state);
+  }
+  if (is_quorum_outdated(state)) return;
+  describe_cluster(state);
+  announce_fencings(state);
+  if (coordination.only_fencings && state.replica.in_flight.empty()) {
+    coordination.only_fencings = false;
+    coordination.dirty = true;
+  }
+  if (coordination.transition) carry_on(state);
+  if ((coordination.dirty || coordination.soft_dirty) && may_plan(state) &&
+      !tell_lost_operations(state)) {
+    request_plan(state);
+  }
+}
+
+void pause_coordination(ControllerState& state) {
+  Coordination& coordination = state.coordination;
+  coordination.transition.reset();
+  coordination.planning.reset();
+  coordination.sent.clear();
+  coordination.telling.clear();
+  coordination.undelivered_owed_work = 0;
+  coordination.only_fencings = false;
+  coordination.dirty = true;
+}
+
+void start_coordination(ControllerState& state) {
+  state.coordination.dirty = true;
+  if (coordinator_of(state) == state.self()) watch_operations(state);
+}
+
+bool awaits_operation(const ControllerState& state, std::string_view transition_key) {
+  const Coordination& coordination = state.coordination;
+  const std::optional<TransitionKey> key = parse_transition_key(transition_key);
+  return key && coordination.transition && key->uuid == state.boot.transition_uuid &&
+         key->transition == coordination.transition->number() &&
+         coordination.transition->waits_for(key->action);
+}
+
+void operation_started(ControllerState& state, const Operation& operation) {
+  state.coordination.sent.erase(operation.transition_key);
+  if (is_coordinator(state)) watch_operation(state, operation);
+}
+
+void cancel_sent(ControllerState& state, const std::string& transition_key) {
+  state.coordination.sent.insert(transition_key);
+  watch_order(state, transition_key, Milliseconds::zero());
+}
+
+void operation_ended(ControllerState& state, const std::string& transition_key, bool as_expected) {
+  stop_watching(state, transition_key);
+  const bool ours = state.coordination.sent.erase(transition_key) > 0;
+  if (!awaits_operation(state, transition_key)) {
+    // The end of what an earlier plan began is what the next plan waits for.
+    if (ours) need_plan(state, Urgency::kHard);
+    return;
+  }
+  const std::uint32_t action = parse_transition_key(transition_key)->action;
+  if (as_expected) {
+    state.coordination.transition->confirm(action);
+    state.coordination.owed_work.action_succeeded(action);
+    write_owed_work(state);
+    if (state.coordination.owed_work.requires_another_plan(action)) {
+      need_plan(state, Urgency::kAfterwards);
+    }
+  } else {
+    state.coordination.transition->leave_out(action);
+    need_plan(state, Urgency::kHard);
+  }
+}
+
+void operation_refused(ControllerState& state, const std::string& transition_key) {
+  leave_out_operation(state, transition_key);
+  need_plan(state, Urgency::kHard);
+}
+
+void operation_unreachable(ControllerState& state, const std::string& transition_key) {
+  stop_watching(state, transition_key);
+  leave_out_operation(state, transition_key);
+  const std::optional<Milliseconds> last =
+      std::exchange(state.coordination.unreachable_at, state.now.steady);
+  const bool again = last && state.now.steady - *last < kUnreachableRetry;
+  need_plan(state, again ? Urgency::kInAWhile : Urgency::kHard);
+}
+
+void operations_lost(ControllerState& state, NodeNumber) {
+  need_plan(state, Urgency::kHard);
+}
+
+void member_reported(ControllerState& state) {
+  need_plan(state, Urgency::kHard);
+}
+
+void on_plan_ready(ControllerState& state, const event::PlanReady& event) {
+  Coordination& coordination = state.coordination;
+  if (coordination.planning != event.id) return;
+  coordination.planning.reset();
+  if (!event.graph) {
+    state.log(base::LogLevel::kError, base::cat("no plan: ", event.graph.error().message));
+    coordination.retry_due = true;
+    return;
+  }
+  watch_time(state, *event.graph);
+  if (!coordination.telling.empty()) coordination.dirty = true;
+  if (coordination.dirty) return;
+  coordination.transition.emplace(*event.graph, ++coordination.transitions);
+  track_owed_work(state, event.graph->obligations);
+  state.log(base::LogLevel::kInfo, base::cat("transition ", coordination.transitions, " with ",
+                                             event.graph->synapses.size(), " actions"));
+}
+
+void on_coordination_timer(ControllerState& state, const TimerId& timer) {
+  Coordination& coordination = state.coordination;
+  switch (timer.kind) {
+    case TimerId::Kind::kStartup:
+      coordination.startup_over = true;
+      break;
+    case TimerId::Kind::kReplan:
+    case TimerId::Kind::kUnreachable:
+      need_plan(state, Urgency::kHard);
+      break;
+    case TimerId::Kind::kPlan:
+      coordination.plan_timer.reset();
+      break;
+    case TimerId::Kind::kFence:
+      request_postponed_fencings(state);
+      break;
+    case TimerId::Kind::kAction:
+      if (is_coordinator(state)) on_operation_overdue(state, timer.number);
+      break;
+    default:
+      break;
+  }
+}
+
+std::string coordination_state(const ControllerState& state) {
+  if (!state.synchronized()) return "S_PENDING";
+  const std::optional<NodeNumber> coordinator = coordinator_of(state);
+  if (coordinator != state.self()) return "S_NOT_DC";
+  const Coordination& coordination = state.coordination;
+  if (has_reporters(state)) return "S_INTEGRATION";
+  if (coordination.transition || !coordination.sent.empty()) return "S_TRANSITION_ENGINE";
+  if (is_plan_due(state)) return "S_POLICY_ENGINE";
+  // Operations outlive their transition when a node is lost.
+  const bool in_flight = !state.replica.in_flight.empty() || !coordination.telling.empty() ||
+                         coordination.undelivered_owed_work != 0;
+  return in_flight ? "S_TRANSITION_ENGINE" : "S_IDLE";
+}
+
+}  // namespace systole::crmd

@@ -1,0 +1,115 @@
+#include "crmd/core/transition/owed_work.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "crmd/core/membership/membership.h"
+#include "crmd/core/replication/change.h"
+#include "crmd/core/state.h"
+#include "crmd/core/wire/message.h"
+
+namespace systole::crmd {
+namespace {
+
+constexpr std::string_view kOwedWorkClient = "crmd-owed-work";
+
+void append_owed_action(xml::Element list, const std::string& id,
+                        const std::optional<model::OwedAction>& action) {
+  xml::Element entry = list.append(model::kOwedActionElement);
+  entry.set_attribute("id", id);
+  if (!action) {
+    entry.set_attribute("__delete__", "1");
+    return;
+  }
+  entry.set_attribute("operation", action->operation);
+  entry.set_attribute("resource", action->resource);
+  entry.set_attribute("on_node", action->node);
+  entry.set_attribute("cause-resource", action->cause_resource);
+  entry.set_attribute("cause-operation", action->cause_operation);
+}
+
+}  // namespace
+
+OwedWorkTracker::OwedWorkTracker(model::Obligations obligations)
+    : obligations_(std::move(obligations)), done_(obligations_.entries.size()) {
+  for (std::size_t i = 0; i < obligations_.triggers.size(); ++i) {
+    for (const std::uint32_t action : obligations_.triggers[i].actions) {
+      triggers_by_action_.emplace(action, i);
+    }
+  }
+  for (std::size_t i = 0; i < obligations_.entries.size(); ++i) {
+    entries_by_action_.emplace(obligations_.entries[i].done_by, i);
+  }
+  for (const std::string& id : obligations_.obsolete) changes_[id] = std::nullopt;
+}
+
+void OwedWorkTracker::action_starts(std::uint32_t action_id) {
+  const auto [begin, end] = triggers_by_action_.equal_range(action_id);
+  for (auto trigger = begin; trigger != end; ++trigger) {
+    for (const std::size_t i : std::exchange(obligations_.triggers[trigger->second].entries, {})) {
+      if (done_[i]) continue;
+      model::Obligations::Entry& entry = obligations_.entries[i];
+      entry.recorded = true;
+      changes_[entry.action.id] = entry.action;
+    }
+  }
+}
+
+void OwedWorkTracker::action_succeeded(std::uint32_t action_id) {
+  const auto [begin, end] = entries_by_action_.equal_range(action_id);
+  for (auto found = begin; found != end; ++found) {
+    done_[found->second] = true;
+    const model::Obligations::Entry& entry = obligations_.entries[found->second];
+    if (entry.recorded) changes_[entry.action.id] = std::nullopt;
+  }
+  entries_by_action_.erase(begin, end);
+}
+
+bool OwedWorkTracker::requires_another_plan(std::uint32_t action_id) const {
+  return std::ranges::count(obligations_.replan_after, action_id) != 0;
+}
+
+OwedWorkTracker::Changes OwedWorkTracker::take_changes() {
+  return std::exchange(changes_, {});
+}
+
+void track_owed_work(ControllerState& state, model::Obligations obligations) {
+  // A coordinator of level 1 would restart a resource without erasing its entry, and a later one
+  // would then restart it again.
+  if (state.agreement.level < 2) obligations.triggers.clear();
+  // Whether an entry applies may depend on the result of an operation that is still in flight.
+  if (state.coordination.only_fencings) obligations.obsolete.clear();
+  state.coordination.owed_work = OwedWorkTracker(std::move(obligations));
+}
+
+void write_owed_work(ControllerState& state) {
+  const OwedWorkTracker::Changes changes = state.coordination.owed_work.take_changes();
+  if (changes.empty()) return;
+  const xml::Document status = xml::Document::create("status");
+  const xml::Element list = status.root().append(model::kOwedWorkElement);
+  for (const auto& [id, action] : changes) append_owed_action(list, id, action);
+  message::CibChange change;
+  change.now = state.now;
+  change.request.operation = "cib_modify";
+  change.request.section = "status";
+  change.request.options = (cib::CallOption::kQuorumOverride | cib::CallOption::kCanCreate |
+                            cib::CallOption::kMixedUpdate)
+                               .bits();
+  change.request.input = status.compact();
+  change.request.client = kOwedWorkClient;
+  ++state.coordination.undelivered_owed_work;
+  state.multicast(change);
+}
+
+Cause note_cib_change(ControllerState& state, NodeNumber sender, const message::CibChange& change) {
+  const bool is_owed_work = change.token == 0 && change.request.client == kOwedWorkClient &&
+                            change.request.user.empty() && coordinator_of(state) == sender;
+  if (!is_owed_work) return Cause::kOutside;
+  // The count begins anew with each membership, while earlier messages may still arrive.
+  std::uint32_t& undelivered = state.coordination.undelivered_owed_work;
+  if (sender == state.self() && undelivered > 0) --undelivered;
+  return Cause::kExpected;
+}
+
+}  // namespace systole::crmd
