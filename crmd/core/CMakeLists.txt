@@ -1,51 +1,21 @@
-# Target crmd_core: the controller as a deterministic state machine.
+# The parts, lowest first. The link test of each proves that it uses none above it.
+add_subdirectory(wire)
+add_subdirectory(replication)
+add_subdirectory(membership)
+add_subdirectory(attributes)
+add_subdirectory(operations)
+add_subdirectory(transition)
+
+# Target crmd_core: the controller as a deterministic state machine, which connects the parts.
 systole_core_library(crmd_core
   SOURCES
-    transition/action_limits.cc
-    transition/actions.cc
-    replication/agreement.cc
-    replication/alerts.cc
-    replication/ancestry.cc
-    attributes/attribute_pattern.cc
-    attributes/attribute_queue.cc
-    attributes/attribute_table.cc
-    attributes/attributes.cc
-    replication/bootstrap.cc
     calls.cc
-    replication/change.cc
     checkpoint.cc
-    membership/condemnation.cc
     controller.cc
-    transition/coordination.cc
-    replication/disk.cc
     dispatch.cc
-    replication/durability.cc
-    operations/executor_link.cc
-    transition/fences.cc
-    operations/history.cc
-    operations/history_entry.cc
     image.cc
-    wire/lineage.cc
-    membership/membership.cc
-    wire/message.cc
-    replication/negotiation.cc
-    replication/node_names.cc
-    membership/node_removal.cc
-    replication/node_state.cc
-    wire/operation.cc
-    transition/owed_work.cc
-    membership/pending_nodes.cc
-    replication/permission.cc
-    replication/redundancy.cc
-    operations/remote_nodes.cc
-    wire/running_parameters.cc
-    membership/shutdown.cc
-    operations/shutdown_locks.cc
-    replication/silence.cc
-    replication/storage_notices.cc
-    replication/takeover.cc
-    transition/transition.cc
-    wire/transition_key.cc
-    membership/watchdog.cc
-  DEPS lib_base lib_model lib_cib
+    node_events.cc
+    reports.cc
+    rounds.cc
+  DEPS crmd_core_transition
 )

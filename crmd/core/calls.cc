@@ -3,18 +3,19 @@
 #include <algorithm>
 
 #include "crmd/core/attributes/attribute_queue.h"
-#include "crmd/core/attributes/attributes.h"
+#include "crmd/core/membership/member_states.h"
 #include "crmd/core/membership/membership.h"
+#include "crmd/core/membership/naming.h"
 #include "crmd/core/membership/node_removal.h"
-#include "crmd/core/operations/executor_link.h"
-#include "crmd/core/operations/history.h"
-#include "crmd/core/operations/remote_nodes.h"
-#include "crmd/core/replication/bootstrap.h"
+#include "crmd/core/membership/pending_nodes.h"
+#include "crmd/core/operations/resource_requests.h"
+#include "crmd/core/replication/ancestry.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/durability.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/replication/permission.h"
+#include "crmd/core/reports.h"
 #include "crmd/core/transition/coordination.h"
 #include "crmd/core/transition/owed_work.h"
 #include "lib/base/strings.h"
@@ -62,8 +63,8 @@ void reply_error(ControllerState& state, CallToken token, base::Error error) {
   state.out.push_back(effect::ReplyCib{token, std::move(answer)});
 }
 
-bool in_group(const ControllerState& state) {
-  return state.agreement.phase != Agreement::Phase::kAlone;
+bool in_group(const Agreement& agreement) {
+  return agreement.phase != Agreement::Phase::kAlone;
 }
 
 /// Operations that are about the daemons and not about the document.
@@ -71,7 +72,7 @@ bool answer_daemon_operation(ControllerState& state, const event::CibCall& call)
   const std::string& operation = call.request.operation;
   CibAnswer answer;
   if (operation == "cib_ismaster") {
-    if (coordinator_of(state) != state.self()) {
+    if (coordinator_of(state.agreement, state.members) != state.self()) {
       answer.error = base::Error{base::Errc::kPermission, "another node is the coordinator"};
     }
   } else if (operation != "noop" && operation != "cib_sync" && operation != "cib_sync_one" &&
@@ -82,82 +83,6 @@ bool answer_daemon_operation(ControllerState& state, const event::CibCall& call)
   // Replicas of a group do not differ: there is nothing to synchronise, and primary are all.
   state.out.push_back(effect::ReplyCib{call.token, std::move(answer)});
   return true;
-}
-
-std::string resource_name(const ResourceRequest& request) {
-  return request.resource;
-}
-
-OperationResult failed_monitor(const ControllerState& state, const ResourceRequest& request,
-                               const Now& now) {
-  OperationResult result;
-  Operation& operation = result.operation;
-  operation.transition_key = request.transition_key;
-  operation.resource = resource_name(request);
-  operation.standard = request.standard;
-  operation.provider = request.provider;
-  operation.type = request.type;
-  operation.task = "asyncmon";
-  operation.key = operation_key(operation.resource, operation.task, Milliseconds::zero());
-  operation.node = request.node;
-  operation.node_id = attribute_node_id(state, request.node);
-  result.rc = 1;
-  result.status = OpStatus::kDone;
-  result.reason = "Simulated failure";
-  result.last_rc_change = wall_seconds(now);
-  result.last_run = result.last_rc_change;
-  return result;
-}
-
-bool has_resource(const ControllerState& state, const ResourceRequest& request) {
-  return static_cast<bool>(
-      recorded_resource(state, attribute_node_id(state, request.node), resource_name(request)));
-}
-
-ResourceAnswer unreachable(std::string reason) {
-  return {1, static_cast<int>(OpStatus::kNotConnected), std::move(reason)};
-}
-
-/// The node whose controller carries the request out and answers.
-std::optional<NodeNumber> responsible(const ControllerState& state,
-                                      const ResourceRequest& request) {
-  if (request.cib_only) return coordinator_of(state);
-  return node_number(state, request.router.empty() ? request.node : request.router);
-}
-
-/// The executor forgets what the record forgets.
-void forget_at_executor(ControllerState& state, const std::string& node, const std::string& id) {
-  const xml::Element record = recorded_resources(state, id);
-  if (!record) return;
-  for (const xml::Element resource : record.children("lrm_resource")) {
-    to_executor(state,
-                effect::ForgetResource{std::string(resource.id()), remote_node_of(state, node)});
-  }
-}
-
-void forget_all(ControllerState& state, const std::string& node, const Actor& actor) {
-  const std::string id = attribute_node_id(state, node);
-  if (id.find('\'') != std::string::npos) return;
-  const std::string path = base::cat(node_state_path(id), "/lrm");
-  if (!may_delete(state, actor, path)) return;
-  if (node == node_name(state, state.self()) || state.remote_executors.contains(node)) {
-    forget_at_executor(state, node, id);
-  }
-  delete_path(state, path, Cause::kOutside);
-}
-
-void reprobe(ControllerState& state, const ResourceRequest& request) {
-  if (!request.node.empty()) {
-    forget_all(state, request.node, actor_of(request));
-    return;
-  }
-  for (const auto& [node, peer] : state.replica.peers) {
-    if (peer.state == Peer::State::kMember)
-      forget_all(state, node_name(state, node), actor_of(request));
-  }
-  for (const std::string& node : remote_nodes(state)) {
-    forget_all(state, node, actor_of(request));
-  }
 }
 
 bool replaces_all(const cib::Request& request) {
@@ -181,7 +106,8 @@ class Present {
   }
 
   void restore(ControllerState& state) const {
-    for (const auto& [name, value] : attributes_) set_root_attribute(state, name, value);
+    for (const auto& [name, value] : attributes_)
+      set_root_attribute(state.replica_context(), name, value);
     if (!status_) return;
     cib::Request request;
     request.operation = cib::Operation::kReplace;
@@ -189,10 +115,10 @@ class Present {
     request.options = cib::CallOption::kQuorumOverride;
     request.input = status_->root();
     request.origin.client = "crmd";
-    const cib::Outcome outcome = apply_change(state, request, Cause::kOutside);
+    const cib::Outcome outcome = apply_change(state.replica_context(), request, Cause::kOutside);
     if (!outcome.verdict) {
-      state.log(base::LogLevel::kError,
-                base::cat("status could not be restored: ", outcome.verdict.error().message));
+      state.step().log(base::LogLevel::kError, base::cat("status could not be restored: ",
+                                                         outcome.verdict.error().message));
     }
   }
 
@@ -209,14 +135,11 @@ void complete(ControllerState& state, const cib::Outcome& outcome, const cib::Re
   const bool replaced = operation == Operation::kReplace || operation == Operation::kErase;
   if (!replaced && operation != Operation::kDelete && operation != Operation::kApplyDiff) return;
   if (outcome.configuration_changed) {
-    keep_nodes(state, request.origin.node, now);
+    keep_nodes(state.membership_context(), request.origin.node, now);
     if (replaced) state.coordination.described = false;
   }
-  show_members(state);
+  show_members(state.membership_context());
 }
-
-constexpr int kInsufficientPrivilege = 4;
-constexpr int kGenericFailure = 1;
 
 }  // namespace
 
@@ -226,7 +149,7 @@ void on_cib_call(ControllerState& state, const event::CibCall& call) {
   const bool dry_run = cib::CallOptions(call.request.options).has(cib::CallOption::kDryRun);
   if (!operation || !cib::modifies(*operation) || dry_run) {
     base::Result<ParsedRequest> parsed = parse_request(
-        call.request, origin_of(node_name(state, state.self()), call.request, state.now));
+        call.request, origin_of(node_name(state.replica, state.self()), call.request, state.now));
     if (!parsed) {
       reply_error(state, call.token, parsed.error());
       return;
@@ -235,140 +158,77 @@ void on_cib_call(ControllerState& state, const event::CibCall& call) {
     state.out.push_back(effect::ReplyCib{call.token, answer_of(outcome)});
     return;
   }
-  if (!in_group(state)) {
+  if (!in_group(state.agreement)) {
     reply_error(state, call.token,
                 {base::Errc::kNotConnected, "the controller has not joined the cluster yet"});
     return;
   }
-  if (call.token.value() != 0) state.calls[call.token.value()] = {};
-  state.multicast(message::CibChange{call.token.value(), state.now, call.request});
+  if (call.token.value() != 0) state.storage.calls[call.token.value()] = {};
+  state.step().multicast(message::CibChange{call.token.value(), state.now, call.request});
 }
 
 void on_cib_change(ControllerState& state, NodeNumber sender, const message::CibChange& message) {
   const CallToken token(message.token);
-  const bool ours = sender == state.self() && state.calls.contains(message.token);
+  const bool ours = sender == state.self() && state.storage.calls.contains(message.token);
   base::Result<ParsedRequest> parsed = parse_request(
-      message.request, origin_of(node_name(state, sender), message.request, message.now));
+      message.request, origin_of(node_name(state.replica, sender), message.request, message.now));
   const base::Result<void> allowed =
-      parsed ? check_deletion(state, parsed->request) : base::Result<void>(parsed.error());
+      parsed ? check_deletion(state.replica, state.agreement, state.members, parsed->request)
+             : base::Result<void>(parsed.error());
   if (!allowed) {
     if (!ours) return;
-    state.calls.erase(message.token);
-    state.log(base::LogLevel::kWarning,
-              base::cat("a change of the CIB is refused: ", allowed.error().message));
+    state.storage.calls.erase(message.token);
+    state.step().log(base::LogLevel::kWarning,
+                     base::cat("a change of the CIB is refused: ", allowed.error().message));
     reply_error(state, token, allowed.error());
     return;
   }
   std::optional<Present> present;
   if (replaces_all(parsed->request)) present.emplace(state);
   const bool by_controller = message.token == 0 && message.request.client.starts_with("crmd");
-  const cib::Outcome outcome =
-      by_controller ? apply_change(state, parsed->request, note_cib_change(state, sender, message))
-                    : apply_user_change(state, parsed->request, sender, message.now);
+  const Cause cause = note_cib_change(state.transition_context(), sender, message);
+  const cib::Outcome outcome = apply_change(state.replica_context(), parsed->request, cause);
+  if (changed_stored(outcome) && !by_controller) {
+    note_user_change(
+        state.storage_context(), sender, message.now,
+        is_working_partition(state.replica, state.members, state.operations.under_way));
+  }
+  pass_reports_on(state);
   CibAnswer answer = answer_of(outcome);
   if (present && outcome.verdict && outcome.changed) present->restore(state);
   if (outcome.changed) complete(state, outcome, parsed->request, message.now);
   // A node that Corosync knows only by its address may have been given a name.
-  if (outcome.configuration_changed) tell_node_names(state);
+  if (outcome.configuration_changed) tell_node_names(state.membership_context());
+  pass_reports_on(state);
   if (!ours) return;
   if (outcome.verdict && changed_stored(outcome)) {
-    answer_when_durable(state, token, std::move(answer), outcome.after);
+    answer_when_durable(state.storage_context(), token, std::move(answer), outcome.after);
     return;
   }
-  state.calls.erase(message.token);
+  state.storage.calls.erase(message.token);
   state.out.push_back(effect::ReplyCib{token, std::move(answer)});
 }
 
 void on_attribute_call(ControllerState& state, const event::AttributeCall& call) {
   const bool by_pattern = call.request.name.empty() && !call.request.pattern.empty();
   if (by_pattern && call.request.task != AttributeRequest::Task::kClearFailure) {
-    queue_attribute_changes_by_pattern(state, call.request);
+    queue_attribute_changes_by_pattern(state.attribute_context(), call.request);
   } else {
-    queue_attribute_change(state, call.request);
+    queue_attribute_change(state.attribute_context(), call.request);
   }
 }
 
 void on_attribute_query(ControllerState& state, const event::AttributeQueryCall& call) {
-  queue_attribute_query(state, call);
+  queue_attribute_query(state.attribute_context(), call);
 }
 
 void on_resource_call(ControllerState& state, const event::ResourceCall& call) {
-  if (!in_group(state)) {
+  if (!in_group(state.agreement)) {
     state.out.push_back(effect::ReplyResource{
         call.token, call.request, unreachable("the controller has not joined the cluster yet")});
     return;
   }
-  state.multicast(message::Resource{call.token.value(), state.now, call.request});
-}
-
-void on_resource(ControllerState& state, NodeNumber sender, const message::Resource& message) {
-  using Task = ResourceRequest::Task;
-  const ResourceRequest& request = message.request;
-  const std::optional<NodeNumber> who = responsible(state, request);
-  const bool nobody = !who || !in_view(state, *who);
-  const bool carries_out = who == state.self();
-  // Where nobody carries it out, who was asked says so.
-  const bool answers = carries_out || (nobody && sender == state.self());
-  ResourceAnswer answer;
-  switch (request.task) {
-    case Task::kForget:
-      if (!may_forget_resource(state, actor_of(request), attribute_node_id(state, request.node),
-                               resource_name(request))) {
-        answer = {kInsufficientPrivilege, static_cast<int>(OpStatus::kError),
-                  base::cat("user ", request.user, " may not delete the history of ",
-                            request.resource, " on ", request.node)};
-        break;
-      }
-      forget_resource(state, attribute_node_id(state, request.node), resource_name(request),
-                      Cause::kOutside);
-      // The coordinator's own orders have no token.
-      if (message.token != 0) {
-        note_refresh(state, node_name(state, nobody ? sender : *who), message.now);
-      }
-      if (request.cib_only || nobody) break;
-      if (carries_out) {
-        to_executor(state, effect::ForgetResource{resource_name(request),
-                                                  remote_node_of(state, request.node)});
-      }
-      break;
-    case Task::kForgetFailure:
-      forget_failures(state, attribute_node_id(state, request.node), request.resource);
-      break;
-    case Task::kDoubt:
-      doubt_resource(state, request.node, request.resource);
-      break;
-    case Task::kFail:
-      if (!has_resource(state, request)) {
-        answer = {kGenericFailure, static_cast<int>(OpStatus::kError),
-                  base::cat("resource ", request.resource, " is not known on ", request.node)};
-        break;
-      }
-      if (nobody) {
-        answer = unreachable(base::cat("there is no controller on ", request.node));
-      } else if (carries_out) {
-        message::Result failure;
-        failure.now = message.now;
-        failure.result = failed_monitor(state, request, message.now);
-        state.multicast(failure);
-      }
-      break;
-    case Task::kReprobe:
-      reprobe(state, request);
-      if (sender == state.self() && message.token != 0) {
-        state.out.push_back(effect::ReplyResource{CallToken(message.token), request, {}});
-      }
-      return;
-  }
-  if (message.token == 0) return;
-  if (!answers) {
-    if (sender == state.self()) state.questions[message.token] = {*who, request};
-    return;
-  }
-  if (sender == state.self()) {
-    state.out.push_back(effect::ReplyResource{CallToken(message.token), request, answer});
-  } else {
-    state.multicast(message::ResourceReply{sender, message.token, request, answer});
-  }
+  state.step().multicast(message::Resource{call.token.value(), state.now, call.request});
 }
 
 void on_resource_reply(ControllerState& state, const message::ResourceReply& message) {
@@ -378,27 +238,31 @@ void on_resource_reply(ControllerState& state, const message::ResourceReply& mes
 }
 
 void on_ping_call(ControllerState& state, const event::PingCall& call) {
-  const std::string self = node_name(state, state.self());
+  const std::string self = node_name(state.replica, state.self());
   const bool about_self =
-      call.node == self || (call.node.empty() && coordinator_of(state) == state.self());
+      call.node == self ||
+      (call.node.empty() && coordinator_of(state.agreement, state.members) == state.self());
   if (about_self) {
-    state.out.push_back(effect::ReplyPing{call.token, {self, coordination_state(state)}});
-  } else if (in_group(state)) {
-    state.multicast(message::Ping{call.token.value(), call.node});
+    state.out.push_back(
+        effect::ReplyPing{call.token, {self, coordination_state(state.transition_context())}});
+  } else if (in_group(state.agreement)) {
+    state.step().multicast(message::Ping{call.token.value(), call.node});
   }
 }
 
 void on_ping(ControllerState& state, NodeNumber sender, const message::Ping& message) {
   // Where there is no coordinator to be heard, the next one is asked.
   if (sender == state.self() && message.node.empty()) {
-    const std::optional<NodeNumber> coordinator = coordinator_of(state);
+    const std::optional<NodeNumber> coordinator = coordinator_of(state.agreement, state.members);
     if (coordinator) state.questions[message.token] = {*coordinator, message};
   }
-  const std::string self = node_name(state, state.self());
-  const bool asked =
-      message.node.empty() ? coordinator_of(state) == state.self() : message.node == self;
+  const std::string self = node_name(state.replica, state.self());
+  const bool asked = message.node.empty()
+                         ? coordinator_of(state.agreement, state.members) == state.self()
+                         : message.node == self;
   if (!asked) return;
-  state.multicast(message::Pong{sender, message.token, {self, coordination_state(state)}});
+  state.step().multicast(
+      message::Pong{sender, message.token, {self, coordination_state(state.transition_context())}});
 }
 
 void on_pong(ControllerState& state, const message::Pong& message) {
@@ -422,33 +286,35 @@ void note_unheard(ControllerState& state, const event::ViewChanged& event) {
 void answer_unheard(ControllerState& state) {
   for (auto entry = state.questions.begin(); entry != state.questions.end();) {
     const auto& [token, question] = *entry;
-    if (!question.unheard && in_view(state, question.asked)) {
+    if (!question.unheard && in_view(state.agreement, question.asked)) {
       ++entry;
       continue;
     }
     if (const auto* request = std::get_if<ResourceRequest>(&question.text)) {
-      const std::string why = base::cat("the controller of ", node_name(state, question.asked),
-                                        " was lost before it answered");
+      const std::string why =
+          base::cat("the controller of ", node_name(state.replica, question.asked),
+                    " was lost before it answered");
       state.out.push_back(effect::ReplyResource{CallToken(token), *request, unreachable(why)});
     } else {
-      state.multicast(std::get<message::Ping>(question.text));
+      state.step().multicast(std::get<message::Ping>(question.text));
     }
     entry = state.questions.erase(entry);
   }
 }
 
 void on_remove_node_call(ControllerState& state, const event::RemoveNodeCall& call) {
-  if (!in_group(state)) return;
-  const std::optional<NodeNumber> node = node_named(state, call.name, call.id);
+  if (!in_group(state.agreement)) return;
+  const std::optional<NodeNumber> node = node_named(state.replica, call.name, call.id);
   // It takes away what the status says of the node.
-  if (!node || !may_delete(state, actor_of(call), node_state_path(*node))) {
-    state.log(base::LogLevel::kWarning,
-              base::cat("node ", call.name, call.name.empty() ? call.id : "", " is not removed: ",
-                        node ? base::cat("user ", call.user, " may not delete its status")
-                             : "it is not known"));
+  if (!node || !may_delete(state.replica, actor_of(call), node_state_path(*node))) {
+    state.step().log(
+        base::LogLevel::kWarning,
+        base::cat("node ", call.name, call.name.empty() ? call.id : "", " is not removed: ",
+                  node ? base::cat("user ", call.user, " may not delete its status")
+                       : "it is not known"));
     return;
   }
-  state.multicast(message::RemoveNode{state.now, call.name, call.id});
+  state.step().multicast(message::RemoveNode{state.now, call.name, call.id});
 }
 
 }  // namespace systole::crmd

@@ -15,7 +15,6 @@ void on_ping_call(ControllerState& state, const event::PingCall& call);
 void on_remove_node_call(ControllerState& state, const event::RemoveNodeCall& call);
 
 void on_cib_change(ControllerState& state, NodeNumber sender, const message::CibChange& message);
-void on_resource(ControllerState& state, NodeNumber sender, const message::Resource& message);
 void on_resource_reply(ControllerState& state, const message::ResourceReply& message);
 void on_ping(ControllerState& state, NodeNumber sender, const message::Ping& message);
 void on_pong(ControllerState& state, const message::Pong& message);

@@ -35,8 +35,8 @@ void code_checkpoint(Codec& codec, CheckpointBase& v) {
 }
 
 std::string encode_checkpoint_base(const ControllerState& state) {
-  CheckpointBase base{state.boot.incarnation, state.agreement.level, state.agreement.round,
-                      state.replica.quorate,  state.stamp.lineage,   encode_image(state)};
+  CheckpointBase base{state.boot.incarnation, state.agreement.level,       state.agreement.round,
+                      state.replica.quorate,  state.replica.stamp.lineage, encode_image(state)};
   Encoder encoder;
   code_checkpoint(encoder, base);
   return encoder.take();
@@ -55,9 +55,9 @@ base::Result<void> replay(ControllerState& copy, const std::vector<std::string>&
     return {base::Errc::kProtocol, base::cat("it needs protocol level ", base.level)};
   }
   if (auto adopted = adopt_image(copy, base.image); !adopted) return adopted;
-  copy.stamp.lineage = std::move(base.lineage);
+  copy.replica.stamp.lineage = std::move(base.lineage);
   copy.replica.quorate = base.quorate;
-  copy.live = true;
+  copy.replica.live = true;
   copy.agreement.phase = Agreement::Phase::kDone;
   copy.agreement.group = copy.agreement.view = {copy.self()};
   copy.agreement.round = base.round;
@@ -72,10 +72,10 @@ base::Result<void> replay(ControllerState& copy, const std::vector<std::string>&
   return {};
 }
 
-message::Summary ancestry_of(const ControllerState& state) {
+message::Summary ancestry_of(const Replica& replica) {
   message::Summary summary;
-  summary.stamp = state.stamp;
-  summary.user_digest = user_digest(state.replica.document);
+  summary.stamp = replica.stamp;
+  summary.user_digest = user_digest(replica.document);
   return summary;
 }
 
@@ -92,15 +92,18 @@ void update_checkpoint(ControllerState& state, std::string_view delivered) {
     if (std::exchange(checkpoint.exists, false)) emit(Action::kDiscard, {});
     return;
   }
-  if (!state.synchronized()) {
+  if (!state.agreement.synchronized()) {
     checkpoint.outdated = true;
     return;
   }
   const bool too_long =
       checkpoint.journal_bytes > std::max(checkpoint.image_bytes, kMinJournalBytes);
-  if (!checkpoint.exists || checkpoint.outdated || too_long) {
+  // The image holds the stamp, which replayed messages do not reproduce.
+  const bool stamp_changed = checkpoint.disk_requests != state.storage.disk.requests;
+  if (!checkpoint.exists || checkpoint.outdated || stamp_changed || too_long) {
     std::string record = encode_checkpoint_base(state);
-    checkpoint = {.exists = true, .image_bytes = record.size()};
+    checkpoint = {
+        .exists = true, .disk_requests = state.storage.disk.requests, .image_bytes = record.size()};
     emit(Action::kReplace, std::move(record));
   } else if (!delivered.empty()) {
     checkpoint.journal_bytes += delivered.size();
@@ -110,28 +113,35 @@ void update_checkpoint(ControllerState& state, std::string_view delivered) {
 
 void restore_checkpoint(ControllerState& state, const std::vector<std::string>& records) {
   if (records.empty()) return;
-  ControllerState copy(state.schemas);
+  ControllerState copy(state.replica.schemas);
   copy.boot = state.boot;
   copy.now = state.now;
+  copy.replica.nodelist = state.replica.nodelist;
   if (const base::Result<void> replayed = replay(copy, records); !replayed) {
-    state.log(base::LogLevel::kWarning,
-              base::cat("cannot restore the cluster status from the previous controller, ",
-                        "ignoring its checkpoint: ", replayed.error().message));
+    state.step().log(base::LogLevel::kWarning,
+                     base::cat("cannot restore the cluster status from the previous controller, ",
+                               "ignoring its checkpoint: ", replayed.error().message));
     return;
   }
   // The disk still holds an overridden configuration if its conflict file was never written.
-  const message::Summary stored = ancestry_of(state);
-  const message::Summary restored = ancestry_of(copy);
+  const message::Summary stored = ancestry_of(state.replica);
+  const message::Summary restored = ancestry_of(copy.replica);
   if (stored.user_digest != restored.user_digest && may_have_own_changes(stored, restored)) {
-    keep_as_conflict(state, state.replica.document);
+    keep_as_conflict(state.storage_context(), state.replica.document);
   }
-  copy.stamp.promised = std::max(state.stamp.promised, copy.stamp.generation);
-  state.stamp = std::move(copy.stamp);
+  copy.replica.stamp.promised =
+      std::max(state.replica.stamp.promised, copy.replica.stamp.generation);
   state.replica = std::move(copy.replica);
-  state.replica.peers[state.self()].state = Peer::State::kGrace;
+  state.members.peers = std::move(copy.members.peers);
+  state.members.next_seniority = copy.members.next_seniority;
+  state.attributes.table = std::move(copy.attributes.table);
+  state.operations = std::move(copy.operations);
+  state.operations.last_operation_end.reset();
+  state.operations.remote_boots.clear();
+  state.members.peers[state.self()].state = Peer::State::kGrace;
   state.agreement.level = copy.agreement.level;
-  state.live = true;
-  state.log(base::LogLevel::kNotice, "restored the cluster status from the previous controller");
+  state.step().log(base::LogLevel::kNotice,
+                   "restored the cluster status from the previous controller");
 }
 
 }  // namespace systole::crmd

@@ -12,10 +12,12 @@
 #include "crmd/core/dispatch.h"
 #include "crmd/core/membership/condemnation.h"
 #include "crmd/core/membership/membership.h"
+#include "crmd/core/membership/naming.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/membership/watchdog.h"
 #include "crmd/core/operations/executor_link.h"
+#include "crmd/core/operations/history.h"
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/ancestry.h"
@@ -25,8 +27,12 @@
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/silence.h"
 #include "crmd/core/replication/storage_notices.h"
+#include "crmd/core/reports.h"
+#include "crmd/core/rounds.h"
 #include "crmd/core/state.h"
 #include "crmd/core/transition/coordination.h"
+#include "crmd/core/transition/coordinator_watch.h"
+#include "lib/base/check.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -35,12 +41,13 @@ namespace {
 void load_stored(ControllerState& state, const event::StoredCib& stored) {
   base::Result<xml::Document> text = xml::Document::parse(stored.text);
   base::Result<cib::Document> document =
-      text ? cib::Document::adopt(std::move(text).value(), state.schemas)
+      text ? cib::Document::adopt(std::move(text).value(), state.replica.schemas)
            : base::Result<cib::Document>(text.error());
   if (!document) {
-    state.log(base::LogLevel::kError, base::cat("the CIB on disk cannot be used, waiting for that "
-                                                "of other nodes: ",
-                                                document.error().message));
+    state.step().log(base::LogLevel::kError,
+                     base::cat("the CIB on disk cannot be used, waiting for that "
+                               "of other nodes: ",
+                               document.error().message));
     return;
   }
   state.replica.document = std::move(document).value();
@@ -48,92 +55,69 @@ void load_stored(ControllerState& state, const event::StoredCib& stored) {
   if (xml::Element status = state.replica.document.root().first_child("status")) {
     status.remove_children();
   }
-  state.stamp = stored.stamp;
-  note_configured(state);
+  state.replica.stamp = stored.stamp;
+  note_configured(state.replica);
 }
 
 void on_started(ControllerState& state, const event::Started& event) {
-  state.started = true;
   state.boot = event;
+  state.replica.nodelist = std::exchange(state.boot.nodes, {});
   if (event.stored) load_stored(state, *event.stored);
   state.boot.stored.reset();
   state.boot.checkpoint.clear();
-  start_lineage(state, event.stored && event.stored->edited_offline);
+  start_lineage(state.storage_context(), event.stored && event.stored->edited_offline);
   restore_checkpoint(state, event.checkpoint);
-}
-
-void on_quorum_changed(ControllerState& state, const event::QuorumChanged& event) {
-  LocalQuorum& quorum = state.quorum;
-  std::set<NodeNumber> members(event.members.begin(), event.members.end());
-  alert_of_members(state, members);
-  quorum.known = true;
-  quorum.members = std::move(members);
-  quorum.quorate = event.quorate;
-  quorum.expected_votes = event.expected_votes;
-  std::erase_if(quorum.stale, [&](NodeNumber node) { return !quorum.members.contains(node); });
-  std::erase_if(state.agreement.incompatible,
-                [&](NodeNumber node) { return !quorum.members.contains(node); });
-  // No message confirms a request at level 1.
-  if (state.agreement.level == 1) state.agreement.pending_told = false;
-  begin_round_if_ready(state, false);
-  check_absent_nodes(state);
-  tell_quorum(state);
 }
 
 void on_delivered(ControllerState& state, const event::Delivered& event) {
   base::Result<Message> message = decode(event.bytes);
   if (!message) {
-    state.log(base::LogLevel::kError,
-              base::cat("message from node ", node_name(state, event.sender),
-                        " ignored: ", message.error().message));
+    state.step().log(base::LogLevel::kError,
+                     base::cat("message from node ", node_name(state.replica, event.sender),
+                               " ignored: ", message.error().message));
     return;
   }
   dispatch(state, event.sender, std::move(message).value());
 }
 
-void on_view_event(ControllerState& state, const event::ViewChanged& event) {
-  on_view(state, event);
-  if (state.agreement.phase == Agreement::Phase::kAlone) return;
-  restart_attribute_queue(state);
-  std::vector<message::Result> unsent;
-  unsent.swap(state.executor.unsent);
-  for (const message::Result& result : unsent) state.multicast(result);
-}
-
 void on_timer(ControllerState& state, const TimerId& timer) {
   switch (timer.kind) {
     case TimerId::Kind::kSync:
-      on_quorum_overdue(state);
+      on_quorum_overdue(state.agreement_context());
+      tell_quorum(state.membership_context(), state.storage.durability.needed);
       break;
     case TimerId::Kind::kSilence:
-      on_silence(state);
+      on_silence(state.agreement_context(), reporting_members(state.agreement, state.members));
       break;
     case TimerId::Kind::kWord:
-      on_word_overdue(state);
+      if (const auto silent = on_word_overdue(state.transition_context()))
+        leave_out(state.agreement_context(), {*silent});
       break;
     case TimerId::Kind::kGrace:
-      on_grace_over(state, NodeNumber(static_cast<std::uint32_t>(timer.number)));
+      on_grace_over(state.membership_context(),
+                    NodeNumber(static_cast<std::uint32_t>(timer.number)));
       break;
     case TimerId::Kind::kAttributes:
-      on_attribute_timer(state, timer.number);
+      on_attribute_timer(state.attribute_context(), timer.number);
       break;
     case TimerId::Kind::kShutdown:
-      on_shutdown_overdue(state);
+      on_shutdown_overdue(state.membership_context(),
+                          operations_go_on(state.replica, state.operations, state.now));
       break;
     case TimerId::Kind::kReset:
-      on_reset_timer(state);
+      on_reset_timer(state.membership_context());
       break;
     case TimerId::Kind::kCollected:
-      on_attributes_collected(state);
+      on_attributes_collected(state.attribute_context());
       break;
     case TimerId::Kind::kPersist:
-      on_persist_retry(state);
+      on_persist_retry(state.storage_context());
       break;
     case TimerId::Kind::kDiskStalled:
-      on_disk_stalled(state);
+      on_disk_stalled(state.storage_context());
       break;
     default:
-      on_coordination_timer(state, timer);
+      on_coordination_timer(state.transition_context(), timer);
       break;
   }
 }
@@ -142,18 +126,24 @@ void on_timer(ControllerState& state, const TimerId& timer) {
 struct Handler {
   ControllerState& state;
 
-  void respell(std::string& node) const { node = known_spelling(state, node); }
+  void respell(std::string& node) const { node = known_spelling(state.replica, node); }
 
   void operator()(const event::Started& e) const { on_started(state, e); }
   void operator()(const event::NodesConfigured& e) const {
-    state.boot.nodes = e.nodes;
-    tell_node_names(state);
-    tell_quorum(state);
+    state.replica.nodelist = e.nodes;
+    tell_node_names(state.membership_context());
+    tell_quorum(state.membership_context(), state.storage.durability.needed);
     state.coordination.described = false;
-    need_plan(state, Urgency::kHard);
+    need_plan(state.transition_context(), Urgency::kHard);
   }
-  void operator()(const event::ViewChanged& e) const { on_view_event(state, e); }
-  void operator()(const event::QuorumChanged& e) const { on_quorum_changed(state, e); }
+  void operator()(const event::ViewChanged& e) const { handle_view(state, e); }
+  void operator()(const event::QuorumChanged& e) const {
+    // No message confirms a request about pending nodes at level 1.
+    if (state.agreement.level == 1) state.members.pending_told = false;
+    on_quorum_changed(state.agreement_context(), e);
+    check_absent_nodes(state.membership_context());
+    tell_quorum(state.membership_context(), state.storage.durability.needed);
+  }
   void operator()(const event::Delivered& e) const { on_delivered(state, e); }
   void operator()(const event::CibCall& e) const { on_cib_call(state, e); }
   void operator()(event::AttributeCall e) const {
@@ -176,77 +166,71 @@ struct Handler {
     respell(e.name);
     on_remove_node_call(state, e);
   }
-  void operator()(const event::ShutdownRequested& e) const { on_shutdown_request(state, e); }
+  void operator()(const event::ShutdownRequested& e) const {
+    on_shutdown_request(state.membership_context(), e);
+  }
   void operator()(const event::TimerFired& e) const { on_timer(state, e.timer); }
-  void operator()(const event::ExecutorConnected& e) const { on_executor_connected(state, e); }
-  void operator()(const event::ExecutorLost& e) const { on_executor_lost(state, e); }
-  void operator()(const event::OperationFinished& e) const { on_operation_finished(state, e); }
-  void operator()(const event::FenceFinished& e) const { on_fence_finished(state, e); }
+  void operator()(const event::ExecutorConnected& e) const {
+    on_executor_connected(state.operation_context(), e);
+  }
+  void operator()(const event::ExecutorLost& e) const {
+    on_executor_lost(state.operation_context(), e);
+  }
+  void operator()(const event::OperationFinished& e) const {
+    on_operation_finished(state.operation_context(), e);
+  }
+  void operator()(const event::FenceFinished& e) const {
+    on_fence_finished(state.transition_context(), e);
+  }
   void operator()(event::FenceObserved e) const {
     respell(e.target);
-    alert_of_fencing(state, e);
-    on_fence_observed(state, e);
+    alert_of_fencing(state.replica_context(), e);
+    on_fence_observed(state.transition_context(), e);
   }
-  void operator()(const event::Persisted& e) const { on_persisted(state, e); }
-  void operator()(const event::PlanReady& e) const { on_plan_ready(state, e); }
-  void operator()(const event::ConflictsListed& e) const { on_conflicts_listed(state, e); }
+  void operator()(const event::Persisted& e) const { on_persisted(state.storage_context(), e); }
+  void operator()(const event::PlanReady& e) const { on_plan_ready(state.transition_context(), e); }
+  void operator()(const event::ConflictsListed& e) const {
+    on_conflicts_listed(state.storage_context(), e);
+  }
 };
 
+void check_parts(const ControllerState& state) {
+  if (state.exiting) return;
+  CHECK(state.reports.empty());
+  check_invariants(state.agreement, state.replica);
+  check_invariants(state.storage);
+  check_invariants(state.members, state.agreement, state.self());
+  check_invariants(state.attributes);
+  check_invariants(state.executors);
+  check_invariants(state.coordination);
+}
+
 }  // namespace
-
-void ControllerState::multicast(const Message& message) {
-  send_waiting_attributes(*this);
-  out.push_back(effect::Multicast{encode(message)});
-}
-
-std::string node_name(const ControllerState& state, NodeNumber node) {
-  if (state.live) {
-    const auto known = state.replica.names.find(node);
-    return known == state.replica.names.end() ? std::to_string(node.value()) : known->second;
-  }
-  const std::string name = configured_name(state, node);
-  return name.empty() ? std::to_string(node.value()) : name;
-}
-
-std::optional<NodeNumber> node_number(const ControllerState& state, std::string_view name) {
-  if (state.live) {
-    for (const auto& [node, known] : state.replica.names) {
-      if (known == name) return node;
-    }
-    return std::nullopt;
-  }
-  for (const ConfiguredNode& configured : state.boot.nodes) {
-    if (!name.empty() && configured_name(state, configured.number) == name) {
-      return configured.number;
-    }
-  }
-  return std::nullopt;
-}
-
-bool in_view(const ControllerState& state, NodeNumber node) {
-  const std::vector<NodeNumber>& view = state.agreement.view;
-  return std::binary_search(view.begin(), view.end(), node);
-}
 
 Controller::Controller(const cib::Schemas* schemas)
     : state_(std::make_unique<ControllerState>(schemas)) {}
 Controller::~Controller() = default;
 
 Effects Controller::step(const Event& event, const Now& now) {
-  state_->now = now;
-  if (state_->exiting) return {};
-  std::visit(Handler{*state_}, event);
-  publish_own_attributes(*state_);
-  watch_own_condemnation(*state_);
-  check_own_watchdog(*state_);
-  publish_storage_notices(*state_);
-  tell_pending_nodes(*state_);
-  coordinate(*state_);
+  ControllerState& state = *state_;
+  state.now = now;
+  if (state.exiting) return {};
+  begin_step(state.attributes.queue);
+  std::visit(Handler{state}, event);
+  pass_reports_on(state);
+  publish_own_attributes(state.attribute_context());
+  watch_own_condemnation(state.membership_context());
+  check_own_watchdog(state.membership_context());
+  publish_storage_notices(state.storage_context(), is_full_member(state.members, state.self()));
+  tell_pending_nodes(state.membership_context());
+  coordinate(state.transition_context());
+  send_attributes_first(state.attribute_context());
+  check_parts(state);
   const auto* delivered = std::get_if<event::Delivered>(&event);
-  const bool applied = delivered != nullptr && delivered->sender == state_->self();
-  update_checkpoint(*state_, applied ? std::string_view(delivered->bytes) : std::string_view());
+  const bool applied = delivered != nullptr && delivered->sender == state.self();
+  update_checkpoint(state, applied ? std::string_view(delivered->bytes) : std::string_view());
   Effects effects;
-  effects.swap(state_->out);
+  effects.swap(state.out);
   return effects;
 }
 
@@ -256,16 +240,17 @@ const cib::Document& Controller::document() const {
 
 std::vector<NodeView> Controller::nodes() const {
   std::map<NodeNumber, std::string> names;
-  for (const auto& [node, peer] : state_->replica.peers) names[node] = node_name(*state_, node);
-  for (const ConfiguredNode& node : state_->boot.nodes) {
+  for (const auto& [node, peer] : state_->members.peers)
+    names[node] = node_name(state_->replica, node);
+  for (const ConfiguredNode& node : state_->replica.nodelist) {
     const bool known = state_->replica.names.contains(node.number);
-    std::string name =
-        known ? node_name(*state_, node.number) : configured_name(*state_, node.number);
+    std::string name = known ? node_name(state_->replica, node.number)
+                             : configured_name(state_->replica, node.number);
     if (!name.empty()) names[node.number] = std::move(name);
   }
   std::vector<NodeView> out;
   for (const auto& [node, name] : names) {
-    const bool controller = synchronized() && in_view(*state_, node);
+    const bool controller = synchronized() && in_view(state_->agreement, node);
     const bool in_cluster = controller || state_->quorum.members.contains(node);
     out.push_back({node, name, in_cluster, controller});
   }
@@ -273,7 +258,7 @@ std::vector<NodeView> Controller::nodes() const {
 }
 
 std::optional<NodeNumber> Controller::coordinator() const {
-  return synchronized() ? coordinator_of(*state_) : std::nullopt;
+  return synchronized() ? coordinator_of(state_->agreement, state_->members) : std::nullopt;
 }
 
 bool Controller::quorate() const {
@@ -281,25 +266,25 @@ bool Controller::quorate() const {
 }
 
 std::uint64_t Controller::generation() const {
-  return state_->stamp.generation;
+  return state_->replica.stamp.generation;
 }
 
 std::uint64_t Controller::replaced_configurations() const {
-  return state_->replaced_configurations;
+  return state_->storage.replaced_configurations;
 }
 
 std::size_t Controller::size_by_pattern(const AttributeRequest& change) const {
   const std::size_t each = encoded_size(change);
   std::size_t total = 0;
-  for (const auto& [name, attribute] : state_->replica.attributes.attributes()) {
+  for (const auto& [name, attribute] : state_->attributes.table.attributes()) {
     total += each + name.size();
   }
-  for (const std::string& name : state_->attribute_queue.names) total += each + name.size();
+  for (const std::string& name : state_->attributes.queue.names) total += each + name.size();
   return total;
 }
 
 bool Controller::synchronized() const {
-  return state_->synchronized();
+  return state_->agreement.synchronized();
 }
 
 }  // namespace systole::crmd

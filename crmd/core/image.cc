@@ -1,5 +1,6 @@
 #include "crmd/core/image.h"
 
+#include "crmd/core/attributes/attribute_table.h"
 #include "crmd/core/wire/codec.h"
 #include "crmd/core/wire/codec_fields.h"
 #include "lib/base/md5.h"
@@ -42,18 +43,18 @@ void fields(Codec& codec, Image& v) {
 
 Image image_of(const ControllerState& state) {
   Image image;
-  image.stamp = state.stamp;
+  image.stamp = state.replica.stamp;
   // A promise is the promising node's own.
   image.stamp.promised = 0;
-  image.attributes = state.replica.attributes;
+  image.attributes = state.attributes.table;
   image.names = state.replica.names;
-  image.peers = state.replica.peers;
-  image.remote_incarnations = state.replica.remote_incarnations;
-  image.next_seniority = state.replica.next_seniority;
-  image.in_flight = state.replica.in_flight;
-  image.running = state.replica.running;
+  image.peers = state.members.peers;
+  image.remote_incarnations = state.operations.remote_incarnations;
+  image.next_seniority = state.members.next_seniority;
+  image.in_flight = state.operations.in_flight;
+  image.running = state.operations.running;
   image.continued = state.replica.continued;
-  image.under_way = state.replica.under_way;
+  image.under_way = state.operations.under_way;
   return image;
 }
 
@@ -75,22 +76,21 @@ base::Result<void> adopt_image(ControllerState& state, std::string_view bytes) {
   base::Result<xml::Document> text = xml::Document::parse(image.document);
   if (!text) return text.error();
   base::Result<cib::Document> document =
-      cib::Document::adopt(std::move(text).value(), state.schemas);
+      cib::Document::adopt(std::move(text).value(), state.replica.schemas);
   if (!document) return document.error();
-  const std::uint64_t promised = state.stamp.promised;
-  state.stamp = image.stamp;
-  state.stamp.promised = promised;
-  Replica& replica = state.replica;
-  replica.document = std::move(document).value();
-  replica.attributes = std::move(image.attributes);
-  replica.names = std::move(image.names);
-  replica.peers = std::move(image.peers);
-  replica.remote_incarnations = std::move(image.remote_incarnations);
-  replica.next_seniority = image.next_seniority;
-  replica.in_flight = std::move(image.in_flight);
-  replica.running = std::move(image.running);
-  replica.continued = image.continued;
-  replica.under_way = image.under_way;
+  const std::uint64_t promised = state.replica.stamp.promised;
+  state.replica.stamp = image.stamp;
+  state.replica.stamp.promised = promised;
+  state.replica.document = std::move(document).value();
+  state.attributes.table = std::move(image.attributes);
+  state.replica.names = std::move(image.names);
+  state.members.peers = std::move(image.peers);
+  state.operations.remote_incarnations = std::move(image.remote_incarnations);
+  state.members.next_seniority = image.next_seniority;
+  state.operations.in_flight = std::move(image.in_flight);
+  state.operations.running = std::move(image.running);
+  state.replica.continued = image.continued;
+  state.operations.under_way = image.under_way;
   return {};
 }
 

@@ -11,6 +11,11 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 
+CORE_LIBRARIES = ["lib/base", "lib/model", "lib/cib", "lib/xml"]
+# The parts of the controller's core, lowest first. A part may use only those before it, and none of the files in
+# crmd/core itself, where the whole state is.
+CORE_PARTS = [f"crmd/core/{part}" for part in ("wire", "replication", "membership", "attributes", "operations", "transition")]
+
 # Folder -> folders whose headers it may include (itself always). The longest matching prefix holds.
 LAYERS = {
     "lib/base": [],
@@ -36,7 +41,8 @@ LAYERS = {
     "policy/input": ["lib"],
     "policy/rule_tool": ["lib", "policy"],
     "policy/bench": ["lib", "policy"],
-    "crmd/core": ["lib/base", "lib/model", "lib/cib", "lib/xml"],
+    "crmd/core": CORE_LIBRARIES,
+    **{part: CORE_LIBRARIES + CORE_PARTS[:place] for place, part in enumerate(CORE_PARTS)},
     "crmd/remote_login": [],
     "crmd/shell": ["lib", "policy", "crmd/core"],
     "crmd/supervisor": ["lib"],
@@ -134,6 +140,15 @@ def check_banned(path, text, found):
                 found(number, f"'{re.search(pattern, code).group(0)}' is not used here: {instead}")
 
 
+def check_whole_state(path, text, found):
+    """A forward declaration would get round the rule for includes."""
+    if layer_of(path) not in CORE_PARTS:
+        return
+    for number, line in enumerate(text.splitlines(), 1):
+        if "ControllerState" in strip_comments(line):
+            found(number, "a part of the core may not take the whole state: take the part's context, or single states")
+
+
 def check_file(path, problems):
     text = (ROOT / path).read_text(errors="replace")
     name = str(path)
@@ -147,6 +162,7 @@ def check_file(path, problems):
     if path.suffix == ".h" and "#pragma once" not in text:
         found(1, "a header begins with #pragma once")
     check_includes(name, text, found)
+    check_whole_state(name, text, found)
     if not name.startswith("tests/"):
         check_banned(name, text, found)
 

@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "crmd/core/attributes/attribute_queue.h"
+#include "crmd/core/attributes/attribute_table.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/replication/permission.h"
 #include "lib/base/strings.h"
@@ -44,20 +46,20 @@ xml::Element branch(xml::Element parent, std::string_view name, std::string_view
 /// Collects values to be written in one request.
 class StatusWriter {
  public:
-  explicit StatusWriter(ControllerState& state)
+  explicit StatusWriter(const AttributeContext& state)
       : state_(state), status_(xml::Document::create("status")) {}
 
   /// False: the CIB shows this value already, or none as it should.
   bool add(const std::string& name, const Attribute& attribute, const std::string& node,
            const AttributeTable::Value& value) {
-    const std::string id = attribute_node_id(state_, node);
+    const std::string id = attribute_node_id(state_.replica, node);
     const std::string set = attribute.set.empty() ? base::cat("status-", id) : attribute.set;
     const std::string pair_id = base::cat(set, "-", id_part(name));
     const xml::Element old = shown(id, set, pair_id);
     if (!value.value && !old) return false;
     const bool changes = !value.value || !old || old.attribute("value") != *value.value;
     xml::Element entry = branch(status_.root(), "node_state", id);
-    if (!node_state(state_, id)) entry.set_attribute("uname", node);
+    if (!node_state(state_.replica, id)) entry.set_attribute("uname", node);
     xml::Element parent = branch(entry, "transient_attributes", id);
     xml::Element pair = branch(parent, "instance_attributes", set).append("nvpair");
     pair.set_attribute("id", pair_id);
@@ -72,32 +74,35 @@ class StatusWriter {
     if (any_) modify_status(state_, status_, Cause::kAttribute);
   }
 
-  bool may_write(const Actor& actor) { return !any_ || may_modify_status(state_, actor, status_); }
+  bool may_write(const Actor& actor) {
+    return !any_ || may_modify_status(state_.replica, actor, status_);
+  }
 
  private:
   xml::Element shown(std::string_view id, std::string_view set, std::string_view pair) const {
-    xml::Element at = node_state(state_, id);
+    xml::Element at = node_state(state_.replica, id);
     if (at) at = at.first_child("transient_attributes");
     if (at) at = at.first_child("instance_attributes", set);
     return at ? at.first_child("nvpair", pair) : xml::Element();
   }
 
-  ControllerState& state_;
+  const AttributeContext& state_;
   xml::Document status_;
   bool any_ = false;
 };
 
 /// Marks and writes the unwritten values of the named attributes.
-void write_values(ControllerState& state, const std::vector<std::string>& names) {
+void write_values(const AttributeContext& state, const std::vector<std::string>& names) {
   StatusWriter writer(state);
   for (const std::string& name : names) {
-    const auto found = state.replica.attributes.attributes().find(name);
-    if (found == state.replica.attributes.attributes().end()) continue;
+    const auto found = state.attributes.table.attributes().find(name);
+    if (found == state.attributes.table.attributes().end()) continue;
     Attribute& attribute = found->second;
     if (attribute.is_private) continue;
     for (auto& [node, value] : attribute.nodes) {
       if (value.written) continue;
-      if (writer.add(name, attribute, node, value)) {
+      if (writer.add(name, attribute, node, value) &&
+          coordinator_of(state.agreement, state.members) == state.self()) {
         alert_of_attribute(state, node, name, value.value);
       }
       value.written = true;
@@ -118,27 +123,27 @@ bool has_unwritten(const Attribute& attribute) {
                      [](const auto& entry) { return !entry.second.written; });
 }
 
-std::vector<std::string> affected(const ControllerState& state, const AttributeRequest& request) {
+std::vector<std::string> affected(const Attributes& attributes, const AttributeRequest& request) {
   if (request.task == AttributeRequest::Task::kClearFailure) {
-    return state.replica.attributes.failures(request);
+    return attributes.table.failures(request);
   }
-  if (!request.pattern.empty() && !state.replica.attributes.attributes().contains(request.name)) {
+  if (!request.pattern.empty() && !attributes.table.attributes().contains(request.name)) {
     return {};
   }
   return {request.name};
 }
 
 /// Whether that changes anything.
-bool set_dampening(ControllerState& state, const AttributeRequest& request) {
-  const auto found = state.replica.attributes.attributes().find(request.name);
-  if (found == state.replica.attributes.attributes().end()) return false;
+bool set_dampening(const AttributeContext& state, const AttributeRequest& request) {
+  const auto found = state.attributes.table.attributes().find(request.name);
+  if (found == state.attributes.table.attributes().end()) return false;
   const Milliseconds wanted = request.dampening.value_or(Milliseconds::zero());
   return std::exchange(found->second.dampening, wanted) != wanted;
 }
 
-void rewrite_all(ControllerState& state) {
+void rewrite_all(const AttributeContext& state) {
   std::vector<std::string> names;
-  for (auto& [name, attribute] : state.replica.attributes.attributes()) {
+  for (auto& [name, attribute] : state.attributes.table.attributes()) {
     for (auto& [node, value] : attribute.nodes) value.written = attribute.is_private;
     names.push_back(name);
   }
@@ -149,28 +154,28 @@ std::string transient_path(std::string_view node_id) {
   return base::cat(node_state_path(node_id), "/transient_attributes");
 }
 
-void forget_node(ControllerState& state, const std::string& node) {
-  const std::string id = attribute_node_id(state, node);
+void forget_node(const AttributeContext& state, const std::string& node) {
+  const std::string id = attribute_node_id(state.replica, node);
   if (id.find('\'') != std::string::npos) return;
   delete_path(state, transient_path(id), Cause::kAttribute);
-  state.replica.attributes.erase_node(node);
+  state.attributes.table.erase_node(node);
 }
 
 /// Whether access control lets the request show what it does in the CIB.
-bool is_permitted(ControllerState& state, const AttributeRequest& request,
+bool is_permitted(const AttributeContext& state, const AttributeRequest& request,
                   const std::vector<std::string>& names, const std::string& node) {
   using Task = AttributeRequest::Task;
   if (cib::is_exempt(request.user)) return true;
   if (request.task == Task::kPeerRemove) {
-    const std::string id = attribute_node_id(state, request.node);
+    const std::string id = attribute_node_id(state.replica, request.node);
     return id.find('\'') != std::string::npos ||
-           may_delete(state, actor_of(request), transient_path(id));
+           may_delete(state.replica, actor_of(request), transient_path(id));
   }
   if (request.task == Task::kUpdateDelay || request.task == Task::kRefresh) return true;
   StatusWriter writer(state);
   for (const std::string& name : names) {
-    const auto found = state.replica.attributes.attributes().find(name);
-    const bool known = found != state.replica.attributes.attributes().end();
+    const auto found = state.attributes.table.attributes().find(name);
+    const bool known = found != state.attributes.table.attributes().end();
     Attribute attribute;
     attribute.set = known ? found->second.set : request.set;
     if (known ? found->second.is_private : request.is_private) continue;
@@ -184,25 +189,26 @@ bool is_permitted(ControllerState& state, const AttributeRequest& request,
   return writer.may_write(actor_of(request));
 }
 
-void clear_failures(ControllerState& state, const AttributeRequest& request,
+void clear_failures(const AttributeContext& state, const AttributeRequest& request,
                     const std::vector<std::string>& names) {
   AttributeRequest deletion;
   for (const std::string& name : names) {
-    const auto found = state.replica.attributes.attributes().find(name);
-    if (found == state.replica.attributes.attributes().end()) continue;
+    const auto found = state.attributes.table.attributes().find(name);
+    if (found == state.attributes.table.attributes().end()) continue;
     std::vector<std::string> nodes;
     if (!request.node.empty()) nodes.push_back(request.node);
     for (const auto& [node, value] : found->second.nodes) {
       if (request.node.empty()) nodes.push_back(node);
     }
-    for (const std::string& node : nodes) state.replica.attributes.update(name, node, deletion);
+    for (const std::string& node : nodes) state.attributes.table.update(name, node, deletion);
   }
 }
 
 /// Applies the changes of one message, and shows them in the CIB together.
 class ChangeApplier {
  public:
-  ChangeApplier(ControllerState& state, NodeNumber sender) : state_(state), sender_(sender) {}
+  ChangeApplier(const AttributeContext& state, NodeNumber sender)
+      : state_(state), sender_(sender) {}
 
   void apply(const AttributeRequest& request);
 
@@ -217,7 +223,7 @@ class ChangeApplier {
               const std::string& node);
   void write_or_wait(const std::vector<std::string>& names);
 
-  ControllerState& state_;
+  const AttributeContext& state_;
   NodeNumber sender_;
   std::set<std::string> due_;  ///< attributes with values that are to be written at once
 };
@@ -225,8 +231,8 @@ class ChangeApplier {
 void ChangeApplier::apply(const AttributeRequest& request) {
   // What a user may do depends on what the CIB shows.
   if (!cib::is_exempt(request.user)) write();
-  const std::vector<std::string> names = affected(state_, request);
-  const std::string node = request.node.empty() ? node_name(state_, sender_) : request.node;
+  const std::vector<std::string> names = affected(state_.attributes, request);
+  const std::string node = request.node.empty() ? node_name(state_.replica, sender_) : request.node;
   if (!is_permitted(state_, request, names, node)) {
     if (sender_ == state_.self()) {
       state_.log(base::LogLevel::kWarning,
@@ -249,7 +255,7 @@ void ChangeApplier::change(const AttributeRequest& request, const std::vector<st
     case Task::kUpdate:
       for (const std::string& name : names) {
         // What is told again, as monitors do, must not put off what waits.
-        if (state_.replica.attributes.update(name, node, request)) changed.push_back(name);
+        if (state_.attributes.table.update(name, node, request)) changed.push_back(name);
       }
       break;
     case Task::kUpdateDelay:
@@ -271,11 +277,11 @@ void ChangeApplier::change(const AttributeRequest& request, const std::vector<st
 
 void ChangeApplier::write_or_wait(const std::vector<std::string>& names) {
   for (const std::string& name : names) {
-    const auto found = state_.replica.attributes.attributes().find(name);
-    if (found == state_.replica.attributes.attributes().end()) continue;
+    const auto found = state_.attributes.table.attributes().find(name);
+    if (found == state_.attributes.table.attributes().end()) continue;
     if (found->second.dampening == Milliseconds::zero()) {
       due_.insert(name);
-    } else if (coordinator_of(state_) == state_.self()) {
+    } else if (coordinator_of(state_.agreement, state_.members) == state_.self()) {
       state_.out.push_back(effect::ArmTimer{{TimerId::Kind::kAttributes, timer_number(name)},
                                             found->second.dampening});
     }
@@ -284,12 +290,7 @@ void ChangeApplier::write_or_wait(const std::vector<std::string>& names) {
 
 }  // namespace
 
-std::string attribute_node_id(const ControllerState& state, const std::string& node) {
-  const std::optional<NodeNumber> number = node_number(state, node);
-  return number ? node_id(*number) : node;
-}
-
-void on_attribute_changes(ControllerState& state, NodeNumber sender,
+void on_attribute_changes(const AttributeContext& state, NodeNumber sender,
                           const message::AttributeChanges& message) {
   if (sender == state.self()) forget_queued_names(state, message.requests);
   ChangeApplier applier(state, sender);
@@ -297,55 +298,56 @@ void on_attribute_changes(ControllerState& state, NodeNumber sender,
   applier.write();
 }
 
-void on_attribute_flush(ControllerState& state, const message::AttributeFlush& message) {
+void on_attribute_flush(const AttributeContext& state, const message::AttributeFlush& message) {
   write_values(state, message.names);
 }
 
-void on_attribute_timer(ControllerState& state, std::uint64_t number) {
-  if (!state.synchronized()) {
+void on_attribute_timer(const AttributeContext& state, std::uint64_t number) {
+  if (!state.agreement.synchronized()) {
     state.out.push_back(
         effect::ArmTimer{{TimerId::Kind::kAttributes, number}, kWhileMembersChange});
     return;
   }
-  if (coordinator_of(state) != state.self()) return;
+  if (coordinator_of(state.agreement, state.members) != state.self()) return;
   message::AttributeFlush flush{state.now, {}};
-  for (const auto& [name, attribute] : state.replica.attributes.attributes()) {
+  for (const auto& [name, attribute] : state.attributes.table.attributes()) {
     if (timer_number(name) == number && has_unwritten(attribute)) flush.names.push_back(name);
   }
   if (!flush.names.empty()) state.multicast(flush);
 }
 
-void set_attribute(ControllerState& state, const std::string& node, const std::string& name,
+void set_attribute(const AttributeContext& state, const std::string& node, const std::string& name,
                    const std::string& value) {
   AttributeRequest request;
   request.value = value;
-  state.replica.attributes.update(name, node, request);
+  state.attributes.table.update(name, node, request);
   write_values(state, {name});
 }
 
-void delete_attribute(ControllerState& state, const std::string& node, const std::string& name) {
+void delete_attribute(const AttributeContext& state, const std::string& node,
+                      const std::string& name) {
   const AttributeRequest deletion;
-  if (state.replica.attributes.update(name, node, deletion)) write_values(state, {name});
+  if (state.attributes.table.update(name, node, deletion)) write_values(state, {name});
 }
 
-void write_attributes_of(ControllerState& state, const std::string& node) {
-  state.replica.attributes.mark_unwritten(node);
+void write_attributes_of(const AttributeContext& state, const std::string& node) {
+  state.attributes.table.mark_unwritten(node);
   std::vector<std::string> names;
-  for (const auto& [name, attribute] : state.replica.attributes.attributes()) {
+  for (const auto& [name, attribute] : state.attributes.table.attributes()) {
     if (attribute.nodes.contains(node)) names.push_back(name);
   }
   write_values(state, names);
 }
 
-void publish_own_attributes(ControllerState& state) {
-  if (state.published || !state.synchronized() || state.exiting) return;
-  const auto self = state.replica.peers.find(state.self());
-  if (self == state.replica.peers.end() || self->second.state != Peer::State::kMember) return;
-  state.published = true;
+void publish_own_attributes(const AttributeContext& state) {
+  if (state.attributes.published || !state.agreement.synchronized() || state.exiting) return;
+  const auto self = state.members.peers.find(state.self());
+  if (self == state.members.peers.end() || self->second.state != Peer::State::kMember) return;
+  state.attributes.published = true;
   constexpr std::string_view kName = "#feature-set";
-  const auto known = state.replica.attributes.attributes().find(std::string(kName));
-  if (known != state.replica.attributes.attributes().end()) {
-    const auto own = known->second.nodes.find(node_name(state, state.self()));
+  const auto known = state.attributes.table.attributes().find(std::string(kName));
+  if (known != state.attributes.table.attributes().end()) {
+    const auto own = known->second.nodes.find(node_name(state.replica, state.self()));
     if (own != known->second.nodes.end() && own->second.value) return;
   }
   AttributeRequest request;
@@ -354,12 +356,12 @@ void publish_own_attributes(ControllerState& state) {
   state.multicast(message::AttributeChanges{state.now, {std::move(request)}});
 }
 
-void flush_waiting_attributes(ControllerState& state) {
-  message::AttributeFlush flush{state.now, {}};
-  for (const auto& [name, attribute] : state.replica.attributes.attributes()) {
+void flush_waiting_attributes(const Step& step, const AttributeTable& table) {
+  message::AttributeFlush flush{step.now, {}};
+  for (const auto& [name, attribute] : table.attributes()) {
     if (has_unwritten(attribute)) flush.names.push_back(name);
   }
-  if (!flush.names.empty()) state.multicast(flush);
+  if (!flush.names.empty()) step.multicast(flush);
 }
 
 }  // namespace systole::crmd

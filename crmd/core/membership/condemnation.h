@@ -1,6 +1,6 @@
 #pragma once
 
-#include "crmd/core/state.h"
+#include "crmd/core/membership/membership_state.h"
 #include "crmd/core/wire/message.h"
 
 /// A node that is said to have been fenced and is alive: a person confirmed it in error, a device
@@ -9,11 +9,12 @@
 /// long or the property `fence-reaction` asks for it; the fencing counts once it is gone.
 namespace systole::crmd {
 
-void on_condemned(ControllerState& state, const message::Condemned& message);
+/// Returns whether the node has to shut down because of this message.
+bool on_condemned(const MembershipContext& state, const message::Condemned& message);
 
 /// After every step: starts this node's time to leave once it is condemned, and shortens it where a
 /// device's word follows a person's.
-void watch_own_condemnation(ControllerState& state);
-void on_reset_timer(ControllerState& state);
+void watch_own_condemnation(const MembershipContext& state);
+void on_reset_timer(const MembershipContext& state);
 
 }  // namespace systole::crmd

@@ -1,9 +1,13 @@
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
+#include <vector>
 
-#include "crmd/core/replication/change.h"
-#include "crmd/core/state.h"
+#include "crmd/core/membership/membership_state.h"
+#include "crmd/core/replication/agreement_state.h"
+#include "crmd/core/replication/replica.h"
 #include "crmd/core/wire/event.h"
 #include "crmd/core/wire/message.h"
 
@@ -15,47 +19,68 @@ namespace systole::crmd {
 /// A controller that comes back within this time after its death is not held against its node.
 constexpr Milliseconds kControllerGrace = std::chrono::seconds(10);
 
-void note_departures(ControllerState& state, const event::ViewChanged& event);
+void note_departures(const MembershipContext& state, const event::ViewChanged& event);
 
-/// A round is complete: members that are new here join, in order of seniority, and all get the
-/// attribute values that the nodes themselves have.
-void settle_members(ControllerState& state);
+/// A round is complete: members that are new here join, in order of seniority.
+void settle_members(const MembershipContext& state);
 
-/// Tells the group what this node's former replica knew, where that is to be done.
-void send_report(ControllerState& state);
-void on_report(ControllerState& state, NodeNumber sender, const message::Report& message);
+/// The members of the round. Those that come without a place in the replica that counts get theirs
+/// as they had it among each other; a process that has just begun comes last.
+std::vector<NodeNumber> in_order_of_age(const Agreement& agreement);
+bool has_booted(const Peer& peer, const message::Summary& summary);
 
-/// The `lrm` element of a node as text; empty: none.
-std::string history_text(const ControllerState& state, NodeNumber node);
+/// What the group knew of a node before its report.
+struct Rejoin {
+  bool booted = false;    ///< the group knew an earlier boot of it
+  bool doubtful = false;  ///< as in Peer
+};
+/// Makes the sender of a report a full member. Returns nothing if no report was awaited.
+std::optional<Rejoin> accept_report(const MembershipContext& state, NodeNumber sender,
+                                    const std::string& incarnation);
 
-void on_grace_over(ControllerState& state, NodeNumber node);
+/// False when the fencing did not hit the boot of its target that the group knows. If the target is
+/// this node, the controller exits.
+bool mark_fenced(const MembershipContext& state, NodeNumber node, const message::Fenced& message);
+
+/// Counts a result of an executor once. False: it was delivered before.
+bool take_receipt(const MembershipContext& state, NodeNumber sender,
+                  const message::Result& message);
+
+void on_grace_over(const MembershipContext& state, NodeNumber node);
 /// The node's controller has died, and its successor has no protocol level in common with the
 /// group.
-void mark_incompatible(ControllerState& state, NodeNumber node);
+void mark_incompatible(const MembershipContext& state, NodeNumber node);
 /// votequorum's member list or the coordinator changed: it gives up nodes that Corosync has lost.
-void check_absent_nodes(ControllerState& state);
-void on_given_up(ControllerState& state, NodeNumber sender, const message::GivenUp& message);
-/// False when the fencing did not hit the boot of its target that the group knows.
-bool on_fenced(ControllerState& state, const message::Fenced& message);
-void on_leave_order(ControllerState& state, NodeNumber sender, const message::Leave& message);
-/// The node of that name, or else of that number.
-std::optional<NodeNumber> node_named(const ControllerState& state, const std::string& name,
-                                     const std::string& id);
+void check_absent_nodes(const MembershipContext& state);
+void on_given_up(const MembershipContext& state, NodeNumber sender,
+                 const message::GivenUp& message);
+void on_leave_order(const MembershipContext& state, NodeNumber sender,
+                    const message::Leave& message);
 
 bool is_in_group(const Peer& peer);
 /// Whether nobody knows what it still does.
 bool is_gone_without_goodbye(const Peer& peer);
 
 /// The most senior member; nothing before the first agreement.
-std::optional<NodeNumber> coordinator_of(const ControllerState& state);
-bool has_reporters(const ControllerState& state);
+std::optional<NodeNumber> coordinator_of(const Agreement& agreement, const Members& members);
+bool has_reporters(const Members& members);
 /// Whether the CIB shows everything that is known about the nodes, so that a plan can be made.
-bool is_membership_recorded(const ControllerState& state);
+bool is_membership_recorded(const Replica& replica, const Agreement& agreement,
+                            const LocalQuorum& quorum, const Members& members);
 
-/// Brings `node_state`, have-quorum and dc-uuid up to what the group knows.
-void show_members(ControllerState& state, Cause cause = Cause::kOutside);
+/// Replaces the states that a member of this protocol level would not know.
+void fit_members_to_level(Members& members, base::ProtocolLevel level);
 
-/// Tells this node's clients that the whole document is another one.
-void announce_replacement(ControllerState& state, const xml::Document& old);
+/// In the view before this one, as far as its members are in this replica.
+std::uint64_t seniority_of_coordinator(const Agreement& agreement, const Members& members);
+
+/// The coordinator tells the group when it knows quorum better than the group does: it came or went
+/// without a change of members, or the leader of the last round had not heard of it.
+void tell_quorum(const MembershipContext& state, std::uint32_t disks_in_use);
+
+/// The members whose report is awaited.
+std::set<NodeNumber> reporting_members(const Agreement& agreement, const Members& members);
+/// Whether the node is in the group and has reported.
+bool is_full_member(const Members& members, NodeNumber node);
 
 }  // namespace systole::crmd

@@ -7,7 +7,6 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_state.h"
-#include "crmd/core/transition/coordination.h"
 #include "lib/base/strings.h"
 #include "lib/xml/write.h"
 
@@ -15,32 +14,32 @@ namespace systole::crmd {
 namespace {
 
 /// Nodes that the group has never seen and that the CIB shows as members of Corosync.
-std::set<NodeNumber> shown_as_pending(const ControllerState& state) {
+std::set<NodeNumber> shown_as_pending(const Replica& replica, const Members& members) {
   std::set<NodeNumber> nodes;
-  for (const auto& [node, name] : state.replica.names) {
-    if (state.replica.peers.contains(node)) continue;
-    const xml::Element entry = node_state(state, node_id(node));
+  for (const auto& [node, name] : replica.names) {
+    if (members.peers.contains(node)) continue;
+    const xml::Element entry = node_state(replica, node_id(node));
     if (entry && entry.attribute("expected") == "down") nodes.insert(node);
   }
   return nodes;
 }
 
-std::set<NodeNumber> known_as_pending(const ControllerState& state) {
+std::set<NodeNumber> known_as_pending(const Replica& replica, const Agreement& agreement,
+                                      const LocalQuorum& quorum, const Members& members) {
   std::set<NodeNumber> nodes;
-  for (const NodeNumber node : state.quorum.members) {
-    if (!state.replica.names.contains(node)) continue;
-    const auto peer = state.replica.peers.find(node);
+  for (const NodeNumber node : quorum.members) {
+    if (!replica.names.contains(node)) continue;
+    const auto peer = members.peers.find(node);
     const bool pending =
-        peer == state.replica.peers.end() ||
-        (peer->second.state == Peer::State::kGrace && state.agreement.incompatible.contains(node));
+        peer == members.peers.end() ||
+        (peer->second.state == Peer::State::kGrace && agreement.incompatible.contains(node));
     if (pending) nodes.insert(node);
   }
   return nodes;
 }
 
-xml::Element append_pending_entry(const ControllerState& state, xml::Element status,
-                                  NodeNumber node) {
-  xml::Element entry = append_node_state(state, status, node);
+xml::Element append_pending_entry(const Replica& replica, xml::Element status, NodeNumber node) {
+  xml::Element entry = append_node_state(replica, status, node);
   entry.set_attribute("in_ccm", "true");
   entry.set_attribute("crmd", "offline");
   entry.set_attribute("crm-debug-origin", "show_as_pending");
@@ -49,11 +48,11 @@ xml::Element append_pending_entry(const ControllerState& state, xml::Element sta
   return entry;
 }
 
-void show_as_pending(ControllerState& state, NodeNumber node, const Now& now) {
+void show_as_pending(const MembershipContext& state, NodeNumber node, const Now& now) {
   const xml::Document status = xml::Document::create("status");
-  xml::Element entry = append_pending_entry(state, status.root(), node);
+  xml::Element entry = append_pending_entry(state.replica, status.root(), node);
   // The policy engine needs the time for this timeout. Pacemaker 2.1.5's tools expect a boolean.
-  if (property_duration(state, "node-pending-timeout", {}) > Milliseconds::zero()) {
+  if (property_duration(state.replica, "node-pending-timeout", {}) > Milliseconds::zero()) {
     entry.set_attribute("in_ccm", wall_seconds(now));
   }
   modify_status(state, status, Cause::kOutside);
@@ -61,17 +60,18 @@ void show_as_pending(ControllerState& state, NodeNumber node, const Now& now) {
 
 /// At level 1 only incompatible nodes are pending: a coordinator of release 1 that takes over would
 /// not maintain the entries.
-std::set<NodeNumber> missing_at_level_one(const ControllerState& state) {
-  const std::set<NodeNumber> shown = shown_as_pending(state);
-  std::set<NodeNumber> nodes = known_as_pending(state);
+std::set<NodeNumber> missing_at_level_one(const Replica& replica, const Agreement& agreement,
+                                          const LocalQuorum& quorum, const Members& members) {
+  const std::set<NodeNumber> shown = shown_as_pending(replica, members);
+  std::set<NodeNumber> nodes = known_as_pending(replica, agreement, quorum, members);
   std::erase_if(nodes, [&](NodeNumber node) {
-    return !state.agreement.incompatible.contains(node) || state.replica.peers.contains(node) ||
+    return !agreement.incompatible.contains(node) || members.peers.contains(node) ||
            shown.contains(node);
   });
   return nodes;
 }
 
-void request_status_change(ControllerState& state, CibRequest request) {
+void request_status_change(const MembershipContext& state, CibRequest request) {
   request.options |= cib::CallOptions(cib::CallOption::kQuorumOverride).bits();
   request.client = "crmd";
   state.multicast(message::CibChange{0, state.now, std::move(request)});
@@ -79,12 +79,13 @@ void request_status_change(ControllerState& state, CibRequest request) {
 
 /// Level 1 has no message for pending nodes, so this uses ordinary changes of the status. Neither
 /// has an effect if the node has joined by the time it is delivered.
-void tell_at_level_one(ControllerState& state) {
-  const std::set<NodeNumber> missing = missing_at_level_one(state);
-  std::set<NodeNumber> wrong = shown_as_pending(state);
+void tell_at_level_one(const MembershipContext& state) {
+  const std::set<NodeNumber> missing =
+      missing_at_level_one(state.replica, state.agreement, state.quorum, state.members);
+  std::set<NodeNumber> wrong = shown_as_pending(state.replica, state.members);
   std::erase_if(wrong, [&](NodeNumber node) { return state.quorum.members.contains(node); });
   wrong.insert(missing.begin(), missing.end());
-  if (std::exchange(state.agreement.pending_told, !wrong.empty())) return;
+  if (std::exchange(state.members.pending_told, !wrong.empty())) return;
   for (const NodeNumber node : wrong) {
     CibRequest removal;
     removal.operation = "cib_delete";
@@ -96,52 +97,73 @@ void tell_at_level_one(ControllerState& state) {
     CibRequest creation;
     creation.operation = "cib_create";
     creation.section = "status";
-    creation.input = xml::to_string(append_pending_entry(state, status.root(), node));
+    creation.input = xml::to_string(append_pending_entry(state.replica, status.root(), node));
     request_status_change(state, std::move(creation));
   }
 }
 
 }  // namespace
 
-bool shows_pending_nodes(const ControllerState& state) {
-  return !shown_as_pending(state).empty();
+bool shows_pending_nodes(const Replica& replica, const Members& members) {
+  return !shown_as_pending(replica, members).empty();
 }
 
-bool are_pending_nodes_shown(const ControllerState& state) {
-  if (!state.quorum.known) return true;
-  if (state.agreement.level == 1) return missing_at_level_one(state).empty();
-  return known_as_pending(state) == shown_as_pending(state);
+bool are_pending_nodes_shown(const Replica& replica, const Agreement& agreement,
+                             const LocalQuorum& quorum, const Members& members) {
+  if (!quorum.known) return true;
+  if (agreement.level == 1)
+    return missing_at_level_one(replica, agreement, quorum, members).empty();
+  return known_as_pending(replica, agreement, quorum, members) ==
+         shown_as_pending(replica, members);
 }
 
-void tell_pending_nodes(ControllerState& state) {
-  if (!state.synchronized() || state.exiting || !state.quorum.known) return;
-  if (coordinator_of(state) != state.self()) return;
+void tell_pending_nodes(const MembershipContext& state) {
+  if (!state.agreement.synchronized() || state.exiting || !state.quorum.known) return;
+  if (coordinator_of(state.agreement, state.members) != state.self()) return;
   if (state.agreement.level == 1) {
     tell_at_level_one(state);
-  } else if (!state.agreement.pending_told && !are_pending_nodes_shown(state)) {
-    state.agreement.pending_told = true;
-    state.multicast(message::Pending{state.agreement.round, state.now, known_as_pending(state)});
+  } else if (!state.members.pending_told && !are_pending_nodes_shown(state.replica, state.agreement,
+                                                                     state.quorum, state.members)) {
+    state.members.pending_told = true;
+    state.multicast(message::Pending{
+        state.agreement.round, state.now,
+        known_as_pending(state.replica, state.agreement, state.quorum, state.members)});
   }
 }
 
-void on_pending(ControllerState& state, NodeNumber sender, const message::Pending& message) {
-  if (message.round != state.agreement.round) return;
-  if (sender == state.self()) state.agreement.pending_told = false;
-  if (coordinator_of(state) != sender) return;
-  const std::set<NodeNumber> shown = shown_as_pending(state);
+std::vector<NodeNumber> on_pending(const MembershipContext& state, NodeNumber sender,
+                                   const message::Pending& message) {
+  if (message.round != state.agreement.round) return {};
+  if (sender == state.self()) state.members.pending_told = false;
+  if (coordinator_of(state.agreement, state.members) != sender) return {};
+  const std::set<NodeNumber> shown = shown_as_pending(state.replica, state.members);
+  std::vector<NodeNumber> removed;
   for (const NodeNumber node : shown) {
     if (message.nodes.contains(node)) continue;
     delete_path(state, node_state_path(node), Cause::kOutside);
-    state.replica.attributes.mark_unwritten(node_name(state, node));
+    removed.push_back(node);
   }
   for (const NodeNumber node : message.nodes) {
-    const auto peer = state.replica.peers.find(node);
-    if (peer != state.replica.peers.end()) {
+    const auto peer = state.members.peers.find(node);
+    if (peer != state.members.peers.end()) {
       if (peer->second.state == Peer::State::kGrace) mark_incompatible(state, node);
     } else if (!shown.contains(node) && state.replica.names.contains(node)) {
       show_as_pending(state, node, message.now);
     }
   }
+  return removed;
+}
+
+bool is_working_partition(const Replica& replica, const Members& members, bool under_way) {
+  if (!replica.live || !replica.quorate) return false;
+  const auto& peers = members.peers;
+  const auto present = std::count_if(peers.begin(), peers.end(),
+                                     [](const auto& entry) { return is_in_group(entry.second); });
+  if (2 * static_cast<std::size_t>(present) > replica.nodelist.size()) return true;
+  const bool all_known =
+      std::all_of(replica.nodelist.begin(), replica.nodelist.end(),
+                  [&](const ConfiguredNode& node) { return peers.contains(node.number); });
+  return all_known || (under_way && !shows_pending_nodes(replica, members));
 }
 
 }  // namespace systole::crmd

@@ -1,6 +1,10 @@
 #pragma once
 
-#include "crmd/core/state.h"
+#include <vector>
+
+#include "crmd/core/membership/membership_state.h"
+#include "crmd/core/replication/agreement_state.h"
+#include "crmd/core/replication/replica.h"
 #include "crmd/core/wire/message.h"
 
 /// Members of Corosync that have no controller in the group and must not be fenced for that: their
@@ -11,14 +15,22 @@
 namespace systole::crmd {
 
 /// The coordinator tells the group if the CIB does not show the current pending nodes.
-void tell_pending_nodes(ControllerState& state);
+void tell_pending_nodes(const MembershipContext& state);
 
-void on_pending(ControllerState& state, NodeNumber sender, const message::Pending& message);
+/// Returns the nodes whose `node_state` was removed because they are no longer pending.
+std::vector<NodeNumber> on_pending(const MembershipContext& state, NodeNumber sender,
+                                   const message::Pending& message);
 
 /// Whether the CIB shows exactly the nodes as pending that this node knows to be pending.
-bool are_pending_nodes_shown(const ControllerState& state);
+bool are_pending_nodes_shown(const Replica& replica, const Agreement& agreement,
+                             const LocalQuorum& quorum, const Members& members);
 
 /// Whether the CIB shows a node as pending whose controller the group has never seen.
-bool shows_pending_nodes(const ControllerState& state);
+bool shows_pending_nodes(const Replica& replica, const Members& members);
+
+/// Whether this partition has quorum and does the work of the cluster. A node that is still
+/// waiting for the others after a boot does not, even if Corosync gives it quorum. `under_way`: a
+/// coordinator has given orders.
+bool is_working_partition(const Replica& replica, const Members& members, bool under_way);
 
 }  // namespace systole::crmd

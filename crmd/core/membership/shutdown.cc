@@ -1,33 +1,22 @@
 #include "crmd/core/membership/shutdown.h"
 
-#include "crmd/core/attributes/attributes.h"
 #include "crmd/core/replication/change.h"
-#include "crmd/core/transition/coordination.h"
 
 namespace systole::crmd {
 namespace {
 
 constexpr TimerId kShutdownTimer{TimerId::Kind::kShutdown, 0};
 constexpr Milliseconds kDefaultEscalation = std::chrono::minutes(20);
-/// After so long without an operation, none follows from the last one.
-constexpr Milliseconds kStandstill = std::chrono::seconds(10);
-
-/// A database that is given an hour to stop is not to be fenced in the middle of that.
-bool operations_go_on(const ControllerState& state) {
-  if (!state.replica.in_flight.empty()) return true;
-  const Milliseconds pause = kStandstill + property_duration(state, "transition-delay", {});
-  return state.last_operation_end && state.now.steady - *state.last_operation_end < pause;
-}
 
 }  // namespace
 
-void on_shutdown_request(ControllerState& state, const event::ShutdownRequested& request) {
+void on_shutdown_request(const MembershipContext& state, const event::ShutdownRequested& request) {
   if (!request.remote.empty()) {
     state.multicast(message::ShutdownWish{state.now, request.remote});
     return;
   }
-  if (state.shutdown_wished) return;
-  state.shutdown_wished = true;
+  if (state.shutdown.wished) return;
+  state.shutdown.wished = true;
   if (state.agreement.phase == Agreement::Phase::kAlone) {
     state.exiting = true;
     state.out.push_back(
@@ -35,18 +24,13 @@ void on_shutdown_request(ControllerState& state, const event::ShutdownRequested&
     return;
   }
   state.multicast(message::ShutdownWish{state.now, {}});
-  const Milliseconds time = property_duration(state, "shutdown-escalation", kDefaultEscalation);
+  const Milliseconds time =
+      property_duration(state.replica, "shutdown-escalation", kDefaultEscalation);
   if (time > Milliseconds::zero()) state.out.push_back(effect::ArmTimer{kShutdownTimer, time});
 }
 
-void on_shutdown_wish(ControllerState& state, NodeNumber sender,
-                      const message::ShutdownWish& message) {
-  const std::string node = message.remote.empty() ? node_name(state, sender) : message.remote;
-  set_attribute(state, node, "shutdown", std::to_string(wall_seconds(message.now)));
-}
-
-void on_shutdown_overdue(ControllerState& state) {
-  if (!fencing_enabled(state) || operations_go_on(state)) {
+void on_shutdown_overdue(const MembershipContext& state, bool operations_go_on) {
+  if (!fencing_enabled(state.replica) || operations_go_on) {
     state.out.push_back(effect::ArmTimer{kShutdownTimer, kStandstill});
     return;
   }

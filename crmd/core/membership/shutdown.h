@@ -1,6 +1,6 @@
 #pragma once
 
-#include "crmd/core/state.h"
+#include "crmd/core/membership/membership_state.h"
 #include "crmd/core/wire/event.h"
 #include "crmd/core/wire/message.h"
 
@@ -12,10 +12,13 @@
 /// then, and is fenced. Without fencing it never gives up: they would start what still runs on it.
 namespace systole::crmd {
 
-void on_shutdown_request(ControllerState& state, const event::ShutdownRequested& request);
-void on_shutdown_wish(ControllerState& state, NodeNumber sender,
-                      const message::ShutdownWish& message);
-void on_shutdown_overdue(ControllerState& state);
+void on_shutdown_request(const MembershipContext& state, const event::ShutdownRequested& request);
+
+/// After so long without an operation, none follows from the last one.
+inline constexpr Milliseconds kStandstill = std::chrono::seconds(10);
+
+/// The escalation is put off for as long as operations go on.
+void on_shutdown_overdue(const MembershipContext& state, bool operations_go_on);
 
 /// Whether `cib` shows that the DC has told `node` to leave. It does so only after it has stopped
 /// all managed resources there; in maintenance mode there are none.

@@ -2,20 +2,19 @@
 
 #include <algorithm>
 
-#include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/replication/change.h"
-#include "crmd/core/transition/coordination.h"
+#include "crmd/core/replication/node_names.h"
 #include "lib/base/strings.h"
 #include "lib/base/watchdog_timeout.h"
 
 namespace systole::crmd {
 namespace {
 
-bool others_have_one(const ControllerState& state) {
-  const auto& members = state.agreement.summaries;
+bool others_have_one(const Agreement& agreement, NodeNumber self) {
+  const auto& members = agreement.summaries;
   return std::any_of(members.begin(), members.end(), [&](const auto& member) {
-    return member.first != state.self() && member.second.has_watchdog;
+    return member.first != self && member.second.has_watchdog;
   });
 }
 
@@ -29,8 +28,8 @@ bool is_among(std::string_view names, std::string_view node) {
 /// Where the device "watchdog" is a resource that names its nodes, the others have no part in it.
 /// What it takes from elsewhere (a template, another set) is not looked up: to stay in the cluster
 /// by mistake costs less than to leave it.
-bool is_counted_on(const ControllerState& state) {
-  const xml::Element configuration = state.replica.document.root().first_child("configuration");
+bool is_counted_on(const Replica& replica, NodeNumber self) {
+  const xml::Element configuration = replica.document.root().first_child("configuration");
   const xml::Element device = xml::find(configuration, "primitive", "watchdog");
   if (!device || device.attribute_or("type", "fence_watchdog") != "fence_watchdog") return true;
   bool for_all = !device.attribute("template");
@@ -39,7 +38,7 @@ bool is_counted_on(const ControllerState& state) {
     for (const xml::Element pair : set.children("nvpair")) {
       const std::string_view name = pair.attribute_or("name", "");
       if (name != "pcmk_host_list" && name != "pcmk_host_map") continue;
-      if (is_among(pair.attribute_or("value", ""), node_name(state, state.self()))) return true;
+      if (is_among(pair.attribute_or("value", ""), node_name(replica, self))) return true;
       for_all = false;
     }
   }
@@ -48,21 +47,23 @@ bool is_counted_on(const ControllerState& state) {
 
 }  // namespace
 
-void check_own_watchdog(ControllerState& state) {
+void check_own_watchdog(const MembershipContext& state) {
   // How long it takes does not matter: the fencers wait accordingly.
   if (state.boot.watchdog > Milliseconds::zero()) return;
-  if (state.exiting || state.stays_down || !state.synchronized()) return;
+  if (state.exiting || state.shutdown.stays_down || !state.agreement.synchronized()) return;
   cib::Version version = state.replica.document.version();
   version.num_updates = 0;
-  if (state.watchdog_checked == version) return;
-  state.watchdog_checked = version;
-  const std::string property = cluster_property(state, "stonith-watchdog-timeout", "");
+  if (state.shutdown.watchdog_checked == version) return;
+  state.shutdown.watchdog_checked = version;
+  const std::string property = cluster_property(state.replica, "stonith-watchdog-timeout", "");
   const Milliseconds time = base::parse_watchdog_timeout(property).wait(Milliseconds::zero());
-  if (time == Milliseconds::zero() || !fencing_enabled(state) || !is_counted_on(state)) return;
+  if (time == Milliseconds::zero() || !fencing_enabled(state.replica) ||
+      !is_counted_on(state.replica, state.self()))
+    return;
   const std::string reason =
       base::cat("stonith-watchdog-timeout is ", property, ", but sbd does not guard this node");
-  state.stays_down = true;
-  if (others_have_one(state)) {
+  state.shutdown.stays_down = true;
+  if (others_have_one(state.agreement, state.self())) {
     // They could not fence this node, and would wait for that before they start anything.
     state.log(base::LogLevel::kCritical, base::cat(reason, ": this node leaves the cluster"));
     on_shutdown_request(state, {});

@@ -4,21 +4,20 @@
 #include <utility>
 #include <vector>
 
-#include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/remote_nodes.h"
+#include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
-#include "crmd/core/transition/coordination.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
 namespace {
 
-void cancel_recurring(ControllerState& state, const ExecutorLink& link,
+void cancel_recurring(const OperationContext& state, const ExecutorLink& link,
                       const ExecutorLink::Recurring& recurring) {
   TransitionKey key;
-  key.action = static_cast<std::uint32_t>(++state.own_cancels);
+  key.action = static_cast<std::uint32_t>(++state.executors.own_cancels);
   key.uuid = state.boot.transition_uuid;
   to_executor(state, effect::CancelOperation{
                          to_string(key),
@@ -26,19 +25,19 @@ void cancel_recurring(ControllerState& state, const ExecutorLink& link,
                          recurring.resource, recurring.task, recurring.interval, link.remote});
 }
 
-std::string name_of(const ControllerState& state, const ExecutorLink& link) {
-  return link.remote.empty() ? node_name(state, state.self()) : link.remote;
+std::string name_of(const OperationContext& state, const ExecutorLink& link) {
+  return link.remote.empty() ? node_name(state.replica, state.self()) : link.remote;
 }
 
-std::string id_of(const ControllerState& state, const ExecutorLink& link) {
-  return link.remote.empty() ? node_id(state.self()) : link.remote;
+std::string id_of(NodeNumber self, const ExecutorLink& link) {
+  return link.remote.empty() ? node_id(self) : link.remote;
 }
 
 /// Recurring operations of the executor's node in the group's record.
-std::set<ExecutorLink::Recurring> recorded_recurring(const ControllerState& state,
+std::set<ExecutorLink::Recurring> recorded_recurring(const Replica& replica, NodeNumber self,
                                                      const ExecutorLink& link) {
   std::set<ExecutorLink::Recurring> out;
-  const xml::Element at = recorded_resources(state, id_of(state, link));
+  const xml::Element at = recorded_resources(replica, id_of(self, link));
   if (!at) return out;
   for (const xml::Element resource : at.children("lrm_resource")) {
     for (const xml::Element entry : resource.children("lrm_rsc_op")) {
@@ -54,7 +53,7 @@ std::set<ExecutorLink::Recurring> recorded_recurring(const ControllerState& stat
   return out;
 }
 
-void tell_ended(ControllerState& state, const ExecutorLink& link,
+void tell_ended(const OperationContext& state, const ExecutorLink& link,
                 const ExecutorLink::Recurring& recurring, const std::string& transition_key) {
   message::Result ended;
   ended.now = state.now;
@@ -65,24 +64,25 @@ void tell_ended(ControllerState& state, const ExecutorLink& link,
   operation.interval = recurring.interval;
   operation.key = operation_key(recurring.resource, recurring.task, recurring.interval);
   operation.node = name_of(state, link);
-  operation.node_id = id_of(state, link);
+  operation.node_id = id_of(state.self(), link);
   ended.result.status = OpStatus::kCancelled;
   state.multicast(ended);
 }
 
-void reconcile_recurring(ControllerState& state, const ExecutorLink& link) {
-  const std::set<ExecutorLink::Recurring> recorded = recorded_recurring(state, link);
+void reconcile_recurring(const OperationContext& state, const ExecutorLink& link) {
+  const std::set<ExecutorLink::Recurring> recorded =
+      recorded_recurring(state.replica, state.self(), link);
   for (const ExecutorLink::Recurring& recurring : link.recurring) {
     if (!recorded.contains(recurring)) cancel_recurring(state, link, recurring);
   }
   for (const ExecutorLink::Recurring& recurring : recorded) {
     if (link.recurring.contains(recurring)) continue;
     tell_ended(state, link, recurring, {});
-    need_plan(state, Urgency::kHard);
+    state.report(report::PlanNeeded{Urgency::kHard});
   }
 }
 
-void give_up(ControllerState& state, const Operation& operation) {
+void give_up(const OperationContext& state, const Operation& operation) {
   message::Result result;
   result.now = state.now;
   result.result.operation = operation;
@@ -95,22 +95,23 @@ void give_up(ControllerState& state, const Operation& operation) {
 
 /// Operations that are recorded as begun and that neither the group nor the executor knows: the
 /// group gave them up with this node's controller.
-void reconcile_pending(ControllerState& state) {
-  const xml::Element record = recorded_resources(state, node_id(state.self()));
+void reconcile_pending(const OperationContext& state) {
+  const xml::Element record = recorded_resources(state.replica, node_id(state.self()));
   if (!record) return;
   for (const xml::Element resource : record.children("lrm_resource")) {
     for (const xml::Element entry : resource.children("lrm_rsc_op")) {
       Operation operation;
       operation.transition_key = entry.attribute_or("transition-key", "");
       const bool once = entry.attribute_or("interval", "0") == "0";
-      if (!once || !is_pending(entry) || state.executor.keys.contains(operation.transition_key) ||
-          state.replica.in_flight.contains(operation.transition_key)) {
+      if (!once || !is_pending(entry) ||
+          state.executors.local.keys.contains(operation.transition_key) ||
+          state.operations.in_flight.contains(operation.transition_key)) {
         continue;
       }
       operation.resource = resource.id();
       operation.task = entry.attribute_or("operation", "");
       operation.key = entry.attribute_or("operation_key", "");
-      operation.node = node_name(state, state.self());
+      operation.node = node_name(state.replica, state.self());
       operation.node_id = node_id(state.self());
       give_up(state, operation);
     }
@@ -119,13 +120,13 @@ void reconcile_pending(ControllerState& state) {
 
 /// What is on record of resources that whoever did their operations does not know any more is from
 /// before it was started anew: it has to be found out again.
-void forget_unknown(ControllerState& state, const ExecutorLink& link) {
-  const xml::Element record = recorded_resources(state, id_of(state, link));
+void forget_unknown(const OperationContext& state, const ExecutorLink& link) {
+  const xml::Element record = recorded_resources(state.replica, id_of(state.self(), link));
   if (!record) return;
   for (const xml::Element resource : record.children("lrm_resource")) {
     const std::string id(resource.id());
     const bool known = link.remote.empty()
-                           ? !is_connection(resource) || state.connections.contains(id)
+                           ? !is_connection(resource) || state.executors.connections.contains(id)
                            : link.resources.contains(id);
     if (known) continue;
     message::Resource forget;
@@ -148,14 +149,14 @@ const std::string& remote_of(const Effect& order) {
 }
 
 /// The link to the executor of that node; null where this node does not hold its connection.
-ExecutorLink* link_to(ControllerState& state, const std::string& remote) {
-  if (remote.empty()) return &state.executor;
-  const auto found = state.remote_executors.find(remote);
-  return found == state.remote_executors.end() ? nullptr : &found->second;
+ExecutorLink* link_to(const OperationContext& state, const std::string& remote) {
+  if (remote.empty()) return &state.executors.local;
+  const auto found = state.executors.remote.find(remote);
+  return found == state.executors.remote.end() ? nullptr : &found->second;
 }
 
 /// There is no connection: what was to be done is not done, what was to end has ended.
-void answer_for_nobody(ControllerState& state, const Effect& order) {
+void answer_for_nobody(const OperationContext& state, const Effect& order) {
   if (const auto* execute = std::get_if<effect::Execute>(&order)) {
     give_up(state, execute->operation);
   } else if (const auto* cancel = std::get_if<effect::CancelOperation>(&order)) {
@@ -167,7 +168,7 @@ void answer_for_nobody(ControllerState& state, const Effect& order) {
 }
 
 /// The executor of this node says what it has. Connections are not its business.
-void take_over(ControllerState& state, const event::ExecutorConnected& event) {
+void take_over(const OperationContext& state, const event::ExecutorConnected& event) {
   std::set<std::string> keys;
   for (const event::ExecutorConnected::Running& running : event.running) {
     keys.insert(running.transition_key);
@@ -175,29 +176,30 @@ void take_over(ControllerState& state, const event::ExecutorConnected& event) {
   for (const event::OperationFinished& held : event.held) {
     keys.insert(held.result.operation.transition_key);
   }
-  for (const auto& [key, flight] : state.replica.in_flight) {
-    if (state.executor.keys.contains(key) && is_connection(flight.operation)) keys.insert(key);
+  for (const auto& [key, flight] : state.operations.in_flight) {
+    if (state.executors.local.keys.contains(key) && is_connection(flight.operation))
+      keys.insert(key);
   }
-  state.executor.keys = std::move(keys);
-  std::erase_if(state.executor.recurring, [&](const ExecutorLink::Recurring& recurring) {
-    return !state.connections.contains(recurring.resource);
+  state.executors.local.keys = std::move(keys);
+  std::erase_if(state.executors.local.recurring, [&](const ExecutorLink::Recurring& recurring) {
+    return !state.executors.connections.contains(recurring.resource);
   });
 }
 
 }  // namespace
 
-void cancel_recurring_of(ControllerState& state, const Operation& operation) {
-  const ExecutorLink* link = link_to(state, remote_node_of(state, operation.node));
+void cancel_recurring_of(const OperationContext& state, const Operation& operation) {
+  const ExecutorLink* link = link_to(state, remote_node_of(state.replica, operation.node));
   if (link == nullptr) return;
   for (const ExecutorLink::Recurring& recurring : link->recurring) {
     if (recurring.resource == operation.resource) cancel_recurring(state, *link, recurring);
   }
 }
 
-void on_executor_connected(ControllerState& state, const event::ExecutorConnected& event) {
+void on_executor_connected(const OperationContext& state, const event::ExecutorConnected& event) {
   if (!event.remote.empty()) {
-    state.remote_executors[event.remote] = {};
-    state.remote_executors[event.remote].remote = event.remote;
+    state.executors.remote[event.remote] = {};
+    state.executors.remote[event.remote].remote = event.remote;
   }
   ExecutorLink& link = *link_to(state, event.remote);
   link.connected = true;
@@ -214,40 +216,40 @@ void on_executor_connected(ControllerState& state, const event::ExecutorConnecte
   reconcile_operations(state);
 }
 
-void on_executor_lost(ControllerState& state, const event::ExecutorLost& event) {
+void on_executor_lost(const OperationContext& state, const event::ExecutorLost& event) {
   if (event.remote.empty()) {
-    state.executor.connected = false;
+    state.executors.local.connected = false;
     return;
   }
-  const auto lost = state.remote_executors.extract(event.remote);
+  const auto lost = state.executors.remote.extract(event.remote);
   if (state.agreement.phase == Agreement::Phase::kAlone) return;
   if (!lost.empty()) {
     const ExecutorLink& link = lost.mapped();
     for (const auto& [key, recurring] : link.cancelled) tell_ended(state, link, recurring, key);
   }
-  for (const auto& [key, flight] : state.replica.in_flight) {
+  for (const auto& [key, flight] : state.operations.in_flight) {
     const Operation& operation = flight.operation;
     if (flight.target == state.self() && operation.node == event.remote) give_up(state, operation);
   }
 }
 
-void on_operation_finished(ControllerState& state, const event::OperationFinished& event) {
+void on_operation_finished(const OperationContext& state, const event::OperationFinished& event) {
   message::Result result;
   result.now = state.now;
   result.receipt = event.receipt;
-  result.result = excused_by_maintenance(state, event.result);
+  result.result = excused_by_maintenance(state.replica, state.operations, event.result);
   if (result.result.operation.node.empty()) {
-    result.result.operation.node = node_name(state, state.self());
+    result.result.operation.node = node_name(state.replica, state.self());
     result.result.operation.node_id = node_id(state.self());
   }
   if (state.agreement.phase == Agreement::Phase::kAlone) {
-    state.executor.unsent.push_back(std::move(result));
+    state.executors.local.unsent.push_back(std::move(result));
   } else {
     state.multicast(result);
   }
 }
 
-void to_executor(ControllerState& state, Effect order) {
+void to_executor(const OperationContext& state, Effect order) {
   ExecutorLink* const link = link_to(state, remote_of(order));
   if (link == nullptr) {
     answer_for_nobody(state, order);
@@ -258,9 +260,9 @@ void to_executor(ControllerState& state, Effect order) {
     link->keys.insert(operation.transition_key);
     link->resources.insert(operation.resource);
     if (is_connection(operation)) {
-      state.connections.insert(operation.resource);
+      state.executors.connections.insert(operation.resource);
     } else if (execute->remote.empty()) {
-      state.connections.erase(operation.resource);
+      state.executors.connections.erase(operation.resource);
     }
     if (is_recurring(operation)) {
       link->recurring.insert({operation.resource, operation.task, operation.interval});
@@ -279,9 +281,9 @@ void to_executor(ControllerState& state, Effect order) {
   }
 }
 
-void operation_left_executor(ControllerState& state, const OperationResult& result) {
+void operation_left_executor(const OperationContext& state, const OperationResult& result) {
   const Operation& operation = result.operation;
-  ExecutorLink* const link = link_to(state, remote_node_of(state, operation.node));
+  ExecutorLink* const link = link_to(state, remote_node_of(state.replica, operation.node));
   if (link == nullptr) return;
   link->keys.erase(operation.transition_key);
   link->cancelled.erase(operation.transition_key);
@@ -290,19 +292,19 @@ void operation_left_executor(ControllerState& state, const OperationResult& resu
   }
 }
 
-void reconcile_operations(ControllerState& state) {
-  if (!state.executor.connected || !state.synchronized()) return;
-  const auto self = state.replica.peers.find(state.self());
-  if (self == state.replica.peers.end() || self->second.state != Peer::State::kMember) return;
-  reconcile_recurring(state, state.executor);
-  forget_unknown(state, state.executor);
-  for (const auto& [name, link] : state.remote_executors) {
+void reconcile_operations(const OperationContext& state) {
+  if (!state.executors.local.connected || !state.agreement.synchronized()) return;
+  const auto self = state.members.peers.find(state.self());
+  if (self == state.members.peers.end() || self->second.state != Peer::State::kMember) return;
+  reconcile_recurring(state, state.executors.local);
+  forget_unknown(state, state.executors.local);
+  for (const auto& [name, link] : state.executors.remote) {
     reconcile_recurring(state, link);
     forget_unknown(state, link);
   }
-  for (const auto& [key, flight] : state.replica.in_flight) {
+  for (const auto& [key, flight] : state.operations.in_flight) {
     if (flight.target != state.self()) continue;
-    const ExecutorLink* link = link_to(state, remote_node_of(state, flight.operation.node));
+    const ExecutorLink* link = link_to(state, remote_node_of(state.replica, flight.operation.node));
     if (link == nullptr || !link->keys.contains(key)) give_up(state, flight.operation);
   }
   reconcile_pending(state);

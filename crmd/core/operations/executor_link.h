@@ -1,6 +1,6 @@
 #pragma once
 
-#include "crmd/core/state.h"
+#include "crmd/core/operations/operation_state.h"
 #include "crmd/core/wire/event.h"
 
 /// This node's executor and those of remote nodes whose connections it holds: what they are told,
@@ -8,22 +8,22 @@
 /// of the connections themselves go the way of this node's, though no executor does them.
 namespace systole::crmd {
 
-void on_executor_connected(ControllerState& state, const event::ExecutorConnected& event);
-void on_executor_lost(ControllerState& state, const event::ExecutorLost& event);
-void on_operation_finished(ControllerState& state, const event::OperationFinished& event);
+void on_executor_connected(const OperationContext& state, const event::ExecutorConnected& event);
+void on_executor_lost(const OperationContext& state, const event::ExecutorLost& event);
+void on_operation_finished(const OperationContext& state, const event::OperationFinished& event);
 
 /// Hands an order to its executor, now or when that is connected. Without a connection to a remote
 /// node the group is told that nothing came of it.
-void to_executor(ControllerState& state, Effect order);
+void to_executor(const OperationContext& state, Effect order);
 
 /// Ends what the executor repeats of the operation's resource.
-void cancel_recurring_of(ControllerState& state, const Operation& operation);
+void cancel_recurring_of(const OperationContext& state, const Operation& operation);
 
 /// An executor of this node's has told this result.
-void operation_left_executor(ControllerState& state, const OperationResult& result);
+void operation_left_executor(const OperationContext& state, const OperationResult& result);
 
 /// Makes the group's record and the executor agree: operations that it never had are given up,
 /// recurring ones that are not recorded end, and the record of those that it does not repeat goes.
-void reconcile_operations(ControllerState& state);
+void reconcile_operations(const OperationContext& state);
 
 }  // namespace systole::crmd

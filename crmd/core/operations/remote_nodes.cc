@@ -3,8 +3,8 @@
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
-#include "crmd/core/transition/coordination.h"
 #include "lib/base/strings.h"
 #include "lib/cib/sections.h"
 
@@ -28,17 +28,12 @@ bool is_connection_agent(std::string_view standard, std::string_view provider,
   return standard == "ocf" && provider == "pacemaker" && type == "remote";
 }
 
-/// Names that cannot stand inside the quotes of a path name nothing.
-bool quotable(std::string_view text) {
-  return text.find('\'') == std::string_view::npos;
-}
-
 /// Whether another node than the operation's has the connection: it was moved there.
-bool is_held_elsewhere(const ControllerState& state, const Operation& operation) {
-  for (const auto& [node, peer] : state.replica.peers) {
+bool is_held_elsewhere(const Replica& replica, const Members& members, const Operation& operation) {
+  for (const auto& [node, peer] : members.peers) {
     const std::string id = node_id(node);
     if (id == operation.node_id) continue;
-    const xml::Element record = recorded_resource(state, id, operation.resource);
+    const xml::Element record = recorded_resource(replica, id, operation.resource);
     if (record && is_recorded_as_active(record)) return true;
   }
   return false;
@@ -61,8 +56,8 @@ Operation recorded_operation(xml::Element resource, xml::Element entry, const st
   return out;
 }
 
-bool has_doubts(const ControllerState& state, const std::string& name) {
-  const xml::Element resources = recorded_resources(state, name);
+bool has_doubts(const Replica& replica, const std::string& name) {
+  const xml::Element resources = recorded_resources(replica, name);
   if (!resources) return false;
   for (const xml::Element resource : resources.children("lrm_resource")) {
     if (was_doubted(resource)) return true;
@@ -70,7 +65,7 @@ bool has_doubts(const ControllerState& state, const std::string& name) {
   return false;
 }
 
-void write_node_state(ControllerState& state, const std::string& name, const char* in_ccm,
+void write_node_state(const OperationContext& state, const std::string& name, const char* in_ccm,
                       const char* fenced, Cause cause) {
   const xml::Document status = xml::Document::create("status");
   xml::Element entry = status.root().append("node_state");
@@ -85,45 +80,42 @@ void write_node_state(ControllerState& state, const std::string& name, const cha
 
 }  // namespace
 
-bool remote_node_fenced(ControllerState& state, const message::Fenced& message) {
+bool remote_node_fenced(const OperationContext& state, const message::Fenced& message,
+                        bool awaited) {
   const std::string& name = message.target;
-  if (remote_incarnation(state, name) != message.incarnation) return false;
+  if (remote_incarnation(state.operations, name) != message.incarnation) return false;
   // Without a record of the node there is nothing to erase.
-  if (!quotable(name) || !node_state(state, name)) return true;
+  if (!quotable(name) || !node_state(state.replica, name)) return true;
   const std::string path = node_state_path(name);
   const xml::Element resources =
       cib::find_section(state.replica.document.root(), *cib::section_named("resources"));
   const bool connected = resources && has_connection_resource(resources, name);
   // A guest is fenced by the plan alone.
-  const bool expected = !connected || awaits_fencing(state, message);
+  const bool expected = !connected || awaited;
   const Cause cause = expected ? Cause::kExpected : Cause::kOutside;
   // The plan has held back what waited for a probe there.
-  if (has_doubts(state, name)) need_plan(state, Urgency::kAfterwards);
+  if (has_doubts(state.replica, name)) state.report(report::PlanNeeded{Urgency::kAfterwards});
   delete_path(state, path + "/lrm", cause);
-  state.replica.running.erase(name);
+  state.operations.running.erase(name);
   delete_path(state, path + "/transient_attributes", cause);
-  state.replica.attributes.erase_node(name);
+  state.attributes.table.erase_node(name);
   write_node_state(state, name, "false", connected ? "1" : nullptr, cause);
   return true;
 }
 
-std::string remote_incarnation(const ControllerState& state, const std::string& name) {
-  const auto found = state.replica.remote_incarnations.find(name);
-  return found == state.replica.remote_incarnations.end() ? std::string() : found->second;
+std::string remote_incarnation(const Operations& operations, const std::string& name) {
+  const auto found = operations.remote_incarnations.find(name);
+  return found == operations.remote_incarnations.end() ? std::string() : found->second;
 }
 
-void remote_node_answered(ControllerState& state, const Operation& operation) {
-  const std::string name = remote_node_of(state, operation.node);
+void remote_node_answered(const OperationContext& state, const Operation& operation) {
+  const std::string name = remote_node_of(state.replica, operation.node);
   if (name.empty()) return;
-  const xml::Element entry = node_state(state, name);
+  const xml::Element entry = node_state(state.replica, name);
   if (!entry || entry.attribute_or("in_ccm", "") == "true") return;
   // A fencing erases the record of what was begun before it.
-  if (!is_recorded_as_pending(state, operation)) return;
+  if (!is_recorded_as_pending(state.replica, operation)) return;
   write_node_state(state, name, "true", "0", Cause::kExpected);
-}
-
-std::string remote_node_of(const ControllerState& state, const std::string& node) {
-  return node_number(state, node) ? std::string() : node;
 }
 
 bool is_connection(const Operation& operation) {
@@ -140,36 +132,38 @@ bool is_connection(const model::GraphResource& resource) {
   return is_connection_agent(resource.standard, resource.provider, resource.type);
 }
 
-void connection_changed(ControllerState& state, const Operation& operation) {
+void connection_changed(const OperationContext& state, const Operation& operation) {
   const std::string& name = operation.resource;
   if (operation.task == "start" || operation.task == "migrate_from") {
-    const xml::Element known = node_state(state, name);
+    const xml::Element known = node_state(state.replica, name);
     const bool was_there = known && known.attribute_or("in_ccm", "") == "true";
     write_node_state(state, name, "true", "0", Cause::kExpected);
-    state.replica.remote_incarnations[name] = operation.transition_key;
-    state.remote_boots[name] = state.now.steady;
+    state.operations.remote_incarnations[name] = operation.transition_key;
+    state.operations.remote_boots[name] = state.now.steady;
     // The plan that connected it may have had no use for a node that was still to come. It goes on:
     // one that connects again for as long as a fencing takes would be followed by its like.
-    if (!was_there) need_plan(state, Urgency::kAfterwards);
-  } else if (operation.task == "stop" && !is_held_elsewhere(state, operation) && quotable(name)) {
+    if (!was_there) state.report(report::PlanNeeded{Urgency::kAfterwards});
+  } else if (operation.task == "stop" &&
+             !is_held_elsewhere(state.replica, state.members, operation) && quotable(name)) {
     delete_path(state, base::cat(node_state_path(name), "/transient_attributes"), Cause::kExpected);
-    state.replica.attributes.erase_node(name);
+    state.attributes.table.erase_node(name);
     write_node_state(state, name, "false", nullptr, Cause::kExpected);
   }
 }
 
-OperationResult excused_by_maintenance(const ControllerState& state, OperationResult result) {
+OperationResult excused_by_maintenance(const Replica& replica, const Operations& operations,
+                                       OperationResult result) {
   Operation& operation = result.operation;
   const bool watches = is_recurring(operation) || operation.task == "asyncmon";
   if (!watches || result.status != OpStatus::kError || !is_connection(operation)) return result;
-  for (const auto& [key, flight] : state.replica.in_flight) {
+  for (const auto& [key, flight] : operations.in_flight) {
     // What a transition waits for gets its own answer; and while the node is probed, the record
     // does not say what runs there.
     if (key == operation.transition_key || flight.operation.node == operation.resource) {
       return result;
     }
   }
-  const xml::Element node = node_state(state, operation.resource);
+  const xml::Element node = node_state(replica, operation.resource);
   if (!node || node.attribute_or("node_in_maintenance", "") != "1") return result;
   operation.task = "stop";
   operation.interval = Milliseconds::zero();
@@ -180,44 +174,29 @@ OperationResult excused_by_maintenance(const ControllerState& state, OperationRe
   return result;
 }
 
-std::vector<std::string> remote_nodes(const ControllerState& state) {
-  std::vector<std::string> out;
-  const xml::Element status = state.replica.document.root().first_child("status");
-  if (!status) return out;
-  for (const xml::Element node : status.children("node_state")) {
-    const std::string name(node.id());
-    if (node.attribute_or("remote_node", "") == "true" && !node_number(state, name)) {
-      out.push_back(name);
-    }
-  }
-  return out;
-}
-
-bool tell_lost_operations(ControllerState& state) {
-  bool any = false;
-  for (const std::string& node : remote_nodes(state)) {
-    const xml::Element resources = recorded_resources(state, node);
+std::vector<Operation> lost_operations(const Replica& replica, const Operations& operations) {
+  std::vector<Operation> lost;
+  for (const std::string& node : remote_nodes(replica)) {
+    const xml::Element resources = recorded_resources(replica, node);
     if (!resources) continue;
     for (const xml::Element resource : resources.children("lrm_resource")) {
       for (const xml::Element entry : resource.children("lrm_rsc_op")) {
         const Operation operation = recorded_operation(resource, entry, node);
         if (!is_pending(entry) || !quotable(resource.id()) ||
-            state.replica.in_flight.contains(operation.transition_key)) {
+            operations.in_flight.contains(operation.transition_key)) {
           continue;
         }
-        state.coordination.sent.insert(operation.transition_key);
-        state.multicast(message::OperationLost{state.now, operation});
-        any = true;
+        lost.push_back(operation);
       }
     }
   }
-  return any;
+  return lost;
 }
 
-void on_operation_lost(ControllerState& state, const message::OperationLost& message) {
+void on_operation_lost(const OperationContext& state, const message::OperationLost& message) {
   const Operation& operation = message.operation;
-  if (!state.replica.in_flight.contains(operation.transition_key) &&
-      is_recorded_as_pending(state, operation)) {
+  if (!state.operations.in_flight.contains(operation.transition_key) &&
+      is_recorded_as_pending(state.replica, operation)) {
     forget_operation(state, operation);
     if (operation.task != "monitor") {
       OperationResult unknown;
@@ -230,7 +209,7 @@ void on_operation_lost(ControllerState& state, const message::OperationLost& mes
       record_result(state, unknown, Cause::kOutside);
     }
   }
-  operation_refused(state, operation.transition_key);
+  state.report(report::OperationRefused{operation.transition_key});
 }
 
 }  // namespace systole::crmd

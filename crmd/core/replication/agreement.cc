@@ -1,27 +1,14 @@
 #include "crmd/core/replication/agreement.h"
 
 #include <algorithm>
-#include <limits>
 #include <tuple>
 
-#include "crmd/core/attributes/attribute_queue.h"
-#include "crmd/core/calls.h"
-#include "crmd/core/dispatch.h"
-#include "crmd/core/image.h"
-#include "crmd/core/membership/membership.h"
-#include "crmd/core/operations/executor_link.h"
+#include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/ancestry.h"
-#include "crmd/core/replication/bootstrap.h"
 #include "crmd/core/replication/change.h"
-#include "crmd/core/replication/disk.h"
-#include "crmd/core/replication/durability.h"
 #include "crmd/core/replication/negotiation.h"
 #include "crmd/core/replication/node_names.h"
-#include "crmd/core/replication/node_state.h"
-#include "crmd/core/replication/redundancy.h"
 #include "crmd/core/replication/silence.h"
-#include "crmd/core/replication/takeover.h"
-#include "crmd/core/transition/coordination.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -36,41 +23,6 @@ std::vector<NodeNumber> without(std::vector<NodeNumber> members,
                                 const std::set<NodeNumber>& silent) {
   std::erase_if(members, [&](NodeNumber node) { return silent.contains(node); });
   return members;
-}
-
-/// In the view before this one, as far as its members are in this replica.
-std::uint64_t seniority_of_coordinator(const ControllerState& state) {
-  std::uint64_t best = std::numeric_limits<std::uint64_t>::max();
-  for (const auto& [node, peer] : state.replica.peers) {
-    const bool member = peer.state == Peer::State::kMember || peer.state == Peer::State::kReporting;
-    if (member && in_view(state, node)) best = std::min(best, peer.seniority);
-  }
-  return best;
-}
-
-void send_summary(ControllerState& state) {
-  message::Summary summary;
-  summary.round = state.agreement.round;
-  summary.valid = state.live;
-  summary.name = own_name(state);
-  summary.stamp = state.stamp;
-  summary.version = state.replica.document.version();
-  summary.digest = replica_digest(state);
-  summary.continued = state.replica.continued;
-  summary.seniority = seniority_of_coordinator(state);
-  const auto self = state.replica.peers.find(state.self());
-  if (self != state.replica.peers.end()) summary.own_seniority = self->second.seniority;
-  const auto boot = state.boots.find(state.self());
-  if (boot != state.boots.end()) summary.present = state.now.steady - boot->second.since;
-  summary.incarnation = state.boot.incarnation;
-  summary.feature_set = cib::kFeatureSet;
-  summary.capacity = state.boot.capacity;
-  summary.has_watchdog = state.boot.watchdog > Milliseconds::zero();
-  summary.attributes = state.replica.attributes.values_of(node_name(state, state.self()));
-  summary.protocol = state.boot.protocol;
-  summary.user_digest = user_digest(state.replica.document);
-  summary.working = is_working_partition(state);
-  state.multicast(summary);
 }
 
 /// What cannot be delivered as it was meant after the members changed is sent again, except orders
@@ -88,46 +40,11 @@ bool worth_resending(const Message& message) {
          !std::holds_alternative<message::Report>(message);
 }
 
-void send_held_again(ControllerState& state) {
+void send_held_again(const AgreementContext& state) {
   for (const auto& [sender, message] : state.agreement.held) {
     if (sender == state.self() && worth_resending(message)) state.multicast(message);
   }
   state.agreement.held.clear();
-}
-
-/// Applies what the summaries say of members and their attributes, and what waited.
-void complete(ControllerState& state) {
-  Agreement& agreement = state.agreement;
-  agreement.phase = Phase::kDone;
-  // Where votequorum still counts who went down, it may do so for good: they can be back without
-  // their controllers.
-  if (state.quorum.stale.empty()) {
-    state.out.push_back(effect::CancelTimer{{TimerId::Kind::kSync, 0}});
-  }
-  state.live = true;
-  take_own_names(state);
-  state.replica.quorate = agreement.round_quorate;
-  std::uint64_t promise = 0;
-  for (const auto& [node, summary] : agreement.summaries) {
-    promise = std::max({promise, summary.stamp.promised, summary.stamp.generation});
-  }
-  agreement.pending_told = false;
-  settle_members(state);
-  restart_redundancy(state);
-  begin_generation(state, promise, agreement.round_disks);
-  send_report(state);
-  watch_silence(state);
-  start_coordination(state);
-  tell_node_names(state);
-  std::vector<std::pair<NodeNumber, Message>> held;
-  held.swap(agreement.held);
-  for (auto& [sender, message] : held) dispatch(state, sender, std::move(message));
-  send_waiting_attributes(state);
-  // What executors told meanwhile.
-  reconcile_operations(state);
-  answer_unheard(state);
-  check_absent_nodes(state);
-  tell_quorum(state);
 }
 
 /// Where a cluster starts and something else than a controller wrote one of its configurations,
@@ -176,53 +93,8 @@ void choose_authority(Agreement& agreement) {
   agreement.source = agreement.level == 1 ? authority : choose_configuration(summaries, authority);
 }
 
-/// Whether the members need the source's configuration, or only its lineage.
-bool needs_configuration(const Agreement& agreement) {
-  return agreement.summaries.at(agreement.source).digest !=
-         agreement.summaries.at(agreement.authority).digest;
-}
-
-void complete_when_transferred(ControllerState& state) {
-  Agreement& agreement = state.agreement;
-  if (!missing_senders(agreement).empty()) return;
-  const base::Result<void> done = take_over_replica(state);
-  agreement.image.reset();
-  agreement.configuration.reset();
-  if (!done) {
-    state.exiting = true;
-    state.out.push_back(
-        effect::Exit{effect::After::kRestart,
-                     base::cat("cannot take over the replica of node ",
-                               node_name(state, agreement.authority), ": ", done.error().message)});
-    return;
-  }
-  complete(state);
-}
-
-void decide(ControllerState& state) {
-  Agreement& agreement = state.agreement;
-  if (!negotiate_level(state)) return;
-  choose_authority(agreement);
-  const message::Summary& best = agreement.summaries[agreement.authority];
-  agreement.outdated.clear();
-  for (const auto& [node, summary] : agreement.summaries) {
-    if (summary.digest != best.digest || !summary.valid) agreement.outdated.insert(node);
-  }
-  agreement.outdated.erase(agreement.authority);
-  agreement.phase = Phase::kImage;
-  agreement.image.reset();
-  agreement.configuration.reset();
-  if (agreement.authority == state.self() && !agreement.outdated.empty()) {
-    state.multicast(message::ReplicaImage{agreement.round, encode_image(state)});
-  }
-  if (agreement.source == state.self() && needs_configuration(agreement)) {
-    state.multicast(message::Configuration{agreement.round, stored_text(state.replica.document)});
-  }
-  complete_when_transferred(state);
-}
-
 /// Nodes that CPG saw go down and votequorum still counts.
-void note_stale_quorum(ControllerState& state, const event::ViewChanged& event) {
+void note_stale_quorum(const AgreementContext& state, const event::ViewChanged& event) {
   for (const event::Departure& departure : event.left) {
     if (departure.reason == event::LeaveReason::kNodeDown &&
         state.quorum.members.contains(departure.node)) {
@@ -261,10 +133,9 @@ std::set<NodeNumber> missing_senders(const Agreement& agreement) {
   return nodes;
 }
 
-std::optional<bool> settled_quorum(const ControllerState& state) {
-  const LocalQuorum& quorum = state.quorum;
+std::optional<bool> settled_quorum(const Agreement& agreement, const LocalQuorum& quorum) {
   if (!quorum.known) return std::nullopt;
-  for (const NodeNumber node : state.agreement.view) {
+  for (const NodeNumber node : agreement.view) {
     if (!quorum.members.contains(node)) return std::nullopt;
   }
   // CPG says that these went down with their nodes, votequorum does not yet.
@@ -272,58 +143,45 @@ std::optional<bool> settled_quorum(const ControllerState& state) {
   return quorum.quorate;
 }
 
-void tell_quorum(ControllerState& state) {
-  if (!state.synchronized() || state.exiting || coordinator_of(state) != state.self()) return;
-  const std::optional<bool> quorate = settled_quorum(state);
-  if (!quorate) return;
-  const std::uint32_t disks = disks_to_ask_for(state);
-  const bool known = *quorate == state.replica.quorate && disks == state.durability.needed;
-  if (!known) state.multicast(message::Quorum{*quorate, disks});
-}
-
-void begin_round_if_ready(ControllerState& state, bool whatever_quorum_says) {
+void begin_round_if_ready(const AgreementContext& state, bool whatever_quorum_says) {
   Agreement& agreement = state.agreement;
   if (agreement.phase != Phase::kWaiting || agreement.begin_sent) return;
   if (agreement.view.front() != state.self()) return;
-  const std::optional<bool> quorate = settled_quorum(state);
+  const std::optional<bool> quorate = settled_quorum(state.agreement, state.quorum);
   if (!quorate && !whatever_quorum_says) return;
   agreement.begin_sent = true;
   begin_round(state, agreement.silent);
 }
 
-void begin_round(ControllerState& state, std::set<NodeNumber> silent) {
+void begin_round(const AgreementContext& state, std::set<NodeNumber> silent) {
   Agreement& agreement = state.agreement;
   // After the bound votequorum's last word counts, whatever CPG says.
   const bool last_word = state.quorum.known && state.quorum.quorate;
   const message::RoundId round{state.self(), state.boot.process, ++agreement.begins};
-  state.multicast(message::SyncBegin{round, agreement.group, std::move(silent),
-                                     settled_quorum(state).value_or(last_word),
-                                     disks_to_ask_for(state)});
+  state.multicast(
+      message::SyncBegin{round, agreement.group, std::move(silent),
+                         settled_quorum(state.agreement, state.quorum).value_or(last_word),
+                         disks_to_ask_for(state.replica, state.quorum)});
 }
 
-void on_quorum_overdue(ControllerState& state) {
+void on_quorum_overdue(const AgreementContext& state) {
   state.quorum.stale.clear();
   begin_round_if_ready(state, true);
-  tell_quorum(state);
 }
 
-void on_view(ControllerState& state, const event::ViewChanged& event) {
+void on_view(const AgreementContext& state, const event::ViewChanged& event) {
   Agreement& agreement = state.agreement;
   agreement.group = event.members;
   std::sort(agreement.group.begin(), agreement.group.end());
   send_held_again(state);
-  note_departures(state, event);
-  note_unheard(state, event);
   for (const event::Departure& departure : event.left) agreement.silent.erase(departure.node);
   for (const NodeNumber node : event.joined) agreement.silent.erase(node);
   agreement.view = without(agreement.group, agreement.silent);
   note_stale_quorum(state, event);
-  pause_coordination(state);
   agreement.summaries.clear();
   agreement.outdated.clear();
   agreement.begin_sent = false;
-  state.published = false;
-  if (!in_view(state, state.self())) {
+  if (!in_view(state.agreement, state.self())) {
     agreement.phase = Phase::kAlone;
     return;
   }
@@ -333,16 +191,16 @@ void on_view(ControllerState& state, const event::ViewChanged& event) {
   begin_round_if_ready(state, false);
 }
 
-void on_sync_begin(ControllerState& state, NodeNumber sender, const message::SyncBegin& message) {
+bool on_sync_begin(const AgreementContext& state, NodeNumber sender,
+                   const message::SyncBegin& message) {
   Agreement& agreement = state.agreement;
-  if (agreement.phase == Phase::kAlone || message.members != agreement.group) return;
+  if (agreement.phase == Phase::kAlone || message.members != agreement.group) return false;
   const std::vector<NodeNumber> view = without(message.members, message.silent);
-  if (view.empty() || sender != view.front()) return;
+  if (view.empty() || sender != view.front()) return false;
   if (message.silent.contains(state.self())) {
     leave_as_silent(state);
-    return;
+    return false;
   }
-  if (agreement.phase == Phase::kDone) pause_coordination(state);
   agreement.view = view;
   agreement.silent = message.silent;
   watch_silence(state);
@@ -353,46 +211,112 @@ void on_sync_begin(ControllerState& state, NodeNumber sender, const message::Syn
   agreement.summaries.clear();
   // sbd resets a node without quorum by what the CIB says, and the others count on that: it cannot
   // wait for a member that says nothing.
-  if (state.live && !message.quorate) set_root_attribute(state, "have-quorum", "0");
-  send_summary(state);
+  if (state.replica.live && !message.quorate) set_root_attribute(state, "have-quorum", "0");
+  return true;
 }
 
-void on_summary(ControllerState& state, NodeNumber sender, message::Summary message) {
+bool on_summary(const AgreementContext& state, NodeNumber sender, message::Summary message) {
   Agreement& agreement = state.agreement;
-  if (agreement.phase != Phase::kSummaries || message.round != agreement.round) return;
-  if (!in_view(state, sender)) return;
+  if (agreement.phase != Phase::kSummaries || message.round != agreement.round) return false;
+  if (!in_view(state.agreement, sender)) return false;
   agreement.summaries[sender] = std::move(message);
-  if (agreement.summaries.size() == agreement.view.size()) decide(state);
+  return agreement.summaries.size() == agreement.view.size();
 }
 
-void on_replica_image(ControllerState& state, NodeNumber sender,
+bool on_replica_image(const AgreementContext& state, NodeNumber sender,
                       const message::ReplicaImage& message) {
   Agreement& agreement = state.agreement;
   if (agreement.phase != Phase::kImage || message.round != agreement.round ||
       sender != agreement.authority) {
-    return;
+    return false;
   }
   agreement.image = message.image;
-  complete_when_transferred(state);
+  return true;
 }
 
-void on_configuration(ControllerState& state, NodeNumber sender,
+bool on_configuration(const AgreementContext& state, NodeNumber sender,
                       const message::Configuration& message) {
   Agreement& agreement = state.agreement;
   if (agreement.phase != Phase::kImage || message.round != agreement.round ||
       sender != agreement.source) {
-    return;
+    return false;
   }
   agreement.configuration = message.text;
-  complete_when_transferred(state);
+  return true;
 }
 
-bool hold(ControllerState& state, NodeNumber sender, Message& message) {
-  if (state.synchronized()) return false;
+bool hold(const AgreementContext& state, NodeNumber sender, Message& message) {
+  if (state.agreement.synchronized()) return false;
   if (state.agreement.phase != Phase::kAlone) {
     state.agreement.held.emplace_back(sender, std::move(message));
   }
   return true;
+}
+
+std::uint32_t disks_to_ask_for(const Replica& replica, const LocalQuorum& quorum) {
+  const std::size_t nodes = std::max<std::size_t>(replica.nodelist.size(), 1);
+  // A quorum device has votes and stores nothing: nodes count. Where the quorum
+  // rules let fewer nodes than a majority act, no more than those can store.
+  const std::size_t members = std::max<std::size_t>(quorum.members.size(), 1);
+  return static_cast<std::uint32_t>(std::min(nodes / 2 + 1, members));
+}
+
+bool decide(const AgreementContext& state) {
+  Agreement& agreement = state.agreement;
+  if (!negotiate_level(state)) return false;
+  choose_authority(agreement);
+  const message::Summary& best = agreement.summaries[agreement.authority];
+  agreement.outdated.clear();
+  for (const auto& [node, summary] : agreement.summaries) {
+    if (summary.digest != best.digest || !summary.valid) agreement.outdated.insert(node);
+  }
+  agreement.outdated.erase(agreement.authority);
+  agreement.phase = Phase::kImage;
+  agreement.image.reset();
+  agreement.configuration.reset();
+  return true;
+}
+
+bool needs_configuration(const Agreement& agreement) {
+  return agreement.summaries.at(agreement.source).digest !=
+         agreement.summaries.at(agreement.authority).digest;
+}
+
+void finish_round(const AgreementContext& state) {
+  Agreement& agreement = state.agreement;
+  agreement.phase = Phase::kDone;
+  agreement.image.reset();
+  agreement.configuration.reset();
+  // Where votequorum still counts who went down, it may do so for good: they can be back without
+  // their controllers.
+  if (state.quorum.stale.empty()) {
+    state.out.push_back(effect::CancelTimer{{TimerId::Kind::kSync, 0}});
+  }
+  state.replica.live = true;
+  take_own_names(state.replica, agreement);
+  state.replica.quorate = agreement.round_quorate;
+}
+
+std::uint64_t highest_promise(const Agreement& agreement) {
+  std::uint64_t promise = 0;
+  for (const auto& [node, summary] : agreement.summaries) {
+    promise = std::max({promise, summary.stamp.promised, summary.stamp.generation});
+  }
+  return promise;
+}
+
+void on_quorum_changed(const AgreementContext& state, const event::QuorumChanged& event) {
+  LocalQuorum& quorum = state.quorum;
+  std::set<NodeNumber> members(event.members.begin(), event.members.end());
+  alert_of_members(state, quorum, members);
+  quorum.known = true;
+  quorum.members = std::move(members);
+  quorum.quorate = event.quorate;
+  quorum.expected_votes = event.expected_votes;
+  std::erase_if(quorum.stale, [&](NodeNumber node) { return !quorum.members.contains(node); });
+  std::erase_if(state.agreement.incompatible,
+                [&](NodeNumber node) { return !quorum.members.contains(node); });
+  begin_round_if_ready(state, false);
 }
 
 }  // namespace systole::crmd

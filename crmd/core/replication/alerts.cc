@@ -4,9 +4,6 @@
 #include <iterator>
 #include <utility>
 
-#include "crmd/core/attributes/attributes.h"
-#include "crmd/core/membership/membership.h"
-#include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/wire/transition_key.h"
@@ -16,26 +13,27 @@
 namespace systole::crmd {
 namespace {
 
-bool has_alerts(const ControllerState& state) {
+bool has_alerts(const Replica& replica) {
   const xml::Element alerts =
-      cib::find_section(state.replica.document.root(), *cib::section_named("alerts"));
+      cib::find_section(replica.document.root(), *cib::section_named("alerts"));
   return alerts && alerts.first_child("alert");
 }
 
-void tell(ControllerState& state, AlertEvent event) {
+void tell(const ReplicaContext& state, AlertEvent event) {
   state.out.push_back(effect::Alert{std::move(event)});
 }
 
 /// A node that comes for the first time has not said its name yet; Corosync's configuration has it.
-std::string name_of(const ControllerState& state, NodeNumber node) {
-  if (state.live && state.replica.names.contains(node)) return node_name(state, node);
-  const std::string name = configured_name(state, node);
+std::string name_of(const ReplicaContext& state, NodeNumber node) {
+  if (state.replica.live && state.replica.names.contains(node))
+    return node_name(state.replica, node);
+  const std::string name = configured_name(state.replica, node);
   return name.empty() ? std::to_string(node.value()) : name;
 }
 
 /// What the record says of the recurring operation that an end belongs to; null: nothing.
-xml::Element recorded_entry(const ControllerState& state, const Operation& operation) {
-  const xml::Element resource = recorded_resource(state, operation.node_id, operation.resource);
+xml::Element recorded_entry(const Replica& replica, const Operation& operation) {
+  const xml::Element resource = recorded_resource(replica, operation.node_id, operation.resource);
   return resource ? resource.first_child("lrm_rsc_op", operation.key) : xml::Element();
 }
 
@@ -46,10 +44,10 @@ std::optional<int> target_of(std::string_view transition_key) {
 
 /// The code that the operation was to have. An end has the key of what ended it, which expects
 /// nothing of the operation.
-int expected_code(const ControllerState& state, const OperationResult& result) {
+int expected_code(const Replica& replica, const OperationResult& result) {
   std::string_view key = result.operation.transition_key;
   if (result.status == OpStatus::kCancelled) {
-    const xml::Element entry = recorded_entry(state, result.operation);
+    const xml::Element entry = recorded_entry(replica, result.operation);
     if (entry) key = entry.attribute_or("transition-key", key);
   }
   return target_of(key).value_or(0);
@@ -76,28 +74,30 @@ std::string describe_end(const OperationResult& result) {
 
 }  // namespace
 
-void alert_of_members(ControllerState& state, const std::set<NodeNumber>& members) {
-  if (!state.quorum.known || !has_alerts(state)) return;
+void alert_of_members(const ReplicaContext& state, const LocalQuorum& quorum,
+                      const std::set<NodeNumber>& members) {
+  if (!quorum.known || !has_alerts(state.replica)) return;
   std::set<NodeNumber> changed;
-  std::set_symmetric_difference(members.begin(), members.end(), state.quorum.members.begin(),
-                                state.quorum.members.end(), std::inserter(changed, changed.end()));
+  std::set_symmetric_difference(members.begin(), members.end(), quorum.members.begin(),
+                                quorum.members.end(), std::inserter(changed, changed.end()));
   for (const NodeNumber node : changed) {
     const bool member = members.contains(node);
     // A node begins alone, and what it finds then is no news.
-    if (member && !state.quorum.quorate) continue;
+    if (member && !quorum.quorate) continue;
     tell(state, NodeAlert{name_of(state, node), node_id(node), member});
   }
 }
 
-void alert_of_fencing(ControllerState& state, const event::FenceObserved& fencing) {
-  if (!has_alerts(state)) return;
+void alert_of_fencing(const ReplicaContext& state, const event::FenceObserved& fencing) {
+  if (!has_alerts(state.replica)) return;
   tell(state, FencingAlert{fencing.target, fencing.description, fencing.rc});
 }
 
-void alert_of_result(ControllerState& state, NodeNumber sender, const message::Result& message) {
+void alert_of_result(const ReplicaContext& state, NodeNumber sender,
+                     const message::Result& message) {
   const OperationResult& result = message.result;
   if (sender != state.self() || !comes_from_executor(message) || is_expected_probe(result) ||
-      !has_alerts(state)) {
+      !has_alerts(state.replica)) {
     return;
   }
   const Operation& operation = result.operation;
@@ -106,7 +106,7 @@ void alert_of_result(ControllerState& state, NodeNumber sender, const message::R
   alert.resource = operation.resource;
   alert.task = operation.task;
   alert.interval = operation.interval;
-  alert.target_rc = expected_code(state, result);
+  alert.target_rc = expected_code(state.replica, result);
   alert.rc = result.rc;
   alert.status = static_cast<int>(result.status);
   alert.description = describe_end(result);
@@ -114,10 +114,11 @@ void alert_of_result(ControllerState& state, NodeNumber sender, const message::R
   tell(state, std::move(alert));
 }
 
-void alert_of_attribute(ControllerState& state, const std::string& node, const std::string& name,
-                        const std::optional<std::string>& value) {
-  if (coordinator_of(state) != state.self() || !has_alerts(state)) return;
-  tell(state, AttributeAlert{node, attribute_node_id(state, node), name, value.value_or("")});
+void alert_of_attribute(const ReplicaContext& state, const std::string& node,
+                        const std::string& name, const std::optional<std::string>& value) {
+  if (!has_alerts(state.replica)) return;
+  tell(state,
+       AttributeAlert{node, attribute_node_id(state.replica, node), name, value.value_or("")});
 }
 
 }  // namespace systole::crmd

@@ -4,7 +4,8 @@
 #include <set>
 #include <string>
 
-#include "crmd/core/state.h"
+#include "crmd/core/replication/agreement_state.h"
+#include "crmd/core/replication/replica.h"
 #include "crmd/core/wire/event.h"
 #include "crmd/core/wire/message.h"
 
@@ -15,17 +16,19 @@ namespace systole::crmd {
 
 /// Corosync's members are about to become `members`, and nothing of the quorum is noted yet. Every
 /// node tells whom it has lost, those with quorum who has come.
-void alert_of_members(ControllerState& state, const std::set<NodeNumber>& members);
+void alert_of_members(const ReplicaContext& state, const LocalQuorum& quorum,
+                      const std::set<NodeNumber>& members);
 
 /// Every node tells of a fencing, whoever asked for it.
-void alert_of_fencing(ControllerState& state, const event::FenceObserved& fencing);
+void alert_of_fencing(const ReplicaContext& state, const event::FenceObserved& fencing);
 
 /// The node whose executor had the operation tells its result, before it is recorded. Probes that
 /// found what was expected are no news.
-void alert_of_result(ControllerState& state, NodeNumber sender, const message::Result& message);
+void alert_of_result(const ReplicaContext& state, NodeNumber sender,
+                     const message::Result& message);
 
-/// The coordinator tells of a value that the CIB is about to show; a null one is deleted.
-void alert_of_attribute(ControllerState& state, const std::string& node, const std::string& name,
-                        const std::optional<std::string>& value);
+/// For the coordinator: tells of a value that the CIB is about to show; a null one is deleted.
+void alert_of_attribute(const ReplicaContext& state, const std::string& node,
+                        const std::string& name, const std::optional<std::string>& value);
 
 }  // namespace systole::crmd

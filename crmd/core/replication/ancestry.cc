@@ -5,8 +5,6 @@
 #include <tuple>
 #include <utility>
 
-#include "crmd/core/membership/membership.h"
-#include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/replication/bootstrap.h"
 #include "crmd/core/replication/disk.h"
 #include "lib/base/md5.h"
@@ -71,14 +69,14 @@ void share_with_release_one(Lineage& lineage, const cib::Document& document) {
   lineage.shared_with_release_one = true;
 }
 
-void start_lineage(ControllerState& state, bool edited_offline) {
-  Lineage& lineage = state.stamp.lineage;
+void start_lineage(const StorageContext& state, bool edited_offline) {
+  Lineage& lineage = state.replica.stamp.lineage;
   if (!edited_offline && !lineage.origin.empty()) return;
   const Version version = stored_part(state.replica.document.version());
   const std::string digest = user_digest(state.replica.document);
   // A file that does not have a higher version is a restored backup, not a descendant.
   if (lineage.origin.empty() || version <= lineage.head) {
-    lineage = untracked_lineage(state.stamp, version, digest);
+    lineage = untracked_lineage(state.replica.stamp, version, digest);
     return;
   }
   // The same edit on several stopped nodes gives the same branch.
@@ -88,8 +86,9 @@ void start_lineage(ControllerState& state, bool edited_offline) {
   lineage.shared_with_release_one = false;
 }
 
-void note_user_change(ControllerState& state, NodeNumber sender, const Now& now) {
-  Lineage& lineage = state.stamp.lineage;
+void note_user_change(const StorageContext& state, NodeNumber sender, const Now& now,
+                      bool working) {
+  Lineage& lineage = state.replica.stamp.lineage;
   const message::RoundId& round = state.agreement.round;
   record_change(lineage,
                 branch_id(base::cat(round.leader.value(), " ", round.process, " ", round.count)),
@@ -100,23 +99,11 @@ void note_user_change(ControllerState& state, NodeNumber sender, const Now& now)
   if (state.replica.quorate && state.agreement.has_release_one) {
     share_with_release_one(lineage, state.replica.document);
   }
-  if (is_working_partition(state)) note_activity(lineage, now);
+  if (working) note_activity(lineage, now);
 }
 
-void note_fencing(ControllerState& state, const Now& now) {
-  if (state.replica.quorate) note_activity(state.stamp.lineage, now);
-}
-
-bool is_working_partition(const ControllerState& state) {
-  if (!state.live || !state.replica.quorate) return false;
-  const auto& peers = state.replica.peers;
-  const auto members = std::count_if(peers.begin(), peers.end(),
-                                     [](const auto& entry) { return is_in_group(entry.second); });
-  if (2 * static_cast<std::size_t>(members) > state.boot.nodes.size()) return true;
-  const bool all_known =
-      std::all_of(state.boot.nodes.begin(), state.boot.nodes.end(),
-                  [&](const ConfiguredNode& node) { return peers.contains(node.number); });
-  return all_known || (state.replica.under_way && !shows_pending_nodes(state));
+void note_fencing(Replica& replica, const Now& now) {
+  if (replica.quorate) note_activity(replica.stamp.lineage, now);
 }
 
 bool provably_descends_from(const message::Summary& a, const message::Summary& b) {

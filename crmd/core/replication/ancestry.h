@@ -3,7 +3,8 @@
 #include <map>
 #include <string>
 
-#include "crmd/core/state.h"
+#include "crmd/core/replication/replica.h"
+#include "crmd/core/replication/storage_state.h"
 #include "crmd/core/wire/event.h"
 #include "crmd/core/wire/message.h"
 
@@ -24,18 +25,14 @@ void share_with_release_one(Lineage& lineage, const cib::Document& document);
 
 /// Completes the lineage of the configuration that the controller starts with. `edited_offline`
 /// is as in event::StoredCib.
-void start_lineage(ControllerState& state, bool edited_offline);
+void start_lineage(const StorageContext& state, bool edited_offline);
 
 /// Records a change that a client of `sender` requested at `now`. Call it after the change is
-/// applied and before it is persisted.
-void note_user_change(ControllerState& state, NodeNumber sender, const Now& now);
+/// applied and before it is persisted. `working`: the partition does the work of the cluster.
+void note_user_change(const StorageContext& state, NodeNumber sender, const Now& now, bool working);
 
 /// Records that this partition fenced a node at `now`.
-void note_fencing(ControllerState& state, const Now& now);
-
-/// Whether this partition has quorum and does the work of the cluster. A node that is still
-/// waiting for the others after a boot does not, even if Corosync gives it quorum.
-bool is_working_partition(const ControllerState& state);
+void note_fencing(Replica& replica, const Now& now);
 
 /// Whether the lineages show that a's configuration is b's or a descendant of it.
 bool provably_descends_from(const message::Summary& a, const message::Summary& b);

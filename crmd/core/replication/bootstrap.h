@@ -2,20 +2,17 @@
 
 #include <string>
 
-#include "crmd/core/state.h"
+#include "crmd/core/replication/replica.h"
 #include "lib/xml/element.h"
 
 namespace systole::crmd {
 
-/// Writes into the configuration what tools expect to find there: the nodes, the version, the
-/// kind and name of the cluster. Used by the coordinator when it has quorum, at its begin and
-/// whenever members came; without quorum only where nothing of it is there yet, so that a node that
-/// is alone from the beginning can be looked at and administered.
-void describe_cluster(ControllerState& state);
+/// The id of the property set in which the cluster describes itself.
+inline constexpr std::string_view kOptions = "cib-bootstrap-options";
 
 /// Writes into the configuration when the history of a resource was last forgotten on somebody's
 /// word: a change that all who watch the configuration see. `node` is named as its origin.
-void note_refresh(ControllerState& state, const std::string& node, const Now& now);
+void note_refresh(const ReplicaContext& state, const std::string& node, const Now& now);
 
 /// Whether a configuration holds nothing but what describe_cluster() writes.
 bool only_describes(xml::Element configuration);
@@ -24,6 +21,6 @@ bool only_describes(xml::Element configuration);
 void remove_own_entries(xml::Element configuration);
 
 /// Sets the stamp's `configured` when the replica holds more than that.
-void note_configured(ControllerState& state);
+void note_configured(Replica& replica);
 
 }  // namespace systole::crmd

@@ -2,9 +2,6 @@
 
 #include <chrono>
 
-#include "crmd/core/replication/ancestry.h"
-#include "crmd/core/replication/durability.h"
-#include "crmd/core/transition/coordination.h"
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
 #include "lib/cib/sections.h"
@@ -39,7 +36,7 @@ std::string generation_tuple(xml::Element root) {
   return tuple.compact();
 }
 
-void notify(ControllerState& state, const cib::Request& request, const cib::Outcome& outcome) {
+void notify(const ReplicaContext& state, const cib::Request& request, const cib::Outcome& outcome) {
   if (!outcome.patchset || request.options.has(cib::CallOption::kDryRun) ||
       request.options.has(cib::CallOption::kInhibitNotify)) {
     return;
@@ -66,31 +63,18 @@ cib::Request own_request(cib::Operation operation) {
   return request;
 }
 
-void react_to_change(ControllerState& state, const cib::Request& request,
-                     const cib::Outcome& outcome, Cause cause) {
-  notify(state, request, outcome);
-  if (!outcome.changed) return;
-  if (changed_stored(outcome)) configuration_changed(state, outcome.before);
-  if (outcome.configuration_changed || cause == Cause::kOutside) {
-    need_plan(state, Urgency::kHard);
-  } else if (cause == Cause::kAttribute) {
-    need_plan(state, Urgency::kSoft);
-  }
-}
-
 }  // namespace
 
-cib::Outcome apply_change(ControllerState& state, const cib::Request& request, Cause cause) {
+cib::Outcome apply_change(const ReplicaContext& state, const cib::Request& request, Cause cause) {
   cib::Outcome outcome = state.replica.document.apply(request);
-  react_to_change(state, request, outcome, cause);
-  return outcome;
-}
-
-cib::Outcome apply_user_change(ControllerState& state, const cib::Request& request,
-                               NodeNumber sender, const Now& now) {
-  cib::Outcome outcome = state.replica.document.apply(request);
-  if (changed_stored(outcome)) note_user_change(state, sender, now);
-  react_to_change(state, request, outcome, Cause::kOutside);
+  notify(state, request, outcome);
+  if (!outcome.changed) return outcome;
+  if (changed_stored(outcome)) state.report(report::ConfigurationChanged{outcome.before});
+  if (outcome.configuration_changed || cause == Cause::kOutside) {
+    state.report(report::PlanNeeded{Urgency::kHard});
+  } else if (cause == Cause::kAttribute) {
+    state.report(report::PlanNeeded{Urgency::kSoft});
+  }
   return outcome;
 }
 
@@ -100,7 +84,7 @@ bool changed_stored(const cib::Outcome& outcome) {
                              outcome.before.epoch != outcome.after.epoch);
 }
 
-void modify_status(ControllerState& state, const xml::Document& status, Cause cause) {
+void modify_status(const ReplicaContext& state, const xml::Document& status, Cause cause) {
   cib::Request request = own_request(cib::Operation::kModify);
   request.target = "status";
   request.options = request.options | cib::CallOption::kCanCreate | cib::CallOption::kMixedUpdate;
@@ -112,7 +96,7 @@ void modify_status(ControllerState& state, const xml::Document& status, Cause ca
   }
 }
 
-void modify_configuration(ControllerState& state, std::string_view section,
+void modify_configuration(const ReplicaContext& state, std::string_view section,
                           const xml::Document& input, const std::string& node, const Now& now) {
   CibRequest whose;
   whose.client = "crmd";
@@ -129,7 +113,7 @@ void modify_configuration(ControllerState& state, std::string_view section,
   }
 }
 
-void delete_path(ControllerState& state, const std::string& path, Cause cause) {
+void delete_path(const ReplicaContext& state, const std::string& path, Cause cause) {
   if (!xml::at_path(state.replica.document.root(), path)) return;
   cib::Request request = own_request(cib::Operation::kDelete);
   request.target = path;
@@ -141,7 +125,8 @@ void delete_path(ControllerState& state, const std::string& path, Cause cause) {
   }
 }
 
-void set_root_attribute(ControllerState& state, std::string_view name, std::string_view value) {
+void set_root_attribute(const ReplicaContext& state, std::string_view name,
+                        std::string_view value) {
   if (state.replica.document.root().attribute(name) == value) return;
   const xml::Document input = xml::Document::create("cib");
   input.root().set_attribute(name, value);
@@ -158,20 +143,24 @@ cib::Origin origin_of(const std::string& node, const CibRequest& request, const 
   return {node, request.client, request.user, cib::format_written(local_time(now)), request.groups};
 }
 
-std::string cluster_property(const ControllerState& state, std::string_view name,
+std::string cluster_property(const Replica& replica, std::string_view name,
                              std::string_view fallback) {
-  return std::string(cib::cluster_property(state.replica.document.root(), name).value_or(fallback));
+  return std::string(cib::cluster_property(replica.document.root(), name).value_or(fallback));
 }
 
-Milliseconds property_duration(const ControllerState& state, std::string_view name,
+Milliseconds property_duration(const Replica& replica, std::string_view name,
                                Milliseconds fallback) {
-  const auto length = model::read_interval_ms(cluster_property(state, name, ""));
+  const auto length = model::read_interval_ms(cluster_property(replica, name, ""));
   return length ? std::min(Milliseconds(*length), kLongest) : fallback;
 }
 
-xml::Element node_state(const ControllerState& state, std::string_view id) {
-  const xml::Element status = state.replica.document.root().first_child("status");
+xml::Element node_state(const Replica& replica, std::string_view id) {
+  const xml::Element status = replica.document.root().first_child("status");
   return status ? status.first_child("node_state", id) : xml::Element();
+}
+
+bool fencing_enabled(const Replica& replica) {
+  return base::parse_bool(cluster_property(replica, "stonith-enabled", "true")).value_or(true);
 }
 
 }  // namespace systole::crmd

@@ -17,11 +17,12 @@ void set_stalled(Disk& disk, bool stalled) {
   disk.error = stalled ? base::cat("a write took more than ", kStalledWrite.count(), " s") : "";
 }
 
-void start_write(ControllerState& state) {
-  Disk& disk = state.disk;
+void start_write(const StorageContext& state) {
+  Disk& disk = state.storage.disk;
   disk.outdated = false;
-  Disk::Write write{PersistId(disk.next_write++),
-                    {state.stamp, stored_part(state.replica.document.version()), disk.change}};
+  Disk::Write write{
+      PersistId(disk.next_write++),
+      {state.replica.stamp, stored_part(state.replica.document.version()), disk.change}};
   disk.in_progress = write;
   state.out.push_back(
       effect::Persist{write.id, write.content.stamp, stored_text(state.replica.document)});
@@ -47,18 +48,17 @@ Version stored_part(Version version) {
   return version;
 }
 
-void persist(ControllerState& state) {
-  // The checkpoint's image holds the stamp, which replayed messages do not reproduce.
-  state.checkpoint.outdated = true;
-  if (state.disk.in_progress) {
-    state.disk.outdated = true;
+void persist(const StorageContext& state) {
+  ++state.storage.disk.requests;
+  if (state.storage.disk.in_progress) {
+    state.storage.disk.outdated = true;
   } else {
     start_write(state);
   }
 }
 
-bool finish_write(ControllerState& state, const event::Persisted& event) {
-  Disk& disk = state.disk;
+bool finish_write(const StorageContext& state, const event::Persisted& event) {
+  Disk& disk = state.storage.disk;
   if (!disk.in_progress || disk.in_progress->id != event.id) return false;
   const Disk::Content content = disk.in_progress->content;
   const bool overdue = disk.in_progress->overdue;
@@ -93,14 +93,14 @@ bool mark_stalled(Disk& disk) {
   return true;
 }
 
-void on_persist_retry(ControllerState& state) {
-  if (state.disk.outdated && !state.disk.in_progress) start_write(state);
+void on_persist_retry(const StorageContext& state) {
+  if (state.storage.disk.outdated && !state.storage.disk.in_progress) start_write(state);
 }
 
-void disregard_disk(ControllerState& state) {
+void disregard_disk(const StorageContext& state) {
   constexpr Version kNothing{.admin_epoch = -1};
-  state.disk.content.version = kNothing;
-  if (state.disk.in_progress) state.disk.in_progress->content.version = kNothing;
+  state.storage.disk.content.version = kNothing;
+  if (state.storage.disk.in_progress) state.storage.disk.in_progress->content.version = kNothing;
 }
 
 }  // namespace systole::crmd

@@ -4,19 +4,19 @@
 
 #include "crmd/core/replication/bootstrap.h"
 #include "crmd/core/replication/disk.h"
+#include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/redundancy.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
 namespace {
 
-using Phase = Durability::Phase;
-
-void tell_what_is_stored(ControllerState& state) {
-  if (!state.synchronized()) return;
-  const Durability& durability = state.durability;
-  const Disk::Content& stored = state.disk.content;
-  if (durability.phase != Phase::kNone && stored.stamp.promised >= durability.generation &&
+void tell_what_is_stored(const StorageContext& state) {
+  if (!state.agreement.synchronized()) return;
+  const Durability& durability = state.storage.durability;
+  const Disk::Content& stored = state.storage.disk.content;
+  if (durability.phase != Durability::Phase::kNone &&
+      stored.stamp.promised >= durability.generation &&
       !durability.promised.contains(state.self())) {
     state.multicast(message::Promised{durability.generation});
   }
@@ -26,8 +26,8 @@ void tell_what_is_stored(ControllerState& state) {
 }
 
 /// No majority of disks can be reached, whatever happens: changes are provisional.
-bool only_provisional(const ControllerState& state) {
-  return !state.replica.quorate || state.agreement.view.size() < state.durability.needed;
+bool only_provisional(const StorageContext& state) {
+  return !state.replica.quorate || state.agreement.view.size() < state.storage.durability.needed;
 }
 
 bool on_enough_disks(const Durability& durability, const Version& version) {
@@ -36,52 +36,52 @@ bool on_enough_disks(const Durability& durability, const Version& version) {
   return static_cast<std::size_t>(disks) >= durability.needed;
 }
 
-bool safe(const ControllerState& state, const PendingCall& call) {
-  if (state.agreement.level > 1) return is_stored_redundantly(state, call.change);
+bool safe(const StorageContext& state, const PendingCall& call) {
+  if (state.agreement.level > 1) return is_stored_redundantly(state.storage, call.change);
   const Version& version = call.version;
-  const Durability& durability = state.durability;
+  const Durability& durability = state.storage.durability;
   if (only_provisional(state)) {
-    const Disk::Content& stored = state.disk.content;
-    return stored.stamp.provisional == state.stamp.provisional && stored.version >= version;
+    const Disk::Content& stored = state.storage.disk.content;
+    return stored.stamp.provisional == state.replica.stamp.provisional && stored.version >= version;
   }
   return durability.established() && on_enough_disks(durability, version);
 }
 
 /// Uses as many disks from now on. Where no majority can be reached any more, a change that it may
 /// lack is provisional.
-void need_disks(ControllerState& state, std::uint32_t disks) {
-  Durability& durability = state.durability;
+void need_disks(const StorageContext& state, std::uint32_t disks) {
+  Durability& durability = state.storage.durability;
   const bool undecided = state.agreement.level == 1 && durability.established() &&
-                         !on_enough_disks(durability, state.stamp.base);
+                         !on_enough_disks(durability, state.replica.stamp.base);
   durability.needed = disks;
-  if (undecided && only_provisional(state)) state.stamp.provisional = true;
+  if (undecided && only_provisional(state)) state.replica.stamp.provisional = true;
 }
 
 /// The version was lowered: the newest contains what waits.
-void wait_for(ControllerState& state, const Version& newest) {
-  for (auto& [token, call] : state.calls) {
+void wait_for(const StorageContext& state, const Version& newest) {
+  for (auto& [token, call] : state.storage.calls) {
     if (call.applied) call.version = newest;
   }
 }
 
 /// So many members cannot write that waiting is of no use.
-bool hopeless(const ControllerState& state) {
-  if (state.agreement.level > 1) return have_all_disks_failed(state);
-  const Durability& durability = state.durability;
+bool hopeless(const StorageContext& state) {
+  if (state.agreement.level > 1) return have_all_disks_failed(state.storage);
+  const Durability& durability = state.storage.durability;
   if (only_provisional(state)) return durability.failed.contains(state.self());
   const auto works = [&](NodeNumber node) { return !durability.failed.contains(node); };
   const auto& view = state.agreement.view;
   return static_cast<std::size_t>(std::count_if(view.begin(), view.end(), works)) <
-         state.durability.needed;
+         state.storage.durability.needed;
 }
 
 }  // namespace
 
-void answer_waiting(ControllerState& state) {
+void answer_waiting(const StorageContext& state) {
   // Whether a change is provisional is known when the members have agreed.
-  if (!state.synchronized()) return;
+  if (!state.agreement.synchronized()) return;
   const bool lost = hopeless(state);
-  for (auto call = state.calls.begin(); call != state.calls.end();) {
+  for (auto call = state.storage.calls.begin(); call != state.storage.calls.end();) {
     PendingCall& pending = call->second;
     if (!pending.applied || (!lost && !safe(state, pending))) {
       ++call;
@@ -95,73 +95,67 @@ void answer_waiting(ControllerState& state) {
     }
     pending.answer.provisional = !state.replica.quorate;
     state.out.push_back(effect::ReplyCib{CallToken(call->first), std::move(pending.answer)});
-    call = state.calls.erase(call);
+    call = state.storage.calls.erase(call);
   }
 }
 
-std::uint32_t disks_to_ask_for(const ControllerState& state) {
-  const std::size_t nodes = std::max<std::size_t>(state.boot.nodes.size(), 1);
-  // A quorum device has votes and stores nothing: nodes count. Where the quorum
-  // rules let fewer nodes than a majority act, no more than those can store.
-  const std::size_t members = std::max<std::size_t>(state.quorum.members.size(), 1);
-  return static_cast<std::uint32_t>(std::min(nodes / 2 + 1, members));
-}
-
-void configuration_changed(ControllerState& state, const Version& before) {
-  ++state.disk.change;
-  note_configured(state);
+void configuration_changed(const StorageContext& state, const Version& before) {
+  ++state.storage.disk.change;
+  note_configured(state.replica);
   const Version after = stored_part(state.replica.document.version());
   if (after <= stored_part(before)) {
     disregard_disk(state);
     wait_for(state, after);
-    if (state.durability.established()) {
-      begin_generation(state, state.durability.generation, state.durability.needed);
+    if (state.storage.durability.established()) {
+      begin_generation(state, state.storage.durability.generation, state.storage.durability.needed);
       return;
     }
   }
-  if (state.durability.established()) {
-    state.stamp.base = after;
+  if (state.storage.durability.established()) {
+    state.replica.stamp.base = after;
   } else {
-    state.stamp.provisional = true;
+    state.replica.stamp.provisional = true;
   }
   persist(state);
 }
 
-void begin_generation(ControllerState& state, std::uint64_t highest_promise, std::uint32_t disks) {
-  Durability& durability = state.durability;
+void begin_generation(const StorageContext& state, std::uint64_t highest_promise,
+                      std::uint32_t disks) {
+  Durability& durability = state.storage.durability;
   need_disks(state, disks);
   durability.promised.clear();
   durability.durable.clear();
   durability.failed.clear();
-  durability.phase = state.replica.quorate ? Phase::kPreparing : Phase::kNone;
+  durability.phase =
+      state.replica.quorate ? Durability::Phase::kPreparing : Durability::Phase::kNone;
   durability.generation = state.replica.quorate ? highest_promise + 1 : highest_promise;
   if (state.replica.quorate) {
-    state.stamp.promised = std::max(state.stamp.promised, durability.generation);
+    state.replica.stamp.promised = std::max(state.replica.stamp.promised, durability.generation);
   }
   persist(state);
 }
 
-void end_generation(ControllerState& state, std::uint32_t disks) {
+void end_generation(const StorageContext& state, std::uint32_t disks) {
   need_disks(state, disks);
-  state.durability.phase = Phase::kNone;
+  state.storage.durability.phase = Durability::Phase::kNone;
   persist(state);
   answer_waiting(state);
 }
 
-void renew_generation(ControllerState& state) {
-  const Durability& durability = state.durability;
-  if (durability.phase == Phase::kNone) return;
+void renew_generation(const StorageContext& state) {
+  const Durability& durability = state.storage.durability;
+  if (durability.phase == Durability::Phase::kNone) return;
   begin_generation(state, durability.generation, durability.needed);
 }
 
-void on_persisted(ControllerState& state, const event::Persisted& event) {
+void on_persisted(const StorageContext& state, const event::Persisted& event) {
   if (!finish_write(state, event)) return;
   if (!event.error) {
-    state.durability.failed.erase(state.self());
+    state.storage.durability.failed.erase(state.self());
     tell_what_is_stored(state);
   } else {
-    state.durability.failed.insert(state.self());
-    if (state.synchronized() && state.agreement.level == 1) {
+    state.storage.durability.failed.insert(state.self());
+    if (state.agreement.synchronized() && state.agreement.level == 1) {
       state.multicast(message::Durable{true, event.error->message, 0, {}});
     }
   }
@@ -169,22 +163,22 @@ void on_persisted(ControllerState& state, const event::Persisted& event) {
   answer_waiting(state);
 }
 
-void on_disk_stalled(ControllerState& state) {
-  if (mark_stalled(state.disk)) tell_stored(state);
+void on_disk_stalled(const StorageContext& state) {
+  if (mark_stalled(state.storage.disk)) tell_stored(state);
 }
 
-void on_durable(ControllerState& state, NodeNumber sender, const message::Durable& message) {
-  Durability& durability = state.durability;
+void on_durable(const StorageContext& state, NodeNumber sender, const message::Durable& message) {
+  Durability& durability = state.storage.durability;
   if (message.failed) {
     durability.failed.insert(sender);
     if (sender != state.self()) {
       state.log(base::LogLevel::kWarning,
-                base::cat("node ", node_name(state, sender),
+                base::cat("node ", node_name(state.replica, sender),
                           " cannot write the CIB to disk: ", message.reason));
     }
   } else {
     durability.failed.erase(sender);
-    if (durability.established() && message.generation == state.stamp.generation) {
+    if (durability.established() && message.generation == state.replica.stamp.generation) {
       Version& version = durability.durable[sender];
       version = std::max(version, message.version);
     }
@@ -192,26 +186,27 @@ void on_durable(ControllerState& state, NodeNumber sender, const message::Durabl
   answer_waiting(state);
 }
 
-void on_promised(ControllerState& state, NodeNumber sender, const message::Promised& message) {
-  Durability& durability = state.durability;
-  if (durability.phase == Phase::kNone || message.generation != durability.generation) return;
+void on_promised(const StorageContext& state, NodeNumber sender, const message::Promised& message) {
+  Durability& durability = state.storage.durability;
+  if (durability.phase == Durability::Phase::kNone || message.generation != durability.generation)
+    return;
   durability.promised.insert(sender);
   if (durability.established() || durability.promised.size() < durability.needed) return;
-  durability.phase = Phase::kEstablished;
-  state.stamp.generation = durability.generation;
-  state.stamp.base = stored_part(state.replica.document.version());
-  state.stamp.provisional = false;
-  state.stamp.from_outside = false;
+  durability.phase = Durability::Phase::kEstablished;
+  state.replica.stamp.generation = durability.generation;
+  state.replica.stamp.base = stored_part(state.replica.document.version());
+  state.replica.stamp.provisional = false;
+  state.replica.stamp.from_outside = false;
   state.replica.continued = true;
   persist(state);
 }
 
-void answer_when_durable(ControllerState& state, CallToken token, CibAnswer answer,
+void answer_when_durable(const StorageContext& state, CallToken token, CibAnswer answer,
                          const Version& version) {
-  PendingCall& pending = state.calls[token.value()];
+  PendingCall& pending = state.storage.calls[token.value()];
   pending.applied = true;
   pending.version = stored_part(version);
-  pending.change = state.disk.change;
+  pending.change = state.storage.disk.change;
   pending.answer = std::move(answer);
   answer_waiting(state);
 }

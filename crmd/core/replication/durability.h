@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "crmd/core/state.h"
+#include "crmd/core/replication/storage_state.h"
 #include "crmd/core/wire/event.h"
 #include "crmd/core/wire/message.h"
 
@@ -21,34 +21,31 @@ namespace systole::crmd {
 /// The replica's configuration was changed by a request just applied; `before` is the version that
 /// it had. A change that lowers the version begins a generation: within one, higher versions are
 /// newer.
-void configuration_changed(ControllerState& state, const Version& before);
+void configuration_changed(const StorageContext& state, const Version& before);
 
 /// A view has one replica now. With quorum it starts to prepare a generation; without, what is not
 /// yet on enough disks is provisional from now on. `disks` must have a change.
-void begin_generation(ControllerState& state, std::uint64_t highest_promise, std::uint32_t disks);
+void begin_generation(const StorageContext& state, std::uint64_t highest_promise,
+                      std::uint32_t disks);
 
 /// Quorum is gone, with the same consequence.
-void end_generation(ControllerState& state, std::uint32_t disks);
+void end_generation(const StorageContext& state, std::uint32_t disks);
 
 /// A node was fenced. Where the quorum rules let each of two halves act, it may have used this
 /// view's generation as well: what this view has comes before that.
-void renew_generation(ControllerState& state);
+void renew_generation(const StorageContext& state);
 
-void on_persisted(ControllerState& state, const event::Persisted& event);
-void on_disk_stalled(ControllerState& state);
-void on_durable(ControllerState& state, NodeNumber sender, const message::Durable& message);
-void on_promised(ControllerState& state, NodeNumber sender, const message::Promised& message);
+void on_persisted(const StorageContext& state, const event::Persisted& event);
+void on_disk_stalled(const StorageContext& state);
+void on_durable(const StorageContext& state, NodeNumber sender, const message::Durable& message);
+void on_promised(const StorageContext& state, NodeNumber sender, const message::Promised& message);
 
 /// Answers the client once its change, applied as `version`, is safe; at once for changes that
 /// need not be.
-void answer_when_durable(ControllerState& state, CallToken token, CibAnswer answer,
+void answer_when_durable(const StorageContext& state, CallToken token, CibAnswer answer,
                          const Version& version);
 
 /// Answers the clients whose changes have become safe, or cannot become safe.
-void answer_waiting(ControllerState& state);
-
-/// How many nodes must have a change on disk, as this node's quorum information says. The group
-/// uses what its leader or coordinator told.
-std::uint32_t disks_to_ask_for(const ControllerState& state);
+void answer_waiting(const StorageContext& state);
 
 }  // namespace systole::crmd

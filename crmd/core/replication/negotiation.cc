@@ -11,7 +11,7 @@
 namespace systole::crmd {
 namespace {
 
-void stay_out(ControllerState& state, base::ProtocolLevel level) {
+void stay_out(const AgreementContext& state, base::ProtocolLevel level) {
   state.exiting = true;
   state.out.push_back(
       effect::Exit{effect::After::kStayDown,
@@ -22,7 +22,7 @@ void stay_out(ControllerState& state, base::ProtocolLevel level) {
 
 /// A controller of release 1 does not leave by itself, and would soon fence the others for their
 /// silence. It does leave when a round declares it silent.
-void continue_without(ControllerState& state, const std::set<NodeNumber>& incompatible) {
+void continue_without(const AgreementContext& state, const std::set<NodeNumber>& incompatible) {
   Agreement& agreement = state.agreement;
   for (const NodeNumber node : incompatible) {
     const message::Summary& summary = agreement.summaries.at(node);
@@ -42,7 +42,7 @@ void continue_without(ControllerState& state, const std::set<NodeNumber>& incomp
 
 }  // namespace
 
-bool negotiate_level(ControllerState& state) {
+bool negotiate_level(const AgreementContext& state) {
   Agreement& agreement = state.agreement;
   std::map<NodeNumber, base::ProtocolOffer> offers;
   for (const auto& [node, summary] : agreement.summaries) {
@@ -53,7 +53,7 @@ bool negotiate_level(ControllerState& state) {
     stay_out(state, choice.level);
     return false;
   }
-  if (choice.level != agreement.level || !state.live) {
+  if (choice.level != agreement.level || !state.replica.live) {
     state.log(base::LogLevel::kNotice,
               base::cat("the controllers use peer protocol level ", choice.level));
   }
@@ -63,12 +63,6 @@ bool negotiate_level(ControllerState& state) {
     return false;
   }
   for (const NodeNumber node : agreement.view) agreement.incompatible.erase(node);
-  if (choice.level == 1) {
-    // Release 1 does not know this state.
-    for (auto& [node, peer] : state.replica.peers) {
-      if (peer.state == Peer::State::kIncompatible) peer.state = Peer::State::kGrace;
-    }
-  }
   return true;
 }
 

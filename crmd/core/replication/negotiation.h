@@ -1,6 +1,6 @@
 #pragma once
 
-#include "crmd/core/state.h"
+#include "crmd/core/replication/agreement_state.h"
 
 /// Chooses the protocol level of the controllers' group in each round of agreement.
 ///
@@ -11,6 +11,6 @@ namespace systole::crmd {
 
 /// Call it when all summaries of the round have arrived. Returns false if some members have to
 /// stay out; the round is abandoned then.
-bool negotiate_level(ControllerState& state);
+bool negotiate_level(const AgreementContext& state);
 
 }  // namespace systole::crmd

@@ -5,15 +5,15 @@
 
 namespace systole::crmd {
 
-bool may_delete(ControllerState& state, const Actor& actor, const std::string& path) {
-  const xml::Element root = state.replica.document.root();
+bool may_delete(Replica& replica, const Actor& actor, const std::string& path) {
+  const xml::Element root = replica.document.root();
   const cib::Subject subject{actor.user, actor.groups};
   if (!cib::is_restricted(subject, root)) return true;
   const xml::Element element = xml::at_path(root, path);
   return !element || cib::Permissions::of(subject, root).may_write(element);
 }
 
-bool may_modify_status(ControllerState& state, const Actor& actor, const xml::Document& status) {
+bool may_modify_status(Replica& replica, const Actor& actor, const xml::Document& status) {
   if (cib::is_exempt(actor.user)) return true;
   cib::Request request;
   request.operation = cib::Operation::kModify;
@@ -24,7 +24,7 @@ bool may_modify_status(ControllerState& state, const Actor& actor, const xml::Do
       cib::CallOption::kDryRun | cib::CallOption::kCanCreate | cib::CallOption::kMixedUpdate;
   request.origin.user = actor.user;
   request.origin.groups = actor.groups;
-  const cib::Outcome outcome = state.replica.document.apply(request);
+  const cib::Outcome outcome = replica.document.apply(request);
   return outcome.verdict.ok() || outcome.verdict.error().code != base::Errc::kPermission;
 }
 

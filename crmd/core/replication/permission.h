@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "crmd/core/state.h"
+#include "crmd/core/replication/replica.h"
 #include "lib/xml/document.h"
 
 namespace systole::crmd {
@@ -23,9 +23,9 @@ Actor actor_of(const Request& request) {
 }
 
 /// Whether the actor may delete what the path names. What is not there may be deleted.
-bool may_delete(ControllerState& state, const Actor& actor, const std::string& path);
+bool may_delete(Replica& replica, const Actor& actor, const std::string& path);
 
 /// Whether the actor may merge `status` into the status section.
-bool may_modify_status(ControllerState& state, const Actor& actor, const xml::Document& status);
+bool may_modify_status(Replica& replica, const Actor& actor, const xml::Document& status);
 
 }  // namespace systole::crmd

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "crmd/core/state.h"
+#include "crmd/core/replication/storage_state.h"
 #include "crmd/core/wire/message.h"
 
 /// Decides, from protocol level 2 on, when a configuration change is on enough disks to be
@@ -14,17 +14,17 @@
 namespace systole::crmd {
 
 /// A round is complete: its configuration has to reach the disks again.
-void restart_redundancy(ControllerState& state);
+void restart_redundancy(const StorageContext& state);
 
 /// Tells the group what this node's disk holds and whether it works.
-void tell_stored(ControllerState& state);
+void tell_stored(const StorageContext& state);
 
-void on_stored(ControllerState& state, NodeNumber sender, const message::Stored& message);
+void on_stored(const StorageContext& state, NodeNumber sender, const message::Stored& message);
 
 /// Whether enough members have stored `change`, which is a value of Disk::change.
-bool is_stored_redundantly(const ControllerState& state, std::uint64_t change);
+bool is_stored_redundantly(const Storage& storage, std::uint64_t change);
 
 /// Whether the last write has failed on every member, so that waiting is pointless.
-bool have_all_disks_failed(const ControllerState& state);
+bool have_all_disks_failed(const Storage& storage);
 
 }  // namespace systole::crmd

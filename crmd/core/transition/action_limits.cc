@@ -4,6 +4,8 @@
 #include <array>
 
 #include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_names.h"
+#include "crmd/core/transition/transition.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -30,10 +32,10 @@ bool is_reached(std::size_t limit, const std::map<std::string_view, std::size_t>
 
 }  // namespace
 
-ActionLimits::ActionLimits(const ControllerState& state)
+ActionLimits::ActionLimits(const TransitionContext& state)
     : state_(state),
       batch_limit_(limit_of(state.coordination.transition->graph().batch_limit)),
-      node_limit_(limit_of(cluster_property(state, "node-action-limit", "0"))),
+      node_limit_(limit_of(cluster_property(state.replica, "node-action-limit", "0"))),
       migration_limit_(limit_of(state.coordination.transition->graph().migration_limit)) {
   // Nothing of earlier transitions is under way while this one orders operations.
   for (const model::GraphAction* action : state.coordination.transition->outstanding()) {
@@ -42,7 +44,7 @@ ActionLimits::ActionLimits(const ControllerState& state)
 }
 
 std::size_t ActionLimits::limit_of_node(std::string_view node) const {
-  const std::optional<NodeNumber> number = node_number(state_, node);
+  const std::optional<NodeNumber> number = node_number(state_.replica, node);
   const auto& members = state_.agreement.summaries;
   const auto member = number ? members.find(*number) : members.end();
   const Capacity capacity = member == members.end() ? Capacity{} : member->second.capacity;

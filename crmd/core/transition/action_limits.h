@@ -4,7 +4,7 @@
 #include <map>
 #include <string_view>
 
-#include "crmd/core/state.h"
+#include "crmd/core/transition/coordination_state.h"
 #include "lib/model/graph.h"
 
 namespace systole::crmd {
@@ -22,7 +22,7 @@ namespace systole::crmd {
 /// first result. To be made anew in each step; that costs as much as there is under way.
 class ActionLimits {
  public:
-  explicit ActionLimits(const ControllerState& state);
+  explicit ActionLimits(const TransitionContext& state);
 
   /// Whether the executor of a member may be given one more operation.
   bool has_room(std::string_view node) const;
@@ -36,7 +36,7 @@ class ActionLimits {
 
   std::size_t limit_of_node(std::string_view node) const;
 
-  const ControllerState& state_;
+  const TransitionContext& state_;
   // 0: no limit.
   std::size_t batch_limit_;
   std::size_t node_limit_;

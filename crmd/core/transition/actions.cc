@@ -2,12 +2,13 @@
 
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/remote_nodes.h"
-#include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/transition/action_limits.h"
 #include "crmd/core/transition/coordination.h"
 #include "crmd/core/transition/fences.h"
 #include "crmd/core/transition/owed_work.h"
+#include "crmd/core/transition/transition.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
 
@@ -25,7 +26,7 @@ Milliseconds milliseconds_of(const GraphAction& action, std::string_view name,
   return number ? Milliseconds(*number) : fallback;
 }
 
-std::string transition_key(const ControllerState& state, const GraphAction& action) {
+std::string transition_key(const TransitionContext& state, const GraphAction& action) {
   TransitionKey key;
   key.action = action.id;
   key.transition = state.coordination.transition->number();
@@ -35,23 +36,23 @@ std::string transition_key(const ControllerState& state, const GraphAction& acti
   return to_string(key);
 }
 
-std::optional<NodeNumber> target_of(const ControllerState& state, const GraphAction& action) {
-  return node_number(state, executing_node(action));
+std::optional<NodeNumber> target_of(const Replica& replica, const GraphAction& action) {
+  return node_number(replica, executing_node(action));
 }
 
 /// When the configuration names another agent, what runs is still the old one's: only that can stop
 /// it.
-void keep_recorded_agent(const ControllerState& state, Operation& operation) {
+void keep_recorded_agent(const Replica& replica, Operation& operation) {
   const std::string_view task = operation.task;
   if (task == "start" || task == "migrate_from" || task == "delete" || is_probe(operation)) return;
-  const xml::Element record = recorded_resource(state, operation.node_id, operation.resource);
+  const xml::Element record = recorded_resource(replica, operation.node_id, operation.resource);
   if (!record || !is_of_another_agent(record, operation)) return;
   operation.standard = record.attribute_or("class", "");
   operation.provider = record.attribute_or("provider", "");
   operation.type = record.attribute_or("type", "");
 }
 
-Operation operation_of(const ControllerState& state, const GraphAction& action) {
+Operation operation_of(const TransitionContext& state, const GraphAction& action) {
   Operation out;
   out.transition_key = transition_key(state, action);
   out.resource = action.resource ? action.resource->id : model::Text();
@@ -75,9 +76,9 @@ Operation operation_of(const ControllerState& state, const GraphAction& action) 
   if (action.attributes) {
     for (const auto& [name, value] : action.attributes->odd) add(name, value);
   }
-  keep_recorded_agent(state, out);
-  const auto running = state.replica.running.find(out.node_id);
-  if (out.task == "stop" && running != state.replica.running.end())
+  keep_recorded_agent(state.replica, out);
+  const auto running = state.operations.running.find(out.node_id);
+  if (out.task == "stop" && running != state.operations.running.end())
     stop_as_it_runs(running->second, out);
   return out;
 }
@@ -89,7 +90,7 @@ enum class Started : std::uint8_t {
   kImpossible,  ///< left out, with what waits for it
 };
 
-Started start_cancel(ControllerState& state, const GraphAction& action, NodeNumber target) {
+Started start_cancel(const TransitionContext& state, const GraphAction& action, NodeNumber target) {
   message::Cancel cancel;
   cancel.round = state.agreement.round;
   cancel.now = state.now;
@@ -105,8 +106,8 @@ Started start_cancel(ControllerState& state, const GraphAction& action, NodeNumb
   return Started::kOutstanding;
 }
 
-Started start_resource_action(ControllerState& state, const GraphAction& action) {
-  const std::optional<NodeNumber> target = target_of(state, action);
+Started start_resource_action(const TransitionContext& state, const GraphAction& action) {
+  const std::optional<NodeNumber> target = target_of(state.replica, action);
   if (!target || !action.resource) return Started::kImpossible;
   if (action.operation == "cancel") return start_cancel(state, action, *target);
   message::Execute execute{state.agreement.round, state.now, *target, operation_of(state, action)};
@@ -115,7 +116,8 @@ Started start_resource_action(ControllerState& state, const GraphAction& action)
   return Started::kOutstanding;
 }
 
-void change_history(ControllerState& state, const GraphAction& action, ResourceRequest::Task task) {
+void change_history(const TransitionContext& state, const GraphAction& action,
+                    ResourceRequest::Task task) {
   message::Resource change;
   change.now = state.now;
   change.request.task = task;
@@ -125,9 +127,9 @@ void change_history(ControllerState& state, const GraphAction& action, ResourceR
   state.multicast(change);
 }
 
-Started start_cluster_action(ControllerState& state, const GraphAction& action) {
+Started start_cluster_action(const TransitionContext& state, const GraphAction& action) {
   if (action.operation == "do_shutdown") {
-    const std::optional<NodeNumber> target = target_of(state, action);
+    const std::optional<NodeNumber> target = target_of(state.replica, action);
     if (!target) return Started::kImpossible;
     state.multicast(message::Leave{state.agreement.round, *target});
     return Started::kDone;
@@ -150,7 +152,7 @@ Started start_cluster_action(ControllerState& state, const GraphAction& action) 
 }
 
 /// Remote nodes that enter or leave maintenance are marked so.
-void record_maintenance(ControllerState& state, const GraphAction& action) {
+void record_maintenance(const TransitionContext& state, const GraphAction& action) {
   const xml::Document status = xml::Document::create("status");
   for (const auto& [id, on] : action.maintenance) {
     xml::Element entry = status.root().append("node_state");
@@ -167,7 +169,7 @@ void record_maintenance(ControllerState& state, const GraphAction& action) {
   state.multicast(change);
 }
 
-Started start_action(ControllerState& state, const GraphAction& action) {
+Started start_action(const TransitionContext& state, const GraphAction& action) {
   switch (action.kind) {
     case GraphActionKind::kPseudo:
       if (!action.maintenance.empty()) record_maintenance(state, action);
@@ -186,36 +188,36 @@ Started start_action(ControllerState& state, const GraphAction& action) {
 
 /// The node's controller died a moment ago. Its return and the end of the waiting for it both lead
 /// to a new plan.
-bool awaits_controller(const ControllerState& state, NodeNumber node) {
-  const auto peer = state.replica.peers.find(node);
-  return peer != state.replica.peers.end() && peer->second.state == Peer::State::kGrace;
+bool awaits_controller(const Members& members, NodeNumber node) {
+  const auto peer = members.peers.find(node);
+  return peer != members.peers.end() && peer->second.state == Peer::State::kGrace;
 }
 
 /// While a remote node is to be fenced, its connection stays as it is. The record of one that
 /// failed is all that tells the next plan, maybe another coordinator's, of the node's loss: without
 /// it the node's services would be started elsewhere at once. And a new one could be made to what
 /// is reset a moment later.
-bool awaits_end_of_its_node(const ControllerState& state, const GraphAction& action) {
+bool awaits_end_of_its_node(const Coordination& coordination, const GraphAction& action) {
   const bool changes = action.operation == "start" || action.operation == "stop";
   if (!changes || !action.resource || !is_connection(*action.resource)) return false;
   const model::Text node = action.resource->id;
-  return is_being_fenced(state, node) || state.coordination.transition->has_fencing_left(node);
+  return is_being_fenced(coordination, node) || coordination.transition->has_fencing_left(node);
 }
 
-bool has_to_wait(const ControllerState& state, const GraphAction& action) {
+bool has_to_wait(const TransitionContext& state, const GraphAction& action) {
   if (action.kind == GraphActionKind::kFence) return false;
-  const std::optional<NodeNumber> target = target_of(state, action);
-  if (target && awaits_controller(state, *target)) return true;
+  const std::optional<NodeNumber> target = target_of(state.replica, action);
+  if (target && awaits_controller(state.members, *target)) return true;
   // What a probe may still find on the node has to be stopped before the node leaves.
   if (action.operation == "do_shutdown") {
     return state.coordination.transition->has_operations_left(action.node);
   }
-  return awaits_end_of_its_node(state, action);
+  return awaits_end_of_its_node(state.coordination, action);
 }
 
 }  // namespace
 
-void start_ready_actions(ControllerState& state) {
+void start_ready_actions(const TransitionContext& state) {
   Transition& transition = *state.coordination.transition;
   ActionLimits limits(state);
   const auto has_room = [&](std::string_view node) { return limits.has_room(node); };

@@ -1,11 +1,11 @@
 #pragma once
 
-#include "crmd/core/state.h"
+#include "crmd/core/transition/coordination_state.h"
 
 namespace systole::crmd {
 
 /// Starts every action of the current transition that may start now, within the limits of the
 /// cluster (action_limits.h).
-void start_ready_actions(ControllerState& state);
+void start_ready_actions(const TransitionContext& state);
 
 }  // namespace systole::crmd

@@ -7,12 +7,13 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/agreement.h"
-#include "crmd/core/replication/bootstrap.h"
 #include "crmd/core/replication/change.h"
-#include "crmd/core/replication/silence.h"
 #include "crmd/core/transition/actions.h"
+#include "crmd/core/transition/coordinator_watch.h"
+#include "crmd/core/transition/description.h"
 #include "crmd/core/transition/fences.h"
 #include "crmd/core/transition/owed_work.h"
+#include "crmd/core/transition/transition.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
 
@@ -25,33 +26,35 @@ constexpr Milliseconds kUnreachableRetry = std::chrono::seconds(10);
 constexpr Milliseconds kDefaultStartupWait = std::chrono::seconds(20);
 constexpr Milliseconds kDefaultRecheck = std::chrono::minutes(15);
 
-bool is_coordinator(const ControllerState& state) {
-  return state.synchronized() && !state.exiting && coordinator_of(state) == state.self();
+bool is_coordinator(const TransitionContext& state) {
+  return state.agreement.synchronized() && !state.exiting &&
+         coordinator_of(state.agreement, state.members) == state.self();
 }
 
 /// Nodes of the nodelist of which nobody has heard anything.
-bool has_unseen_nodes(const ControllerState& state) {
+bool has_unseen_nodes(const Replica& replica, const Members& members) {
   return std::any_of(
-      state.boot.nodes.begin(), state.boot.nodes.end(),
-      [&](const ConfiguredNode& node) { return !state.replica.peers.contains(node.number); });
+      replica.nodelist.begin(), replica.nodelist.end(),
+      [&](const ConfiguredNode& node) { return !members.peers.contains(node.number); });
 }
 
-void become_coordinator(ControllerState& state) {
+void become_coordinator(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   coordination.active = true;
   coordination.since = state.now.steady;
-  coordination.startup_over = state.replica.under_way;
+  coordination.startup_over = state.operations.under_way;
   coordination.described = false;
   coordination.dirty = true;
   coordination.failed_fencings.clear();
   coordination.postponed_fencings.clear();
   state.log(base::LogLevel::kNotice, "this node is the coordinator");
   if (coordination.startup_over) return;
-  state.out.push_back(effect::ArmTimer{
-      {TimerId::Kind::kStartup, 0}, property_duration(state, "dc-deadtime", kDefaultStartupWait)});
+  state.out.push_back(
+      effect::ArmTimer{{TimerId::Kind::kStartup, 0},
+                       property_duration(state.replica, "dc-deadtime", kDefaultStartupWait)});
 }
 
-void stop_coordinating(ControllerState& state) {
+void stop_coordinating(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   coordination.active = false;
   coordination.collecting_since.reset();
@@ -63,35 +66,37 @@ void stop_coordinating(ControllerState& state) {
 }
 
 /// Nodes went away that may have to be fenced: that must not wait for slow operations elsewhere.
-bool has_nodes_to_fence(const ControllerState& state) {
-  const auto& peers = state.replica.peers;
+bool has_nodes_to_fence(const Replica& replica, const Members& members) {
+  const auto& peers = members.peers;
   const bool lost = std::any_of(peers.begin(), peers.end(), [](const auto& entry) {
     return entry.second.state == Peer::State::kLost || entry.second.state == Peer::State::kOverdue;
   });
   // Without fencing they stay as they are, maybe for long.
-  return lost && fencing_enabled(state);
+  return lost && fencing_enabled(replica);
 }
 
-bool may_plan(const ControllerState& state) {
+bool may_plan(const TransitionContext& state) {
   const Coordination& coordination = state.coordination;
   if (coordination.planning || coordination.transition || !coordination.sent.empty()) return false;
   // A plan would have the same node fenced again.
   if (!coordination.telling.empty()) return false;
   if (coordination.undelivered_owed_work != 0) return false;
-  if (!is_membership_recorded(state)) return false;
-  if (!state.replica.in_flight.empty() && !(coordination.dirty && has_nodes_to_fence(state))) {
+  if (!is_membership_recorded(state.replica, state.agreement, state.quorum, state.members))
+    return false;
+  if (!state.operations.in_flight.empty() &&
+      !(coordination.dirty && has_nodes_to_fence(state.replica, state.members))) {
     return false;
   }
-  return coordination.startup_over || !has_unseen_nodes(state);
+  return coordination.startup_over || !has_unseen_nodes(state.replica, state.members);
 }
 
 /// Whether more news is waited for before the next plan. transition-delay counts from the first
 /// news: were it to begin anew with each, an attribute that keeps changing would stop all recovery.
-bool collects_news(ControllerState& state) {
+bool collects_news(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   if (!coordination.collecting_since) coordination.collecting_since = state.now.steady;
   Milliseconds due =
-      *coordination.collecting_since + property_duration(state, "transition-delay", {});
+      *coordination.collecting_since + property_duration(state.replica, "transition-delay", {});
   if (!coordination.dirty && coordination.plans > 0) {
     due = std::max(due, coordination.last_plan_at + kCollect);
   }
@@ -102,7 +107,7 @@ bool collects_news(ControllerState& state) {
   return true;
 }
 
-void request_plan(ControllerState& state) {
+void request_plan(const TransitionContext& state) {
   if (collects_news(state)) return;
   Coordination& coordination = state.coordination;
   coordination.collecting_since.reset();
@@ -112,14 +117,14 @@ void request_plan(ControllerState& state) {
   coordination.retry_due = false;
   coordination.last_plan_at = state.now.steady;
   coordination.planning = PlanId(++coordination.plans);
-  coordination.only_fencings = !state.replica.in_flight.empty();
+  coordination.only_fencings = !state.operations.in_flight.empty();
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kReplan, 0}});
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kUnreachable, 0}});
   state.out.push_back(
       effect::Plan{*coordination.planning, wall_seconds(state.now), state.now.utc_offset});
 }
 
-void finish_transition(ControllerState& state) {
+void finish_transition(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   if (coordination.transition->unstarted() != 0 && !coordination.only_fencings &&
       !coordination.transition->winds_down()) {
@@ -134,7 +139,7 @@ void finish_transition(ControllerState& state) {
 
 /// Ends a transition that was overtaken once nothing more of it has to be done. A promotion that
 /// was begun is told to the other copies: they follow the one that was promoted.
-void wind_down(ControllerState& state) {
+void wind_down(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   Transition& transition = *coordination.transition;
   if (coordination.dirty) {
@@ -145,7 +150,7 @@ void wind_down(ControllerState& state) {
     transition.wind_down_after_ready();
   }
   start_ready_actions(state);
-  const bool under_way = !state.replica.in_flight.empty() || !coordination.sent.empty();
+  const bool under_way = !state.operations.in_flight.empty() || !coordination.sent.empty();
   if (!transition.has_duties_left() && transition.finished()) {
     finish_transition(state);
   } else if (!transition.has_duties_left() || !under_way) {
@@ -153,9 +158,9 @@ void wind_down(ControllerState& state) {
   }
 }
 
-void carry_on(ControllerState& state) {
+void carry_on(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
-  if (coordination.dirty && has_nodes_to_fence(state)) {
+  if (coordination.dirty && has_nodes_to_fence(state.replica, state.members)) {
     coordination.transition.reset();
   } else if (coordination.dirty) {
     wind_down(state);
@@ -171,16 +176,16 @@ void carry_on(ControllerState& state) {
 
 /// What was planned, or would be, with a quorum that has changed is nothing to act upon. The group
 /// is told as soon as votequorum and CPG say the same.
-bool is_quorum_outdated(const ControllerState& state) {
+bool is_quorum_outdated(const TransitionContext& state) {
   if (state.replica.quorate) return state.quorum.known && !state.quorum.quorate;
-  return settled_quorum(state) == true;
+  return settled_quorum(state.agreement, state.quorum) == true;
 }
 
 /// Whether a plan is being made, or is certain to be needed.
-bool is_plan_due(const ControllerState& state) {
+bool is_plan_due(const TransitionContext& state) {
   const Coordination& coordination = state.coordination;
   // The coordinator answers its own clients at once, ahead of their attribute changes.
-  const AttributeQueue& attributes = state.attribute_queue;
+  const AttributeQueue& attributes = state.attributes.queue;
   return !coordination.active || coordination.planning || coordination.dirty ||
          coordination.soft_dirty || coordination.retry_due || is_quorum_outdated(state) ||
          attributes.under_way || !attributes.waiting.empty();
@@ -193,31 +198,33 @@ std::uint64_t overdue_timer(std::string_view key) {
 }
 
 /// Every order ends: one that nobody answers for much longer than it may take failed.
-void watch_order(ControllerState& state, std::string_view transition_key, Milliseconds time) {
-  const Milliseconds margin = property_duration(state, "cluster-delay", std::chrono::seconds(60));
+void watch_order(const TransitionContext& state, std::string_view transition_key,
+                 Milliseconds time) {
+  const Milliseconds margin =
+      property_duration(state.replica, "cluster-delay", std::chrono::seconds(60));
   state.out.push_back(effect::ArmTimer{{TimerId::Kind::kAction, overdue_timer(transition_key)},
                                        std::min(time + margin, kLongest)});
 }
 
-void watch_operation(ControllerState& state, const Operation& operation) {
+void watch_operation(const TransitionContext& state, const Operation& operation) {
   watch_order(state, operation.transition_key, operation.timeout + operation.start_delay);
 }
 
-void watch_operations(ControllerState& state) {
-  for (const auto& [key, flight] : state.replica.in_flight) {
+void watch_operations(const TransitionContext& state) {
+  for (const auto& [key, flight] : state.operations.in_flight) {
     watch_operation(state, flight.operation);
   }
 }
 
-void stop_watching(ControllerState& state, const std::string& transition_key) {
+void stop_watching(const TransitionContext& state, const std::string& transition_key) {
   if (!is_coordinator(state)) return;
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kAction, overdue_timer(transition_key)}});
 }
 
 /// Time alone changes what a plan says. When that is known exactly is told with the plan, by a
 /// clock that may yet be set: the interval is the bound.
-void watch_time(ControllerState& state, const model::TransitionGraph& graph) {
-  Milliseconds wait = property_duration(state, "cluster-recheck-interval", kDefaultRecheck);
+void watch_time(const TransitionContext& state, const model::TransitionGraph& graph) {
+  Milliseconds wait = property_duration(state.replica, "cluster-recheck-interval", kDefaultRecheck);
   if (wait == Milliseconds::zero()) wait = kLongest;
   if (graph.recheck_by) {
     const std::chrono::seconds exactly(*graph.recheck_by - wall_seconds(state.now));
@@ -226,20 +233,20 @@ void watch_time(ControllerState& state, const model::TransitionGraph& graph) {
   state.out.push_back(effect::ArmTimer{{TimerId::Kind::kReplan, 0}, wait});
 }
 
-void leave_out_operation(ControllerState& state, const std::string& transition_key) {
+void leave_out_operation(const TransitionContext& state, const std::string& transition_key) {
   state.coordination.sent.erase(transition_key);
   if (awaits_operation(state, transition_key)) {
     state.coordination.transition->leave_out(parse_transition_key(transition_key)->action);
   }
 }
 
-void on_operation_overdue(ControllerState& state, std::uint64_t number) {
+void on_operation_overdue(const TransitionContext& state, std::uint64_t number) {
   const std::set<std::string>& sent = state.coordination.sent;
   const auto cancel = std::find_if(sent.begin(), sent.end(), [&](const std::string& key) {
     return overdue_timer(key) == number;
   });
   if (cancel != sent.end()) operation_refused(state, std::string(*cancel));
-  for (const auto& [key, flight] : state.replica.in_flight) {
+  for (const auto& [key, flight] : state.operations.in_flight) {
     if (overdue_timer(key) != number) continue;
     message::Result result;
     result.now = state.now;
@@ -253,13 +260,20 @@ void on_operation_overdue(ControllerState& state, std::uint64_t number) {
   }
 }
 
-}  // namespace
-
-bool fencing_enabled(const ControllerState& state) {
-  return base::parse_bool(cluster_property(state, "stonith-enabled", "true")).value_or(true);
+/// Returns whether there are any. A plan would take a service that was to be stopped for one that
+/// does not run.
+bool tell_lost_operations(const TransitionContext& state) {
+  const std::vector<Operation> lost = lost_operations(state.replica, state.operations);
+  for (const Operation& operation : lost) {
+    state.coordination.sent.insert(operation.transition_key);
+    state.multicast(message::OperationLost{state.now, operation});
+  }
+  return !lost.empty();
 }
 
-void need_plan(ControllerState& state, Urgency urgency) {
+}  // namespace
+
+void need_plan(const TransitionContext& state, Urgency urgency) {
   Coordination& coordination = state.coordination;
   if (urgency == Urgency::kSoft) {
     coordination.soft_dirty = true;
@@ -274,21 +288,21 @@ void need_plan(ControllerState& state, Urgency urgency) {
   }
 }
 
-void coordinate(ControllerState& state) {
+void coordinate(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   if (!is_coordinator(state)) {
-    if (coordination.active && state.synchronized()) stop_coordinating(state);
+    if (coordination.active && state.agreement.synchronized()) stop_coordinating(state);
     return;
   }
   if (!coordination.active) {
     become_coordinator(state);
-    flush_waiting_attributes(state);
+    flush_waiting_attributes(state, state.attributes.table);
     watch_operations(state);
   }
   if (is_quorum_outdated(state)) return;
   describe_cluster(state);
   announce_fencings(state);
-  if (coordination.only_fencings && state.replica.in_flight.empty()) {
+  if (coordination.only_fencings && state.operations.in_flight.empty()) {
     coordination.only_fencings = false;
     coordination.dirty = true;
   }
@@ -299,7 +313,7 @@ void coordinate(ControllerState& state) {
   }
 }
 
-void pause_coordination(ControllerState& state) {
+void pause_coordination(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   coordination.transition.reset();
   coordination.planning.reset();
@@ -310,12 +324,12 @@ void pause_coordination(ControllerState& state) {
   coordination.dirty = true;
 }
 
-void start_coordination(ControllerState& state) {
+void start_coordination(const TransitionContext& state) {
   state.coordination.dirty = true;
-  if (coordinator_of(state) == state.self()) watch_operations(state);
+  if (coordinator_of(state.agreement, state.members) == state.self()) watch_operations(state);
 }
 
-bool awaits_operation(const ControllerState& state, std::string_view transition_key) {
+bool awaits_operation(const TransitionContext& state, std::string_view transition_key) {
   const Coordination& coordination = state.coordination;
   const std::optional<TransitionKey> key = parse_transition_key(transition_key);
   return key && coordination.transition && key->uuid == state.boot.transition_uuid &&
@@ -323,17 +337,18 @@ bool awaits_operation(const ControllerState& state, std::string_view transition_
          coordination.transition->waits_for(key->action);
 }
 
-void operation_started(ControllerState& state, const Operation& operation) {
+void operation_started(const TransitionContext& state, const Operation& operation) {
   state.coordination.sent.erase(operation.transition_key);
   if (is_coordinator(state)) watch_operation(state, operation);
 }
 
-void cancel_sent(ControllerState& state, const std::string& transition_key) {
+void cancel_sent(const TransitionContext& state, const std::string& transition_key) {
   state.coordination.sent.insert(transition_key);
   watch_order(state, transition_key, Milliseconds::zero());
 }
 
-void operation_ended(ControllerState& state, const std::string& transition_key, bool as_expected) {
+void operation_ended(const TransitionContext& state, const std::string& transition_key,
+                     bool as_expected) {
   stop_watching(state, transition_key);
   const bool ours = state.coordination.sent.erase(transition_key) > 0;
   if (!awaits_operation(state, transition_key)) {
@@ -355,12 +370,12 @@ void operation_ended(ControllerState& state, const std::string& transition_key, 
   }
 }
 
-void operation_refused(ControllerState& state, const std::string& transition_key) {
+void operation_refused(const TransitionContext& state, const std::string& transition_key) {
   leave_out_operation(state, transition_key);
   need_plan(state, Urgency::kHard);
 }
 
-void operation_unreachable(ControllerState& state, const std::string& transition_key) {
+void operation_unreachable(const TransitionContext& state, const std::string& transition_key) {
   stop_watching(state, transition_key);
   leave_out_operation(state, transition_key);
   const std::optional<Milliseconds> last =
@@ -369,15 +384,7 @@ void operation_unreachable(ControllerState& state, const std::string& transition
   need_plan(state, again ? Urgency::kInAWhile : Urgency::kHard);
 }
 
-void operations_lost(ControllerState& state, NodeNumber) {
-  need_plan(state, Urgency::kHard);
-}
-
-void member_reported(ControllerState& state) {
-  need_plan(state, Urgency::kHard);
-}
-
-void on_plan_ready(ControllerState& state, const event::PlanReady& event) {
+void on_plan_ready(const TransitionContext& state, const event::PlanReady& event) {
   Coordination& coordination = state.coordination;
   if (coordination.planning != event.id) return;
   coordination.planning.reset();
@@ -395,7 +402,7 @@ void on_plan_ready(ControllerState& state, const event::PlanReady& event) {
                                              event.graph->synapses.size(), " actions"));
 }
 
-void on_coordination_timer(ControllerState& state, const TimerId& timer) {
+void on_coordination_timer(const TransitionContext& state, const TimerId& timer) {
   Coordination& coordination = state.coordination;
   switch (timer.kind) {
     case TimerId::Kind::kStartup:
@@ -419,16 +426,16 @@ void on_coordination_timer(ControllerState& state, const TimerId& timer) {
   }
 }
 
-std::string coordination_state(const ControllerState& state) {
-  if (!state.synchronized()) return "S_PENDING";
-  const std::optional<NodeNumber> coordinator = coordinator_of(state);
+std::string coordination_state(const TransitionContext& state) {
+  if (!state.agreement.synchronized()) return "S_PENDING";
+  const std::optional<NodeNumber> coordinator = coordinator_of(state.agreement, state.members);
   if (coordinator != state.self()) return "S_NOT_DC";
   const Coordination& coordination = state.coordination;
-  if (has_reporters(state)) return "S_INTEGRATION";
+  if (has_reporters(state.members)) return "S_INTEGRATION";
   if (coordination.transition || !coordination.sent.empty()) return "S_TRANSITION_ENGINE";
   if (is_plan_due(state)) return "S_POLICY_ENGINE";
   // Operations outlive their transition when a node is lost.
-  const bool in_flight = !state.replica.in_flight.empty() || !coordination.telling.empty() ||
+  const bool in_flight = !state.operations.in_flight.empty() || !coordination.telling.empty() ||
                          coordination.undelivered_owed_work != 0;
   return in_flight ? "S_TRANSITION_ENGINE" : "S_IDLE";
 }

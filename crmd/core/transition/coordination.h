@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "crmd/core/state.h"
+#include "crmd/core/transition/coordination_state.h"
 #include "crmd/core/wire/event.h"
 #include "crmd/core/wire/message.h"
 
@@ -17,50 +17,39 @@
 /// the interrupted transition still owes reach the next plan through owed_work.h.
 namespace systole::crmd {
 
-enum class Urgency : std::uint8_t {
-  kSoft,  ///< changes that may come without end are collected
-  kHard,
-  kAfterwards,  ///< the plan in use is right, and leaves something to do once it is carried out
-  kInAWhile,    ///< nothing is known to have changed since the last plan
-};
-
-void need_plan(ControllerState& state, Urgency urgency);
+void need_plan(const TransitionContext& state, Urgency urgency);
 
 /// Does what the coordinator can do now. Called once at the end of every step.
-void coordinate(ControllerState& state);
+void coordinate(const TransitionContext& state);
 
 /// Members changed: what is under way belongs to the past.
-void pause_coordination(ControllerState& state);
-void start_coordination(ControllerState& state);
+void pause_coordination(const TransitionContext& state);
+void start_coordination(const TransitionContext& state);
 
 /// The coordinator asked an executor to end a recurring operation.
-void cancel_sent(ControllerState& state, const std::string& transition_key);
+void cancel_sent(const TransitionContext& state, const std::string& transition_key);
 
 // What happened to orders; told on all members, of interest to the coordinator.
-void operation_started(ControllerState& state, const Operation& operation);
-bool awaits_operation(const ControllerState& state, std::string_view transition_key);
-void operation_ended(ControllerState& state, const std::string& transition_key, bool as_expected);
-void operation_refused(ControllerState& state, const std::string& transition_key);
+void operation_started(const TransitionContext& state, const Operation& operation);
+bool awaits_operation(const TransitionContext& state, std::string_view transition_key);
+void operation_ended(const TransitionContext& state, const std::string& transition_key,
+                     bool as_expected);
+void operation_refused(const TransitionContext& state, const std::string& transition_key);
 /// There was no connection to the remote node. The next plan may be the same once more.
-void operation_unreachable(ControllerState& state, const std::string& transition_key);
-void operations_lost(ControllerState& state, NodeNumber node);
-void member_reported(ControllerState& state);
+void operation_unreachable(const TransitionContext& state, const std::string& transition_key);
 
-void on_plan_ready(ControllerState& state, const event::PlanReady& event);
-void on_fence_finished(ControllerState& state, const event::FenceFinished& event);
-void on_fence_observed(ControllerState& state, const event::FenceObserved& event);
+void on_plan_ready(const TransitionContext& state, const event::PlanReady& event);
+void on_fence_finished(const TransitionContext& state, const event::FenceFinished& event);
+void on_fence_observed(const TransitionContext& state, const event::FenceObserved& event);
 /// The current transition waits for this fencing.
-bool awaits_fencing(const ControllerState& state, const message::Fenced& message);
+bool awaits_fencing(const Coordination& coordination, const message::Fenced& message);
 /// The group was told of a fencing. Where it counts, actions that wait for it are done; else the
 /// node that it was meant for has booted since, and its fencing has to be planned anew.
-void fencing_told(ControllerState& state, const message::Fenced& message, bool counts);
-void on_coordination_timer(ControllerState& state, const TimerId& timer);
-
-/// The property stonith-enabled.
-bool fencing_enabled(const ControllerState& state);
+void fencing_told(const TransitionContext& state, const message::Fenced& message, bool counts);
+void on_coordination_timer(const TransitionContext& state, const TimerId& timer);
 
 /// S_IDLE, S_TRANSITION_ENGINE, S_NOT_DC ... `crm_resource --wait` returns on S_IDLE, so that state
 /// means that no work is in flight, owed or still to be planned.
-std::string coordination_state(const ControllerState& state);
+std::string coordination_state(const TransitionContext& state);
 
 }  // namespace systole::crmd

@@ -8,8 +8,14 @@
 #include <utility>
 #include <vector>
 
+#include "crmd/core/attributes/attribute_state.h"
+#include "crmd/core/membership/membership_state.h"
+#include "crmd/core/operations/operation_state.h"
+#include "crmd/core/replication/agreement_state.h"
+#include "crmd/core/replication/replica.h"
 #include "crmd/core/transition/owed_work.h"
 #include "crmd/core/transition/transition.h"
+#include "crmd/core/wire/step.h"
 #include "crmd/core/wire/types.h"
 
 namespace systole::crmd {
@@ -39,6 +45,24 @@ struct FailedFencings {
 struct PostponedFencing {
   std::uint32_t transition = 0;
   model::GraphAction action;
+};
+
+/// A fencing that the fencers have announced.
+struct SeenFencing {
+  message::Fenced fenced;
+  Milliseconds at{};  ///< steady
+  bool by_hand = false;
+  bool doubted = false;  ///< the group was told that the target is alive
+  /// Corosync has not delivered this node's ping since, so it may not have missed the target yet.
+  bool awaits_ring = false;
+};
+
+/// What the others wait for from the coordinator since something happened that it has to act upon.
+enum class AwaitedWord : std::uint8_t {
+  kNone,
+  kAny,     ///< any message of its
+  kAsked,   ///< a question was sent, and is not delivered
+  kAnswer,  ///< the group has the question
 };
 
 /// Deciding when to plan, and carrying plans out. Used on the coordinator only.
@@ -78,5 +102,26 @@ struct Coordination {
   /// Targets of whose fencing by others the group was told, until it has heard of it.
   std::set<std::string> telling;
 };
+
+/// What every member observes of fencings and of the coordinator.
+struct Observations {
+  /// Fencings that the fencers announced and the group has not recorded, by target.
+  std::map<std::string, SeenFencing> fenced;
+  AwaitedWord awaited_word = AwaitedWord::kNone;
+};
+
+/// This part changes no replicated state: it acts by multicasting.
+struct TransitionContext : Step {
+  const Replica& replica;
+  const Agreement& agreement;
+  const LocalQuorum& quorum;
+  const Members& members;
+  const Attributes& attributes;
+  const Operations& operations;
+  Coordination& coordination;
+  Observations& observations;
+};
+
+void check_invariants(const Coordination& coordination);
 
 }  // namespace systole::crmd

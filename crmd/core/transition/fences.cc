@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "crmd/core/attributes/attributes.h"
 #include "crmd/core/operations/remote_nodes.h"
-#include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_names.h"
 #include "crmd/core/transition/coordination.h"
 #include "lib/base/strings.h"
 
@@ -21,11 +20,11 @@ constexpr Milliseconds kFencingShows = std::chrono::seconds(60);
 /// has left or reset itself by then.
 constexpr Milliseconds kDoubt = std::chrono::seconds(30);
 
-std::string incarnation_of(const ControllerState& state, std::string_view name) {
-  const std::optional<NodeNumber> node = node_number(state, name);
-  if (!node) return remote_incarnation(state, std::string(name));
-  const auto peer = state.replica.peers.find(*node);
-  return peer == state.replica.peers.end() ? std::string() : peer->second.incarnation;
+std::string incarnation_of(const TransitionContext& state, std::string_view name) {
+  const std::optional<NodeNumber> node = node_number(state.replica, name);
+  if (!node) return remote_incarnation(state.operations, std::string(name));
+  const auto peer = state.members.peers.find(*node);
+  return peer == state.members.peers.end() ? std::string() : peer->second.incarnation;
 }
 
 /// What is known of the boot of a target that a fencing was meant for.
@@ -36,13 +35,13 @@ enum class Whereabouts : std::uint8_t {
   kThere,   ///< its controller speaks to the group
 };
 
-Whereabouts whereabouts(const ControllerState& state, std::string_view name,
+Whereabouts whereabouts(const TransitionContext& state, std::string_view name,
                         const std::string& incarnation) {
-  const std::optional<NodeNumber> node = node_number(state, name);
+  const std::optional<NodeNumber> node = node_number(state.replica, name);
   if (!node) return Whereabouts::kGone;
-  const bool present = in_view(state, *node);
-  const auto peer = state.replica.peers.find(*node);
-  if (peer == state.replica.peers.end()) {
+  const bool present = in_view(state.agreement, *node);
+  const auto peer = state.members.peers.find(*node);
+  if (peer == state.members.peers.end()) {
     return present ? Whereabouts::kUnsure : Whereabouts::kGone;
   }
   switch (peer->second.state) {
@@ -61,29 +60,30 @@ Whereabouts whereabouts(const ControllerState& state, std::string_view name,
   return peer->second.in_cluster ? Whereabouts::kUnsure : Whereabouts::kGone;
 }
 
-bool is_condemned(const ControllerState& state, std::string_view name) {
-  const std::optional<NodeNumber> node = node_number(state, name);
+bool is_condemned(const Replica& replica, const Members& members, std::string_view name) {
+  const std::optional<NodeNumber> node = node_number(replica, name);
   if (!node) return false;
-  const auto peer = state.replica.peers.find(*node);
-  return peer != state.replica.peers.end() && peer->second.condemned;
+  const auto peer = members.peers.find(*node);
+  return peer != members.peers.end() && peer->second.condemned;
 }
 
-bool booted_lately(const ControllerState& state, const std::string& name) {
+bool booted_lately(const TransitionContext& state, const std::string& name) {
   const auto is_new = [&](Milliseconds since) { return state.now.steady - since < kFencingShows; };
-  if (const std::optional<NodeNumber> node = node_number(state, name)) {
-    const auto boot = state.boots.find(*node);
-    return boot != state.boots.end() && is_new(boot->second.since);
+  if (const std::optional<NodeNumber> node = node_number(state.replica, name)) {
+    const auto boot = state.members.boots.find(*node);
+    return boot != state.members.boots.end() && is_new(boot->second.since);
   }
-  const auto boot = state.remote_boots.find(name);
-  return boot != state.remote_boots.end() && is_new(boot->second);
+  const auto boot = state.operations.remote_boots.find(name);
+  return boot != state.operations.remote_boots.end() && is_new(boot->second);
 }
 
-bool is_fresh(const ControllerState& state, const ControllerState::SeenFencing& seen) {
-  return seen.awaits_ring || state.now.steady - seen.at < kFencingShows;
+bool is_fresh(const Now& now, const SeenFencing& seen) {
+  return seen.awaits_ring || now.steady - seen.at < kFencingShows;
 }
 
 /// Keeps a fencing for later if the last ones like it failed a moment ago.
-bool postpone(ControllerState& state, const model::GraphAction& action, const std::string& kind) {
+bool postpone(const TransitionContext& state, const model::GraphAction& action,
+              const std::string& kind) {
   Coordination& coordination = state.coordination;
   const auto failed = coordination.failed_fencings.find({std::string(action.node), kind});
   if (failed == coordination.failed_fencings.end() || failed->second.next_try <= state.now.steady) {
@@ -99,7 +99,7 @@ bool postpone(ControllerState& state, const model::GraphAction& action, const st
 
 }  // namespace
 
-void request_fencing(ControllerState& state, const model::GraphAction& action) {
+void request_fencing(const TransitionContext& state, const model::GraphAction& action) {
   Coordination& coordination = state.coordination;
   const std::string kind(attribute_of(action, "CRM_meta_stonith_action"));
   for (auto& [token, pending] : coordination.fencing) {
@@ -134,14 +134,14 @@ void request_fencing(ControllerState& state, const model::GraphAction& action) {
   state.out.push_back(std::move(fence));
 }
 
-bool is_being_fenced(const ControllerState& state, std::string_view node) {
-  const auto& fencing = state.coordination.fencing;
+bool is_being_fenced(const Coordination& coordination, std::string_view node) {
+  const auto& fencing = coordination.fencing;
   return std::any_of(fencing.begin(), fencing.end(), [&](const auto& entry) {
     return entry.second.target == node && entry.second.action != "on";
   });
 }
 
-void tell_guest_fenced(ControllerState& state, const model::GraphAction& action) {
+void tell_guest_fenced(const TransitionContext& state, const model::GraphAction& action) {
   message::Fenced fenced;
   fenced.now = state.now;
   fenced.target = action.node;
@@ -151,7 +151,7 @@ void tell_guest_fenced(ControllerState& state, const model::GraphAction& action)
   state.multicast(fenced);
 }
 
-void request_postponed_fencings(ControllerState& state) {
+void request_postponed_fencings(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   for (const PostponedFencing& postponed : std::exchange(coordination.postponed_fencings, {})) {
     const bool current =
@@ -162,31 +162,31 @@ void request_postponed_fencings(ControllerState& state) {
 
 namespace {
 
-message::Fenced success_of(const ControllerState& state, const PendingFence& pending) {
-  return {state.now, pending.target,         pending.incarnation,        pending.action,
-          true,      pending.device_digests, pending.open_device_digests};
+message::Fenced success_of(const Now& now, const PendingFence& pending) {
+  return {now,  pending.target,         pending.incarnation,        pending.action,
+          true, pending.device_digests, pending.open_device_digests};
 }
 
-void doubt(ControllerState& state, PendingFence& pending) {
+void doubt(const TransitionContext& state, PendingFence& pending) {
   if (pending.succeeded_at == state.now.steady) return;
   pending.succeeded_at = state.now.steady;
   state.out.push_back(
       effect::ArmTimer{{TimerId::Kind::kFence, state.coordination.next_fence++}, kDoubt});
 }
 
-void fencing_succeeded(ControllerState& state, const event::FenceFinished& event) {
+void fencing_succeeded(const TransitionContext& state, const event::FenceFinished& event) {
   Coordination& coordination = state.coordination;
   const auto found = coordination.fencing.find(event.token);
   PendingFence& pending = found->second;
   coordination.failed_fencings.erase({pending.target, pending.action});
-  const message::Fenced fenced = success_of(state, pending);
+  const message::Fenced fenced = success_of(state.now, pending);
   const bool kills = pending.action != "on";
   const bool doubtful =
       kills && whereabouts(state, pending.target, pending.incarnation) != Whereabouts::kGone;
-  if (!state.synchronized() || (doubtful && event.by_hand)) {
+  if (!state.agreement.synchronized() || (doubtful && event.by_hand)) {
     // The members are changing, or a person said so of a node that is alive: the group is told once
     // that is over. Nobody may wait for this request any more.
-    state.fenced[pending.target] = {fenced, state.now.steady, event.by_hand};
+    state.observations.fenced[pending.target] = {fenced, state.now.steady, event.by_hand};
     coordination.fencing.erase(found);
     need_plan(state, Urgency::kHard);
   } else if (doubtful) {
@@ -197,22 +197,23 @@ void fencing_succeeded(ControllerState& state, const event::FenceFinished& event
   }
 }
 
-void condemn(ControllerState& state, const message::Fenced& fenced, bool by_hand) {
+void condemn(const TransitionContext& state, const message::Fenced& fenced, bool by_hand) {
   state.multicast(message::Condemned{state.now, fenced.target, fenced.incarnation, by_hand});
 }
 
 /// What others did, as far as it shows that the target is gone.
-void announce_observed(ControllerState& state) {
-  std::erase_if(state.fenced, [&](const auto& entry) {
-    return !is_fresh(state, entry.second) && !is_condemned(state, entry.first);
+void announce_observed(const TransitionContext& state) {
+  std::erase_if(state.observations.fenced, [&](const auto& entry) {
+    return !is_fresh(state.now, entry.second) &&
+           !is_condemned(state.replica, state.members, entry.first);
   });
-  for (auto entry = state.fenced.begin(); entry != state.fenced.end();) {
-    ControllerState::SeenFencing& seen = entry->second;
+  for (auto entry = state.observations.fenced.begin(); entry != state.observations.fenced.end();) {
+    SeenFencing& seen = entry->second;
     switch (whereabouts(state, entry->first, seen.fenced.incarnation)) {
       case Whereabouts::kGone:
         state.multicast(seen.fenced);
         state.coordination.telling.insert(entry->first);
-        entry = state.fenced.erase(entry);
+        entry = state.observations.fenced.erase(entry);
         continue;
       case Whereabouts::kThere:
         // Of a device's word it is not known for which boot it was asked.
@@ -230,7 +231,7 @@ void announce_observed(ControllerState& state) {
 }
 
 /// What this coordinator had done, once the targets are gone or have had their time.
-void announce_own(ControllerState& state) {
+void announce_own(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   for (auto entry = coordination.fencing.begin(); entry != coordination.fencing.end();) {
     PendingFence& pending = entry->second;
@@ -245,7 +246,7 @@ void announce_own(ControllerState& state) {
       need_plan(state, Urgency::kHard);
       continue;
     }
-    const message::Fenced fenced = success_of(state, pending);
+    const message::Fenced fenced = success_of(state.now, pending);
     const Whereabouts where = whereabouts(state, pending.target, pending.incarnation);
     if (where == Whereabouts::kBack) {
       // Its time to leave begins anew.
@@ -263,7 +264,7 @@ void announce_own(ControllerState& state) {
 
 }  // namespace
 
-void on_fence_finished(ControllerState& state, const event::FenceFinished& event) {
+void on_fence_finished(const TransitionContext& state, const event::FenceFinished& event) {
   Coordination& coordination = state.coordination;
   const auto found = coordination.fencing.find(event.token);
   if (found == coordination.fencing.end()) return;
@@ -282,40 +283,41 @@ void on_fence_finished(ControllerState& state, const event::FenceFinished& event
   need_plan(state, Urgency::kHard);
 }
 
-void on_fence_observed(ControllerState& state, const event::FenceObserved& event) {
+void on_fence_observed(const TransitionContext& state, const event::FenceObserved& event) {
   if (!event.succeeded || event.action == "on") return;
-  if (is_being_fenced(state, event.target)) return;
+  if (is_being_fenced(state.coordination, event.target)) return;
   // It may have been the boot before that was hit. A person's word is told at once.
   if (!event.by_hand && booted_lately(state, event.target)) return;
-  const auto known = state.fenced.find(event.target);
-  const bool says_more = event.by_hand && known != state.fenced.end() && !known->second.by_hand;
-  if (known != state.fenced.end() && is_fresh(state, known->second) && !says_more) return;
-  state.fenced[event.target] = {
+  const auto known = state.observations.fenced.find(event.target);
+  const bool says_more =
+      event.by_hand && known != state.observations.fenced.end() && !known->second.by_hand;
+  if (known != state.observations.fenced.end() && is_fresh(state.now, known->second) && !says_more)
+    return;
+  state.observations.fenced[event.target] = {
       message::Fenced{state.now, event.target, incarnation_of(state, event.target), event.action,
                       true},
       state.now.steady, event.by_hand};
   // Corosync needs its token and consensus timeouts to miss the target, and they have no upper
   // limit. It delivers nothing meanwhile, so the fencing starts to age when this ping comes back.
-  const std::optional<NodeNumber> node = node_number(state, event.target);
-  if (node && in_view(state, *node)) {
-    state.fenced[event.target].awaits_ring = true;
+  const std::optional<NodeNumber> node = node_number(state.replica, event.target);
+  if (node && in_view(state.agreement, *node)) {
+    state.observations.fenced[event.target].awaits_ring = true;
     state.multicast(message::Ping{0, event.target});
   }
 }
 
-void note_working_ring(ControllerState& state) {
-  for (auto& [target, seen] : state.fenced) {
+void note_working_ring(const TransitionContext& state) {
+  for (auto& [target, seen] : state.observations.fenced) {
     if (std::exchange(seen.awaits_ring, false)) seen.at = state.now.steady;
   }
 }
 
-void announce_fencings(ControllerState& state) {
+void announce_fencings(const TransitionContext& state) {
   announce_observed(state);
   announce_own(state);
 }
 
-bool awaits_fencing(const ControllerState& state, const message::Fenced& message) {
-  const Coordination& coordination = state.coordination;
+bool awaits_fencing(const Coordination& coordination, const message::Fenced& message) {
   return std::any_of(
       coordination.fencing.begin(), coordination.fencing.end(), [&](const auto& entry) {
         const PendingFence& pending = entry.second;
@@ -324,17 +326,9 @@ bool awaits_fencing(const ControllerState& state, const message::Fenced& message
       });
 }
 
-void fencing_told(ControllerState& state, const message::Fenced& message, bool counts) {
+void fencing_told(const TransitionContext& state, const message::Fenced& message, bool counts) {
   Coordination& coordination = state.coordination;
   coordination.telling.erase(message.target);
-  if (message.action == "on" && message.succeeded) {
-    set_attribute(state, message.target, "#node-unfenced",
-                  std::to_string(wall_seconds(message.now)));
-    if (!message.device_digests.empty()) {
-      set_attribute(state, message.target, "#digests-all", message.device_digests);
-      set_attribute(state, message.target, "#digests-secure", message.open_device_digests);
-    }
-  }
   for (auto fence = coordination.fencing.begin(); fence != coordination.fencing.end();) {
     const PendingFence& pending = fence->second;
     if (pending.target != message.target || pending.action != message.action) {
@@ -348,6 +342,10 @@ void fencing_told(ControllerState& state, const message::Fenced& message, bool c
     }
     fence = coordination.fencing.erase(fence);
   }
+}
+
+void forget_seen_fencing(Observations& observations, const std::string& target) {
+  observations.fenced.erase(target);
 }
 
 }  // namespace systole::crmd

@@ -5,8 +5,7 @@
 #include <utility>
 
 #include "crmd/core/membership/membership.h"
-#include "crmd/core/replication/change.h"
-#include "crmd/core/state.h"
+#include "crmd/core/transition/coordination_state.h"
 #include "crmd/core/wire/message.h"
 
 namespace systole::crmd {
@@ -74,7 +73,7 @@ OwedWorkTracker::Changes OwedWorkTracker::take_changes() {
   return std::exchange(changes_, {});
 }
 
-void track_owed_work(ControllerState& state, model::Obligations obligations) {
+void track_owed_work(const TransitionContext& state, model::Obligations obligations) {
   // A coordinator of level 1 would restart a resource without erasing its entry, and a later one
   // would then restart it again.
   if (state.agreement.level < 2) obligations.triggers.clear();
@@ -83,7 +82,7 @@ void track_owed_work(ControllerState& state, model::Obligations obligations) {
   state.coordination.owed_work = OwedWorkTracker(std::move(obligations));
 }
 
-void write_owed_work(ControllerState& state) {
+void write_owed_work(const TransitionContext& state) {
   const OwedWorkTracker::Changes changes = state.coordination.owed_work.take_changes();
   if (changes.empty()) return;
   const xml::Document status = xml::Document::create("status");
@@ -102,9 +101,11 @@ void write_owed_work(ControllerState& state) {
   state.multicast(change);
 }
 
-Cause note_cib_change(ControllerState& state, NodeNumber sender, const message::CibChange& change) {
+Cause note_cib_change(const TransitionContext& state, NodeNumber sender,
+                      const message::CibChange& change) {
   const bool is_owed_work = change.token == 0 && change.request.client == kOwedWorkClient &&
-                            change.request.user.empty() && coordinator_of(state) == sender;
+                            change.request.user.empty() &&
+                            coordinator_of(state.agreement, state.members) == sender;
   if (!is_owed_work) return Cause::kOutside;
   // The count begins anew with each membership, while earlier messages may still arrive.
   std::uint32_t& undelivered = state.coordination.undelivered_owed_work;

@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "crmd/core/wire/message.h"
+#include "crmd/core/wire/report.h"
 #include "crmd/core/wire/types.h"
 #include "lib/model/owed_work.h"
 
@@ -14,11 +16,7 @@
 /// and the next coordinator find it (decision 0018).
 namespace systole::crmd {
 
-struct ControllerState;
-enum class Cause : std::uint8_t;
-namespace message {
-struct CibChange;
-}
+struct TransitionContext;
 
 /// Follows one transition and collects the changes to the recorded entries.
 class OwedWorkTracker {
@@ -45,14 +43,15 @@ class OwedWorkTracker {
 };
 
 /// Begins to track the transition that the coordinator has just accepted.
-void track_owed_work(ControllerState& state, model::Obligations obligations);
+void track_owed_work(const TransitionContext& state, model::Obligations obligations);
 
 /// Multicasts the tracker's changes, if it has any. Messages keep their order, so every member that
 /// sees an operation which is sent after this call also has the entries that it causes.
-void write_owed_work(ControllerState& state);
+void write_owed_work(const TransitionContext& state);
 
 /// Notes the delivery of a CIB change and returns what the change means for the current plan: the
 /// coordinator's own record of owed work does not interrupt it.
-Cause note_cib_change(ControllerState& state, NodeNumber sender, const message::CibChange& change);
+Cause note_cib_change(const TransitionContext& state, NodeNumber sender,
+                      const message::CibChange& change);
 
 }  // namespace systole::crmd

@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "crmd/core/replication/silence.h"
+#include "crmd/core/wire/step.h"
 #include "lib/model/graph.h"
 
 namespace systole::crmd {

@@ -93,6 +93,16 @@ TEST_F(AttributeQueueOfAGroup, SendsAtOnce_WhenAMessageIsFull) {
   EXPECT_EQ(value_on(2, 1, "count"), "1001");
 }
 
+TEST_F(AttributeQueueOfAGroup, KeepsTheOrder_APatternFillsMoreThanOneMessage) {
+  for (int i = 0; i < 600; ++i) group_.handle(1, update(base::cat("a", i), "1"));
+  group_.handle(1, update("z", "old"));
+  event::AttributeCall all = update("", "new");
+  all.request.pattern = "^[az]";
+  group_.handle(1, all);
+  group_.handle(1, event::TimerFired{kCollected});
+  EXPECT_EQ(value_on(2, 1, "z"), "new");
+}
+
 TEST_F(AttributeQueueOfAGroup, IsNotOvertaken_ByAnotherRequestOfTheNode) {
   group_.handle(1, update("a", "1"));
   group_.handle(1, update("a", "2"));

@@ -1,0 +1,14 @@
+# Target crmd_core_membership: the states of the nodes, and who coordinates.
+systole_core_library(crmd_core_membership
+  SOURCES
+    condemnation.cc
+    member_states.cc
+    membership.cc
+    membership_state.cc
+    naming.cc
+    node_removal.cc
+    pending_nodes.cc
+    shutdown.cc
+    watchdog.cc
+  DEPS crmd_core_replication
+)

@@ -1,0 +1,84 @@
+#include "crmd/core/membership/member_states.h"
+
+#include "crmd/core/membership/membership.h"
+#include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_state.h"
+
+namespace systole::crmd {
+namespace {
+
+using State = Peer::State;
+
+/// What `node_state` says of a node; a null text leaves what is there.
+struct Shown {
+  const char* in_ccm = nullptr;
+  const char* crmd = nullptr;
+  const char* join = nullptr;
+  const char* expected = nullptr;
+};
+
+Shown shown(const Peer& peer, bool known) {
+  const char* in_ccm = peer.in_cluster ? "true" : "false";
+  switch (peer.state) {
+    case State::kMember:
+      if (peer.leaving) return {in_ccm, "online", "member", "down"};
+      return {in_ccm, "online", "member", "member"};
+    case State::kReporting:
+      // A controller that was restarted has not changed what its node does.
+      return known ? Shown{} : Shown{in_ccm, "online", "pending", "member"};
+    case State::kGrace:
+      return {};
+    case State::kIncompatible:
+      // Pending but expected: its resources stay where they are, and it is fenced if it is lost.
+      return {in_ccm, "online", "pending", "member"};
+    case State::kOverdue:
+    case State::kLost:
+      // Somebody may have taken the entry away: who was not expected to be here is not fenced.
+      if (!known) return {in_ccm, "offline", "member", "member"};
+      return {in_ccm, "offline", nullptr, nullptr};
+    case State::kLeft:
+    case State::kFenced:
+      // Readers take a member without a controller for one that is about to get it.
+      return {"false", "offline", "down", "down"};
+  }
+  return {};
+}
+
+bool show(xml::Element target, xml::Element current, std::string_view name, const char* value) {
+  if (value == nullptr) return false;
+  if (current && current.attribute(name) == value) return false;
+  target.set_attribute(name, value);
+  return true;
+}
+
+}  // namespace
+
+void show_members(const MembershipContext& state, Cause cause) {
+  const xml::Document status = xml::Document::create("status");
+  bool changed = false;
+  for (const auto& [node, peer] : state.members.peers) {
+    const xml::Element current = node_state(state.replica, node_id(node));
+    const Shown wanted = shown(peer, static_cast<bool>(current));
+    xml::Element entry = append_node_state(state.replica, status.root(), node);
+    bool differs = show(entry, current, "in_ccm", wanted.in_ccm);
+    differs = show(entry, current, "crmd", wanted.crmd) || differs;
+    // Scripts read the attributes by name, people by place: the origin is the fifth.
+    entry.set_attribute("crm-debug-origin", "show_members");
+    differs = show(entry, current, "join", wanted.join) || differs;
+    differs = show(entry, current, "expected", wanted.expected) || differs;
+    if (!differs) {
+      entry.remove();
+      continue;
+    }
+    changed = true;
+  }
+  if (changed) modify_status(state, status, cause);
+  state.report(report::MembersShown{cause});
+  set_root_attribute(state, "have-quorum", state.replica.quorate ? "1" : "0");
+  if (const std::optional<NodeNumber> coordinator =
+          coordinator_of(state.agreement, state.members)) {
+    set_root_attribute(state, "dc-uuid", node_id(*coordinator));
+  }
+}
+
+}  // namespace systole::crmd

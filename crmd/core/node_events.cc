@@ -1,0 +1,80 @@
+#include "crmd/core/node_events.h"
+
+#include <optional>
+
+#include "crmd/core/attributes/attributes.h"
+#include "crmd/core/attributes/node_lifecycle.h"
+#include "crmd/core/membership/member_states.h"
+#include "crmd/core/membership/membership.h"
+#include "crmd/core/operations/node_reports.h"
+#include "crmd/core/operations/remote_nodes.h"
+#include "crmd/core/replication/ancestry.h"
+#include "crmd/core/replication/durability.h"
+#include "crmd/core/replication/node_names.h"
+#include "crmd/core/reports.h"
+#include "crmd/core/transition/coordination.h"
+#include "crmd/core/transition/fences.h"
+
+namespace systole::crmd {
+namespace {
+
+/// False when the fencing did not hit the boot of its target that the group knows.
+bool record_fencing(ControllerState& state, const message::Fenced& message) {
+  const bool awaited = awaits_fencing(state.coordination, message);
+  const std::optional<NodeNumber> node = node_number(state.replica, message.target);
+  if (!node) return remote_node_fenced(state.operation_context(), message, awaited);
+  if (!mark_fenced(state.membership_context(), *node, message)) return false;
+  if (state.exiting) return true;
+  const Cause cause = awaited ? Cause::kExpected : Cause::kOutside;
+  clear_history(state.operation_context(), *node, cause);
+  clear_attributes(state.attribute_context(), *node, cause);
+  show_members(state.membership_context(), cause);
+  pass_reports_on(state);
+  note_fencing(state.replica, message.now);
+  renew_generation(state.storage_context());
+  return true;
+}
+
+}  // namespace
+
+void handle_report(ControllerState& state, NodeNumber sender, const message::Report& message) {
+  const std::optional<Rejoin> rejoin =
+      accept_report(state.membership_context(), sender, message.incarnation);
+  if (!rejoin) return;
+  apply_report(state.operation_context(), sender, message, *rejoin);
+  forget_seen_fencing(state.observations, node_name(state.replica, sender));
+  show_members(state.membership_context());
+  pass_reports_on(state);
+  write_attributes_of(state.attribute_context(), node_name(state.replica, sender));
+  if (sender == state.self()) finish_own_report(state.operation_context());
+  need_plan(state.transition_context(), Urgency::kHard);
+}
+
+void handle_fenced(ControllerState& state, const message::Fenced& message) {
+  forget_seen_fencing(state.observations, message.target);
+  bool counts = true;
+  if (message.succeeded && message.action == "on") {
+    record_unfencing(state.attribute_context(), message);
+  } else if (message.succeeded) {
+    counts = record_fencing(state, message);
+  }
+  pass_reports_on(state);
+  fencing_told(state.transition_context(), message, counts);
+}
+
+void handle_quorum(ControllerState& state, NodeNumber sender, const message::Quorum& message) {
+  const bool known =
+      message.quorate == state.replica.quorate && message.disks == state.storage.durability.needed;
+  if (coordinator_of(state.agreement, state.members) != sender || known) return;
+  state.replica.quorate = message.quorate;
+  if (message.quorate) {
+    begin_generation(state.storage_context(), state.storage.durability.generation, message.disks);
+  } else {
+    end_generation(state.storage_context(), message.disks);
+  }
+  show_members(state.membership_context());
+  // It may have changed again since this was sent.
+  tell_quorum(state.membership_context(), state.storage.durability.needed);
+}
+
+}  // namespace systole::crmd

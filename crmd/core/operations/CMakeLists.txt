@@ -1,0 +1,13 @@
+# Target crmd_core_operations: operation history and the links to executors.
+systole_core_library(crmd_core_operations
+  SOURCES
+    executor_link.cc
+    history.cc
+    history_entry.cc
+    node_reports.cc
+    operation_state.cc
+    remote_nodes.cc
+    resource_requests.cc
+    shutdown_locks.cc
+  DEPS crmd_core_attributes
+)

@@ -1,0 +1,113 @@
+#include "crmd/core/operations/node_reports.h"
+
+#include <string>
+
+#include "crmd/core/membership/membership.h"
+#include "crmd/core/operations/executor_link.h"
+#include "crmd/core/operations/shutdown_locks.h"
+#include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_names.h"
+#include "crmd/core/replication/node_state.h"
+#include "lib/base/strings.h"
+#include "lib/xml/write.h"
+
+namespace systole::crmd {
+namespace {
+
+std::string history_text(const Replica& replica, NodeNumber node) {
+  const xml::Element entry = node_state(replica, node_id(node));
+  const xml::Element history = entry ? entry.first_child("lrm") : xml::Element();
+  return history ? xml::to_string(history) : std::string();
+}
+
+void replace_history(const OperationContext& state, NodeNumber node, const std::string& text) {
+  clear_history(state, node, Cause::kOutside);
+  if (text.empty()) return;
+  const base::Result<xml::Document> history = xml::Document::parse(text);
+  if (!history || !history->root().is("lrm")) {
+    state.log(base::LogLevel::kError, base::cat("history reported by node ",
+                                                node_name(state.replica, node), " is garbled"));
+    return;
+  }
+  const xml::Document status = xml::Document::create("status");
+  append_node_state(state.replica, status.root(), node).append_copy(history->root());
+  modify_status(state, status, Cause::kOutside);
+}
+
+}  // namespace
+
+void forget_operations(const OperationContext& state, NodeNumber node) {
+  const std::size_t lost = std::erase_if(
+      state.operations.in_flight, [&](const auto& entry) { return entry.second.target == node; });
+  if (lost != 0) state.report(report::PlanNeeded{Urgency::kHard});
+}
+
+void clear_history(const OperationContext& state, NodeNumber node, Cause cause) {
+  delete_path(state, node_state_path(node) + "/lrm", cause);
+  state.operations.running.erase(node_id(node));
+}
+
+OwnReport own_report(const Replica& replica, const Operations& operations, NodeNumber self) {
+  if (operations.report) return *operations.report;
+  OwnReport report;
+  if (!replica.live) return report;
+  report.history = history_text(replica, self);
+  report.replaces_history = true;
+  const auto running = operations.running.find(node_id(self));
+  if (running != operations.running.end()) report.running = running->second;
+  for (const auto& [key, flight] : operations.in_flight) {
+    if (flight.target == self) report.operations.push_back(flight.operation);
+  }
+  return report;
+}
+
+void send_report(const OperationContext& state) {
+  const auto self = state.members.peers.find(state.self());
+  if (self == state.members.peers.end() || self->second.state != Peer::State::kReporting) return;
+  message::Report report;
+  report.incarnation = state.boot.incarnation;
+  if (state.operations.report) {
+    report.history = state.operations.report->history;
+    report.replaces_history = state.operations.report->replaces_history;
+    report.operations = state.operations.report->operations;
+    report.running = state.operations.report->running;
+  }
+  state.multicast(report);
+}
+
+void apply_report(const OperationContext& state, NodeNumber sender, const message::Report& message,
+                  Rejoin rejoin) {
+  const xml::Document locks = locks_for(state.replica, sender);
+  if (rejoin.booted) {
+    // Whatever ran there in the boot before does not run any more.
+    forget_operations(state, sender);
+    clear_history(state, sender, Cause::kOutside);
+  }
+  if (message.replaces_history) {
+    replace_history(state, sender, message.history);
+    state.operations.running[node_id(sender)] = message.running;
+    std::erase_if(state.operations.in_flight,
+                  [&](const auto& entry) { return entry.second.target == sender; });
+    for (const Operation& operation : message.operations) {
+      state.operations.in_flight[operation.transition_key] = InFlight{sender, operation};
+      state.report(report::OperationStarted{operation});
+    }
+  } else if (rejoin.doubtful) {
+    clear_history(state, sender, Cause::kOutside);
+  }
+  restore_locks(state, sender, locks);
+}
+
+void finish_own_report(const OperationContext& state) {
+  if (state.operations.report) {
+    for (message::Result& result : state.operations.report->results) {
+      result.repeated = true;
+      result.receipt = 0;
+      state.multicast(result);
+    }
+    state.operations.report.reset();
+  }
+  reconcile_operations(state);
+}
+
+}  // namespace systole::crmd

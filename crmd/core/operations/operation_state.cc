@@ -1,0 +1,16 @@
+#include "crmd/core/operations/operation_state.h"
+
+#include "lib/base/check.h"
+
+namespace systole::crmd {
+
+void check_invariants(const Executors& executors) {
+  // An order that waits for a connected executor would never be sent.
+  CHECK(!executors.local.connected || executors.local.waiting.empty());
+  for (const auto& [name, link] : executors.remote) {
+    CHECK(link.remote == name);
+    CHECK(link.connected && link.waiting.empty());
+  }
+}
+
+}  // namespace systole::crmd

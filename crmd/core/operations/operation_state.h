@@ -1,0 +1,85 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "crmd/core/attributes/attribute_state.h"
+#include "crmd/core/wire/running_parameters.h"
+
+namespace systole::crmd {
+
+/// An operation that an executor has and has not answered.
+struct InFlight {
+  NodeNumber target;
+  Operation operation;
+};
+
+/// What this node has to tell after it took over another replica, until it is delivered.
+struct OwnReport {
+  std::string history;
+  bool replaces_history = false;
+  std::vector<Operation> operations;
+  RunningParameters running;
+  /// Results delivered since the takeover: not in `history`, which replaces what they changed.
+  std::vector<message::Result> results;
+};
+
+struct ExecutorLink {
+  std::string remote;  ///< the remote node whose executor it is; empty: this node's
+  bool connected = false;
+  std::vector<Effect> waiting;  ///< until it is connected
+  /// Operations that it has, or will be given.
+  std::set<std::string> keys;
+  /// What it repeats, as far as this process knows.
+  struct Recurring {
+    std::string resource;
+    std::string task;
+    Milliseconds interval{};
+    auto operator<=>(const Recurring&) const = default;
+  };
+  std::set<Recurring> recurring;
+  std::map<std::string, Recurring> cancelled;  ///< not yet answered, by transition key
+  std::set<std::string> resources;             ///< that a remote node's executor knows
+  /// Results that came before this node was in the group.
+  std::vector<message::Result> unsent;
+};
+
+/// What the group knows of operations beyond their history in the CIB.
+struct Operations {
+  // The same on all members of a synchronised group.
+  std::map<std::string, InFlight> in_flight;         ///< by transition key
+  std::map<std::string, RunningParameters> running;  ///< by the id of the node
+  /// Of remote nodes, by name: what connected them last. A later connection may be to a later boot.
+  std::map<std::string, std::string> remote_incarnations;
+  /// A coordinator has given orders: nodes that nobody has seen are not waited for any longer.
+  bool under_way = false;
+
+  // Known to this process only.
+  std::optional<Milliseconds> last_operation_end;    ///< on any node (steady)
+  std::map<std::string, Milliseconds> remote_boots;  ///< when remote nodes were connected (steady)
+  std::optional<OwnReport> report;
+};
+
+/// The executors that this node gives orders to.
+struct Executors {
+  ExecutorLink local;
+  /// Of the remote nodes whose connections this node holds, by name.
+  std::map<std::string, ExecutorLink> remote;
+  /// Resources that are connections and that this process has dealt with.
+  std::set<std::string> connections;
+  std::uint64_t own_cancels = 0;
+};
+
+/// Fail counts are attributes, which this part changes through attributes.h.
+struct OperationContext : AttributeContext {
+  Operations& operations;
+  Executors& executors;
+};
+
+void check_invariants(const Executors& executors);
+
+}  // namespace systole::crmd

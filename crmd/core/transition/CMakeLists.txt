@@ -1,0 +1,14 @@
+# Target crmd_core_transition: what the coordinator does: plans, actions and fencing.
+systole_core_library(crmd_core_transition
+  SOURCES
+    action_limits.cc
+    actions.cc
+    coordination.cc
+    coordination_state.cc
+    coordinator_watch.cc
+    description.cc
+    fences.cc
+    owed_work.cc
+    transition.cc
+  DEPS crmd_core_operations
+)
