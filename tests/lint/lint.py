@@ -40,7 +40,6 @@ LAYERS = {
     "policy/systole": ["lib", "policy"],
     "policy/input": ["lib"],
     "policy/rule_tool": ["lib", "policy"],
-    "policy/bench": ["lib", "policy"],
     "crmd/core": CORE_LIBRARIES,
     **{part: CORE_LIBRARIES + CORE_PARTS[:place] for place, part in enumerate(CORE_PARTS)},
     "crmd/remote_login": [],
@@ -60,7 +59,6 @@ LAYERS = {
 
 CORES = ("lib/base", "lib/model", "policy", "crmd/core", "agents/executor/core", "fencing/core")
 NOT_CORES = (
-    "policy/bench",
     "policy/input",
     "policy/render",
     "policy/rule_tool",

@@ -1,7 +1,7 @@
 #include <cstdio>
 
 #include "lib/base/strings.h"
-#include "policy/bench/generated_cluster.h"
+#include "tests/bench/generated_cluster.h"
 
 /// Writes the CIB of a generated cluster to standard output.
 int main(int argc, char** argv) {

@@ -1,4 +1,4 @@
-#include "policy/bench/generated_cluster.h"
+#include "tests/bench/generated_cluster.h"
 
 #include <vector>
 

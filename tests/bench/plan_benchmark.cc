@@ -6,8 +6,8 @@
 #include "lib/cib_model/graph_writer.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/xml/document.h"
-#include "policy/bench/generated_cluster.h"
 #include "policy/plan.h"
+#include "tests/bench/generated_cluster.h"
 
 namespace systole::policy::bench {
 namespace {
