@@ -37,7 +37,6 @@ LAYERS = {
     "policy/render": ["lib/base", "lib/cli", "lib/model", "policy"],
     "policy/tool": ["lib", "policy"],
     "policy/verify": ["lib", "policy"],
-    "policy/systole": ["lib", "policy"],
     "policy/input": ["lib"],
     "policy/rule_tool": ["lib", "policy"],
     "crmd/core": CORE_LIBRARIES,
@@ -46,6 +45,7 @@ LAYERS = {
     "crmd/shell": ["lib", "policy", "crmd/core"],
     "crmd/supervisor": ["lib"],
     "crmd/tools": ["lib", "policy"],
+    "crmd/cli": ["lib", "policy"],
     "crmd/dashboard": ["lib", "crmd/core"],
     "agents/executor/core": ["lib/base", "lib/model"],
     "agents/executor/keeper": ["lib/base", "lib/process"],
@@ -62,7 +62,6 @@ NOT_CORES = (
     "policy/input",
     "policy/render",
     "policy/rule_tool",
-    "policy/systole",
     "policy/tool",
     "policy/verify",
 )

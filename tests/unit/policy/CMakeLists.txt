@@ -26,7 +26,6 @@ systole_test(policy_explain_test
     explain/explained.cc
     explain/explanation_test.cc
     explain/waits_test.cc
-    systole/explain_test.cc
-  DEPS policy_systole policy_explain policy_core lib_cib_model
+  DEPS policy_explain policy_core lib_cib_model
 )
 add_subdirectory(tool)

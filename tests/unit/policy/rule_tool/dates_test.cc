@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "policy/rule_tool/duration_text.h"
-#include "tests/unit/policy/tool_run.h"
+#include "tests/unit/crmd/tool_run.h"
 
 namespace systole::policy::rule_tool {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/rules/date_rules.h"
-#include "tests/unit/policy/tool_run.h"
+#include "tests/unit/crmd/tool_run.h"
 
 namespace systole::policy::rule_tool {
 namespace {

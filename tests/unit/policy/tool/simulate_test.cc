@@ -11,7 +11,7 @@
 #include "lib/base/strings.h"
 #include "lib/ipc/compression.h"
 #include "lib/xml/document.h"
-#include "tests/unit/policy/tool_run.h"
+#include "tests/unit/crmd/tool_run.h"
 
 namespace systole::policy::tool {
 namespace {

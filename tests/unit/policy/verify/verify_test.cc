@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "lib/base/strings.h"
-#include "tests/unit/policy/tool_run.h"
+#include "tests/unit/crmd/tool_run.h"
 
 namespace systole::policy::verify {
 namespace {

@@ -1,4 +1,4 @@
-#include "policy/systole/command.h"
+#include "crmd/cli/command.h"
 
 int main(int argc, char** argv) {
   return systole::policy::run_systole(argc, argv);

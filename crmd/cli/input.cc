@@ -1,4 +1,4 @@
-#include "policy/systole/input.h"
+#include "crmd/cli/input.h"
 
 #include <fstream>
 #include <iostream>

@@ -1,4 +1,4 @@
-#include "policy/systole/words.h"
+#include "crmd/cli/explain/words.h"
 
 #include <algorithm>
 #include <array>

@@ -1,11 +1,11 @@
-#include "policy/systole/command.h"
+#include "crmd/cli/command.h"
 
 #include <algorithm>
 #include <string>
 #include <vector>
 
+#include "crmd/cli/explain/explain.h"
 #include "lib/base/strings.h"
-#include "policy/systole/explain.h"
 
 namespace systole::policy {
 

@@ -1,20 +1,20 @@
 # systole: one program, a verb for each question. A verb is a row of the table in command.cc.
-systole_library(policy_systole
+systole_library(crmd_cli
   SOURCES
-    change_words.cc
-    choice_words.cc
     command.cc
-    explain.cc
-    explain_text.cc
-    explain_tree.cc
+    explain/change_words.cc
+    explain/choice_words.cc
+    explain/explain.cc
+    explain/explain_text.cc
+    explain/explain_tree.cc
+    explain/words.cc
     input.cc
-    words.cc
   DEPS policy_explain policy_core policy_render lib_cib_model lib_client lib_cli lib_xml lib_base
 )
 
 systole_executable(systole
   OUTPUT systole
   SOURCES main.cc
-  DEPS policy_systole
+  DEPS crmd_cli
   INSTALL sbin
 )

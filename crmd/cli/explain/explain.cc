@@ -1,15 +1,15 @@
-#include "policy/systole/explain.h"
+#include "crmd/cli/explain/explain.h"
 
 #include <algorithm>
 #include <array>
 
+#include "crmd/cli/explain/explain_text.h"
+#include "crmd/cli/explain/explain_tree.h"
+#include "crmd/cli/input.h"
 #include "lib/base/strings.h"
 #include "policy/explain/explanation.h"
 #include "policy/status/node_named.h"
 #include "policy/status/queries.h"
-#include "policy/systole/explain_text.h"
-#include "policy/systole/explain_tree.h"
-#include "policy/systole/input.h"
 
 namespace systole::policy {
 

@@ -1,4 +1,4 @@
-#include "policy/systole/explain.h"
+#include "crmd/cli/explain/explain.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,9 +6,9 @@
 #include <cstdio>
 #include <fstream>
 
-#include "policy/systole/command.h"
+#include "crmd/cli/command.h"
+#include "tests/unit/crmd/tool_run.h"
 #include "tests/unit/policy/cluster.h"
-#include "tests/unit/policy/tool_run.h"
 
 namespace systole::policy {
 namespace {

@@ -1,10 +1,10 @@
-#include "policy/systole/explain_tree.h"
+#include "crmd/cli/explain/explain_tree.h"
 
+#include "crmd/cli/explain/words.h"
 #include "lib/base/strings.h"
 #include "policy/explain/names.h"
 #include "policy/explain/trial.h"
 #include "policy/status/queries.h"
-#include "policy/systole/words.h"
 
 namespace systole::policy {
 

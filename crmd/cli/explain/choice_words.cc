@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "crmd/cli/explain/words.h"
 #include "lib/base/strings.h"
 #include "policy/render/words.h"
-#include "policy/systole/words.h"
 
 namespace systole::policy::words {
 

@@ -1,12 +1,12 @@
-#include "policy/systole/explain_text.h"
+#include "crmd/cli/explain/explain_text.h"
 
 #include <algorithm>
 
+#include "crmd/cli/explain/words.h"
 #include "lib/base/strings.h"
 #include "policy/explain/trial.h"
 #include "policy/render/words.h"
 #include "policy/status/queries.h"
-#include "policy/systole/words.h"
 
 namespace systole::policy {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "crmd/cli/explain/words.h"
 #include "lib/base/strings.h"
 #include "policy/explain/contributions.h"
-#include "policy/systole/words.h"
 
 namespace systole::policy::words {
 

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "crmd/cli/explain/explain_text.h"
 #include "lib/cli/element.h"
-#include "policy/systole/explain_text.h"
 
 namespace systole::policy {
 
