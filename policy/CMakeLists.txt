@@ -1,4 +1,4 @@
-# The policy engine: what to do, from what is. One folder a stage, and the tools on them.
+# The policy engine: what to do, from what is. One folder a stage.
 systole_core_library(policy_core
   SOURCES
     actions/action.cc
@@ -79,7 +79,4 @@ systole_core_library(policy_core
 
 add_subdirectory(explain)
 add_subdirectory(render)
-add_subdirectory(input)
 add_subdirectory(verify)
-add_subdirectory(tool)
-add_subdirectory(rule_tool)

@@ -4,7 +4,7 @@ systole_library(crmd_tickets
   DEPS lib_model lib_xml policy_core
 )
 
-systole_library(crmd_schema_notice SOURCES schema_notice.cc DEPS lib_xml policy_input)
+systole_library(crmd_schema_notice SOURCES schema_notice.cc DEPS lib_xml crmd_tools_input)
 
 # The command-line tools: one library that tests link, and a main for each.
 systole_library(crmd_tools
@@ -86,4 +86,9 @@ foreach(tool crm_failcount crm_master crm_standby)
 endforeach()
 
 add_subdirectory(crm_report)
+add_subdirectory(crm_rule)
+add_subdirectory(crm_simulate)
+add_subdirectory(crm_verify)
+add_subdirectory(input)
+add_subdirectory(iso8601)
 add_subdirectory(monitor)

@@ -2,8 +2,8 @@
 
 #include <cstdio>
 
+#include "crmd/tools/input/schema_check.h"
 #include "lib/base/strings.h"
-#include "policy/input/schema_check.h"
 
 namespace systole::crmd {
 

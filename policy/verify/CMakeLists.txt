@@ -1,4 +1,4 @@
-# crm_verify: what is wrong with a configuration.
+# What is wrong with a configuration.
 systole_library(policy_verify
   SOURCES
     constraint_checks.cc
@@ -17,13 +17,5 @@ systole_library(policy_verify
     rule_checks.cc
     state_checks.cc
     value_checks.cc
-    verify.cc
-  DEPS policy_input policy_render policy_core lib_cib_model lib_cli lib_xml lib_base
-)
-
-systole_executable(crm_verify
-  OUTPUT crm_verify
-  SOURCES main.cc
-  DEPS policy_verify
-  INSTALL sbin
+  DEPS policy_core lib_cli lib_xml lib_base
 )

@@ -35,16 +35,14 @@ LAYERS = {
     "lib/client": ["lib/base", "lib/model", "lib/xml", "lib/ipc", "lib/cib", "lib/daemon", "lib/ocf", "lib/remote"],
     "policy": ["lib/base", "lib/model"],
     "policy/render": ["lib/base", "lib/cli", "lib/model", "policy"],
-    "policy/tool": ["lib", "policy"],
     "policy/verify": ["lib", "policy"],
-    "policy/input": ["lib"],
-    "policy/rule_tool": ["lib", "policy"],
     "crmd/core": CORE_LIBRARIES,
     **{part: CORE_LIBRARIES + CORE_PARTS[:place] for place, part in enumerate(CORE_PARTS)},
     "crmd/remote_login": [],
     "crmd/shell": ["lib", "policy", "crmd/core"],
     "crmd/supervisor": ["lib"],
     "crmd/tools": ["lib", "policy"],
+    "crmd/tools/input": ["lib"],
     "crmd/cli": ["lib", "policy"],
     "crmd/dashboard": ["lib", "crmd/core"],
     "agents/executor/core": ["lib/base", "lib/model"],
@@ -58,13 +56,7 @@ LAYERS = {
 }
 
 CORES = ("lib/base", "lib/model", "policy", "crmd/core", "agents/executor/core", "fencing/core")
-NOT_CORES = (
-    "policy/input",
-    "policy/render",
-    "policy/rule_tool",
-    "policy/tool",
-    "policy/verify",
-)
+NOT_CORES = ("policy/render", "policy/verify")
 
 # What a core may not do -> what it does instead.
 BANNED_IN_CORES = {

@@ -19,7 +19,7 @@ systole_executable(policy_properties
     order.cc
     properties.cc
     test_cluster.cc
-  DEPS properties_generator policy_tool policy_core lib_cib_model
+  DEPS properties_generator crmd_simulate policy_core lib_cib_model
 )
 add_test(NAME policy_properties COMMAND policy_properties --clusters 1000)
 set_tests_properties(policy_properties PROPERTIES LABELS "unit" TIMEOUT 600)

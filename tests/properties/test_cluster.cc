@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "crmd/tools/crm_simulate/transition.h"
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/xml/write.h"
-#include "policy/tool/transition.h"
 #include "tests/properties/cluster_generator.h"
 
 namespace systole::properties {

@@ -5,10 +5,10 @@
 #include <set>
 #include <string>
 
+#include "crmd/tools/crm_simulate/cluster_copy.h"
 #include "lib/model/snapshot.h"
 #include "lib/xml/document.h"
 #include "policy/plan.h"
-#include "policy/tool/cluster_copy.h"
 #include "tests/properties/cluster_generator.h"
 
 namespace systole::properties {

@@ -14,11 +14,9 @@ systole_test(policy_test
     status/operations_test.cc
     status/options_test.cc
     status/score_tables_test.cc
-    tool/transition_test.cc
-  DEPS policy_tool policy_core lib_cib_model
+  DEPS policy_core lib_cib_model
 )
 add_subdirectory(verify)
-add_subdirectory(rule_tool)
 systole_test(policy_explain_test
   SOURCES
     cluster.cc
@@ -28,4 +26,3 @@ systole_test(policy_explain_test
     explain/waits_test.cc
   DEPS policy_explain policy_core lib_cib_model
 )
-add_subdirectory(tool)

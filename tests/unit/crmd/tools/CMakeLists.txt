@@ -12,4 +12,8 @@ systole_test(crmd_tools_test
 )
 add_dependencies(crmd_tools_test schemas)
 
+add_subdirectory(crm_rule)
+add_subdirectory(crm_simulate)
+add_subdirectory(crm_verify)
+add_subdirectory(iso8601)
 add_subdirectory(monitor)

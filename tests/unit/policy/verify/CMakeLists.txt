@@ -3,7 +3,5 @@ systole_test(policy_verify_test
     ../cluster.cc
     plan_problems_test.cc
     problems_test.cc
-    verify_test.cc
   DEPS policy_verify policy_core lib_cib_model
 )
-add_dependencies(policy_verify_test schemas)
