@@ -43,7 +43,7 @@ LAYERS = {
     "crmd/supervisor": ["lib"],
     "crmd/tools": ["lib", "policy"],
     "crmd/tools/input": ["lib"],
-    "crmd/cli": ["lib", "policy"],
+    "crmd/cli": ["lib", "policy", "crmd/tools/input"],
     "crmd/dashboard": ["lib", "crmd/core"],
     "agents/executor/core": ["lib/base", "lib/model"],
     "agents/executor/keeper": ["lib/base", "lib/process"],
@@ -138,6 +138,15 @@ def check_whole_state(path, text, found):
             found(number, "a part of the core may not take the whole state: take the part's context, or single states")
 
 
+def check_no_main(path, text, found):
+    """The policy engine consists of libraries; programs live elsewhere."""
+    if not within(path, "policy"):
+        return
+    for number, line in enumerate(text.splitlines(), 1):
+        if re.search(r"(?<![.>:\w])main\s*\(|\b\w+_MAIN\s*\(", strip_comments(line)):
+            found(number, "policy/ holds libraries only: move the program to crmd/cli, crmd/tools or tests/bench")
+
+
 def check_file(path, problems):
     text = (ROOT / path).read_text(errors="replace")
     name = str(path)
@@ -152,6 +161,7 @@ def check_file(path, problems):
         found(1, "a header begins with #pragma once")
     check_includes(name, text, found)
     check_whole_state(name, text, found)
+    check_no_main(name, text, found)
     if not name.startswith("tests/"):
         check_banned(name, text, found)
 
