@@ -78,5 +78,6 @@ systole_core_library(policy_core
 )
 
 add_subdirectory(explain)
+add_subdirectory(view)
 add_subdirectory(render)
 add_subdirectory(verify)

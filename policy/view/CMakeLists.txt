@@ -1,0 +1,11 @@
+# The state of a cluster as typed values, which every status output renders.
+systole_core_library(policy_view
+  SOURCES
+    actions.cc
+    build_view.cc
+    failures.cc
+    intent.cc
+    problems.cc
+    resources.cc
+  DEPS policy_core lib_model lib_base
+)

@@ -1,0 +1,102 @@
+#include "policy/view/build_view.h"
+
+#include <algorithm>
+
+#include "lib/model/scalars.h"
+#include "policy/status/queries.h"
+#include "policy/view/parts.h"
+
+namespace systole::policy::view {
+namespace {
+
+Cluster describe_cluster(const Status& status) {
+  Cluster cluster;
+  cluster.name = unless_empty(status.options.cluster_name);
+  const auto dc = std::ranges::find_if(status.nodes, &policy::Node::is_dc);
+  if (dc != status.nodes.end() && dc->online) cluster.dc = dc->name;
+  cluster.quorate = status.quorate;
+  cluster.no_quorum_policy = status.options.no_quorum_policy;
+  cluster.fencing_enabled = status.options.fencing_enabled;
+  cluster.maintenance = status.options.maintenance_mode;
+  cluster.stop_all_resources = status.options.stop_all_resources;
+  return cluster;
+}
+
+NodeState node_state(const policy::Node& node) {
+  if (node.unclean) return NodeState::kUnclean;
+  if (node.pending) return NodeState::kPending;
+  return node.online ? NodeState::kOnline : NodeState::kOffline;
+}
+
+std::optional<std::string> host_of(const Status& status, NodeId id) {
+  const policy::Node& node = status.node(id);
+  const auto carrier = node.is_guest() ? container_of_node(status, id) : node.connection;
+  const auto host = carrier ? current_node(status, *carrier).node : std::nullopt;
+  if (!host) return std::nullopt;
+  return std::string(status.node(*host).name);
+}
+
+Node describe_node(const Status& status, NodeId id, const std::vector<Intent>& intents) {
+  const policy::Node& source = status.node(id);
+  Node node;
+  node.name = source.name;
+  node.id = source.id;
+  node.kind = source.kind;
+  node.state = node_state(source);
+  if (source.is_remote_kind()) {
+    node.should_be_online = source.connection && !intents[source.connection->value()].stop_reason;
+    node.host = host_of(status, id);
+  }
+  // Node::standby of the engine is also set for a pending node, and unset for one never seen.
+  node.standby =
+      source.standby_on_fail || model::is_true(source.attributes.value_or("standby", "false"));
+  node.maintenance = source.maintenance;
+  node.shutting_down = source.shutdown && source.online;
+  if (node.shutting_down) {
+    node.shutdown_requested =
+        recorded_time(model::leading_time(source.attributes.value_or("shutdown", "0")));
+  }
+  node.can_be_fenced = can_fence(status, id);
+  if (source.unclean) node.unclean_reason = unless_empty(source.fence_reason);
+  for (const auto& [name, value] : source.attributes) {
+    const bool built_in = name.starts_with("#") && !name.starts_with("#health");
+    if (built_in || name.starts_with("fail-count-") || name.starts_with("last-failure-")) continue;
+    node.attributes.emplace(name, value);
+  }
+  return node;
+}
+
+void add_storage(const policy::Node& source, const std::vector<NodeStorage>& storage, Node& node) {
+  if (source.state == nullptr) return;
+  const auto found = std::ranges::find(storage, source.state->id, &NodeStorage::node_id);
+  if (found == storage.end()) return;
+  // A conflict file outlasts its node's membership; the state of the disk is unknown by then.
+  node.conflict_files = found->conflict_files;
+  if (source.online) node.disk_error = unless_empty(found->disk_error);
+}
+
+}  // namespace
+
+View build_view(const Plan& plan, const std::vector<NodeStorage>& storage) {
+  const Status& status = *plan.status;
+  const std::vector<Intent> intents = read_intents(plan);
+  View view;
+  view.time =
+      Time(std::chrono::seconds(std::clamp<std::int64_t>(status.snapshot->now, 0, kLatestTime)));
+  view.cluster = describe_cluster(status);
+  for (std::uint32_t i = 0; i < status.nodes.size(); ++i) {
+    view.nodes.push_back(describe_node(status, NodeId(i), intents));
+    add_storage(status.nodes[i], storage, view.nodes.back());
+  }
+  view.resources = list_resources(plan, intents);
+  view.failures = list_failures(status);
+  view.fail_counts = list_fail_counts(status);
+  view.pending_operations = list_pending_operations(status);
+  view.planned_actions = list_planned_actions(plan);
+  view.tickets = list_tickets(status);
+  view.problems = find_problems(view);
+  if (!view.problems.empty()) view.health = view.problems.front().severity;
+  return view;
+}
+
+}  // namespace systole::policy::view

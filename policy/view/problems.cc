@@ -1,0 +1,109 @@
+#include <algorithm>
+
+#include "policy/view/parts.h"
+
+namespace systole::policy::view {
+namespace {
+
+void add_cluster_problems(const Cluster& cluster, std::vector<Problem>& problems) {
+  if (!cluster.quorate) problems.push_back({.kind = ProblemKind::kNoQuorum});
+  if (!cluster.dc) problems.push_back({.kind = ProblemKind::kNoDc});
+  if (cluster.maintenance) problems.push_back({.kind = ProblemKind::kClusterMaintenance});
+  if (cluster.stop_all_resources) problems.push_back({.kind = ProblemKind::kAllResourcesStopped});
+}
+
+void add_node_problems(const View& view, std::size_t index, std::vector<Problem>& problems) {
+  const Node& node = view.nodes[index];
+  // A bundle node is a part of its bundle, which reports its problems.
+  if (node.kind == NodeKind::kBundle) return;
+  const auto add = [&](ProblemKind kind, std::optional<Time> since = {}) {
+    problems.push_back({.kind = kind, .node = node.name, .since = since, .subject = index});
+  };
+  if (node.state == NodeState::kUnclean) add(ProblemKind::kNodeUnclean);
+  if (node.state == NodeState::kPending) add(ProblemKind::kNodePending);
+  if (node.state == NodeState::kOffline && node.should_be_online) add(ProblemKind::kNodeOffline);
+  if (node.state == NodeState::kOnline) {
+    if (node.shutting_down) add(ProblemKind::kNodeShuttingDown, node.shutdown_requested);
+    if (node.standby) add(ProblemKind::kNodeStandby);
+    if (node.maintenance) add(ProblemKind::kNodeMaintenance);
+  }
+  if (!node.conflict_files.empty()) add(ProblemKind::kConfigurationConflict);
+  if (node.disk_error) add(ProblemKind::kDiskError);
+}
+
+/// Reports a group through its members, and an anonymous clone or a bundle as a whole.
+std::optional<ProblemKind> availability_problem(const Resource& resource) {
+  if (resource.health == Health::kHealthy) return std::nullopt;
+  if (!resource.instances) {
+    if (!resource.agent || resource.health != Health::kDown) return std::nullopt;
+    return ProblemKind::kResourceDown;
+  }
+  const InstanceCounts& counts = *resource.instances;
+  const bool reported_by_instances =
+      resource.kind == model::ResourceKind::kClone && !resource.anonymous;
+  if (counts.running == 0) {
+    return reported_by_instances ? std::nullopt : std::optional(ProblemKind::kResourceDown);
+  }
+  if (counts.promoted < counts.promoted_expected) return ProblemKind::kNotPromoted;
+  return reported_by_instances ? std::nullopt : std::optional(ProblemKind::kInstancesMissing);
+}
+
+void add_resource_problems(const View& view, ResourceIndex index, std::vector<Problem>& problems) {
+  const Resource& resource = view.resources[index];
+  const auto add = [&](ProblemKind kind) -> Problem& {
+    return problems.emplace_back(Problem{.kind = kind, .resource = resource.id, .subject = index});
+  };
+  if (const auto kind = availability_problem(resource)) {
+    Problem& problem = add(*kind);
+    problem.severity = resource.health;
+    problem.since = resource.since;
+  }
+  if (resource.multiple_active) add(ProblemKind::kMultipleActive);
+  // Maintenance of the cluster or of a node has its own problem, and members follow their parent.
+  const bool explained = view.cluster.maintenance ||
+                         (resource.parent && !view.resources[*resource.parent].managed) ||
+                         std::ranges::any_of(view.nodes, [&resource](const Node& node) {
+                           return node.maintenance && std::ranges::count(resource.nodes, node.name);
+                         });
+  if (resource.blocked) {
+    add(ProblemKind::kResourceBlocked);
+  } else if (!resource.managed && !explained) {
+    add(ProblemKind::kResourceUnmanaged);
+  } else if (resource.agent && !resource.should_run() && !resource.nodes.empty()) {
+    add(ProblemKind::kResourceNotStopped);
+  }
+}
+
+void add_failure_problems(const View& view, std::vector<Problem>& problems) {
+  for (std::size_t i = 0; i < view.failures.size(); ++i) {
+    const Failure& failure = view.failures[i];
+    problems.push_back({.kind = ProblemKind::kOperationFailed,
+                        .resource = failure.resource,
+                        .node = failure.node,
+                        .since = failure.time,
+                        .subject = i});
+  }
+  for (std::size_t i = 0; i < view.fail_counts.size(); ++i) {
+    const FailCount& count = view.fail_counts[i];
+    if (!count.threshold_reached()) continue;
+    problems.push_back({.kind = ProblemKind::kThresholdReached,
+                        .resource = count.resource,
+                        .node = count.node,
+                        .since = count.last_failure,
+                        .subject = i});
+  }
+}
+
+}  // namespace
+
+std::vector<Problem> find_problems(const View& view) {
+  std::vector<Problem> problems;
+  add_cluster_problems(view.cluster, problems);
+  for (std::size_t i = 0; i < view.nodes.size(); ++i) add_node_problems(view, i, problems);
+  for (std::size_t i = 0; i < view.resources.size(); ++i) add_resource_problems(view, i, problems);
+  add_failure_problems(view, problems);
+  std::ranges::stable_sort(problems, std::greater(), &Problem::severity);
+  return problems;
+}
+
+}  // namespace systole::policy::view

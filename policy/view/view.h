@@ -1,0 +1,248 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "lib/base/score.h"
+#include "lib/model/configuration.h"
+#include "lib/model/execution.h"
+#include "policy/status/options.h"
+#include "policy/status/types.h"
+
+/// The state of a cluster as plain values. A view owns its data, so it may outlive the plan from
+/// which it was built. Text comes from the CIB and from agents: a renderer must escape it.
+namespace systole::policy::view {
+
+/// A time that the CIB records, between the years 1970 and 9999.
+using Time = std::chrono::sys_seconds;
+/// A position in View::resources.
+using ResourceIndex = std::size_t;
+
+/// Ordered from best to worst.
+enum class Health : std::uint8_t {
+  kHealthy,
+  kDegraded,  ///< everything that should run does, but something needs attention
+  kDown,      ///< a resource that should run does not, or is not known to
+};
+
+struct Cluster {
+  std::optional<std::string> name;
+  std::optional<std::string> dc;  ///< the name of the DC; absent while none is elected
+  bool quorate = false;
+  NoQuorumPolicy no_quorum_policy = NoQuorumPolicy::kStop;
+  bool fencing_enabled = false;
+  bool maintenance = false;
+  bool stop_all_resources = false;
+};
+
+enum class NodeState : std::uint8_t {
+  kOnline,
+  kPending,  ///< a Corosync member whose controller has not joined yet
+  kOffline,
+  kUnclean,  ///< its state is unknown until it is fenced
+};
+
+struct Node {
+  std::string name;
+  std::string id;
+  NodeKind kind = NodeKind::kCluster;
+  NodeState state = NodeState::kOffline;
+  /// False for a remote, guest or bundle node whose connection should not run.
+  bool should_be_online = true;
+  bool standby = false;
+  bool maintenance = false;
+  bool shutting_down = false;
+  std::optional<Time> shutdown_requested;
+  std::optional<std::string> unclean_reason;
+  /// Whether the cluster may order its fencing now: fencing is enabled, a device is configured, and
+  /// the quorum rules allow it. This does not prove that the device works.
+  bool can_be_fenced = false;
+  /// The node that runs the container of a guest or bundle node, or the connection of a remote one.
+  std::optional<std::string> host;
+  /// Without the built-in attributes and the fail counts.
+  std::map<std::string, std::string> attributes;
+  /// Paths on that node of configurations that another partition has overridden.
+  std::vector<std::string> conflict_files;
+  /// Why the node cannot write the configuration. Absent while the node is offline.
+  std::optional<std::string> disk_error;
+};
+
+enum class ResourceState : std::uint8_t {
+  kRunning,
+  kPartial,  ///< a group, clone or bundle of which only a part runs
+  kStopped,
+  kStarting,
+  kUnknown,  ///< it was active on a node that is unclean
+  kFailed,
+};
+
+/// Why a resource is not expected to run.
+enum class StopReason : std::uint8_t {
+  kDisabled,    ///< its target-role is Stopped
+  kStopAll,     ///< the cluster property stop-all-resources
+  kTicket,      ///< it needs a ticket that is revoked or in standby
+  kDependency,  ///< it must run with or inside a resource that is not expected to run
+  kRemoved,     ///< it is no longer configured, or beyond the size of its clone
+};
+
+/// The instances of a clone, or the replicas of a bundle.
+struct InstanceCounts {
+  int running = 0;
+  /// Not clone-max, which also counts nodes that an anonymous clone is not meant to run on, but
+  /// the instances that are active or that the plan places.
+  int expected = 0;
+  int promoted = 0;
+  int promoted_expected = 0;
+};
+
+/// A configured resource, an instance of one, or an implicit part of a bundle or guest node.
+struct Resource {
+  std::string id;             ///< with the instance number: "web:1"
+  std::string configured_id;  ///< without it
+  model::ResourceKind kind = model::ResourceKind::kPrimitive;
+  std::optional<ResourceIndex> parent;  ///< always before this resource
+  std::optional<std::string> agent;     ///< of a primitive: "ocf:heartbeat:IPaddr2"
+  std::optional<int> instance;          ///< the number of its clone instance or bundle replica
+  ResourceState state = ResourceState::kStopped;
+  Health health = Health::kHealthy;
+  /// When a primitive failed or stopped, if the operation history proves it.
+  std::optional<Time> since;
+  /// Where it is active, in the order of View::nodes.
+  std::vector<std::string> nodes;
+  Role role = Role::kStopped;             ///< never kUnknown; the highest role of its members
+  std::optional<StopReason> stop_reason;  ///< absent if it should run
+  bool managed = true;
+  bool maintenance = false;
+  bool blocked = false;    ///< the cluster cannot recover it without an administrator
+  bool anonymous = false;  ///< a clone of interchangeable instances, or a part of one
+  bool implicit = false;   ///< created by the cluster for a bundle or a guest node
+  bool multiple_active = false;
+  std::optional<InstanceCounts> instances;  ///< of a clone or bundle
+
+  bool should_run() const { return !stop_reason; }
+};
+
+/// A failed operation in the history of an online node. Here and below, instances of an anonymous
+/// clone are named by their configured id, as in the history.
+struct Failure {
+  std::string resource;
+  std::string node;
+  std::string operation;
+  std::chrono::milliseconds interval{0};
+  model::ExitCode exit_code = model::ExitCode::kGenericError;
+  model::ExecutionStatus execution_status = model::ExecutionStatus::kDone;
+  std::optional<std::string> exit_reason;
+  std::optional<Time> time;
+  std::optional<std::chrono::milliseconds> duration;
+};
+
+/// A fail count that is above 0 and has not expired.
+struct FailCount {
+  std::string resource;
+  std::string node;
+  base::Score count;
+  std::optional<base::Score> threshold;  ///< migration-threshold; absent if it is switched off
+  std::optional<Time> last_failure;
+
+  bool threshold_reached() const { return threshold && count >= *threshold; }
+};
+
+/// An operation that has begun and has no result yet.
+struct PendingOperation {
+  std::string resource;  ///< a Resource::id
+  std::string node;
+  std::string operation;
+};
+
+enum class ActionKind : std::uint8_t {
+  kFence,
+  kShutdown,
+  kStart,
+  kStop,
+  kRestart,
+  kRecover,
+  kMove,
+  kMigrate,
+  kReload,
+  kPromote,
+  kDemote,
+  kRepromote,
+};
+
+/// A change that the plan contains. Probes and monitors are left out.
+struct PlannedAction {
+  ActionKind kind = ActionKind::kStart;
+  std::optional<std::string> resource;  ///< a Resource::id; absent for kFence and kShutdown
+  std::string node;                     ///< where it happens; the destination of a move
+  std::optional<std::string> from_node;
+  std::optional<Role> role;  ///< the role that an instance of a promotable clone will have
+  std::optional<std::string> fence_action;  ///< "reboot", "off" or "on"
+  std::optional<std::string> reason;
+  bool blocked = false;  ///< it is needed, but cannot be executed
+};
+
+struct Ticket {
+  std::string id;
+  bool granted = false;
+  bool standby = false;
+};
+
+enum class ProblemKind : std::uint8_t {
+  kResourceDown,
+  kNotPromoted,  ///< a promotable clone has fewer promoted instances than expected
+  kInstancesMissing,
+  kNoQuorum,
+  kNoDc,
+  kClusterMaintenance,
+  kAllResourcesStopped,
+  kNodeUnclean,
+  kNodeOffline,
+  kNodePending,
+  kNodeShuttingDown,
+  kNodeStandby,
+  kNodeMaintenance,
+  kConfigurationConflict,
+  kDiskError,
+  kMultipleActive,
+  kResourceBlocked,
+  kResourceUnmanaged,
+  kResourceNotStopped,  ///< it should not run, but it is active
+  kOperationFailed,
+  kThresholdReached,
+};
+
+/// One reason why the cluster is not healthy.
+struct Problem {
+  ProblemKind kind = ProblemKind::kResourceDown;
+  Health severity = Health::kDegraded;
+  std::optional<std::string> resource = {};
+  std::optional<std::string> node = {};
+  std::optional<Time> since = {};
+  /// The position of its subject in View::resources; for a node's problem in View::nodes, for
+  /// kOperationFailed in View::failures, and for kThresholdReached in View::fail_counts. Unused
+  /// for a problem of the whole cluster.
+  std::size_t subject = 0;
+};
+
+struct View {
+  Time time;                         ///< for which rules and failure timeouts were evaluated
+  Health health = Health::kHealthy;  ///< the highest severity of the problems
+  std::vector<Problem> problems;     ///< the most severe first
+  Cluster cluster;
+  std::vector<Node> nodes;  ///< in configuration order
+  /// In configuration order, each followed by its members. Implicit and removed top-level
+  /// resources come last; removed ones are listed only while they are active.
+  std::vector<Resource> resources;
+  std::vector<Failure> failures;
+  std::vector<FailCount> fail_counts;
+  std::vector<PendingOperation> pending_operations;
+  std::vector<PlannedAction> planned_actions;  ///< fencing first, shutdowns last
+  std::vector<Ticket> tickets;
+};
+
+}  // namespace systole::policy::view
