@@ -37,3 +37,6 @@ install(FILES ${grammars} DESTINATION share/pacemaker)
 foreach(version 1.3 2.10)
   install(FILES upgrade.xsl DESTINATION share/pacemaker RENAME upgrade-${version}.xsl)
 endforeach()
+
+# JSON Schemas of the output of the systole command.
+install(FILES api/status-1.schema.json DESTINATION share/systole/schemas)

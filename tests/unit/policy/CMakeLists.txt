@@ -26,3 +26,10 @@ systole_test(policy_explain_test
     explain/waits_test.cc
   DEPS policy_explain policy_core lib_cib_model
 )
+systole_test(policy_view_test
+  SOURCES
+    cluster.cc
+    render/view_render_test.cc
+    view/view_test.cc
+  DEPS policy_render_view policy_view policy_core lib_cib_model
+)

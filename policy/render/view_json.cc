@@ -1,0 +1,180 @@
+#include "policy/render/view_json.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "lib/base/iso8601.h"
+#include "policy/render/view_messages.h"
+#include "policy/render/view_names.h"
+
+namespace systole::policy::render {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+/// Raised when a field is removed or changes its meaning, and not when one is added.
+constexpr int kJsonVersion = 1;
+
+Json json_value(view::Time time) {
+  std::string text = base::format_utc(time.time_since_epoch().count());
+  std::ranges::replace(text, ' ', 'T');
+  return text;
+}
+
+Json json_value(std::chrono::milliseconds duration) {
+  return duration.count();
+}
+
+Json json_value(base::Score score) {
+  return score.value();
+}
+
+Json json_value(const view::InstanceCounts& counts) {
+  return {{"running", counts.running},
+          {"expected", counts.expected},
+          {"promoted", counts.promoted},
+          {"promoted_expected", counts.promoted_expected}};
+}
+
+template <typename T>
+Json json_value(const T& value) {
+  if constexpr (std::is_enum_v<T>) {
+    return name_of(value);
+  } else {
+    return value;
+  }
+}
+
+template <typename T>
+Json json_value(const std::optional<T>& value) {
+  return value ? json_value(*value) : Json();
+}
+
+Json json_object(const view::View& view, const view::Problem& problem) {
+  return {{"kind", json_value(problem.kind)},         {"severity", json_value(problem.severity)},
+          {"resource", json_value(problem.resource)}, {"node", json_value(problem.node)},
+          {"since", json_value(problem.since)},       {"message", problem_message(view, problem)}};
+}
+
+Json json_object(const view::Cluster& cluster) {
+  return {{"name", json_value(cluster.name)},
+          {"dc", json_value(cluster.dc)},
+          {"quorate", cluster.quorate},
+          {"no_quorum_policy", json_value(cluster.no_quorum_policy)},
+          {"fencing_enabled", cluster.fencing_enabled},
+          {"maintenance", cluster.maintenance},
+          {"stop_all_resources", cluster.stop_all_resources}};
+}
+
+Json json_object(const view::Node& node) {
+  Json attributes = Json::object();
+  for (const auto& [name, value] : node.attributes) attributes[name] = value;
+  return {{"name", node.name},
+          {"id", node.id},
+          {"kind", json_value(node.kind)},
+          {"state", json_value(node.state)},
+          {"should_be_online", node.should_be_online},
+          {"standby", node.standby},
+          {"maintenance", node.maintenance},
+          {"shutting_down", node.shutting_down},
+          {"shutdown_requested", json_value(node.shutdown_requested)},
+          {"unclean_reason", json_value(node.unclean_reason)},
+          {"can_be_fenced", node.can_be_fenced},
+          {"host", json_value(node.host)},
+          {"attributes", attributes},
+          {"conflict_files", node.conflict_files},
+          {"disk_error", json_value(node.disk_error)}};
+}
+
+Json json_object(const view::View& view, const view::Resource& resource) {
+  return {{"id", resource.id},
+          {"configured_id", resource.configured_id},
+          {"kind", json_value(resource.kind)},
+          {"parent", resource.parent ? Json(view.resources[*resource.parent].id) : Json()},
+          {"agent", json_value(resource.agent)},
+          {"instance", json_value(resource.instance)},
+          {"state", json_value(resource.state)},
+          {"health", json_value(resource.health)},
+          {"since", json_value(resource.since)},
+          {"nodes", resource.nodes},
+          {"role", json_value(resource.role)},
+          {"should_run", resource.should_run()},
+          {"stop_reason", json_value(resource.stop_reason)},
+          {"managed", resource.managed},
+          {"maintenance", resource.maintenance},
+          {"blocked", resource.blocked},
+          {"anonymous", resource.anonymous},
+          {"implicit", resource.implicit},
+          {"multiple_active", resource.multiple_active},
+          {"instances", json_value(resource.instances)}};
+}
+
+Json json_object(const view::Failure& failure) {
+  return {{"resource", failure.resource},
+          {"node", failure.node},
+          {"operation", failure.operation},
+          {"interval_ms", json_value(failure.interval)},
+          {"exit_code", static_cast<int>(failure.exit_code)},
+          {"execution_status", json_value(failure.execution_status)},
+          {"exit_reason", json_value(failure.exit_reason)},
+          {"time", json_value(failure.time)},
+          {"duration_ms", json_value(failure.duration)}};
+}
+
+Json json_object(const view::FailCount& count) {
+  return {{"resource", count.resource},
+          {"node", count.node},
+          {"count", json_value(count.count)},
+          {"threshold", json_value(count.threshold)},
+          {"threshold_reached", count.threshold_reached()},
+          {"last_failure", json_value(count.last_failure)}};
+}
+
+Json json_object(const view::PendingOperation& pending) {
+  return {{"resource", pending.resource}, {"node", pending.node}, {"operation", pending.operation}};
+}
+
+Json json_object(const view::PlannedAction& action) {
+  return {{"kind", json_value(action.kind)},
+          {"resource", json_value(action.resource)},
+          {"node", action.node},
+          {"from_node", json_value(action.from_node)},
+          {"role", json_value(action.role)},
+          {"fence_action", json_value(action.fence_action)},
+          {"reason", json_value(action.reason)},
+          {"blocked", action.blocked},
+          {"message", action_message(action)}};
+}
+
+Json json_object(const view::Ticket& ticket) {
+  return {{"id", ticket.id}, {"granted", ticket.granted}, {"standby", ticket.standby}};
+}
+
+/// `context` is the view, for items that refer to other parts of it.
+template <typename T, typename... Context>
+Json json_array(const std::vector<T>& items, const Context&... context) {
+  Json array = Json::array();
+  for (const T& item : items) array.push_back(json_object(context..., item));
+  return array;
+}
+
+}  // namespace
+
+std::string view_json(const view::View& view) {
+  Json document;
+  document["version"] = kJsonVersion;
+  document["time"] = json_value(view.time);
+  document["health"] = json_value(view.health);
+  document["problems"] = json_array(view.problems, view);
+  document["cluster"] = json_object(view.cluster);
+  document["nodes"] = json_array(view.nodes);
+  document["resources"] = json_array(view.resources, view);
+  document["failures"] = json_array(view.failures);
+  document["fail_counts"] = json_array(view.fail_counts);
+  document["pending_operations"] = json_array(view.pending_operations);
+  document["planned_actions"] = json_array(view.planned_actions);
+  document["tickets"] = json_array(view.tickets);
+  return document.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+}  // namespace systole::policy::render

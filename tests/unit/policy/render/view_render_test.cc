@@ -1,0 +1,74 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "policy/render/view_json.h"
+#include "policy/render/view_text.h"
+#include "policy/view/build_view.h"
+#include "tests/unit/policy/cluster.h"
+
+namespace systole::policy::render {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+view::View failed_start(const std::string& exit_reason) {
+  const Cluster cluster{.resources = primitive("web"),
+                        .history_a = history("web", done("web", "start", 1, 1))};
+  view::View view = view::build_view(plan_for(cluster).plan);
+  view.failures.at(0).exit_reason = exit_reason;
+  return view;
+}
+
+TEST(ViewText, HasProblemsThenActionsThenTables) {
+  const Cluster cluster{
+      .resources = "<group id='site'>" + primitive("ip") + primitive("web") + "</group>",
+      .history_a = history("ip", done("ip", "start", 1))};
+  EXPECT_EQ(view_text(view::build_view(plan_for(cluster).plan)),
+            "Cluster has resources DOWN (DC a, quorum, fencing disabled)\n"
+            "\n"
+            "Problems:\n"
+            "  * DOWN: web should run but is stopped\n"
+            "\n"
+            "Next:\n"
+            "  * Start web on a\n"
+            "\n"
+            "RESOURCE  TYPE            STATE    NODE  NOTES\n"
+            "site      group           partial\n"
+            "  ip      ocf:test:Agent  running  a\n"
+            "  web     ocf:test:Agent  stopped\n"
+            "\n"
+            "NODE  STATE   RESOURCES  NOTES\n"
+            "a     online  1          DC\n"
+            "b     online  0\n");
+}
+
+TEST(ViewText, ShowsATime_OnlyWhereOneIsKnown) {
+  view::View view = failed_start("");
+  EXPECT_THAT(view_text(view), Not(HasSubstr("since")));
+  view.problems.at(0).since = view::Time(std::chrono::seconds(1700000000));
+  EXPECT_THAT(view_text(view), HasSubstr("web has failed on a, since 2023-11-1"));
+}
+
+TEST(ViewText, ReplacesControlCharacters) {
+  EXPECT_THAT(view_text(failed_start("one\ntwo\x1b[2J\xc2\x9bm ü")),
+              HasSubstr("(one two [2J m ü)"));
+}
+
+TEST(ViewJson, HasTypedValues) {
+  const std::string json = view_json(failed_start("no disk"));
+  for (const char* field : {R"("version": 1,)", R"("time": "2023-11-14T22:13:20Z")",
+                            R"("health": "down")", R"("quorate": true)", R"("exit_code": 1,)",
+                            R"("since": null)", R"("attributes": {})", R"("tickets": [])"}) {
+    EXPECT_THAT(json, HasSubstr(field));
+  }
+}
+
+TEST(ViewJson, ReplacesInvalidUtf8) {
+  const std::string json = view_json(failed_start("\"x\xff\"\n\xc3"));
+  EXPECT_THAT(json, HasSubstr("\"exit_reason\": \"\\\"x\uFFFD\\\"\\n\uFFFD\""));
+  EXPECT_THAT(json, Not(HasSubstr("\xff")));
+}
+
+}  // namespace
+}  // namespace systole::policy::render
