@@ -9,7 +9,9 @@ systole_library(crmd_cli
     explain/explain_tree.cc
     explain/words.cc
     input.cc
-  DEPS policy_explain policy_core policy_render lib_cib_model lib_client lib_cli lib_xml lib_base
+    status/status.cc
+  DEPS policy_explain policy_core policy_render policy_render_view policy_view
+       crmd_tools_input lib_cib lib_cib_model lib_client lib_cli lib_xml lib_base
 )
 
 systole_executable(systole

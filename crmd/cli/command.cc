@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "crmd/cli/explain/explain.h"
+#include "crmd/cli/status/status.h"
 #include "lib/base/strings.h"
 
 namespace systole::policy {
@@ -47,6 +48,7 @@ cli::ExitCode answer_for_all(const cli::CommandLine& line, cli::Output& output) 
 
 std::span<const Command> commands() {
   static const Command kCommands[] = {
+      {"status", crmd::status::kProgram, crmd::status::run},
       {"explain", kExplainProgram, run_explain},
   };
   return kCommands;

@@ -1,9 +1,9 @@
 #include "crmd/cli/input.h"
 
-#include <fstream>
 #include <iostream>
 #include <iterator>
 
+#include "crmd/tools/input/stream.h"
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
@@ -21,12 +21,9 @@ base::Result<xml::Document> read_document(const cli::CommandLine& line, std::str
     return xml::Document::parse(std::string(std::istreambuf_iterator<char>(std::cin), {}));
   }
   if (file) {
-    std::ifstream stream(*file, std::ios::binary);
-    const std::string text(std::istreambuf_iterator<char>(stream), {});
-    if (!stream.good() && !stream.eof()) {
-      return {base::Errc::kNoSuchFile, base::cat("could not read '", *file, "'")};
-    }
-    auto document = xml::Document::parse(text);
+    const base::Result<std::string> text = input::read_text(*file);
+    if (!text) return {base::Errc::kNoSuchFile, text.error().message};
+    auto document = xml::Document::parse(*text);
     if (!document) {
       return {document.error().code, base::cat("'", *file, "': ", document.error().message)};
     }
@@ -53,8 +50,7 @@ const std::array<cli::Option, 4> kInputOptions = {
                 "Plan as if it were this time (ISO 8601)"},
 };
 
-base::Result<std::unique_ptr<model::Snapshot>> read_input(const cli::CommandLine& line,
-                                                          std::string_view program) {
+base::Result<CibInput> read_cib(const cli::CommandLine& line, std::string_view program) {
   const base::Timestamp now = cli::local_now();
   cib_model::ReadOptions options;
   options.now = now.seconds;
@@ -69,11 +65,18 @@ base::Result<std::unique_ptr<model::Snapshot>> read_input(const cli::CommandLine
     options.utc_offset = time->utc_offset;
     options.explicit_now = true;
   }
-  const auto document = read_document(line, program);
+  auto document = read_document(line, program);
   if (!document) return document.error();
   auto snapshot = cib_model::read_snapshot(document->root(), options);
   if (!snapshot) return snapshot.error();
-  return std::make_unique<model::Snapshot>(*std::move(snapshot));
+  return CibInput{*std::move(document), std::make_unique<model::Snapshot>(*std::move(snapshot))};
+}
+
+base::Result<std::unique_ptr<model::Snapshot>> read_input(const cli::CommandLine& line,
+                                                          std::string_view program) {
+  auto input = read_cib(line, program);
+  if (!input) return input.error();
+  return std::move(input->snapshot);
 }
 
 }  // namespace systole::policy

@@ -6,6 +6,7 @@
 #include "lib/cli/command_line.h"
 #include "lib/cli/option.h"
 #include "lib/model/snapshot.h"
+#include "lib/xml/document.h"
 
 namespace systole::policy {
 
@@ -20,5 +21,14 @@ extern const std::array<cli::Option, 4> kInputOptions;
 /// none, else what reading and understanding the CIB fail with.
 base::Result<std::unique_ptr<model::Snapshot>> read_input(const cli::CommandLine& line,
                                                           std::string_view program);
+
+/// A snapshot and the document from which it was read.
+struct CibInput {
+  xml::Document document;
+  std::unique_ptr<model::Snapshot> snapshot;
+};
+
+/// Like read_input(), for a command that also needs parts of the CIB that no plan depends on.
+base::Result<CibInput> read_cib(const cli::CommandLine& line, std::string_view program);
 
 }  // namespace systole::policy

@@ -1,0 +1,83 @@
+"""`systole status` on a running cluster, and on the CIB saved from it."""
+
+import json
+
+from cluster import dummy
+from operated import OperatedTest
+
+# Fails one monitor when /srv/fail exists, with an exit reason that is not UTF-8.
+AGENT = r"""#!/bin/sh
+case $1 in
+    start) touch /run/flaky ;;
+    stop) rm -f /run/flaky ;;
+    monitor)
+        [ -e /run/flaky ] || exit 7
+        if rm /srv/fail 2>/dev/null; then printf 'ocf-exit-reason:bad \377 byte\n' >&2; exit 1; fi ;;
+    meta-data) echo '<resource-agent name="Flaky"><parameters/><actions/></resource-agent>' ;;
+esac
+exit 0
+"""
+PREFER_NODE3 = '<rsc_location id="prefer" rsc="service" node="node3" score="100"/>'
+
+
+class StatusTest(OperatedTest):
+    """The exit status and the problems, live and from a file."""
+
+    def expect(self, node, code, problems):
+        """Waits until a node reports exactly these kinds of problems, and returns its status."""
+        def reported():
+            done = node.run("systole", "status", "--output-as=json", check=False)
+            status = json.loads(done.stdout) if done.returncode == code else None
+            return status if status and {problem["kind"] for problem in status["problems"]} == problems else None
+
+        status = self.until(reported, f"{node.name} exits with {code} and reports {problems}")
+        node.run("cibadmin --query >/srv/saved.xml")
+        saved = node.run("systole", "status", "-x", "/srv/saved.xml", "--output-as=json", check=False)
+        self.assertEqual(saved.returncode, code)
+        self.assertEqual(json.loads(saved.stdout)["problems"], status["problems"])
+        text = node.run("systole", "status", check=False)
+        self.assertEqual(text.returncode, code)
+        for problem in status["problems"]:
+            self.assertIn(problem["message"], text.stdout)
+        return status
+
+    def test_healthy_then_degraded(self):
+        """A failure that was recovered, and a node in standby, each make the cluster degraded."""
+        self.form()
+        node = self.lab.nodes[0]
+        self.expect(node, 0, set())
+
+        for member in self.lab.nodes:
+            # A node's /usr is read-only, so the agent takes the place of one that the test does not need.
+            member.install("Flaky", AGENT)
+            member.run("mount --bind /srv/Flaky /usr/lib/ocf/resource.d/heartbeat/Delay")
+        node.run("cibadmin", "--create", "--scope", "resources", "--xml-text", dummy("flaky", "ocf:heartbeat:Delay"))
+        self.settle()
+        self.lab.node(self.where("flaky")[0]).run("touch /srv/fail")
+        status = self.expect(node, 1, {"operation_failed"})
+        self.assertRegex(status["failures"][0]["exit_reason"], "^bad .* byte$")
+        self.assertIsNotNone(status["problems"][0]["since"])
+
+        node.run("crm_resource --cleanup && crm_standby --node node2 --update on")
+        self.expect(node, 1, {"node_standby"})
+
+    def test_split(self):
+        """Without a working fence device, each side reports the other as unclean and the service as down."""
+        self.form(constraints=PREFER_NODE3)
+        majority, _, minority = self.lab.nodes
+        majority.run("crm_resource --resource fencing --meta --set-parameter target-role --parameter-value Stopped")
+        self.settle()
+        minority.link(False)
+        status = self.expect(minority, 2, {"no_quorum", "node_unclean", "resource_down"})
+        self.assertEqual([node["state"] for node in status["nodes"]], ["unclean", "unclean", "online"])
+        status = self.expect(majority, 2, {"node_unclean", "resource_down"})
+        self.assertTrue(status["cluster"]["quorate"])
+        self.assertEqual([(action["kind"], action["node"]) for action in status["planned_actions"]][0], ("fence", "node3"))
+
+    def test_unreachable(self):
+        """A node on which the cluster does not run reports an error, and not a health."""
+        node = self.lab.nodes[0]
+        node.boot(manager=False)
+        done = node.run("systole", "status", check=False)
+        self.assertEqual(done.returncode, 102)
+        self.assertIn("could not reach the cluster", done.stdout)
