@@ -16,3 +16,28 @@ systole_test(cibadmin_oracle_test
     upgrade_oracle_test.cc
   DEPS lib_cib lib_xml lib_base
 )
+
+# Tests of the scheduler corpus are always registered. Without the corpus, CTest lists them as skipped.
+set(gtest_skipped "\\[  SKIPPED \\]")
+set_tests_properties(schema_oracle_test PROPERTIES ENVIRONMENT "GTEST_FILTER=-*.AgreesOnTheCorpus")
+add_test(NAME schema_oracle_corpus COMMAND schema_oracle_test --gtest_filter=*.AgreesOnTheCorpus)
+set_tests_properties(schema_oracle_corpus
+                     PROPERTIES LABELS "unit" TIMEOUT 300 SKIP_REGULAR_EXPRESSION "${gtest_skipped}")
+
+add_test(NAME reasons_conformance COMMAND reasons_test --gtest_filter=CorpusReasons.*)
+set_tests_properties(reasons_conformance PROPERTIES SKIP_REGULAR_EXPRESSION "${gtest_skipped}")
+
+add_test(NAME scheduler_conformance
+         COMMAND sh -c [[[ -e "$0" ] || { echo "skipped: $0 does not exist"; exit 77; }; exec "$0" "$@"]]
+                 "${SYSTOLE_SHARED}/tools/check-scheduler" --simulate $<TARGET_FILE:crm_simulate>
+                 "simple*" "group*" "order*" "rec-node-*" "rec-rsc-*" standby "target-*" "probe-*")
+
+# The script runs with Debian's Python, which has the jsonschema module.
+set(check_status ${CMAKE_CURRENT_SOURCE_DIR}/status_schema_test.py $<TARGET_FILE:systole>
+                 ${CMAKE_SOURCE_DIR}/schemas/api/status-1.schema.json)
+add_test(NAME status_schema_corpus COMMAND ${check_status} "${SYSTOLE_SHARED}/scheduler-corpus/xml")
+add_test(NAME status_schema_scenarios COMMAND ${check_status} ${CMAKE_SOURCE_DIR}/tests/scenarios)
+
+set_tests_properties(scheduler_conformance status_schema_corpus PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(reasons_conformance scheduler_conformance status_schema_corpus status_schema_scenarios
+                     PROPERTIES LABELS "conformance" TIMEOUT 300)

@@ -16,18 +16,7 @@ systole_test(reasons_test
 # project claims to understand must give.
 set(SYSTOLE_SHARED "${CMAKE_SOURCE_DIR}/../shared" CACHE PATH
     "Folder with the scheduler corpus and the tool that compares with it")
-# The corpus has a test of its own, which is not among the quick ones.
+# The corpus has a test of its own in tests/conformance, which is not among the quick ones.
 set_tests_properties(reasons_test PROPERTIES ENVIRONMENT "GTEST_FILTER=Reasons.*")
 target_compile_definitions(reasons_test
                            PRIVATE SYSTOLE_CORPUS="${SYSTOLE_SHARED}/scheduler-corpus/xml")
-if(EXISTS "${SYSTOLE_SHARED}/scheduler-corpus/xml")
-  add_test(NAME reasons_conformance COMMAND reasons_test --gtest_filter=CorpusReasons.*)
-  set_tests_properties(reasons_conformance PROPERTIES LABELS "conformance" TIMEOUT 300)
-endif()
-if(EXISTS "${SYSTOLE_SHARED}/tools/check-scheduler")
-  add_test(NAME scheduler_conformance
-           COMMAND "${SYSTOLE_SHARED}/tools/check-scheduler" --simulate
-                   $<TARGET_FILE:crm_simulate> "simple*" "group*" "order*" "rec-node-*"
-                   "rec-rsc-*" standby "target-*" "probe-*")
-  set_tests_properties(scheduler_conformance PROPERTIES LABELS "conformance" TIMEOUT 300)
-endif()
