@@ -2,8 +2,8 @@
 
 import json
 
-from cluster import dummy
-from operated import OperatedTest
+from tests.harness.cluster import dummy
+from tests.harness.operated import OperatedTest
 
 # Fails one monitor when /srv/fail exists, with an exit reason that is not UTF-8.
 AGENT = r"""#!/bin/sh
