@@ -6,6 +6,7 @@
 #include "crmd/core/attributes/node_lifecycle.h"
 #include "crmd/core/membership/member_states.h"
 #include "crmd/core/membership/membership.h"
+#include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/ancestry.h"
@@ -30,7 +31,8 @@ bool record_fencing(ControllerState& state, const message::Fenced& message) {
   clear_attributes(state.attribute_context(), *node, cause);
   show_members(state.membership_context(), cause);
   pass_reports_on(state);
-  note_fencing(state.replica, message.now);
+  // A partition that waits for a pending node fences the absent ones, but runs nothing yet.
+  if (!shows_pending_nodes(state.replica, state.members)) note_fencing(state.replica, message.now);
   renew_generation(state.storage_context());
   return true;
 }

@@ -257,6 +257,25 @@ TEST_F(TwoNodes, ConfigurationFromPacemakerWins_AnEmptyNodeHasOnlyItsStartState)
   EXPECT_TRUE(conflicts(2).empty());
 }
 
+TEST(ThreeNodes, MajorityKeepsItsChange_AStaleNodeOnlyFencedWhileItWaited) {
+  Group group(3);
+  group.form({1, 2, 3});
+  group.stop(2);
+  lose(group, {1, 3}, {2});
+  group.ask(1, Group::option("majority", "1"));
+  group.stop(1);
+  group.stop(3);
+  group.start(2, "second");
+  scenes::tell_corosync_members(group, 2, {1, 2});
+  group.view_alone({2}, {2}, {});
+  fence(group, 2, 3);
+  group.ask(2, Group::option("stale", "1"));
+  group.start(3, "second");
+  group.view({2, 3}, {3}, {}, true);
+  EXPECT_TRUE(has_option(group, 2, "majority"));
+  EXPECT_EQ(group.effects<effect::KeepConflict>(2).size(), 1U);
+}
+
 TEST(Lineage, KeepsOnlyTheNewestBranches) {
   Lineage old;
   old.origin = "origin";
