@@ -35,7 +35,12 @@ if(CMAKE_UNITY_BUILD)
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 endif()
 
-option(SYSTOLE_WERROR "A warning of the compiler is an error" ON)
+# Only the compiler that the tests use is known to give no warnings; a newer one must not stop a user's build.
+set(tested_compiler OFF)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^12[.]")
+  set(tested_compiler ON)
+endif()
+option(SYSTOLE_WERROR "A warning of the compiler is an error" ${tested_compiler})
 add_compile_options(-Wall -Wextra $<$<BOOL:${SYSTOLE_WERROR}>:-Werror> -Wshadow -Wnon-virtual-dtor -Wimplicit-fallthrough
                     -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 if(SYSTOLE_SANITIZE)
