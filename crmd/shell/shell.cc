@@ -158,7 +158,8 @@ Result<void> Shell::start() {
 void Shell::request_stop() {
   if (stopping_ && daemon::watchdog_time() > Milliseconds::zero()) {
     log(LogLevel::kWarning,
-        "Shutdown is already in progress, and exiting now would reset this sbd node, ignoring");
+        "Received a second stop request during the shutdown; sbd would reset this node if the "
+        "controller exited now, ignoring");
     return;
   }
   if (stopping_) {

@@ -68,7 +68,7 @@ std::string describe(const ExitStatus& status) {
     case ExitStatus::Kind::kExited:
       return cat("exited with status ", status.code);
     case ExitStatus::Kind::kSignaled:
-      return cat("was ended by signal ", status.code);
+      return cat("was terminated by signal ", status.code);
     case ExitStatus::Kind::kUnknown:
       break;
   }
@@ -180,7 +180,8 @@ void Core::start_again(Child child) {
   const Milliseconds pause = doubled(kPauseFirst, state.quick_failures - 2, kPauseMax);
   state.life = Life::kPausing;
   report(LogLevel::kWarning, cat("the ", traits(child).name, " has failed ", state.quick_failures,
-                                 " times in a row, starting it in ", pause.count(), " ms"));
+                                 " times in a row; restarting it in ", pause.count(),
+                                 " ms. The cause is logged above"));
   emit(effect::ArmTimer{TimerKind::kRespawn, child, pause});
 }
 
@@ -191,7 +192,7 @@ void Core::on(const event::Ended& event) {
   const int code = exited ? event.status.code : -1;
   if (code == code_of(EndCode::kPanic)) {
     // Before it is reported: that may take a disk.
-    emit(effect::Panic{cat("the ", traits(event.child).name, " asks for it")});
+    emit(effect::Panic{cat("the ", traits(event.child).name, " requested a reset")});
   }
   const bool expected = state.stopping && is_clean(event.status);
   report(
@@ -276,8 +277,9 @@ void Core::on(const event::Silent& event) {
   } else if (++state.misses < kMissesMax) {
     emit(effect::ArmTimer{TimerKind::kCheck, event.child, kCheckAgain});
   } else {
-    report(LogLevel::kError, cat("the ", traits(event.child).name, " (process ", state.pid,
-                                 ") has not answered ", state.misses, " times, killing it"));
+    report(LogLevel::kError,
+           cat("the ", traits(event.child).name, " (process ", state.pid, ") did not answer ",
+               state.misses, " health checks in a row; killing it"));
     emit(effect::Signal{event.child, state.pid, SIGKILL});
   }
   answer_pings();
@@ -328,8 +330,10 @@ void Core::on(const event::StopRequested&) {
 
 void Core::stay_down(Child child) {
   of(child).life = Life::kStopped;
-  report(LogLevel::kError, cat("the ", traits(child).name,
-                               " cannot go on whatever is done, stopping the cluster here"));
+  report(LogLevel::kError,
+         cat("the ", traits(child).name,
+             " exited with a fatal error; stopping cluster services on this node. "
+             "Fix the error logged above, then run 'systemctl start pacemaker'"));
   begin_stop(code_of(EndCode::kFatal));
   stop_next();
 }

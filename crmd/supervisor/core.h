@@ -268,7 +268,7 @@ class Core {
   Effects effects_;
 };
 
-/// "exited with status 1", "was ended by signal 9".
+/// "exited with status 1", "was terminated by signal 9".
 std::string describe(const ExitStatus& status);
 
 }  // namespace systole::supervisor

@@ -85,8 +85,8 @@ std::string obstacle(const State& state, const Run& run, const WatchdogWait& wai
   if (quorum.two_node) return "Corosync's two_node lets both nodes have quorum at once";
   if (is_there(state, wait.target)) {
     return cat(run.target,
-               " has not reset itself. If it runs no services, say so with "
-               "'stonith_admin --confirm ",
+               " has not reset itself and is still a Corosync member. Make sure that it runs "
+               "no resources, then run 'stonith_admin --confirm ",
                run.target, "'");
   }
   if (!quorum.quorate) return "this part of the cluster has no quorum";

@@ -146,7 +146,8 @@ void FencerDaemon::act(const ArmTimer& effect) {
 }
 
 void FencerDaemon::act(const LeftOut&) {
-  failed_({Errc::kNeedResync, "the others heard nothing of this fencer and go on without it"});
+  failed_({Errc::kNeedResync,
+           "the other nodes excluded this fencer because it did not respond; restarting it"});
 }
 
 void FencerDaemon::act(const StayOut& effect) {

@@ -35,9 +35,9 @@ bool on_condemned(const MembershipContext& state, const message::Condemned& mess
   peer.condemned = true;
   peer.condemned_by_hand = message.by_hand;
   state.log(base::LogLevel::kCritical,
-            base::cat("node ", message.target, " was fenced, as ",
-                      message.by_hand ? "a person" : "a device",
-                      " says, but is alive: it has to leave the cluster"));
+            base::cat("node ", message.target, " is still running although ",
+                      message.by_hand ? "an administrator" : "a fence device",
+                      " reported it as fenced; shutting down cluster services on that node"));
   return true;
 }
 
@@ -53,7 +53,7 @@ void watch_own_condemnation(const MembershipContext& state) {
   }
   if (base::equal_ignoring_case(cluster_property(state.replica, "fence-reaction", "stop"),
                                 "panic")) {
-    reset(state, "this node was fenced, as is said, and the property fence-reaction is panic");
+    reset(state, "this node was reported as fenced, and fence-reaction is set to panic");
     return;
   }
   const Milliseconds time = self->second.condemned_by_hand ? kTimeToLeaveByHand : kTimeToLeave;
@@ -64,7 +64,7 @@ void watch_own_condemnation(const MembershipContext& state) {
 
 void on_reset_timer(const MembershipContext& state) {
   if (!state.shutdown.time_to_leave) return;
-  reset(state, "this node was fenced, as is said, and its resources could not be stopped in time");
+  reset(state, "this node was reported as fenced and could not stop its resources in time");
 }
 
 }  // namespace systole::crmd

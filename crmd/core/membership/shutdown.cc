@@ -38,9 +38,9 @@ void on_shutdown_overdue(const MembershipContext& state, bool operations_go_on) 
   // others count before they start what still runs here.
   const bool guarded = state.boot.watchdog > Milliseconds::zero();
   state.exiting = true;
-  state.out.push_back(effect::Exit{
-      guarded ? effect::After::kReset : effect::After::kStayDown,
-      "the shutdown has not ended within shutdown-escalation; resources may still run here"});
+  state.out.push_back(effect::Exit{guarded ? effect::After::kReset : effect::After::kStayDown,
+                                   "the shutdown did not finish within shutdown-escalation; "
+                                   "resources may still be active on this node"});
 }
 
 bool has_leave_order(xml::Element cib, NodeNumber node) {

@@ -60,7 +60,8 @@ void on_silence(const AgreementContext& state, const std::set<NodeNumber>& repor
 void leave_as_silent(const AgreementContext& state) {
   state.exiting = true;
   state.out.push_back(effect::Exit{
-      effect::After::kRestart, "the others heard nothing of this controller and go on without it"});
+      effect::After::kRestart,
+      "the other nodes excluded this controller because it did not respond; restarting it"});
 }
 
 Milliseconds patience(const Agreement& agreement, NodeNumber self) {

@@ -152,7 +152,7 @@ void RemoteConnection::give_up() {
   const Start start = std::move(*std::exchange(start_, std::nullopt));
   hang_up();
   finish(start.operation, 1, OpStatus::kTimeout,
-         base::cat("no connection in time: ", start.last_failure));
+         base::cat("timed out connecting to the remote node: ", start.last_failure));
 }
 
 void RemoteConnection::on_event(Event event) {

@@ -137,7 +137,9 @@ Result<void> Store::save(std::string_view text, std::string_view signature) cons
   if (!current) return current.error();
   if (!current->problem.empty()) {
     return {Errc::kDigestMismatch,
-            base::cat(current->problem, ": it was changed by hand and is not overwritten")};
+            base::cat(current->problem,
+                      ": it was modified outside the cluster and will not be overwritten; "
+                      "move it and its .sig file out of the directory")};
   }
   // Everything that can fail for want of space comes before the first change of a name.
   const std::string new_path = base::cat(path, ".new");
