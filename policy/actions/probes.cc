@@ -17,6 +17,14 @@ bool may_hide_promoted(const Status& status, RscId id, NodeId node) {
   return !known;
 }
 
+/// A resource whose probe failed counts as active on that node, but may really run anywhere.
+bool has_failed_probe(const Status& status, RscId id) {
+  return std::ranges::any_of(status.failures, [&](const FailedOperation& failure) {
+    return failure.operation->operation == "monitor" && failure.operation->interval_ms == 0 &&
+           (failure.resource == id || top_of(status, failure.resource) == id);
+  });
+}
+
 }  // namespace
 
 void Planner::create_probes() {
@@ -169,7 +177,9 @@ void Planner::probe(RscId id, NodeId node) {
   const RscId followed = rsc(top).is_clone() ? top : id;
   effect::Bits effects = effect::kOrder;
   const bool doubted = is_doubted_on(status_, id, node);
-  if (doubted || (!plan_.action(action).runnable && rsc(followed).active_on.empty())) {
+  const bool unlocated = rsc(followed).active_on.empty() ||
+                         (status_.node(node).pending && has_failed_probe(status_, followed));
+  if (doubted || (!plan_.action(action).runnable && unlocated)) {
     effects |= effect::kUnrunnableBlocks;
   }
   for (const Task task : {Task::kStart, Task::kReload}) {

@@ -29,6 +29,8 @@ std::set<NodeNumber> known_as_pending(const Replica& replica, const Agreement& a
   std::set<NodeNumber> nodes;
   for (const NodeNumber node : quorum.members) {
     if (!replica.names.contains(node)) continue;
+    // A controller that has started and hangs is a failure, for which its node is fenced.
+    if (agreement.silent.contains(node) && !agreement.incompatible.contains(node)) continue;
     const auto peer = members.peers.find(node);
     const bool pending =
         peer == members.peers.end() ||

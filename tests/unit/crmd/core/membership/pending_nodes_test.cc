@@ -41,6 +41,15 @@ TEST_F(PendingNodes, NodeBecomesAMember_ItsControllerStarts) {
   EXPECT_TRUE(group_.same_everywhere());
 }
 
+TEST_F(PendingNodes, NodeIsUnseenAgain_ItsControllerStartsAndHangs) {
+  group_.start(2);
+  group_.hang(2);
+  group_.view({1, 2}, {2}, {}, true);
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kSilence, 0}});
+  ASSERT_TRUE(group_[1].synchronized());
+  EXPECT_FALSE(group_.node_state(1, 2));
+}
+
 TEST_F(PendingNodes, NothingIsPlanned_UntilTheCibShowsTheNode) {
   tell_corosync_members(group_, 1, {1});
   group_.hold_messages();

@@ -1,0 +1,36 @@
+<!-- The probe on alpha failed, so nobody knows where the service runs: it might be on beta. -->
+<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" crm_feature_set="3.16.1" dc-uuid="alpha">
+  <configuration>
+    <crm_config>
+      <cluster_property_set id="cib-bootstrap-options">
+        <nvpair id="cib-bootstrap-options-stonith-enabled" name="stonith-enabled" value="true"/>
+      </cluster_property_set>
+    </crm_config>
+    <nodes>
+      <node id="alpha" uname="alpha"/>
+      <node id="beta" uname="beta"/>
+    </nodes>
+    <resources>
+      <primitive id="web" class="ocf" provider="test" type="Agent"/>
+      <primitive id="fencer" class="stonith" type="fence_test"/>
+    </resources>
+    <constraints>
+      <rsc_location id="l" rsc="web" node="beta" score="100"/>
+    </constraints>
+  </configuration>
+  <status>
+    <node_state id="alpha" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="alpha">
+        <lrm_resources>
+          <lrm_resource id="web" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="web_monitor_0" operation_key="web_monitor_0" operation="monitor" transition-key="1:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="2:1;1:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="1" rc-code="1" op-status="2" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="fencer" class="stonith" type="fence_test">
+            <lrm_rsc_op id="fencer_monitor_0" operation_key="fencer_monitor_0" operation="monitor" transition-key="2:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:7;2:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="2" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <node_state id="beta" uname="beta" in_ccm="true" crmd="offline" join="down" expected="down"/>
+  </status>
+</cib>
