@@ -5,8 +5,9 @@
 namespace systole::cluster {
 
 bool expected_votes_allow_split(const Quorum& quorum, const std::vector<ConfiguredNode>& nodes) {
-  // The nodes that left lost quorum, and cannot regain it before they have seen all nodes.
-  if (quorum.last_man_standing && quorum.wait_for_all) return false;
+  // With wait_for_all, the nodes that left cannot regain quorum before they have seen all nodes.
+  // Without it, the absent nodes may have lowered their expected votes, which is invisible here.
+  if (quorum.last_man_standing) return !quorum.wait_for_all;
   std::uint64_t total = quorum.device_votes;
   std::uint64_t present = 0;
   for (const ConfiguredNode& node : nodes) {

@@ -31,6 +31,8 @@ TEST(ExpectedVotes, AllowASplit_WhenLoweredForAMinority) {
 TEST(ExpectedVotes, OfLastManStanding_AllowASplitOnlyWithoutWaitForAll) {
   Quorum quorum{.members = {}, .expected_votes = 3, .last_man_standing = true};
   EXPECT_TRUE(allows_split(quorum, 2, 8));
+  quorum.expected_votes = 5;
+  EXPECT_TRUE(allows_split(quorum, 3, 5)) << "the other two may expect only two votes";
   quorum.wait_for_all = true;
   EXPECT_FALSE(allows_split(quorum, 2, 8));
 }
