@@ -58,6 +58,8 @@ struct QuorumChanged {
   std::set<NodeNumber> members;
   /// The expected votes were lowered so far that the absent nodes may have quorum as well.
   bool split_possible = false;
+  /// How much later than this node a lost one may learn that it has no quorum.
+  std::chrono::milliseconds device_sync_timeout{};
 };
 struct Delivered {
   Delivery delivery;

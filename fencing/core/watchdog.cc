@@ -27,7 +27,8 @@ milliseconds reset_time(const State& state, const std::string& target) {
                                     : known->second.watchdog;
   if (watchdog == milliseconds(0)) return watchdog;
   const milliseconds time = state.configuration.watchdog_timeout.wait(watchdog);
-  return time == milliseconds(0) ? time : std::max(time, kSbdNotices + watchdog);
+  const milliseconds least = state.watchdogs.quorum.device_sync_timeout + kSbdNotices + watchdog;
+  return time == milliseconds(0) ? time : std::max(time, least);
 }
 
 bool is_there(const State& state, NodeNumber node) {

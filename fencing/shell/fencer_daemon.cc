@@ -212,11 +212,12 @@ void FencerDaemon::nodes_changed() {
 }
 
 void FencerDaemon::quorum_changed(const cluster::Quorum& quorum) {
-  feed(QuorumChanged{
-      .quorate = quorum.quorate,
-      .two_node = quorum.two_node,
-      .members = {quorum.members.begin(), quorum.members.end()},
-      .split_possible = cluster::expected_votes_allow_split(quorum, cluster_.nodes())});
+  feed(
+      QuorumChanged{.quorate = quorum.quorate,
+                    .two_node = quorum.two_node,
+                    .members = {quorum.members.begin(), quorum.members.end()},
+                    .split_possible = cluster::expected_votes_allow_split(quorum, cluster_.nodes()),
+                    .device_sync_timeout = quorum.device_sync_timeout});
 }
 
 void FencerDaemon::configure(Configuration configuration) {

@@ -49,6 +49,9 @@ struct Quorum {
   bool wait_for_all = false;       ///< the option of that name, see votequorum(5)
   bool last_man_standing = false;  ///< the option of that name
   std::uint32_t device_votes = 0;  ///< votes of the quorum device; 0 if none is registered
+  /// quorum.device.sync_timeout: a node whose device does not answer learns of the loss of its
+  /// quorum only after this time. Zero if no device is configured.
+  std::chrono::milliseconds device_sync_timeout{};
 
   bool operator==(const Quorum&) const = default;
 };

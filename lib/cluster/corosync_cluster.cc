@@ -34,6 +34,7 @@ struct CorosyncSettings {
   std::vector<ConfiguredNode> nodes;
   std::uint32_t expected_votes = 0;
   std::uint32_t device_votes = 0;
+  std::chrono::milliseconds device_sync_timeout{};
   unsigned flags = 0;  ///< VOTEQUORUM_INFO_*
 
   bool operator==(const CorosyncSettings&) const = default;
@@ -262,6 +263,13 @@ Result<CorosyncSettings> CorosyncCluster::read_settings_once() const {
   if (!name) return name.error();
   auto nodes = cmap_->nodes();
   if (!nodes) return nodes.error();
+  const auto device_model = cmap_->text("quorum.device.model");
+  if (!device_model) return device_model.error();
+  const auto sync_timeout = cmap_->number("quorum.device.sync_timeout");
+  if (!sync_timeout) return sync_timeout.error();
+  const std::chrono::milliseconds device_sync_timeout(
+      device_model->has_value() ? sync_timeout->value_or(VOTEQUORUM_QDEVICE_DEFAULT_SYNC_TIMEOUT)
+                                : 0);
   votequorum_info info = {};
   const cs_error_t code = votequorum_getinfo(*votes_handle_, local_.value(), &info);
   if (code != CS_OK) return corosync_error("cannot read the expected votes", code);
@@ -270,6 +278,7 @@ Result<CorosyncSettings> CorosyncCluster::read_settings_once() const {
                           .nodes = std::move(*nodes),
                           .expected_votes = info.node_expected_votes,
                           .device_votes = has_device ? info.qdevice_votes : 0,
+                          .device_sync_timeout = device_sync_timeout,
                           .flags = info.flags};
 }
 
@@ -306,6 +315,7 @@ void CorosyncCluster::store_settings(CorosyncSettings settings) {
   if (own != nodes_.end()) own->name = local_name_;
   quorum_.expected_votes = settings.expected_votes;
   quorum_.device_votes = settings.device_votes;
+  quorum_.device_sync_timeout = settings.device_sync_timeout;
   quorum_.two_node = (settings.flags & VOTEQUORUM_INFO_TWONODE) != 0;
   quorum_.wait_for_all = (settings.flags & VOTEQUORUM_INFO_WAIT_FOR_ALL) != 0;
   quorum_.last_man_standing = (settings.flags & VOTEQUORUM_INFO_LAST_MAN_STANDING) != 0;

@@ -295,6 +295,22 @@ TEST(Watchdog, OfANodeWithoutSbd_IsNone_ForAFencerThatHasNeverSeenTheNode) {
   EXPECT_EQ(world.only_reply().result.status, ExecutionStatus::kNoFenceDevice);
 }
 
+TEST(Watchdog, IsWaitedForLonger_WhenAQuorumDeviceCanDelayTheLossOfQuorum) {
+  constexpr milliseconds kSyncTimeout(30000);
+  World world(1, 2);
+  world.start_all();
+  world.cluster.crash(2);
+  world.cluster.give(
+      1, QuorumChanged{
+             .quorate = true, .members = {NodeNumber(1)}, .device_sync_timeout = kSyncTimeout});
+  const milliseconds asked = world.cluster.now;
+  world.cluster.fence(1, "n2", Action::kReboot);
+  while (world.cluster.replies.empty() && world.cluster.step_once()) {
+  }
+  EXPECT_TRUE(world.only_reply().result.ok()) << world.only_reply().result.reason;
+  EXPECT_GT(world.cluster.now - asked, kSyncTimeout + kWatchdog);
+}
+
 TEST(Watchdog, ThatIsSlow_IsWaitedFor) {
   for (const base::WatchdogTimeout timeout :
        {base::WatchdogTimeout{.twice = true}, {.fixed = milliseconds(12000)}}) {

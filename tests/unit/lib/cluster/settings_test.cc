@@ -84,6 +84,20 @@ TEST_F(Settings, OfQuorumAreReadAgain_WhenTheNodelistIsUnchanged) {
   EXPECT_EQ(quorums_.back().expected_votes, 3U);
 }
 
+TEST_F(Settings, SyncTimeoutOfTheQuorumDeviceIsRead) {
+  using std::chrono::milliseconds;
+  ASSERT_NO_FATAL_FAILURE(start());
+  const auto becomes = [this](milliseconds timeout) {
+    return loop_.run_until([&] { return quorums_.back().device_sync_timeout == timeout; },
+                           kPatience);
+  };
+  EXPECT_TRUE(becomes(milliseconds(0)));
+  change_key("quorum.device.model", "net");
+  EXPECT_TRUE(becomes(milliseconds(30000)));
+  change_key("quorum.device.sync_timeout", "6000");
+  EXPECT_TRUE(becomes(milliseconds(6000)));
+}
+
 TEST_F(Settings, ClusterNameIsReadAgain) {
   ASSERT_NO_FATAL_FAILURE(start());
   ASSERT_NO_FATAL_FAILURE(add_third_node());
