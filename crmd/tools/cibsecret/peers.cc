@@ -29,7 +29,7 @@ std::string program_path(std::string_view name) {
 }
 
 /// As one word of the shell.
-std::string quoted(std::string_view text) {
+std::string shell_quoted(std::string_view text) {
   std::string out = "'";
   for (const char c : text) {
     if (c == '\'') {
@@ -52,16 +52,18 @@ std::vector<std::string> whole_environment() {
 Result<void> Peers::write(const SecretName& name, const std::string& value) {
   // The secret comes over standard input, since every user of a node sees its command lines. Both
   // files get their names only when they are whole.
-  const std::string script = base::cat(
-      "set -e; umask 077; d=", quoted(base::cat(folder_, "/", name.resource)),
-      "; mkdir -p \"$d\"; IFS= read -r sign; cat >\"$d/.new\"; "
-      "printf '%s\\n' \"$sign\" >\"$d/.new.sign\"; mv -f \"$d/.new\" \"$d/\"",
-      quoted(name.parameter), "; mv -f \"$d/.new.sign\" \"$d/\"", quoted(name.parameter), ".sign");
+  const std::string script =
+      base::cat("set -e; umask 077; d=", shell_quoted(base::cat(folder_, "/", name.resource)),
+                "; mkdir -p \"$d\"; IFS= read -r sign; cat >\"$d/.new\"; "
+                "printf '%s\\n' \"$sign\" >\"$d/.new.sign\"; mv -f \"$d/.new\" \"$d/\"",
+                shell_quoted(name.parameter), "; mv -f \"$d/.new.sign\" \"$d/\"",
+                shell_quoted(name.parameter), ".sign");
   return run(script, base::cat(base::md5_hex(value), "\n", value, "\n"));
 }
 
 Result<void> Peers::remove(const SecretName& name) {
-  const std::string path = quoted(base::cat(folder_, "/", name.resource, "/", name.parameter));
+  const std::string path =
+      shell_quoted(base::cat(folder_, "/", name.resource, "/", name.parameter));
   return run(base::cat("rm -f -- ", path, " ", path, ".sign"), "");
 }
 
