@@ -190,7 +190,7 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   const cib::Outcome outcome = apply_change(state.replica_context(), parsed->request, cause);
   if (changed_stored(outcome) && !by_controller) {
     note_user_change(
-        state.storage_context(), sender, message.now,
+        state.storage_context(), sender, message,
         is_working_partition(state.replica, state.members, state.operations.under_way));
   }
   pass_reports_on(state);

@@ -20,6 +20,10 @@ std::string branch_id(std::string_view unique_text) {
   return base::md5_hex(unique_text).substr(0, kHexDigits);
 }
 
+std::uint64_t request_id(std::string_view unique_text) {
+  return std::stoull(branch_id(unique_text), nullptr, 16);
+}
+
 void note_activity(Lineage& lineage, const Now& now) {
   lineage.active_at = std::max(lineage.active_at + Milliseconds(1), now.wall);
 }
@@ -80,26 +84,28 @@ void start_lineage(const StorageContext& state, bool edited_offline) {
     return;
   }
   // The same edit on several stopped nodes gives the same branch.
-  record_change(lineage, branch_id(base::cat(digest, " ", to_string(version))), NodeNumber(0));
+  const std::string edit = base::cat(digest, " ", to_string(version));
+  record_change(lineage, branch_id(edit), {NodeNumber(0), request_id(edit)});
   lineage.head = version;
   lineage.quorate = false;
   lineage.shared_with_release_one = false;
 }
 
-void note_user_change(const StorageContext& state, NodeNumber sender, const Now& now,
-                      bool working) {
+void note_user_change(const StorageContext& state, NodeNumber sender,
+                      const message::CibChange& change, bool working) {
   Lineage& lineage = state.replica.stamp.lineage;
   const message::RoundId& round = state.agreement.round;
   record_change(lineage,
                 branch_id(base::cat(round.leader.value(), " ", round.process, " ", round.count)),
-                sender);
+                {sender, request_id(base::cat(change.token, " ", change.now.steady.count(), " ",
+                                              change.now.wall.count()))});
   lineage.head = stored_part(state.replica.document.version());
   lineage.quorate = state.replica.quorate;
   lineage.shared_with_release_one = false;
   if (state.replica.quorate && state.agreement.has_release_one) {
     share_with_release_one(lineage, state.replica.document);
   }
-  if (working) note_activity(lineage, now);
+  if (working) note_activity(lineage, change.now);
 }
 
 void note_fencing(Replica& replica, const Now& now) {

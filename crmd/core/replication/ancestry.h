@@ -27,9 +27,10 @@ void share_with_release_one(Lineage& lineage, const cib::Document& document);
 /// is as in event::StoredCib.
 void start_lineage(const StorageContext& state, bool edited_offline);
 
-/// Records a change that a client of `sender` requested at `now`. Call it after the change is
+/// Records a change that a client of `sender` requested. Call it after the change is
 /// applied and before it is persisted. `working`: the partition does the work of the cluster.
-void note_user_change(const StorageContext& state, NodeNumber sender, const Now& now, bool working);
+void note_user_change(const StorageContext& state, NodeNumber sender,
+                      const message::CibChange& change, bool working);
 
 /// Records that this partition fenced a node at `now`.
 void note_fencing(Replica& replica, const Now& now);

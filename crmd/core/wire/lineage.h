@@ -18,6 +18,14 @@ namespace systole::crmd {
 /// It is persisted with the configuration and sent in each summary. Versions and generations
 /// cannot do its job, because two partitions without a common node count them independently.
 struct Lineage {
+  /// Identifies one request to change the configuration.
+  struct Request {
+    base::NodeNumber sender;
+    std::uint64_t id = 0;
+
+    auto operator<=>(const Request&) const = default;
+  };
+
   /// The changes that were applied after one round of agreement. All members start the round with
   /// the same configuration, so a lineage that has a branch also has everything before it.
   struct Branch {
@@ -25,12 +33,16 @@ struct Lineage {
     /// Number of changes by sender. A single count would not be enough: while a partition forms,
     /// Corosync can deliver different last messages to the two sides.
     std::map<base::NodeNumber, std::uint64_t> changes;
+    /// The first and the last kEdgeRequests changes, in order. A request that is on its way during
+    /// a split can be applied in a different round on each side, and is still one change.
+    std::vector<Request> edges{};
 
     bool operator==(const Branch&) const = default;
   };
 
   /// Older branches are dropped. A node that has missed more is treated as having diverged.
   static constexpr std::size_t kMaxBranches = 500;
+  static constexpr std::size_t kEdgeRequests = 4;
 
   /// Digest of the user's part of the configuration when recording began, or when a node of
   /// release 1 last had it. Empty if release 1, which records no lineage, wrote or sent the stamp.
@@ -51,8 +63,8 @@ struct Lineage {
   bool operator==(const Lineage&) const = default;
 };
 
-/// Records one change that `sender` requested in the round `branch`.
-void record_change(Lineage& lineage, const std::string& branch, base::NodeNumber sender);
+/// Records one change that was applied in the round `branch`.
+void record_change(Lineage& lineage, const std::string& branch, Lineage::Request request);
 
 /// Whether `a` has every recorded change of `b`. `b_digest` is the digest of the user's part of
 /// b's current configuration; it relates lineages that started independently from equal content.
@@ -63,8 +75,13 @@ bool contains(const Lineage& a, const Lineage& b, const std::string& b_digest);
 bool presumably_contains(const Lineage& a, const Lineage& b);
 
 template <typename Codec>
+void fields(Codec& codec, Lineage::Request& v) {
+  codec(v.sender, v.id);
+}
+
+template <typename Codec>
 void fields(Codec& codec, Lineage::Branch& v) {
-  codec(v.id, v.changes);
+  codec(v.id, v.changes, v.edges);
 }
 
 template <typename Codec>

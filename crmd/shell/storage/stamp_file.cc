@@ -30,24 +30,39 @@ std::string lineage_text(const Lineage& lineage) {
                 lineage.supersedes.epoch, " ", lineage.quorate ? "yes" : "no", " ",
                 lineage.shared_with_release_one ? "yes" : "no", " ", lineage.active_at.count());
   for (const Lineage::Branch& branch : lineage.branches) {
-    out += base::cat(" ", branch.id);
+    std::vector<std::string> counts;
+    std::vector<std::string> edges;
     for (const auto& [node, count] : branch.changes)
-      out += base::cat(",", node.value(), "=", count);
+      counts.push_back(base::cat(node.value(), "=", count));
+    for (const auto& [node, id] : branch.edges) edges.push_back(base::cat(node.value(), "=", id));
+    out += base::cat(" ", branch.id, "/", base::join(counts, ","), "/", base::join(edges, ","));
   }
   return out;
 }
 
-/// Reads "ID,NODE=COUNT,NODE=COUNT".
-std::optional<Lineage::Branch> read_branch(std::string_view word) {
-  const std::vector<std::string_view> parts = base::split(word, ",=");
-  if (parts.size() < 3 || parts.size() % 2 == 0) return std::nullopt;
-  Lineage::Branch branch{std::string(parts[0]), {}};
-  for (std::size_t i = 1; i < parts.size(); i += 2) {
+/// Reads "NODE=NUMBER,NODE=NUMBER".
+std::optional<std::vector<Lineage::Request>> read_node_numbers(std::string_view text) {
+  const std::vector<std::string_view> parts = base::split(text, ",=");
+  if (parts.size() % 2 != 0) return std::nullopt;
+  std::vector<Lineage::Request> pairs;
+  for (std::size_t i = 0; i < parts.size(); i += 2) {
     const auto node = base::parse_integer<std::uint32_t>(parts[i]);
-    const auto count = base::parse_integer<std::uint64_t>(parts[i + 1]);
-    if (!node || !count) return std::nullopt;
-    branch.changes[NodeNumber(*node)] = *count;
+    const auto number = base::parse_integer<std::uint64_t>(parts[i + 1]);
+    if (!node || !number) return std::nullopt;
+    pairs.push_back({NodeNumber(*node), *number});
   }
+  return pairs;
+}
+
+/// Reads "ID/COUNTS/EDGES".
+std::optional<Lineage::Branch> read_branch(std::string_view word) {
+  const std::vector<std::string_view> parts = base::split(word, "/");
+  if (parts.size() != 3) return std::nullopt;
+  const auto counts = read_node_numbers(parts[1]);
+  auto edges = read_node_numbers(parts[2]);
+  if (!counts || !edges) return std::nullopt;
+  Lineage::Branch branch{std::string(parts[0]), {}, std::move(*edges)};
+  for (const auto& [node, count] : *counts) branch.changes[node] = count;
   return branch;
 }
 

@@ -155,6 +155,25 @@ TEST_F(TwoNodes, ConflictIsSaved_TheLastMessagesOfARoundDiffer) {
   EXPECT_EQ(conflicts(1).size() + conflicts(2).size(), 1U);
 }
 
+TEST_F(TwoNodes, DescendantWins_OneRequestWasAppliedInDifferentRounds) {
+  group_.clear();
+  group_.hold_messages();
+  group_.ask(2, Group::option("both", "1"));
+  group_.handle(1,
+                event::Delivered{NodeNumber(2), group_.effects<effect::Multicast>(2).at(0).bytes});
+  lose(group_, {2}, {1});
+  group_.release_messages();
+  group_.ask(2, Group::option("second", "1"));
+  power_off(2);
+  lose(group_, {1}, {2});
+  ASSERT_TRUE(has_option(group_, 1, "both"));
+  fence(group_, 1, 2);
+  join(2);
+  EXPECT_TRUE(has_option(group_, 1, "second"));
+  EXPECT_TRUE(conflicts(1).empty());
+  EXPECT_TRUE(conflicts(2).empty());
+}
+
 TEST_F(TwoNodes, NothingIsLost_TheRoundEndsBetweenStatusAndConfiguration) {
   power_off(2);
   lose(group_, {1}, {2});
@@ -279,14 +298,14 @@ TEST(ThreeNodes, MajorityKeepsItsChange_AStaleNodeOnlyFencedWhileItWaited) {
 TEST(Lineage, KeepsOnlyTheNewestBranches) {
   Lineage old;
   old.origin = "origin";
-  record_change(old, "first", NodeNumber(1));
+  record_change(old, "first", {NodeNumber(1), 1001});
   Lineage recent = old;
   for (std::size_t i = 1; i < Lineage::kMaxBranches; ++i) {
-    record_change(recent, std::to_string(i), NodeNumber(1));
+    record_change(recent, std::to_string(i), {NodeNumber(1), i});
   }
   EXPECT_TRUE(contains(recent, old, "digest"));
   EXPECT_FALSE(contains(old, recent, "digest"));
-  record_change(recent, "last", NodeNumber(1));
+  record_change(recent, "last", {NodeNumber(1), 1002});
   EXPECT_EQ(recent.branches.size(), Lineage::kMaxBranches);
   EXPECT_FALSE(contains(recent, old, "digest"));
 }

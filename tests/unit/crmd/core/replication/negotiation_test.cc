@@ -102,7 +102,7 @@ TEST(Negotiation, SummaryCarriesTheRangeAndTheLineage) {
   summary.feature_set = "3.16.1";
   summary.protocol = kOnlyTwo;
   summary.stamp.lineage.origin = "origin";
-  record_change(summary.stamp.lineage, "branch", NodeNumber(2));
+  record_change(summary.stamp.lineage, "branch", {NodeNumber(2), 1001});
   const base::Result<Message> decoded = decode(encode(summary));
   ASSERT_TRUE(decoded.ok());
   const auto& read = std::get<message::Summary>(*decoded);

@@ -78,9 +78,9 @@ TEST_F(StoredFormats, StampsAreMigratedByTheFirstWrite) {
              .shared_with_release_one = false,
              .supersedes = {3, 4, 0},
              .active_at = Milliseconds(1795200000123)};
-  record_change(lineage, "first", NodeNumber(1));
-  record_change(lineage, "second", NodeNumber(2));
-  record_change(lineage, "second", NodeNumber(4000000000));
+  record_change(lineage, "first", {NodeNumber(1), 1001});
+  record_change(lineage, "second", {NodeNumber(2), 1002});
+  record_change(lineage, "second", {NodeNumber(4000000000), 1003});
   store(cib);
   EXPECT_TRUE(read("systole-stamps").starts_with("systole-stamps 4\n"));
   EXPECT_EQ(read("cib.xml"), cib_before);
