@@ -70,6 +70,7 @@ base::Result<model::TransitionGraph> Cluster::calculate(const Machine& from,
 
 void Cluster::plan(Machine& from, const effect::Plan& order) {
   count_plan();
+  note_working_minority(from);
   base::Result<model::TransitionGraph> calculated = calculate(from, order);
   if (!calculated) {
     trace(base::cat(from.name(), " cannot plan: ", calculated.error().message));

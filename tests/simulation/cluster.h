@@ -130,6 +130,7 @@ class Cluster : private Surroundings {
   void check_coordinator(const Network::Group& group);
   void check_shown(const Network::Group& group);
   void check_acknowledged(const crmd::Controller& controller);
+  void note_working_minority(const Machine& from);
   void check_fencing(const Machine& from, const std::string& target_name);
   void check_healed();
   void check_remotes_healed();

@@ -52,6 +52,23 @@ void Cluster::replied(Machine& from, const crmd::effect::ReplyCib& reply) {
   }
 }
 
+/// Members of Corosync without a cluster manager can give a single controller quorum. If it then
+/// runs the services, it is the side that worked last, and its configuration may win.
+void Cluster::note_working_minority(const Machine& from) {
+  const crmd::Controller& controller = from.controller();
+  const std::vector<crmd::NodeView> nodes = controller.nodes();
+  const auto controllers = std::count_if(
+      nodes.begin(), nodes.end(), [](const crmd::NodeView& node) { return node.controller; });
+  if (!controller.quorate() || 2 * static_cast<std::size_t>(controllers) > machines_.size()) return;
+  const xml::Element cib = controller.document().root();
+  for (const xml::Element state : cib.first_child("status").children("node_state")) {
+    const bool pending = state.attribute("in_ccm") == "true" && state.attribute("join") == "down";
+    if (pending) return;
+  }
+  const std::set<std::string> has = changes_in(cib);
+  std::erase_if(on_majority_, [&](const std::string& id) { return !has.contains(id); });
+}
+
 void Cluster::conflict_found(Machine& from, const std::string& overridden) {
   ++verdict_.conflicts;
   trace(base::cat(from.name(), " keeps a conflict file"));
