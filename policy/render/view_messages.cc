@@ -120,6 +120,9 @@ std::string problem_message(const view::View& view, const view::Problem& problem
       return "This partition has no quorum; other nodes may have a different view of the cluster";
     case ProblemKind::kNoDc:
       return "No DC is elected; the cluster takes no action until there is one";
+    case ProblemKind::kNoFenceDevice:
+      return "Fencing is enabled but no fence device is configured; the cluster does not start or "
+             "recover resources";
     case ProblemKind::kClusterMaintenance:
       return "The cluster is in maintenance mode and does not recover resources";
     case ProblemKind::kAllResourcesStopped:

@@ -104,6 +104,8 @@ std::string_view name_of(view::ProblemKind kind) {
       return "no_quorum";
     case view::ProblemKind::kNoDc:
       return "no_dc";
+    case view::ProblemKind::kNoFenceDevice:
+      return "no_fence_device";
     case view::ProblemKind::kClusterMaintenance:
       return "cluster_maintenance";
     case view::ProblemKind::kAllResourcesStopped:

@@ -17,6 +17,7 @@ Cluster describe_cluster(const Status& status) {
   cluster.quorate = status.quorate;
   cluster.no_quorum_policy = status.options.no_quorum_policy;
   cluster.fencing_enabled = status.options.fencing_enabled;
+  cluster.lacks_fence_device = lacks_fence_device(status);
   cluster.maintenance = status.options.maintenance_mode;
   cluster.stop_all_resources = status.options.stop_all_resources;
   return cluster;
@@ -87,6 +88,11 @@ View build_view(const Plan& plan, const std::vector<NodeStorage>& storage) {
   for (std::uint32_t i = 0; i < status.nodes.size(); ++i) {
     view.nodes.push_back(describe_node(status, NodeId(i), intents));
     add_storage(status.nodes[i], storage, view.nodes.back());
+  }
+  for (const NodeId id : plan.placement->ticket_fenced) {
+    Node& node = view.nodes[id.value()];
+    node.state = NodeState::kUnclean;
+    if (!node.unclean_reason) node.unclean_reason = "it runs a resource whose ticket was lost";
   }
   view.resources = list_resources(plan, intents);
   view.failures = list_failures(status);

@@ -69,6 +69,17 @@ class IntentReader {
     }
   }
 
+  /// Marks the parts that the plan leaves as they are. Returns whether there is one.
+  bool freeze(RscId id) {
+    bool any = false;
+    for_each_primitive(status_, id, [&](RscId member) {
+      if (!plan_.placement->resource(member).blocked) return;
+      intents_[member.value()].frozen = true;
+      any = true;
+    });
+    return any;
+  }
+
   void read_ticket(const model::TicketConstraint& constraint) {
     const auto ticket = status_.tickets.find(constraint.ticket);
     if (ticket != status_.tickets.end() && ticket->second.granted && !ticket->second.standby) {
@@ -76,7 +87,9 @@ class IntentReader {
     }
     const auto apply = [&](const std::vector<RscId>& resources, model::Text role) {
       const bool stops = base::equal_ignoring_case(constraint.loss_policy, "stop");
+      const bool freezes = base::equal_ignoring_case(constraint.loss_policy, "freeze");
       for (const RscId id : resources) {
+        if (freezes && freeze(id)) continue;
         restrict_role(id, stops ? Role::kStarted : parse_role(role), StopReason::kTicket);
       }
     };

@@ -15,6 +15,7 @@ namespace systole::policy::view {
 /// What the administrator has asked of a resource.
 struct Intent {
   std::optional<StopReason> stop_reason;
+  bool frozen = false;  ///< it has lost its ticket, and loss-policy leaves it as it is
   bool may_promote = true;
 };
 
@@ -37,6 +38,10 @@ std::vector<PlannedAction> list_planned_actions(const Plan& plan);
 
 /// The problems of a view whose other lists are complete, the most severe first.
 std::vector<Problem> find_problems(const View& view);
+
+inline bool lacks_fence_device(const Status& status) {
+  return status.options.fencing_enabled && !status.fencing_possible;
+}
 
 /// The last second of the year 9999. The snapshot reader turns every later time into this one.
 inline constexpr std::int64_t kLatestTime = 253'402'300'799;

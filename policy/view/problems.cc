@@ -8,6 +8,7 @@ namespace {
 void add_cluster_problems(const Cluster& cluster, std::vector<Problem>& problems) {
   if (!cluster.quorate) problems.push_back({.kind = ProblemKind::kNoQuorum});
   if (!cluster.dc) problems.push_back({.kind = ProblemKind::kNoDc});
+  if (cluster.lacks_fence_device) problems.push_back({.kind = ProblemKind::kNoFenceDevice});
   if (cluster.maintenance) problems.push_back({.kind = ProblemKind::kClusterMaintenance});
   if (cluster.stop_all_resources) problems.push_back({.kind = ProblemKind::kAllResourcesStopped});
 }
@@ -59,8 +60,8 @@ void add_resource_problems(const View& view, ResourceIndex index, std::vector<Pr
     problem.since = resource.since;
   }
   if (resource.multiple_active) add(ProblemKind::kMultipleActive);
-  // Maintenance of the cluster or of a node has its own problem, and members follow their parent.
-  const bool explained = view.cluster.maintenance ||
+  // A cause in the cluster or in a node has its own problem, and members follow their parent.
+  const bool explained = view.cluster.maintenance || view.cluster.lacks_fence_device ||
                          (resource.parent && !view.resources[*resource.parent].managed) ||
                          std::ranges::any_of(view.nodes, [&resource](const Node& node) {
                            return node.maintenance && std::ranges::count(resource.nodes, node.name);

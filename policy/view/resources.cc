@@ -106,9 +106,9 @@ class ResourceLister {
     resource.parent = position.parent;
     resource.instance = position.instance;
     resource.stop_reason = intents_[id.value()].stop_reason;
-    resource.managed = source.managed;
+    resource.managed = source.managed && !lacks_fence_device(status_);
     resource.maintenance = source.maintenance;
-    resource.blocked = source.blocked;
+    resource.blocked = source.blocked || intents_[id.value()].frozen;
     resource.anonymous = source.is_clone() ? !source.unique : in_anonymous_clone(status_, id);
     resource.implicit = source.internal;
     std::set<NodeId> nodes;
@@ -141,9 +141,9 @@ class ResourceLister {
   }
 
   /// An administrator who has made a resource unmanaged may also stop it.
-  static bool is_missed(const Resource& resource) {
-    const bool stopped_by_hand =
-        !resource.managed && !resource.blocked && resource.state == ResourceState::kStopped;
+  bool is_missed(RscId id, const Resource& resource) const {
+    const bool stopped_by_hand = !status_.resource(id).managed && !resource.blocked &&
+                                 resource.state == ResourceState::kStopped;
     return resource.should_run() && !stopped_by_hand;
   }
 
@@ -157,7 +157,7 @@ class ResourceLister {
     }
     const bool migrating = source.partial_source && source.active_on.size() == 2;
     resource.multiple_active = current_node(status_, id).clean > 1 && !migrating;
-    if (resource.state == ResourceState::kRunning || !is_missed(resource)) return;
+    if (resource.state == ResourceState::kRunning || !is_missed(id, resource)) return;
     if (!redundant) {
       resource.health = Health::kDown;
     } else if (resource.state != ResourceState::kStopped || is_placed(id)) {
@@ -207,7 +207,7 @@ class ResourceLister {
                            .promoted = instance.role == Role::kPromoted});
       list_[index].health = std::max(list_[index].health, instance.health);
     }
-    count_instances(instances, id, list_[index]);
+    count_instances(id, instances, id, list_[index]);
   }
 
   void add_replicas(RscId id, ResourceIndex index) {
@@ -226,12 +226,12 @@ class ResourceLister {
       instance.state = combined_state(states);
       instances.push_back(instance);
     }
-    count_instances(instances, bundle.inner, list_[index]);
+    count_instances(id, instances, bundle.inner, list_[index]);
   }
 
   /// Sets the counts, the state and the health of a clone or bundle. `clone` has the promotion
   /// settings; a bundle without a primitive has none.
-  void count_instances(const std::vector<Instance>& instances, std::optional<RscId> clone,
+  void count_instances(RscId id, const std::vector<Instance>& instances, std::optional<RscId> clone,
                        Resource& resource) const {
     InstanceCounts counts;
     std::vector<ResourceState> states;
@@ -254,7 +254,7 @@ class ResourceLister {
       }
     }
     resource.instances = counts;
-    if (!is_missed(resource)) return;
+    if (!is_missed(id, resource)) return;
     const auto judge = [&resource](int actual, int expected) {
       if (actual >= expected) return;
       resource.health = std::max(resource.health, actual == 0 ? Health::kDown : Health::kDegraded);

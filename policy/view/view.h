@@ -36,6 +36,8 @@ struct Cluster {
   bool quorate = false;
   NoQuorumPolicy no_quorum_policy = NoQuorumPolicy::kStop;
   bool fencing_enabled = false;
+  /// Fencing is enabled, but there is neither a device nor a watchdog. No resource is managed then.
+  bool lacks_fence_device = false;
   bool maintenance = false;
   bool stop_all_resources = false;
 };
@@ -198,6 +200,7 @@ enum class ProblemKind : std::uint8_t {
   kInstancesMissing,
   kNoQuorum,
   kNoDc,
+  kNoFenceDevice,
   kClusterMaintenance,
   kAllResourcesStopped,
   kNodeUnclean,

@@ -143,7 +143,8 @@ TEST(View, IsDown_WhenTheNodeOfAResourceIsUnclean) {
   const View view = view_of(
       replaced(replaced(cluster.xml(), kStateOfB, kLostB), "value='false'", "value='true'"));
   EXPECT_THAT(problem_kinds(view),
-              ElementsAre(ProblemKind::kResourceDown, ProblemKind::kNodeUnclean));
+              ElementsAre(ProblemKind::kResourceDown, ProblemKind::kNoFenceDevice,
+                          ProblemKind::kNodeUnclean));
   EXPECT_EQ(view.resources.at(0).state, ResourceState::kUnknown);
   EXPECT_FALSE(view.nodes.at(1).can_be_fenced) << "there is no fence device";
 }
@@ -180,6 +181,49 @@ TEST(View, ReportsMaintenanceOnce) {
   cluster.resources += primitive("stopped-by-hand");
   cluster.properties = nvpair("maintenance-mode", "true");
   EXPECT_THAT(problem_kinds(view_of(cluster.xml())), ElementsAre(ProblemKind::kClusterMaintenance));
+}
+
+std::string with_fencing(const Fixture& cluster) {
+  return replaced(cluster.xml(), nvpair("stonith-enabled", "false"), "");
+}
+
+TEST(View, ReportsThatNothingIsManaged_WhenFencingHasNoDevice) {
+  const View view = view_of(with_fencing(web_on_a()));
+  EXPECT_EQ(view.health, Health::kDegraded);
+  EXPECT_THAT(problem_kinds(view), ElementsAre(ProblemKind::kNoFenceDevice));
+  EXPECT_FALSE(view.resources.at(0).managed);
+}
+
+TEST(View, IsDown_WhenAResourceCannotStartWithoutAFenceDevice) {
+  EXPECT_THAT(problem_kinds(view_of(with_fencing({.resources = primitive("web")}))),
+              ElementsAre(ProblemKind::kResourceDown, ProblemKind::kNoFenceDevice));
+}
+
+TEST(View, NeedsNoFenceDevice_WithAWatchdog) {
+  Fixture cluster = web_on_a();
+  cluster.properties = nvpair("have-watchdog", "true");
+  EXPECT_EQ(view_of(with_fencing(cluster)).health, Health::kHealthy);
+}
+
+TEST(View, ExpectsAFrozenResourceToKeepRunning_WhenItsTicketIsLost) {
+  Fixture cluster = web_on_a();
+  cluster.resources += primitive("stopped");
+  cluster.constraints =
+      "<rsc_ticket id='t' rsc='web' ticket='site' loss-policy='freeze'/>"
+      "<rsc_ticket id='u' rsc='stopped' ticket='site' loss-policy='freeze'/>";
+  const View view = view_of(cluster.xml());
+  EXPECT_TRUE(view.resources.at(0).should_run());
+  EXPECT_FALSE(view.resources.at(1).should_run());
+  EXPECT_THAT(problem_kinds(view), ElementsAre(ProblemKind::kResourceBlocked));
+}
+
+TEST(View, ReportsANodeThatALostTicketFences) {
+  Fixture cluster = web_on_a();
+  cluster.properties = nvpair("have-watchdog", "true");
+  cluster.constraints = "<rsc_ticket id='t' rsc='web' ticket='site' loss-policy='fence'/>";
+  const View view = view_of(with_fencing(cluster));
+  EXPECT_EQ(view.nodes.at(0).state, NodeState::kUnclean);
+  EXPECT_THAT(problem_kinds(view), Contains(ProblemKind::kNodeUnclean));
 }
 
 TEST(View, IsDown_WhenAFailedStopBlocksAResource) {
