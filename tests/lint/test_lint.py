@@ -179,6 +179,30 @@ class ClangTidy(FolderTest):
         self.assertTrue(self.check("lib/a.cc").cached)
 
 
+class StructureRules(unittest.TestCase):
+    """The rules for the parts of the controller's core and for policy/."""
+
+    def messages(self, check, path, line):
+        """The messages of one check for a file with this line."""
+        found = []
+        check(path, line, lambda _, message: found.append(message))
+        return found
+
+    def test_a_part_may_include_only_the_parts_below_it(self):
+        upward = self.messages(lint.check_includes, "crmd/core/replication/a.cc", '#include "crmd/core/transition/b.h"')
+        downward = self.messages(lint.check_includes, "crmd/core/transition/a.cc", '#include "crmd/core/replication/b.h"')
+        self.assertTrue(upward)
+        self.assertEqual(downward, [])
+
+    def test_only_the_top_level_may_name_the_whole_state(self):
+        self.assertTrue(self.messages(lint.check_whole_state, "crmd/core/membership/a.h", "struct ControllerState;"))
+        self.assertEqual(self.messages(lint.check_whole_state, "crmd/core/a.h", "struct ControllerState;"), [])
+
+    def test_policy_may_not_contain_a_program(self):
+        self.assertTrue(self.messages(lint.check_no_main, "policy/a.cc", "int main() {"))
+        self.assertEqual(self.messages(lint.check_no_main, "crmd/tools/a.cc", "int main() {"), [])
+
+
 class ClockRule(unittest.TestCase):
     """A core may not read the clock."""
 
