@@ -218,6 +218,7 @@ Effects Controller::step(const Event& event, const Now& now) {
   begin_step(state.attributes.queue);
   std::visit(Handler{state}, event);
   pass_reports_on(state);
+  // The calls below only send messages. They must not report anything: check_parts() verifies that.
   publish_own_attributes(state.attribute_context());
   watch_own_condemnation(state.membership_context());
   check_own_watchdog(state.membership_context());
