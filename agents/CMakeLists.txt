@@ -2,3 +2,5 @@
 add_subdirectory(alerts)
 add_subdirectory(executor)
 add_subdirectory(ocf)
+add_subdirectory(native)
+add_subdirectory(tester)

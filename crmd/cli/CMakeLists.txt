@@ -1,4 +1,9 @@
 # systole: one program, a verb for each question. A verb is a row of the table in command.cc.
+systole_library(crmd_cli_input
+  SOURCES input.cc
+  DEPS crmd_tools_input lib_cib lib_cib_model lib_client lib_cli lib_xml lib_base
+)
+
 systole_library(crmd_cli
   SOURCES
     command.cc
@@ -8,11 +13,19 @@ systole_library(crmd_cli
     explain/explain_text.cc
     explain/explain_tree.cc
     explain/words.cc
-    input.cc
     status/status.cc
   DEPS policy_explain policy_core policy_render policy_render_view policy_view
-       crmd_tools_input lib_cib lib_cib_model lib_client lib_cli lib_xml lib_base
+       crmd_cli_input
 )
+
+foreach(command history dashboard agent lvs)
+  add_subdirectory(${command})
+  if(TARGET crmd_cli_${command})
+    string(TOUPPER ${command} name)
+    target_link_libraries(crmd_cli PUBLIC crmd_cli_${command})
+    target_compile_definitions(crmd_cli PRIVATE SYSTOLE_COMMAND_${name})
+  endif()
+endforeach()
 
 systole_executable(systole
   OUTPUT systole

@@ -7,6 +7,18 @@
 #include "crmd/cli/explain/explain.h"
 #include "crmd/cli/status/status.h"
 #include "lib/base/strings.h"
+#ifdef SYSTOLE_COMMAND_HISTORY
+#include "crmd/cli/history/history.h"
+#endif
+#ifdef SYSTOLE_COMMAND_DASHBOARD
+#include "crmd/cli/dashboard/dashboard.h"
+#endif
+#ifdef SYSTOLE_COMMAND_AGENT
+#include "crmd/cli/agent/agent.h"
+#endif
+#ifdef SYSTOLE_COMMAND_LVS
+#include "crmd/cli/lvs/lvs.h"
+#endif
 
 namespace systole::policy {
 
@@ -50,6 +62,18 @@ std::span<const Command> commands() {
   static const Command kCommands[] = {
       {"status", crmd::status::kProgram, crmd::status::run},
       {"explain", kExplainProgram, run_explain},
+#ifdef SYSTOLE_COMMAND_HISTORY
+      {"history", crmd::history_command::kProgram, crmd::history_command::run},
+#endif
+#ifdef SYSTOLE_COMMAND_DASHBOARD
+      {"dashboard", crmd::dashboard_command::kProgram, crmd::dashboard_command::run},
+#endif
+#ifdef SYSTOLE_COMMAND_AGENT
+      {"agent", crmd::agent_command::kProgram, crmd::agent_command::run},
+#endif
+#ifdef SYSTOLE_COMMAND_LVS
+      {"lvs", crmd::lvs_command::kProgram, crmd::lvs_command::run},
+#endif
   };
   return kCommands;
 }

@@ -1,3 +1,5 @@
 # Sub-folders of tests/unit/agents/, lowest first.
 add_subdirectory(executor)
 add_subdirectory(ocf)
+add_subdirectory(native)
+add_subdirectory(tester)

@@ -1,0 +1,2 @@
+# Targets of agents/native/.
+add_subdirectory(lvs)

@@ -1,0 +1,1 @@
+# Targets of crmd/cli/lvs/.

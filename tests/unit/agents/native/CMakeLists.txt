@@ -1,0 +1,2 @@
+# Tests of agents/native/.
+add_subdirectory(lvs)
