@@ -14,4 +14,5 @@ systole_core_library(lib_base
     strings.cc
     watchdog_timeout.cc
     xml_escape.cc
+    printable.cc
 )

@@ -9,6 +9,7 @@ systole_test(lib_base_test
     natural_order_test.cc
     pattern_test.cc
     peer_protocol_test.cc
+    printable_test.cc
     result_test.cc
     score_test.cc
     strings_test.cc
