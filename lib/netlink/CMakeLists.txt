@@ -1,1 +1,16 @@
-# Targets of lib/netlink/.
+# The kernel's netlink interface: requests, links, addresses, and notifications of changes.
+pkg_check_modules(MNL REQUIRED IMPORTED_TARGET libmnl)
+systole_library(lib_netlink
+  SOURCES
+    addresses.cc
+    ip_address.cc
+    links.cc
+    message.cc
+    route_events.cc
+    socket.cc
+  DEPS lib_base
+  SYSTEM PkgConfig::MNL
+)
+if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/ipvs/CMakeLists.txt)
+  add_subdirectory(ipvs)
+endif()

@@ -1,0 +1,121 @@
+#include "lib/netlink/addresses.h"
+
+#include <linux/rtnetlink.h>
+#include <sys/socket.h>
+
+#include "lib/base/strings.h"
+
+namespace systole::netlink {
+namespace {
+
+std::optional<IpAddress> address_in(const Attributes& attributes, uint16_t type) {
+  return IpAddress::from_bytes(attributes.bytes(type).value_or(Bytes()));
+}
+
+Request address_request(uint16_t type, uint16_t flags, const InterfaceAddress& address) {
+  ifaddrmsg header{};
+  header.ifa_family = address.address.family();
+  header.ifa_prefixlen = static_cast<uint8_t>(address.prefix_length);
+  header.ifa_scope = address.scope;
+  header.ifa_index = static_cast<uint32_t>(address.link);
+  Request request(type, flags, header);
+  request.put_bytes(IFA_LOCAL, address.address.bytes());
+  request.put_bytes(IFA_ADDRESS, address.address.bytes());
+  return request;
+}
+
+std::string with_prefix(const InterfaceAddress& address) {
+  return base::cat(address.address.text(), "/", address.prefix_length);
+}
+
+}  // namespace
+
+std::optional<InterfaceAddress> parse_address(const Reply& reply) {
+  const auto header = reply.header<ifaddrmsg>();
+  if (header.ifa_family != AF_INET && header.ifa_family != AF_INET6) return std::nullopt;
+  const Attributes attributes = reply.attributes(sizeof header);
+  // On a point-to-point link IFA_ADDRESS is the peer. IPv6 omits IFA_LOCAL on other links.
+  std::optional<IpAddress> local = address_in(attributes, IFA_LOCAL);
+  if (!local) local = address_in(attributes, IFA_ADDRESS);
+  if (!local) return std::nullopt;
+  const auto lifetimes = attributes.get<ifa_cacheinfo>(IFA_CACHEINFO);
+  return InterfaceAddress{.address = *local,
+                          .prefix_length = header.ifa_prefixlen,
+                          .link = static_cast<int>(header.ifa_index),
+                          .scope = header.ifa_scope,
+                          .flags = attributes.get<uint32_t>(IFA_FLAGS).value_or(header.ifa_flags),
+                          .label = attributes.string(IFA_LABEL).value_or(""),
+                          .broadcast = address_in(attributes, IFA_BROADCAST),
+                          .preferred_seconds = lifetimes ? lifetimes->ifa_prefered : kForever};
+}
+
+base::Result<std::vector<InterfaceAddress>> list_addresses(Socket& socket, uint8_t family) {
+  ifaddrmsg header{};
+  header.ifa_family = family;
+  const auto replies = socket.query(Request(RTM_GETADDR, NLM_F_DUMP, header));
+  if (!replies) return failed_to("list the addresses", replies.error());
+  std::vector<InterfaceAddress> addresses;
+  for (const Reply& reply : *replies) {
+    std::optional<InterfaceAddress> address = parse_address(reply);
+    // A kernel without IPv6 answers a request for that family with all families.
+    if (address && (family == AF_UNSPEC || address->address.family() == family)) {
+      addresses.push_back(std::move(*address));
+    }
+  }
+  return addresses;
+}
+
+base::Result<std::vector<InterfaceAddress>> find_address(Socket& socket, const IpAddress& address) {
+  auto addresses = list_addresses(socket, address.family());
+  if (addresses) {
+    std::erase_if(*addresses, [&](const auto& held) { return held.address != address; });
+  }
+  return addresses;
+}
+
+base::Result<void> add_address(Socket& socket, const InterfaceAddress& address) {
+  Request request = address_request(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, address);
+  request.put(IFA_FLAGS, address.flags);
+  if (!address.label.empty()) request.put_string(IFA_LABEL, address.label);
+  if (address.broadcast) request.put_bytes(IFA_BROADCAST, address.broadcast->bytes());
+  if (address.preferred_seconds != kForever) {
+    ifa_cacheinfo lifetimes{};
+    lifetimes.ifa_prefered = address.preferred_seconds;
+    lifetimes.ifa_valid = kForever;
+    request.put(IFA_CACHEINFO, lifetimes);
+  }
+  const auto done = socket.execute(request);
+  if (!done) return failed_to(base::cat("add address ", with_prefix(address)), done.error());
+  return {};
+}
+
+base::Result<void> remove_address(Socket& socket, const InterfaceAddress& address) {
+  const auto done = socket.execute(address_request(RTM_DELADDR, 0, address));
+  if (!done) return failed_to(base::cat("remove address ", with_prefix(address)), done.error());
+  return {};
+}
+
+base::Result<std::vector<AttachedNetwork>> attached_networks(Socket& socket,
+                                                             const IpAddress& address) {
+  rtmsg wanted{};
+  wanted.rtm_family = address.family();
+  const auto replies = socket.query(Request(RTM_GETROUTE, NLM_F_DUMP, wanted));
+  if (!replies) return failed_to("list the routes", replies.error());
+  std::vector<AttachedNetwork> networks;
+  for (const Reply& reply : *replies) {
+    const auto header = reply.header<rtmsg>();
+    if (header.rtm_family != address.family() || header.rtm_type != RTN_UNICAST) continue;
+    if ((header.rtm_flags & RTM_F_CLONED) != 0) continue;
+    const Attributes attributes = reply.attributes(sizeof header);
+    if (attributes.bytes(RTA_GATEWAY) || attributes.bytes(RTA_VIA)) continue;
+    const std::optional<IpAddress> network = address_in(attributes, RTA_DST);
+    const std::optional<int> link = attributes.get<int>(RTA_OIF);
+    if (!network || !link || !network->same_network(address, header.rtm_dst_len)) continue;
+    networks.push_back({.prefix_length = header.rtm_dst_len,
+                        .link = *link,
+                        .metric = attributes.get<uint32_t>(RTA_PRIORITY).value_or(0)});
+  }
+  return networks;
+}
+
+}  // namespace systole::netlink

@@ -1,0 +1,54 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "lib/base/result.h"
+#include "lib/netlink/ip_address.h"
+#include "lib/netlink/message.h"
+#include "lib/netlink/socket.h"
+
+/// The addresses of interfaces. Every function takes a socket of Protocol::kRoute.
+namespace systole::netlink {
+
+constexpr uint32_t kForever = 0xffffffff;
+
+/// An address on an interface.
+struct InterfaceAddress {
+  IpAddress address;
+  int prefix_length = 0;
+  int link = 0;                          ///< the index of the interface
+  uint8_t scope = 0;                     ///< RT_SCOPE_*
+  uint32_t flags = 0;                    ///< IFA_F_*
+  std::string label = {};                ///< IPv4 only, such as "eth0:web"
+  std::optional<IpAddress> broadcast{};  ///< IPv4 only
+  uint32_t preferred_seconds = kForever;
+};
+
+/// The address that an RTM_NEWADDR or RTM_DELADDR message describes, if it is IPv4 or IPv6.
+std::optional<InterfaceAddress> parse_address(const Reply& reply);
+
+/// All addresses of a family: AF_INET, AF_INET6, or AF_UNSPEC for both.
+base::Result<std::vector<InterfaceAddress>> list_addresses(Socket& socket, uint8_t family);
+
+/// One entry for each interface and prefix length with which this machine holds `address`.
+base::Result<std::vector<InterfaceAddress>> find_address(Socket& socket, const IpAddress& address);
+
+/// kExists if the interface has the address already.
+base::Result<void> add_address(Socket& socket, const InterfaceAddress& address);
+/// kNotFound if the interface does not have the address with this prefix length.
+base::Result<void> remove_address(Socket& socket, const InterfaceAddress& address);
+
+/// A route without a gateway: a network to which an interface is attached.
+struct AttachedNetwork {
+  int prefix_length = 0;
+  int link = 0;
+  uint32_t metric = 0;
+};
+
+/// The attached networks of all routing tables that contain `address`. Default routes are left out.
+base::Result<std::vector<AttachedNetwork>> attached_networks(Socket& socket,
+                                                             const IpAddress& address);
+
+}  // namespace systole::netlink

@@ -1,0 +1,44 @@
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "lib/base/result.h"
+#include "lib/netlink/message.h"
+#include "lib/netlink/socket.h"
+
+/// Network interfaces. Every function takes a socket of Protocol::kRoute.
+namespace systole::netlink {
+
+using MacAddress = std::array<uint8_t, 6>;
+
+struct Link {
+  int index = 0;
+  std::string name;
+  std::string kind;               ///< "macvlan", "veth" and so on; empty for hardware
+  int parent = 0;                 ///< the index of the link below a macvlan or VLAN, or 0
+  std::optional<MacAddress> mac;  ///< only for Ethernet
+  bool up = false;                ///< enabled by the administrator (IFF_UP)
+  bool carrier = false;           ///< enabled, and the driver reports a signal (IFF_LOWER_UP)
+  bool loopback = false;
+  bool uses_arp = false;  ///< neither IFF_NOARP nor loopback
+};
+
+/// The link that an RTM_NEWLINK or RTM_DELLINK message describes.
+Link parse_link(const Reply& reply);
+
+/// kNotFound if there is no such interface.
+base::Result<Link> find_link(Socket& socket, std::string_view name);
+base::Result<Link> find_link(Socket& socket, int index);
+
+base::Result<void> set_link_up(Socket& socket, const Link& link, bool up);
+
+/// Creates a macvlan interface in bridge mode on `parent`. It is down at first.
+base::Result<void> add_macvlan(Socket& socket, std::string_view name, const Link& parent,
+                               const MacAddress& mac);
+
+base::Result<void> remove_link(Socket& socket, const Link& link);
+
+}  // namespace systole::netlink
