@@ -1,2 +1,3 @@
 # Tests of agents/native/.
+add_subdirectory(common)
 add_subdirectory(lvs)

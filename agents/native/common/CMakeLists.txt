@@ -1,0 +1,10 @@
+# The framework of a compiled OCF agent. It links no shared library, so that agents start quickly.
+systole_library(agents_native_common
+  SOURCES
+    agent.cc
+    call.cc
+    metadata.cc
+    parameter.cc
+    small_file.cc
+  DEPS lib_base
+)

@@ -1,0 +1,1 @@
+systole_test(agents_native_common_test SOURCES agent_test.cc DEPS agents_native_common)
