@@ -13,6 +13,12 @@ mount -t tmpfs tmpfs /dev/shm
 mount -t devpts devpts /dev/pts
 ln -sfn /proc/self/fd /dev/fd
 ln -sfn /proc/self/mounts /etc/mtab
+if [ -n "${LAB_STAGE:-}" ]; then
+    mkdir -p /stage
+    mount -t hostfs -o "ro,$LAB_STAGE/usr" stage /stage
+    modprobe overlay
+    mount -t overlay -o ro,lowerdir=/stage:/usr overlay /usr
+fi
 # These can be read and written from outside, and logs outlive a power cut.
 mount --bind /lab/var-log /var/log
 mount --bind /lab/srv /srv

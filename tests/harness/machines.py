@@ -61,7 +61,7 @@ class Machine(labs.Node):
                 # Without these a guest's clock may lose its one timer, and stand still.
                 "nohz=off", "highres=off",
                 f"LAB_DIR={self.directory}", f"LAB_NODE={self.name}", f"LAB_ADDRESS={self.address}",
-                f"LAB_POWER={self.lab.subnet}.254:{labs.POWER_PORT}"]
+                f"LAB_POWER={self.lab.subnet}.254:{labs.POWER_PORT}", *([f"LAB_STAGE={self.lab.stage}"] if self.lab.stage else [])]
 
     def start(self):
         """Power on; returns before the machine has booted."""
@@ -94,7 +94,9 @@ class Machine(labs.Node):
 
 
 class Machines(labs.Lab):
-    """A switch and `count` machines that start with `kernel` from copies of `disk` (tests/lab/image.py), all off until `start`."""
+    """A switch and `count` machines that start with `kernel` from copies of `disk` (tests/lab/image.py), all off until `start`.
+
+    With the option `stage`, each machine mounts that installed tree over its /usr."""
 
     node_class = Machine
 

@@ -1,6 +1,12 @@
-"""The disk from which the nodes of the lab start: a Debian with Pacemaker that was switched to this project's packages."""
+"""The disk from which the nodes of the lab start: a Debian with Pacemaker that was switched to this project's packages.
 
+For a run from an installed tree, the disk keeps Debian's Pacemaker, and each machine mounts the tree over it. That disk does not
+depend on this project's code, so several checkouts can share it.
+"""
+
+import contextlib
 import dataclasses
+import fcntl
 import pathlib
 import shutil
 
@@ -11,7 +17,9 @@ SOURCE = HERE.parent.parent
 
 PACKAGES = ("corosync", "iproute2", "procps", "kmod", "util-linux", "mount", "e2fsprogs", "python3", "socat", "psmisc",
             "iputils-arping", "resource-agents", "udev", "user-mode-linux", "dlm-controld", "gfs2-utils", "ocfs2-tools", "drbd-utils",
-            "ldirectord", "ipvsadm")
+            "ldirectord", "ipvsadm", "libxml2-utils")
+# The libraries that our programs need and Debian's Pacemaker does not. An installed tree cannot pull them in as a package does.
+LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g")
 FENCE_AGENT = SOURCE / "fencing/agents/fence_netns"
 # The kernel starts this; all that a test may want to change is in the folder that the lab gives the node.
 INIT = """\
@@ -31,14 +39,36 @@ class Image:
 
 def install(packages, work):
     """Makes the image unless it is there. `packages`: this project's .deb files; `work` is kept between runs."""
-    base = roots.make_base(work)
-    wanted = sorted({*PACKAGES, *roots.DEBIANS})
-    debian = roots.made(work, "lab-debian", [base], [" ".join(wanted).encode(), INIT.encode(), FENCE_AGENT.read_bytes()],
-                        lambda root: install_debian(root, wanted))
     disk = work / "lab-ours/disk.img"
-    roots.made(work, "lab-ours", debian, [package.read_bytes() for package in packages],
-               lambda root: install_ours(root, packages, disk))
+    with locked(work):
+        debian = debian_layers(work)
+        roots.made(work, "lab-ours", debian, [package.read_bytes() for package in packages],
+                   lambda root: install_ours(root, packages, disk))
     return Image(disk, debian[0] / "usr/bin/linux.uml")
+
+
+def base(work):
+    """Makes the image without this project's packages unless it is there, for machines that mount an installed tree."""
+    disk = work / "lab-base/disk.img"
+    with locked(work):
+        debian = debian_layers(work)
+        roots.made(work, "lab-base", debian, [], lambda root: write_disk(root, disk))
+    return Image(disk, debian[0] / "usr/bin/linux.uml")
+
+
+@contextlib.contextmanager
+def locked(work):
+    """Makes a second run wait until the first has finished the image."""
+    work.mkdir(parents=True, exist_ok=True)
+    with open(work / "lab.lock", "w", encoding="utf-8") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+
+
+def debian_layers(work):
+    wanted = sorted({*PACKAGES, *LIBRARIES, *roots.DEBIANS})
+    return roots.made(work, "lab-debian", [roots.make_base(work)], [" ".join(wanted).encode(), INIT.encode(), FENCE_AGENT.read_bytes()],
+                      lambda root: install_debian(root, wanted))
 
 
 def install_debian(root, packages):
@@ -56,6 +86,10 @@ def install_ours(root, packages, disk):
     roots.switch(root, packages)
     # What other packages still need of Pacemaker's must not go with it.
     root.run("apt-get autoremove -y -q")
+    write_disk(root, disk)
+
+
+def write_disk(root, disk):
     view = disk.parent / "view"
     view.mkdir()
     # Without what is mounted in the root.

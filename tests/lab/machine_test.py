@@ -37,7 +37,8 @@ class MachineTest(cluster.ClusterTest):
     @classmethod
     def make_lab(cls):
         # Corosync keeps quiet for longer with a long token, and leaves more of a slow machine to the others.
-        return machines.Machines(os.environ["LAB_NAME"], os.environ["LAB_KERNEL"], os.environ["LAB_DISK"], count=2, token=10000)
+        return machines.Machines(os.environ["LAB_NAME"], os.environ["LAB_KERNEL"], os.environ["LAB_DISK"], count=2, token=10000,
+                                 stage=os.environ.get("LAB_STAGE") or None)
 
     @classmethod
     def configure(cls, resources, constraints, **options):
