@@ -100,6 +100,7 @@ base::Result<std::string> agent_path(const AgentName& agent, const AgentRoots& r
     return {Errc::kInvalidArgument, base::cat("no agent can be called ", to_string(agent))};
   }
   if (agent.standard == "ocf") {
+    if (!roots.ocf_program.empty()) return roots.ocf_program;
     return base::cat(ocf_folder(roots, agent.provider), "/", agent.type);
   }
   if (agent.standard == "lsb") return base::cat(roots.lsb, "/", agent.type);

@@ -31,6 +31,9 @@ struct AgentRoots {
                                     "/run/systemd/generator",     "/usr/local/lib/systemd/system",
                                     "/lib/systemd/system",        "/usr/lib/systemd/system",
                                     "/run/systemd/generator.late"};
+  /// If set, the program of every OCF agent. `systole agent test` uses it to run an agent that is
+  /// not installed, with the usual $OCF_ROOT.
+  std::string ocf_program{};
 };
 
 /// The standard that the agent follows on this machine: a `service` is an init script where there
