@@ -8,6 +8,7 @@ foreach(script cluster_tool plain promotable)
 endforeach()
 configure_file(scripts.cc.in scripts.cc @ONLY)
 
+find_package(nlohmann_json 3.11 REQUIRED)
 systole_library(agents_tester
   SOURCES
     descendants.cc
@@ -28,4 +29,5 @@ systole_library(agents_tester
     ${CMAKE_CURRENT_BINARY_DIR}/scripts.cc
   DEPS agents_executor_shell agents_executor_run_file lib_cli lib_ocf lib_process lib_daemon lib_xml
        lib_model lib_base
+  SYSTEM nlohmann_json::nlohmann_json
 )

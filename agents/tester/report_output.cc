@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <nlohmann/json.hpp>
 #include <string_view>
 
 #include "lib/base/strings.h"
@@ -9,6 +10,8 @@
 
 namespace systole::tester {
 namespace {
+
+using Json = nlohmann::ordered_json;
 
 constexpr int kJsonVersion = 1;
 /// A failure is usually explained at the end of the output. JSON and JUnit have all of it.
@@ -59,23 +62,26 @@ std::int64_t count_of(const Report& report, Verdict verdict) {
   return static_cast<std::int64_t>(report.count(verdict));
 }
 
-cli::Element check_json(const Check& check) {
-  cli::Element out("checks");
-  out.set("rule", info(check.rule).name)
-      .set("requirement", info(check.rule).requirement)
-      .set("step", check.step)
-      .set("verdict", words_for(check.verdict).json)
-      .set("message", check.message);
+std::string json_text(const Json& json) {
+  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+Json check_json(const Check& check) {
+  Json out = {{"rule", info(check.rule).name},
+              {"requirement", info(check.rule).requirement},
+              {"step", check.step},
+              {"verdict", words_for(check.verdict).json},
+              {"message", check.message}};
   if (!check.call) return out;
   const Call& call = *check.call;
-  out.set("action", call.action);
-  if (call.exited()) out.set_number("exit_code", static_cast<int>(call.code));
-  out.set_boolean("timed_out", call.status == model::ExecutionStatus::kTimedOut)
-      .set_number("run_time_ms", call.run_time.count())
-      .set("exit_reason", call.exit_reason)
-      .set("stdout", call.out)
-      .set("stderr", call.err)
-      .set("log", call.log);
+  out["action"] = call.action;
+  if (call.exited()) out["exit_code"] = static_cast<int>(call.code);
+  out["timed_out"] = call.status == model::ExecutionStatus::kTimedOut;
+  out["run_time_ms"] = call.run_time.count();
+  out["exit_reason"] = call.exit_reason;
+  out["stdout"] = call.out;
+  out["stderr"] = call.err;
+  out["log"] = call.log;
   return out;
 }
 
@@ -125,19 +131,32 @@ std::string summary_text(const Report& report) {
 }
 
 std::string report_json(const Report& report) {
-  cli::Element out("report");
-  out.set_number("version", kJsonVersion)
-      .set("agent", report.agent)
-      .set("path", report.path)
-      .set("result", result_word(report))
-      .set_boolean("complete", report.ending == Ending::kCompleted)
-      .set_number("passed", count_of(report, Verdict::kPassed))
-      .set_number("failed", count_of(report, Verdict::kFailed))
-      .set_number("warnings", count_of(report, Verdict::kWarning))
-      .set_number("skipped", count_of(report, Verdict::kSkipped));
-  for (const std::string& notice : report.notices) out.add("notices").set("message", notice);
-  for (const Check& check : report.checks) out.add(check_json(check));
-  return out.to_json();
+  Json checks = Json::array();
+  for (const Check& check : report.checks) checks.push_back(check_json(check));
+  return json_text({{"version", kJsonVersion},
+                    {"agent", report.agent},
+                    {"path", report.path},
+                    {"result", result_word(report)},
+                    {"complete", report.ending == Ending::kCompleted},
+                    {"passed", report.count(Verdict::kPassed)},
+                    {"failed", report.count(Verdict::kFailed)},
+                    {"warnings", report.count(Verdict::kWarning)},
+                    {"skipped", report.count(Verdict::kSkipped)},
+                    {"notices", report.notices},
+                    {"checks", checks}});
+}
+
+std::string rules_json() {
+  Json list = Json::array();
+  for (const RuleInfo& rule : rules()) {
+    list.push_back(
+        {{"name", rule.name}, {"requirement", rule.requirement}, {"skippable", rule.skippable}});
+  }
+  return json_text({{"version", kJsonVersion}, {"rules", list}});
+}
+
+std::string new_agent_json(const std::string& path) {
+  return json_text({{"version", kJsonVersion}, {"path", path}});
 }
 
 std::string report_junit(const Report& report) {

@@ -20,6 +20,10 @@ std::string summary_text(const Report& report);
 /// The report as a JSON object of format version 1 (doc/agents/testing.md).
 std::string report_json(const Report& report);
 
+/// The JSON output of `systole agent rules` and `systole agent new`.
+std::string rules_json();
+std::string new_agent_json(const std::string& path);
+
 /// The report as JUnit XML, with one test case for each check. A run that was refused or
 /// interrupted has an additional test case with an error.
 std::string report_junit(const Report& report);

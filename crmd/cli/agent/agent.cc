@@ -9,7 +9,6 @@
 #include "agents/tester/tester.h"
 #include "crmd/cli/agent/options.h"
 #include "lib/base/strings.h"
-#include "lib/xml/clean_text.h"
 
 namespace systole::crmd::agent_command {
 namespace {
@@ -53,7 +52,7 @@ cli::ExitCode run_new(const cli::CommandLine& line, cli::Output& output) {
                                                           : tester::AgentTemplate::kPlain);
   if (!written) return cli::fail(output, kProgram, written.error());
   if (line.output_format == "json") {
-    output.raw(cli::Element("agent", {{"path", xml::clean_text(path)}}).to_json());
+    output.raw(tester::new_agent_json(path));
   } else {
     output.line(base::cat("Created ", path, ". Change the parts that are marked EDIT, then run:"));
     output.line("  systole agent test " + path);
@@ -63,17 +62,12 @@ cli::ExitCode run_new(const cli::CommandLine& line, cli::Output& output) {
 
 cli::ExitCode run_rules(const cli::CommandLine& line, cli::Output& output) {
   if (line.arguments.size() != 1) return usage_error(output, "'rules' takes no arguments");
-  cli::Element list("list");
   std::string text;
   for (const tester::RuleInfo& rule : tester::rules()) {
-    list.add("rules")
-        .set("name", rule.name)
-        .set("requirement", rule.requirement)
-        .set_boolean("skippable", rule.skippable);
     text += base::cat(rule.name, rule.skippable ? "" : " (cannot be skipped)", "\n    ",
                       rule.requirement, "\n");
   }
-  output.raw(line.output_format == "json" ? list.to_json() : text);
+  output.raw(line.output_format == "json" ? tester::rules_json() : text);
   return cli::ExitCode::kOk;
 }
 

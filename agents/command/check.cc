@@ -1,0 +1,174 @@
+// ocf:systole:check: a Nagios plugin, a mon monitor or any command as a monitor or node attribute.
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <string>
+
+#include "agents/command/shell.h"
+#include "agents/native/common/agent.h"
+#include "agents/native/common/small_file.h"
+#include "lib/base/log.h"
+
+namespace systole::command {
+namespace {
+
+using native::Action;
+using native::Call;
+using native::Exit;
+using native::Outcome;
+using native::Parameter;
+using native::Type;
+
+constexpr std::chrono::milliseconds kRetryPause{500};
+constexpr int kNagiosWarning = 1;
+
+constexpr std::array kParameters = {
+    Parameter{
+        .name = "command",
+        .required = true,
+        .summary = "Command that checks",
+        .description = "A command line for /bin/sh. Exit code 0 means that the check passed."},
+    Parameter{
+        .name = "kind",
+        .type = Type::kSelect,
+        .default_value = "command",
+        .choices = "command nagios mon",
+        .summary = "Convention of the command",
+        .description = "With nagios, exit code 1 is a warning. Otherwise every code but 0 fails."},
+    Parameter{.name = "fail_on_warning",
+              .type = Type::kBoolean,
+              .default_value = "false",
+              .summary = "Whether a Nagios warning fails the check"},
+    Parameter{.name = "attribute",
+              .unique_group = "attribute",
+              .summary = "Node attribute for the result",
+              .description =
+                  "If set, a failed check does not fail the resource. This node attribute "
+                  "is 1 while the check passes, and 0 otherwise."},
+    Parameter{.name = "dampen",
+              .type = Type::kDuration,
+              .default_value = "0s",
+              .summary = "Delay before a change of the attribute takes effect"},
+    Parameter{.name = "attempts",
+              .type = Type::kInteger,
+              .default_value = "1",
+              .minimum = 1,
+              .maximum = 100,
+              .summary = "Attempts before the check fails"},
+    Parameter{.name = "timeout",
+              .type = Type::kDuration,
+              .default_value = "10s",
+              .minimum = 1,
+              .summary = "Time limit of one attempt"},
+    kUserParameter};
+
+Outcome attempt(const Call& call, Shell& shell) {
+  // A slow check must leave time to set the attribute.
+  const auto limit = std::min(call.duration("timeout"), call.timeout() * 3 / 4);
+  Answer answer = shell.run(std::string(call.text("command")), limit);
+  if (answer.succeeded()) return {};
+  if (call.text("kind") != "nagios") return answer.failure("command");
+  // Performance data follows the bar.
+  answer.summary = std::string(base::trim(answer.summary.substr(0, answer.summary.find('|'))));
+  if (answer.problem.ok() && answer.code == kNagiosWarning && !call.flag("fail_on_warning")) {
+    base::log(base::LogLevel::kWarning, "The command warns: ", answer.summary);
+    return {};
+  }
+  return answer.failure("command");
+}
+
+Outcome update_attribute(const Call& call, Shell& shell, const std::vector<std::string>& change) {
+  const std::string_view folder = call.variable("HA_SBIN_DIR");
+  std::vector<std::string> argv = {
+      base::cat(folder.empty() ? "/usr/sbin" : folder, "/attrd_updater"), "--name",
+      std::string(call.text("attribute"))};
+  argv.insert(argv.end(), change.begin(), change.end());
+  const Answer answer = shell.run_program(argv);
+  return answer.succeeded() ? Outcome{} : answer.failure("attribute update");
+}
+
+Outcome check_once(const Call& call, Shell& shell) {
+  const auto last_attempt = std::chrono::steady_clock::now() + call.timeout() * 3 / 4 -
+                            call.duration("timeout") - kRetryPause;
+  Outcome result = attempt(call, shell);
+  for (int64_t left = call.integer("attempts") - 1; left > 0 && !result.ok(); --left) {
+    if (std::chrono::steady_clock::now() > last_attempt || !shell.pause(kRetryPause)) break;
+    result = attempt(call, shell);
+  }
+  if (!call.is_set("attribute")) return result;
+  if (!result.ok()) base::log(base::LogLevel::kWarning, result.reason);
+  const Outcome updated = update_attribute(call, shell,
+                                           {"--update", result.ok() ? "1" : "0", "--delay",
+                                            base::cat(call.duration("dampen").count(), "ms")});
+  // A command that is not installed says nothing about the node's health.
+  return result.exit == Exit::kInstalled ? result : updated;
+}
+
+Outcome validate_with(const Call& call, Shell& shell) {
+  const auto allowed = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '_' || c == '-' || c == '.';
+  };
+  if (!std::ranges::all_of(call.text("attribute"), allowed)) {
+    return native::misconfigured(
+        native::bad_parameter("attribute", "may contain only letters, digits, '_', '-' and '.'"));
+  }
+  return shell.validate({"command"});
+}
+
+Outcome validate(const Call& call) {
+  Shell shell(call);
+  return validate_with(call, shell);
+}
+
+Outcome start(const Call& call) {
+  Shell shell(call);
+  if (Outcome valid = validate_with(call, shell); !valid.ok()) return valid;
+  Outcome result = check_once(call, shell);
+  // The service that is checked may have started only a moment ago.
+  while (result.exit == Exit::kGeneric && !call.is_set("attribute") && shell.pause(kRetryPause)) {
+    result = attempt(call, shell);
+  }
+  if (!result.ok()) return result;
+  return native::outcome_of(native::replace_file(call.state_file("check"), "started\n"));
+}
+
+Outcome stop(const Call& call) {
+  if (call.is_set("attribute")) {
+    Shell shell(call);
+    // A failed stop would get the node fenced, although nothing is running.
+    const Outcome deleted = update_attribute(call, shell, {"--delete"});
+    if (!deleted.ok()) base::log(base::LogLevel::kWarning, deleted.reason, ", ignoring");
+  }
+  return native::outcome_of(native::remove_file(call.state_file("check")));
+}
+
+Outcome monitor(const Call& call) {
+  if (!native::read_file(call.state_file("check"))) return {Exit::kNotRunning};
+  if (const base::Result<void> valid = call.check(); !valid) {
+    return {Exit::kGeneric, valid.error().message};
+  }
+  Shell shell(call);
+  Outcome result = check_once(call, shell);
+  // The resource is started, so a probe must not report it as stopped.
+  if (!result.ok()) result.exit = Exit::kGeneric;
+  return result;
+}
+
+constexpr std::array kActions = {
+    Action{.name = "start", .run = start, .timeout = "60s"}, Action{"stop", stop},
+    Action{.name = "monitor", .run = monitor, .timeout = "30s", .interval = "10s", .depth = "0"},
+    Action{"validate-all", validate}};
+
+constexpr native::Agent kAgent{
+    "check", "Runs a command as a health check",
+    "Runs a Nagios plugin, a mon monitor or any other command at each monitor. A failed check "
+    "either fails this resource or sets a node attribute to 0.",
+    kParameters, kActions};
+
+}  // namespace
+}  // namespace systole::command
+
+int main(int argc, char** argv) {
+  return systole::native::run_agent(systole::command::kAgent, argc, argv);
+}

@@ -1,0 +1,222 @@
+// ocf:systole:script: start, stop and monitor commands, or a Heartbeat script, as a resource.
+
+#include <unistd.h>
+
+#include <array>
+#include <string>
+
+#include "agents/command/shell.h"
+#include "agents/native/common/agent.h"
+#include "agents/native/common/small_file.h"
+
+namespace systole::command {
+namespace {
+
+using native::Action;
+using native::bad_parameter;
+using native::Call;
+using native::Exit;
+using native::misconfigured;
+using native::Outcome;
+using native::Parameter;
+
+constexpr std::chrono::milliseconds kPollPause{100};
+/// The state file exists from the moment a start command runs until a stop has succeeded.
+constexpr std::string_view kStarting = "starting\n";
+constexpr std::string_view kStarted = "started\n";
+
+constexpr std::array kParameters = {
+    Parameter{.name = "start_cmd",
+              .summary = "Command that starts the service",
+              .description = "A command line for /bin/sh. It must return while the service runs."},
+    Parameter{.name = "stop_cmd", .summary = "Command that stops the service"},
+    Parameter{
+        .name = "monitor_cmd",
+        .summary = "Command that tells whether the service runs",
+        .description = "Without it, the agent only remembers whether it started the service."},
+    Parameter{.name = "script",
+              .summary = "Script that takes start, stop and status",
+              .description =
+                  "A path, or a name in /etc/ha.d/resource.d or /etc/init.d. It replaces "
+                  "each of the three commands that is not set."},
+    Parameter{.name = "arguments",
+              .summary = "Arguments of the script",
+              .description = "Shell words that come before the action, as in Heartbeat."},
+    Parameter{.name = "status",
+              .type = native::Type::kSelect,
+              .choices = "exit lsb ocf heartbeat",
+              .summary = "Convention of the monitor command",
+              .description =
+                  "exit: 0 is running and other codes are stopped. lsb and ocf: the exit "
+                  "codes of that standard. heartbeat: the output contains 'running' or "
+                  "'OK'. The default is exit for monitor_cmd and heartbeat for script."},
+    kUserParameter};
+
+std::string script_path(const Call& call) {
+  std::string name(call.text("script"));
+  if (name.starts_with('/')) return name;
+  std::string heartbeat = "/etc/ha.d/resource.d/" + name;
+  return access(heartbeat.c_str(), X_OK) == 0 ? heartbeat : "/etc/init.d/" + name;
+}
+
+/// The command line of an action, and the parameter that it comes from. Empty if there is none.
+struct Line {
+  std::string text;
+  std::string_view parameter;
+};
+
+Line line_for(const Call& call, std::string_view parameter, std::string_view action) {
+  if (call.is_set(parameter) || !call.is_set("script")) {
+    return {std::string(call.text(parameter)), parameter};
+  }
+  // `set` keeps a separator or a comment in the arguments from cutting off the action.
+  return {base::cat("set -- ", call.text("arguments"), "\nexec ", shell_word(script_path(call)),
+                    " \"$@\" ", action),
+          "script"};
+}
+
+bool has_monitor(const Call& call) {
+  return call.is_set("monitor_cmd") || call.is_set("script");
+}
+
+bool text_says_running(const std::string& text) {
+  const std::string lower = base::to_lower(text);
+  if (lower.find("not running") != std::string::npos) return false;
+  return lower.find("running") != std::string::npos || text.find("OK") != std::string::npos;
+}
+
+Outcome service_state(const Call& call, Shell& shell) {
+  constexpr int kLastLsbStopped = 3;
+  if (!has_monitor(call)) {
+    const base::Result<std::string> state = native::read_file(call.state_file("script"));
+    if (!state) return {Exit::kNotRunning};
+    return *state == kStarted ? Outcome{} : Outcome{Exit::kGeneric, "The start did not finish"};
+  }
+  const Line line = line_for(call, "monitor_cmd", "status");
+  const Answer answer = shell.run(line.text);
+  if (!answer.problem.ok()) return answer.failure(line.parameter);
+  std::string_view style = call.text("status");
+  if (style.empty()) style = call.is_set("monitor_cmd") ? "exit" : "heartbeat";
+  if (style == "heartbeat" ? text_says_running(answer.out) : answer.code == 0) return {};
+  const bool failed = (style == "lsb" && answer.code > kLastLsbStopped) ||
+                      (style == "ocf" && answer.code != static_cast<int>(Exit::kNotRunning));
+  return failed ? answer.failure(line.parameter) : Outcome{Exit::kNotRunning, answer.summary};
+}
+
+Outcome validate_with(const Call& call, Shell& shell) {
+  for (const char* name : {"start_cmd", "stop_cmd"}) {
+    if (call.is_set(name) || call.is_set("script")) continue;
+    return misconfigured(bad_parameter(name, "is required unless 'script' is set"));
+  }
+  const std::string_view script = call.text("script");
+  if (script.empty() && call.is_set("arguments")) {
+    return misconfigured(bad_parameter("arguments", "needs the parameter 'script'"));
+  }
+  if (!script.starts_with('/') && script.find('/') != std::string_view::npos) {
+    return misconfigured(bad_parameter("script", "must be an absolute path or a name"));
+  }
+  Outcome valid = shell.validate({"start_cmd", "stop_cmd", "monitor_cmd", "arguments"});
+  const bool local = call.action() != "validate-all" || call.check_level() != 0;
+  if (!valid.ok() || script.empty() || !local || access(script_path(call).c_str(), X_OK) == 0) {
+    return valid;
+  }
+  return {Exit::kInstalled, base::cat("Parameter 'script' names no executable file: ", script)};
+}
+
+Outcome validate(const Call& call) {
+  Shell shell(call);
+  return validate_with(call, shell);
+}
+
+Outcome remember(const Call& call, std::string_view state) {
+  return native::outcome_of(native::replace_file(call.state_file("script"), state));
+}
+
+Outcome forget(const Call& call) {
+  return native::outcome_of(native::remove_file(call.state_file("script")));
+}
+
+/// Repeats the monitor command until it gives `wanted` or the time is up.
+Outcome wait_for_state(const Call& call, Shell& shell, Exit wanted) {
+  Outcome state = service_state(call, shell);
+  while (state.exit != wanted && shell.pause(kPollPause)) state = service_state(call, shell);
+  if (state.exit == wanted) return {};
+  return {Exit::kGeneric,
+          base::cat("The service has not ", wanted == Exit::kSuccess ? "started" : "stopped",
+                    " in time", state.reason.empty() ? "" : ": ", state.reason)};
+}
+
+Outcome start(const Call& call) {
+  Shell shell(call);
+  if (Outcome valid = validate_with(call, shell); !valid.ok()) return valid;
+  Outcome before = service_state(call, shell);
+  if (before.exit == Exit::kInstalled) return before;
+  if (before.ok()) return remember(call, kStarted);
+  if (Outcome saved = remember(call, kStarting); !saved.ok()) return saved;
+  const Line line = line_for(call, "start_cmd", "start");
+  const Answer answer = shell.run(line.text);
+  // Without a monitor, the stop command of a service that is not installed would have to succeed.
+  if (answer.problem.exit == Exit::kInstalled && !has_monitor(call)) forget(call);
+  if (!answer.succeeded()) return answer.failure(line.parameter);
+  const Outcome up = has_monitor(call) ? wait_for_state(call, shell, Exit::kSuccess) : Outcome{};
+  return up.ok() ? remember(call, kStarted) : up;
+}
+
+/// Whether the configuration is too broken for a start to have run any command.
+bool cannot_have_started(const Call& call, Shell& shell) {
+  return !native::read_file(call.state_file("script")) &&
+         (!call.check() || validate_with(call, shell).exit == Exit::kConfigured);
+}
+
+Outcome stop(const Call& call) {
+  Shell shell(call);
+  if (cannot_have_started(call, shell)) return {};
+  const Outcome before = service_state(call, shell);
+  const bool stopped = before.exit == Exit::kNotRunning;
+  if ((stopped || before.exit == Exit::kInstalled) &&
+      !native::read_file(call.state_file("script"))) {
+    return {};
+  }
+  // After a crash or an interrupted start, the stop command may still have something to clean up.
+  // Many commands fail if the service is gone, which is not a failure of the stop.
+  const Line line = line_for(call, "stop_cmd", "stop");
+  if (line.text.empty()) return misconfigured(bad_parameter("stop_cmd", "is required"));
+  const Answer answer = shell.run(line.text);
+  const bool ended = answer.problem.exit != Exit::kGeneric;
+  if (!answer.succeeded() && !(stopped && ended)) {
+    return {Exit::kGeneric, answer.failure(line.parameter).reason};
+  }
+  const Outcome down =
+      has_monitor(call) ? wait_for_state(call, shell, Exit::kNotRunning) : Outcome{};
+  return down.ok() ? forget(call) : down;
+}
+
+Outcome monitor(const Call& call) {
+  Shell shell(call);
+  if (cannot_have_started(call, shell)) return {Exit::kNotRunning};
+  Outcome state = service_state(call, shell);
+  // A probe must not report a started service as stopped because its monitor command is gone.
+  if (state.exit == Exit::kInstalled && native::read_file(call.state_file("script"))) {
+    state.exit = Exit::kGeneric;
+  }
+  return state;
+}
+
+constexpr std::array kActions = {
+    Action{.name = "start", .run = start, .timeout = "60s"},
+    Action{.name = "stop", .run = stop, .timeout = "60s"},
+    Action{.name = "monitor", .run = monitor, .interval = "10s", .depth = "0"},
+    Action{"validate-all", validate}};
+
+constexpr native::Agent kAgent{
+    "script", "Runs start, stop and monitor commands as a resource",
+    "Manages a service with three commands, or with a script that follows the conventions of "
+    "Heartbeat's resource.d. Start and stop return when the monitor command confirms them.",
+    kParameters, kActions};
+
+}  // namespace
+}  // namespace systole::command
+
+int main(int argc, char** argv) {
+  return systole::native::run_agent(systole::command::kAgent, argc, argv);
+}
