@@ -80,10 +80,9 @@ Workspace::~Workspace() {
 
 std::vector<std::string> Workspace::environment(const NamedValues& additional) const {
   const std::string log = folder_ + "/log";
-  NamedValues variables = {{"PATH", std::string(kServicePath)}, {"LC_ALL", "C"},
-                           {"PCMK_service", "pacemaker-execd"}, {"PCMK_watchdog", "false"},
-                           {"HA_LOGFACILITY", "daemon"},        {"HA_LOGFILE", log},
-                           {"HA_SBIN_DIR", folder_ + "/bin"}};
+  NamedValues variables = {
+      {"PATH", std::string(kServicePath)}, {"LC_ALL", "C"},     {"PCMK_service", "pacemaker-execd"},
+      {"PCMK_watchdog", "false"},          {"HA_LOGFILE", log}, {"HA_SBIN_DIR", folder_ + "/bin"}};
   // pacemakerd passes each of these options under two names (crmd/supervisor/child_command.cc).
   const NamedValues options = {{"mcp", "true"},  {"cluster_type", "corosync"},
                                {"debug", "0"},   {"quorum_type", "corosync"},
@@ -93,6 +92,8 @@ std::vector<std::string> Workspace::environment(const NamedValues& additional) c
     variables["PCMK_" + name] = fallback;
     variables["HA_" + name] = chosen != additional.end() ? chosen->second : fallback;
   }
+  const std::string facility = variables["HA_logfacility"];
+  if (facility != "none") variables["HA_LOGFACILITY"] = facility;
   if (variables["HA_debug"] != "0") variables["HA_DEBUGLOG"] = log;
   if (!state_folder_.empty()) variables["HA_RSCTMP"] = state_folder_;
   for (const auto& [name, value] : additional) variables[name] = value;

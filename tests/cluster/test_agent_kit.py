@@ -9,7 +9,8 @@ from tests.harness.operated import OperatedTest
 def primitive(name, agent, **parameters):
     """XML of a primitive with parameters."""
     pairs = "".join(f'<nvpair id="{name}-{key}" name="{key}" value={quoteattr(value)}/>' for key, value in parameters.items())
-    return dummy(name, agent).replace("<operations>", f'<instance_attributes id="{name}-p">{pairs}</instance_attributes><operations>')
+    attributes = f'<instance_attributes id="{name}-p">{pairs}</instance_attributes>'
+    return dummy(name, agent).replace("<operations>", attributes + "<operations>")
 
 
 SERVICE = {"start_cmd": "env >/run/start.env; touch /run/up", "stop_cmd": "rm /run/up", "monitor_cmd": "test -e /run/up"}
@@ -44,6 +45,7 @@ class AgentKitTest(OperatedTest):
 
         real = variables()
         done = first.run("systole", "agent", "test", "--resource=service", "ocf:systole:script",
+                         f"--env=PCMK_logfacility={real['HA_logfacility']}",
                          *(f"{name}={value}" for name, value in SERVICE.items()))
         self.assertIn("a cluster is running on this node", done.stdout)
         self.assertEqual(variables(), real)

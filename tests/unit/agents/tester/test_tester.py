@@ -79,7 +79,9 @@ class TesterTest(KitTest):
             for number, (rule, *edits) in enumerate(defects):
                 with self.subTest(rule=rule, edits=edits):
                     agent = self.new(f"broken{number}-{len(options)}", *edits, options=options)
-                    self.assertIn(rule, rules(self.report(agent, "lifetime=1000", code=1, prefix=prefix), "failed"))
+                    slow = ",".join({"crash", "interrupted-start"} - {rule})
+                    report = self.report(agent, "lifetime=1000", f"--skip={slow}", code=1, prefix=prefix)
+                    self.assertIn(rule, rules(report, "failed"))
 
     def test_warnings(self):
         """Lesser defects are warnings."""
