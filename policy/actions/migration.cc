@@ -37,6 +37,10 @@ void Planner::create_migration(RscId id, const Course& course) {
   if (!going_on) {
     to = request(id, Task::kMigrateTo, course.current, true);
     mark(*to);
+    // The resource may already need the disk that the target is being unfenced for.
+    if (needs_unfencing(id) && has_access(*course.target)) {
+      plan_.order(unfence(*course.target), *to, effect::kOrder);
+    }
     if (!rsc(id).is_remote_connection) {
       plan_.action(*to).meta.emplace_back("record-pending", "true");
     }

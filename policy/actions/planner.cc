@@ -25,6 +25,7 @@ ActionPlan Planner::run() && {
         std::find(placement_.order.begin(), placement_.order.end(), id) != placement_.order.end();
     if (!listed) create_actions(id);
   }
+  explain_unfencing();
   order_remote_actions();
   create_fencing();
   create_shutdowns();

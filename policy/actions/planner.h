@@ -117,6 +117,7 @@ class Planner {
 
   // unfencing.cc
   bool needs_unfencing(RscId rsc) const;
+  bool has_access(NodeId node) const;
   ActionId unfence(NodeId node);
   void require_unfencing(NodeId node, std::string_view reason);
   void unfence_after_change(RscId rsc, NodeId node, std::string_view reason);
@@ -124,6 +125,7 @@ class Planner {
   void imply_unfencing();
   void describe_devices(ActionId fencing);
   void check_devices();
+  void explain_unfencing();
 
   const Status& status_;
   const Placement& placement_;

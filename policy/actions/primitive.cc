@@ -152,7 +152,7 @@ void Planner::stop(RscId id, bool optional, const Course& course) {
     if (course.expected && course.restarting) plan_.action(action).reason = "being multiply active";
     if (!placed(id).node) plan_.action(action).reason = "node availability";
     if (!placed(id).managed) plan_.action(action).runnable = false;
-    if (resource.need == Requires::kUnfencing && status_.unfencing_in_use) {
+    if (resource.need == Requires::kUnfencing && status_.unfencing_in_use && !has_access(node)) {
       plan_.order(action, unfence(node), effect::kThenImpliesFirst);
     }
   }

@@ -146,7 +146,8 @@ bool Planner::wants_discovery(RscId id, NodeId node) {
   if (plan_.resource(id).exclusive_discovery || plan_.resource(top).exclusive_discovery) {
     return cell.present && cell.discovery == Discovery::kExclusive;
   }
-  return cell.present ? cell.discovery != Discovery::kNever : !at.probe_nothing;
+  // A ban or a rule can enter a bundle's node into any table. That is no reason to probe there.
+  return !at.probe_nothing && (!cell.present || cell.discovery != Discovery::kNever);
 }
 
 bool Planner::may_probe(RscId id, NodeId node) {

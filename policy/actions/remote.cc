@@ -24,7 +24,7 @@ Connection state_of(const ActionPlan& plan, RscId id) {
   }
   if (!host) return Connection::kUnknown;
   if (plan.node(*host).unclean || !plan.node(*host).online) return Connection::kResting;
-  return rsc.partial_source ? Connection::kResting : Connection::kAlive;
+  return rsc.partial_source || rsc.reconnects() ? Connection::kResting : Connection::kAlive;
 }
 
 }  // namespace

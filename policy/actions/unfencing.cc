@@ -73,6 +73,24 @@ bool Planner::needs_unfencing(RscId id) const {
   return rsc(id).is_fence_device() || rsc(id).need == Requires::kUnfencing;
 }
 
+/// Whether the cluster has recorded how it unfenced the node. Such a node keeps its access while it
+/// is unfenced again, so its resources can keep running (decision 0030).
+bool Planner::has_access(NodeId node) const {
+  const Node& at = status_.node(node);
+  return was_unfenced(at) && !at.attributes.value_or("#digests-all", "").empty();
+}
+
+/// Gives a reason to each unfencing that only describe_devices() required. It runs late, because
+/// the first reason stays and the others are more specific.
+void Planner::explain_unfencing() {
+  if (!status_.unfencing_in_use) return;
+  for (const auto& [key, id] : plan_.plain) {
+    Action& action = plan_.action(id);
+    if (action.fence_operation != "on" || action.optional || !action.reason.empty()) continue;
+    action.reason = "Device parameters changed";
+  }
+}
+
 ActionId Planner::unfence(NodeId node) {
   return fence(node, true, "on");
 }
@@ -92,19 +110,20 @@ void Planner::unfence_after_change(RscId id, NodeId node, std::string_view reaso
   if (rsc(id).is_fence_device()) require_unfencing(node, reason);
 }
 
-/// Puts the unfencing of its node before an action. Unfencing a node stops what runs there, so it
-/// is done for the sake of a resource only where it never was.
+/// Puts the unfencing of its node before an action. A resource requires it only on a node that was
+/// never unfenced.
 void Planner::unfence_before(ActionId id, effect::Bits effects) {
   const Action& action = plan_.action(id);
   if (!action.resource || !action.node || !needs_unfencing(*action.resource)) return;
   const NodeId node = *action.node;
-  plan_.order(unfence(node), id, effects);
+  plan_.order(unfence(node), id, has_access(node) ? effect::kOrder : effects);
   if (was_unfenced(status_.node(node))) return;
   require_unfencing(
       node, base::cat("required by ", rsc(*action.resource).id, " ", to_string(action.task)));
 }
 
-/// What needs unfencing leaves a node before the node is unfenced, and returns after.
+/// Resources that need unfencing leave a node whose access is unknown before it is unfenced, and
+/// return afterwards.
 void Planner::imply_unfencing() {
   if (!status_.unfencing_in_use) return;
   for (std::size_t i = 0; i < status_.resources.size(); ++i) {
@@ -114,7 +133,7 @@ void Planner::imply_unfencing() {
                        resource.need == Requires::kUnfencing && placed(id).managed;
     if (!waits) continue;
     for (const NodeId node : status_.node_order) {
-      if (!placement_.tables.at(id, node).present) continue;
+      if (!placement_.tables.at(id, node).present || has_access(node)) continue;
       const ActionId gate = unfence(node);
       plan_.store({ResourceTask{id, Task::kStop}, gate, effect::kOrder | effect::kSameNode});
       plan_.store({gate, ResourceTask{id, Task::kStart},

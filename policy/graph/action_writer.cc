@@ -47,7 +47,7 @@ Text router_of(const ActionPlan& plan, const Action& action) {
     if (task == Task::kNotify) task = action.key.task;
     const bool leaving = task == Task::kCancel || task == Task::kStop || task == Task::kDemote ||
                          task == Task::kMigrateFrom || task == Task::kMigrateTo;
-    const bool migrating = rsc.partial_source && !rsc.launcher;
+    const bool migrating = (rsc.partial_source && !rsc.launcher) || rsc.reconnects();
     router = leaving && !migrating ? current : assigned;
   }
   return router ? status.node(*router).name : Text();

@@ -94,7 +94,9 @@ void Orderer::imply_group(RscId id) {
   std::optional<RscId> last_active;
   for (const RscId member : group.children) {
     imply_orders(member);
-    const Bits unordered = group.ordered ? kNone : kFirstImpliesThen | kUnrunnableBlocks;
+    // The group's start is required as soon as one member's is, so it must not imply the others'.
+    // A group inherits ordered=false from a clone that has this default written out.
+    const Bits unordered = group.ordered ? kNone : kUnrunnableBlocks;
     const bool first = group.ordered && !previous;
     store(id, Task::kStop, member, Task::kStop, kThenShows | (first ? kOrder : kNone));
     store(member, Task::kStop, id, Task::kStopped, first ? kFirstImpliesThen : kFirstShows);

@@ -30,6 +30,15 @@ bool excluded_by_node(const ActionPlan& plan, const Action& then, const Action& 
 
 }  // namespace
 
+bool outlasts_migration(const ActionPlan& plan, const Action& then, const Action& first) {
+  if (!plan.status().options.stop_after_migration) return false;
+  if (!first.migratable || !is_stop(first) || !then.resource) return false;
+  if (!plan.status().resource(*first.resource).is_primitive()) return false;
+  const bool goes_down = then.task == Task::kStop || then.task == Task::kDemote;
+  const bool migrates = then.migratable && plan.status().resource(*then.resource).is_primitive();
+  return goes_down && !migrates && then.resource != first.resource;
+}
+
 bool is_executed(const ActionPlan& plan, const Action& action) {
   if (!action.runnable || (action.optional && !action.forced)) return false;
   if (action.resource && !plan.resource(*action.resource).managed) {
@@ -49,13 +58,17 @@ bool is_input(const ActionPlan& plan, const Action& then, const Action& first, B
   constexpr Bits kWeak = kOrder | kFirstShows | kThenShows;
   if (!first.runnable) {
     if ((effects & ~kWeak) == 0) return false;
+    // A stop and a start take the place of a migration that cannot run.
+    if (first.task == Task::kMigrateTo || first.task == Task::kMigrateFrom) return false;
     if ((effects & (kMinimum | kUnmigratableBlocks)) != 0) return false;
   }
   // What cannot be demoted on one node keeps no copy on another from being stopped.
   const bool elsewhere = first.node && then.node && *first.node != *then.node;
   if (effects == kPromotedThenImpliesFirst && !first.runnable && elsewhere) return false;
   if ((effects & kUnlessMigratable) != 0 && first.migratable) return false;
-  if (effects == kOrder && first.migratable && is_stop(first)) return false;
+  if (effects == kOrder && first.migratable && is_stop(first)) {
+    if (!outlasts_migration(plan, then, first)) return false;
+  }
   if (excluded_by_node(plan, then, first, effects)) return false;
   if (is_stop(first) && first.resource != then.resource && then.resource) {
     const bool failed = plan.status().resource(*first.resource).failed;

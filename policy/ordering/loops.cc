@@ -32,7 +32,7 @@ class LoopResolver {
     inputs_begin_.push_back(static_cast<std::uint32_t>(inputs_.size()));
     find_stuck();
     if (stuck_.empty()) return;
-    while (find_loops() && open_loops()) {
+    while (find_loops() && (open_migration_loops() || open_loops())) {
     }
     find_stuck();
     leave_out();
@@ -153,6 +153,23 @@ class LoopResolver {
     }
     loops_ = loops;
     return loops > 0;
+  }
+
+  /// Gives up the optional orders after migrations that are part of a loop; false if there are
+  /// none. A resource that moves by a restart cannot both start before a migration and stop after
+  /// it.
+  bool open_migration_loops() {
+    bool opened = false;
+    for (const ActionId then : stuck_) {
+      const std::uint32_t loop = loop_of_[then.value()];
+      for (Input& input : inputs_of(then.value())) {
+        if (loop == 0 || input.effects != kOrder || loop_of_[input.first.value()] != loop) continue;
+        if (!outlasts_migration(plan_, plan_.action(then), plan_.action(input.first))) continue;
+        give_up(then, input);
+        opened = true;
+      }
+    }
+    return opened;
   }
 
   /// Gives up one order in each loop that has one to give up; false if none has.

@@ -112,6 +112,7 @@ std::optional<NodeId> Placer::assign_primitive(RscId id, std::optional<NodeId> p
     assigning_[id.value()] = 0;
     return placed.node;
   }
+  avoid_failed_targets(id);
   if (placed.next_role == Role::kStopped) {
     ban_everywhere(id, {ScoreCause::kTargetRole});
   } else if (!status_.quorate && status_.options.no_quorum_policy == NoQuorumPolicy::kFreeze &&
@@ -247,6 +248,17 @@ std::optional<NodeId> Placer::assign_group(RscId id, std::optional<NodeId> prefe
   placed.node = group.collocated ? first : std::nullopt;
   assigning_[id.value()] = 0;
   return placed.node;
+}
+
+/// A failed start would get the remote node fenced, so a connection that could not migrate to a
+/// node is made from another one. If no other node can make it, that node tries again.
+void Placer::avoid_failed_targets(RscId id) {
+  const std::vector<NodeId>& targets = status_.resource(id).failed_targets;
+  if (targets.empty()) return;
+  ScoreTables::Row others = out_.tables.row(id);
+  for (const NodeId node : targets) others[node.value()].present = false;
+  if (!has_available(others)) return;
+  for (const NodeId node : targets) ban(id, node, {ScoreCause::kFailure, {}, id});
 }
 
 /// A remote node follows its connection. One that is left alone brings nothing up that is down.

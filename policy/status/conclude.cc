@@ -3,6 +3,7 @@
 #include "lib/base/strings.h"
 #include "policy/status/build.h"
 #include "policy/status/history_entry.h"
+#include "policy/status/operation_meta.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -78,6 +79,16 @@ void reset_remote(HistoryEntry& entry, bool active) {
   }
   if (active) demand(entry, Demand::Kind::kStop, entry.id, "stop");
   if (rsc.reconnect_interval_ms > 0) rsc.next_role = Role::kStopped;
+}
+
+void note_connection_failure(HistoryEntry& entry, OnFail on_fail) {
+  Resource& rsc = entry.resource();
+  if (!rsc.is_remote_connection || rsc.launcher || on_fail == OnFail::kIgnore) return;
+  const bool migration = on_fail == OnFail::kRestart && entry.last_failure != nullptr &&
+                         is_migration(entry.last_failure->operation);
+  rsc.connection_failure =
+      std::max(rsc.connection_failure,
+               migration ? ConnectionFailure::kMigration : ConnectionFailure::kOther);
 }
 
 void apply_strategy(HistoryEntry& entry, OnFail on_fail, bool active) {
@@ -189,6 +200,7 @@ void conclude(HistoryEntry& entry, Role role_before) {
   if (active) fence_for_active(entry);
   const OnFail on_fail = entry.at().unclean ? OnFail::kIgnore : entry.on_fail;
   apply_strategy(entry, on_fail, active);
+  note_connection_failure(entry, on_fail);
   if (active) {
     if (rsc.removed) status.remarks.add(remark::RemovedActive{entry.id, entry.node});
     add_active_node(status, entry.id, entry.node);

@@ -140,8 +140,11 @@ void apply_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
   const bool newer = has_newer_state(ends.target_record, *from, true);
   if (entry.status.node(*target).online && !newer) {
     add_active_node(entry.status, entry.id, *target);
-  } else {
-    fail_migration(rsc);
+    return;
+  }
+  fail_migration(rsc);
+  if (rsc.is_remote_connection && !rsc.launcher) {
+    rsc.connection_failure = std::max(rsc.connection_failure, ConnectionFailure::kMigration);
   }
 }
 
@@ -166,6 +169,7 @@ void apply_failed_migrate_from(HistoryEntry& entry, const HistoryOperation& op) 
   const auto target = node_named(entry.status, op.migrate_target);
   entry.resource().role = Role::kStarted;
   if (!source || !target || *target != entry.node) return;
+  if (entry.resource().is_remote_connection) entry.resource().failed_targets.push_back(entry.node);
   const model::HistoryResource* record = record_on(entry, *source);
   // The source knows best what came after its part of the migration.
   const HistoryOperation* to = find_migrate_to(record, op.migrate_target);

@@ -187,7 +187,7 @@ void determine_remote_online(Status& status, NodeId id) {
   if (container_failed) {
     node.online = false;
     node.needs_reset = true;
-  } else if (connection.failed) {
+  } else if (connection.failed && !connection.reconnects()) {
     node.online = false;
   } else if (connection.role == Role::kStopped ||
              (container && status.resource(*container).role == Role::kStopped)) {

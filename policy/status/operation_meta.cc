@@ -91,7 +91,8 @@ OnFail default_on_fail(const Status& status, const Failure& failure) {
   if (failure.rsc.launcher) return OnFail::kRestartContainer;
   const bool connecting = failure.is_probe() || failure.operation == "start";
   if (is_remote_node_connection(status, failure.rsc) && !connecting) {
-    return failure.rsc.managed ? OnFail::kResetRemote : OnFail::kStop;
+    if (!failure.rsc.managed) return OnFail::kStop;
+    return is_migration(failure.operation) ? OnFail::kRestart : OnFail::kResetRemote;
   }
   if (failure.operation == "stop") {
     return status.options.fencing_enabled ? OnFail::kFence : OnFail::kBlock;

@@ -17,6 +17,11 @@ AttributeTable operation_meta(const Status& status, RscId rsc, model::Text opera
 AttributeTable operation_meta_of(const Status& status, RscId rsc, model::Text operation,
                                  std::int64_t interval_ms, const model::OperationConfig* config);
 
+/// Whether the operation is one half of a live migration.
+inline bool is_migration(model::Text operation) {
+  return operation == "migrate_to" || operation == "migrate_from";
+}
+
 /// What a failure of the operation leads to, the text of on-fail judged and defaults applied.
 OnFail on_fail_of(const Status& status, RscId rsc, model::Text operation, std::int64_t interval_ms);
 

@@ -171,7 +171,10 @@ void apply_final(HistoryEntry& entry, Outcome& outcome) {
   }
   if (outcome.status == op_status::kNotConnected && entry.at().is_remote_kind() &&
       entry.at().connection && entry.status.resource(*entry.at().connection).managed) {
-    entry.status.resource(*entry.at().connection).failed = true;
+    Resource& connection = entry.status.resource(*entry.at().connection);
+    connection.failed = true;
+    // An operation that a failed migration cut off is a consequence of that failure.
+    if (!connection.reconnects()) connection.connection_failure = ConnectionFailure::kOther;
   }
   if (on_fail == OnFail::kIgnore || (is_stop && on_fail == OnFail::kRestartContainer)) {
     Outcome expected = outcome;

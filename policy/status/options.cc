@@ -20,7 +20,7 @@ struct BoolOption {
   bool ClusterOptions::*member;
 };
 
-constexpr std::array<BoolOption, 15> kBools = {{
+constexpr std::array<BoolOption, 16> kBools = {{
     {"symmetric-cluster", "symmetric_cluster", &ClusterOptions::symmetric},
     {"maintenance-mode", "maintenance_mode", &ClusterOptions::maintenance_mode},
     {"fencing-enabled", "stonith-enabled", &ClusterOptions::fencing_enabled},
@@ -36,6 +36,7 @@ constexpr std::array<BoolOption, 15> kBools = {{
     {"cancel-removed-actions", "stop-orphan-actions", &ClusterOptions::cancel_removed_actions},
     {"enable-startup-probes", "enable_startup_probes", &ClusterOptions::enable_startup_probes},
     {"shutdown-lock", "", &ClusterOptions::shutdown_lock},
+    {"stop-after-migration", "", &ClusterOptions::stop_after_migration},
 }};
 
 struct IntervalOption {

@@ -39,6 +39,8 @@ struct ClusterOptions {
   bool cancel_removed_actions = true;
   bool enable_startup_probes = true;
   bool shutdown_lock = false;
+  /// An optional order makes a stop wait for the live migration of a dependent resource.
+  bool stop_after_migration = false;
   bool fence_with_off = false;  ///< fencing turns nodes off instead of rebooting them
   std::int64_t shutdown_lock_limit_ms = 0;
   std::int64_t priority_fencing_delay_ms = 0;

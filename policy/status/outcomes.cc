@@ -93,6 +93,7 @@ void apply_success(HistoryEntry& entry, const Outcome& outcome) {
     clears = entry.last_failure != nullptr && same_key(*entry.last_failure, outcome.op);
   } else if (task == "start" || task == "migrate_from") {
     rsc.role = Role::kStarted;
+    std::erase(rsc.failed_targets, entry.node);
     clears = true;
   } else if (task == "stop") {
     rsc.role = Role::kStopped;

@@ -162,6 +162,9 @@ struct Resource {
   std::optional<RscId> launcher;  ///< the container that this one lives in
   std::vector<RscId> launched;
   std::optional<NodeId> remote_node;  ///< the node that this connection leads to
+  ConnectionFailure connection_failure = ConnectionFailure::kNone;
+  /// Nodes to which this connection failed to migrate, and from which it has not connected since.
+  std::vector<NodeId> failed_targets;
 
   bool is_primitive() const { return kind == model::ResourceKind::kPrimitive; }
   bool is_group() const { return kind == model::ResourceKind::kGroup; }
@@ -169,6 +172,8 @@ struct Resource {
   bool is_bundle() const { return kind == model::ResourceKind::kBundle; }
   bool is_fence_device() const { return agent.standard == "stonith"; }
   bool needs_fencing() const { return need == Requires::kFencing || need == Requires::kUnfencing; }
+  /// Whether this failed connection is made again before its remote node is given up.
+  bool reconnects() const { return connection_failure == ConnectionFailure::kMigration; }
   /// The name under which histories and failure counts know it.
   model::Text history_name() const { return alias.empty() ? id : alias; }
   /// Under which new operations are recorded: instances of an anonymous clone share one name.

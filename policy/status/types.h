@@ -47,6 +47,13 @@ enum class OnFail : std::uint8_t {
   kFence,
 };
 
+/// What has failed of the connection to a remote node, mildest first.
+enum class ConnectionFailure : std::uint8_t {
+  kNone,
+  kMigration,  ///< only a live migration, which says nothing about the remote node's health
+  kOther,
+};
+
 /// Whether a resource may be looked for on a node.
 enum class Discovery : std::uint8_t { kAlways, kNever, kExclusive };
 
