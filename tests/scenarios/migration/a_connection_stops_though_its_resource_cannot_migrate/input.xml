@@ -1,0 +1,49 @@
+<!-- The resource leaves the remote node by a restart. -->
+<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="alpha">
+  <configuration>
+    <crm_config>
+      <cluster_property_set id="o">
+        <nvpair id="o-0" name="stonith-enabled" value="false"/>
+      </cluster_property_set>
+    </crm_config>
+    <nodes>
+      <node id="alpha" uname="alpha"/>
+    </nodes>
+    <resources>
+      <primitive id="far" class="ocf" provider="pacemaker" type="remote">
+        <meta_attributes id="far-m">
+          <nvpair id="far-m-0" name="target-role" value="Stopped"/>
+        </meta_attributes>
+      </primitive>
+      <primitive id="vm" class="ocf" provider="test" type="Agent">
+        <meta_attributes id="vm-m">
+          <nvpair id="vm-m-0" name="allow-migrate" value="true"/>
+        </meta_attributes>
+      </primitive>
+    </resources>
+    <constraints/>
+  </configuration>
+  <status>
+    <node_state id="alpha" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="alpha">
+        <lrm_resources>
+          <lrm_resource id="far" class="ocf" provider="pacemaker" type="remote">
+            <lrm_rsc_op id="far_start_0" operation_key="far_start_0" operation="start" transition-key="38:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" transition-magic="0:0;38:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" call-id="38" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="vm" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="vm_monitor_0" operation_key="vm_monitor_0" operation="monitor" transition-key="39:1:7:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" transition-magic="0:7;39:1:7:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" call-id="39" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <node_state id="far" uname="far" remote_node="true">
+      <lrm id="far">
+        <lrm_resources>
+          <lrm_resource id="vm" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="vm_start_0" operation_key="vm_start_0" operation="start" transition-key="40:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" transition-magic="0:0;40:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" call-id="40" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+  </status>
+</cib>
