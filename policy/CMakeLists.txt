@@ -18,6 +18,7 @@ systole_core_library(policy_core
     graph/graph_builder.cc
     graph/summary.cc
     plan.cc
+    ordering/barriers.cc
     ordering/bind.cc
     ordering/blocked_colocations.cc
     ordering/collective_effects.cc
@@ -35,6 +36,7 @@ systole_core_library(policy_core
     ordering/pending_inputs.cc
     ordering/probe_order.cc
     ordering/propagation.cc
+    placement/apart_sets.cc
     placement/assign.cc
     placement/bundle.cc
     placement/colocation.cc

@@ -8,7 +8,7 @@ namespace systole::policy {
 
 namespace {
 
-constexpr std::array<std::string_view, 25> kTasks = {"",
+constexpr std::array<std::string_view, 26> kTasks = {"",
                                                      "start",
                                                      "running",
                                                      "stop",
@@ -31,6 +31,7 @@ constexpr std::array<std::string_view, 25> kTasks = {"",
                                                      "do_shutdown",
                                                      "load_stopped",
                                                      "one-or-more",
+                                                     "barrier",
                                                      "maintenance_nodes",
                                                      ""};
 

@@ -35,6 +35,7 @@ enum class Task : std::uint8_t {
   kShutdown,
   kLoadStopped,
   kOneOrMore,
+  kBarrier,
   kMaintenance,
   kOther,
 };

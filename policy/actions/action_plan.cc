@@ -13,7 +13,7 @@ ActionPlan::ActionPlan(const Status& status, const Placement& placement)
       by_resource_(status.resources.size()) {}
 
 std::optional<ActionId> ActionPlan::find(RscId rsc, const ActionQuery& query) const {
-  const auto& actions = actions_of(rsc);
+  const auto& actions = candidates(rsc, {.task = query.task.value_or(Task::kMonitor)});
   for (auto id = actions.rbegin(); id != actions.rend(); ++id) {
     const Action& at = action(*id);
     if (query.task && at.task != *query.task) continue;
@@ -27,7 +27,7 @@ std::optional<ActionId> ActionPlan::find(RscId rsc, const ActionQuery& query) co
 std::optional<ActionId> ActionPlan::find_key(RscId rsc, const OpKey& key,
                                              std::optional<NodeId> node) const {
   if (!has_task(rsc, key.task)) return std::nullopt;
-  const auto& actions = actions_of(rsc);
+  const auto& actions = candidates(rsc, key);
   for (auto id = actions.rbegin(); id != actions.rend(); ++id) {
     if (has_key(*id, key) && (!node || action(*id).node == *node)) return *id;
   }
@@ -37,7 +37,7 @@ std::optional<ActionId> ActionPlan::find_key(RscId rsc, const OpKey& key,
 std::optional<ActionId> ActionPlan::find_requested(RscId rsc, const OpKey& key,
                                                    std::optional<NodeId> node) const {
   if (!has_task(rsc, key.task)) return std::nullopt;
-  for (const ActionId id : actions_of(rsc)) {
+  for (const ActionId id : candidates(rsc, key)) {
     if (!has_key(id, key)) continue;
     const Action& at = action(id);
     if (!node || !at.node || *at.node == *node) return id;
@@ -47,7 +47,7 @@ std::optional<ActionId> ActionPlan::find_requested(RscId rsc, const OpKey& key,
 
 void ActionPlan::find_all(RscId rsc, const OpKey& key, std::vector<ActionId>& out) const {
   if (!has_task(rsc, key.task)) return;
-  for (const ActionId id : actions_of(rsc)) {
+  for (const ActionId id : candidates(rsc, key)) {
     if (has_key(id, key)) out.push_back(id);
   }
 }
@@ -58,6 +58,7 @@ ActionId ActionPlan::add(Action&& action) {
   if (action.resource) {
     ActionsOfResource& known = by_resource_[action.resource->value()];
     known.actions.push_back(id);
+    if (!is_probe_key(action.key)) known.without_probes.push_back(id);
     known.tasks |= bit_of(action.key.task);
   } else {
     plain.emplace(action.plain_key, id);

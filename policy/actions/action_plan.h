@@ -73,6 +73,7 @@ class ActionPlan {
 
   std::vector<Relation> relations;
   std::deque<StoredRelation> stored;
+  std::vector<ForcingSets> forcing_sets;
   Remarks remarks;                         ///< if the status has kept its own
   std::vector<ActionId> looped;            ///< left out: they wait for themselves
   std::vector<ImpliedStop> implied_stops;  ///< of instances that are told about each other
@@ -96,9 +97,16 @@ class ActionPlan {
   const Placement* placement_;
   struct ActionsOfResource {
     std::vector<ActionId> actions;
-    std::uint32_t tasks = 0;  ///< a bit for each task in their keys
+    std::vector<ActionId> without_probes;  ///< there is a probe for each node, and little else
+    std::uint32_t tasks = 0;               ///< a bit for each task in their keys
   };
   static std::uint32_t bit_of(Task task) { return 1U << static_cast<unsigned>(task); }
+  static bool is_probe_key(const OpKey& key) { return key == OpKey{.task = Task::kMonitor}; }
+  /// The actions of `rsc` that may have the key.
+  const std::vector<ActionId>& candidates(RscId rsc, const OpKey& key) const {
+    const ActionsOfResource& known = by_resource_[rsc.value()];
+    return is_probe_key(key) ? known.actions : known.without_probes;
+  }
   /// Whether the action has the key. Most have not, and need not be looked at for that.
   bool has_key(ActionId id, const OpKey& key) const {
     return key_tasks_[id.value()] == key.task && action(id).key == key;

@@ -20,11 +20,6 @@ ActionPlan Planner::run() && {
   create_probes();
   clear_removed_failures();
   for (const RscId id : placement_.order) create_actions(id);
-  for (const RscId id : status_.top_level) {
-    const bool listed =
-        std::find(placement_.order.begin(), placement_.order.end(), id) != placement_.order.end();
-    if (!listed) create_actions(id);
-  }
   explain_unfencing();
   order_remote_actions();
   create_fencing();
@@ -71,27 +66,33 @@ ActionId Planner::request(RscId id, Task task, std::optional<NodeId> node, bool 
 }
 
 ActionId Planner::request(const Wanted& wanted) {
-  std::optional<ActionId> found = plan_.find_requested(wanted.resource, wanted.key, wanted.node);
-  if (!found) {
-    Action action;
-    action.task = wanted.task == Task::kNone ? wanted.key.task : wanted.task;
-    action.key = wanted.key;
-    action.resource = wanted.resource;
-    action.node = wanted.node;
-    action.optional = wanted.optional;
-    action.needs = needs_of(wanted.resource, wanted.key);
-    if (action.needs == Requires::kUnfencing) action.needs = Requires::kFencing;
-    found = plan_.add(std::move(action));
-  }
-  Action& action = plan_.action(*found);
+  const auto found = plan_.find_requested(wanted.resource, wanted.key, wanted.node);
+  return found ? update(*found, wanted) : create(wanted);
+}
+
+/// Like request(), for an action that does not exist yet.
+ActionId Planner::create(const Wanted& wanted) {
+  Action action;
+  action.task = wanted.task == Task::kNone ? wanted.key.task : wanted.task;
+  action.key = wanted.key;
+  action.resource = wanted.resource;
+  action.node = wanted.node;
+  action.optional = wanted.optional;
+  action.needs = needs_of(wanted.resource, wanted.key);
+  if (action.needs == Requires::kUnfencing) action.needs = Requires::kFencing;
+  return update(plan_.add(std::move(action)), wanted);
+}
+
+ActionId Planner::update(ActionId id, const Wanted& wanted) {
+  Action& action = plan_.action(id);
   if (!action.node) action.node = wanted.node;
   if (!wanted.optional) action.optional = false;
   const bool managed = placed(wanted.resource).managed;
   if (!managed && !action.pseudo && action.key.interval_ms == 0 && action.node) {
     action.optional = true;
   }
-  evaluate(*found);
-  return *found;
+  evaluate(id);
+  return id;
 }
 
 ActionId Planner::pseudo(RscId id, Task task, bool optional, bool runnable) {

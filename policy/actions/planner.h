@@ -28,6 +28,8 @@ class Planner {
     Task task = Task::kNone;  ///< where it differs from the key's
   };
   ActionId request(const Wanted& wanted);
+  ActionId create(const Wanted& wanted);
+  ActionId update(ActionId id, const Wanted& wanted);
   ActionId request(RscId rsc, Task task, std::optional<NodeId> node, bool optional);
   ActionId pseudo(RscId rsc, Task task, bool optional, bool runnable);
   ActionId fence(NodeId node, bool optional, std::string_view operation = {});

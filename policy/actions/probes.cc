@@ -166,7 +166,8 @@ bool Planner::may_probe(RscId id, NodeId node) {
 void Planner::probe(RscId id, NodeId node) {
   if (!may_probe(id, node)) return;
   const Resource& resource = rsc(id);
-  const ActionId action = request(id, Task::kMonitor, node, false);
+  // Each node is visited once, so the probe is new. A search would take the square of the nodes.
+  const ActionId action = create({id, OpKey{.task = Task::kMonitor}, node, false});
   plan_.action(action).optional = false;
   unfence_before(action, effect::kOrder);
   if (!is_active_on(resource, node)) {

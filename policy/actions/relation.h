@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <variant>
+#include <vector>
 
 #include "policy/actions/action.h"
 
@@ -49,6 +50,18 @@ struct Relation {
 struct ResourceTask {
   RscId resource;
   Task task = Task::kNone;
+};
+
+/// The same for each of several resources.
+struct SetTask {
+  std::vector<RscId> resources;
+  Task task = Task::kNone;
+};
+
+/// A mandatory order between two sets that a barrier stands for. `first.resources` are sorted.
+struct ForcingSets {
+  SetTask first;
+  SetTask then;
 };
 
 /// One side of a relation that is not bound to actions yet. There are several relations for each

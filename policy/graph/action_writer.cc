@@ -393,7 +393,8 @@ void ActionWriter::write_head(const Action& action, model::GraphActionHead& out)
   out.cib_only = action.task == Task::kEraseHistory;
   out.operation = action.task == Task::kOther ? action.key.name : to_string(action.task);
   out.key = key_of(action);
-  if (action.task == Task::kLoadStopped || action.task == Task::kOneOrMore) {
+  if (action.task == Task::kLoadStopped || action.task == Task::kOneOrMore ||
+      action.task == Task::kBarrier) {
     out.operation = out.key;
   }
   if (action.resource) {

@@ -19,10 +19,6 @@ class Summary {
       if (action.task == Task::kFence && !action.optional) add_fencing(action);
     }
     for (const RscId id : plan_.placement().order) add_tree(id);
-    for (const RscId id : status_.top_level) {
-      const auto& order = plan_.placement().order;
-      if (std::find(order.begin(), order.end(), id) == order.end()) add_tree(id);
-    }
     return std::move(lines_);
   }
 

@@ -14,15 +14,21 @@ bool Propagation::apply(ActionId first_id, ActionId then_id, Bits effect, const 
   Action& first = plan_.action(first_id);
   Action& then = plan_.action(then_id);
   if (then.resource && !status_.resource(*then.resource).is_primitive()) {
-    const std::vector<RscId> parts = instances_of(status_, *then.resource);
-    if (!status_.resource(*then.resource).is_group() && is_interleaved(status_, first, then)) {
-      push(PairwiseApplication{
-          .first = first_id, .then = then_id, .effects = effect, .parts = parts});
+    const bool group = status_.resource(*then.resource).is_group();
+    if (!group && is_interleaved(status_, first, then)) {
+      push(PairwiseApplication{.first = first_id,
+                               .then = then_id,
+                               .effects = effect,
+                               .parts = instances_of(status_, *then.resource)});
       return true;
     }
     if (effect == effect::kOrder) return false;
-    push(Application{
-        .first = first_id, .then = then_id, .effect = effect, .scope = scope, .parts = parts});
+    Application next{.first = first_id, .then = then_id, .effect = effect, .scope = scope};
+    // Each member comes before a group's completion, and none has such an action of its own.
+    // Looking for it each time would take the square of the group's size.
+    const bool completes = base_of(then.key.task) != then.key.task;
+    if (!group || !completes) next.parts = instances_of(status_, *then.resource);
+    push(std::move(next));
     return true;
   }
   const unsigned here = apply_pair(first, then, effect, scope.first);

@@ -37,6 +37,11 @@ Task invert(Task task) {
   }
 }
 
+Task task_towards(Role role) {
+  if (role == Role::kPromoted) return Task::kPromote;
+  return role == Role::kUnpromoted ? Task::kDemote : Task::kStart;
+}
+
 Task action_or(Text text, Task fallback) {
   return text.empty() ? fallback : parse_task(text);
 }
@@ -96,21 +101,36 @@ void Orderer::read_constraints() {
     if (const auto* order = std::get_if<model::OrderConstraint>(&constraint)) read_order(*order);
   }
   for (const Colocation& colocation : plan_.placement().colocations) keep_apart(colocation);
+  for (const ApartSet& set : plan_.placement().apart_sets) keep_apart(set);
 }
 
 /// Of two resources that may not share a node, one leaves before the other comes.
 void Orderer::keep_apart(const Colocation& colocation) {
   if (!colocation.score.is_minus_infinity()) return;
-  const auto up = [](Role role) {
-    if (role == Role::kPromoted) return Task::kPromote;
-    return role == Role::kUnpromoted ? Task::kDemote : Task::kStart;
-  };
-  const Task dependent_up = up(colocation.dependent_role);
-  const Task primary_up = up(colocation.primary_role);
+  const Task dependent_up = task_towards(colocation.dependent_role);
+  const Task primary_up = task_towards(colocation.primary_role);
   store(colocation.primary, invert(primary_up), colocation.dependent, dependent_up,
         effect::kSameRequired);
   store(colocation.dependent, invert(dependent_up), colocation.primary, primary_up,
         effect::kSameRequired);
+}
+
+/// The same for a long set. Only members that got a node can arrive, which is one for each node.
+void Orderer::keep_apart(const ApartSet& set) {
+  if (!set.score.is_minus_infinity()) return;
+  const Task up = task_towards(set.role);
+  for (const RscId member : set.members) {
+    bool arrives = false;
+    for_each_primitive(status_, member, [&](RscId id) {
+      const PlacedResource& placed = plan_.resource(id);
+      const bool in_role = set.role == Role::kUnknown || placed.next_role == set.role;
+      arrives = arrives || (placed.node && placed.managed && in_role);
+    });
+    if (!arrives) continue;
+    for (const RscId other : set.members) {
+      if (other != member) store(other, invert(up), member, up, effect::kSameRequired);
+    }
+  }
 }
 
 Orderer::Kind Orderer::kind_of(const model::OrderConstraint& config) const {
@@ -190,14 +210,7 @@ void Orderer::read_order(const model::OrderConstraint& config) {
 
 void Orderer::relate_members(const std::vector<RscId>& members, Task task, bool sequential,
                              const Kind& kind) {
-  if (kind.kind == OrderKind::kSerialize) {
-    for (std::size_t i = 0; i < members.size(); ++i) {
-      for (std::size_t j = i + 1; j < members.size(); ++j) {
-        store(members[i], task, members[j], task, effect::kSerialize);
-      }
-    }
-    return;
-  }
+  if (kind.kind == OrderKind::kSerialize) return serialize({members, task});
   if (!sequential) return;
   for (std::size_t i = 1; i < members.size(); ++i) {
     store(members[i - 1], task, members[i], task,
@@ -212,31 +225,20 @@ void Orderer::relate_members(const std::vector<RscId>& members, Task task, bool 
 void Orderer::relate_sets(const SetPair& pair, const Kind& kind) {
   if (pair.first.empty() || pair.then.empty()) return;
   const bool down = pair.first_task == Task::kStop || pair.first_task == Task::kDemote;
-  if (!pair.require_all && !down) {
-    relate_minimum(pair.first, pair.first_task, pair.then, pair.then_task, kind,
-                   base::cat("one-or-more:", pair.first_id), 1);
-  } else {
-    std::vector<RscId> first = pair.first;
-    std::vector<RscId> then = pair.then;
-    if (pair.first_sequential) first.assign(1, pair.first.back());
-    if (pair.then_sequential) then.assign(1, pair.then.front());
-    for (const RscId a : first) {
-      for (const RscId b : then) {
-        store(a, pair.first_task, b, pair.then_task,
-              forward_effects(kind.kind, kind.symmetrical, pair.first_task));
-      }
-    }
-  }
-  if (!kind.symmetrical) return;
   std::vector<RscId> first = pair.first;
   std::vector<RscId> then = pair.then;
   if (pair.first_sequential) first.assign(1, pair.first.back());
   if (pair.then_sequential) then.assign(1, pair.then.front());
-  for (const RscId b : then) {
-    for (const RscId a : first) {
-      store(b, invert(pair.then_task), a, invert(pair.first_task), inverse_effects(kind.kind));
-    }
+  if (!pair.require_all && !down) {
+    relate_minimum(pair.first, pair.first_task, pair.then, pair.then_task, kind,
+                   base::cat("one-or-more:", pair.first_id), 1);
+  } else {
+    relate_all({first, pair.first_task}, {then, pair.then_task},
+               forward_effects(kind.kind, kind.symmetrical, pair.first_task));
   }
+  if (!kind.symmetrical) return;
+  relate_all({then, invert(pair.then_task)}, {first, invert(pair.first_task)},
+             inverse_effects(kind.kind));
 }
 
 void Orderer::read_order_sets(const model::OrderConstraint& config,

@@ -48,6 +48,10 @@ unsigned Propagation::apply_pair(Action& first, Action& then, Bits effect, const
 void Propagation::give_reason(Action& action, std::string_view word, const Action& cause) {
   if (!action.reason.empty()) return;
   if (cause.resource && cause.resource == action.resource) return;
+  if (cause.task == Task::kBarrier) {
+    action.reason = cause.reason;
+    return;
+  }
   const std::string_view task = cause.task == Task::kOther ? cause.key.name : to_string(cause.task);
   std::string_view name = task;
   if (cause.task == Task::kOneOrMore || cause.task == Task::kLoadStopped) name = cause.plain_key;

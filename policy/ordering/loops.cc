@@ -214,8 +214,9 @@ class LoopResolver {
     const Action& first = plan_.action(input.first);
     const Task task = base_of(then.key.task);
     const bool down = task == Task::kStop || task == Task::kDemote;
-    const bool leaves = down || task == Task::kMigrateTo;
-    if (leaves && is_probe(first) && input.effects == kOrder) return 1;
+    const bool leaves = down || task == Task::kMigrateTo || task == Task::kBarrier;
+    const bool may_be_probe = is_probe(first) || first.task == Task::kBarrier;
+    if (leaves && may_be_probe && input.effects == kOrder) return 1;
     if (leaves && is_connection_start(first) && input.effects == kOrder) return 2;
     if (is_ended_anyway(first, then) || is_inside(then, first)) return 3;
     return 0;
@@ -236,7 +237,9 @@ class LoopResolver {
     if (then.key.task != Task::kStop || !then.resource || first.resource == then.resource) {
       return false;
     }
-    if (base_of(first.key.task) != Task::kStop && first.task != Task::kNotified) return false;
+    const bool may_be_stop = base_of(first.key.task) == Task::kStop ||
+                             first.task == Task::kNotified || first.task == Task::kBarrier;
+    if (!may_be_stop) return false;
     if (then.pseudo && status_.resource(*then.resource).is_primitive()) return true;
     return std::any_of(status_.nodes.begin(), status_.nodes.end(), [&](const Node& node) {
       return node.is_guest() && node.needs_reset && node.connection &&

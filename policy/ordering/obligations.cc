@@ -21,14 +21,10 @@ class ObligationFinder {
     const bool promotes = order.then.task == Task::kPromote;
     const bool per_host = is_per_host(order);
     std::map<std::optional<NodeId>, std::vector<ActionId>> forced;
-    for_each_primitive(status_, order.then.resource, [&](RscId id) {
-      if (promotes && plan_.resource(id).role != Role::kPromoted) return;
-      for (const NodeId node : status_.resource(id).active_on) {
-        const auto action = executed(id, {.task = promotes ? Task::kPromote : Task::kStop}, node);
-        if (!action || plan_.action(*action).pseudo) continue;
-        forced[per_host ? std::optional(host_of(node)) : std::nullopt].push_back(*action);
-      }
-    });
+    for (const ActionId action : forced_actions(order.then)) {
+      const NodeId node = *plan_.action(action).node;
+      forced[per_host ? std::optional(host_of(node)) : std::nullopt].push_back(action);
+    }
     for (const auto& [host, actions] : forced) {
       model::Obligations::Trigger trigger{.actions = causes(order.first, host), .entries = {}};
       if (trigger.actions.empty()) continue;
@@ -39,6 +35,28 @@ class ObligationFinder {
       }
       out_.triggers.push_back(std::move(trigger));
     }
+  }
+
+  /// The entries name the first resource of the earlier set that acts.
+  void add_sets(const ForcingSets& order) {
+    const Task task = order.then.task;
+    if (task != Task::kStart && task != Task::kStop && task != Task::kPromote) return;
+    model::Obligations::Trigger trigger;
+    Cause cause{.resource = {}, .task = order.first.task};
+    for (const RscId id : order.first.resources) {
+      for (const std::uint32_t action : causes({id, order.first.task}, std::nullopt)) {
+        if (trigger.actions.empty()) cause.resource = status_.resource(id).base_id;
+        trigger.actions.push_back(action);
+      }
+    }
+    if (trigger.actions.empty()) return;
+    const Task owed = task == Task::kPromote ? Task::kPromote : Task::kStart;
+    for (const RscId id : order.then.resources) {
+      for (const ActionId action : forced_actions({id, task})) {
+        trigger.entries.push_back(add_entry(plan_.action(action), owed, cause, action));
+      }
+    }
+    if (!trigger.entries.empty()) out_.triggers.push_back(std::move(trigger));
   }
 
   void add_notifications(RscId clone) {
@@ -81,6 +99,20 @@ class ObligationFinder {
   std::optional<ActionId> executed(RscId id, const OpKey& key, std::optional<NodeId> node) const {
     const auto action = plan_.find_key(id, key, node);
     return action && is_executed(plan_, plan_.action(*action)) ? action : std::nullopt;
+  }
+
+  /// The stops, or promotions, by which active resources follow the first side of an order.
+  std::vector<ActionId> forced_actions(const ResourceTask& then) const {
+    const bool promotes = then.task == Task::kPromote;
+    std::vector<ActionId> actions;
+    for_each_primitive(status_, then.resource, [&](RscId id) {
+      if (promotes && plan_.resource(id).role != Role::kPromoted) return;
+      for (const NodeId node : status_.resource(id).active_on) {
+        const auto action = executed(id, {.task = promotes ? Task::kPromote : Task::kStop}, node);
+        if (action && !plan_.action(*action).pseudo) actions.push_back(*action);
+      }
+    });
+    return actions;
   }
 
   std::vector<ActionId> executed_anywhere(RscId id, Task task) const {
@@ -181,6 +213,7 @@ model::Obligations find_obligations(const ActionPlan& plan,
   for (const StoredRelation& relation : orders) {
     if (const auto order = as_forcing_order(status, relation)) finder.add_order(*order);
   }
+  for (const ForcingSets& order : plan.forcing_sets) finder.add_sets(order);
   for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
     const Resource& resource = status.resources[i];
     if (resource.is_clone() && resource.clone.notify) finder.add_notifications(RscId(i));

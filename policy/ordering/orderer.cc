@@ -58,6 +58,7 @@ void Orderer::run() {
   void_invalid_guest_orders();
   void_capacity_loops();
   notify(owed.notifications());
+  show_barriers();
   resolve_loops(plan_);
   plan_.obligations = find_obligations(plan_, stored_);
   owed.describe(plan_.obligations);

@@ -2,6 +2,7 @@
 
 #include <deque>
 #include <optional>
+#include <unordered_map>
 #include <vector>
 
 #include "policy/actions/action_plan.h"
@@ -22,6 +23,7 @@ class Orderer {
   void read_constraints();
   void read_order(const model::OrderConstraint& config);
   void keep_apart(const Colocation& colocation);
+  void keep_apart(const ApartSet& set);
   void read_order_sets(const model::OrderConstraint& config,
                        const std::vector<model::ResourceSet>& sets);
   struct Kind;
@@ -34,6 +36,12 @@ class Orderer {
   void relate_members(const std::vector<RscId>& members, Task task, bool sequential,
                       const Kind& kind);
   void relate_sets(const SetPair& pair, const Kind& kind);
+
+  // barriers.cc
+  ActionId add_barrier();
+  void relate_all(const SetTask& first, const SetTask& then, effect::Bits effects);
+  void serialize(const SetTask& set);
+  void show_barriers();
 
   // implied.cc
   void imply_orders(RscId rsc);
@@ -68,6 +76,7 @@ class Orderer {
   void find_undone(const Action& action);
   void find_restarts();
   void follow_restarts(ActionId probe, ActionId after);
+  ActionId probes_before(ActionId action);
   void order_probes_of_stored(const StoredRelation& stored);
 
   // notifications.cc
@@ -87,6 +96,11 @@ class Orderer {
   std::vector<bool> before_restart_;       ///< by action: following it may come to a restart
   std::vector<std::uint32_t> seen_;        ///< by action: the last search that came across it
   std::uint32_t search_ = 0;
+  std::size_t restart_steps_ = 0;  ///< of all searches together
+  /// By action: the barrier after the probes that can make it required.
+  std::unordered_map<ActionId, ActionId> probe_barriers_;
+  std::vector<ActionId> unfollowed_;  ///< actions whose barrier is before no stop yet
+  std::vector<ActionId> barriers_;
 };
 
 /// Orders the actions of `plan`, in place.

@@ -22,6 +22,9 @@ OwedWork::OwedWork(ActionPlan& plan, const std::deque<StoredRelation>& orders)
       firsts_.emplace(order->then.resource, order->first);
     }
   }
+  for (const ForcingSets& order : plan.forcing_sets) {
+    for (const RscId id : order.then.resources) first_sets_.emplace(id, &order.first);
+  }
   for (const model::OwedAction& entry : status_.snapshot->owed_work) {
     if (const std::optional<Item> item = resolve(entry)) {
       items_.push_back(*item);
@@ -80,6 +83,11 @@ std::optional<RscId> OwedWork::spare_instance(const std::vector<RscId>& named, N
 }
 
 bool OwedWork::is_still_ordered(const Item& item) const {
+  const auto cause = find_resource(status_, item.entry->cause_resource);
+  const auto holds_cause = [&](const auto& order) {
+    const SetTask& set = *order.second;
+    return cause && set.task == item.cause && std::ranges::binary_search(set.resources, *cause);
+  };
   for (std::optional<RscId> at = item.resource; at; at = status_.resource(*at).parent) {
     const auto [begin, end] = firsts_.equal_range(*at);
     const bool found = std::any_of(begin, end, [&](const auto& order) {
@@ -87,7 +95,8 @@ bool OwedWork::is_still_ordered(const Item& item) const {
       return first.task == item.cause &&
              status_.resource(first.resource).base_id == item.entry->cause_resource;
     });
-    if (found) return true;
+    const auto [first_set, last_set] = first_sets_.equal_range(*at);
+    if (found || std::any_of(first_set, last_set, holds_cause)) return true;
   }
   return false;
 }

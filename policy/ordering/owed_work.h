@@ -57,6 +57,7 @@ class OwedWork {
   std::unordered_map<std::string_view, std::vector<RscId>> by_name_;
   /// The first sides of mandatory orders, by the resource that follows.
   std::unordered_multimap<RscId, ResourceTask> firsts_;
+  std::unordered_multimap<RscId, const SetTask*> first_sets_;  ///< the same, through barriers
   std::vector<Item> items_;
   std::vector<const model::OwedAction*> obsolete_;
 };

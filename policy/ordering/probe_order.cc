@@ -12,6 +12,11 @@ using namespace effect;
 
 namespace {
 
+// In a long chain, each probe would be ordered before the stop of each later resource. Once the
+// searches of a plan have taken kDirectSteps, each ends at a barrier after kNearSteps more.
+constexpr std::size_t kDirectSteps = 50000;
+constexpr std::size_t kNearSteps = 8;
+
 bool is_probe(const Action& action) {
   return action.resource && action.key == OpKey{.task = Task::kMonitor} &&
          action.task == Task::kMonitor;
@@ -43,6 +48,12 @@ void Orderer::order_probes() {
       ++search_;
       follow_restarts(probe, plan_.relations[after[i]].then);
     }
+  }
+  while (!unfollowed_.empty()) {
+    const ActionId action = unfollowed_.back();
+    unfollowed_.pop_back();
+    ++search_;
+    follow_restarts(probe_barriers_.at(action), action);
   }
   // Last: a stop that comes before another resource's start restarts nothing.
   for (const StoredRelation& stored : stored_) order_probes_of_stored(stored);
@@ -123,6 +134,7 @@ bool Orderer::is_part(const Action& collective, const Action& part) const {
 bool Orderer::leads_to_part(const Action& probe, const Action& collective,
                             const Action& part) const {
   if (!is_part(collective, part)) return false;
+  if (!probe.resource) return true;  // A barrier stands for probes on any node.
   if (status_.resource(*probe.resource).parent == collective.resource) return false;
   const Resource& whole = status_.resource(*collective.resource);
   const bool interleaved =
@@ -131,12 +143,24 @@ bool Orderer::leads_to_part(const Action& probe, const Action& collective,
          instance_beside(plan_, *probe.resource, *collective.resource, false) == part.resource;
 }
 
+ActionId Orderer::probes_before(ActionId action) {
+  const auto known = probe_barriers_.find(action);
+  if (known != probe_barriers_.end()) return known->second;
+  unfollowed_.push_back(action);
+  return probe_barriers_[action] = add_barrier();
+}
+
 /// Follows what a probe can make restart, and orders the probe before the stops that this takes.
 void Orderer::follow_restarts(ActionId probe, ActionId after) {
   std::vector<RestartStep>& path = restart_path_;
+  std::size_t steps = 0;
   const auto enter = [&](ActionId id) {
     if (!before_restart_[id.value()] || seen_[id.value()] == search_) return;
     seen_[id.value()] = search_;
+    const bool is_far = ++steps > kNearSteps || plan_.action(id).after.size() > kNearSteps;
+    if (++restart_steps_ > kDirectSteps && is_far && id != after) {
+      return plan_.order(probe, probes_before(id), kOrder);
+    }
     order_probe_before_restart(probe, plan_.action(id));
     path.push_back({id, plan_.action(id).after.size()});
   };

@@ -16,6 +16,7 @@ bool does_more(Role next, Role now) {
 }  // namespace
 
 std::optional<NodeId> Placer::assign(RscId rsc, std::optional<NodeId> preferred, bool trial) {
+  resolve_apart_sets(rsc);
   switch (status_.resource(rsc).kind) {
     case model::ResourceKind::kPrimitive:
       return assign_primitive(rsc, preferred, trial);
@@ -128,7 +129,10 @@ std::optional<NodeId> Placer::assign_primitive(RscId id, std::optional<NodeId> p
 
 void Placer::choose_node(RscId id, std::optional<NodeId> preferred, bool trial) {
   PlacedResource& placed = out_.resource(id);
-  if (status_.options.fencing_enabled && !status_.fencing_possible) placed.managed = false;
+  if (status_.options.fencing_enabled && !status_.fencing_possible) {
+    placed.managed = false;
+    note_unmanaged(id);
+  }
   if (!placed.managed) {
     placed.next_role = placed.role;
     const bool active = !status_.resource(id).active_on.empty();

@@ -120,7 +120,8 @@ void Placer::apply_node(RscId dependent, RscId primary, const Colocation& coloca
                         std::optional<NodeId> primary_node) {
   const base::Score score = colocation.score;
   if (!primary_node && score.value() < 0) return;
-  const ScoreTables::Row before = out_.tables.row(dependent);
+  const bool reversible = !colocation.mandatory() || colocation.dependent_role == Role::kPromoted;
+  const ScoreTables::Row before = reversible ? out_.tables.row(dependent) : ScoreTables::Row();
   const std::size_t mark = out_.ledger.mark(dependent);
   const ScoreWhy why{ScoreCause::kColocation, colocation.id, primary, colocation.node_attribute};
   for (std::size_t i = 0; i < out_.nodes.size(); ++i) {
@@ -134,7 +135,6 @@ void Placer::apply_node(RscId dependent, RscId primary, const Colocation& coloca
       ban(dependent, node, why);
     }
   }
-  const bool reversible = !colocation.mandatory() || colocation.dependent_role == Role::kPromoted;
   if (reversible && !has_available(out_.tables.row(dependent))) {
     out_.tables.set_row(dependent, before);
     out_.ledger.rewind(dependent, mark);

@@ -21,6 +21,15 @@ struct Colocation {
   bool mandatory() const { return score.is_infinite(); }
 };
 
+/// A long set of resources that keep away from one another. It has no colocation for each pair:
+/// a member gets colocations with a few earlier ones when those have been placed.
+struct ApartSet {
+  model::Text id;
+  std::vector<RscId> members;
+  Role role = Role::kUnknown;  ///< kUnknown: any
+  base::Score score;           ///< negative
+};
+
 using ColocationList = std::vector<const Colocation*>;
 
 }  // namespace systole::policy

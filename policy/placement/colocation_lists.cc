@@ -75,18 +75,34 @@ bool Placer::goes_before(RscId a, RscId b) const {
   return left.id < right.id;
 }
 
+/// Inserts `added` before the first colocation whose resource on `side` does not go before its own.
+void Placer::insert_sorted(ColocationList& list, const Colocation* added,
+                           RscId Colocation::*side) const {
+  const auto place = std::partition_point(list.begin(), list.end(), [&](const Colocation* other) {
+    return goes_before(other->*side, added->*side);
+  });
+  list.insert(place, added);
+}
+
 void Placer::add_colocation(const Colocation& colocation) {
   if (colocation.score.value() == 0) return;
-  out_.colocations.push_back(colocation);
-  const Colocation* added = &out_.colocations.back();
-  const auto insert = [&](ColocationList& list, RscId Colocation::*side) {
-    const auto place = std::find_if(list.begin(), list.end(), [&](const Colocation* other) {
-      return !goes_before(other->*side, added->*side);
-    });
-    list.insert(place, added);
-  };
-  insert(out_.this_with[added->dependent.value()], &Colocation::primary);
-  insert(out_.with_this[added->primary.value()], &Colocation::dependent);
+  const Colocation* added = add_to_dependent(colocation);
+  insert_sorted(out_.with_this[added->primary.value()], added, &Colocation::dependent);
+}
+
+/// Adds a colocation that its primary does not know of.
+const Colocation* Placer::add_to_dependent(const Colocation& colocation) {
+  const Colocation* added = &out_.colocations.emplace_back(colocation);
+  insert_sorted(out_.this_with[added->dependent.value()], added, &Colocation::primary);
+  return added;
+}
+
+/// Remembers the first unmanaged member of each group. Members have ascending ids.
+void Placer::note_unmanaged(RscId id) {
+  const auto group = status_.resource(id).parent;
+  if (!group || !status_.resource(*group).is_group()) return;
+  RscId& first = first_unmanaged_.try_emplace(*group, id).first->second;
+  first = std::min(first, id);
 }
 
 void Placer::read_colocations() {
@@ -157,7 +173,10 @@ void Placer::resolve_colocation_sets(const model::ColocationConstraint& config,
                           : model::read_score(set.score, status_.options.health).value_or(between);
     const bool along = set.ordering.empty() || set.ordering == "group";
     const auto& members = resolved.resources;
-    for (std::size_t i = 1; i < members.size() && is_sequential(set); ++i) {
+    const auto role = parse_side(set.role);
+    const bool is_deferred = within.value() < 0 && is_sequential(set) && role &&
+                             add_apart_set({config.id, members, *role, within});
+    for (std::size_t i = 1; i < members.size() && is_sequential(set) && !is_deferred; ++i) {
       if (within.value() < 0) {
         for (std::size_t j = 0; j < i; ++j) relate(members[i], members[j], set, set, within);
       } else if (along) {
@@ -189,10 +208,7 @@ bool Placer::inherits_from_bundle(RscId bundle, RscId asked) const {
 void Placer::collect_this_with(RscId id, RscId asked, ColocationList& list) const {
   const Resource& rsc = status_.resource(id);
   const auto insert = [&](const Colocation* added) {
-    const auto place = std::find_if(list.begin(), list.end(), [&](const Colocation* other) {
-      return !goes_before(other->primary, added->primary);
-    });
-    list.insert(place, added);
+    insert_sorted(list, added, &Colocation::primary);
   };
   if (rsc.is_bundle() && !inherits_from_bundle(id, asked)) return;
   const ColocationList& own = out_.this_with[id.value()];
@@ -205,13 +221,10 @@ void Placer::collect_this_with(RscId id, RscId asked, ColocationList& list) cons
   } else if (rsc.children.front() == asked) {
     add_inherited(own, list, insert);
   } else {
-    for (const RscId member : rsc.children) {
-      if (member == asked) break;
-      if (out_.resource(member).managed) continue;
-      for (const Colocation* colocation : own) {
-        if (colocation->score.is_plus_infinity()) insert(colocation);
-      }
-      break;
+    const auto unmanaged = first_unmanaged_.find(id);
+    if (unmanaged == first_unmanaged_.end() || unmanaged->second >= asked) return;
+    for (const Colocation* colocation : own) {
+      if (colocation->score.is_plus_infinity()) insert(colocation);
     }
     return;
   }
@@ -228,10 +241,7 @@ void Placer::collect_this_with(RscId id, RscId asked, ColocationList& list) cons
 void Placer::collect_with_this(RscId id, RscId asked, ColocationList& list) const {
   const Resource& rsc = status_.resource(id);
   const auto insert = [&](const Colocation* added) {
-    const auto place = std::find_if(list.begin(), list.end(), [&](const Colocation* other) {
-      return !goes_before(other->dependent, added->dependent);
-    });
-    list.insert(place, added);
+    insert_sorted(list, added, &Colocation::dependent);
   };
   if (rsc.is_bundle() && !inherits_from_bundle(id, asked)) return;
   if (rsc.is_group() && asked != id) {

@@ -68,6 +68,7 @@ struct Placement {
   std::vector<RscId> order;  ///< top-level resources as they were placed
   ScoreTables tables;
   std::deque<Colocation> colocations;
+  std::vector<ApartSet> apart_sets;
   std::vector<ColocationList> this_with;           ///< by dependent
   std::vector<ColocationList> with_this;           ///< by primary
   ScoreLedger ledger;                              ///< kept if the status has kept one

@@ -53,6 +53,7 @@ Placer::Placer(const Status& status) : status_(status), presence_(status) {
   locations_of_.resize(count);
   assigning_.resize(count);
   merging_.resize(count);
+  merge_visits_.resize(count);
   ticket_denied_.resize(count);
   out_.resources.reserve(count);
   for (std::size_t i = 0; i < count; ++i) {
@@ -77,6 +78,9 @@ Placement Placer::run() && {
 }
 
 void Placer::assign_all() {
+  for (std::uint32_t i = 0; i < out_.resources.size(); ++i) {
+    if (!out_.resources[i].managed) note_unmanaged(RscId(i));
+  }
   if (uses_capacity()) sort_by_preference();
   report_capacity(UtilizationLine::Kind::kOriginal);
   const std::vector<RscId> order = out_.order;

@@ -1,6 +1,9 @@
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
+#include <unordered_map>
 #include <vector>
 
 #include "policy/placement/clone_presence.h"
@@ -71,12 +74,32 @@ class Placer {
   void resolve_colocation_sets(const model::ColocationConstraint& config,
                                const std::vector<model::ResourceSet>& sets);
   void add_colocation(const Colocation& colocation);
+  const Colocation* add_to_dependent(const Colocation& colocation);
+  void insert_sorted(ColocationList& list, const Colocation* added, RscId Colocation::*side) const;
+  void note_unmanaged(RscId rsc);
   ColocationList this_with(RscId rsc) const;
   ColocationList with_this(RscId rsc) const;
   void collect_this_with(RscId rsc, RscId asked, ColocationList& list) const;
   void collect_with_this(RscId rsc, RscId asked, ColocationList& list) const;
   bool goes_before(RscId a, RscId b) const;
   bool inherits_from_bundle(RscId bundle, RscId asked) const;
+
+  // apart_sets.cc
+  struct ApartMember {
+    std::size_t set = 0;    ///< in Placement::apart_sets
+    std::size_t index = 0;  ///< among its members
+  };
+  using Places = std::set<std::pair<NodeId, Role>>;
+  struct ApartProgress {
+    std::size_t next = 0;         ///< the first member that no later one has asked for yet
+    std::vector<RscId> unsorted;  ///< asked for, and not in `by_places` yet
+    /// Members with the same places have the same effect on a later one, so a few stand for all.
+    std::map<Places, std::vector<RscId>> by_places;
+  };
+  bool add_apart_set(const ApartSet& set);
+  void resolve_apart_sets(RscId rsc);
+  void keep_from_earlier_members(const ApartMember& member);
+  Places places_of(RscId rsc) const;
 
   // colocation.cc
   enum class Effect : std::uint8_t { kNone, kLocation, kRole };
@@ -108,10 +131,11 @@ class Placer {
   void merge(RscId dependent, RscId target, ScoreTables::Row& table, const Colocation& colocation,
              MergeMode mode);
   void merge_step(RscId dependent, MergeState& state, const Colocation& colocation, float factor,
-                  MergeMode mode);
+                  const MergeMode& mode);
+  bool may_merge(RscId dependent, MergeState& state);
   bool adjust_by_preferences(RscId source, MergeState& state, const Colocation& colocation,
                              float factor, const MergeMode& mode);
-  ScoreTables::Row source_table(RscId source, const Colocation& colocation) const;
+  void read_preferences(RscId source, const Colocation& colocation, ScoreTables::Row& row) const;
   std::optional<base::Score> best_matching(RscId source, const ScoreTables::Row& row,
                                            const MergeState& state, const Colocation& colocation,
                                            NodeId node) const;
@@ -184,7 +208,17 @@ class Placer {
   std::vector<std::vector<std::size_t>> locations_of_;
   std::vector<std::uint8_t> assigning_;
   std::vector<std::uint8_t> merging_;
-  std::vector<std::uint8_t> ticket_denied_;  ///< clones that may not be promoted
+  struct MergeVisits {
+    std::uint32_t last_merge = 0;  ///< the number of the last merge that visited the resource
+    std::uint32_t from_afar = 0;   ///< how many merges came to it after their free steps
+  };
+  std::vector<MergeVisits> merge_visits_;  ///< by resource
+  std::uint32_t merges_ = 0;
+  std::unordered_map<RscId, RscId> first_unmanaged_;  ///< member, by group
+  /// By top-level resource, until its colocations have been added.
+  std::unordered_map<RscId, std::vector<ApartMember>> apart_members_;
+  std::vector<ApartProgress> apart_progress_;  ///< by set
+  std::vector<std::uint8_t> ticket_denied_;    ///< clones that may not be promoted
   bool choosing_roles_ = false;
 };
 

@@ -62,10 +62,8 @@ NodeId add_node(Status& status, Text name, Text id, NodeKind kind) {
   node.name = name;
   node.id = id;
   node.kind = kind;
-  const bool dc_known = std::any_of(status.nodes.begin(), status.nodes.end(),
-                                    [](const Node& other) { return other.is_dc; });
-  node.is_dc =
-      !dc_known && kind == NodeKind::kCluster && !id.empty() && id == status.snapshot->dc_uuid;
+  node.is_dc = kind == NodeKind::kCluster && !id.empty() && id == status.snapshot->dc_uuid &&
+               std::ranges::none_of(status.nodes, &Node::is_dc);
   node.unclean = kind == NodeKind::kCluster && status.options.startup_fencing;
   if (kind == NodeKind::kBundle) {
     node.base_score = base::Score::minus_infinity();

@@ -17,3 +17,7 @@ if(benchmark_FOUND)
     DEPS policy_bench_cluster policy_core lib_cib_model lib_xml benchmark::benchmark
   )
 endif()
+
+add_test(NAME policy_shapes
+         COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shapes_test.py ${CMAKE_BINARY_DIR})
+set_tests_properties(policy_shapes PROPERTIES LABELS "unit" TIMEOUT 300)

@@ -1,7 +1,7 @@
 """Measures crm_simulate as a whole process on generated clusters, against budgets and, where it is
 installed, beside Debian's Pacemaker.
 
-usage: whole_process.py --build DIR [--runs N] [--oracle PROGRAM] [--corpus DIR]
+usage: whole_process.py --build DIR [--runs N] [--oracle PROGRAM] [--corpus DIR] [--shapes-only]
 
 Each program checks its input against the grammars that are installed with it: ours are those of the build.
 Runs of the two programs alternate, so that what else the machine does burdens both alike. Prints the
@@ -19,6 +19,8 @@ import sys
 import tempfile
 import time
 from dataclasses import dataclass, field
+
+from shapes import SHAPES
 
 PLAN = ("-Q", "-G")
 EXECUTE = ("-S",)
@@ -52,6 +54,8 @@ JOBS = (
     *(Job(32, 5000, situation, PLAN, budget_ms=2000, budget_mib=1024) for situation in ("cold", "running", "lost")),
 )
 GROWTH = 1.3  # the highest exponent from 1,250 to 5,000 resources
+SHAPE_SIZES = (1000, 10000)
+SHAPE_GROWTH = 15  # of processor time and of memory, from the smaller size to the larger
 CORPUS_MEAN_MS, CORPUS_WORST_MS = 10, 100
 
 
@@ -141,6 +145,21 @@ class Bench:
             print(f"growth from 1,250 to 5,000 resources, {situation:8} n^{exponent:.2f}"
                   + self.judge(exponent < GROWTH, f"growth, {situation}"), flush=True)
 
+    def shapes(self):
+        for name, make in SHAPES.items():
+            small, large = Samples(), Samples()
+            for size in SHAPE_SIZES:
+                (self.folder / f"{size}.xml").write_text(make(size))
+            for _ in range(self.runs):
+                for size, samples in zip(SHAPE_SIZES, (small, large)):
+                    arguments = ["-x", str(self.folder / f"{size}.xml"), "-Q", "-G", str(self.folder / "graph.xml")]
+                    samples.add(self.program, arguments, self.environment)
+            cpu, memory = large.median_cpu / small.median_cpu, large.mib / small.mib
+            print(f"{name:24} {SHAPE_SIZES[0]:,} to {SHAPE_SIZES[1]:,}:"
+                  f" cpu {small.median_cpu:4.0f} to {large.median_cpu:5.0f} ms, {cpu:4.1f} times;"
+                  f" {small.mib:3.0f} to {large.mib:4.0f} MiB, {memory:4.1f} times"
+                  + self.judge(max(cpu, memory) <= SHAPE_GROWTH, name), flush=True)
+
     def corpus(self, folder):
         cases = sorted(pathlib.Path(folder).glob("xml/*.xml"))
         if not cases:
@@ -167,14 +186,17 @@ def main():
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--oracle", default="/usr/sbin/crm_simulate")
     parser.add_argument("--corpus", help="a folder with xml/*.xml, planned for one by one")
+    parser.add_argument("--shapes-only", action="store_true", help="measure only the growth of large shapes")
     args = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
         bench = Bench(args, pathlib.Path(folder))
-        times = {(job.nodes, job.resources, job.situation): bench.measure(job) for job in JOBS if job.mode == PLAN}
-        for job in JOBS:
-            if job.mode != PLAN:
-                bench.measure(job)
-        bench.growth(times)
+        bench.shapes()
+        if not args.shapes_only:
+            times = {(job.nodes, job.resources, job.situation): bench.measure(job) for job in JOBS if job.mode == PLAN}
+            for job in JOBS:
+                if job.mode != PLAN:
+                    bench.measure(job)
+            bench.growth(times)
         if args.corpus:
             bench.corpus(args.corpus)
     if bench.broken:
