@@ -23,3 +23,17 @@ systole_executable(policy_properties
 )
 add_test(NAME policy_properties COMMAND policy_properties --clusters 1000)
 set_tests_properties(policy_properties PROPERTIES LABELS "unit" TIMEOUT 600)
+
+# The same clusters after one everyday change, planned by us and by Debian's crm_simulate.
+systole_executable(policy_changes
+  OUTPUT policy_changes
+  SOURCES
+    everyday.cc
+    test_cluster.cc
+    write_changes.cc
+  DEPS properties_generator crmd_simulate policy_core lib_cib_model
+)
+add_test(NAME policy_differential
+         COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/differential.py --build ${CMAKE_BINARY_DIR})
+set_tests_properties(policy_differential
+                     PROPERTIES LABELS "conformance" TIMEOUT 300 SKIP_RETURN_CODE 77)
