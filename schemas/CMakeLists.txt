@@ -40,3 +40,8 @@ endforeach()
 
 # JSON Schemas of the output of the systole command.
 install(FILES api/status-1.schema.json DESTINATION share/systole/schemas)
+
+# RELAX NG schemas of the tools' XML output, at the paths where pcs looks for them.
+install(FILES api/api-result.rng api/cluster-status.rng api/simulation.rng api/tool-results.rng
+        DESTINATION share/pacemaker/api)
+install(FILES api/crm_mon.rng DESTINATION share/pacemaker)
