@@ -1,8 +1,5 @@
 #include "crmd/cli/input.h"
 
-#include <iostream>
-#include <iterator>
-
 #include "crmd/tools/input/stream.h"
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
@@ -18,10 +15,13 @@ namespace {
 base::Result<xml::Document> read_document(const cli::CommandLine& line, std::string_view program) {
   const auto file = line.value(kInputFile);
   if (line.has(kInputPipe) || file == "-") {
-    return xml::Document::parse(std::string(std::istreambuf_iterator<char>(std::cin), {}));
+    const base::Result<std::string> text = input::read_text("-");
+    if (!text) return text.error();
+    return xml::Document::parse(*text);
   }
   if (file) {
     const base::Result<std::string> text = input::read_text(*file);
+    if (!text && text.error().code == base::Errc::kTooLarge) return text.error();
     if (!text) return {base::Errc::kNoSuchFile, text.error().message};
     auto document = xml::Document::parse(*text);
     if (!document) {

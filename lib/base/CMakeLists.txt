@@ -15,4 +15,5 @@ systole_core_library(lib_base
     watchdog_timeout.cc
     xml_escape.cc
     printable.cc
+    written_time.cc
 )

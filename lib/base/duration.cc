@@ -4,6 +4,7 @@
 #include <array>
 #include <limits>
 
+#include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 
 namespace systole::base {
@@ -26,10 +27,19 @@ Error no_duration(std::string_view text) {
   return Error{Errc::kInvalidArgument, cat("'", text, "' is not a length of time")};
 }
 
+Result<Milliseconds> parse_iso_duration(std::string_view text) {
+  const Result<CalendarPeriod> period = parse_period(text);
+  const std::int64_t seconds = period ? nominal_seconds(*period) : -1;
+  if (seconds < 0) return no_duration(text);
+  if (seconds > Milliseconds::max().count() / 1000) return Milliseconds::max();
+  return Milliseconds(seconds * 1000);
+}
+
 }  // namespace
 
 Result<Milliseconds> parse_duration(std::string_view text) {
   std::string_view rest = trim(text);
+  if (rest.starts_with('P')) return parse_iso_duration(rest);
   const auto digits_end = std::min(rest.find_first_not_of("0123456789"), rest.size());
   const auto number = parse_integer<long long>(rest.substr(0, digits_end));
   if (!number) return no_duration(text);

@@ -34,6 +34,18 @@ class Reader {
     text_.remove_prefix(digits);
     return value;
   }
+  /// A number of two digits, or of one where the leading zero is missing.
+  std::optional<std::int64_t> field() { return number(std::min<std::size_t>(digits_ahead(), 2)); }
+  bool take_blanks() {
+    const bool found = peek() == ' ';
+    text_.remove_prefix(std::min(text_.find_first_not_of(' '), text_.size()));
+    return found;
+  }
+  bool take_word(std::string_view word) {
+    if (!text_.starts_with(word)) return false;
+    text_.remove_prefix(word.size());
+    return true;
+  }
 
  private:
   std::string_view text_;
@@ -49,7 +61,7 @@ Error bad_form() {
 }
 
 Result<std::int64_t> read_week_date(Reader& in, std::int64_t year) {
-  const auto week = in.number(2);
+  const auto week = in.field();
   in.take('-');
   const auto day = in.number(1);
   if (!week || !day) return bad_form();
@@ -72,14 +84,16 @@ Result<std::int64_t> read_ordinal_date(Reader& in, std::int64_t year) {
 
 /// Days since 1970-01-01.
 Result<std::int64_t> read_date(Reader& in) {
-  const auto year = in.number(4);
+  // A year such as 99999 is a common way to write "never".
+  const std::size_t digits = in.digits_ahead();
+  const auto year = in.number(digits == 5 && in.rest().substr(digits).starts_with('-') ? 5 : 4);
   if (!year) return bad_form();
   in.take('-');
   if (in.take('W')) return read_week_date(in, *year);
   if (in.digits_ahead() == 3) return read_ordinal_date(in, *year);
-  const auto month = in.number(2);
+  const auto month = in.field();
   in.take('-');
-  const auto day = in.number(2);
+  const auto day = in.field();
   if (!month || !day) return bad_form();
   if (*month < 1 || *month > 12) return bad_part(cat("'", *month, "' is not a valid month"));
   if (*day < 1 || *day > days_in_month(*year, *month)) {
@@ -96,7 +110,7 @@ Error bad_time(std::string_view time, std::int64_t value, std::string_view part)
 /// hh[:mm[:ss]] or hhmm[ss] in seconds.
 Result<std::int64_t> read_clock(Reader& in) {
   const std::string_view text = in.rest();
-  const auto hour = in.number(2);
+  const auto hour = in.field();
   if (!hour) return bad_form();
   if (*hour > 24) return bad_time(text, *hour, "hour");
   std::int64_t seconds = *hour * 3600;
@@ -106,7 +120,7 @@ Result<std::int64_t> read_clock(Reader& in) {
   };
   for (const Unit unit : {Unit{60, "minute"}, Unit{1, "second"}}) {
     if (!in.take(':') && !is_digit(in.peek())) break;
-    const auto part = in.number(2);
+    const auto part = in.field();
     if (!part) return bad_form();
     if (*part > 59) return bad_time(text, *part, unit.name);
     seconds += *part * unit.seconds;
@@ -119,13 +133,13 @@ Result<std::int64_t> read_clock(Reader& in) {
 /// Z, +hh, +hh:mm or +hhmm in seconds; `local` where there is none.
 Result<std::int32_t> read_offset(Reader& in, std::int32_t local) {
   if (in.empty()) return local;
-  if (in.take('Z')) return 0;
+  if (in.take('Z') || in.take_word("UTC") || in.take_word("GMT")) return 0;
   const bool west = in.peek() == '-';
   if (!in.take('+') && !in.take('-')) return bad_form();
   const std::string_view text = in.rest();
-  const auto hours = in.number(2);
+  const auto hours = in.field();
   in.take(':');
-  const auto minutes = in.empty() ? std::optional<std::int64_t>(0) : in.number(2);
+  const auto minutes = in.empty() ? std::optional<std::int64_t>(0) : in.field();
   if (!hours || !minutes) return bad_form();
   if (*hours > 24) return bad_time(text, *hours, "hour");
   if (*minutes > 59) return bad_time(text, *minutes, "minute");
@@ -134,8 +148,9 @@ Result<std::int32_t> read_offset(Reader& in, std::int32_t local) {
 }
 
 Result<Timestamp> read_timestamp(Reader& in, Timestamp now) {
+  // "01.02.2020" must not pass for one o'clock of the current day.
   const bool time_only =
-      in.peek() == 'T' || (in.digits_ahead() == 2 && in.rest().substr(2, 1) != "-");
+      in.peek() == 'T' || (in.digits_ahead() == 2 && in.rest().find_first_of("-.") != 2);
   const std::int64_t today = now.seconds + now.utc_offset;
   std::int64_t midnight = today - ((today % kSecondsPerDay) + kSecondsPerDay) % kSecondsPerDay;
   if (!time_only) {
@@ -145,12 +160,11 @@ Result<Timestamp> read_timestamp(Reader& in, Timestamp now) {
     in.take('Z');
     if (in.empty()) return Timestamp{midnight, 0};
   }
-  const bool separated = in.take('T') || in.take(' ');
+  const bool separated = in.take('T') || in.take_blanks();
   if (!separated && !time_only) return bad_form();
   const auto clock = read_clock(in);
   if (!clock) return clock.error();
-  while (in.take(' ')) {
-  }
+  in.take_blanks();
   const auto offset = read_offset(in, now.utc_offset);
   if (!offset) return offset.error();
   if (!in.empty()) return bad_form();
@@ -183,7 +197,7 @@ Result<Timestamp> parse_timestamp(std::string_view text, Timestamp now) {
   if (in.empty()) {
     return {Errc::kInvalidArgument, "No ISO 8601 date/time specification given"};
   }
-  if (in.rest() == "epoch") return Timestamp{0, 0};
+  if (equal_ignoring_case(in.rest(), "epoch")) return Timestamp{0, 0};
   Result<Timestamp> time = read_timestamp(in, now);
   if (time || time.error().message.find("ISO 8601") != std::string::npos) return time;
   std::string sentence = cat("'", text, "' is not a valid ISO 8601 date/time specification");
@@ -205,7 +219,7 @@ Result<CalendarPeriod> parse_period(std::string_view text) {
       in_time = true;
       continue;
     }
-    const bool is_negative = in.take('-');
+    const bool is_negative = !in.take('+') && in.take('-');
     const auto number = in.number(in.digits_ahead());
     const char letter = in.peek();
     std::int64_t* part = period_part(period, letter, in_time);

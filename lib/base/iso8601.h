@@ -12,8 +12,8 @@ namespace systole::base {
 /// Reads a date and time: YYYY-MM-DD, YYYYMMDD, YYYY-DDD or YYYY-Www-D, a time after T or a blank
 /// (hh, hh:mm, hh:mm:ss, hhmmss) and an offset (Z, +hh, +hh:mm, +hhmm); "epoch"; or a time alone,
 /// which is today's. A date without a time is midnight UTC, a time without an offset is local.
-/// `now` gives today and the local offset. Errors: kInvalidArgument, a sentence that names the part
-/// that is wrong.
+/// Leading zeros may be missing ("2020-1-1 9:05"). `now` gives today and the local offset. Errors:
+/// kInvalidArgument, a sentence that names the part that is wrong.
 Result<Timestamp> parse_timestamp(std::string_view text, Timestamp now);
 
 /// Reads an ISO 8601 duration such as P1Y2M3DT4H or P2W. Hours and seconds are understood without

@@ -27,6 +27,8 @@ systole_library(lib_cib
     upgrade/tree.cc
     upgrade/upgrade.cc
     version.cc
+    upgrade/shared_parts.cc
+    value_types.cc
   DEPS lib_base lib_xml
 )
 target_compile_definitions(lib_cib PRIVATE

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/score.h"
+#include "lib/cib/value_types.h"
 
 namespace systole::cib {
 
@@ -35,7 +36,7 @@ void collect_values(xml::Element configuration, xml::Element set, Values& values
     if (*value == "#default") {
       values.erase(name);
     } else {
-      values.emplace(name, *value);
+      values.emplace(name, usable_value(pair_spec(set, name), *value));
     }
   }
 }

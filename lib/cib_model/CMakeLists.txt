@@ -9,5 +9,6 @@ systole_library(lib_cib_model
     resources.cc
     snapshot_reader.cc
     status.cc
+    misread_values.cc
   DEPS lib_cib lib_xml lib_model lib_base
 )

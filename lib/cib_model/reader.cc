@@ -3,6 +3,8 @@
 #include <memory>
 
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
+#include "lib/cib/value_types.h"
 #include "lib/model/scalars.h"
 
 namespace systole::cib_model {
@@ -24,16 +26,39 @@ model::RulePtr invalid_rule() {
   return rule;
 }
 
+/// Hardly any value has blanks, and only for those is it worth looking up the type.
+bool has_outer_blanks(std::string_view value) {
+  const auto is_blank = [](char c) { return static_cast<unsigned char>(c) <= ' '; };
+  return !value.empty() && (is_blank(value.front()) || is_blank(value.back()));
+}
+
+std::string_view usable_attribute(xml::Element element, xml::Attribute attribute) {
+  if (!has_outer_blanks(attribute.value)) return attribute.value;
+  return cib::usable_value(cib::attribute_spec(element, attribute.name), attribute.value);
+}
+
+std::string_view usable_pair(xml::Element set, std::string_view name, std::string_view value) {
+  // A limit among the cluster properties may also have text after its digits.
+  if (!has_outer_blanks(value) && !set.is("cluster_property_set")) return value;
+  return cib::holds_parameters(set) ? value : cib::usable_value(cib::pair_spec(set, name), value);
+}
+
+std::int64_t interval_ms_of(std::string_view operation, std::string_view text) {
+  if (!cib::is_monitor(operation)) return model::read_interval_ms(text).value_or(0);
+  return base::parse_monitor_interval(text).value_or(base::Milliseconds::zero()).count();
+}
+
 }  // namespace
 
 model::Text Reader::text(xml::Element element, std::string_view attribute) {
-  return keep(element.attribute_or(attribute, {}));
+  return keep(usable_attribute(element, {attribute, element.attribute_or(attribute, {})}));
 }
 
 std::vector<model::NameValue> Reader::attributes(xml::Element element, std::string_view without) {
   std::vector<model::NameValue> out;
   for (const xml::Attribute attribute : element.attributes()) {
-    if (attribute.name != without) out.push_back({keep(attribute.name), keep(attribute.value)});
+    if (attribute.name == without) continue;
+    out.push_back({keep(attribute.name), keep(usable_attribute(element, attribute))});
   }
   return out;
 }
@@ -102,19 +127,22 @@ model::RulePtr Reader::rule_itself(xml::Element element) {
 
 model::AttributeSet Reader::attribute_set(xml::Element element) {
   model::AttributeSet out;
+  const xml::Element place = element;
   element = references_.resolve(element);
   if (!element) return out;
   out.id = text(element, "id");
-  out.score = model::read_score(element.attribute_or("score", "0"), {}).value_or(base::Score());
+  out.score =
+      model::read_score(base::trim(element.attribute_or("score", "0")), {}).value_or(base::Score());
   for (xml::Element child : element.children()) {
     if (child.is("rule")) {
       out.rule = rule(child);
     } else if (child.is("nvpair")) {
       const auto own_name = child.attribute("name");
       child = references_.resolve(child);
-      if (!child || !child.attribute("value")) continue;
-      add_first(out.values,
-                {keep(own_name.value_or(child.attribute_or("name", {}))), text(child, "value")});
+      const auto value = child ? child.attribute("value") : std::nullopt;
+      if (!value) continue;
+      const std::string_view name = own_name.value_or(child.attribute_or("name", {}));
+      add_first(out.values, {keep(name), keep(usable_pair(place, name, *value))});
     }
   }
   return out;
@@ -133,7 +161,7 @@ model::OperationConfig Reader::operation(xml::Element element) {
   if (!element) return out;
   out.id = text(element, "id");
   out.name = text(element, "name");
-  out.interval_ms = model::read_interval_ms(element.attribute_or("interval", "0")).value_or(0);
+  out.interval_ms = interval_ms_of(out.name, element.attribute_or("interval", "0"));
   out.attributes = attributes(element, "id");
   out.meta = attribute_sets(element, "meta_attributes");
   out.parameters = attribute_sets(element, "instance_attributes");

@@ -20,7 +20,7 @@ class Reader {
 
   model::TextPool& pool() { return pool_; }
   model::Text keep(std::string_view text) { return pool_.keep(text); }
-  /// The text of an attribute, empty where it is absent.
+  /// The text of an attribute, empty where it is absent. A typed value loses surrounding blanks.
   model::Text text(xml::Element element, std::string_view attribute);
   /// All attributes but those in `without`.
   std::vector<model::NameValue> attributes(xml::Element element, std::string_view without = {});

@@ -8,6 +8,7 @@ systole_library(lib_cli
     html_page.cc
     local_time.cc
     output.cc
+    printable_line.cc
     tool.cc
   DEPS lib_base lib_xml
 )

@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "lib/base/strings.h"
+#include "lib/cli/printable_line.h"
 #include "lib/cli/version.h"
 
 namespace systole::cli {
@@ -107,7 +108,8 @@ void Output::print_heading(const List& list, std::size_t depth) {
   if (!is_text()) {
     page_.begin_list(list.heading);
   } else if (!list.heading.empty() && !plain_lists_) {
-    line(base::cat(std::string(depth * 2, ' '), depth > 0 ? "* " : "", list.heading, ":"));
+    print_line(*this,
+               base::cat(std::string(depth * 2, ' '), depth > 0 ? "* " : "", list.heading, ":"));
   }
 }
 
@@ -122,7 +124,7 @@ void Output::begin_item() {
 
 void Output::text_item(std::string_view text) {
   const std::size_t depth = plain_lists_ ? 0 : lists_.size();
-  line(base::cat(std::string(depth * 2, ' '), depth == 0 ? "" : "* ", text));
+  print_line(*this, base::cat(std::string(depth * 2, ' '), depth == 0 ? "" : "* ", text));
 }
 
 void Output::item(std::string_view text) {

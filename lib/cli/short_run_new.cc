@@ -51,8 +51,9 @@ thread_local constinit Pool pool;
 
 void* large(std::size_t size) {
   void* const got = systole::cli::allocate_populated(size);
-  if (got == nullptr) throw std::bad_alloc();
-  return got;
+  if (got != nullptr) return got;
+  if (const std::new_handler handler = std::get_new_handler()) handler();
+  throw std::bad_alloc();
 }
 
 void* from_new_block(std::size_t size) {

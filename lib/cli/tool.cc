@@ -1,12 +1,15 @@
 #include "lib/cli/tool.h"
 
 #include <cstdio>
+#include <cstdlib>
+#include <new>
 #include <optional>
 #include <string>
 
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cli/help.h"
+#include "lib/cli/printable_line.h"
 #include "lib/cli/version.h"
 
 namespace systole::cli {
@@ -35,7 +38,7 @@ std::string_view level_name(base::LogLevel level) {
 }
 
 void log_to_stderr(base::LogLevel level, std::string_view message) {
-  print(stderr, base::cat(level_name(level), ": ", message, "\n"));
+  print(stderr, base::cat(level_name(level), ": ", printable_line(message), "\n"));
 }
 
 /// Without -V only what makes the tool fail is heard, and that through its Output.
@@ -45,6 +48,17 @@ void set_up_log(int verbosity) {
                                         base::LogLevel::kInfo};
   base::set_log_level(verbosity < 5 ? kLevels[verbosity] : base::LogLevel::kDebug);
   base::set_log_sink(log_to_stderr);
+}
+
+std::string_view running_tool;
+
+/// Ends the tool at the first allocation that fails. Unwinding needs memory itself, and libxml2
+/// would go on with an incomplete document.
+[[noreturn]] void exit_out_of_memory() {
+  print(stderr, running_tool);
+  print(stderr,
+        ": out of memory; free some memory or raise the limit of the process (ulimit -v)\n");
+  std::_Exit(static_cast<int>(ExitCode::kOsError));
 }
 
 int report_usage_error(const Program& program, std::string_view message) {
@@ -88,6 +102,8 @@ void show_version(Output& output) {
 }  // namespace
 
 int run_tool(const Program& program, ToolBody body, int argc, char** argv) {
+  running_tool = program.name;
+  std::set_new_handler(exit_out_of_memory);
   std::vector<std::string> words(argv, argv + argc);
   if (words.empty()) words.emplace_back(program.name);
   base::Result<CommandLine> parsed = parse_command_line(program, words);

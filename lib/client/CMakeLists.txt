@@ -1,3 +1,6 @@
+pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
+find_package(BZip2 REQUIRED)
+
 systole_library(lib_client
   SOURCES
     attribute_client.cc
@@ -16,5 +19,7 @@ systole_library(lib_client
     password_prompt.cc
     remote_cib.cc
     supervisor_client.cc
+    file_input.cc
   DEPS lib_base lib_model lib_xml lib_cib lib_cib_store lib_daemon lib_ipc lib_ocf lib_remote
+  SYSTEM PkgConfig::ZLIB BZip2::BZip2
 )

@@ -11,7 +11,6 @@
 #include "lib/base/strings.h"
 #include "lib/cib/access.h"
 #include "lib/cib/store/store.h"
-#include "lib/ipc/compression.h"
 #include "lib/ipc/credentials.h"
 
 namespace systole::client {
@@ -19,6 +18,14 @@ namespace {
 
 using base::Errc;
 using base::Result;
+
+constexpr std::string_view kStandardInput = "-";
+
+/// A tool may open its CIB more than once, but standard input can be read only once.
+const Result<FileContent>& piped_cib() {
+  static const Result<FileContent> content = read_input_file(std::string(kStandardInput));
+  return content;
+}
 
 base::Error system_error(std::string_view what, const std::string& path) {
   const int number = errno;
@@ -112,21 +119,20 @@ Result<void> rewrite_file(const std::string& path, std::string_view text) {
 
 Result<std::unique_ptr<CibClient>> CibFile::open(const std::string& path,
                                                  std::string_view cluster_folder) {
-  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   struct stat info {};
-  if (file.get() < 0 || ::fstat(file.get(), &info) != 0) {
+  if (path != kStandardInput && ::stat(path.c_str(), &info) != 0) {
     return unusable(system_error("could not open the CIB file", path));
   }
-  Result<std::string> text = read_all(file.get(), path);
-  if (!text) return unusable(text.error());
-  const bool compressed = ipc::is_compressed(*text);
-  if (compressed) text = ipc::decompress_all(*text);
-  if (!text) return unusable(text.error());
-  Result<xml::Document> parsed = xml::Document::parse(*text);
+  const Result<FileContent> content = path == kStandardInput ? piped_cib() : read_input_file(path);
+  if (!content) return unusable(content.error());
+  Result<xml::Document> parsed = xml::Document::parse(content->text);
   if (!parsed) {
     return {Errc::kSchema, base::cat("'", path, "' is no CIB: ", parsed.error().message)};
   }
-  auto schemas = std::make_unique<cib::Schemas>(cib::Schemas::default_directory());
+  std::unique_ptr<cib::Schemas> schemas;
+  if (parsed->root().attribute("validate-with")) {
+    schemas = std::make_unique<cib::Schemas>(cib::Schemas::default_directory());
+  }
   Result<cib::Document> document = cib::Document::adopt(std::move(*parsed), schemas.get());
   if (!document) {
     return {
@@ -139,7 +145,7 @@ Result<std::unique_ptr<CibClient>> CibFile::open(const std::string& path,
   std::unique_ptr<CibFile> client(new CibFile(path, std::move(schemas), std::move(*document)));
   client->cluster_folder_ = cluster_folder;
   client->is_regular_ = S_ISREG(info.st_mode);
-  client->is_compressed_ = compressed;
+  client->compression_ = content->compression;
   return std::unique_ptr<CibClient>(std::move(client));
 }
 
@@ -160,7 +166,7 @@ Result<CibAnswer> CibFile::call(const CibCall& call) {
   CibAnswer answer;
   answer.verdict = outcome.verdict;
   if (outcome.output) answer.data = xml::Document::copy_of(outcome.output);
-  if (outcome.changed && is_regular_) {
+  if (outcome.changed && (is_regular_ || path_ == kStandardInput)) {
     if (const Result<void> saved = save(); !saved) {
       document_ = std::move(*before);
       return saved.error();
@@ -179,12 +185,22 @@ bool CibFile::is_the_clusters() const {
 }
 
 Result<void> CibFile::save() const {
+  if (path_ == kStandardInput) {
+    return {Errc::kUnsupported,
+            "a CIB from standard input cannot be changed; set CIB_file to the name of a file"};
+  }
+  // A change may name a schema in a file that was opened without one.
+  if (schemas_ == nullptr && document_.root().attribute("validate-with")) {
+    const cib::Schemas schemas(cib::Schemas::default_directory());
+    const Result<cib::Document> named = cib::Document::adopt(document_.xml().clone(), &schemas);
+    if (!named) return named.error();
+    if (Result<void> valid = named->validate(); !valid) return valid;
+  }
   if (is_the_clusters()) {
     const xml::Element root = document_.root();
     return cib::Store(cluster_folder_).save(cib::file_text(root), cib::file_signature(root));
   }
-  if (!is_compressed_) return rewrite_file(path_, document_.xml().indented());
-  const Result<std::string> packed = ipc::compress(document_.xml().indented());
+  const Result<std::string> packed = compress_as(compression_, document_.xml().indented());
   return packed ? rewrite_file(path_, *packed) : Result<void>(packed.error());
 }
 

@@ -7,6 +7,7 @@
 #include "lib/cib/document.h"
 #include "lib/cib/schemas.h"
 #include "lib/client/cib_client.h"
+#include "lib/client/file_input.h"
 
 namespace systole::client {
 
@@ -17,7 +18,8 @@ inline constexpr std::string_view kCibDirectory = "/var/lib/pacemaker/cib";
 /// in place, because clients hold it open while tools change it (pcs keeps a temporary file); a
 /// full disk leaves the old content. A CIB from a FIFO or another descriptor can be changed only in
 /// memory. The cluster's own file gets its signature and backup as the daemon would write them, and
-/// is replaced in one step.
+/// is replaced in one step. The path "-" is standard input, whose CIB cannot be changed. A
+/// compressed file stays compressed. A file that names no schema is not validated.
 class CibFile final : public CibClient {
  public:
   /// `cluster_folder` is where the cluster's own CIB lives.
@@ -37,7 +39,7 @@ class CibFile final : public CibClient {
   std::string path_;
   std::string cluster_folder_;
   bool is_regular_ = false;
-  bool is_compressed_ = false;
+  Compression compression_ = Compression::kNone;
   std::unique_ptr<cib::Schemas> schemas_;
   cib::Document document_;
 };

@@ -214,9 +214,14 @@ base::Result<Document> Document::parse_strictly(const Source& source, const Read
                            XML_PARSE_COMPACT | XML_PARSE_NOCDATA | XML_PARSE_BIG_LINES |
                            XML_PARSE_NOENT | XML_PARSE_HUGE;
   Feed feed{source, reading.limits.max_bytes};
+  const std::size_t earlier_failures = failed_allocations();
   xmlDoc* parsed =
       xmlCtxtReadIO(context.get(), feed_parser, nullptr, &feed, nullptr, nullptr, kOptions);
   const Limits& limits = reading.limits;
+  if (failed_allocations() != earlier_failures) {
+    if (parsed != nullptr) xmlFreeDoc(parsed);
+    return Error{Errc::kTooLarge, "out of memory while reading XML"};
+  }
   if (feed.given > limits.max_bytes) {
     if (parsed != nullptr) xmlFreeDoc(parsed);
     return too_large(feed.given, limits);

@@ -38,7 +38,9 @@ void show_only_node(const Status& status, std::string_view name, ListOptions& op
   const model::Tag* tag = find_tag(status, name);
   options.nodes.assign(status.nodes.size(), false);
   for (std::size_t i = 0; i < status.nodes.size(); ++i) {
-    options.nodes[i] = is_named(name, tag, status.nodes[i].name);
+    // A tag refers to a cluster node by its id.
+    options.nodes[i] = is_named(name, tag, status.nodes[i].name) ||
+                       (tag != nullptr && is_named(name, tag, status.nodes[i].id));
   }
   if (const auto named = node_named(status, name)) options.nodes[named->value()] = true;
 }

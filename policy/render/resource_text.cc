@@ -17,16 +17,30 @@ bool shows_member(const Status& status, RscId member, const ListOptions& options
   return options.inactive ? options.shows(member) : is_shown(status, member, options);
 }
 
+/// The members that are not listed because they are inactive. A member that runs, but was not asked
+/// for by name, is not one of them.
+std::ptrdiff_t count_hidden_members(const Status& status, RscId group, const ListOptions& options) {
+  if (options.inactive) return 0;
+  const std::vector<RscId>& members = status.resource(group).children;
+  return std::count_if(members.begin(), members.end(), [&](RscId member) {
+    return options.shows(member) ? !is_shown(status, member, options)
+                                 : !is_active(status, member, false);
+  });
+}
+
+/// A member that is asked for by its own name is listed even if it is inactive.
+bool is_asked_for_alone(const Status& status, RscId group, RscId member,
+                        const ListOptions& options) {
+  return options.names(member) && !options.names(group) && !is_elsewhere(status, member, options);
+}
+
 /// Begins the list of a group's members, with its heading.
 void begin_group(const Status& status, RscId id, const ListOptions& options, cli::Output& output) {
   const Resource& group = status.resource(id);
   std::vector<std::string> flags;
-  const auto hidden =
-      std::count_if(group.children.begin(), group.children.end(),
-                    [&](RscId member) { return !shows_member(status, member, options); });
+  const std::ptrdiff_t hidden = count_hidden_members(status, id, options);
   // Of a group that is down as a whole, nothing is hidden.
-  const bool whole = options.resources.empty() && is_active(status, id, false);
-  if (hidden > 0 && whole) {
+  if (hidden > 0 && is_active(status, id, false)) {
     flags.push_back(base::cat(hidden, " member", hidden == 1 ? "" : "s", " inactive"));
   }
   if (is_disabled(status, id)) flags.emplace_back("disabled");
@@ -41,7 +55,10 @@ void print_group(const Status& status, RscId id, const ListOptions& options, cli
     print_group_counts(status, id, options, output);
   } else {
     for (const RscId member : status.resource(id).children) {
-      if (shows_member(status, member, options)) print_resource(status, member, options, output);
+      if (shows_member(status, member, options) ||
+          is_asked_for_alone(status, id, member, options)) {
+        print_resource(status, member, options, output);
+      }
     }
   }
   output.end_list();

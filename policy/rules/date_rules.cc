@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
 #include "lib/model/scalars.h"
 
 namespace systole::policy {
@@ -48,13 +49,17 @@ CalendarPeriod read_duration(const std::vector<model::NameValue>& attributes) {
   return period;
 }
 
+std::optional<std::int64_t> range_bound(Text text) {
+  return base::parse_integer<std::int64_t>(text.substr(text.starts_with('+') ? 1 : 0));
+}
+
 /// `range` is "n", "n-m", "n-" (no end) or "-m" (no start).
 DateVerdict compare_range(Text range, std::int64_t value) {
   const std::size_t dash = range.find('-');
   const Text low = base::trim(range.substr(0, dash));
   const Text high = dash == Text::npos ? low : base::trim(range.substr(dash + 1));
-  const auto least = base::parse_integer<std::int64_t>(low);
-  const auto most = base::parse_integer<std::int64_t>(high);
+  const auto least = range_bound(low);
+  const auto most = range_bound(high);
   if (low.empty() && high.empty()) return DateVerdict::kNonsense;
   if ((!low.empty() && !least) || (!high.empty() && !most)) return DateVerdict::kNonsense;
   if (least && value < *least) return DateVerdict::kBefore;
@@ -81,7 +86,7 @@ struct Boundary {
 
 Boundary read_boundary(const std::optional<Text>& text, base::Timestamp now) {
   if (!text) return {};
-  const auto time = base::parse_timestamp(*text, now);
+  const auto time = base::parse_rule_date(*text, now);
   if (!time) return {std::nullopt, false};
   return {*time, true};
 }

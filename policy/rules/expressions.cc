@@ -3,8 +3,8 @@
 #include <string>
 
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
 #include "lib/model/comparison.h"
-#include "lib/model/scalars.h"
 
 namespace systole::policy {
 
@@ -46,8 +46,8 @@ bool passes_agent(const model::AgentExpression& expression, const RuleContext& c
 bool passes_operation(const model::OperationExpression& expression, const RuleContext& context) {
   if (!context.operation || expression.name != *context.operation) return false;
   if (!expression.interval) return true;
-  const auto interval = model::read_interval_ms(*expression.interval);
-  return interval && *interval == context.interval_ms;
+  const auto interval = base::parse_monitor_interval(*expression.interval);
+  return interval && interval->count() == context.interval_ms;
 }
 
 }  // namespace systole::policy

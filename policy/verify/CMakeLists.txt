@@ -17,5 +17,5 @@ systole_library(policy_verify
     rule_checks.cc
     state_checks.cc
     value_checks.cc
-  DEPS policy_core lib_cli lib_xml lib_base
+  DEPS policy_core lib_cib_model lib_cli lib_xml lib_base
 )

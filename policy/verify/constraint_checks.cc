@@ -111,7 +111,7 @@ void check_location(const Subject& subject, xml::Element location) {
 void check_colocation(const Subject& subject, xml::Element colocation) {
   if (const auto score = colocation.attribute("score")) check_score(subject, *score);
   const auto influence = colocation.attribute("influence");
-  if (influence && !base::parse_bool(*influence)) {
+  if (influence && !base::parse_bool(base::trim(*influence))) {
     subject.problems.error("Constraint '", colocation.id(),
                            "' has invalid value for influence (using default)");
   }

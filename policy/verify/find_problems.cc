@@ -1,5 +1,7 @@
 #include <array>
 
+#include "lib/base/printable.h"
+#include "lib/cib_model/misread_values.h"
 #include "lib/xml/element.h"
 #include "policy/verify/checks.h"
 
@@ -33,8 +35,8 @@ constexpr std::array kSeverities = {SeverityWord{Problem::Severity::kCritical, "
 
 std::optional<std::string> Problem::line(int verbosity) const {
   for (const SeverityWord& row : kSeverities) {
-    if (row.severity != severity || row.verbosity > verbosity) continue;
-    return base::cat("(find_problems) \t", row.word, ": ", text);
+    if (row.severity != severity || (is_misread_value ? 1 : row.verbosity) > verbosity) continue;
+    return base::cat("(find_problems) \t", row.word, ": ", base::printable(text));
   }
   return std::nullopt;
 }
@@ -50,6 +52,9 @@ std::vector<Problem> find_problems(xml::Element cib, const Status& status) {
   verify::check_resources(subject);
   verify::check_constraints(subject);
   verify::check_order_loops(subject);
+  for (std::string& text : cib_model::find_misread_values(cib)) {
+    problems.misread_value(std::move(text));
+  }
   return std::move(problems).take();
 }
 

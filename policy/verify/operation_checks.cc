@@ -1,6 +1,8 @@
 #include <array>
 
 #include "lib/base/iso8601.h"
+#include "lib/base/written_time.h"
+#include "lib/cib/value_types.h"
 #include "lib/model/scalars.h"
 #include "policy/verify/checks.h"
 
@@ -48,8 +50,13 @@ void check_operations(const Subject& subject, xml::Element resource) {
       continue;
     }
     const std::string_view interval = operation.attribute_or("interval", "0");
-    check_interval(subject, interval);
-    const std::int64_t interval_ms = model::read_interval_ms(interval).value_or(0);
+    const std::optional<base::Milliseconds> monitor_interval =
+        cib::is_monitor(operation.attribute_or("name", {})) ? base::parse_monitor_interval(interval)
+                                                            : std::nullopt;
+    if (!monitor_interval) check_interval(subject, interval);
+    const std::int64_t interval_ms = monitor_interval
+                                         ? monitor_interval->count()
+                                         : model::read_interval_ms(interval).value_or(0);
     if (interval_ms > 0) check_recurrence(subject, operation);
     check_origin(subject, operation);
   }

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 
+#include "lib/cib/value_types.h"
 #include "lib/model/scalars.h"
 #include "policy/verify/checks.h"
 
@@ -77,10 +78,12 @@ bool is_valid(const Subject& subject, const Option& option, std::string_view val
 void check_option(const Subject& subject, xml::Element pair) {
   const std::string_view name = pair.attribute_or("name", {});
   const std::string_view value = pair.attribute_or("value", {});
+  const cib::ValueSpec* spec = cib::pair_spec(pair.parent(), name);
   const auto option = std::find_if(kOptions.begin(), kOptions.end(),
                                    [name](const Option& known) { return known.name == name; });
   if (option == kOptions.end() || !pair.attribute("value")) return;
-  if (!is_valid(subject, *option, value)) {
+  if (!is_valid(subject, *option,
+                option->kind == Kind::kInteger ? value : cib::usable_value(spec, value))) {
     subject.problems.error("Using default value for cluster option '", name, "' because '", value,
                            "' is invalid");
   }

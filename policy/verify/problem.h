@@ -23,6 +23,8 @@ struct Problem {
   /// The configuration counts as invalid for it; the others are only worth a look.
   bool is_fault = true;
   std::string text;  ///< the standard sentence, where there is one
+  /// It names a value that is not read as it is written. One -V shows it, whatever its severity.
+  bool is_misread_value = false;
 
   /// The line for standard error; nothing where it takes more verbosity to be told.
   std::optional<std::string> line(int verbosity) const;
@@ -43,6 +45,12 @@ class Problems {
   template <typename... Pieces>
   void remark(Problem::Severity severity, const Pieces&... pieces) {
     list_.push_back({severity, false, base::cat(pieces...)});
+  }
+
+  /// It is no fault: Pacemaker accepts the configuration, and tools such as crmsh would refuse
+  /// every further change if crm_verify failed.
+  void misread_value(std::string text) {
+    list_.push_back({Problem::Severity::kWarning, false, std::move(text), true});
   }
 
   std::vector<Problem> take() && { return std::move(list_); }

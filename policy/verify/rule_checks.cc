@@ -2,6 +2,7 @@
 #include <array>
 
 #include "lib/base/iso8601.h"
+#include "lib/base/written_time.h"
 #include "policy/verify/checks.h"
 
 namespace systole::policy::verify {
@@ -34,7 +35,7 @@ void check_attribute_test(const Subject& subject, xml::Element expression) {
 void check_date_test(const Subject& subject, xml::Element expression) {
   for (const std::string_view name : {"start", "end"}) {
     const auto text = expression.attribute(name);
-    if (!text) continue;
+    if (!text || base::parse_rule_date(*text, {})) continue;
     const auto time = base::parse_timestamp(*text, {});
     if (!time) subject.problems.remark(Problem::Severity::kError, time.error().message);
   }

@@ -51,7 +51,7 @@ void check_number(const Subject& subject, std::string_view text) {
 void check_score(const Subject& subject, std::string_view text) {
   constexpr std::array<std::string_view, 6> kWords = {"INFINITY", "+INFINITY", "-INFINITY",
                                                       "red",      "yellow",    "green"};
-  if (!is_one_of(kWords, text)) check_number(subject, text);
+  if (!is_one_of(kWords, base::trim(text))) check_number(subject, text);
 }
 
 void check_interval(const Subject& subject, std::string_view text) {

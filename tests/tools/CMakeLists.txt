@@ -7,3 +7,9 @@ set_tests_properties(tools_exit_codes PROPERTIES
   LABELS "conformance"
   ENVIRONMENT "PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas"
   TIMEOUT 300)
+
+add_test(NAME tools_inputs COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_inputs.py)
+set_tests_properties(tools_inputs PROPERTIES
+  LABELS "conformance"
+  ENVIRONMENT "PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas;SYSTOLE_TOOLS=${CMAKE_BINARY_DIR}/bin;SYSTOLE_SANITIZE=${SYSTOLE_SANITIZE}"
+  TIMEOUT 300)

@@ -4,6 +4,7 @@
 
 #include "crmd/cli/explain/words.h"
 #include "lib/base/strings.h"
+#include "lib/cli/printable_line.h"
 #include "policy/explain/trial.h"
 #include "policy/render/words.h"
 #include "policy/status/queries.h"
@@ -52,12 +53,12 @@ class Writer {
   std::string name(RscId rsc) const { return std::string(words::resource_name(plan_, rsc)); }
 
   void field(std::string_view title, const std::string& text) {
-    output_.line(base::cat("  ", padded(std::string(title), 9), text));
+    cli::print_line(output_, base::cat("  ", padded(std::string(title), 9), text));
   }
 
   void title(const std::string& text) {
     output_.line();
-    output_.line(text);
+    cli::print_line(output_, text);
   }
 
   std::string kind_of(const Resource& rsc) const {
@@ -71,7 +72,7 @@ class Writer {
 
   void print_head(const Explanation& explanation) {
     const Resource& rsc = status_.resource(explanation.resource);
-    output_.line(base::cat(rsc.id, " (", kind_of(rsc), ")"));
+    cli::print_line(output_, base::cat(rsc.id, " (", kind_of(rsc), ")"));
     field("Now", words::now(plan_, explanation));
     if (!rsc.is_primitive()) return;
     for (const std::string& text : words::failures(plan_, explanation.resource)) {
@@ -146,8 +147,8 @@ class Writer {
       for (const std::string& name : block.names) {
         names += base::cat(names.empty() ? "" : ", ", name);
       }
-      output_.line(base::cat("  ", names, ": ", block.heading));
-      for (const std::string& line : block.lines) output_.line(line);
+      cli::print_line(output_, base::cat("  ", names, ": ", block.heading));
+      for (const std::string& line : block.lines) cli::print_line(output_, line);
     }
   }
 
@@ -239,7 +240,7 @@ class Writer {
       const auto trial = explain::try_change(plan_, explanation, verdict);
       if (!trial) return;
       for (const std::string& line : words::trial(plan_, explanation, verdict, *trial)) {
-        output_.line(base::cat("  ", line));
+        cli::print_line(output_, base::cat("  ", line));
       }
     }
   }
@@ -260,12 +261,12 @@ class Writer {
     }
     const RscId top = top_of(status_, explanation.resource, true);
     if (clear) {
-      output_.line(base::cat("  (crm_resource --clear --resource ", name(top),
-                             " removes what moves and bans left behind)"));
+      cli::print_line(output_, base::cat("  (crm_resource --clear --resource ", name(top),
+                                         " removes what moves and bans left behind)"));
     }
     if (cleanup) {
-      output_.line(
-          base::cat("  (crm_resource --cleanup --resource ", name(top), " forgets its failures)"));
+      cli::print_line(output_, base::cat("  (crm_resource --cleanup --resource ", name(top),
+                                         " forgets its failures)"));
     }
   }
 
@@ -273,7 +274,7 @@ class Writer {
     if (explanation.actions.empty()) return;
     title("Actions in the plan:");
     for (const std::string& text : words::actions(plan_, explanation.actions)) {
-      output_.line(base::cat("  ", text));
+      cli::print_line(output_, base::cat("  ", text));
     }
   }
 
@@ -296,8 +297,8 @@ class Writer {
       if (!view_.detailed && !concerns(view_.explanation, node)) continue;
       if (!any) title("Nodes that the plan fences first:");
       any = true;
-      output_.line(base::cat("  ", line.verb, " ", line.subject,
-                             line.reason.empty() ? "" : base::cat(": ", line.reason)));
+      cli::print_line(output_, base::cat("  ", line.verb, " ", line.subject,
+                                         line.reason.empty() ? "" : base::cat(": ", line.reason)));
     }
   }
 
@@ -329,10 +330,10 @@ class Writer {
     }
     output_.line("  Planned");
     for (const Explanation& part : explanation.parts) {
-      output_.line(
-          base::cat("    ", padded(name(part.resource), width), "  ", words::planned(plan_, part)));
+      cli::print_line(output_, base::cat("    ", padded(name(part.resource), width), "  ",
+                                         words::planned(plan_, part)));
       for (const std::string& text : words::failures(plan_, part.resource)) {
-        output_.line(base::cat("      failed: ", text));
+        cli::print_line(output_, base::cat("      failed: ", text));
       }
     }
   }
@@ -396,15 +397,15 @@ class Writer {
         continue;
       }
       if (view_.node && part->node != view_.node) continue;
-      output_.line(
-          base::cat("  ", padded(name(part->resource), width), "  ", words::planned(plan_, *part)));
+      cli::print_line(output_, base::cat("  ", padded(name(part->resource), width), "  ",
+                                         words::planned(plan_, *part)));
       for (const std::string& text : words::failures(plan_, part->resource)) {
-        output_.line(base::cat("      failed: ", text));
+        cli::print_line(output_, base::cat("      failed: ", text));
       }
       print_choice(*part);
     }
     if (!unplaced.empty() && !view_.node) {
-      output_.line(base::cat("  without a node: ", words::list(unplaced)));
+      cli::print_line(output_, base::cat("  without a node: ", words::list(unplaced)));
     }
   }
 
@@ -418,11 +419,11 @@ class Writer {
   void print_choice(const Explanation& part) {
     if (is_tied_to_container(part) && !view_.detailed) return;
     for (const std::string& text : words::choice(plan_, part))
-      output_.line(base::cat("      ", text));
+      cli::print_line(output_, base::cat("      ", text));
     const NodeVerdict* best = chosen(part);
     if (best != nullptr && (view_.detailed || has_weight(best->contributions))) {
       for (const std::string& line : contribution_lines(part, best->contributions)) {
-        output_.line(line);
+        cli::print_line(output_, line);
       }
     }
   }
@@ -506,7 +507,7 @@ class Writer {
       if (promotion.node) line += base::cat(" on ", name(*promotion.node));
       line += promotion.node ? base::cat(": ", base::to_string(promotion.value)) : ": has no node";
       if (promotion.promoted) line += base::cat("  (promoted", tie(explanation, promotion), ")");
-      output_.line(line);
+      cli::print_line(output_, line);
       if (promotion.node) print_promotion_value(explanation, promotion);
     }
   }
@@ -530,7 +531,7 @@ class Writer {
       if (total && !changes_value(promotion, contribution)) continue;
       const std::string text =
           words::cause(plan_, promotion.instance, contribution) + (total ? ":" : "");
-      output_.line(base::cat("      ", right(words::amount(entry), 9), "  ", text));
+      cli::print_line(output_, base::cat("      ", right(words::amount(entry), 9), "  ", text));
       if (total) print_clone_sum(clone, *promotion.node);
     }
   }
@@ -546,8 +547,9 @@ class Writer {
       if (verdict.node != node) continue;
       for (const Contribution& contribution : verdict.contributions) {
         if (contribution.entry.amount.value() == 0) continue;
-        output_.line(base::cat("          ", right(words::amount(contribution.entry), 9), "  ",
-                               words::cause(plan_, clone.resource, contribution)));
+        cli::print_line(output_,
+                        base::cat("          ", right(words::amount(contribution.entry), 9), "  ",
+                                  words::cause(plan_, clone.resource, contribution)));
       }
     }
   }

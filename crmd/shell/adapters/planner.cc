@@ -1,10 +1,13 @@
 #include "crmd/shell/adapters/planner.h"
 
+#include <set>
 #include <utility>
+#include <vector>
 
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cib_model/graph_writer.h"
+#include "lib/cib_model/misread_values.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/daemon/event_loop.h"
 
@@ -13,6 +16,21 @@ namespace systole::crmd {
 using base::log;
 using base::LogLevel;
 using base::Result;
+
+namespace {
+
+/// Logs a value when it first appears, and not again with every plan.
+void log_misread_values(xml::Element cib) {
+  // Each planner has a planning thread of its own, which is the only caller.
+  thread_local std::set<std::string> logged;
+  const std::vector<std::string> lines = cib_model::find_misread_values(cib);
+  for (const std::string& line : lines) {
+    if (!logged.contains(line)) log(LogLevel::kWarning, "Malformed value in ", line);
+  }
+  logged = {lines.begin(), lines.end()};
+}
+
+}  // namespace
 
 Planner::Planner(daemon::EventLoop& loop, std::string directory, Calculate calculate, Done done)
     : loop_(loop),
@@ -42,6 +60,8 @@ void Planner::plan_pending() {
   loop_.post([done = std::weak_ptr(done_), ready = std::move(ready)] {
     if (const auto call = done.lock()) (*call)(ready);
   });
+  // The graph is on its way already, so this does not delay a recovery.
+  log_misread_values(job->cib.root());
   save(series, std::move(job->cib), job->request.now);
 }
 

@@ -9,6 +9,7 @@
 #include "crmd/tools/cib_connector.h"
 #include "crmd/tools/cibadmin/access_view.h"
 #include "crmd/tools/cibadmin/options.h"
+#include "crmd/tools/cibadmin/upgrade.h"
 #include "crmd/tools/failure_text.h"
 #include "crmd/tools/xml_input.h"
 #include "lib/base/strings.h"
@@ -202,6 +203,12 @@ ExitCode execute(const CommandLine& line, const Command& command, Output& output
   base::Result<std::unique_ptr<client::CibClient>> cib = CibConnector().open(source);
   if (!cib) return report_no_connection(source, cib.error(), output);
   const bool is_live = (*cib)->is_live();
+  if (command.operation == Operation::kUpgrade) {
+    if (const base::Result<void> prepared = prepare_for_upgrade(**cib, call); !prepared) {
+      output.error(base::cat("Could not prepare the upgrade: ", prepared.error().message));
+      return cli::exit_code_for(prepared.error().code);
+    }
+  }
   const base::Result<client::CibAnswer> answer = (*cib)->call(call);
   if (!answer) {
     const std::string name =

@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "crmd/tools/crm_resource/context.h"
 #include "lib/base/strings.h"
 #include "lib/model/execution.h"
@@ -38,6 +40,19 @@ std::string subject(const AgentAction& action) {
                                  : base::cat("for ", action.resource, " (", name, ")");
 }
 
+/// Adds the caller's OCF variables, such as OCF_RESKEY_*, that the action does not set itself.
+/// Other actions do not get them: an agent that calls crm_resource would start or stop another
+/// resource with its own parameters.
+void add_callers_variables(std::vector<std::string>& environment) {
+  for (const std::string& variable : own_environment()) {
+    if (!variable.starts_with("OCF_")) continue;
+    const std::string assignment = variable.substr(0, variable.find('=')) + "=";
+    const bool is_set = std::any_of(environment.begin(), environment.end(),
+                                    [&](const auto& own) { return own.starts_with(assignment); });
+    if (!is_set) environment.push_back(variable);
+  }
+}
+
 Result<process::Command> command_for(const AgentAction& action, Parameters parameters) {
   ocf::AgentName agent = action.agent;
   agent.standard = ocf::resolved_standard(agent, action.roots);
@@ -56,6 +71,7 @@ Result<process::Command> command_for(const AgentAction& action, Parameters param
                                   .parameters = std::move(parameters)};
   process::Command command{.argv = {std::move(*path), action.action},
                            .environment = ocf::ocf_environment(request, own_environment())};
+  if (action.action == "validate-all") add_callers_variables(command.environment);
   if (action.verbose) {
     // What the agent does line by line, among what it prints.
     command.environment.emplace_back("OCF_TRACE_RA=1");

@@ -8,6 +8,7 @@
 #include "crmd/tools/daemons_needed.h"
 #include "crmd/tools/failure_text.h"
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
 #include "lib/client/attribute_client.h"
 #include "lib/client/controller_client.h"
 #include "policy/placement/glib_order.h"
@@ -246,8 +247,13 @@ ExitCode clean_up_history(Context& context, const CleanupOptions& options) {
 }
 
 ExitCode clean_up(Context& context) {
+  std::string interval = context.line.value(kInterval).value_or("");
+  // The controller reads fewer forms of an interval than a monitor's configuration may have.
+  if (const auto length = base::parse_monitor_interval(interval)) {
+    interval = base::format_duration(*length);
+  }
   return clean_up_history(context, {.operation = context.line.value(kOperation).value_or(""),
-                                    .interval = context.line.value(kInterval).value_or(""),
+                                    .interval = interval,
                                     .failures_only = true});
 }
 

@@ -2,8 +2,8 @@
 
 #include "crmd/tools/crm_resource/commands.h"
 #include "crmd/tools/crm_resource/options.h"
-#include "lib/base/duration.h"
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
 #include "lib/cib/sections.h"
 #include "policy/render/resource_text.h"
 #include "policy/render/resource_xml.h"
@@ -32,7 +32,7 @@ xml::Element resources_element(const Context& context) {
 /// What makes an operation the same as another: its name and interval.
 std::string operation_key(xml::Element operation) {
   const std::string_view interval = operation.attribute_or("interval", "0");
-  const auto length = base::parse_duration(interval);
+  const auto length = base::parse_monitor_interval(interval);
   return base::cat(operation.attribute_or("name", ""), " ",
                    length ? length->count() : std::int64_t{0});
 }

@@ -4,6 +4,7 @@
 #include "crmd/tools/crm_resource/commands.h"
 #include "crmd/tools/crm_resource/options.h"
 #include "lib/base/strings.h"
+#include "lib/cli/printable_line.h"
 #include "policy/placement/locations.h"
 #include "policy/placement/placement.h"
 #include "policy/status/queries.h"
@@ -51,7 +52,7 @@ class Printer {
         const auto score = scores.find(node);
         if (score == scores.end()) continue;
         if (is_first && !context_.out.is_structured()) {
-          context_.out.line(heading(indent, "Locations:"));
+          cli::print_line(context_.out, heading(indent, "Locations:"));
         }
         is_first = false;
         preference(*location, node, score->second, indent);
@@ -70,8 +71,9 @@ class Printer {
       element.set("score", base::to_string(score));
       return;
     }
-    context_.out.line(base::cat(indent, "  * Node ", name, " (score=", base::to_string(score),
-                                ", id=", id, ", rsc=", resource, ")"));
+    cli::print_line(context_.out,
+                    base::cat(indent, "  * Node ", name, " (score=", base::to_string(score),
+                              ", id=", id, ", rsc=", resource, ")"));
   }
 
   void colocations(RscId resource, const std::string& indent, Side side) {
@@ -80,8 +82,10 @@ class Printer {
     for (const policy::Colocation* colocation : lists[resource.value()]) {
       if (!colocation->configured) continue;
       if (is_first && !context_.out.is_structured()) {
-        context_.out.line(heading(
-            indent, side == Side::kDependents
+        cli::print_line(
+            context_.out,
+            heading(indent,
+                    side == Side::kDependents
                         ? base::cat("Resources colocated with ", name_of(resource), ":")
                         : base::cat("Resources ", name_of(resource), " is colocated with:")));
       }
@@ -97,10 +101,11 @@ class Printer {
     if (context_.out.is_structured()) {
       add_element(colocation);
     } else if (is_loop) {
-      context_.out.line(
-          base::cat(indent, "  * ", name_of(other), " (id=", colocation.id, " - loop)"));
+      cli::print_line(context_.out, base::cat(indent, "  * ", name_of(other),
+                                              " (id=", colocation.id, " - loop)"));
     } else {
-      context_.out.line(
+      cli::print_line(
+          context_.out,
           base::cat(indent, "  * ", name_of(other), " (score=", base::to_string(colocation.score),
                     role_text(shows_dependent ? "needs" : "with", colocation.primary_role),
                     ", id=", colocation.id, ")"));

@@ -95,7 +95,8 @@ ExitCode execute(const Command& command, const CommandLine& line, Output& output
   if (!line.arguments.empty() && !command.takes_words) return refuse_words(line, output);
   const bool needs_resource =
       command.subject == Subject::kResource || command.subject == Subject::kDefinition;
-  if (needs_resource && !line.has(kResource)) {
+  const bool clears_all_expired = command.option == kClear && line.has(kExpired);
+  if (needs_resource && !clears_all_expired && !line.has(kResource)) {
     return fail(output, ExitCode::kUsage, "Must supply a resource id with -r");
   }
   if (command.option == kFail && !line.has(kNode)) {

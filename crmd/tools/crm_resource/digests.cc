@@ -5,6 +5,7 @@
 #include "crmd/tools/crm_resource/commands.h"
 #include "crmd/tools/crm_resource/options.h"
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
 #include "policy/digest/digest.h"
 
 namespace systole::crmd::crm_resource {
@@ -68,16 +69,35 @@ AttributeTable selected(const AttributeTable& all, model::Text list) {
   return kept;
 }
 
-/// Replaces parameters by the NAME=VALUE words of the command line. Meta-attributes do not enter
-/// the digests of operations that do not recur.
-base::Result<void> apply_overrides(const Context& context, AttributeTable& parameters) {
+/// Takes the interval from a word CRM_meta_interval=VALUE. A bare number is in milliseconds, as in
+/// the environment of an agent.
+base::Result<void> override_interval(const Context& context, model::HistoryOperation& operation) {
+  constexpr std::string_view kAssignment = "CRM_meta_interval=";
+  for (const std::string& word : context.line.arguments) {
+    if (!word.starts_with(kAssignment)) continue;
+    const std::string_view text = base::trim(std::string_view(word).substr(kAssignment.size()));
+    const bool is_bare = base::parse_integer<std::uint64_t>(text).has_value();
+    const auto interval = base::parse_monitor_interval(base::cat(text, is_bare ? "ms" : ""));
+    if (!interval) {
+      return {base::Errc::kUsage, base::cat("'", text, "' is not a valid CRM_meta_interval")};
+    }
+    operation.interval_ms = interval->count();
+  }
+  return {};
+}
+
+/// Replaces parameters by the NAME=VALUE words of the command line. Of the meta-attributes, only
+/// the timeout of a recurring operation enters a digest.
+base::Result<void> apply_overrides(const Context& context, const model::HistoryOperation& operation,
+                                   AttributeTable& parameters) {
   for (const std::string& word : context.line.arguments) {
     const std::size_t equals = word.find('=');
     if (equals == word.npos || equals == 0) {
       return {base::Errc::kUsage, base::cat("'", word, "' is no NAME=VALUE")};
     }
     const std::string_view name = std::string_view(word).substr(0, equals);
-    if (name.substr(0, kMetaPrefix.size()) == kMetaPrefix) continue;
+    const bool is_counted_timeout = name == "CRM_meta_timeout" && operation.interval_ms > 0;
+    if (name.starts_with(kMetaPrefix) && !is_counted_timeout) continue;
     parameters.set(name, std::string_view(word).substr(equals + 1));
   }
   return {};
@@ -124,9 +144,12 @@ ExitCode show_digests(Context& context) {
   if (const auto* recorded = recorded_operation(context); recorded != nullptr) {
     operation = *recorded;
   }
+  if (const base::Result<void> replaced = override_interval(context, operation); !replaced) {
+    return fail(context.out, replaced.error());
+  }
   AttributeTable all = policy::digest_parameters(context.status(), context.resource_id(),
                                                  *context.node(), operation);
-  if (const base::Result<void> replaced = apply_overrides(context, all); !replaced) {
+  if (const base::Result<void> replaced = apply_overrides(context, operation, all); !replaced) {
     return fail(context.out, replaced.error());
   }
   std::vector<Digest> digests = {

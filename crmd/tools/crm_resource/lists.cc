@@ -6,6 +6,7 @@
 #include "crmd/tools/crm_resource/options.h"
 #include "lib/base/strings.h"
 #include "lib/cli/local_time.h"
+#include "lib/cli/printable_line.h"
 #include "lib/model/execution.h"
 #include "policy/render/resource_line.h"
 #include "policy/render/resource_text.h"
@@ -126,7 +127,7 @@ void print_operation(const Context& context, const ListedOperation& listed) {
     text += base::cat(", last-rc-change='", cli::local_time_text(*operation.last_change), "'");
   }
   if (!operation.exec_time.empty()) text += base::cat(", exec=", operation.exec_time, "ms");
-  context.out.line(base::cat(text, "): ", status_text(operation)));
+  cli::print_line(context.out, base::cat(text, "): ", status_text(operation)));
 }
 
 /// What the history is about; without the number of an instance that is like all others.
@@ -199,7 +200,7 @@ ExitCode list_raw(Context& context) {
     }
     return ExitCode::kOk;
   }
-  for (const std::string& name : names) context.out.line(name);
+  for (const std::string& name : names) cli::print_line(context.out, name);
   return ExitCode::kOk;
 }
 
@@ -237,10 +238,10 @@ ExitCode locate(Context& context) {
   for (const Place& place : places) {
     const std::string_view name = status.node(place.node).name;
     if (context.quiet()) {
-      context.out.line(name);
+      cli::print_line(context.out, name);
     } else {
-      context.out.line(base::cat("resource ", context.id(), " is running on: ", name,
-                                 place.promoted ? " Promoted" : ""));
+      cli::print_line(context.out, base::cat("resource ", context.id(), " is running on: ", name,
+                                             place.promoted ? " Promoted" : ""));
     }
   }
   if (places.empty() && !context.quiet()) {

@@ -86,7 +86,8 @@ constexpr std::array kLocations = {
     Option{kClear, "unmove", 0, Argument::kNone, "", "", true},
     Option{kClear, "unmigrate", 0, Argument::kNone, "", "", true},
     Option{kExpired, "expired", 'e', Argument::kNone, "",
-           "Let --clear remove only constraints whose lifetime has ended"},
+           "Let --clear remove only constraints whose lifetime has ended; those of\nall resources "
+           "if --resource is not given"},
     Option{kLifetime, "lifetime", 'u', Argument::kRequired, "TIMESPEC",
            "How long the constraint of -B or -M lasts (an ISO 8601 duration)"},
     Option{kPromoted, "promoted", 0, Argument::kNone, "",
@@ -106,7 +107,8 @@ constexpr std::array kAdvanced = {
     Option{kDigests, "digests", 0, Argument::kNone, "",
            "(Advanced) Show the hashes of a resource's parameters by which\nchanges of the "
            "configuration are found. Required: --resource, --node.\nNAME=VALUE arguments replace "
-           "parameters."},
+           "parameters. CRM_meta_interval=MS selects a\nrecurring operation, and "
+           "CRM_meta_timeout=MS replaces its timeout."},
     Option{kForceDemote, "force-demote", 0, Argument::kNone, "",
            "(Advanced) Demote a resource on this node behind the cluster's back"},
     Option{kForceStop, "force-stop", 0, Argument::kNone, "",

@@ -29,12 +29,15 @@ struct RuleIds {
   std::string lifetime;
 };
 
+constexpr std::string_view kPreferPrefix = "cli-prefer-";
+constexpr std::string_view kBanPrefix = "cli-ban-";
+
 std::string prefer_id(const std::string& resource) {
-  return "cli-prefer-" + resource;
+  return base::cat(kPreferPrefix, resource);
 }
 
 std::string ban_id(const std::string& resource, const std::string& node) {
-  return base::cat("cli-ban-", resource, "-on-", node);
+  return base::cat(kBanPrefix, resource, "-on-", node);
 }
 
 /// The constraint by which a restart keeps the resource from a node. Not that of a ban, which is
@@ -244,7 +247,7 @@ bool is_about_promotion(xml::Element constraint) {
   return policy::parse_role(constraint.attribute_or("role", "")) == policy::Role::kPromoted;
 }
 
-/// The ids of those that are there.
+/// The ids of those that are there, for the resource or, if none is named, for all resources.
 std::vector<std::string> earlier_constraints(const Context& context, const ClearFilter& filter) {
   const xml::Element section = cib::section_or_root(context.document(), "constraints");
   std::vector<std::string> found;
@@ -259,9 +262,13 @@ std::vector<std::string> earlier_constraints(const Context& context, const Clear
   const std::int64_t now = std::time(nullptr);
   for (const xml::Element constraint : section.children("rsc_location")) {
     const std::string id(constraint.id());
-    const bool is_preference = id == prefer_id(context.id());
-    if (!is_preference && !bans.contains(id)) continue;
+    const bool of_any_resource = context.id().empty();
     const bool other_node = !filter.node.empty() && constraint_node(constraint) != filter.node;
+    const bool is_preference =
+        of_any_resource ? id.starts_with(kPreferPrefix) : id == prefer_id(context.id());
+    const bool is_ban =
+        of_any_resource ? id.starts_with(kBanPrefix) && !other_node : bans.contains(id);
+    if (!is_preference && !is_ban) continue;
     if (is_preference && other_node && !filter.any_preference) continue;
     if (filter.expired_only && !has_expired(constraint, now)) continue;
     if (filter.promoted_only && !is_about_promotion(constraint)) continue;

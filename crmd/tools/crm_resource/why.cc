@@ -3,6 +3,7 @@
 #include "crmd/tools/crm_resource/commands.h"
 #include "crmd/tools/crm_resource/options.h"
 #include "lib/base/strings.h"
+#include "lib/cli/printable_line.h"
 #include "lib/model/scalars.h"
 #include "policy/render/words.h"
 #include "policy/status/queries.h"
@@ -78,25 +79,28 @@ void show_findings(Context& context, const Findings& findings, cli::Element* par
     return;
   }
   if (findings.remain_stopped) {
-    context.out.line(base::cat("Configuration specifies '", id, "' should remain stopped"));
+    cli::print_line(context.out,
+                    base::cat("Configuration specifies '", id, "' should remain stopped"));
   }
   if (findings.unpromoted) {
-    context.out.line(base::cat("Configuration specifies '", id, "' should not be promoted"));
+    cli::print_line(context.out,
+                    base::cat("Configuration specifies '", id, "' should not be promoted"));
   }
   if (findings.unmanaged) {
-    context.out.line(
+    cli::print_line(
+        context.out,
         base::cat("Configuration prevents cluster from stopping or starting unmanaged '", id, "'"));
   }
   if (!findings.locked_to.empty()) {
-    context.out.line(
-        base::cat("'", id, "' is locked to node ", findings.locked_to, " due to shutdown"));
+    cli::print_line(context.out, base::cat("'", id, "' is locked to node ", findings.locked_to,
+                                           " due to shutdown"));
   }
   if (findings.unhealthy) {
     const bool only_green =
         context.status().options.health_strategy == policy::HealthStrategy::kOnlyGreen;
-    context.out.line(base::cat("'", id, "' cannot run on unhealthy nodes due to ",
-                               "node-health-strategy='",
-                               only_green ? "only-green" : "migrate-on-red", "'"));
+    cli::print_line(context.out, base::cat("'", id, "' cannot run on unhealthy nodes due to ",
+                                           "node-health-strategy='",
+                                           only_green ? "only-green" : "migrate-on-red", "'"));
   }
 }
 
@@ -111,8 +115,8 @@ void explain_one(Context& context, RscId resource, cli::Element* parent) {
   const std::string_view name = context.status().resource(resource).id;
   const bool is_running = runs(context, resource);
   const std::string where = context.node() ? " on host " + context.node_name() : "";
-  context.out.line(
-      base::cat("Resource ", name, is_running ? " is running" : " is not running", where));
+  cli::print_line(context.out, base::cat("Resource ", name,
+                                         is_running ? " is running" : " is not running", where));
   cli::Element* element = parent;
   if (parent != nullptr && context.id().empty()) {
     element = &parent->add("resource");

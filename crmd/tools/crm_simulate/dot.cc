@@ -3,6 +3,7 @@
 #include <map>
 #include <string_view>
 
+#include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "policy/graph/action_writer.h"
 #include "policy/ordering/inputs.h"
@@ -10,6 +11,17 @@
 namespace systole::policy::tool {
 
 namespace {
+
+/// `text` for a quoted name of the DOT language, in which a quote ends the name and a backslash
+/// begins an escape.
+std::string dot_escaped(std::string_view text) {
+  std::string out;
+  for (const char c : base::printable(text)) {
+    if (c == '"' || c == '\\') out.push_back('\\');
+    out.push_back(c);
+  }
+  return out;
+}
 
 class DotWriter {
  public:
@@ -42,7 +54,7 @@ class DotWriter {
     } else if (!a.pseudo && a.resource) {
       out += " <none>";
     }
-    return options_.show_ids ? base::cat(out, " (", a.id.value() + 1, ")") : out;
+    return dot_escaped(options_.show_ids ? base::cat(out, " (", a.id.value() + 1, ")") : out);
   }
 
   void write_node(const Action& a) {

@@ -3,6 +3,7 @@
 #include <cstdio>
 
 #include "lib/base/strings.h"
+#include "lib/cli/printable_line.h"
 #include "policy/render/summary_text.h"
 #include "policy/verify/problem.h"
 
@@ -25,7 +26,7 @@ void print_problems(xml::Element cib, const Status& status, int verbosity) {
 
 void print_actions(const Plan& plan) {
   for (const std::string& line : render::summary_text(plan.summary)) {
-    complain(base::cat("(plan) \tnotice: Actions: ", line));
+    complain(base::cat("(plan) \tnotice: Actions: ", cli::printable_line(line)));
   }
 }
 

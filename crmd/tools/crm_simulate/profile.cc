@@ -19,7 +19,8 @@ base::Result<std::vector<std::filesystem::path>> inputs_in(const std::string& di
   std::error_code failed;
   for (const auto& entry : std::filesystem::directory_iterator(directory, failed)) {
     const std::string name = entry.path().filename().string();
-    if (entry.is_regular_file() && name.ends_with(".xml") && !name.starts_with(".")) {
+    const bool is_input = name.ends_with(".xml") || name.ends_with(".gz") || name.ends_with(".bz2");
+    if (entry.is_regular_file() && is_input && !name.starts_with(".")) {
       files.push_back(entry.path());
     }
   }

@@ -1,6 +1,7 @@
 #include "crmd/tools/crm_simulate/score_report.h"
 
 #include "lib/base/strings.h"
+#include "lib/cli/printable_line.h"
 
 namespace systole::policy::tool {
 
@@ -73,7 +74,7 @@ class Scores {
     if (settings_.decorated) {
       output_.item(text);
     } else {
-      output_.line(text);
+      cli::print_line(output_, text);
     }
   }
 

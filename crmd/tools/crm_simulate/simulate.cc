@@ -6,6 +6,7 @@
 #include "crmd/tools/crm_simulate/dot.h"
 #include "crmd/tools/crm_simulate/injection.h"
 #include "crmd/tools/crm_simulate/messages.h"
+#include "crmd/tools/crm_simulate/options.h"
 #include "crmd/tools/crm_simulate/profile.h"
 #include "crmd/tools/crm_simulate/score_report.h"
 #include "crmd/tools/crm_simulate/settings.h"
@@ -22,6 +23,8 @@
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/cli/heap.h"
 #include "lib/cli/local_time.h"
+#include "lib/client/cib_client.h"
+#include "lib/client/file_input.h"
 #include "policy/plan.h"
 
 namespace systole::policy::tool {
@@ -46,6 +49,24 @@ ExitCode fail(Output& output, ExitCode code, std::string_view why) {
 bool accept(const input::SchemaVerdict& verdict) {
   for (const std::string& complaint : verdict.complaints) complain(complaint);
   return verdict.valid || verdict.unchecked;
+}
+
+/// A compressed file stays compressed.
+base::Result<void> store_in_file(const std::string& path, const xml::Document& result) {
+  const base::Result<std::string> bytes =
+      client::compress_as(client::compression_of_file(path), result.indented());
+  if (!bytes) return bytes.error();
+  return input::write_text(path, *bytes);
+}
+
+/// Stores into the file that CIB_shadow or CIB_file names. A simulated status must never reach a
+/// running cluster, so without such a file nothing is stored.
+base::Result<void> store_in_shadow(const xml::Document& result) {
+  const client::CibSource source = client::cib_source_from_environment(kProgram.name);
+  if (source.file.empty()) return {};
+  const auto cib = client::open_cib(source);
+  if (!cib) return cib.error();
+  return (*cib)->change({.operation = cib::Operation::kReplace, .input = result.root()});
 }
 
 class Simulation {
@@ -190,11 +211,13 @@ class Simulation {
   }
 
   ExitCode store_result() {
+    if (!settings_.save_output.empty() || !settings_.in_place) return save(settings_.save_output);
     const auto* file = std::get_if<input::File>(&settings_.source);
-    if (settings_.save_output.empty() && settings_.in_place && file != nullptr) {
-      return save(file->path);
-    }
-    return save(settings_.save_output);
+    const base::Result<void> stored = file != nullptr
+                                          ? store_in_file(file->path, cluster_.document())
+                                          : store_in_shadow(cluster_.document());
+    if (stored) return ExitCode::kOk;
+    return fail(output_, cli::exit_code_for(stored.error().code), stored.error().message);
   }
 
   const Settings& settings_;

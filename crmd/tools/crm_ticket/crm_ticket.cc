@@ -13,6 +13,7 @@
 #include "crmd/tools/xml_input.h"
 #include "lib/base/strings.h"
 #include "lib/cli/local_time.h"
+#include "lib/cli/printable_line.h"
 #include "lib/model/scalars.h"
 #include "lib/xml/document.h"
 #include "lib/xml/name.h"
@@ -148,7 +149,8 @@ Result<void> Performer::read_cib() {
 ExitCode Performer::list() {
   const auto show_ticket = [&](const Ticket& ticket) {
     const bool only_id = task_.command == Command::kRaw;
-    output_.line(only_id ? ticket.id : describe_ticket(ticket, task_.command == Command::kDetails));
+    cli::print_line(
+        output_, only_id ? ticket.id : describe_ticket(ticket, task_.command == Command::kDetails));
   };
   if (task_.ticket) {
     const Ticket* ticket = find_ticket(tickets_, *task_.ticket);

@@ -10,6 +10,7 @@
 #include "lib/cib/version.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/cli/local_time.h"
+#include "lib/cli/printable_line.h"
 #include "policy/plan.h"
 #include "policy/render/summary_text.h"
 #include "policy/verify/problem.h"
@@ -123,7 +124,7 @@ Verdict check_meaning(xml::Document& document, int verbosity) {
   }
   if (verbosity > 2) {
     for (const std::string& line : render::summary_text(planned.summary)) {
-      complain(base::cat("(plan) \tnotice: Actions: ", line));
+      complain(base::cat("(plan) \tnotice: Actions: ", cli::printable_line(line)));
     }
   }
   return verdict;

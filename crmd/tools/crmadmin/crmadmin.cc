@@ -10,6 +10,7 @@
 #include "lib/base/strings.h"
 #include "lib/cli/help.h"
 #include "lib/cli/local_time.h"
+#include "lib/cli/printable_line.h"
 #include "lib/client/cib_client.h"
 #include "lib/client/controller_client.h"
 #include "lib/client/supervisor_client.h"
@@ -227,7 +228,8 @@ ExitCode show_nodes(const CommandLine& line, const Settings& settings, Output& o
     } else if (settings.quiet) {
       output.line(node.name);
     } else {
-      output.line(base::cat(kind_name(node.kind), " node: ", node.name, " (", node.id, ")"));
+      cli::print_line(output,
+                      base::cat(kind_name(node.kind), " node: ", node.name, " (", node.id, ")"));
     }
   }
   if (nodes.empty() && !settings.quiet) output.line("No nodes configured");

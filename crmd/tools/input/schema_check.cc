@@ -1,5 +1,6 @@
 #include "crmd/tools/input/schema_check.h"
 
+#include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cib/schemas.h"
 #include "lib/process/processor.h"
@@ -19,7 +20,7 @@ std::string line_of(const std::string& file, const xml::Violation& violation) {
   // What the validator says of no element in particular stands alone.
   const std::string where =
       tag.empty() ? "" : base::cat(place_in(file, violation.line), ": element ", tag, ": ");
-  return base::cat(where, kind, " : ", violation.message);
+  return base::cat(where, kind, " : ", base::printable(violation.message));
 }
 
 bool asks_for_a_schema(const xml::Document& cib) {
@@ -65,14 +66,16 @@ SchemaCheck::SchemaCheck(const Configuration& configuration)
   if (asks_for_a_schema(configuration.cib)) {
     name = configuration.cib.root().attribute_or("validate-with", {});
   }
-  verdict_ = std::async(std::launch::async, [name, file = configuration.file, schemas = schemas_,
-                                             processor = process::current_processor(),
-                                             lent = lent_.get_future()]() mutable {
-    process::leave_processor(processor);
-    if (!name.empty()) schemas->prepare(name);
-    const xml::Document* const cib = lent.get();
-    return cib == nullptr ? SchemaVerdict() : check(*cib, file, *schemas);
-  });
+  // Where the system has no memory for a thread, result() does the work.
+  constexpr std::launch kLaunch = std::launch::async | std::launch::deferred;
+  verdict_ = std::async(
+      kLaunch, [name, file = configuration.file, schemas = schemas_,
+                processor = process::current_processor(), lent = lent_.get_future()]() mutable {
+        process::leave_processor(processor);
+        if (!name.empty()) schemas->prepare(name);
+        const xml::Document* const cib = lent.get();
+        return cib == nullptr ? SchemaVerdict() : check(*cib, file, *schemas);
+      });
 }
 
 SchemaCheck::~SchemaCheck() {

@@ -29,6 +29,7 @@ base::Result<Configuration> read_file(const File& file, const xml::Harvest* harv
   if (const auto pieces = file.path == "-" ? std::nullopt : open_pieces(file.path)) {
     auto cib = xml::Document::read(*pieces, {}, xml::Text::kDrop, harvest);
     if (cib) return Configuration{*std::move(cib), file.path};
+    if (cib.error().code == base::Errc::kTooLarge) return cib.error();
   }
   const base::Result<std::string> text = read_text(file.path);
   if (!text) return text.error();

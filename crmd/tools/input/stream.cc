@@ -11,7 +11,7 @@
 #include <memory>
 
 #include "lib/base/strings.h"
-#include "lib/ipc/compression.h"
+#include "lib/client/file_input.h"
 
 namespace systole::policy::input {
 namespace {
@@ -66,24 +66,17 @@ struct BufferedFile {
 }  // namespace
 
 base::Result<std::string> read_text(const std::string& path) {
-  const bool piped = path == "-";
-  const Stream file(piped ? stdin : std::fopen(path.c_str(), "re"));
-  if (!file) return system_error("read", path);
-  std::string text(piped ? 0 : size_of(file.get()).value_or(0), '\0');
-  // One more byte than the file has, so that its end is seen.
-  std::size_t length = 0;
-  do {
-    if (length == text.size()) text.resize(length + (length < 65536 ? 65536 : length / 2));
-    length += std::fread(text.data() + length, 1, text.size() - length, file.get());
-  } while (std::feof(file.get()) == 0 && std::ferror(file.get()) == 0);
-  if (std::ferror(file.get()) != 0) return system_error("read", path);
-  text.resize(length);
-  return ipc::is_compressed(text) ? ipc::decompress_all(text) : base::Result<std::string>(text);
+  base::Result<client::FileContent> content = client::read_input_file(path);
+  if (!content) return content.error();
+  return std::move(content->text);
 }
 
 std::optional<xml::Source> open_pieces(const std::string& path) {
+  // To open a FIFO and close it again would end the program that writes to it.
+  struct stat info {};
+  if (::stat(path.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) return std::nullopt;
   const auto file = std::make_shared<BufferedFile>(path);
-  if (!file->stream || !size_of(file->stream.get())) return std::nullopt;
+  if (!file->stream) return std::nullopt;
   return [file](std::span<char> piece) {
     return std::fread(piece.data(), 1, piece.size(), file->stream.get());
   };

@@ -10,7 +10,7 @@
 
 namespace systole::policy::input {
 
-/// The whole content of a file; "-" is standard input. The error says what the system says.
+/// The whole content of a file; "-" is standard input. See client::read_input_file().
 base::Result<std::string> read_text(const std::string& path);
 
 /// The content of a regular file, to be read from its beginning piece by piece. Nothing where there

@@ -12,6 +12,7 @@
 #include "crmd/tools/monitor/snapshot.h"
 #include "crmd/tools/schema_notice.h"
 #include "lib/base/strings.h"
+#include "lib/cli/printable_line.h"
 #include "lib/cli/tool.h"
 #include "lib/cli/version.h"
 #include "lib/client/cib_client.h"
@@ -66,7 +67,7 @@ cli::ExitCode show(const Settings& settings, const xml::Document& cib, bool here
   if (settings.simple) {
     print_supervisor(snapshot->view, output);
     const SimpleStatus simple = simple_status(snapshot->view);
-    output.line(simple.text);
+    cli::print_line(output, simple.text);
     return static_cast<cli::ExitCode>(simple.code);
   }
   write_page(snapshot->view, output);

@@ -14,7 +14,8 @@ constexpr int id(OptionId option) {
 }
 
 base::Result<void> check_interval(std::string_view value) {
-  if (base::parse_duration(value)) return {};
+  // Pacemaker's crm_mon rejects an ISO 8601 duration here.
+  if (base::parse_duration(value) && !base::trim(value).starts_with('P')) return {};
   return {base::Errc::kUsage, base::cat("Invalid value for -i: ", value)};
 }
 

@@ -11,6 +11,7 @@
 #include "lib/base/duration.h"
 #include "lib/base/score.h"
 #include "lib/base/strings.h"
+#include "lib/base/written_time.h"
 #include "lib/cli/help.h"
 #include "lib/client/cib_client.h"
 
@@ -71,8 +72,8 @@ Result<std::string> attribute_of(const CommandLine& line) {
   std::string name = "fail-count-" + line.value(kResource).value_or("");
   const std::optional<std::string> operation = line.value(kOperation);
   if (!operation) return name;
-  const Result<base::Milliseconds> interval =
-      base::parse_duration(line.value(kInterval).value_or("0"));
+  const std::optional<base::Milliseconds> interval =
+      base::parse_monitor_interval(line.value(kInterval).value_or("0"));
   if (!interval) {
     return {base::Errc::kUsage, base::cat("'", *line.value(kInterval), "' is no interval")};
   }

@@ -4,6 +4,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/cib/schemas.h"
+#include "lib/cib/upgrade/shared_parts.h"
 #include "lib/cib/upgrade/steps.h"
 
 namespace systole::cib {
@@ -28,25 +29,10 @@ int language_of_document(std::string_view schema, std::string_view target) {
   return schema == kNoSchema ? language_of(target) : language_of(schema);
 }
 
-}  // namespace
-
-int language_of(std::string_view schema) {
-  if (!schema_index(schema)) return 0;
-  const std::string_view version = schema.substr(schema.find('-') + 1);
-  return base::parse_integer<int>(version.substr(0, version.find('.'))).value_or(0);
-}
-
-bool needs_rewriting(xml::Element root) {
-  const int language = language_of(root.attribute_or("validate-with", kNoSchema));
-  return language > 0 && language < kOldestReadLanguage;
-}
-
-base::Result<void> rewrite(xml::Element root, std::string_view target) {
-  const std::string current(root.attribute_or("validate-with", {}));
+base::Result<void> run_steps(xml::Element root, std::string_view target) {
+  const std::string current(root.attribute_or("validate-with", kNoSchema));
   if (current != kNoSchema && !schema_index(current)) {
-    return Error{Errc::kSchema,
-                 current.empty() ? std::string("the CIB names no schema (validate-with)")
-                                 : base::cat("the CIB names the unknown schema '", current, "'")};
+    return Error{Errc::kSchema, base::cat("the CIB names the unknown schema '", current, "'")};
   }
   const int language = language_of_document(current, target);
   if (language < 1) {
@@ -60,6 +46,29 @@ base::Result<void> rewrite(xml::Element root, std::string_view target) {
   return {};
 }
 
+}  // namespace
+
+int language_of(std::string_view schema) {
+  if (!schema_index(schema)) return 0;
+  const std::string_view version = schema.substr(schema.find('-') + 1);
+  return base::parse_integer<int>(version.substr(0, version.find('.'))).value_or(0);
+}
+
+bool needs_rewriting(xml::Element root) {
+  const int language = language_of(root.attribute_or("validate-with", kNoSchema));
+  return language > 0 && language < kOldestReadLanguage;
+}
+
+bool prepare_upgrade(xml::Element root) {
+  // The step to language 4 resolves all references itself.
+  return needs_rewriting(root) && copy_shared_parts(root, rewrite_for_3);
+}
+
+base::Result<void> rewrite(xml::Element root, std::string_view target) {
+  if (language_of(target) >= kOldestReadLanguage) prepare_upgrade(root);
+  return run_steps(root, target);
+}
+
 base::Result<void> upgrade(Editor& editor, std::string_view target) {
   const std::string current(editor.root().attribute_or("validate-with", kNoSchema));
   const auto index = schema_index(current);
@@ -67,7 +76,7 @@ base::Result<void> upgrade(Editor& editor, std::string_view target) {
     return Error{Errc::kSchemaUnchanged, base::cat("the CIB uses ", current, " already")};
   }
   xml::Document copy = xml::Document::copy_of(editor.root());
-  auto rewritten = rewrite(copy.root(), target);
+  auto rewritten = run_steps(copy.root(), target);
   if (!rewritten) return rewritten;
   const Version version = read_version(editor.root());
   editor.replace_content(editor.root(), copy.root());

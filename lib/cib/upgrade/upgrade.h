@@ -22,12 +22,17 @@ bool needs_rewriting(xml::Element root);
 /// Rewrites a whole CIB of schema 1.0 or newer, in place, into the language of the schema `target`,
 /// and names that in `validate-with`; the version of the CIB stays. Nothing happens to a document
 /// that has the target's language or a newer one, but for the name. What a later language has no
-/// words for is dropped. The result is not validated. Errors: kSchema for a schema that is unknown
-/// or not named, kTransform for one from before 1.0.
+/// words for is dropped. The result is not validated. Errors: kSchema for a schema that is
+/// unknown, kTransform for one from before 1.0.
 base::Result<void> rewrite(xml::Element root, std::string_view target);
+
+/// Replaces the references (`id-ref`) through which upgrade() would lose or change a value with
+/// copies. Returns whether there were any. rewrite() does this itself.
+bool prepare_upgrade(xml::Element root);
 
 /// Brings a CIB to the schema `target` as a change of its configuration; the caller validates the
 /// result. Errors: those of rewrite(), and kSchemaUnchanged when the document is there already.
+/// Every replica runs this for the same request, so its result must not change between releases.
 base::Result<void> upgrade(Editor& editor, std::string_view target);
 
 }  // namespace systole::cib

@@ -14,6 +14,7 @@ systole_test(lib_base_test
     score_test.cc
     strings_test.cc
     watchdog_timeout_test.cc
+    written_time_test.cc
     xml_escape_test.cc
   DEPS lib_base
 )

@@ -38,7 +38,7 @@ TEST(Duration, RefusesWhatIsNoDuration) {
   EXPECT_FALSE(parse_duration("soon"));
   EXPECT_FALSE(parse_duration("-5s"));
   EXPECT_FALSE(parse_duration("+5s"));
-  EXPECT_FALSE(parse_duration("PT5S"));
+  EXPECT_FALSE(parse_duration("PT-5S"));
   EXPECT_FALSE(parse_duration("5 fortnights"));
 }
 

@@ -93,7 +93,9 @@ TEST(Problems, AScoreThatIsNoneCountsAsWhatIsAtItsFront) {
   EXPECT_THAT(texts_of(written),
               ElementsAre("Could not parse integer from 'much' (using 0 instead): No digits found",
                           "Characters left over after parsing 'much': 'much'",
-                          "Characters left over after parsing '10x': 'x'"));
+                          "Characters left over after parsing '10x': 'x'",
+                          "rsc_location 'l': score 'much' is not a valid score and is read as 0",
+                          "rsc_colocation 'c': score '10x' is read as 10"));
   EXPECT_FALSE(is_faulty(written));
 }
 
@@ -124,7 +126,9 @@ TEST(Problems, RulesWithNonsenseAreNamed) {
               ElementsAre("Expression e invalid: operation not specified"));
   EXPECT_THAT(
       of_rule(R"(score="1")", R"(<date_expression id="e" operation="gt" start="yesterday"/>)"),
-      ElementsAre("'yesterday' is not a valid ISO 8601 date/time specification"));
+      ElementsAre("'yesterday' is not a valid ISO 8601 date/time specification",
+                  "date_expression 'e': start 'yesterday' is not a valid date and the expression "
+                  "never matches"));
   EXPECT_THAT(of_rule(R"(score="1" role="Foo")",
                       R"(<expression id="e" attribute="x" operation="defined"/>)"),
               ElementsAre("Unknown role: Foo", "Bad role specified for r: Foo"));

@@ -85,7 +85,7 @@ TEST(CrmVerify, CallsLinesByTheFileTheyAreIn) {
 
 TEST(CrmVerify, SaysMoreTheOftenerItIsAsked) {
   const std::string faulty =
-      cib(R"(<rsc_location id="l" rsc="ghost" node="n1" score="x"/>)", "none");
+      cib(R"(<rsc_location id="l" rsc="ghost" node="n1" score="1"/>)", "none");
   EXPECT_THAT(verify({"-X", faulty}).err, Not(HasSubstr("Ignoring constraint")));
   const ToolRun errors = verify({"-V", "-X", faulty});
   EXPECT_EQ(errors.code, 78);

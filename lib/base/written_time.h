@@ -1,0 +1,31 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "lib/base/calendar.h"
+#include "lib/base/duration.h"
+
+/// Durations and dates as people write them in a configuration. doc/admin/values.md has the rules.
+namespace systole::base {
+
+/// The duration that a person means by `text`, which parse_duration() may read differently or
+/// reject: "1.5h", "1m30s", "2 days", "00:01:30", "pt0.5m". Returns nothing if the text is
+/// ambiguous ("1:30", "1,000"), has an unknown unit, or means less than a millisecond but not zero.
+std::optional<Milliseconds> intended_duration(std::string_view text);
+
+/// The interval of a monitor. This is parse_duration()'s result if that is positive, because
+/// Pacemaker runs the monitor at that interval. Otherwise Pacemaker would run no monitor at all,
+/// and intended_duration() decides. Returns nothing if neither can read the text.
+std::optional<Milliseconds> parse_monitor_interval(std::string_view text);
+
+/// `length` in the largest unit that divides it: "24h", "90min", "30s", "500ms" or "0".
+std::string format_duration(Milliseconds length);
+
+/// Reads a date of a rule. In addition to what parse_timestamp() accepts, this reads malformed text
+/// as Pacemaker does: it ignores trailing text, takes an unknown time zone for UTC, and takes
+/// "2020-06" for the sixth day of the year.
+std::optional<Timestamp> parse_rule_date(std::string_view text, Timestamp now);
+
+}  // namespace systole::base
