@@ -1,5 +1,6 @@
 # The executor, lowest first.
 add_subdirectory(core)
+add_subdirectory(finder)
 add_subdirectory(keeper)
 add_subdirectory(shell)
 
@@ -9,4 +10,4 @@ systole_executable(agents_executor
   DEPS agents_executor_shell lib_daemon
   INSTALL lib/pacemaker
 )
-add_dependencies(agents_executor agents_executor_keeper)
+add_dependencies(agents_executor agents_executor_finder agents_executor_keeper)

@@ -27,7 +27,7 @@ using systole::base::LogLevel;
 
 constexpr const char* kName = "pacemaker-execd";
 
-/// The folder of this program, where the keeper is too.
+/// The folder of this program, where the keeper and the finder are too.
 std::string program_folder() {
   std::array<char, 4096> path{};
   const ssize_t size = readlink("/proc/self/exe", path.data(), path.size());
@@ -63,6 +63,7 @@ int main() {
   systole::daemon::EventLoop loop;
   systole::executor::ExecutorOptions options;
   options.keeper_path = program_folder() + "/systole-agent-keeper";
+  options.finder_path = program_folder() + "/systole-watch-finder";
   options.marker_folder = "/run/crm";
   options.environment = own_environment();
   systole::executor::FencerDevices fence_devices(loop);

@@ -62,7 +62,7 @@ struct RunLost {
   RunId run{};
 };
 /// The kernel says that something a resource consists of has changed (its process ended, its
-/// address went): its recurring monitors run at once instead of at their next turn.
+/// address went): its recurring monitor runs early instead of at its next turn (early_monitor.h).
 struct ResourceChanged {
   std::string resource{};
 };

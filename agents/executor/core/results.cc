@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "agents/executor/core/early_monitor.h"
 #include "lib/base/strings.h"
 
 namespace systole::executor {
@@ -56,13 +57,8 @@ void remove_if_doomed(Step& step, const std::string& name) {
 }
 
 void continue_recurring(Step& step, Action& action) {
-  const bool at_once = action.again;
-  action.again = false;
-  if (at_once) {
-    enqueue(step.state, action, step.now.steady);
-  } else {
-    wait_until(step.state, action, step.now.steady + action.operation.interval);
-  }
+  wait_until(step.state, action, step.now.steady + action.operation.interval);
+  if (std::exchange(action.again, false)) run_early(step, action);
   step.effects.push_back(Persist{record_of(action)});
 }
 

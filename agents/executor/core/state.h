@@ -21,6 +21,10 @@ struct Settings {
   Milliseconds watcher_slack{15000};
   /// Results of one recurring operation that are kept for a controller that is away.
   std::size_t held_per_operation = 8;
+  /// The first pause between two early runs of a monitor (early_monitor.h).
+  Milliseconds early_pause{100};
+  /// After this long without an event, the pause starts from `early_pause` again.
+  Milliseconds early_reset{60000};
 };
 
 /// An operation between being asked for and its last result.
@@ -40,10 +44,14 @@ struct Action {
   Milliseconds queue_time{0};
   RunId run{};
   bool cancelled = false;  ///< it ends with what runs now
-  bool again = false;      ///< it runs once more at once; something changed while it ran
+  bool again = false;      ///< it runs once more, early; something changed while it ran
   bool stale_run = false;  ///< what runs now was started for parameters that were replaced since
   bool reported = false;   ///< at least one result was sent
   bool lost_before = false;
+  /// No early run starts before `next_early`, which is `early_pause` after the last one. Neither is
+  /// persisted.
+  Milliseconds next_early{0};
+  Milliseconds early_pause{0};
   model::ExitCode last_code = model::ExitCode::kUnknown;
   model::ExecutionStatus last_status = model::ExecutionStatus::kUnknown;
   std::chrono::seconds last_run{0};

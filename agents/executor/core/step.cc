@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agents/executor/core/action.h"
+#include "agents/executor/core/early_monitor.h"
 #include "agents/executor/core/requests.h"
 #include "agents/executor/core/results.h"
 
@@ -30,19 +31,6 @@ void fire_timers(Step& step) {
   }
 }
 
-void on_resource_changed(Step& step, const ResourceChanged& event) {
-  if (!step.state.resources.contains(event.resource)) return;
-  for (auto& [call, action] : step.state.actions) {
-    if (action.operation.resource != event.resource || !action.operation.recurring() ||
-        action.operation.action != "monitor" || action.cancelled) {
-      continue;
-    }
-    // What runs already may have looked before the change.
-    if (action.phase == Action::Phase::kRunning) action.again = true;
-    if (action.phase == Action::Phase::kWaiting) enqueue(step.state, action, step.now.steady);
-  }
-}
-
 bool is_persistence(const Effect& effect) {
   return std::holds_alternative<Persist>(effect) || std::holds_alternative<Forget>(effect);
 }
@@ -59,7 +47,7 @@ struct Handler {
   void operator()(const Confirm& event) const { on_confirm(step, event); }
   void operator()(const RunEnded& event) const { on_run_ended(step, event.run, event.result); }
   void operator()(const RunLost& event) const { on_run_lost(step, event.run); }
-  void operator()(const ResourceChanged& event) const { on_resource_changed(step, event); }
+  void operator()(const ResourceChanged& event) const { on_resource_changed(step, event.resource); }
   void operator()(const Tick&) const {}
 };
 

@@ -7,10 +7,14 @@ systole_library(agents_executor_shell
     endpoint.cc
     executor.cc
     fencer_devices.cc
+    finder_client.cc
     journal.cc
+    mount_events.cc
     record_codec.cc
     secrets.cc
     systemd_units.cc
+    watcher.cc
   DEPS agents_executor_core agents_executor_run_file lib_client lib_ocf lib_process lib_ipc lib_xml
+       lib_netlink
   SYSTEM PkgConfig::SYSTEMD
 )

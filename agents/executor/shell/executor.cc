@@ -76,6 +76,13 @@ void log_result(const OperationResult& result) {
             result.result.exit_reason.empty() ? "" : ": ", result.result.exit_reason);
 }
 
+void check_event_driven(const Operation& operation) {
+  const std::optional<std::string> value = invalid_event_driven(operation);
+  if (!value || !operation.recurring()) return;
+  base::log(LogLevel::kWarning, "The meta attribute event-driven of a monitor of ",
+            operation.resource, " must be true or false, not '", *value, "', ignoring");
+}
+
 }  // namespace
 
 base::Result<std::unique_ptr<Executor>> Executor::start(daemon::EventLoop& loop,
@@ -105,6 +112,8 @@ Executor::Executor(daemon::EventLoop& loop, ExecutorOptions options, AgentRunner
                      feed(RunLost{run});
                      agents_.clean_up(run);
                    }}),
+      watcher_(loop, options_.finder_path, managers.units,
+               [this](const std::string& resource) { feed(ResourceChanged{resource}); }),
       alerts_(loop),
       endpoint_({.take_call = [this] { return take_number(); },
                  .feed = [this](const Event& event) { feed(event); },
@@ -193,8 +202,17 @@ CallId Executor::take_number() {
 }
 
 void Executor::feed(const Event& event) {
-  carry_out(step(state_, event, read_clocks()));
+  if (const auto* execute = std::get_if<Execute>(&event)) check_event_driven(execute->operation);
+  const Effects effects = step(state_, event, read_clocks());
+  // The watch comes first, so that no change is lost between a monitor's check and its result.
+  update_watches(effects);
+  carry_out(effects);
   arm_timer();
+}
+
+void Executor::update_watches(const Effects& effects) {
+  if (options_.finder_path.empty()) return;
+  for (const WatchUpdate& update : watch_updates(state_, effects)) watcher_.update(update);
 }
 
 void Executor::carry_out(const Effects& effects) {

@@ -11,6 +11,7 @@
 #include "agents/executor/shell/agent_runner.h"
 #include "agents/executor/shell/endpoint.h"
 #include "agents/executor/shell/journal.h"
+#include "agents/executor/shell/watcher.h"
 #include "lib/daemon/event_loop.h"
 #include "lib/ocf/secrets.h"
 #include "lib/process/runner.h"
@@ -25,6 +26,8 @@ struct ExecutorOptions {
   /// The folder of the activity marker (lib/daemon/activity_marker.h); empty for no marker.
   std::string marker_folder{};
   std::string keeper_path{};
+  /// The program systole-watch-finder; empty if no resource is to be watched.
+  std::string finder_path{};
   std::vector<std::string> environment{};
   std::string working_directory = "/var/lib/pacemaker/cores";
   std::string secrets_folder{ocf::kSecretsFolder};
@@ -62,6 +65,7 @@ class Executor {
   CallId take_number();
   void feed(const Event& event);
   void carry_out(const Effects& effects);
+  void update_watches(const Effects& effects);
   void record(const base::Result<void>& written);
   void mark_activity() const;
   void run_alert(const Alert& alert);
@@ -84,6 +88,7 @@ class Executor {
   std::unique_ptr<Journal> journal_;
   bool journal_fails_ = false;
   AgentRunner agents_;
+  Watcher watcher_;
   process::Runner alerts_;
   std::uint64_t alerts_so_far_ = 0;  ///< of this process
   daemon::Timer timer_;

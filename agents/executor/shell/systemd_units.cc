@@ -64,6 +64,17 @@ std::string read_variant_string(sd_bus_message* message) {
   return code > 0 && text != nullptr ? text : "";
 }
 
+/// ActiveState among the changed properties of a PropertiesChanged signal; empty if it is not
+/// there.
+std::string read_changed_active_state(sd_bus_message* message) {
+  if (sd_bus_message_enter_container(message, 'a', "{sv}") <= 0) return "";
+  while (sd_bus_message_enter_container(message, 'e', "sv") > 0) {
+    if (read_string(message) == "ActiveState") return read_variant_string(message);
+    if (sd_bus_message_skip(message, "v") < 0 || sd_bus_message_exit_container(message) < 0) break;
+  }
+  return "";
+}
+
 fs::path drop_in_folder_of(const SystemdSettings& settings, const std::string& unit) {
   return fs::path(settings.drop_in_folder) / (unit + ".d");
 }
@@ -279,6 +290,8 @@ void SystemdUnits::monitor(TaskId id) {
     if (!result) {
       tasks_.at(id).waits_for_state = true;
     } else {
+      const Task& task = tasks_.at(id);
+      if (result->code == ExitCode::kOk) active_units_[task.path].insert(task.unit);
       finish(id, *std::move(result));
     }
   });
@@ -292,6 +305,17 @@ void SystemdUnits::state_changed(sd_bus_message* message) {
     if (task.waits_for_state && task.path == path) waiting.push_back(id);
   }
   for (const TaskId id : waiting) look_at_unit(id);
+  report_if_down(path, message);
+}
+
+/// "deactivating" is not reported. A monitor would wait for the next state and could time out
+/// during a slow `systemctl restart`, which leaves the unit active in the end.
+void SystemdUnits::report_if_down(const std::string& path, sd_bus_message* message) {
+  if (!active_units_.contains(path)) return;
+  const std::string state = read_changed_active_state(message);
+  if (state != "failed" && state != "inactive") return;
+  const auto names = active_units_.extract(path);
+  for (const std::string& unit : names.mapped()) report_unit_down(unit);
 }
 
 base::Result<void> SystemdUnits::write_drop_in(const std::string& unit) {

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -69,6 +70,7 @@ class SystemdUnits final : public UnitManager {
   void stop(TaskId id, const std::string& load_state);
   void monitor(TaskId id);
   void state_changed(sd_bus_message* message);
+  void report_if_down(const std::string& path, sd_bus_message* message);
 
   base::Result<void> write_drop_in(const std::string& unit);
   bool remove_drop_in(const std::string& unit);
@@ -87,6 +89,9 @@ class SystemdUnits final : public UnitManager {
   SystemdSettings settings_;
   TaskId last_ = 0;
   std::map<TaskId, Task> tasks_;
+  /// The units that a monitor found active and that have not been reported as down since, by their
+  /// object path. A unit with aliases has several names.
+  std::map<std::string, std::set<std::string>> active_units_;
   std::unique_ptr<BusConnection> bus_;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };

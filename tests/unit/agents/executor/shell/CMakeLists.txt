@@ -13,3 +13,7 @@ systole_test(agents_executor_shell_test
   DEPS agents_executor_shell
 )
 add_dependencies(agents_executor_shell_test agents_executor_keeper)
+
+# A program of its own, because its tests move the process into new namespaces.
+systole_test(agents_executor_watcher_test SOURCES watcher_test.cc DEPS agents_executor_shell)
+add_dependencies(agents_executor_watcher_test agents_executor_finder)

@@ -75,7 +75,9 @@ class FakeSystemd {
     sd_bus_message* message = nullptr;
     sd_bus_message_new_signal(bus_->native(), &message, path_of(unit).c_str(),
                               "org.freedesktop.DBus.Properties", "PropertiesChanged");
-    sd_bus_message_append(message, "sa{sv}as", "org.freedesktop.systemd1.Unit", 0, 0);
+    sd_bus_message_append(message, "sa{sv}as", "org.freedesktop.systemd1.Unit", 2,
+                          "StateChangeTimestamp", "t", std::uint64_t{1}, "ActiveState", "s",
+                          state.c_str(), 0);
     sd_bus_send(bus_->native(), message, nullptr);
     sd_bus_message_unref(message);
     bus_->pump();

@@ -1,0 +1,1 @@
+systole_test(agents_executor_finder_test SOURCES finder_test.cc DEPS agents_executor_finder_lib)
