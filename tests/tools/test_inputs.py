@@ -8,6 +8,7 @@ import bz2
 import gzip
 import os
 import pathlib
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -46,14 +47,16 @@ def cib(web="", constraints="", options=None, schema='validate-with="pacemaker-3
       <resources><primitive id="web" {AGENT}>{web}</primitive>
       <group id="stack"><primitive id="db" {AGENT}/><primitive id="app" {AGENT}/></group></resources>
       <constraints>{constraints}</constraints>{TAGS}</configuration>
-      <status><node_state id="1" uname="n1" {state}>{STARTED}</node_state><node_state id="2" uname="n2" {state}/></status></cib>"""
+      <status><node_state id="1" uname="n1" {state}>{STARTED}</node_state>
+      <node_state id="2" uname="n2" {state}/></status></cib>"""
 
 
 class ToolTest(unittest.TestCase):
     """Runs shell commands in a scratch folder, in which cib.xml is the CIB."""
 
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.folder = pathlib.Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.folder)
         self.file = self.folder / "cib.xml"
         self.file.write_text(cib())
 
@@ -94,7 +97,8 @@ class Values(ToolTest):
 
     def test_misread_values_are_named_and_are_no_failure(self):
         meta = {"resource-stickiness": "inf", "priority": "1,000", "failure-timeout": "1d", "migration-threshold": "3.0"}
-        self.file.write_text(cib(pairs("meta_attributes", meta) + monitor("1.5h"), dated("june", 'operation="gt" start="2020-06"')))
+        constraint = dated("june", 'operation="gt" start="2020-06"')
+        self.file.write_text(cib(pairs("meta_attributes", meta) + monitor("1.5h"), constraint))
         self.assertEqual([line.split("warning: ")[1] for line in self.shell("crm_verify -LV").splitlines()], [
             "nvpair 'resource-stickiness': resource-stickiness 'inf' is not a valid score and is read as 0; "
             "write 'INFINITY' instead",
