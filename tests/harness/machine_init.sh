@@ -39,6 +39,11 @@ ip link set vec0 up
 # The power switch listens outside.
 socat UNIX-LISTEN:/run/power/socket,fork "TCP:$LAB_POWER" &
 
+# Waits for every child, adopted ones included.
+reap() { while true; do wait; sleep 1; done; }
+
+[ "${LAB_CLUSTER:-yes}" = yes ] || reap
+
 corosync -f &
 (
     until corosync-cmapctl runtime.config.totem.token >/dev/null 2>&1; do sleep 0.1; done
@@ -51,5 +56,4 @@ corosync -f &
         sleep 1
     done
 ) &
-# Waits for every child, adopted ones included.
-while true; do wait; sleep 1; done
+reap

@@ -15,6 +15,7 @@ from tests.harness import lab as labs
 from tests.harness import processes
 
 HERE = pathlib.Path(__file__).resolve().parent
+SERVER_NUMBERS = 10  # added to the numbers of servers
 FILES = ("machine_init.sh", "node_shell")
 
 
@@ -93,19 +94,41 @@ class Machine(labs.Node):
         return ["ip", "netns", "exec", self.lab.switch, sys.executable, str(HERE / "node_shell"), self.address, *map(str, words)]
 
 
+class Server(Machine):
+    """A machine beside the cluster, which runs neither Corosync nor the manager."""
+
+    def __init__(self, lab, number):
+        super().__init__(lab, SERVER_NUMBERS + number)
+        self.rename(f"server{number}")
+
+    def kernel_command(self):
+        return [*super().kernel_command(), "LAB_CLUSTER=no"]
+
+    def wait_for_boot(self, seconds=300):
+        labs.wait_until(lambda: self.run("true", check=False).returncode == 0, seconds, f"{self.name} has booted", 0.5)
+
+
 class Machines(labs.Lab):
     """A switch and `count` machines that start with `kernel` from copies of `disk` (tests/lab/image.py), all off until `start`.
 
-    With the option `stage`, each machine mounts that installed tree over its /usr."""
+    With the option `stage`, each machine mounts that installed tree over its /usr. `servers` is the number of further
+    machines that are not in the cluster; a test starts them itself."""
 
     node_class = Machine
 
-    def __init__(self, name, kernel, disk, memory_mib=512, disk_mib=512, **options):
+    def __init__(self, name, kernel, disk, memory_mib=512, disk_mib=512, servers=0, **options):
         super().__init__(name, **options)
+        self.servers = [Server(self, number) for number in range(1, servers + 1)]
         self.kernel = kernel
         self.disk = disk
         self.memory_mib = memory_mib
         self.disk_mib = disk_mib
 
     def more_options(self):
-        return {"kernel": str(self.kernel), "disk": str(self.disk), "memory_mib": self.memory_mib, "disk_mib": self.disk_mib}
+        return {"kernel": str(self.kernel), "disk": str(self.disk), "memory_mib": self.memory_mib, "disk_mib": self.disk_mib,
+                "servers": len(self.servers)}
+
+    def destroy(self):
+        for server in self.servers:
+            server.kill()
+        super().destroy()

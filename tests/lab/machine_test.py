@@ -33,12 +33,13 @@ class MachineTest(cluster.ClusterTest):
     """Base of the tests: two machines for each class."""
 
     form_seconds = SECONDS
+    servers = 0  # machines beside the cluster
 
     @classmethod
     def make_lab(cls):
         # Corosync keeps quiet for longer with a long token, and leaves more of a slow machine to the others.
         return machines.Machines(os.environ["LAB_NAME"], os.environ["LAB_KERNEL"], os.environ["LAB_DISK"], count=2, token=10000,
-                                 stage=os.environ.get("LAB_STAGE") or None)
+                                 stage=os.environ.get("LAB_STAGE") or None, servers=cls.servers)
 
     @classmethod
     def configure(cls, resources, constraints, **options):
