@@ -20,4 +20,7 @@ function(systole_native_agent name)
 endfunction()
 
 add_subdirectory(common)
+add_subdirectory(network)
+add_subdirectory(ip)
+add_subdirectory(lvs_realserver)
 add_subdirectory(lvs)

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <vector>
+
+#include "agents/native/ip/packets.h"
+#include "lib/base/result.h"
+#include "lib/process/unique_fd.h"
+
+namespace systole::native::ip {
+
+struct AnnouncementPlan {
+  int count = 0;
+  std::chrono::milliseconds interval{0};
+  bool background = true;
+  std::vector<netlink::IpAddress> targets{};
+};
+
+/// Talks to the other machines on an Ethernet about one address.
+///
+/// The kernel takes 10 ms or more to close a packet socket. An action therefore uses one object for
+/// everything, and the background process of announce() closes the socket after the action's end.
+class Neighbours {
+ public:
+  explicit Neighbours(const netlink::IpAddress& address) : address_(address) {}
+
+  /// The MAC address of another machine that answers for the address within `wait`.
+  /// Both functions do nothing on a link without ARP or without a carrier.
+  base::Result<std::optional<netlink::MacAddress>> find_other_owner(const netlink::Link& link,
+                                                                    std::chrono::milliseconds wait);
+
+  /// Tells the neighbours that `link` has the address. The first announcement is sent before the
+  /// function returns. No more are sent once the address has left the link.
+  base::Result<void> announce(const netlink::Link& link, const AnnouncementPlan& plan);
+
+ private:
+  base::Result<void> open_socket();
+  base::Result<void> listen_on(const netlink::Link& link);
+  base::Result<void> send_all(const netlink::Link& link, const std::vector<Packet>& packets);
+  std::optional<netlink::MacAddress> read_claim(const netlink::MacAddress& own,
+                                                std::chrono::steady_clock::time_point deadline);
+  base::Result<void> repeat(const netlink::Link& link, const std::vector<Packet>& packets,
+                            const AnnouncementPlan& plan);
+
+  netlink::IpAddress address_;
+  process::UniqueFd socket_;
+};
+
+}  // namespace systole::native::ip
