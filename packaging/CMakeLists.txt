@@ -13,6 +13,11 @@ endforeach()
 # Scripts say the same about themselves.
 get_property(scripts GLOBAL PROPERTY SYSTOLE_SCRIPTS)
 list(APPEND files ${scripts})
+get_property(agents GLOBAL PROPERTY SYSTOLE_NATIVE_AGENTS)
+set(agent_files)
+foreach(agent ${agents})
+  list(APPEND agent_files $<TARGET_FILE:${agent}>)
+endforeach()
 set(output ${CMAKE_CURRENT_BINARY_DIR}/documentation)
 file(GLOB generator CONFIGURE_DEPENDS manual/*.py)
 add_custom_command(
@@ -22,9 +27,10 @@ add_custom_command(
           --version ${PROJECT_VERSION} --output ${output}
           --daemons ${CMAKE_BINARY_DIR}/bin
           --fence-agents ${CMAKE_SOURCE_DIR}/fencing/agents
+          --native-agents ${agent_files}
           --resource-agents ${CMAKE_SOURCE_DIR}/agents/ocf --tools ${files}
   COMMAND ${CMAKE_COMMAND} -E touch ${output}/stamp
-  DEPENDS ${tools} ${scripts} ${generator}
+  DEPENDS ${tools} ${agents} ${scripts} ${generator}
   COMMENT "Generating man pages and completions"
 )
 add_custom_target(documentation DEPENDS ${output}/stamp)

@@ -51,6 +51,7 @@ def main():
     parser.add_argument("--daemons", type=pathlib.Path, required=True, help="the folder with the daemons")
     parser.add_argument("--fence-agents", type=pathlib.Path, required=True, help="the folder with the fence agents")
     parser.add_argument("--resource-agents", type=pathlib.Path, required=True, help="the folder with the resource agents")
+    parser.add_argument("--native-agents", type=pathlib.Path, nargs="*", default=[], help="the compiled resource agents")
     parser.add_argument("--tools", type=pathlib.Path, nargs="+", required=True)
     arguments = parser.parse_args()
     now = int(os.environ.get("SOURCE_DATE_EPOCH", time.time()))
@@ -75,6 +76,9 @@ def main():
     for name in topics.RESOURCE_AGENTS:
         metadata = output_of(arguments.resource_agents / name.split(":")[1], "meta-data")
         file_name, text = man_page.resource_agent(name, metadata, release)
+        (man / "man7" / file_name).write_text(text)
+    for agent in arguments.native_agents:
+        file_name, text = man_page.resource_agent(f"systole:{agent.name}", output_of(agent, "meta-data"), release)
         (man / "man7" / file_name).write_text(text)
     for name, (_, has_metadata, _) in topics.DAEMONS.items():
         metadata = output_of(arguments.daemons / name, "metadata") if has_metadata else None

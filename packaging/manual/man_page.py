@@ -222,7 +222,7 @@ def resource_agent(name, metadata, release):
     lines += [".SH DESCRIPTION", prose(" ".join(root.findtext("longdesc").split())), ".SH PARAMETERS"]
     for parameter in root.findall("parameters/parameter"):
         lines += parameter_lines(parameter)
-    return page + ".7", "\n".join(lines + see_also(topics.RESOURCE_AGENTS[name])) + "\n"
+    return page + ".7", "\n".join(lines + see_also(topics.RESOURCE_AGENTS.get(name, ("crm_resource",)))) + "\n"
 
 
 def daemon(name, metadata, release):
