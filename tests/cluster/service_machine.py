@@ -35,6 +35,7 @@ nodelist {
 
 
 def install_packages(root):
+    """Installs the packages. The cluster starts their services, so systemd must not."""
     roots.copy_apt_settings(root.path)
     root.run("apt-get update -q")
     root.install("-o Dpkg::Options::=--force-unsafe-io", *PACKAGES)

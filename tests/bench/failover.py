@@ -1,0 +1,313 @@
+"""Measures how fast failures are noticed and repaired, beside Debian's Pacemaker. Prints medians and their targets.
+
+usage: python3 -m tests.bench.failover --stage DIR [--runs N] [CASE...]
+
+  faults   a process is killed, an address is deleted, a mount is removed; Debian's agents with 10 s monitors
+  node     the node that has an address is killed; token 300 ms, fencing included
+  agent    start, monitor and stop of ocf:systole:ip and of IPaddr2
+  idle     wake-ups of the executor with 200 resources, with and without watching
+
+Debian's Pacemaker must be installed (`./dev deps reference`). The exit status is 1 if a target is missed.
+"""
+
+import argparse
+import contextlib
+import os
+import pathlib
+import shlex
+import shutil
+import statistics
+import sys
+import tempfile
+import time
+import xml.etree.ElementTree as ET
+
+from tests.bench import failover_probes as probes
+from tests.cluster import bench, demo
+from tests.cluster.watched import WATCHED_PIDS, primitive
+from tests.harness import cluster
+from tests.harness import lab as labs
+
+SYSTOLE, PACEMAKER = "Systole", "Pacemaker"
+OUR_IP, DEBIANS_IP = "ocf:systole:ip", "ocf:heartbeat:IPaddr2"
+ADDRESS = {"ip": demo.ADDRESS, "cidr_netmask": 24}
+NO_COLLISION_WAIT = {"run_arping": "false"}
+MONITOR_SECONDS = 10
+IDLE_RESOURCES = 200
+
+
+def show(what, values, target="", holds=True):
+    """Prints a figure for each name in `values`, and its target. Returns `holds`."""
+    figures = "   ".join(f"{name} {value}" for name, value in values.items())
+    verdict = f"   target: {target}: {'ok' if holds else 'MISSED'}" if target else ""
+    print(f"{what:42} {figures}{verdict}", flush=True)
+    return holds
+
+
+def milliseconds(samples):
+    """Formats the median and the range of each list of seconds in a dictionary."""
+    return {name: f"{1000 * statistics.median(each):.1f} ms ({1000 * min(each):.1f} to {1000 * max(each):.1f})"
+            for name, each in samples.items()}
+
+
+def show_limit(what, samples, limit):
+    """Prints times, of which Systole's median must be within `limit` seconds."""
+    return show(what, milliseconds(samples), f"within {1000 * limit:.0f} ms", statistics.median(samples[SYSTOLE]) <= limit)
+
+
+def show_ratio(what, ours, theirs, factor):
+    """Prints how many times faster the median of `ours` is than that of `theirs`."""
+    ratio = statistics.median(theirs) / statistics.median(ours)
+    return show(what, {"faster by": f"{ratio:.1f} times"}, f"{factor} times", ratio >= factor)
+
+
+def status_of(node):
+    """The XML of crm_mon, or None while the node does not answer."""
+    done = node.run("crm_mon", "--output-as=xml", check=False)
+    return ET.fromstring(done.stdout) if done.returncode == 0 else None
+
+
+def wait_for_members(lab):
+    """Waits until every node sees all nodes online under a DC."""
+    def sees_all(node):
+        status = status_of(node) if bench.has_coordinator(node) else None
+        return status is not None and len(status.findall("nodes/node[@online='true'][@pending='false']")) == len(lab.nodes)
+    labs.wait_until(lambda: all(sees_all(node) for node in lab.nodes), 180, "all nodes are online", 0.5)
+
+
+def settle(node):
+    """Waits until the cluster has nothing left to do."""
+    node.run("crm_resource", "--wait", timeout=900)
+
+
+def configure(lab, resources, constraints="", options=()):
+    """Replaces the configuration and waits until it is in effect."""
+    node = lab.nodes[0]
+    text = cluster.configuration(resources, constraints, options, len(lab.nodes))
+    (node.directory / "srv" / "bench.xml").write_text(text)
+    node.run("cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/srv/bench.xml")
+    settle(node)
+
+
+@contextlib.contextmanager
+def running_cluster(args, side, **options):
+    """A lab that runs Systole or Debian's Pacemaker. Both use the same fence agent."""
+    with tempfile.TemporaryDirectory() as reference:
+        programs = pathlib.Path(reference) / "usr/sbin"
+        programs.mkdir(parents=True)
+        shutil.copy(args.stage / "usr/sbin/fence_netns", programs)
+        with labs.Lab(args.lab, args.stage if side == SYSTOLE else reference, **options) as lab:
+            demo.prepare_web_pages(lab)
+            lab.start()
+            wait_for_members(lab)
+            yield lab
+
+
+# The name of each fault, with its resource, its agent and the command that causes it.
+FAULTS = {
+    "process killed": ("web", "nginx", "read -r pid </run/nginx.pid; kill -9 -$pid"),
+    "address deleted": ("address", "IPaddr2", f"exec ip address del {demo.ADDRESS}/24 dev eth0"),
+    "mount removed": ("data", "Filesystem", "exec umount /run/data"),
+}
+
+
+def measure_fault(node, fault, agent_file, delay):
+    """Causes a fault after `delay` seconds. Returns the seconds until the next monitor and until the address is back."""
+    resource, _, command = FAULTS[fault]
+    # The start of the resource has just begun a new interval.
+    time.sleep(delay)
+    with contextlib.ExitStack() as stack:
+        observers = [stack.enter_context(contextlib.closing(probes.AgentStart(agent_file)))]
+        if resource == "address":
+            observers.append(stack.enter_context(contextlib.closing(probes.AddressAdded(node, demo.ADDRESS))))
+        before = fail_count(node, resource)
+        seconds = probes.run_fault(node, command, observers)
+    # Polling the cluster earlier would take the processors from the recovery.
+    time.sleep(0.5)
+    labs.wait_until(lambda: fail_count(node, resource) != before, 60, f"{resource} has failed")
+    settle(node)
+    return seconds
+
+
+def fail_count(node, resource):
+    """The fail count of a resource's monitor as text; an error message while it has none."""
+    return node.run("attrd_updater", "--query", "--name", f"fail-count-{resource}#monitor_{MONITOR_SECONDS}000",
+                    check=False).stdout
+
+
+def measure_faults(args, side):
+    """Returns the results of all runs for each fault."""
+    parameters = {"web": {"configfile": "/srv/nginx.conf"}, "address": ADDRESS,
+                  "data": {"device": "tmpfs", "fstype": "tmpfs", "directory": "/run/data"}}
+    # A fault can come at any time between two monitors. The median run has it in the middle.
+    delays = [(MONITOR_SECONDS - 2) * (run + 0.5) / args.runs for run in range(args.runs)]
+    results, resources, constraints = {}, "", ""
+    with running_cluster(args, side, token=3000) as lab:
+        node = lab.nodes[1]
+        node.run("mkdir", "/run/data")
+        for fault, (resource, agent, _) in FAULTS.items():
+            agent_file = probes.make_agent_observable(node, agent)
+            resources += primitive(resource, f"ocf:heartbeat:{agent}", parameters[resource], f"{MONITOR_SECONDS}s")
+            constraints += f'<rsc_location id="{resource}-home" rsc="{resource}" node="{node.name}" score="INFINITY"/>'
+            configure(lab, resources, constraints)
+            results[fault] = [measure_fault(node, fault, agent_file, delay) for delay in delays]
+    return results
+
+
+def faults(args):
+    """Faults of a resource on a node that stays up."""
+    results = {side: measure_faults(args, side) for side in (SYSTOLE, PACEMAKER)}
+
+    def column(fault, index):
+        return {side: [run[index] for run in each[fault]] for side, each in results.items()}
+    held = [show_limit(f"{fault}: the monitor starts", column(fault, 0), 0.05) for fault in FAULTS]
+    return all([*held, show_limit("address deleted: IPaddr2 has it back", column("address deleted", 1), 0.5)])
+
+
+def measure_node_loss(lab, agent):
+    """Kills a node that has the address and is not the DC. Returns the seconds until the address answers again."""
+    coordinator = lab.node(status_of(lab.nodes[0]).find("summary/current_dc").get("name"))
+    victim = next(node for node in lab.nodes if node is not coordinator)
+    # With the action "reboot", the time that the lab needs to boot a node would count as fencing.
+    configure(lab, primitive("address", agent, ADDRESS, f"{MONITOR_SECONDS}s"),
+              f'<rsc_location id="home" rsc="address" node="{victim.name}" score="100"/>'
+              f'<rsc_location id="fencing-home" rsc="fencing" node="{coordinator.name}" score="100"/>',
+              [("stonith-action", "off")])
+    labs.wait_until(lambda: f"{demo.ADDRESS}/" in victim.run("ip", "address").stdout, 60, f"{victim.name} has the address")
+    settle(coordinator)
+    time.sleep(2)  # The agents repeat their announcements in the background.
+    probes.first_answer(lab, demo.ADDRESS)
+    began = time.monotonic()
+    # The port goes down first, because the kernel of a killed lab node would answer until its namespace is removed.
+    victim.link(False)
+    victim.kill()
+    seconds = probes.first_answer(lab, demo.ADDRESS) - began
+    settle(coordinator)
+    victim.start()
+    wait_for_members(lab)
+    settle(coordinator)
+    return seconds
+
+
+def node_loss(args):
+    """The loss of a node, until its address answers from another."""
+    samples = {}
+    for side, agent in ((SYSTOLE, OUR_IP), (PACEMAKER, DEBIANS_IP)):
+        with running_cluster(args, side, token=300) as lab:
+            samples[side] = [measure_node_loss(lab, agent) for _ in range(args.runs)]
+    return all([show_limit("node killed: the address answers", samples, 1),
+                show_ratio("node killed", samples[SYSTOLE], samples[PACEMAKER], 2.5)])
+
+
+ACTIONS = ("start", "monitor", "stop")
+
+
+def time_actions(node, agent, parameters):
+    """Runs each action of an agent once. Returns the seconds that each took."""
+    _, provider, kind = agent.split(":")
+    variables = {"OCF_ROOT": "/usr/lib/ocf", "OCF_RESOURCE_INSTANCE": "address", "OCF_RESKEY_CRM_meta_interval": 0,
+                 "LC_ALL": "C", **{f"OCF_RESKEY_{name}": value for name, value in parameters.items()}}
+    script = (f"for action in {shlex.join(ACTIONS)}; do began=$EPOCHREALTIME; "
+              f"/usr/lib/ocf/resource.d/{provider}/{kind} $action >/tmp/output 2>&1 || {{ cat /tmp/output; exit 1; }}; "
+              "echo $began $EPOCHREALTIME; sleep 0.2; done")
+    output = node.run("env", *(f"{name}={value}" for name, value in variables.items()), "bash", "-c", script).stdout
+    return [float(line.split()[1]) - float(line.split()[0]) for line in output.splitlines()]
+
+
+def agent_actions(args):
+    """The two address agents by themselves, in turns."""
+    parameters = {OUR_IP: {**ADDRESS, **NO_COLLISION_WAIT}, DEBIANS_IP: ADDRESS}
+    runs = {agent: [] for agent in parameters}
+    with labs.Lab(args.lab, args.stage, count=1, manager="none") as lab:
+        lab.start()
+        node = lab.nodes[0]
+        labs.wait_until(lambda: node.pids("corosync"), 30, "the node is up")
+        for _ in range(args.runs):
+            for agent, values in parameters.items():
+                runs[agent].append(time_actions(node, agent, values))
+    held = []
+    for index, action in enumerate(ACTIONS):
+        samples = {agent: [run[index] for run in each] for agent, each in runs.items()}
+        show(action, milliseconds(samples))
+        held.append(show_ratio(action, samples[OUR_IP], samples[DEBIANS_IP], 10))
+    return all(held)
+
+
+def idle_resource(number, monitor_meta):
+    """XML of a process, an address or a mount, in turns."""
+    agent, parameters = [
+        ("anything", {"binfile": "/bin/sleep", "cmdline_options": "infinity", "pidfile": f"/run/r{number}.pid"}),
+        ("IPaddr2", {"ip": f"10.98.0.{number + 1}", "cidr_netmask": 32, "nic": "eth0", "arp_count": 1}),
+        ("Filesystem", {"device": "tmpfs", "fstype": "tmpfs", "directory": f"/run/r{number}"}),
+    ][number % 3]
+    return primitive(f"r{number}", f"ocf:heartbeat:{agent}", parameters, monitor_meta=monitor_meta)
+
+
+def measure_idle(args, side, watching):
+    """Returns the executor's wake-ups in each period. The monitors are hourly, so that they add none."""
+    with running_cluster(args, side, count=1) as lab:
+        node = lab.nodes[0]
+        node.run("mkdir", *(f"/run/r{number}" for number in range(IDLE_RESOURCES)))
+        meta = {} if watching else {"event-driven": "false"}
+        configure(lab, "".join(idle_resource(number, meta) for number in range(IDLE_RESOURCES)))
+        active = status_of(node).findall("resources/resource[@role='Started'][@failed='false']")
+        if len(active) != IDLE_RESOURCES + 1:
+            raise labs.LabError(f"{side} runs {len(active)} resources instead of {IDLE_RESOURCES} and the fence device")
+        processes = len(range(0, IDLE_RESOURCES, 3)) if watching else 0
+        labs.wait_until(lambda: len(node.run(WATCHED_PIDS).stdout.split()) == processes, 60, f"{processes} processes are watched")
+        time.sleep(2)
+        executor = node.pids("pacemaker-execd")[0]
+        counts = [probes.wake_ups(node, executor)]
+        for _ in range(args.runs):
+            time.sleep(args.idle_seconds)
+            counts.append(probes.wake_ups(node, executor))
+    return [after - before for before, after in zip(counts, counts[1:])]
+
+
+def idle(args):
+    """The cost of watching while nothing happens."""
+    setups = {"watching": (SYSTOLE, True), "not watching": (SYSTOLE, False), PACEMAKER: (PACEMAKER, False)}
+    counts = {name: statistics.median(measure_idle(args, *setup)) for name, setup in setups.items()}
+    return show(f"executor's wake-ups in {args.idle_seconds:g} s", counts, "watching adds none",
+                counts["watching"] <= counts["not watching"])
+
+
+CASES = {"faults": faults, "node": node_loss, "agent": agent_actions, "idle": idle}
+
+
+def main():
+    """Runs the cases and returns the exit status."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--stage", default="build/stage", type=lambda path: pathlib.Path(path).resolve(),
+                        help="installed tree of this project")
+    parser.add_argument("--lab", default="bench", help="name of the lab: two runs at a time need two")
+    parser.add_argument("--runs", type=int, default=5, help="runs for each median")
+    parser.add_argument("--idle-seconds", type=float, default=10, help="length of one run of the case idle")
+    parser.add_argument("cases", nargs="*", metavar="CASE")
+    args = parser.parse_args()
+    if unknown := [name for name in args.cases if name not in CASES]:
+        parser.error(f"unknown case '{unknown[0]}': choose from {', '.join(CASES)}")
+    if args.runs < 1 or args.idle_seconds <= 0:
+        parser.error("--runs and --idle-seconds must be positive")
+    if os.geteuid() != 0:
+        parser.error("the benchmark needs root, for namespaces")
+    if not (args.stage / "usr/sbin/pacemakerd").exists():
+        parser.error(f"Systole is not installed in {args.stage}: ./dev bench failover does that")
+    if not pathlib.Path("/usr/sbin/pacemakerd").exists():
+        parser.error("Debian's Pacemaker is not installed: run ./dev deps reference")
+    if {"node", "agent"} & set(args.cases or CASES) and not (args.stage / "usr/lib/ocf/resource.d/systole/ip").exists():
+        parser.error(f"the cases node and agent need {OUR_IP}, which is not installed in {args.stage}")
+    missed = []
+    for name in args.cases or CASES:
+        print(f"-- {name}, medians of {args.runs}", flush=True)
+        if not CASES[name](args):
+            missed.append(name)
+    print(f"targets missed in: {', '.join(missed)}" if missed else "all targets hold")
+    return 1 if missed else 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except labs.LabError as error:
+        sys.exit(f"bench failover: {error}")
