@@ -26,10 +26,12 @@ def execute(cib):
 
 
 def numbers(actions, operation):
+    """The numbers of the resources that had the operation, in order."""
     return [int(resource[1:]) for task, resource, _ in actions if task == operation]
 
 
 def changed(cib, resource):
+    """The CIB with a new parameter of the resource."""
     root = ET.fromstring(cib)
     parameters = ET.SubElement(root.find(f".//primitive[@id='{resource}']"), "instance_attributes", id="changed")
     ET.SubElement(parameters, "nvpair", id="changed-fake", name="fake", value="new")
@@ -37,6 +39,8 @@ def changed(cib, resource):
 
 
 class Shapes(unittest.TestCase):
+    """Constraints hold beyond the sizes at which the scheduler changes its methods."""
+
     def test_members_of_a_long_exclusive_set_share_no_node(self):
         for size in (30, 200):
             _, actions = execute(SHAPES["set with score -INFINITY"](size))

@@ -42,6 +42,7 @@ def disruptions(program, cib, environment):
 
 
 def oracle_disruptions(oracle, cib):
+    """The same for Debian's program, whose answer is saved beside the input."""
     saved = cib.with_name(hashlib.sha256(cib.read_bytes()).hexdigest() + ".json")
     if not saved.exists():
         found = disruptions(oracle, cib, {})  # no variable may point it to our schemas
@@ -52,6 +53,7 @@ def oracle_disruptions(oracle, cib):
 
 @dataclass
 class Difference:
+    """What only one of the two programs disrupts in a case."""
     change: str
     configuration: ET.Element
     only_ours: set
@@ -83,12 +85,8 @@ class Difference:
         if (not self.only_ours and self.change.startswith(("failure", "lost node"))
                 and all(self.follows_bundle(resource) for _, resource, _ in both)):
             return "2.1.5 restarts a resource that is ordered after a recovered bundle"
-        if not all(self.is_instance(resource) for _, resource, _ in both):
-            return None
-        if not self.only_ours:
-            return "2.1.5 moves or demotes more instances"
-        if len(self.only_ours) <= len(self.only_debians):
-            return "another instance moves"
+        if len(self.only_ours) <= len(self.only_debians) and all(self.is_instance(resource) for _, resource, _ in both):
+            return "another instance moves" if self.only_ours else "2.1.5 moves or demotes more instances"
         return None
 
 
@@ -112,6 +110,7 @@ def compare(args, folder, seed, change):
 
 
 def main():
+    """Returns the exit status."""
     parser = argparse.ArgumentParser()
     parser.add_argument("--build", required=True, type=pathlib.Path)
     parser.add_argument("--cases", type=int, default=100)
