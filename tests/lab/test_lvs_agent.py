@@ -12,6 +12,8 @@ PLAIN = {"service": SERVICE, "real_servers": "192.0.2.11", "check": "none"}
 
 
 class Agent(unittest.TestCase):
+    """One machine for all tests; each test ends with an empty table."""
+
     @classmethod
     def setUpClass(cls):
         lab = machines.Machines(os.environ["LAB_NAME"], os.environ["LAB_KERNEL"], os.environ["LAB_DISK"], count=0, servers=1,
@@ -27,15 +29,18 @@ class Agent(unittest.TestCase):
         self.assertEqual(self.table(), [])
 
     def call(self, action, expected=0, resource="lb", **parameters):
+        """Runs an action, checks its exit code and returns its output."""
         variables = [f"OCF_RESKEY_{name}={value}" for name, value in parameters.items()]
         done = self.machine.run("env", f"OCF_RESOURCE_INSTANCE={resource}", *variables, AGENT, action, check=False)
         self.assertEqual(done.returncode, expected, done.stdout)
         return done.stdout
 
     def table(self):
+        """The kernel's table as sorted ipvsadm commands."""
         return sorted(self.machine.run("ipvsadm", "-Sn").stdout.splitlines())
 
     def wait_for_servers(self, *servers):
+        """Waits until SERVICE has exactly these servers."""
         expected = [f"-a -t {SERVICE} -r {server}" for server in servers]
         labs.wait_until(lambda: self.table()[1:] == expected, 60, lambda: f"{expected} in {self.table()}")
 
@@ -53,7 +58,7 @@ class Agent(unittest.TestCase):
         self.call("reload-agent", service="fwmark/5 udp/192.0.2.1:53", real_servers="192.0.2.11:54 weight=3", method="nat",
                   scheduler="sh", scheduler_flags="sh-port", persistent="5min", persistent_netmask="24", check="none")
         options = "-s sh -p 300 -M 255.255.255.0 -b sh-port"
-        table = [line.replace("-b sh-port -p 300 -M 255.255.255.0", "-p 300 -M 255.255.255.0 -b sh-port") for line in self.table()]
+        table = [line.replace("-s sh -b sh-port -p 300 -M 255.255.255.0", options) for line in self.table()]
         self.assertEqual(table, [f"-A -f 5 {options}", f"-A -u 192.0.2.1:53 {options}",
                                  "-a -f 5 -r 192.0.2.11:54 -m -w 3", "-a -u 192.0.2.1:53 -r 192.0.2.11:54 -m -w 3"])
 
@@ -86,5 +91,6 @@ class Agent(unittest.TestCase):
         self.wait_for_servers("192.0.2.11:80 -g -w 1")
 
     def test_a_wrong_parameter_is_named(self):
-        for name, value in {"service": "www:80", "real_servers": "192.0.2.11:81", "check_timeout": "0.5s", "drained": "x"}.items():
+        wrong = {"service": "www:80", "real_servers": "192.0.2.11:81", "check_timeout": "0.5s", "drained": "x"}
+        for name, value in wrong.items():
             self.assertIn(f"ocf-exit-reason:Parameter '{name}'", self.call("validate-all", 6, **{**PLAIN, name: value}))

@@ -47,6 +47,7 @@ while select.select([link], [], [], max(0, end - time.monotonic()))[0]:
 
 
 def resources():
+    """A cloned director and an address for each forwarding method."""
     directors = "".join(primitive(f"lb-{method}", "ocf:systole:lvs", service=f"{address}:80", real_servers=REAL, method=method,
                                   check="http", check_timeout="30s", sync_interface="vec0", sync_id="7")
                         for method, address in ADDRESSES.items())
@@ -60,23 +61,30 @@ CONSTRAINTS = ('<rsc_order id="table-first" first="lb" then="ips"/>'
 
 
 def hardware_address(machine):
+    """The MAC address that the lab gives a machine."""
     return f"02:00:00:00:00:{machine.number:02x}"
 
 
 class Takeover(MachineTest):
+    """NAT, direct routing and a tunnel side by side."""
+
     servers = 1
 
     def in_switch(self, *words):
+        """The command line that runs `words` as a client at the switch."""
         return ["ip", "netns", "exec", self.lab.switch, *map(str, words)]
 
     def curl(self, method, path, *options):
+        """The command line of a request through the director of this method."""
         source = ["--interface", NAT_CLIENT] if method == "nat" else []
         return self.in_switch("curl", "-sN", *source, *options, f"http://{ADDRESSES[method]}{path}")
 
     def who_has(self, address):
+        """The MAC addresses that answer an ARP request."""
         return set(labs.run(*self.in_switch(sys.executable, "-c", ARP_CAPTURE, address)).stdout.split())
 
     def prepare_server(self, server):
+        """Boots the real server, and sets up its addresses and the routes of the NAT client."""
         server.install("web", WEB_SERVER)
         server.start()
         server.wait_for_boot()
@@ -91,6 +99,7 @@ class Takeover(MachineTest):
                      "sysctl -q net.ipv4.conf.all.send_redirects=0 net.ipv4.conf.vec0.send_redirects=0")
 
     def wait_until_served(self):
+        """Waits until every method delivers a request."""
         for method, address in ADDRESSES.items():
             # The server answers with the address at which the request arrived.
             expected = REAL if method == "nat" else address
@@ -98,10 +107,12 @@ class Takeover(MachineTest):
                       labs.run(*self.curl(method, "/", "-m", 5), check=False).stdout == expected, f"{method} serves a client")
 
     def start_downloads(self):
+        """Starts a download for each method, and returns the processes by their files."""
         downloads = {}
         for method in ADDRESSES:
             path = self.lab.directory / f"{method}.download"
             path.touch()
+            # pylint: disable-next=consider-using-with
             downloads[path] = self.enterContext(subprocess.Popen(self.curl(method, "/download", "-o", path)))
             self.addCleanup(downloads[path].kill)
         return downloads
@@ -113,6 +124,7 @@ class Takeover(MachineTest):
 
     @staticmethod
     def states(node):
+        """Health, drain and weight of the real server in each resource."""
         listing = json.loads(node.run("systole", "lvs", "list", "--output-as=json").stdout)
         servers = [resource["services"][0]["servers"][0] for resource in listing["resources"]]
         return [(server["health"], server["drained"], server["weight"]) for server in servers]
