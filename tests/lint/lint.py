@@ -11,7 +11,7 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 
-CORE_LIBRARIES = ["lib/base", "lib/model", "lib/cib", "lib/xml"]
+CORE_LIBRARIES = ["lib/base", "lib/model", "lib/cib", "lib/xml", "lib/history/event.h"]
 # The parts of the controller's core, lowest first. A part may use only those before it, and none of the files in
 # crmd/core itself, where the whole state is.
 CORE_PARTS = [f"crmd/core/{part}" for part in ("wire", "replication", "membership", "attributes", "operations", "transition")]
@@ -29,7 +29,7 @@ LAYERS = {
     "lib/cib/store": ["lib/base", "lib/xml", "lib/cib", "lib/process"],
     "lib/cib_model": ["lib/base", "lib/model", "lib/xml", "lib/cib"],
     "lib/ocf": ["lib/base", "lib/model", "lib/xml", "lib/process"],
-    "lib/history": ["lib/base", "lib/xml", "lib/cib"],
+    "lib/history": ["lib/base", "lib/model", "lib/xml", "lib/cib", "lib/daemon", "lib/process"],
     "lib/netlink": ["lib/base", "lib/daemon"],
     "lib/cli": ["lib/base", "lib/xml", "lib/model", "lib/cib_model", "lib/client", "policy"],
     "lib/remote": ["lib/base", "lib/daemon", "lib/ipc", "lib/process"],

@@ -1,0 +1,131 @@
+#include "lib/history/access_filter.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "lib/base/strings.h"
+#include "lib/xml/xpath.h"
+
+namespace systole::history {
+namespace {
+
+using cib::Access;
+
+void restrict(std::map<std::string, bool, std::less<>>& visible, std::string_view name, bool seen) {
+  bool& entry = visible.try_emplace(std::string(name), true).first->second;
+  entry = entry && seen;
+}
+
+}  // namespace
+
+AccessFilter::AccessFilter(cib::Subject subject, xml::Element cib)
+    : subject_(std::move(subject)), cib_(cib), permissions_(cib::Permissions::of(subject_, cib)) {
+  survey(cib, Access::kDeny);
+  const xml::Element configuration = cib.first_child("configuration");
+  sees_all_configuration_ = configuration && sees_subtree(configuration);
+  const xml::Element status = cib.first_child("status");
+  sees_all_status_ = status && sees_subtree(status);
+}
+
+void AccessFilter::survey(xml::Element element, Access inherited) {
+  const Access access = permissions_.own(element).value_or(inherited);
+  const bool seen = access != Access::kDeny;
+  allows_anything_ = allows_anything_ || seen;
+  if (!seen && !element.is("nvpair")) sees_all_objects_ = false;
+  if (element.is("node_state")) restrict(nodes_, element.attribute_or("uname", ""), seen);
+  if (element.is("primitive") || element.is("lrm_resource")) {
+    restrict(resources_, element.id(), seen);
+  }
+  for (const xml::Element child : element.children()) survey(child, access);
+}
+
+bool AccessFilter::sees_node(const std::string& name) const {
+  const auto found = nodes_.find(name);
+  return found == nodes_.end() ? sees_all_objects_ : found->second;
+}
+
+bool AccessFilter::sees_resource(const std::string& id) const {
+  const auto found = resources_.find(std::string_view(id).substr(0, id.rfind(':')));
+  return found == resources_.end() ? sees_all_objects_ : found->second;
+}
+
+bool AccessFilter::sees_subtree(xml::Element element) const {
+  const auto hides = [&](xml::Element parent, const auto& self) -> bool {
+    for (const xml::Element child : parent.children()) {
+      if (permissions_.own(child) == Access::kDeny || self(child, self)) return true;
+    }
+    return false;
+  };
+  return permissions_.may_read(element) && !hides(element, hides);
+}
+
+/// A rule such as //nvpair[@name='x'] may match a part that was deleted since. Only a single
+/// element that still exists can be checked, so larger hunks need access to everything.
+bool AccessFilter::sees_hunk(const DiffHunk& hunk) const {
+  if (sees_all_configuration_) return true;
+  const xml::Element element = xml::at_path(cib_, hunk.path);
+  const bool one_element =
+      std::ranges::all_of(hunk.lines, [](const std::string& line) { return line.ends_with("/>"); });
+  return element && one_element && permissions_.may_read(element);
+}
+
+struct AccessFilter::Visitor {
+  const AccessFilter& filter;
+
+  bool sees_root() const { return filter.permissions_.may_read(filter.cib_); }
+
+  bool operator()(NodeChange& change) const {
+    std::erase_if(change.resources,
+                  [&](const HostedResource& hosted) { return !filter.sees_resource(hosted.id); });
+    return filter.sees_node(change.node);
+  }
+  bool operator()(QuorumChange& change) const {
+    std::erase_if(change.members, [&](const std::string& node) { return !filter.sees_node(node); });
+    return sees_root();
+  }
+  bool operator()(const DcChange& change) const {
+    return sees_root() && filter.sees_node(change.node);
+  }
+  bool operator()(Decision& decision) const {
+    if (filter.sees_all_objects_) return true;
+    std::erase_if(decision.steps, [&](const DecisionStep& step) {
+      const auto hides = [&](const std::string& node) {
+        return !node.empty() && !filter.sees_node(node);
+      };
+      return !(filter.sees_resource(step.subject) || filter.sees_node(step.subject)) ||
+             hides(step.from) || hides(step.to);
+    });
+    // A reason names other resources and nodes.
+    for (DecisionStep& step : decision.steps) step.reason.clear();
+    if (!filter.sees_node(decision.dc)) decision.dc.clear();
+    return !decision.steps.empty();
+  }
+  bool operator()(const Action& action) const {
+    return filter.sees_node(action.node) && filter.sees_resource(action.resource);
+  }
+  bool operator()(const Fencing& fencing) const { return filter.sees_node(fencing.target); }
+  bool operator()(ConfigurationChange& change) const {
+    std::erase_if(change.hunks, [&](const DiffHunk& hunk) { return !filter.sees_hunk(hunk); });
+    // The root of the CIB says who changed it last.
+    if (!sees_root()) change.user = change.client = change.node = "";
+    return sees_root() || !change.hunks.empty();
+  }
+  /// Its text may contain the value of any attribute.
+  bool operator()(const Notice& /*notice*/) const {
+    return filter.sees_all_status_ && filter.sees_all_objects_;
+  }
+};
+
+bool AccessFilter::filter(Event& event) const {
+  return std::visit(Visitor{*this}, event.details);
+}
+
+base::Result<std::string> AccessFilter::filter_state(xml::Element past) const {
+  const auto part = cib::readable_part(past, cib::Permissions::of(subject_, cib_, past));
+  if (!part) {
+    return {base::Errc::kPermission, base::cat("user ", subject_.user, " may not read the CIB")};
+  }
+  return part->compact();
+}
+
+}  // namespace systole::history

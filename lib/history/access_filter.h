@@ -1,0 +1,50 @@
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "lib/base/result.h"
+#include "lib/cib/access.h"
+#include "lib/history/event.h"
+
+namespace systole::history {
+
+/// Applies the CIB's access control to the history, for one user whom it restricts.
+///
+/// The rules of today decide. Something that no longer exists has no rule of its own any more, so
+/// it is shown only to users who may read the whole CIB apart from the values of nvpairs.
+class AccessFilter {
+ public:
+  /// `cib` is the root of the current CIB and must outlive the filter.
+  AccessFilter(cib::Subject subject, xml::Element cib);
+
+  /// Whether the user may read any part of the CIB.
+  bool allows_anything() const { return allows_anything_; }
+
+  /// Removes the parts of `event` that the user may not see. False if nothing of it may be shown.
+  bool filter(Event& event) const;
+
+  /// The part of a past CIB that the user may see; kPermission if there is none.
+  base::Result<std::string> filter_state(xml::Element past) const;
+
+ private:
+  struct Visitor;
+
+  void survey(xml::Element element, cib::Access inherited);
+  bool sees_node(const std::string& name) const;
+  bool sees_resource(const std::string& id) const;
+  bool sees_subtree(xml::Element element) const;
+  bool sees_hunk(const DiffHunk& hunk) const;
+
+  cib::Subject subject_;
+  xml::Element cib_;
+  cib::Permissions permissions_;
+  bool allows_anything_ = false;
+  bool sees_all_objects_ = true;  ///< nothing but nvpairs is hidden
+  bool sees_all_configuration_ = false;
+  bool sees_all_status_ = false;
+  std::map<std::string, bool, std::less<>> nodes_;      ///< by name: whether it is visible
+  std::map<std::string, bool, std::less<>> resources_;  ///< by id
+};
+
+}  // namespace systole::history

@@ -1,0 +1,185 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "lib/base/ids.h"
+
+/// The events of the history, as plain values. This header needs no library, so that the
+/// controller's core can create events.
+///
+/// Fields and enumerators are stored by position (record.cc): add new ones at the end.
+namespace systole::history {
+
+using Milliseconds = std::chrono::milliseconds;
+using Time = std::chrono::sys_time<Milliseconds>;
+
+/// Names an event in the whole cluster. The default value means "no event".
+using EventId = base::Id<struct EventTag, std::uint64_t>;
+
+/// FNV-1a with a final mix. The result is stored and compared between nodes, so it never changes.
+constexpr std::uint64_t stable_hash(std::string_view bytes) {
+  std::uint64_t hash = 0xcbf29ce484222325U;
+  for (const char c : bytes) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3U;
+  hash = (hash ^ (hash >> 32U)) * 0x9e3779b97f4a7c15U;
+  return hash ^ (hash >> 29U);
+}
+
+/// Every node that observes an event derives the same `key` from it, and therefore the same id.
+/// Ids are positive as signed numbers too, which is how SQLite stores them.
+constexpr EventId event_id(std::string_view key) {
+  return EventId((stable_hash(key) >> 1U) | 1U);
+}
+
+/// Where a resource was active just before an event.
+struct Presence {
+  bool active = false;  ///< on the event's node
+  bool promoted = false;
+  bool active_elsewhere = false;  ///< on another online node, as a clone's instances are
+  bool promoted_elsewhere = false;
+};
+
+struct HostedResource {
+  std::string id;
+  Presence presence;
+};
+
+struct NodeChange {
+  enum class Kind : std::uint8_t {
+    kJoined,
+    kLeft,            ///< after an orderly shutdown
+    kLost,            ///< Corosync, or the connection of a remote node, has lost it
+    kControllerLost,  ///< it is a Corosync member, but its controller did not come back
+    kFenced,          ///< the cluster has accepted that it is down
+  };
+  Kind kind = Kind::kJoined;
+  std::string node;
+  bool quorate = false;  ///< whether the partition that saw the change has quorum
+  /// Of kLost: how long it takes to notice a loss. For a cluster node this is the sum of Corosync's
+  /// token and consensus timeouts, because nobody sees the moment at which a node fails.
+  Milliseconds detection{};
+  std::vector<HostedResource> resources{};  ///< active on the node, without fence devices
+  EventId membership{};  ///< equal for all changes of one Corosync membership; it is no event
+};
+
+struct QuorumChange {
+  bool quorate = false;
+  std::vector<std::string> members;
+};
+
+struct DcChange {
+  std::string node;
+};
+
+/// One change in a plan: "Move web node2 -> node3".
+struct DecisionStep {
+  std::string verb;
+  std::string subject;  ///< a resource, or the node of a fencing or shutdown
+  std::string from;
+  std::string to;
+  std::string reason;
+  bool blocked = false;
+
+  bool operator==(const DecisionStep&) const = default;
+};
+
+/// A plan that the DC began to execute.
+struct Decision {
+  std::string dc;
+  std::int64_t transition = 0;
+  std::int64_t actions = 0;
+  Milliseconds duration{};  ///< of the planning
+  bool recovery = false;    ///< a failure led to it, rather than an administrator or a rule
+  std::vector<DecisionStep> steps{};
+  std::vector<EventId> other_causes{};  ///< besides Event::cause
+};
+
+/// The result of a resource operation. Its event has the time at which the operation ended.
+struct Action {
+  std::string node;
+  std::string resource;
+  std::string operation;
+  Milliseconds interval{};
+  Milliseconds duration{};
+  std::int64_t exit_code = 0;  ///< a model::ExitCode
+  std::int64_t status = 0;     ///< a model::ExecutionStatus
+  bool failed = false;
+  std::string exit_reason{};
+  bool fence_device = false;
+  Presence presence{};  ///< filled in only for failures, stops and demotions
+};
+
+struct Fencing {
+  std::string target;
+  std::string action;    ///< reboot, off or on
+  std::string executor;  ///< the node that used the device, "a human", or empty
+  std::string origin;    ///< the node on which it was requested
+  std::string client;
+  bool succeeded = false;
+  std::string reason{};  ///< of a failure
+};
+
+/// What changed in one element of the configuration.
+struct DiffHunk {
+  std::string path;                ///< "/cib/configuration/resources/primitive[@id='web']"
+  std::vector<std::string> lines;  ///< each begins with '+', '-' or, for a move, '~'
+};
+
+struct ConfigurationChange {
+  std::string node;  ///< on which it was requested
+  std::string user;
+  std::string client;
+  std::string version;  ///< of the CIB afterwards
+  std::vector<DiffHunk> hunks{};
+};
+
+/// A storage problem, or a change of the status that led to a decision.
+struct Notice {
+  enum class Kind : std::uint8_t {
+    kAttribute,
+    kShutdown,
+    kCleanup,
+    kTicket,
+    kConflict,
+    kDiskFailed,
+    kDiskRecovered,
+  };
+  Kind kind = Kind::kAttribute;
+  std::string node;  ///< empty for a ticket
+  std::string text;
+};
+
+using Details = std::variant<NodeChange, QuorumChange, DcChange, Decision, Action, Fencing,
+                             ConfigurationChange, Notice>;
+
+struct Event {
+  EventId id;
+  Time time;  ///< by the clock of the node that reported it
+  EventId cause;
+  Details details;
+
+  template <typename T>
+  const T* as() const {
+    return std::get_if<T>(&details);
+  }
+};
+
+/// Whether the event is something that went wrong.
+inline bool is_problem(const Event& event) {
+  using Kind = NodeChange::Kind;
+  if (const auto* change = event.as<NodeChange>()) {
+    return change->kind == Kind::kLost || change->kind == Kind::kControllerLost;
+  }
+  if (const auto* quorum = event.as<QuorumChange>()) return !quorum->quorate;
+  if (const auto* action = event.as<Action>()) return action->failed;
+  if (const auto* fencing = event.as<Fencing>()) return !fencing->succeeded;
+  const auto* notice = event.as<Notice>();
+  return notice != nullptr &&
+         (notice->kind == Notice::Kind::kConflict || notice->kind == Notice::Kind::kDiskFailed);
+}
+
+}  // namespace systole::history

@@ -1,0 +1,105 @@
+#include "lib/history/event_text.h"
+
+#include <array>
+
+#include "lib/base/strings.h"
+#include "lib/history/time_text.h"
+#include "lib/model/execution.h"
+
+namespace systole::history {
+namespace {
+
+using base::cat;
+
+struct Describer {
+  std::string operator()(const NodeChange& change) const {
+    using Kind = NodeChange::Kind;
+    if (change.kind == Kind::kJoined) return cat(change.node, " joined");
+    if (change.kind == Kind::kLeft) return cat(change.node, " left");
+    if (change.kind == Kind::kLost) return cat(change.node, " lost");
+    if (change.kind == Kind::kControllerLost) return cat("controller of ", change.node, " lost");
+    return cat(change.node, change.kind == Kind::kFenced ? " confirmed down" : " changed");
+  }
+  std::string operator()(const QuorumChange& change) const {
+    return cat(change.quorate ? "quorum gained by " : "quorum lost on ",
+               base::join(change.members, ", "));
+  }
+  std::string operator()(const DcChange& change) const {
+    return cat(change.node, " became the DC");
+  }
+  std::string operator()(const Decision& decision) const {
+    return cat("the DC ", decision.dc, " planned ", decision.actions,
+               decision.actions == 1 ? " action" : " actions", " in ",
+               duration_text(decision.duration));
+  }
+  std::string operator()(const Action& action) const {
+    const bool monitor = action.operation == "monitor";
+    const bool probe = monitor && action.interval == Milliseconds::zero();
+    const std::string what =
+        cat(probe ? "probe" : action.operation, " of ", action.resource, " on ", action.node);
+    const std::string length = duration_text(action.duration);
+    const std::string reason = action.exit_reason.empty() ? "" : cat(": ", action.exit_reason);
+    if (action.failed)
+      return cat(what, " failed in ", length, " (", result_text(action), reason, ")");
+    if (monitor) return cat(what, " returned '", result_text(action), "' in ", length, reason);
+    return cat(what, " succeeded in ", length);
+  }
+  std::string operator()(const Fencing& fencing) const {
+    const bool on = fencing.action == "on";
+    const std::string by = fencing.executor.empty() ? "" : cat(" by ", fencing.executor);
+    const std::string request =
+        cat(" (", fencing.action, ", requested by ", fencing.client, " on ", fencing.origin, ")");
+    if (fencing.succeeded) return cat(fencing.target, on ? " unfenced" : " fenced", by, request);
+    return cat(on ? "unfencing of " : "fencing of ", fencing.target, " failed", request,
+               fencing.reason.empty() ? "" : ": ", fencing.reason);
+  }
+  std::string operator()(const ConfigurationChange& change) const {
+    if (change.node.empty()) return "the configuration changed";
+    return cat(change.user.empty() ? "somebody" : change.user, " changed the configuration",
+               change.client.empty() ? "" : " with ", change.client, " on ", change.node);
+  }
+  std::string operator()(const Notice& notice) const { return notice.text; }
+};
+
+}  // namespace
+
+std::string_view kind_name(const Event& event) {
+  constexpr std::array<std::string_view, std::variant_size_v<Details>> kNames = {
+      "node", "quorum", "dc", "decision", "action", "fencing", "configuration", "notice"};
+  const auto* action = event.as<Action>();
+  return action != nullptr && action->failed ? "failure" : kNames[event.details.index()];
+}
+
+std::string describe(const Event& event) {
+  return std::visit(Describer{}, event.details);
+}
+
+std::string describe(const DecisionStep& step) {
+  std::string text = cat(step.verb, " ", step.subject);
+  if (!step.from.empty() && !step.to.empty() && step.from != step.to) {
+    text += cat(" from ", step.from, " to ", step.to);
+  } else if (!step.from.empty() || !step.to.empty()) {
+    text += cat(" on ", step.to.empty() ? step.from : step.to);
+  }
+  if (!step.reason.empty()) text += cat(" (", step.reason, ")");
+  return step.blocked ? cat(text, ": blocked") : text;
+}
+
+std::string_view result_text(const Action& action) {
+  const auto status = model::execution_status(static_cast<int>(action.status));
+  if (status == model::ExecutionStatus::kDone) {
+    return model::describe(static_cast<model::ExitCode>(action.exit_code));
+  }
+  return model::describe(status.value_or(model::ExecutionStatus::kUnknown));
+}
+
+std::string id_text(EventId id) {
+  std::string text(16, '0');
+  std::uint64_t rest = id.value();
+  for (auto digit = text.rbegin(); digit != text.rend(); ++digit, rest >>= 4U) {
+    *digit = "0123456789abcdef"[rest & 15U];
+  }
+  return text;
+}
+
+}  // namespace systole::history

@@ -1,0 +1,197 @@
+#include "lib/history/incident_summary.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "lib/base/strings.h"
+#include "lib/history/event_text.h"
+#include "lib/history/time_text.h"
+
+namespace systole::history {
+namespace {
+
+using base::cat;
+
+constexpr std::size_t kItemsMax = 4;
+
+/// Texts in the order of their first appearance.
+class Items {
+ public:
+  void add(const std::string& text) {
+    if (seen_.insert(text).second && items_.size() < kItemsMax) items_.push_back(text);
+  }
+  bool empty() const { return items_.empty(); }
+  std::string text() const {
+    const std::size_t rest = seen_.size() - items_.size();
+    return cat(base::join(items_, ", "), rest > 0 ? cat(" and ", rest, " more") : "");
+  }
+
+ private:
+  std::vector<std::string> items_;
+  std::set<std::string> seen_;
+};
+
+std::string failure_text(const Action& action) {
+  const std::string subject = action.operation == "monitor"
+                                  ? action.resource
+                                  : cat(action.operation, " of ", action.resource);
+  return cat(subject, " failed on ", action.node, " (",
+             action.exit_reason.empty() ? result_text(action) : action.exit_reason, ")");
+}
+
+/// Empty for an event that is a consequence.
+std::string cause_text(const Event& event, bool failure) {
+  if (const auto* action = event.as<Action>()) {
+    return action->failed && event.cause == EventId() ? failure_text(*action) : "";
+  }
+  if (event.as<Decision>() != nullptr || event.as<Fencing>() != nullptr) return "";
+  if (is_problem(event)) return describe(event);
+  const auto* change = event.as<NodeChange>();
+  if (event.as<DcChange>() != nullptr || (change && change->kind == NodeChange::Kind::kFenced)) {
+    return "";
+  }
+  // After a failure, a node that rejoins or a change that somebody made is no cause.
+  return failure ? "" : describe(event);
+}
+
+/// What happened to one resource.
+struct Fate {
+  std::set<std::string> left{};  ///< the nodes on which it stopped, or with which it was lost
+  std::set<std::string> started{};
+  std::string last_change{};  ///< "promoted on node1"; for what is neither a start nor a stop
+  bool acted = false;
+
+  std::string text() const {
+    const auto list = [](const std::set<std::string>& nodes) {
+      Items items;
+      for (const std::string& node : nodes) items.add(node);
+      return items.text();
+    };
+    if (!last_change.empty()) return last_change;
+    if (started.empty()) return acted ? cat("stopped on ", list(left)) : "";
+    if (left.empty()) return cat("started on ", list(started));
+    const bool in_place = std::ranges::includes(left, started);
+    return cat(in_place ? "restarted on " : "moved to ", list(started));
+  }
+};
+
+class Story {
+ public:
+  explicit Story(const Incident& incident) {
+    // The cause of a failed start is the change that asked for it.
+    const auto first_problem = std::ranges::find_if(incident.events, is_problem);
+    for (auto event = incident.events.begin(); event != incident.events.end(); ++event) {
+      const std::string cause = cause_text(*event, event > first_problem);
+      if (!cause.empty()) causes_.add(cause);
+      if (const auto* change = event->as<NodeChange>()) add(*change);
+      if (const auto* fencing = event->as<Fencing>()) add(*fencing);
+      if (const auto* action = event->as<Action>()) add(*action, event->cause != EventId());
+      if (const auto* decision = event->as<Decision>()) last_decision_ = decision;
+    }
+  }
+
+  std::string text() const {
+    std::vector<std::string> parts;
+    for (const Items& items : {causes_, fencings_, failures_, results()}) {
+      if (!items.empty()) parts.push_back(items.text());
+    }
+    return base::join(parts, " -> ");
+  }
+
+ private:
+  void add(const NodeChange& change) {
+    if (change.kind == NodeChange::Kind::kJoined || change.kind == NodeChange::Kind::kLeft) return;
+    if (change.kind != NodeChange::Kind::kFenced) lost_.insert(change.node);
+    for (const HostedResource& hosted : change.resources)
+      fates_[hosted.id].left.insert(change.node);
+  }
+
+  void add(const Fencing& fencing) {
+    if (!fencing.succeeded) return fencings_.add(cat("fencing of ", fencing.target, " failed"));
+    if (fencing.action == "on") return;
+    const bool obvious = lost_.size() == 1 && lost_.contains(fencing.target);
+    fencings_.add(cat(obvious ? "" : cat(fencing.target, " "), "fenced",
+                      fencing.executor.empty() ? "" : " by ", fencing.executor));
+  }
+
+  void add(const Action& action, bool ordered) {
+    if (action.failed && ordered) failures_.add(failure_text(action));
+    const std::string& operation = action.operation;
+    if (action.failed || action.fence_device || operation == "monitor" || operation == "notify") {
+      return;
+    }
+    Fate& fate = fates_[action.resource];
+    if (!std::exchange(fate.acted, true)) order_.push_back(action.resource);
+    if (operation == "start" || operation == "migrate_from") {
+      fate.started.insert(action.node);
+    } else if (operation == "stop") {
+      fate.left.insert(action.node);
+      fate.started.erase(action.node);
+      if (fate.last_change == cat("demoted on ", action.node)) fate.last_change.clear();
+    } else if (operation == "promote" || operation == "demote") {
+      fate.last_change = cat(operation, "d on ", action.node);
+    } else if (operation.starts_with("reload")) {
+      fate.last_change = cat("reloaded on ", action.node);
+    }
+  }
+
+  Items results() const {
+    std::vector<std::pair<std::string, Items>> groups;
+    const auto add_to = [&](const std::string& outcome, const std::string& resource) {
+      auto group = std::ranges::find(groups, outcome, &std::pair<std::string, Items>::first);
+      if (group == groups.end()) group = groups.insert(group, {outcome, {}});
+      group->second.add(resource);
+    };
+    for (const std::string& resource : order_) {
+      const Fate& fate = fates_.at(resource);
+      const bool changed = !fate.left.empty() || !fate.started.empty() || !fate.last_change.empty();
+      if (changed) add_to(fate.text(), resource);
+    }
+    if (last_decision_ != nullptr) {
+      for (const DecisionStep& step : last_decision_->steps) {
+        if (step.blocked) add_to("blocked", step.subject);
+      }
+    }
+    Items items;
+    for (const auto& [outcome, resources] : groups) items.add(cat(resources.text(), " ", outcome));
+    return items;
+  }
+
+  Items causes_;
+  Items fencings_;
+  Items failures_;
+  std::set<std::string> lost_;
+  std::map<std::string, Fate> fates_;
+  std::vector<std::string> order_;  ///< of the resources' first actions
+  const Decision* last_decision_ = nullptr;
+};
+
+std::string outage_text(const Outage& outage) {
+  if (!outage.end) {
+    if (outage.planned) return "";
+    return cat("; ", outage.resource,
+               outage.promoted_role ? " has no promoted instance" : " is still down");
+  }
+  std::string text = cat("; ", outage.resource,
+                         outage.promoted_role ? " had no promoted instance for " : " was down ",
+                         duration_text(*outage.end - outage.begin));
+  const Phases& phases = outage.phases;
+  if (phases.start == *outage.end - outage.begin) return text;
+  text += cat(" (detect ", seconds_text(phases.detect), ", decide ", seconds_text(phases.decide));
+  if (phases.fence > Milliseconds::zero()) text += cat(", fence ", seconds_text(phases.fence));
+  return cat(text, ", start ", seconds_text(phases.start), ")");
+}
+
+}  // namespace
+
+std::string summarize(const Incident& incident) {
+  std::string text = Story(incident).text();
+  if (text.empty()) text = describe(incident.events.front());
+  const Outage* longest = longest_outage(incident);
+  return longest == nullptr ? text : text + outage_text(*longest);
+}
+
+}  // namespace systole::history

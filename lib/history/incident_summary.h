@@ -1,0 +1,13 @@
+#pragma once
+
+#include <string>
+
+#include "lib/history/incidents.h"
+
+namespace systole::history {
+
+/// Incident::summary: the causes, the fencing, what became of the resources, and the longest
+/// outage. It stays short however many resources are involved.
+std::string summarize(const Incident& incident);
+
+}  // namespace systole::history

@@ -1,0 +1,174 @@
+#include "lib/history/incidents.h"
+
+#include <algorithm>
+#include <numeric>
+#include <optional>
+#include <unordered_map>
+#include <utility>
+
+#include "lib/history/incident_summary.h"
+
+namespace systole::history {
+namespace {
+
+/// Disjoint sets of events, by their positions. The smallest position stands for a set.
+class Groups {
+ public:
+  explicit Groups(const std::vector<Event>& events) : parents_(events.size()) {
+    std::iota(parents_.begin(), parents_.end(), std::size_t{0});
+    positions_.reserve(events.size());
+    for (std::size_t i = 0; i < events.size(); ++i) positions_.emplace(events[i].id, i);
+  }
+
+  /// Events that name the same missing cause form a group too.
+  void link(std::size_t position, EventId other) {
+    if (other == EventId()) return;
+    const std::size_t a = first(position);
+    const std::size_t b = first(positions_.try_emplace(other, position).first->second);
+    parents_[std::max(a, b)] = std::min(a, b);
+  }
+
+  std::size_t first(std::size_t position) {
+    while (parents_[position] != position) {
+      position = parents_[position] = parents_[parents_[position]];
+    }
+    return position;
+  }
+
+  std::optional<std::size_t> first(EventId id) {
+    const auto found = positions_.find(id);
+    return found == positions_.end() ? std::nullopt : std::optional(first(found->second));
+  }
+
+ private:
+  std::vector<std::size_t> parents_;
+  std::unordered_map<EventId, std::size_t> positions_;
+};
+
+Groups link_events(const std::vector<Event>& events) {
+  Groups groups(events);
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    groups.link(i, events[i].cause);
+    if (const auto* decision = events[i].as<Decision>()) {
+      for (const EventId cause : decision->other_causes) groups.link(i, cause);
+    }
+    const auto* change = events[i].as<NodeChange>();
+    if (change != nullptr && is_problem(events[i])) groups.link(i, change->membership);
+  }
+  return groups;
+}
+
+/// Whether the event alone makes its group an incident.
+bool matters(const Event& event) {
+  if (is_problem(event)) return true;
+  if (const auto* fencing = event.as<Fencing>()) return fencing->action != "on";
+  if (const auto* decision = event.as<Decision>()) {
+    return std::ranges::any_of(decision->steps, &DecisionStep::blocked);
+  }
+  const auto* action = event.as<Action>();
+  return action != nullptr && !action->fence_device && action->operation != "monitor" &&
+         action->operation != "notify";
+}
+
+IncidentKind kind_of(const Event& event) {
+  if (const auto* change = event.as<NodeChange>()) {
+    if (is_problem(event)) return IncidentKind::kNodeLost;
+    if (change->kind == NodeChange::Kind::kFenced) return IncidentKind::kFencing;
+    return change->kind == NodeChange::Kind::kLeft ? IncidentKind::kNodeLeft
+                                                   : IncidentKind::kNodeJoined;
+  }
+  if (const auto* fencing = event.as<Fencing>()) {
+    return fencing->action != "on" || !fencing->succeeded ? IncidentKind::kFencing
+                                                          : IncidentKind::kOther;
+  }
+  if (event.as<ConfigurationChange>() != nullptr) return IncidentKind::kConfiguration;
+  const auto* notice = event.as<Notice>();
+  if (notice != nullptr && notice->kind == Notice::Kind::kShutdown) return IncidentKind::kNodeLeft;
+  if (!is_problem(event)) return IncidentKind::kOther;
+  if (notice != nullptr) return IncidentKind::kStorage;
+  return event.as<Action>() != nullptr ? IncidentKind::kResourceFailed : IncidentKind::kQuorumLost;
+}
+
+/// The moments that separate the phases of an incident's outages.
+class Milestones {
+ public:
+  explicit Milestones(const std::vector<Event>& events) {
+    for (const Event& event : events) {
+      if (is_problem(event)) problems_.emplace(event.id, event.time);
+      if (event.as<Decision>() != nullptr) decisions_.push_back(event.time);
+      const auto* fencing = event.as<Fencing>();
+      if (fencing != nullptr && fencing->succeeded && fencing->action != "on") {
+        fencings_.push_back(event.time);
+      }
+    }
+  }
+
+  Phases phases_of(const Outage& outage, Time last_event) const {
+    const Time end = std::max(outage.end.value_or(last_event), outage.begin);
+    const auto problem = problems_.find(outage.event);
+    const bool failed = problem != problems_.end();
+    // Clocks differ between nodes, so each moment is kept between its neighbours.
+    const Time known = std::clamp(failed ? problem->second : outage.begin, outage.begin, end);
+    const auto decision = std::ranges::lower_bound(decisions_, known);
+    const Time decided = failed && decision != decisions_.end() ? std::min(*decision, end) : known;
+    const auto after = std::ranges::upper_bound(fencings_, end);
+    const Time fenced = after == fencings_.begin() ? decided : std::max(*(after - 1), decided);
+    return {known - outage.begin, decided - known, fenced - decided,
+            outage.end ? end - fenced : Milliseconds::zero()};
+  }
+
+ private:
+  std::unordered_map<EventId, Time> problems_;
+  std::vector<Time> decisions_;
+  std::vector<Time> fencings_;
+};
+
+void complete(Incident& incident) {
+  incident.end = incident.events.back().time;
+  for (const Event& event : incident.events)
+    incident.kind = std::min(incident.kind, kind_of(event));
+  const Milestones milestones(incident.events);
+  for (Outage& outage : incident.outages)
+    outage.phases = milestones.phases_of(outage, incident.end);
+  incident.summary = summarize(incident);
+}
+
+}  // namespace
+
+std::vector<Incident> group_incidents(std::vector<Event> events,
+                                      const std::vector<Outage>& outages) {
+  Groups groups = link_events(events);
+  std::vector<bool> wanted(events.size());
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    if (matters(events[i])) wanted[groups.first(i)] = true;
+  }
+  std::vector<Incident> incidents;
+  std::unordered_map<std::size_t, std::size_t> incident_of;
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const std::size_t first = groups.first(i);
+    if (!wanted[first]) continue;
+    if (first == i) {
+      incident_of[i] = incidents.size();
+      incidents.push_back({.id = events[i].id, .time = events[i].time, .end = events[i].time});
+    }
+    incidents[incident_of[first]].events.push_back(std::move(events[i]));
+  }
+  for (const Outage& outage : outages) {
+    const std::optional<std::size_t> first = groups.first(outage.event);
+    if (first && wanted[*first]) incidents[incident_of[*first]].outages.push_back(outage);
+  }
+  for (Incident& incident : incidents) complete(incident);
+  return incidents;
+}
+
+const Outage* longest_outage(const Incident& incident) {
+  const auto rank = [](const Outage& outage) {
+    // A resource that was stopped on purpose is not worth naming.
+    const Milliseconds unended = outage.planned ? Milliseconds(-1) : Milliseconds::max();
+    return outage.end ? *outage.end - outage.begin : unended;
+  };
+  const auto found = std::ranges::max_element(incident.outages, {}, rank);
+  return found == incident.outages.end() ? nullptr : &*found;
+}
+
+}  // namespace systole::history

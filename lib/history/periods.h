@@ -1,0 +1,15 @@
+#pragma once
+
+#include <vector>
+
+#include "lib/history/source.h"
+
+namespace systole::history {
+
+/// Sorts the periods and joins those that touch or overlap.
+Coverage merged(std::vector<Period> periods);
+
+/// The parts of `period` outside `coverage` that are at least `shortest` long.
+std::vector<Period> uncovered(Period period, const Coverage& coverage, Milliseconds shortest);
+
+}  // namespace systole::history

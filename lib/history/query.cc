@@ -1,0 +1,189 @@
+#include "lib/history/query.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <iterator>
+#include <utility>
+
+#include "lib/base/strings.h"
+#include "lib/history/availability.h"
+#include "lib/history/event_filter.h"
+#include "lib/history/event_text.h"
+#include "lib/history/periods.h"
+
+namespace systole::history {
+namespace {
+
+constexpr std::array<std::string_view, 4> kViewNames = {"incidents", "events", "changes",
+                                                        "availability"};
+constexpr std::size_t kEventsPerRead = 2000;
+/// Shorter interruptions are restarts of a controller, during which nothing is decided.
+constexpr Milliseconds kShortestGap = std::chrono::seconds(1);
+/// How far around a period the events of its incidents are looked for.
+constexpr Milliseconds kMargin = std::chrono::hours(1);
+
+/// The positions that a query asks for.
+struct Range {
+  Position begin;
+  Position end;
+};
+
+/// Drops the oldest entries beyond the limit, and returns the cursor for them.
+template <typename Entry>
+std::optional<Position> cut_page(std::vector<Entry>& entries, std::size_t limit) {
+  if (limit == 0 || entries.size() <= limit) return std::nullopt;
+  entries.erase(entries.begin(), entries.end() - static_cast<std::ptrdiff_t>(limit));
+  return Position{entries.front().time, entries.front().id};
+}
+
+base::Result<std::vector<Event>> newest_events(Source& source, const Query& query, Range range,
+                                               const EventFilter& filter) {
+  Selection selection{range.begin, range.end,
+                      query.view == View::kChanges ? Subset::kConfiguration : Subset::kAll,
+                      kEventsPerRead, true};
+  std::vector<Event> found;
+  while (query.limit == 0 || found.size() <= query.limit) {
+    auto events = source.events(selection);
+    if (!events) return events.error();
+    if (events->empty()) break;
+    selection.end = position_of(events->front());
+    std::copy_if(std::make_move_iterator(events->rbegin()), std::make_move_iterator(events->rend()),
+                 std::back_inserter(found), std::cref(filter));
+    if (events->size() < kEventsPerRead) break;
+  }
+  std::ranges::reverse(found);
+  return found;
+}
+
+/// Reads on from `from` until the unplanned outages that the tracker has now have ended.
+base::Result<void> follow_outages(Source& source, Position from, OutageTracker& tracker) {
+  const std::size_t count = tracker.outages().size();
+  const auto unresolved = [](const Outage& outage) { return !outage.end && !outage.planned; };
+  Selection selection{.begin = from, .subset = Subset::kSignificant, .limit = kEventsPerRead};
+  while (std::any_of(tracker.outages().begin(),
+                     tracker.outages().begin() + static_cast<std::ptrdiff_t>(count), unresolved)) {
+    const auto events = source.events(selection);
+    if (!events) return events.error();
+    for (const Event& event : *events) tracker.add(event);
+    if (events->size() < kEventsPerRead) break;
+    selection.begin = position_of(events->back()).next();
+  }
+  return {};
+}
+
+/// The incidents that begin in `range`.
+base::Result<std::vector<Incident>> incidents_in(Source& source, Range range,
+                                                 const EventFilter& filter) {
+  const Position end{std::min(range.end.time + kMargin, kLatest)};
+  auto events =
+      source.events({.begin = {std::max(range.begin.time - kMargin, kEarliest)}, .end = end});
+  if (!events) return events.error();
+  OutageTracker tracker;
+  for (const Event& event : *events) tracker.add(event);
+  if (auto followed = follow_outages(source, end, tracker); !followed) return followed.error();
+  std::vector<Incident> incidents = group_incidents(std::move(*events), tracker.outages());
+  std::erase_if(incidents, [&](const Incident& incident) {
+    const Position position{incident.time, incident.id};
+    const auto any = [&](bool (EventFilter::*about)(const Event&) const) {
+      return std::ranges::any_of(incident.events,
+                                 [&](const Event& event) { return (filter.*about)(event); });
+    };
+    return position < range.begin || position >= range.end || !any(&EventFilter::about_resource) ||
+           !any(&EventFilter::about_node);
+  });
+  return incidents;
+}
+
+/// Goes back a day at a time, so that a page of a long history is quick, and so that the events of
+/// incidents that the filter rejects are never in memory together.
+base::Result<std::vector<Incident>> newest_incidents(Source& source, const Query& query,
+                                                     Range range, const EventFilter& filter) {
+  std::vector<Incident> found;
+  while (query.limit == 0 || found.size() <= query.limit) {
+    const auto newest = source.events({range.begin, range.end, Subset::kAll, 1, true});
+    if (!newest) return newest.error();
+    if (newest->empty()) break;
+    const Time last = newest->front().time;
+    const Range day{std::max(range.begin, Position{last - std::chrono::days(1)}),
+                    position_of(newest->front()).next()};
+    auto incidents = incidents_in(source, day, filter);
+    if (!incidents) return incidents.error();
+    std::move(incidents->rbegin(), incidents->rend(), std::back_inserter(found));
+    range.end = day.begin;
+  }
+  std::ranges::reverse(found);
+  return found;
+}
+
+base::Result<void> fill(Report& report, Source& source, const Query& query) {
+  const EventFilter filter(source, query.resource, query.node);
+  Range range{{query.since.value_or(kEarliest)},
+              {query.until ? *query.until + Milliseconds(1) : kLatest}};
+  if (query.cursor) range.end = std::min(range.end, *query.cursor);
+  if (query.view == View::kAvailability) {
+    const Time begin = std::max(report.period.begin, report.recorded_since.value_or(kEarliest));
+    auto entries = measure_availability(
+        source, {std::min(begin, report.period.end), report.period.end}, filter);
+    if (!entries) return entries.error();
+    report.availability = std::move(*entries);
+  } else if (query.view == View::kIncidents) {
+    auto incidents = newest_incidents(source, query, range, filter);
+    if (!incidents) return incidents.error();
+    report.incidents = std::move(*incidents);
+    report.next = cut_page(report.incidents, query.limit);
+  } else {
+    auto events = newest_events(source, query, range, filter);
+    if (!events) return events.error();
+    report.events = std::move(*events);
+    report.next = cut_page(report.events, query.limit);
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string_view view_name(View view) {
+  return kViewNames[static_cast<std::size_t>(view)];
+}
+
+std::optional<View> view_named(std::string_view name) {
+  const auto* found = std::ranges::find(kViewNames, name);
+  if (found == kViewNames.end()) return std::nullopt;
+  return static_cast<View>(found - kViewNames.begin());
+}
+
+base::Result<Report> run_query(Source& source, const Query& query, Time now) {
+  const auto coverage = source.coverage();
+  if (!coverage) return coverage.error();
+  Report report{.view = query.view};
+  if (!coverage->empty()) report.recorded_since = coverage->front().begin;
+  Period& period = report.period;
+  period.end = std::min({query.until.value_or(now), now, query.cursor ? query.cursor->time : now});
+  period.begin = std::min(query.since.value_or(report.recorded_since.value_or(now)), period.end);
+  if (auto filled = fill(report, source, query); !filled) return filled.error();
+  if (report.next) period.begin = std::min(report.next->time, period.end);
+  // The time before the history began is no gap in it.
+  const Time first = report.recorded_since.value_or(period.end);
+  report.gaps = uncovered({std::max(period.begin, first), period.end}, *coverage, kShortestGap);
+  return report;
+}
+
+std::string cursor_text(const Position& position) {
+  return base::cat(position.time.time_since_epoch().count(), "-", id_text(position.id));
+}
+
+base::Result<Position> parse_cursor(std::string_view text) {
+  const std::size_t dash = text.find('-');
+  const auto time = base::parse_integer<std::int64_t>(text.substr(0, dash));
+  const std::string_view digits = dash == std::string_view::npos ? "" : text.substr(dash + 1);
+  std::uint64_t id = 0;
+  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), id, 16);
+  if (!time || Time(Milliseconds(*time)) > kLatest || error != std::errc() ||
+      end != digits.data() + digits.size()) {
+    return {base::Errc::kInvalidArgument, base::cat("'", text, "' is not a cursor of the history")};
+  }
+  return Position{Time(Milliseconds(*time)), EventId(id)};
+}
+
+}  // namespace systole::history

@@ -1,0 +1,137 @@
+#include "lib/history/secrets.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <utility>
+#include <vector>
+
+#include "lib/base/strings.h"
+
+namespace systole::history {
+namespace {
+
+constexpr std::array<std::string_view, 11> kSecretParts = {
+    "passw",  "passphrase", "passcode", "secret",    "token",     "credential",
+    "apikey", "accesskey",  "authkey",  "community", "privatekey"};
+/// These count only as whole words: "db_pass" and "api_key", but not "bypass" or "keystone".
+constexpr std::array<std::string_view, 6> kSecretWords = {"pass", "pwd", "pw", "key", "pin", "psk"};
+
+bool is_name_character(char c) {
+  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';
+}
+
+/// Where the value that begins at `begin` ends: behind its closing quote, or before a separator.
+std::size_t value_end(std::string_view text, std::size_t begin) {
+  if (text[begin] == '"' || text[begin] == '\'') {
+    const std::size_t quote = text.find(text[begin], begin + 1);
+    return quote == std::string_view::npos ? text.size() : quote + 1;
+  }
+  return std::min(text.find_first_of(" \t\n,;", begin), text.size());
+}
+
+/// The password of "scheme://user:password@host", if `colon` is the one after the scheme.
+std::pair<std::size_t, std::size_t> url_password(std::string_view text, std::size_t colon) {
+  if (text.substr(colon, 3) != "://") return {};
+  const std::size_t begin = colon + 3;
+  const std::string_view authority = text.substr(begin, text.find_first_of("/ ", begin) - begin);
+  const std::size_t separator = authority.find(':');
+  const std::size_t at = authority.rfind('@');
+  if (at == std::string_view::npos || separator > at) return {};
+  return {begin + separator + 1, begin + at};
+}
+
+/// The secret that follows the word from `begin` to `end`; an empty range if there is none.
+std::pair<std::size_t, std::size_t> secret_after(std::string_view text, std::size_t begin,
+                                                 std::size_t end) {
+  if (end + 1 >= text.size()) return {};
+  if (text[end] == ':') return url_password(text, end);
+  const std::string_view word = text.substr(begin, end - begin);
+  const bool has_value = text[end] == '=' || (text[end] == ' ' && word.starts_with("--"));
+  if (!has_value || !is_secret_name(word)) return {};
+  return {end + 1, value_end(text, end + 1)};
+}
+
+void mask_attributes(xml::Element element) {
+  std::vector<std::pair<std::string, std::string>> masked;
+  const bool holds_secret = is_secret_name(element.attribute_or("name", ""));
+  for (const xml::Attribute attribute : element.attributes()) {
+    if (attribute.name == "value" && holds_secret) {
+      masked.emplace_back(attribute.name, kMask);
+    } else if (attribute.name != "id" && attribute.name != "xpath" &&
+               attribute.value.find_first_of("=: ") != std::string_view::npos) {
+      std::string text = mask_text(attribute.value);
+      if (text != attribute.value) masked.emplace_back(attribute.name, std::move(text));
+    }
+  }
+  for (const auto& [name, value] : masked) element.set_attribute(name, value);
+}
+
+}  // namespace
+
+bool is_secret_name(std::string_view name) {
+  const std::string lower = base::to_lower(name);
+  const auto is_part = [&](std::string_view part) { return lower.find(part) != lower.npos; };
+  const auto is_word = [](std::string_view word) {
+    return std::ranges::find(kSecretWords, word) != kSecretWords.end();
+  };
+  // The fail counts of a resource named "token-service" are no secrets, and plans depend on them.
+  if (lower.starts_with("fail-count-") || lower.starts_with("last-failure-") ||
+      lower.starts_with("master-")) {
+    return lower.starts_with("master-pass");
+  }
+  return std::ranges::any_of(kSecretParts, is_part) ||
+         std::ranges::any_of(base::split(lower, "_-. "), is_word) || lower == "#digests-all";
+}
+
+std::string mask_text(std::string_view text) {
+  std::string out;
+  std::size_t copied = 0;
+  for (std::size_t begin = 0; begin < text.size();) {
+    std::size_t end = begin;
+    while (end < text.size() && is_name_character(text[end])) ++end;
+    const auto [from, to] = secret_after(text, begin, end);
+    if (from < to) {
+      out.append(text.substr(copied, from - copied)).append(kMask);
+      copied = to;
+    }
+    begin = std::max(end + 1, to);
+  }
+  return out.append(text.substr(copied));
+}
+
+void mask_xml(xml::Element root) {
+  // It repeats the new values without the names that tell whether they are secret.
+  if (xml::Element list = root.is("change") ? root.first_child("change-list") : xml::Element()) {
+    list.remove();
+  }
+  if (root.is("diff")) root.remove_attribute("digest");
+  if (root.is("lrm_rsc_op")) {
+    root.remove_attribute("op-restart-digest");
+    root.remove_attribute("op-secure-digest");
+    root.set_attribute("op-digest", kMask);
+  }
+  if (!root.is("change")) mask_attributes(root);
+  std::vector<xml::Element> comments;
+  for (const xml::Element node : root.nodes()) {
+    if (!node.is_comment()) {
+      mask_xml(node);
+    } else if (mask_text(node.text()) != node.text()) {
+      comments.push_back(node);
+    }
+  }
+  for (xml::Element comment : comments) {
+    root.move_here(root.append_comment(mask_text(comment.text())), comment);
+    comment.remove();
+  }
+}
+
+void mask_event(Event& event) {
+  if (auto* action = std::get_if<Action>(&event.details)) {
+    action->exit_reason = mask_text(action->exit_reason);
+  } else if (auto* fencing = std::get_if<Fencing>(&event.details)) {
+    fencing->reason = mask_text(fencing->reason);
+  }
+}
+
+}  // namespace systole::history
