@@ -15,6 +15,7 @@
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/replication/permission.h"
+#include "crmd/core/replication/recording.h"
 #include "crmd/core/reports.h"
 #include "crmd/core/transition/coordination.h"
 #include "crmd/core/transition/owed_work.h"
@@ -187,7 +188,13 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   if (replaces_all(parsed->request)) present.emplace(state);
   const bool by_controller = message.token == 0 && message.request.client.starts_with("crmd");
   const Cause cause = note_cib_change(state.transition_context(), sender, message);
+  const auto first_effect = static_cast<std::ptrdiff_t>(state.out.size());
   const cib::Outcome outcome = apply_change(state.replica_context(), parsed->request, cause);
+  if (changed_stored(outcome)) {
+    // It goes before the notification, so that the recorder still has the old values for its diff.
+    state.out.insert(state.out.begin() + first_effect,
+                     change_record(message, parsed->request, outcome));
+  }
   if (changed_stored(outcome) && !by_controller) {
     note_user_change(
         state.storage_context(), sender, message,

@@ -12,6 +12,7 @@
 #include "crmd/core/replication/ancestry.h"
 #include "crmd/core/replication/durability.h"
 #include "crmd/core/replication/node_names.h"
+#include "crmd/core/replication/recording.h"
 #include "crmd/core/reports.h"
 #include "crmd/core/transition/coordination.h"
 #include "crmd/core/transition/fences.h"
@@ -58,7 +59,9 @@ void handle_fenced(ControllerState& state, const message::Fenced& message) {
   if (message.succeeded && message.action == "on") {
     record_unfencing(state.attribute_context(), message);
   } else if (message.succeeded) {
+    effect::Record record = fenced_record(state.replica, message);
     counts = record_fencing(state, message);
+    if (counts) state.out.push_back(std::move(record));
   }
   pass_reports_on(state);
   fencing_told(state.transition_context(), message, counts);

@@ -13,6 +13,14 @@ systole_library(crmd_shell_protocol
   DEPS crmd_core lib_base lib_xml lib_cib
 )
 
+systole_library(crmd_shell_history
+  SOURCES
+    history/cause_tracker.cc
+    history/feed_server.cc
+    history/status_notice.cc
+  DEPS lib_history_feed
+)
+
 systole_library(crmd_shell
   SOURCES
     adapters/agent_catalogue.cc
@@ -28,9 +36,11 @@ systole_library(crmd_shell
     endpoints/endpoint_context.cc
     adapters/executor_adapter.cc
     adapters/fencer_adapter.cc
+    history/history_feed.cc
     identity.cc
     storage/persistence.cc
     storage/plan_inputs.cc
+    adapters/plan_calculation.cc
     adapters/planner.cc
     remote/proxied_request.cc
     remote/proxy_session.cc
@@ -46,7 +56,7 @@ systole_library(crmd_shell
     storage/stamp_file.cc
     adapters/timers.cc
     worker.cc
-  DEPS crmd_shell_protocol crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
+  DEPS crmd_shell_history crmd_shell_protocol crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
        lib_ocf lib_process lib_remote policy_core
 )
 
@@ -60,7 +70,7 @@ foreach(daemon based attrd schedulerd)
 endforeach()
 
 systole_executable(crmd_controller OUTPUT pacemaker-controld
-  SOURCES main.cc adapters/plan_calculation.cc
+  SOURCES main.cc
   DEPS crmd_shell lib_cli policy_core
   INSTALL lib/pacemaker
 )

@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <string_view>
 
-#include "crmd/shell/adapters/plan_calculation.h"
 #include "crmd/shell/daemon_metadata.h"
 #include "crmd/shell/daemon_options.h"
 #include "crmd/shell/shell.h"
@@ -16,6 +15,7 @@
 #include "lib/cli/version.h"
 #include "lib/cluster/cluster.h"
 #include "lib/daemon/event_loop.h"
+#include "lib/daemon/history_setting.h"
 #include "lib/daemon/process_setup.h"
 #include "lib/daemon/protocol_setting.h"
 #include "lib/process/descriptor_limit.h"
@@ -65,6 +65,7 @@ int run() {
     return code(EndCode::kFatal);
   }
   settings.protocol = *protocol;
+  settings.records_history = daemon::records_history();
   if (auto prepared = prepare(settings); !prepared) {
     log(LogLevel::kCritical, prepared.error().message);
     return code(EndCode::kFatal);
@@ -75,7 +76,7 @@ int run() {
     log(LogLevel::kCritical, cluster.error().message);
     return code(EndCode::kDisconnected);
   }
-  Shell shell(loop, std::move(*cluster), settings, calculate_plan);
+  Shell shell(loop, std::move(*cluster), settings);
   const auto stop = [&shell] { shell.request_stop(); };
   auto on_term = loop.on_signal(SIGTERM, stop);
   auto on_interrupt = loop.on_signal(SIGINT, stop);

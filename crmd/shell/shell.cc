@@ -8,6 +8,7 @@
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/shell/adapters/alert_calls.h"
+#include "crmd/shell/adapters/plan_calculation.h"
 #include "crmd/shell/identity.h"
 #include "crmd/shell/start_state.h"
 #include "lib/base/log.h"
@@ -64,8 +65,7 @@ EndCode end_code_of(effect::After after) {
 
 }  // namespace
 
-Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster, Settings settings,
-             Planner::Calculate calculate)
+Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster, Settings settings)
     : loop_(loop),
       settings_(std::move(settings)),
       schemas_(cib::Schemas::default_directory()),
@@ -88,12 +88,15 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
                      return cluster_.waiting_bytes() + bytes <= kClientBytesMax;
                    },
                .remote_login = settings_.remote_login},
+      history_(loop, controller_, context_.self, context_.self_name),
       timers_(loop, [this](TimerId timer) { deliver(event::TimerFired{timer}); }),
       persistence_(loop, settings_.cib,
                    [this](event::Persisted done) { deliver(std::move(done)); }),
       checkpoint_(settings_.run + "/systole-checkpoint"),
-      planner_(loop, settings_.plan_inputs, std::move(calculate),
-               [this](event::PlanReady plan) { deliver(std::move(plan)); }),
+      planner_(
+          loop, settings_.plan_inputs,
+          [this](const model::Snapshot& snapshot) { return calculate(snapshot); },
+          [this](event::PlanReady plan) { deliver(std::move(plan)); }),
       agents_(loop),
       executor_(loop, {context_.self_name, std::to_string(context_.self.value())}, agents_,
                 [this](Event event) { deliver(std::move(event)); }),
@@ -137,6 +140,7 @@ Result<void> Shell::start() {
   if (auto installed = schemas_.check_installation(); !installed) return installed;
   auto started = make_started();
   if (!started) return started.error();
+  if (settings_.records_history) history_.start(settings_.run);
   deliver(std::move(*started));
   persistence_.watch_conflicts([this](event::ConflictsListed list) { deliver(std::move(list)); });
   auto cib = CibEndpoint::start(context_);
@@ -153,6 +157,14 @@ Result<void> Shell::start() {
   executor_.start();
   fencer_.start();
   return {};
+}
+
+model::TransitionGraph Shell::calculate(const model::Snapshot& snapshot) {
+  CalculatedPlan plan = calculate_plan(snapshot);
+  // The planner posts the graph next, from this thread, so no other plan's steps come in between.
+  loop_.post(
+      [this, steps = std::move(plan.steps)]() mutable { history_.note_steps(std::move(steps)); });
+  return std::move(plan.graph);
 }
 
 void Shell::request_stop() {
@@ -193,9 +205,11 @@ void Shell::deliver(Event event) {
   while (!events_.empty()) {
     const Event next = std::move(events_.front());
     events_.pop_front();
+    if (const auto* fencing = std::get_if<event::FenceObserved>(&next)) history_.record(*fencing);
     for (Effect& effect : controller_.step(next, now())) {
       std::visit([this](auto& each) { carry_out(std::move(each)); }, effect);
     }
+    history_.end_step();
     if (cib_endpoint_) cib_endpoint_->follow_ports();
     open_when_ready();
     take_start_state();
@@ -266,6 +280,7 @@ void Shell::carry_out(const effect::ReplyPing& effect) {
 
 void Shell::carry_out(const effect::NotifyCib& effect) {
   if (cib_endpoint_) cib_endpoint_->notify(effect);
+  history_.note_patch(effect.patchset);
 }
 
 void Shell::carry_out(const effect::ArmTimer& effect) {
@@ -323,10 +338,12 @@ void Shell::carry_out(const effect::Checkpoint& effect) {
 }
 
 void Shell::carry_out(const effect::Plan& effect) {
+  history_.note_plan_request();
   planner_.plan(effect, controller_.document().xml().clone());
 }
 
 void Shell::carry_out(const effect::Alert& effect) {
+  if (const auto* alert = std::get_if<ConfigurationAlert>(&effect.event)) history_.record(*alert);
   for (client::AlertRequest& call :
        alert_calls(controller_.document().root(), effect.event, alert_time_now())) {
     executor_.alert(std::move(call));
@@ -359,6 +376,10 @@ void Shell::carry_out(const effect::Exit& effect) {
 
 void Shell::carry_out(const effect::Log& effect) {
   log(effect.level, effect.message);
+}
+
+void Shell::carry_out(effect::Record effect) {
+  history_.record(std::move(effect));
 }
 
 }  // namespace systole::crmd

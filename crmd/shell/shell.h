@@ -16,6 +16,7 @@
 #include "crmd/shell/endpoints/controller_endpoint.h"
 #include "crmd/shell/endpoints/endpoint_context.h"
 #include "crmd/shell/endpoints/scheduler_endpoint.h"
+#include "crmd/shell/history/history_feed.h"
 #include "crmd/shell/remote/remote_connections.h"
 #include "crmd/shell/storage/checkpoint_file.h"
 #include "crmd/shell/storage/persistence.h"
@@ -33,6 +34,7 @@ struct Settings {
   std::string run = "/run/crm";
   std::string start_state{};  ///< standby or online: what the node becomes at its start
   bool respawned = false;     ///< the supervisor has started this process in place of a dead one
+  bool records_history = true;
   base::ProtocolRange protocol = base::kSupportedProtocol;
   std::string remote_login = "/usr/lib/pacemaker/systole-remote-login";
 };
@@ -42,8 +44,7 @@ struct Settings {
 class Shell {
  public:
   /// `cluster` is connected and not started; `loop` outlives the shell.
-  Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster, Settings settings,
-        Planner::Calculate calculate);
+  Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster, Settings settings);
   ~Shell();
   Shell(const Shell&) = delete;
   Shell& operator=(const Shell&) = delete;
@@ -64,6 +65,8 @@ class Shell {
   void open_when_ready();
   void take_start_state();
   base::Result<event::Started> make_started();
+  /// Runs on the planner's thread.
+  model::TransitionGraph calculate(const model::Snapshot& snapshot);
   /// This node's executor, or that of a remote node; null where there is no connection to it.
   ExecutorAdapter* executor_of(const std::string& remote);
 
@@ -87,6 +90,7 @@ class Shell {
   void carry_out(const effect::Alert& effect);
   void carry_out(const effect::Exit& effect);
   void carry_out(const effect::Log& effect);
+  void carry_out(effect::Record effect);
 
   daemon::EventLoop& loop_;
   Settings settings_;
@@ -102,6 +106,7 @@ class Shell {
 
   ClusterAdapter cluster_;
   EndpointContext context_;
+  HistoryFeed history_;
   Timers timers_;
   Persistence persistence_;
   CheckpointFile checkpoint_;

@@ -1,8 +1,12 @@
 #include "crmd/core/membership/member_states.h"
 
 #include "crmd/core/membership/membership.h"
+#include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
+#include "crmd/core/replication/presence.h"
+#include "crmd/core/replication/recording.h"
 
 namespace systole::crmd {
 namespace {
@@ -51,11 +55,47 @@ bool show(xml::Element target, xml::Element current, std::string_view name, cons
   return true;
 }
 
+/// What it means for the history that `node_state`, which was `current`, shows a new state.
+std::optional<history::NodeChange::Kind> change_of(const Peer& peer, xml::Element current) {
+  using Kind = history::NodeChange::Kind;
+  const auto was = [&](std::string_view name, std::string_view value) {
+    return current && current.attribute(name) == value;
+  };
+  const bool was_member = was("in_ccm", "true") && was("crmd", "online") && was("join", "member");
+  if (peer.state == State::kMember && !was_member) return Kind::kJoined;
+  if (peer.state == State::kLeft && was("crmd", "online")) return Kind::kLeft;
+  if (peer.state == State::kLost && was("in_ccm", "true")) return Kind::kLost;
+  if (peer.state == State::kOverdue && was("crmd", "online")) return Kind::kControllerLost;
+  return std::nullopt;
+}
+
+void show_quorum(const MembershipContext& state) {
+  const std::string_view value = state.replica.quorate ? "1" : "0";
+  if (state.replica.document.root().attribute("have-quorum") == value) return;
+  set_root_attribute(state, "have-quorum", value);
+  history::QuorumChange change{state.replica.quorate, {}};
+  for (const auto& [node, peer] : state.members.peers) {
+    if (in_view(state.agreement, node)) change.members.push_back(node_name(state.replica, node));
+  }
+  record_membership(state, state.agreement, std::move(change));
+}
+
+void show_coordinator(const MembershipContext& state) {
+  const std::optional<NodeNumber> coordinator = coordinator_of(state.agreement, state.members);
+  if (!coordinator || state.replica.document.root().attribute("dc-uuid") == node_id(*coordinator)) {
+    return;
+  }
+  set_root_attribute(state, "dc-uuid", node_id(*coordinator));
+  record_membership(state, state.agreement,
+                    history::DcChange{node_name(state.replica, *coordinator)});
+}
+
 }  // namespace
 
 void show_members(const MembershipContext& state, Cause cause) {
   const xml::Document status = xml::Document::create("status");
   bool changed = false;
+  std::map<NodeNumber, history::NodeChange::Kind> changes;
   for (const auto& [node, peer] : state.members.peers) {
     const xml::Element current = node_state(state.replica, node_id(node));
     const Shown wanted = shown(peer, static_cast<bool>(current));
@@ -71,14 +111,20 @@ void show_members(const MembershipContext& state, Cause cause) {
       continue;
     }
     changed = true;
+    if (const auto change = change_of(peer, current)) changes.emplace(node, *change);
   }
   if (changed) modify_status(state, status, cause);
   state.report(report::MembersShown{cause});
-  set_root_attribute(state, "have-quorum", state.replica.quorate ? "1" : "0");
-  if (const std::optional<NodeNumber> coordinator =
-          coordinator_of(state.agreement, state.members)) {
-    set_root_attribute(state, "dc-uuid", node_id(*coordinator));
+  for (const auto& [node, kind] : changes) {
+    record_membership(
+        state, state.agreement,
+        history::NodeChange{.kind = kind,
+                            .node = node_name(state.replica, node),
+                            .quorate = state.replica.quorate,
+                            .resources = hosted_resources(state.replica, node_id(node))});
   }
+  show_quorum(state);
+  show_coordinator(state);
 }
 
 }  // namespace systole::crmd

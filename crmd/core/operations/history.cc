@@ -12,6 +12,7 @@
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/replication/permission.h"
+#include "crmd/core/replication/recording.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
 
@@ -240,6 +241,10 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
     if (!message.never_ran) note_result(state.operations.running[order.node_id], order, result);
     state.operations.in_flight.erase(flight);
     state.operations.last_operation_end = state.now.steady;
+  }
+  if (!message.never_ran && !message.repeated && result.status != OpStatus::kCancelled) {
+    const history::EventId action = record_action(state, message, under_way);
+    if (is_connection(operation)) record_connection(state, message, action);
   }
   if (is_notification(operation)) {
     state.report(report::OperationEnded{operation.transition_key, true});

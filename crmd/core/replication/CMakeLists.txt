@@ -13,6 +13,8 @@ systole_core_library(crmd_core_replication
     node_names.cc
     node_state.cc
     permission.cc
+    presence.cc
+    recording.cc
     redundancy.cc
     silence.cc
     storage_notices.cc

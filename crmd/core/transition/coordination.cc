@@ -8,6 +8,7 @@
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/change.h"
+#include "crmd/core/replication/recording.h"
 #include "crmd/core/transition/actions.h"
 #include "crmd/core/transition/coordinator_watch.h"
 #include "crmd/core/transition/description.h"
@@ -398,6 +399,7 @@ void on_plan_ready(const TransitionContext& state, const event::PlanReady& event
   if (coordination.dirty) return;
   coordination.transition.emplace(*event.graph, ++coordination.transitions);
   track_owed_work(state, event.graph->obligations);
+  record_decision(state, coordination.transitions, event.graph->synapses.size());
   state.log(base::LogLevel::kInfo, base::cat("transition ", coordination.transitions, " with ",
                                              event.graph->synapses.size(), " actions"));
 }

@@ -11,6 +11,7 @@
 #include "crmd/core/wire/timers.h"
 #include "crmd/core/wire/types.h"
 #include "lib/base/log.h"
+#include "lib/history/event.h"
 
 /// What a controller wants done. The shell carries them out in the order in which they are
 /// returned.
@@ -142,6 +143,13 @@ struct Alert {
   AlertEvent event;
 };
 
+/// Add an event to the history. There is no answer, and the event may be dropped. The shell adds
+/// the causes that the core does not know, and the steps of a decision.
+struct Record {
+  history::Event event;
+  std::string patchset{};  ///< of a configuration change, whose NotifyCib follows this effect
+};
+
 /// What becomes of the node once this process has ended.
 enum class After : std::uint8_t {
   kEnd,       ///< as somebody asked for: the process is not started again
@@ -171,7 +179,7 @@ using Effect =
                  effect::CancelTimer, effect::Execute, effect::CancelOperation,
                  effect::ForgetResource, effect::ReleaseResult, effect::Fence, effect::Persist,
                  effect::KeepConflict, effect::Checkpoint, effect::Plan, effect::Alert,
-                 effect::Exit, effect::Log>;
+                 effect::Exit, effect::Log, effect::Record>;
 
 using Effects = std::vector<Effect>;
 

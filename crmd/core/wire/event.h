@@ -175,6 +175,11 @@ struct FenceObserved {
   bool by_hand = false;       ///< a person's word, no device's
   std::string description{};  ///< the whole of it, for people
   int rc = 0;                 ///< 0, or a negative error number
+  // For the history.
+  std::string id{};        ///< the same on all nodes
+  std::string executor{};  ///< the node that used the device; may be empty
+  std::string client{};
+  std::string reason{};  ///< of a failure
 };
 
 /// Answer to effect Persist, in the order of the effects. A failed write leaves the previous

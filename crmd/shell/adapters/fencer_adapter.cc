@@ -85,7 +85,11 @@ void FencerAdapter::on_fence(const client::FenceEvent& fencing) {
                                 .origin = fencing.origin,
                                 .by_hand = fencing.delegate == client::kHumanDelegate,
                                 .description = description_of(fencing),
-                                .rc = fencing.result.legacy_rc});
+                                .rc = fencing.result.legacy_rc,
+                                .id = fencing.id,
+                                .executor = fencing.delegate,
+                                .client = fencing.client,
+                                .reason = fencing.result.ok() ? "" : reason_of(fencing.result)});
 }
 
 }  // namespace systole::crmd

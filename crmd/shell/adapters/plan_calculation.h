@@ -1,13 +1,20 @@
 #pragma once
 
-#include "lib/base/result.h"
+#include <vector>
+
+#include "lib/history/event.h"
 #include "lib/model/graph.h"
 #include "lib/model/snapshot.h"
 
 namespace systole::crmd {
 
+struct CalculatedPlan {
+  model::TransitionGraph graph;
+  std::vector<history::DecisionStep> steps;  ///< its summary, for the history
+};
+
 /// The transition that brings the cluster from where `snapshot` shows it to where its configuration
 /// wants it, as the policy engine plans it. Any thread may call.
-base::Result<model::TransitionGraph> calculate_plan(const model::Snapshot& snapshot);
+CalculatedPlan calculate_plan(const model::Snapshot& snapshot);
 
 }  // namespace systole::crmd
