@@ -10,6 +10,7 @@ systole_library(crmd_supervisor
     node_reset.cc
     process_finder.cc
     protocol.cc
+    recorder_keeper.cc
     reset_guard.cc
     sbd_watcher.cc
     shell.cc

@@ -1,9 +1,11 @@
 #include <signal.h>
 #include <unistd.h>
+#include <optional>
 
 #include <string_view>
 
 #include "crmd/supervisor/node_reset.h"
+#include "crmd/supervisor/recorder_keeper.h"
 #include "crmd/supervisor/reset_guard.h"
 #include "crmd/supervisor/sbd_watcher.h"
 #include "crmd/supervisor/shell.h"
@@ -17,6 +19,7 @@
 #include "lib/cluster/cluster.h"
 #include "lib/daemon/activity_marker.h"
 #include "lib/daemon/environment.h"
+#include "lib/daemon/history_setting.h"
 #include "lib/daemon/process_setup.h"
 #include "lib/ipc/endpoints.h"
 #include "lib/process/descriptor_limit.h"
@@ -174,6 +177,8 @@ ExitCode supervise(bool standby) {
   if (!on_terminate) return fail(on_terminate.error(), ExitCode::kOsError);
   if (!on_interrupt) return fail(on_interrupt.error(), ExitCode::kOsError);
   shell.handle(event::Started{daemon::has_activity_marker(kRunFolder)});
+  std::optional<RecorderKeeper> recorder;
+  if (daemon::records_history()) recorder.emplace(loop, ChildOptions{.folder = daemon_folder()});
   loop.run();
   return static_cast<ExitCode>(shell.exit_code().value_or(0));
 }
