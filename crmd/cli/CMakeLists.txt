@@ -1,7 +1,7 @@
 # systole: one program, a verb for each question. A verb is a row of the table in command.cc.
 systole_library(crmd_cli_input
-  SOURCES input.cc
-  DEPS crmd_tools_input lib_cib lib_cib_model lib_client lib_cli lib_xml lib_base
+  SOURCES input.cc timed_input.cc
+  DEPS crmd_tools_input lib_history_store lib_cib lib_cib_model lib_client lib_cli lib_xml lib_base
 )
 
 systole_library(crmd_cli

@@ -5,7 +5,7 @@
 
 #include "crmd/cli/explain/explain_text.h"
 #include "crmd/cli/explain/explain_tree.h"
-#include "crmd/cli/input.h"
+#include "crmd/cli/timed_input.h"
 #include "lib/base/strings.h"
 #include "policy/explain/explanation.h"
 #include "policy/status/node_named.h"
@@ -23,8 +23,10 @@ constexpr std::array kOwnOptions = {
                 "others, summands of 0"},
 };
 
+const std::vector<cli::Option> kSourceOptions = timed_input_options();
+
 const std::array kGroups = {
-    cli::OptionGroup{"source", "Data source:", "Show options of the data source", kInputOptions},
+    cli::OptionGroup{"source", "Data source:", "Show options of the data source", kSourceOptions},
     cli::OptionGroup{"", "", "", kOwnOptions},
 };
 
@@ -52,7 +54,7 @@ constexpr std::string_view kEpilogue =
     "  Why is it not on node2?\n"
     "    systole explain web node2\n"
     "  Why did the cluster decide so last night?\n"
-    "    bzcat /var/lib/pacemaker/pengine/pe-input-42.bz2 | systole explain -p web\n"
+    "    systole explain --at 03:12:05 web\n"
     "  For a program:\n"
     "    systole explain --output-as=json web\n"
     "\n"
@@ -117,9 +119,9 @@ cli::ExitCode run_explain(const cli::CommandLine& line, cli::Output& output) {
                            "tells more)"));
     return cli::ExitCode::kUsage;
   }
-  const auto snapshot = read_input(line, kExplainProgram.name);
-  if (!snapshot) return cli::fail(output, kExplainProgram, snapshot.error());
-  const Plan plan = policy::plan(**snapshot, 1, Reasons::kKept);
+  const auto input = read_timed_cib(line, kExplainProgram.name);
+  if (!input) return cli::fail(output, kExplainProgram, input.error());
+  const Plan plan = policy::plan(*input->snapshot, 1, Reasons::kKept);
   const auto question = read_question(line, *plan.status);
   if (!question) return cli::fail(output, kExplainProgram, question.error());
   const explain::Explanation explanation = explain::explain(plan, question->resource);
@@ -127,6 +129,7 @@ cli::ExitCode run_explain(const cli::CommandLine& line, cli::Output& output) {
   if (output.is_structured()) {
     add_explanation(view, output.root().add("explanation"));
   } else {
+    if (output.is_text()) output.raw(past_heading(line, *input));
     print_explanation(view, output);
   }
   return cli::ExitCode::kOk;

@@ -1,1 +1,4 @@
-# Targets of crmd/cli/history/.
+systole_library(crmd_cli_history
+  SOURCES follow.cc history.cc report_text.cc
+  DEPS lib_history lib_cli
+)

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "crmd/cli/input.h"
+#include "crmd/cli/timed_input.h"
 #include "lib/base/strings.h"
 #include "lib/cib/storage_notices.h"
 #include "policy/render/view_json.h"
@@ -14,8 +14,10 @@ namespace {
 
 namespace view = policy::view;
 
+const std::vector<cli::Option> kOptions = policy::timed_input_options();
+
 const std::array kOptionGroups = {
-    cli::OptionGroup{"", "", "", policy::kInputOptions},
+    cli::OptionGroup{"", "", "", kOptions},
 };
 
 constexpr std::string_view kHelp =
@@ -25,6 +27,8 @@ constexpr std::string_view kHelp =
     "Examples:\n"
     "  Show the running cluster:\n"
     "    systole status\n"
+    "  Show the cluster as it was last night:\n"
+    "    systole status --at 03:12:05\n"
     "  Show a saved state:\n"
     "    systole status -x /var/lib/pacemaker/pengine/pe-input-42.bz2\n"
     "  Print JSON (its schema is /usr/share/systole/schemas/status-1.schema.json):\n"
@@ -32,7 +36,7 @@ constexpr std::string_view kHelp =
     "\n"
     "Exit status: 0 healthy, 1 degraded, 2 a resource that should run is down. Errors have codes\n"
     "from 64 up: 64 incorrect usage, 65 the input is not a CIB, 77 permission denied, 102 the\n"
-    "cluster cannot be reached, 105 the file cannot be read.";
+    "cluster cannot be reached, 105 the file cannot be read or the time was not recorded.";
 
 std::vector<view::NodeStorage> read_storage(xml::Element cib) {
   std::vector<view::NodeStorage> storage;
@@ -83,12 +87,14 @@ cli::ExitCode run(const cli::CommandLine& line, cli::Output& output) {
         output, {base::Errc::kUsage, base::cat("unexpected argument '", line.arguments.front(),
                                                "'; to read a file, use -x FILE")});
   }
-  const auto input = policy::read_cib(line, kProgram.name);
+  const auto input = policy::read_timed_cib(line, kProgram.name);
   if (!input) return report_error(output, input.error());
   const view::View state =
       view::build_view(policy::plan(*input->snapshot), read_storage(input->document.root()));
   if (format == cli::OutputFormat::kJson) output.raw(policy::render::view_json(state));
-  if (format == cli::OutputFormat::kText) output.raw(policy::render::view_text(state));
+  if (format == cli::OutputFormat::kText) {
+    output.raw(policy::past_heading(line, *input) + policy::render::view_text(state));
+  }
   // Output::finish() reports a failed write, but would keep the code of an unhealthy cluster.
   if (std::fflush(output.stream()) != 0 || std::ferror(output.stream()) != 0) {
     return cli::ExitCode::kIoError;

@@ -1,0 +1,15 @@
+#pragma once
+
+#include <functional>
+
+#include "lib/history/query.h"
+
+namespace systole::crmd::history_command {
+
+/// Gives `print` the answer to `query`, and then reports of the entries that are new. An incident
+/// is reported again whenever its summary has changed. It returns when `print` returns false, or
+/// with the error of the first query; later errors pass, as when the recorder restarts.
+base::Result<void> follow(history::Query query,
+                          const std::function<bool(const history::Report&)>& print);
+
+}  // namespace systole::crmd::history_command

@@ -1,0 +1,169 @@
+#include "crmd/cli/history/report_text.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+#include "lib/base/printable.h"
+#include "lib/base/strings.h"
+#include "lib/history/event_text.h"
+#include "lib/history/time_text.h"
+
+namespace systole::crmd::history_command {
+namespace {
+
+using base::cat;
+using history::duration_text;
+using history::Time;
+
+std::string date_and_clock(Time time) {
+  return cat(history::local_date(time), " ", history::local_clock(time));
+}
+
+std::string subject_text(const std::string& resource, bool promoted_role) {
+  return promoted_role ? cat(resource, " (promoted)") : resource;
+}
+
+/// "/cib/configuration/resources/primitive[@id='web']" becomes "resources > primitive web".
+std::string place_text(std::string_view path) {
+  std::vector<std::string> steps;
+  for (const std::string_view step : base::split(path, "/")) {
+    if (step == "cib" || step == "configuration") continue;
+    const std::vector<std::string_view> parts = base::split(step, "['");
+    steps.push_back(parts.size() > 2 ? cat(parts[0], " ", parts[2]) : std::string(step));
+  }
+  return steps.empty() ? "configuration" : base::join(steps, " > ");
+}
+
+/// It is rounded down, so that a resource with an outage never shows 100.
+std::string percent_text(const history::Availability& entry) {
+  if (entry.unplanned == history::Milliseconds::zero()) return "100 %";
+  const auto thousandths = std::min(static_cast<int>(entry.ratio() * 100'000), 99'999);
+  return cat(thousandths / 1000, ".", std::to_string(1000 + thousandths % 1000).substr(1), " %");
+}
+
+std::string availability_table(const std::vector<history::Availability>& entries) {
+  using Row = std::array<std::string, 7>;
+  const auto length = [](history::Milliseconds time) {
+    return time == history::Milliseconds::zero() ? "-" : duration_text(time);
+  };
+  std::vector<Row> rows = {
+      {"RESOURCE", "AVAILABLE", "OUTAGES", "DOWNTIME", "LONGEST", "PLANNED", ""}};
+  for (const history::Availability& entry : entries) {
+    rows.push_back({base::printable(subject_text(entry.resource, entry.promoted_role)),
+                    percent_text(entry), std::to_string(entry.outages), length(entry.unplanned),
+                    length(entry.longest), length(entry.planned), entry.down ? "not running" : ""});
+  }
+  std::array<std::size_t, 7> widths{};
+  for (const Row& row : rows) {
+    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
+  }
+  std::string out;
+  for (const Row& row : rows) {
+    std::string line;
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      line += row[i] + std::string(widths[i] - row[i].size() + 2, ' ');
+    }
+    out += cat(base::trim(line), "\n");
+  }
+  return out;
+}
+
+std::string availability_text(const history::Report& report) {
+  const Time begin =
+      std::max(report.period.begin, report.recorded_since.value_or(report.period.begin));
+  std::string out = cat("From ", date_and_clock(std::min(begin, report.period.end)), " to ",
+                        date_and_clock(report.period.end), "\n\n");
+  out += report.availability.empty() ? "The history has no start, stop or failure of a resource.\n"
+                                     : availability_table(report.availability);
+  history::Milliseconds unrecorded{};
+  for (const history::Period& gap : report.gaps) unrecorded += gap.end - gap.begin;
+  if (report.gaps.empty()) return out;
+  return cat(out, "\nNo node was recording for ", duration_text(unrecorded),
+             " of this time; outages in those gaps are unknown.\n");
+}
+
+}  // namespace
+
+void ReportText::add_line(std::string_view text) {
+  out_ += cat(base::printable(text), "\n");
+}
+
+void ReportText::add_day(Time time) {
+  std::string day = history::local_date(time);
+  if (day == day_) return;
+  out_ += cat(day_.empty() ? "" : "\n", day, "\n");
+  day_ = std::move(day);
+}
+
+void ReportText::add_gap(const history::Period& gap) {
+  add_day(gap.begin);
+  const bool same_day = history::local_date(gap.end) == day_;
+  add_line(cat(history::local_clock(gap.begin), " gap: no node was recording until ",
+               same_day ? history::local_clock(gap.end) : date_and_clock(gap.end), " (",
+               duration_text(gap.end - gap.begin), ")"));
+}
+
+void ReportText::add_event(const history::Event& event, std::string_view indent, bool with_diff) {
+  const auto* change = event.as<history::ConfigurationChange>();
+  add_line(cat(indent, history::local_clock_ms(event.time), " ", history::describe(event),
+               change != nullptr ? cat(" (version ", change->version, ")") : ""));
+  if (const auto* decision = event.as<history::Decision>()) {
+    for (const history::DecisionStep& step : decision->steps) {
+      add_line(cat(indent, "    ", history::describe(step)));
+    }
+  }
+  if (change == nullptr || !with_diff) return;
+  for (const history::DiffHunk& hunk : change->hunks) {
+    add_line(cat(indent, "    ", place_text(hunk.path)));
+    for (const std::string& line : hunk.lines) add_line(cat(indent, "      ", line));
+  }
+}
+
+void ReportText::add_incident(const history::Incident& incident) {
+  add_line(cat(history::local_clock(incident.time), " ", incident.summary));
+  if (!detailed_) return;
+  for (const history::Event& event : incident.events) add_event(event, "  ", true);
+  for (const history::Outage& outage : incident.outages) {
+    add_line(cat("  ", outage.planned ? "planned outage of " : "outage of ",
+                 subject_text(outage.resource, outage.promoted_role), " from ",
+                 history::local_clock_ms(outage.begin),
+                 outage.end ? cat(" for ", duration_text(*outage.end - outage.begin)) : ""));
+  }
+}
+
+std::string ReportText::entries(const history::Report& report) {
+  auto gap = report.gaps.begin();
+  const auto advance_to = [&](Time time) {
+    for (; gap != report.gaps.end() && gap->begin < time; ++gap) add_gap(*gap);
+    if (time != history::kLatest) add_day(time);
+  };
+  for (const history::Incident& incident : report.incidents) {
+    advance_to(incident.time);
+    add_incident(incident);
+  }
+  for (const history::Event& event : report.events) {
+    advance_to(event.time);
+    add_event(event, "", detailed_ || report.view == history::View::kChanges);
+  }
+  advance_to(history::kLatest);
+  return std::exchange(out_, {});
+}
+
+std::string ReportText::whole(const history::Report& report, const history::Query& query) {
+  if (report.view == history::View::kAvailability) return availability_text(report);
+  const std::string_view name = history::view_name(report.view);
+  std::string out;
+  if (report.next) {
+    out = cat("There are older ", name, "; use --since or --limit to see them.\n\n");
+  } else if (query.since && report.recorded_since > query.since) {
+    out = cat("The history begins at ", date_and_clock(*report.recorded_since), ".\n\n");
+  }
+  out += entries(report);
+  if (!report.incidents.empty() || !report.events.empty()) return out;
+  return cat(out, "No ", name, " from ", date_and_clock(report.period.begin), " to ",
+             date_and_clock(report.period.end), ".\n");
+}
+
+}  // namespace systole::crmd::history_command
