@@ -39,7 +39,7 @@ foreach(version 1.3 2.10)
 endforeach()
 
 # JSON Schemas of the output of the systole command.
-install(FILES api/status-1.schema.json DESTINATION share/systole/schemas)
+install(FILES api/history-1.schema.json api/status-1.schema.json DESTINATION share/systole/schemas)
 
 # RELAX NG schemas of the tools' XML output, at the paths where pcs looks for them.
 install(FILES api/api-result.rng api/cluster-status.rng api/simulation.rng api/tool-results.rng
