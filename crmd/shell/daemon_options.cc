@@ -204,6 +204,11 @@ constexpr Option kScheduler[] = {
      .type = "boolean",
      .default_value = "true",
      .summary = "Cancel recurring operations that are no longer configured"},
+    {.name = "stop-after-migration",
+     .type = "boolean",
+     .default_value = "false",
+     .summary =
+         "Apply optional orders to live migrations: a stop waits until dependents have left"},
     {.name = "remove-after-stop",
      .type = "boolean",
      .default_value = "false",

@@ -50,6 +50,8 @@ void Planner::describe_devices(ActionId id) {
     changed = changed ||
               (known_all && !names(known_all, digests.all) && !names(known_open, digests.open));
   }
+  // The history masks the digests, so a state that was read from it shows no change.
+  if (status_.snapshot->from_file && known_all == "****") changed = false;
   Action& action = plan_.action(id);
   action.meta.emplace_back("digests-all", std::move(all));
   action.meta.emplace_back("digests-secure", std::move(open));

@@ -23,6 +23,9 @@ constexpr std::array<Text, 6> kNeverCounted = {"id",      "crm_feature_set", "op
 /// The feature set since which digests without secrets cover what steers the fencer.
 constexpr Text kSteeringIsCovered = "3.16.0";
 
+/// What the history stores in place of a digest (history::kMask).
+constexpr Text kMaskedDigest = "****";
+
 constexpr std::int64_t kDefaultTimeoutMs = 20000;
 
 bool listed(Text names, Text name) {
@@ -111,6 +114,8 @@ std::string parameters_digest(const AttributeTable& parameters) {
 
 DigestVerdict compare_digests(const Status& status, RscId rsc, NodeId node,
                               const model::HistoryOperation& op) {
+  // A live cluster never trusts the mask, because it would hide a changed parameter.
+  if (status.snapshot->from_file && op.digest == kMaskedDigest) return DigestVerdict::kMatch;
   const AttributeTable all = digest_parameters(status, rsc, node, op);
   if (!op.restart_digest.empty()) {
     if (parameters_digest(only_restarting(all, op)) != op.restart_digest) {

@@ -44,6 +44,7 @@ constexpr std::array kOptions = {
     Option{"stop-removed-resources", Kind::kBool},
     Option{"stop-orphan-actions", Kind::kBool},
     Option{"cancel-removed-actions", Kind::kBool},
+    Option{"stop-after-migration", Kind::kBool},
     Option{"remove-after-stop", Kind::kBool},
     Option{"pe-error-series-max", Kind::kInteger},
     Option{"pe-warn-series-max", Kind::kInteger},

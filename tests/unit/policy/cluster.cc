@@ -61,10 +61,11 @@ std::string Cluster::xml() const {
          state("b", "", history_b) + "</status></cib>";
 }
 
-Planned plan_for(const std::string& xml) {
+Planned plan_for(const std::string& xml, Origin origin) {
   const auto document = xml::Document::parse(xml);
   EXPECT_TRUE(document) << xml;
-  auto snapshot = cib_model::read_snapshot(document->root(), {.now = 1700000000});
+  auto snapshot = cib_model::read_snapshot(
+      document->root(), {.now = 1700000000, .from_file = origin == Origin::kFile});
   EXPECT_TRUE(snapshot);
   Planned out;
   out.snapshot = std::make_unique<model::Snapshot>(*std::move(snapshot));

@@ -34,7 +34,10 @@ struct Planned {
   std::size_t real_actions() const;
 };
 
-Planned plan_for(const std::string& xml);
+/// Whether a CIB is that of a running cluster or was read from a file.
+enum class Origin { kLive, kFile };
+
+Planned plan_for(const std::string& xml, Origin origin = Origin::kLive);
 inline Planned plan_for(const Cluster& cluster) {
   return plan_for(cluster.xml());
 }

@@ -44,6 +44,26 @@ TEST(ChangedParameters, ThatNeedNoRestart_AreReloaded) {
   EXPECT_FALSE(planned.does("web_stop_0", "a"));
 }
 
+/// A running resource as the history stores it.
+std::string with_masked_digest() {
+  const std::string digest = parameters_digest({});
+  std::string start = done("web", "start", 1);
+  start.replace(start.find(digest), digest.size(), "****");
+  Cluster cluster;
+  cluster.resources = primitive("web");
+  cluster.history_a = history("web", start);
+  cluster.history_b = history("web", done("web", "monitor", 1, 7, 7));
+  return cluster.xml();
+}
+
+TEST(MaskedDigest, InAFile_Matches) {
+  EXPECT_EQ(plan_for(with_masked_digest(), Origin::kFile).real_actions(), 0U);
+}
+
+TEST(MaskedDigest, InALiveCluster_RestartsTheResource) {
+  EXPECT_TRUE(plan_for(with_masked_digest(), Origin::kLive).does("web_stop_0", "a"));
+}
+
 TEST(ChangedTimeouts, OfAMonitor_ScheduleItAnew) {
   Cluster cluster;
   cluster.resources = primitive(
