@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import subprocess
 import tempfile
 import time
@@ -11,31 +12,36 @@ V4, V6 = "192.0.2.10", "2001:db8::10"
 
 
 class NativeNetwork(unittest.TestCase):
+    """Runs the agents in the namespace `node`, and observes them from `peer` on the same link."""
 
     def setUp(self):
-        self.state = self.enterContext(tempfile.TemporaryDirectory())
+        self.state = tempfile.mkdtemp()
+        self.addCleanup(shutil.rmtree, self.state)
         self.node, self.peer = (f"native{os.getpid()}-{name}" for name in ("node", "peer"))
         for space in (self.node, self.peer):
             subprocess.run(["ip", "netns", "add", space], check=True)
             self.addCleanup(subprocess.run, ["ip", "netns", "del", space], check=True)
-        self.sh(self.node, f"ip link add eth0 address 02:00:00:00:00:01 type veth peer eth0 netns {self.peer}")
+        self.shell(self.node, f"ip link add eth0 address 02:00:00:00:00:01 type veth peer eth0 netns {self.peer}")
         for host, space in enumerate((self.node, self.peer), 1):
-            self.sh(space, f"ip link set lo up; ip link set eth0 up; ip address add 192.0.2.{host}/24 dev eth0;"
-                           f"ip address add 2001:db8::{host}/64 dev eth0 nodad")
+            self.shell(space, f"ip link set lo up; ip link set eth0 up; ip address add 192.0.2.{host}/24 dev eth0;"
+                              f"ip address add 2001:db8::{host}/64 dev eth0 nodad")
         for space in (self.node, self.peer):
-            self.wait(lambda space=space: "fe80" in self.sh(space, "ip address show eth0"))
+            self.wait(lambda space=space: "fe80" in self.shell(space, "ip address show eth0"))
 
-    def sh(self, space, command):
+    def shell(self, space, command):
+        """Runs a command in a namespace and returns its output."""
         return subprocess.run(["ip", "netns", "exec", space, "sh", "-ec", command], check=True, text=True,
                               stdout=subprocess.PIPE).stdout.strip()
 
     def wait(self, condition):
+        """Waits until the condition holds."""
         deadline = time.monotonic() + 30
         while not condition():
             self.assertLess(time.monotonic(), deadline, "the condition never held")
             time.sleep(0.02)
 
     def expect(self, code, action, agent="ip", instance="r", **parameters):
+        """Runs an action, checks its exit status and returns its error output."""
         environment = {"PATH": os.environ["PATH"], "HA_RSCTMP": self.state, "OCF_RESOURCE_INSTANCE": instance,
                        **{f"OCF_RESKEY_{name}": value for name, value in parameters.items()}}
         path = f"{os.environ['LAB_STAGE']}/usr/lib/ocf/resource.d/systole/{agent}"
@@ -45,21 +51,22 @@ class NativeNetwork(unittest.TestCase):
         return done.stderr
 
     def holders(self, address):
-        return [link["ifname"] for link in json.loads(self.sh(self.node, "ip -j address"))
+        """The node's interfaces that have the address."""
+        return [link["ifname"] for link in json.loads(self.shell(self.node, "ip -j address"))
                 if any(entry["local"] == address for entry in link["addr_info"])]
 
     def answers(self, address, seconds=20):
         """Whether the peer's connection to a closed port of the address is refused in time."""
-        return "refused" in self.sh(self.peer, f"LC_ALL=C timeout {seconds} bash -c ': </dev/tcp/{address}/9' 2>&1 || :")
+        return "refused" in self.shell(self.peer, f"LC_ALL=C timeout {seconds} bash -c ': </dev/tcp/{address}/9' 2>&1 || :")
 
     def test_starts_announces_and_stops(self):
         for address in (V4, V6):
-            self.sh(self.peer, f"ip neigh replace {address} dev eth0 lladdr 02:00:00:00:00:99 nud stale")
+            self.shell(self.peer, f"ip neigh replace {address} dev eth0 lladdr 02:00:00:00:00:99 nud stale")
             self.expect(7, "monitor", ip=address)
             for action in ("validate-all", "start", "start", "monitor"):
                 self.expect(0, action, ip=address)
             self.assertEqual(self.holders(address), ["eth0"])
-            self.wait(lambda a=address: "02:00:00:00:00:01" in self.sh(self.peer, f"ip neigh show {a}"))
+            self.wait(lambda a=address: "02:00:00:00:00:01" in self.shell(self.peer, f"ip neigh show {a}"))
             for action in ("stop", "stop"):
                 self.expect(0, action, ip=address)
             self.assertEqual(self.holders(address), [])
@@ -70,21 +77,21 @@ class NativeNetwork(unittest.TestCase):
         self.wait(lambda: not subprocess.check_output(["ip", "netns", "pids", self.node]))
 
     def test_refuses_an_address_that_another_machine_has(self):
-        self.sh(self.peer, f"ip address add {V4}/24 dev eth0; ip address add {V6}/64 dev eth0 nodad")
+        self.shell(self.peer, f"ip address add {V4}/24 dev eth0; ip address add {V6}/64 dev eth0 nodad")
         for address in (V4, V6):
             self.assertIn("is in use by", self.expect(1, "start", ip=address, collision_timeout="5s"))
             self.assertEqual(self.holders(address), [])
 
     def test_fails_without_a_carrier(self):
         self.expect(0, "start", ip=V4)
-        self.sh(self.peer, "ip link set eth0 down")
+        self.shell(self.peer, "ip link set eth0 down")
         self.assertIn("no carrier", self.expect(1, "monitor", ip=V4))
         self.expect(0, "monitor", ip=V4, check_carrier="false")
         self.expect(0, "stop", ip=V4)
         self.expect(1, "start", ip=V4)
 
     def test_stop_keeps_the_other_addresses_of_the_network(self):
-        self.sh(self.node, "for c in all eth0; do echo 0 >/proc/sys/net/ipv4/conf/$c/promote_secondaries; done")
+        self.shell(self.node, "for c in all eth0; do echo 0 >/proc/sys/net/ipv4/conf/$c/promote_secondaries; done")
         for address in ("198.51.100.1", "198.51.100.2"):
             self.expect(0, "start", ip=address, nic="eth0", cidr_netmask="255.255.255.0", iflabel="web")
         self.expect(0, "stop", ip="198.51.100.1", nic="eth0")
@@ -93,7 +100,7 @@ class NativeNetwork(unittest.TestCase):
     def test_a_wrong_parameter_is_named_and_does_not_fail_probe_or_stop(self):
         for name, value, code in (("ip", "", 6), ("ip", V4 + "/24", 6), ("cidr_netmask", "33", 6), ("vmac", "x", 6),
                                   ("nic", "eth9", 5), ("iflabel", "x" * 12, 2), ("arp_targets", V6, 6)):
-            parameters = {"ip": V4, name: value}
+            parameters = {"ip": V4} | {name: value}
             for action in ("validate-all", "start"):
                 self.assertIn(f"'{name}'", self.expect(code, action, **parameters))
             self.expect(7, "monitor", **parameters)
@@ -103,17 +110,18 @@ class NativeNetwork(unittest.TestCase):
         for address in (V4, V6):
             self.expect(0, "start", ip=address, vmac="02:00:00:00:00:77", arp_count="0")
             self.assertTrue(self.answers(address))
-            self.assertIn("02:00:00:00:00:77", self.sh(self.peer, f"ip neigh show {address}"))
+            self.assertIn("02:00:00:00:00:77", self.shell(self.peer, f"ip neigh show {address}"))
             self.expect(0, "stop", ip=address)
-            self.assertNotIn("vmac", self.sh(self.node, "ip link"))
-        self.assertEqual(self.sh(self.node, "cat /proc/sys/net/ipv4/conf/eth0/arp_ignore"), "0")
+            self.assertNotIn("vmac", self.shell(self.node, "ip link"))
+        self.assertEqual(self.shell(self.node, "cat /proc/sys/net/ipv4/conf/eth0/arp_ignore"), "0")
 
     def assert_hidden_but_serving(self):
+        """Checks that the node accepts packets for V4 but does not answer ARP requests for it."""
         self.assertEqual(self.holders(V4), ["lo"])
-        self.sh(self.peer, "ip neigh flush all")
+        self.shell(self.peer, "ip neigh flush all")
         self.assertFalse(self.answers(V4, seconds=0.3))
-        self.assertNotIn("lladdr", self.sh(self.peer, f"ip neigh show {V4}"))
-        self.sh(self.peer, f"ip route add {V4} via 192.0.2.1")
+        self.assertNotIn("lladdr", self.shell(self.peer, f"ip neigh show {V4}"))
+        self.shell(self.peer, f"ip route add {V4} via 192.0.2.1")
         self.assertTrue(self.answers(V4))
 
     def test_lvs_support_keeps_the_address_on_lo(self):
@@ -130,11 +138,11 @@ class NativeNetwork(unittest.TestCase):
         for resource in (first, first, second):
             self.expect(0, "start", **resource)
         self.assert_hidden_but_serving()
-        self.sh(self.node, f"echo 0 >{setting}")
+        self.shell(self.node, f"echo 0 >{setting}")
         self.assertIn("arp_ignore", self.expect(1, "monitor", **first))
         self.expect(0, "start", **first)
         self.expect(0, "stop", **first)
         self.assertEqual(self.holders(V4) + self.holders(V6), [])
         self.expect(0, "monitor", **second)
         self.expect(0, "stop", **second)
-        self.assertEqual(self.sh(self.node, f"cat {setting}"), "0")
+        self.assertEqual(self.shell(self.node, f"cat {setting}"), "0")
