@@ -1,0 +1,19 @@
+systole_library(crmd_dashboard_metrics
+  SOURCES
+    collector.cc
+    corosync_series.cc
+    exposition.cc
+    health_series.cc
+    history_series.cc
+    metrics.cc
+    pacemaker_series.cc
+  DEPS policy_render_view policy_render policy_view policy_core lib_history lib_cluster lib_cli lib_xml lib_base
+  SYSTEM PkgConfig::COROSYNC Threads::Threads
+)
+
+install(FILES alerts.yml DESTINATION share/systole/prometheus)
+
+set(tests ${CMAKE_SOURCE_DIR}/tests/unit/crmd/dashboard/metrics)
+systole_test(crmd_dashboard_metrics_test SOURCES ${tests}/metrics_test.cc DEPS crmd_dashboard_metrics)
+add_test(NAME crmd_dashboard_alerts_test COMMAND promtool test rules ${tests}/alerts_test.yml)
+set_tests_properties(crmd_dashboard_alerts_test PROPERTIES LABELS "unit")

@@ -1,0 +1,119 @@
+# Prometheus alert rules for the metrics of `systole dashboard`. Scrape every node. Each node
+# reports the whole cluster, so the rules aggregate by the labels job and cluster: give each cluster
+# a job of its own, or add the target label cluster.
+groups:
+  - name: systole
+    rules:
+      - alert: SystoleResourceDown
+        expr: max by (job, cluster, resource) (systole_problem{kind=~"resource_down|not_promoted", health="down"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Resource {{ $labels.resource }} is down or has no promoted instance"
+          description: "Run `systole explain {{ $labels.resource }}` to see why."
+      - alert: SystoleResourceNeedsAdministrator
+        expr: max by (job, cluster, resource, kind) (systole_problem{kind=~"resource_blocked|multiple_active"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Resource {{ $labels.resource }} is blocked or runs on several nodes"
+          description: "Run `systole explain {{ $labels.resource }}` to see why."
+      - alert: SystoleNoQuorum
+        expr: ha_cluster_corosync_quorate == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is in a partition without quorum"
+          description: "Check the other nodes and the network between them."
+      - alert: SystoleNodeUnclean
+        expr: max by (job, cluster, node) (systole_problem{kind="node_unclean"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node }} has not been fenced"
+          description: "Its resources cannot be recovered until it is. Run `stonith_admin --history '*'`."
+      - alert: SystoleFencingFailed
+        expr: max by (job, cluster) (increase(systole_fencing_total{outcome="failed"}[15m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A fencing operation failed"
+          description: "Run `systole history --since 1h`, and check the fence devices."
+      - alert: SystoleDiskError
+        expr: max by (job, cluster, node) (systole_problem{kind="disk_error"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node }} cannot save the configuration"
+          description: "Run `systole status` to see the error."
+      - alert: SystoleNodeOffline
+        expr: max by (job, cluster, node) (systole_problem{kind=~"node_offline|node_pending"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} is offline"
+          description: "Run `systole history --node {{ $labels.node }}`."
+      - alert: SystoleInstancesMissing
+        expr: >-
+          max by (job, cluster, resource)
+          (systole_problem{kind=~"resource_down|not_promoted|instances_missing", health="degraded"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Resource {{ $labels.resource }} has fewer instances than it should"
+          description: "Run `systole explain {{ $labels.resource }}` to see why."
+      - alert: SystoleResourceBanned
+        expr: max by (job, cluster, resource, node) (systole_problem{kind="threshold_reached"})
+        labels: {severity: warning}
+        annotations:
+          summary: "Resource {{ $labels.resource }} has failed too often on {{ $labels.node }}"
+          description: "Fix the cause, then run `crm_resource --cleanup --resource {{ $labels.resource }}`."
+      - alert: SystoleFailover
+        expr: max by (job, cluster) (increase(systole_failover_seconds_count[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster recovered a resource after a failure"
+          description: "Run `systole history --since 1h`."
+      - alert: SystoleFencingUnavailable
+        expr: >-
+          max by (job, cluster)
+          (ha_cluster_pacemaker_stonith_enabled == 0 or systole_problem{kind="no_fence_device"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Fencing is disabled or has no device"
+          description: "Configure a fence device, and set stonith-enabled to true."
+      - alert: SystoleLinkDown
+        # A peer that no link reaches is reported as offline or unclean instead.
+        expr: systole_corosync_link_up == 0 and ignoring (link) max without (link) (systole_corosync_link_up) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Corosync link {{ $labels.link }} from {{ $labels.instance }} to {{ $labels.peer }} is down"
+          description: "Run `corosync-cfgtool -n`, and check that network."
+      - alert: SystoleConfigurationConflict
+        expr: max by (job, cluster, node) (systole_configuration_conflicts) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A configuration change on {{ $labels.node }} was overridden when partitions merged"
+          description: "Run `systole status` to find the saved configuration."
+      - alert: SystoleMaintenanceForgotten
+        expr: max by (job, cluster, node) (systole_problem{kind=~"cluster_maintenance|node_maintenance"})
+        for: 8h
+        labels: {severity: warning}
+        annotations:
+          summary: "Maintenance mode has been on for 8 hours"
+          description: "The cluster does not recover resources that are in maintenance."
+      - alert: SystoleClusterUnreachable
+        expr: ha_cluster_scrape_success{collector=~"pacemaker|corosync"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The dashboard on {{ $labels.instance }} cannot read from {{ $labels.collector }}"
+          description: "Check that Corosync and the cluster services run on that node."
+      - alert: SystoleHistoryUnavailable
+        expr: systole_history_up == 0 and ignoring (collector) ha_cluster_scrape_success{collector="pacemaker"} == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The history on {{ $labels.instance }} is not being recorded or cannot be read"
+          description: "Run `systole history` on that node to see the error."

@@ -1,0 +1,91 @@
+# For `promtool test rules`. The tests query ALERTS, so that they check which alerts fire, and that
+# no others do, without repeating their texts.
+rule_files:
+  - ../../../../../crmd/dashboard/metrics/alerts.yml
+evaluation_interval: 1m
+tests:
+  - name: a healthy cluster, a short outage and an old fencing failure raise nothing
+    interval: 1m
+    input_series:
+      - {series: 'ha_cluster_corosync_quorate{instance="a"}', values: 1x20}
+      - {series: 'ha_cluster_pacemaker_stonith_enabled{instance="a"}', values: 1x20}
+      - {series: 'ha_cluster_scrape_success{instance="a", collector="pacemaker"}', values: 1x20}
+      - {series: 'systole_history_up{instance="a"}', values: 1x20}
+      - {series: 'systole_configuration_conflicts{instance="a", node="a"}', values: 0x20}
+      - {series: 'systole_corosync_link_up{instance="a", peer="b", link="0"}', values: 1x20}
+      - {series: 'systole_failover_seconds_count{instance="a"}', values: 2x20}
+      - {series: 'systole_fencing_total{instance="a", outcome="failed"}', values: 3x9 0x10}
+      - {series: 'systole_problem{instance="a", kind="resource_down", health="down", resource="web"}', values: _ 1 stale}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[20m])', eval_time: 20m, exp_samples: []}
+
+  - name: each problem raises one alert, however many nodes report it
+    interval: 1m
+    input_series:
+      - {series: 'systole_problem{instance="a", kind="resource_down", health="down", resource="web"}', values: 1x500}
+      - {series: 'systole_problem{instance="b", kind="resource_down", health="down", resource="web"}', values: 1x500}
+      - {series: 'systole_problem{instance="a", kind="instances_missing", health="degraded", resource="ping"}', values: 1x500}
+      - {series: 'systole_problem{instance="a", kind="resource_blocked", resource="db"}', values: 1x500}
+      - {series: 'systole_problem{instance="a", kind="threshold_reached", resource="db", node="a"}', values: 1x500}
+      - {series: 'systole_problem{instance="a", kind="node_unclean", node="c"}', values: 1x500}
+      - {series: 'systole_problem{instance="a", kind="node_offline", node="d"}', values: 1x500}
+      - {series: 'systole_problem{instance="a", kind="disk_error", node="b"}', values: 1x500}
+      - {series: 'systole_problem{instance="a", kind="node_maintenance", node="b"}', values: 1x500}
+      - {series: 'systole_configuration_conflicts{instance="a", node="b"}', values: 1x500}
+      - {series: 'ha_cluster_pacemaker_stonith_enabled{instance="a"}', values: 0x500}
+    promql_expr_test:
+      - expr: count by (alertname, resource, node) (ALERTS{alertstate="firing"})
+        eval_time: 490m
+        exp_samples:
+          - {labels: '{alertname="SystoleResourceDown", resource="web"}', value: 1}
+          - {labels: '{alertname="SystoleInstancesMissing", resource="ping"}', value: 1}
+          - {labels: '{alertname="SystoleResourceNeedsAdministrator", resource="db"}', value: 1}
+          - {labels: '{alertname="SystoleResourceBanned", resource="db", node="a"}', value: 1}
+          - {labels: '{alertname="SystoleNodeUnclean", node="c"}', value: 1}
+          - {labels: '{alertname="SystoleNodeOffline", node="d"}', value: 1}
+          - {labels: '{alertname="SystoleDiskError", node="b"}', value: 1}
+          - {labels: '{alertname="SystoleMaintenanceForgotten", node="b"}', value: 1}
+          - {labels: '{alertname="SystoleConfigurationConflict", node="b"}', value: 1}
+          - {labels: '{alertname="SystoleFencingUnavailable"}', value: 1}
+    alert_rule_test:
+      - alertname: SystoleResourceDown
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, resource: web}
+            exp_annotations:
+              summary: Resource web is down or has no promoted instance
+              description: Run `systole explain web` to see why.
+
+  - name: a failed fencing and a failover raise alerts that end by themselves
+    interval: 1m
+    input_series:
+      - {series: 'systole_fencing_total{instance="a", outcome="failed"}', values: 0 0 1x30}
+      - {series: 'systole_failover_seconds_count{instance="a"}', values: 0 0 1x30}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="SystoleFencingFailed"}', value: 1}
+          - {labels: '{alertname="SystoleFailover"}', value: 1}
+      - {expr: ALERTS, eval_time: 30m, exp_samples: []}
+
+  - name: a dead peer is no link failure, and a stopped cluster is no history failure
+    interval: 1m
+    input_series:
+      - {series: 'systole_corosync_link_up{instance="a", peer="b", link="0"}', values: 1x20}
+      - {series: 'systole_corosync_link_up{instance="a", peer="b", link="1"}', values: 0x20}
+      - {series: 'systole_corosync_link_up{instance="a", peer="c", link="0"}', values: 0x20}
+      - {series: 'systole_corosync_link_up{instance="a", peer="c", link="1"}', values: 0x20}
+      - {series: 'ha_cluster_corosync_quorate{instance="a"}', values: 0x20}
+      - {series: 'ha_cluster_scrape_success{instance="a", collector="pacemaker"}', values: 1x20}
+      - {series: 'systole_history_up{instance="a"}', values: 0x20}
+      - {series: 'ha_cluster_scrape_success{instance="b", collector="pacemaker"}', values: 0x20}
+      - {series: 'systole_history_up{instance="b"}', values: 0x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance, peer, link) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="SystoleLinkDown", instance="a", peer="b", link="1"}', value: 1}
+          - {labels: '{alertname="SystoleNoQuorum", instance="a"}', value: 1}
+          - {labels: '{alertname="SystoleHistoryUnavailable", instance="a"}', value: 1}
+          - {labels: '{alertname="SystoleClusterUnreachable", instance="b"}', value: 1}
