@@ -1,1 +1,4 @@
-# Targets of tests/unit/crmd/dashboard/.
+systole_test(crmd_dashboard_test
+  SOURCES http_server_test.cc
+  DEPS crmd_dashboard_http
+)

@@ -1,0 +1,107 @@
+#include "crmd/dashboard/credentials.h"
+
+#include <fcntl.h>
+#include <gnutls/gnutls.h>
+#include <grp.h>
+#include <pwd.h>
+#include <sys/prctl.h>
+#include <sys/random.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+
+#include "lib/base/strings.h"
+#include "lib/ipc/credentials.h"
+#include "lib/process/unique_fd.h"
+
+namespace systole::crmd::dashboard {
+namespace {
+
+constexpr std::size_t kShortestToken = 16;
+constexpr std::size_t kLongestToken = 256;
+
+base::Error errno_error(const std::string& what) {
+  return {base::Errc::kIo, base::cat(what, ": ", std::strerror(errno))};
+}
+
+base::Result<std::string> random_token() {
+  std::array<unsigned char, 20> bytes{};
+  if (getentropy(bytes.data(), bytes.size()) != 0) return errno_error("cannot generate a token");
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string token;
+  for (const unsigned char byte : bytes) token += {kDigits[byte / 16], kDigits[byte % 16]};
+  return token;
+}
+
+base::Result<std::string> create_token_file(const std::string& file) {
+  auto token = random_token();
+  if (!token) return token;
+  const process::UniqueFd fd(open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  if (!fd) return errno_error("cannot create the token file " + file);
+  const std::string line = *token + "\n";
+  if (write(fd.get(), line.data(), line.size()) != std::ssize(line) || fsync(fd.get()) != 0) {
+    const base::Error error = errno_error("cannot write the token file " + file);
+    unlink(file.c_str());
+    return error;
+  }
+  return token;
+}
+
+}  // namespace
+
+base::Result<std::string> load_token(const std::optional<std::string>& file) {
+  if (!file) return random_token();
+  const process::UniqueFd fd(open(file->c_str(), O_RDONLY | O_CLOEXEC));
+  if (!fd && errno == ENOENT) return create_token_file(*file);
+  std::array<char, 2 * kLongestToken> buffer{};
+  const ssize_t size = fd ? read(fd.get(), buffer.data(), buffer.size()) : -1;
+  if (size < 0) return errno_error("cannot read the token file " + *file);
+  const std::string token(base::trim({buffer.data(), static_cast<std::size_t>(size)}));
+  // The token goes into a URL and a cookie without escaping.
+  const auto allowed = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_'; };
+  if (token.size() < kShortestToken || token.size() > kLongestToken ||
+      !std::ranges::all_of(token, allowed)) {
+    return {base::Errc::kInvalidArgument,
+            base::cat("the token in ", *file, " must have 16 to 256 letters, digits, '-' or '_'; ",
+                      "delete the file to get a new token")};
+  }
+  return token;
+}
+
+bool token_matches(std::string_view token, std::string_view offered) {
+  return token.size() == offered.size() &&
+         gnutls_memcmp(token.data(), offered.data(), token.size()) == 0;
+}
+
+base::Result<void> drop_privileges(const std::optional<std::string>& user) {
+  prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  if (geteuid() != 0) {
+    if (user) return {base::Errc::kUsage, "only root can use --user"};
+    return {};
+  }
+  const std::optional<gid_t> haclient = ipc::daemon_gid();
+  std::string name = user.value_or("systole-dashboard");
+  const passwd* account = getpwnam(name.c_str());
+  if (account == nullptr && !user) {
+    std::fputs("systole dashboard: there is no user systole-dashboard; running as nobody\n",
+               stderr);
+    name = "nobody";
+    account = getpwnam(name.c_str());
+  }
+  if (account == nullptr || account->pw_uid == 0) {
+    return {base::Errc::kUsage, base::cat("there is no unprivileged user '", name, "'")};
+  }
+  // Corosync looks only at the primary group.
+  const gid_t gid = haclient.value_or(account->pw_gid);
+  const uid_t uid = account->pw_uid;
+  if (setgroups(1, &gid) != 0 || setresgid(gid, gid, gid) != 0 || setresuid(uid, uid, uid) != 0) {
+    return errno_error("cannot become user " + name);
+  }
+  return {};
+}
+
+}  // namespace systole::crmd::dashboard

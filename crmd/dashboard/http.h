@@ -1,0 +1,34 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace systole::crmd::dashboard {
+
+/// A GET or HEAD request. All text is percent-decoded, and may contain any byte.
+struct Request {
+  std::string path;
+  std::map<std::string, std::string> query{};
+  std::map<std::string, std::string> cookies{};
+  std::string authorization{};
+};
+
+/// Blocks until the next piece of an endless response is ready. Returns nothing at the end.
+using Stream = std::function<std::optional<std::string>()>;
+
+struct Response {
+  unsigned status = 200;
+  std::string content_type = "application/json";
+  std::string body{};
+  std::vector<std::pair<std::string, std::string>> headers{};
+  Stream stream{};  ///< if set, it replaces `body`
+};
+
+/// A JSON error document.
+Response error_response(unsigned status, const std::string& message);
+
+}  // namespace systole::crmd::dashboard
