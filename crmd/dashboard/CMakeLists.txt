@@ -8,3 +8,8 @@ systole_library(crmd_dashboard_http
   DEPS lib_cli lib_ipc lib_base
   SYSTEM PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::SYSTEMD Threads::Threads
 )
+
+systole_library(crmd_dashboard
+  SOURCES cluster_feed.cc cluster_state.cc
+  DEPS crmd_dashboard_http policy_render_view policy_view policy_core lib_cib_model lib_client
+)
