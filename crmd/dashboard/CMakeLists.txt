@@ -9,7 +9,20 @@ systole_library(crmd_dashboard_http
   SYSTEM PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::SYSTEMD Threads::Threads
 )
 
+find_package(nlohmann_json 3.11 REQUIRED)
+target_link_libraries(crmd_dashboard_http PRIVATE nlohmann_json::nlohmann_json)
+# The JSON library takes longer to compile than all the rest.
+set_source_files_properties(http.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 systole_library(crmd_dashboard
-  SOURCES cluster_feed.cc cluster_state.cc
-  DEPS crmd_dashboard_http policy_render_view policy_view policy_core lib_cib_model lib_client
+  SOURCES assets.cc cluster_feed.cc cluster_state.cc event_hub.cc queries.cc router.cc
+  DEPS crmd_dashboard_http crmd_cli crmd_tools_input policy_render_view policy_view policy_core
+       lib_history lib_cib_model lib_client
 )
+
+systole_executable(crmd_dashboard_main OUTPUT systole-dashboard
+  SOURCES main.cc
+  DEPS crmd_dashboard crmd_dashboard_options
+  INSTALL lib/pacemaker
+)
+install(DIRECTORY page/ DESTINATION share/systole/dashboard OPTIONAL)

@@ -9,41 +9,34 @@ namespace systole::crmd::dashboard {
 /// A transition changes the CIB many times in a row; one plan covers the changes of this time.
 constexpr std::chrono::milliseconds kBatchTime{20};
 
-ClusterFeed::ClusterFeed(daemon::EventLoop& loop)
+ClusterFeed::ClusterFeed(daemon::EventLoop& loop, ViewObserver observer, Publisher publish)
     : loop_(loop),
+      observer_(std::move(observer)),
+      publish_(std::move(publish)),
       watcher_(loop, "systole-dashboard",
                {.changed =
                     [this](const xml::Document&, xml::Element) {
                       if (refresh_.pending()) return;
                       refresh_ = loop_.call_after(kBatchTime, [this] { refresh(); });
                     },
-                .lost =
-                    [this](const base::Error& why) {
-                      refresh_.cancel();
-                      recheck_.cancel();
-                      publish(why);
-                    }}) {
+                .lost = [this](const base::Error& why) { lost(why); }}) {
   watcher_.start();
 }
 
-base::Result<ClusterState> ClusterFeed::current() const {
-  const std::lock_guard lock(mutex_);
-  return state_;
-}
-
 void ClusterFeed::refresh() {
-  auto state = evaluate(watcher_.cib()->root());
+  SharedState state = evaluate(watcher_.cib()->root(), Origin::kCluster, observer_);
   recheck_.cancel();
-  if (const auto due = state ? state->recheck_by : std::nullopt) {
+  if (const auto due = state ? (*state)->recheck_by : std::nullopt) {
     const auto seconds = std::clamp<std::int64_t>(*due - cli::local_now().seconds, 1, 3600);
     recheck_ = loop_.call_after(std::chrono::seconds(seconds), [this] { refresh(); });
   }
-  publish(std::move(state));
+  publish_(std::move(state));
 }
 
-void ClusterFeed::publish(base::Result<ClusterState> state) {
-  const std::lock_guard lock(mutex_);
-  state_ = std::move(state);
+void ClusterFeed::lost(const base::Error& why) {
+  refresh_.cancel();
+  recheck_.cancel();
+  publish_(base::Error{why.code, "cannot read the cluster's state on this node: " + why.message});
 }
 
 }  // namespace systole::crmd::dashboard

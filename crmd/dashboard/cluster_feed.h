@@ -1,30 +1,30 @@
 #pragma once
 
-#include <mutex>
+#include <functional>
 
 #include "crmd/dashboard/cluster_state.h"
 #include "lib/client/cib_watcher.h"
 
 namespace systole::crmd::dashboard {
 
-/// Follows the local CIB on an event loop, and keeps its newest state for other threads.
+/// Follows the local CIB on an event loop, and evaluates it after each change.
 class ClusterFeed {
  public:
-  explicit ClusterFeed(daemon::EventLoop& loop);
+  /// Gets each new state, and an error when the controller cannot be reached.
+  using Publisher = std::function<void(SharedState)>;
 
-  /// An error while the controller cannot be reached. Any thread may call it.
-  base::Result<ClusterState> current() const;
+  ClusterFeed(daemon::EventLoop& loop, ViewObserver observer, Publisher publish);
 
  private:
   void refresh();
-  void publish(base::Result<ClusterState> state);
+  void lost(const base::Error& why);
 
   daemon::EventLoop& loop_;
+  ViewObserver observer_;
+  Publisher publish_;
   client::CibWatcher watcher_;
   daemon::Timer refresh_;
   daemon::Timer recheck_;
-  mutable std::mutex mutex_;
-  base::Result<ClusterState> state_{base::Errc::kNotConnected, "the CIB has not been read yet"};
 };
 
 }  // namespace systole::crmd::dashboard

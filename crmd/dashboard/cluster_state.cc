@@ -8,10 +8,11 @@
 
 namespace systole::crmd::dashboard {
 
-base::Result<ClusterState> evaluate(xml::Element cib) {
+SharedState evaluate(xml::Element cib, Origin origin, const ViewObserver& observer) {
   const base::Timestamp now = cli::local_now();
-  const auto snapshot =
-      cib_model::read_snapshot(cib, {.now = now.seconds, .utc_offset = now.utc_offset});
+  auto snapshot = cib_model::read_snapshot(
+      cib,
+      {.now = now.seconds, .utc_offset = now.utc_offset, .from_file = origin == Origin::kFile});
   if (!snapshot) return snapshot.error();
   std::vector<policy::view::NodeStorage> storage;
   if (const xml::Element status = cib.first_child("status")) {
@@ -20,9 +21,13 @@ base::Result<ClusterState> evaluate(xml::Element cib) {
       storage.push_back({std::string(node.id()), notices.conflict_files, notices.disk_error});
     }
   }
-  const policy::Plan plan = policy::plan(*snapshot);
-  return ClusterState{policy::render::view_json(policy::view::build_view(plan, storage)),
-                      plan.graph.recheck_by};
+  auto state = std::make_shared<ClusterState>(ClusterState{*std::move(snapshot)});
+  const policy::Plan plan = policy::plan(state->snapshot);
+  const policy::view::View view = policy::view::build_view(plan, storage);
+  state->status_json = policy::render::view_json(view);
+  state->recheck_by = plan.graph.recheck_by;
+  observer(cib, plan, view);
+  return {std::move(state)};
 }
 
 }  // namespace systole::crmd::dashboard

@@ -1,21 +1,35 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 
 #include "lib/base/result.h"
 #include "lib/xml/element.h"
+#include "policy/plan.h"
+#include "policy/view/view.h"
 
 namespace systole::crmd::dashboard {
 
 /// What the dashboard serves for one version of the CIB.
 struct ClusterState {
-  std::string status_json;  ///< as `systole status --output-as=json` prints it
+  model::Snapshot snapshot;
+  std::string status_json{};  ///< as `systole status --output-as=json` prints it
   /// When a rule or a failure timeout can change the state, in seconds since the epoch.
-  std::optional<std::int64_t> recheck_by;
+  std::optional<std::int64_t> recheck_by{};
 };
 
-base::Result<ClusterState> evaluate(xml::Element cib);
+/// A state that threads share, or the reason why there is none.
+using SharedState = base::Result<std::shared_ptr<const ClusterState>>;
+
+/// Sees each new view. The arguments are valid only during the call.
+using ViewObserver =
+    std::function<void(xml::Element cib, const policy::Plan&, const policy::view::View&)>;
+
+enum class Origin : std::uint8_t { kCluster, kFile };
+
+SharedState evaluate(xml::Element cib, Origin origin, const ViewObserver& observer);
 
 }  // namespace systole::crmd::dashboard

@@ -28,7 +28,9 @@ struct Response {
   Stream stream{};  ///< if set, it replaces `body`
 };
 
-/// A JSON error document.
+/// {"error": message} on one line. Invalid UTF-8 becomes U+FFFD.
+std::string error_json(const std::string& message);
+
 Response error_response(unsigned status, const std::string& message);
 
 }  // namespace systole::crmd::dashboard

@@ -41,7 +41,7 @@ class Http : public testing::Test {
 };
 
 TEST_F(Http, EscapesThePath_InAnError) {
-  EXPECT_THAT(exchange("GET /a%22b HTTP/1.0\r\n\r\n"), HasSubstr(R"("message": "/a\"b")"));
+  EXPECT_THAT(exchange("GET /a%22b HTTP/1.0\r\n\r\n"), HasSubstr(R"({"error":"/a\"b"})"));
 }
 
 TEST_F(Http, Refuses_WritesBodiesAndOversizedRequests) {

@@ -1,0 +1,18 @@
+#pragma once
+
+#include <string>
+
+#include "crmd/dashboard/cluster_state.h"
+#include "crmd/dashboard/http.h"
+
+/// The requests that compute their answer. doc/api/http.md describes the parameters.
+namespace systole::crmd::dashboard {
+
+/// /api/v1/history. It blocks while the recorder answers.
+Response answer_history(const Request& request);
+
+/// /api/v1/explain/RESOURCE. It computes a plan.
+Response answer_explain(const Request& request, const std::string& resource,
+                        const ClusterState& state);
+
+}  // namespace systole::crmd::dashboard
