@@ -1,0 +1,96 @@
+// Talks to the server: requests, and the event stream with its watchdog.
+
+const SILENCE_MS = 12000; // The server sends a ping every 5 s.
+const REQUEST_MS = 20000;
+const RETRY_MS = 2000;
+
+/** Returns the JSON of an API path, or throws an Error with a message for the user and the HTTP `status`. */
+export async function get(path) {
+  let response;
+  try {
+    response = await fetch(`api/v1/${path}`, { signal: AbortSignal.timeout(REQUEST_MS) });
+  } catch {
+    throw new Error("The dashboard server does not answer.");
+  }
+  const body = await response.json().catch(() => null);
+  if (response.ok && body) return body;
+  const message = body?.error ?? `The server's answer is not valid (HTTP status ${response.status}).`;
+  throw Object.assign(new Error(message), { status: response.status });
+}
+
+/** Follows the cluster, and reconnects for ever. Calls on.status(json), on.history() and on.stale(reason, lastContact). */
+export function follow(on) {
+  let source;
+  let timer;
+  let current = false;
+  let refused = false;
+  let lastContact = null;
+
+  function stale(reason) {
+    current = false;
+    on.stale(reason, lastContact);
+  }
+
+  function drop(reason) {
+    source.close();
+    clearTimeout(timer);
+    timer = setTimeout(connect, RETRY_MS);
+    stale(refused ? "The server refused the token. Open the URL that “systole dashboard” printed." : reason);
+  }
+
+  function expectMore() {
+    clearTimeout(timer);
+    timer = setTimeout(() => drop("The dashboard server has stopped answering."), SILENCE_MS);
+  }
+
+  function listen(name, handle) {
+    source.addEventListener(name, (event) => {
+      refused = false;
+      expectMore();
+      handle(event.data);
+      if (current) lastContact = Date.now();
+    });
+  }
+
+  function connect() {
+    source = new EventSource("api/v1/events");
+    expectMore();
+    listen("ping", () => {});
+    listen("history", () => on.history());
+    listen("unavailable", (data) => stale(`The server cannot read the cluster's state: ${JSON.parse(data).error}`));
+    listen("status", (data) => {
+      on.status(JSON.parse(data));
+      if (!current) on.history(); // Events may have been added in the meantime.
+      current = true;
+    });
+    source.onerror = () => {
+      // EventSource hides the HTTP status, so a request has to find out whether the token was refused.
+      if (source.readyState === EventSource.CLOSED) {
+        get("status").catch((error) => { refused = error.status === 401 || error.status === 403; });
+      }
+      drop("The connection to the dashboard server is lost.");
+    };
+  }
+
+  connect();
+}
+
+/** Wraps an async task so that one call runs at a time. Calls during a run cause one more run, after a pause. */
+export function coalesce(task, pauseMs = 250) {
+  let running = false;
+  let wanted = false;
+  return async () => {
+    wanted = true;
+    if (running) return;
+    running = true;
+    try {
+      while (wanted) {
+        wanted = false;
+        await task();
+        if (wanted) await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      }
+    } finally {
+      running = false;
+    }
+  };
+}

@@ -1,0 +1,85 @@
+// Builds elements. Strings always become text nodes, so nothing from the cluster is parsed as HTML.
+
+export const byId = (id) => document.getElementById(id);
+
+const present = (children) => children.flat(Infinity).filter((child) => child || child === 0);
+
+/** Creates an element from "tag.class.class", optional attributes, and children. It skips empty children. */
+export function el(selector, ...children) {
+  const [tag, ...classes] = selector.split(".");
+  const element = document.createElement(tag);
+  if (classes.length) element.className = classes.join(" ");
+  if (children[0]?.constructor === Object) {
+    for (const [name, value] of Object.entries(children.shift())) {
+      if (value !== null && value !== undefined) element.setAttribute(name, value);
+    }
+  }
+  for (const child of present(children)) element.append(child);
+  return element;
+}
+
+const CIRCLE = "M8 1.75a6.25 6.25 0 1 0 0 12.5a6.25 6.25 0 0 0 0-12.5";
+const ICONS = {
+  check: "M3 8.5l3.2 3.2L13 4.8",
+  cross: "M4 4l8 8M12 4l-8 8",
+  warning: "M8 2L1.5 13.5h13zM8 6.5v3M8 11.5v.01",
+  star: "M8 1.8l1.9 4 4.3.6-3.1 3 .8 4.4L8 11.7l-3.9 2.1.8-4.4-3.1-3 4.3-.6z",
+  ring: "M8 3.5a4.5 4.5 0 1 0 0 9a4.5 4.5 0 0 0 0-9",
+  stop: "M4 4h8v8H4z",
+  pause: "M5.5 3.5v9M10.5 3.5v9",
+  clock: `${CIRCLE}M8 4.8V8l2.2 1.4`,
+  question: "M5.3 5.5a2.7 2.7 0 1 1 4 2.4C8.5 8.4 8 8.8 8 10M8 13v.01",
+  arrow: "M2.5 8h11M9.5 4l4 4-4 4",
+  chevron: "M6 4l4 4-4 4",
+  edit: "M2.5 13.5l.7-3L11 2.7 13.3 5l-7.8 7.8z",
+  theme: `${CIRCLE}M8 2v12M8 5h5M8 8h6M8 11h5`,
+  pulse: "M1 8.5h3.3L6.3 3l3 10 1.9-4.5H15",
+};
+
+/** A decorative icon; the caller supplies the text. */
+export function icon(name) {
+  const namespace = "http://www.w3.org/2000/svg";
+  const svg = document.createElementNS(namespace, "svg");
+  svg.setAttribute("viewBox", "0 0 16 16");
+  svg.setAttribute("aria-hidden", "true");
+  svg.appendChild(document.createElementNS(namespace, "path")).setAttribute("d", ICONS[name]);
+  return svg;
+}
+
+/** Shows a state by colour, shape and word. */
+export const badge = (look) => el(`span.badge.${look.tone}`, icon(look.icon), el("span", look.text));
+
+/** A button that opens the details of a "resource" or a "node". */
+export const opener = (kind, name, ...content) =>
+  el("button.link", { type: "button", [`data-${kind}`]: name, "data-key": `${kind}/${name}` }, content.length ? content : name);
+
+export function table(headings, rows) {
+  return el("div.scroll", el("table.plain",
+    el("thead", el("tr", headings.map((text) => el("th", { scope: "col" }, text)))),
+    el("tbody", rows.map((cells) => el("tr", cells.map((cell) => el("td", cell)))))));
+}
+
+/** A <details> element whose body is built when it is first opened. `key` identifies it across updates. */
+export function disclosure(key, summary, body) {
+  const details = el("details", { "data-fold": key }, el("summary", { "data-key": `fold/${key}` }, summary));
+  details.expand = () => details.children.length === 1 && details.append(body());
+  details.addEventListener("toggle", details.expand);
+  return details;
+}
+
+/** Replaces the children. Unchanged content is left alone; focus and open disclosures survive a change. */
+export function fill(parent, ...children) {
+  const next = el("div", children);
+  const open = new Set([...parent.querySelectorAll("details[open]")].map((each) => each.dataset.fold));
+  for (const details of next.querySelectorAll("details")) {
+    if (!open.has(details.dataset.fold)) continue;
+    details.expand();
+    details.open = true;
+  }
+  const fresh = [...next.childNodes];
+  const old = [...parent.childNodes];
+  if (fresh.length === old.length && fresh.every((node, index) => node.isEqualNode(old[index]))) return;
+  const focused = parent.contains(document.activeElement) && document.activeElement.dataset.key;
+  parent.replaceChildren(...fresh);
+  if (focused) parent.querySelector(`[data-key="${CSS.escape(focused)}"]`)?.focus({ preventScroll: true });
+}

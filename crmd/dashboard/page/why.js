@@ -1,0 +1,81 @@
+// Draws the JSON of "systole explain": why a resource is where it is.
+
+import { badge, disclosure, el, table } from "./dom.js";
+import { score, sentence, words } from "./format.js";
+
+const RULES = {
+  current: "It stays on its current node, which is as good as any other.",
+  wished: "It follows the node that its clone or group prefers.",
+  unmanaged: "It is unmanaged, so the cluster leaves it where it is.",
+  "stop-all-resources": "The cluster option stop-all-resources is set.",
+  "no-instance": "The clone needs no further instance.",
+  "no-node": "No node can run it.",
+};
+const TIES = {
+  capacity: "has more free capacity",
+  load: "runs fewer resources",
+  current: "already runs it",
+  wish: "is preferred by its clone or group",
+  name: "comes first by name",
+};
+const NODES_SHOWN = 4;
+const PARTS_OPEN = 1;
+
+const amount = (value) => (value > 0 ? `+${score(value)}` : score(value));
+
+function choice(resource) {
+  const { placed_on: node, runner_up: second, decided_by: tie, chosen_by: rule } = resource;
+  if (rule in RULES) return RULES[rule];
+  if (!node || !rule) return null;
+  if (!second) return `${node} is the only node that can run it.`;
+  if (tie === "score") return `${node} has the highest score; it leads ${second} by ${score(resource.margin)}.`;
+  return tie in TIES ? `${node} and ${second} have the same score, and ${node} ${TIES[tie]}.` : null;
+}
+
+function contributions(owner) {
+  const all = (owner.contribution ?? []).filter((each) => each.amount !== 0 || (each.replaces && each.cause !== "default"));
+  return all.length > 0 && el("ul.sum", all.map((each) =>
+    el("li", el("span", sentence(each.text)), el("code", each.replaces ? `= ${score(each.amount)}` : amount(each.amount)))));
+}
+
+function nodeVerdict(node) {
+  let look = null;
+  if (node.chosen) look = { tone: "good", icon: "check", text: "Chosen" };
+  else if (node.state !== "ready") look = { tone: "warn", icon: "pause", text: sentence(words(node.state)) };
+  else if (!node.candidate || node.score < 0) look = { tone: "idle", icon: "cross", text: "Excluded" };
+  return el(node.chosen ? "div.candidate.chosen" : "div.candidate",
+    el("div.line", el("span", el("b", node.name), " ", look && badge(look)), node.candidate && el("code", `score ${score(node.score)}`)),
+    contributions(node),
+    node.change && el("p.muted", `To be chosen: ${node.change.map((each) => each.text).join("; ")}.`));
+}
+
+function scores(resource, key) {
+  const rank = (node) => (node.chosen ? 1e7 : node.score ?? -1e7);
+  const nodes = (resource.node ?? []).toSorted((a, b) => rank(b) - rank(a));
+  return [nodes.slice(0, NODES_SHOWN).map(nodeVerdict), nodes.length > NODES_SHOWN &&
+    disclosure(`nodes/${key}`, `${nodes.length - NODES_SHOWN} more nodes`, () => el("div", nodes.slice(NODES_SHOWN).map(nodeVerdict)))];
+}
+
+function place(resource) {
+  const active = (resource.active_on ?? []).map((each) => each.node);
+  return active.length ? `${resource.role} on ${active.join(", ")}` : resource.role;
+}
+
+/** The explanation of one resource, followed by those of its members. */
+export function explanation(resource, key = resource.id) {
+  const parts = resource.resource ?? [];
+  const reason = choice(resource);
+  return el("div.why",
+    !parts.length && el("p.answer", el("b", `${place(resource)}. `), reason),
+    (resource.planned ?? []).map((each) => el("p", el("b", each.blocked ? "Blocked: " : "Planned: "),
+      `${each.verb} ${each.details}`, each.reason && ` (${each.reason})`)),
+    !parts.length && scores(resource, key),
+    resource.promotion && table(["Instance", "Node", "Promotion score", "Result"], resource.promotion.map((each) =>
+      [each.instance, each.node, [el("code", score(each.value)), contributions(each)],
+        each.promoted && badge({ tone: "accent", icon: "star", text: "Promoted" })])),
+    parts.map((part, index) => {
+      const title = [el("b", part.id), " ", el("span.muted", place(part))];
+      const body = () => explanation(part, `${key}/${part.id}`);
+      return index < PARTS_OPEN ? [el("p", title), body()] : disclosure(`part/${key}/${part.id}`, title, body);
+    }));
+}
