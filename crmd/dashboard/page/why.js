@@ -5,17 +5,18 @@ import { score, sentence, words } from "./format.js";
 
 const RULES = {
   current: "It stays on its current node, which is as good as any other.",
-  wished: "It follows the node that its clone or group prefers.",
+  wished: "It goes to the node where it is wanted, which is as good as any other.",
+  roomiest: "No node has room for all that must run together, and this node has the most.",
   unmanaged: "It is unmanaged, so the cluster leaves it where it is.",
   "stop-all-resources": "The cluster option stop-all-resources is set.",
-  "no-instance": "The clone needs no further instance.",
+  "no-instance": "The clone that it depends on has no instance that it could join.",
   "no-node": "No node can run it.",
 };
 const TIES = {
   capacity: "has more free capacity",
   load: "runs fewer resources",
   current: "already runs it",
-  wish: "is preferred by its clone or group",
+  wish: "is where it is wanted",
   name: "comes first by name",
 };
 const NODES_SHOWN = 4;
