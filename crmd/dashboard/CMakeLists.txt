@@ -20,9 +20,11 @@ systole_library(crmd_dashboard
        lib_history lib_cib_model lib_client
 )
 
+add_subdirectory(metrics)
+
 systole_executable(crmd_dashboard_main OUTPUT systole-dashboard
   SOURCES main.cc
-  DEPS crmd_dashboard crmd_dashboard_options
+  DEPS crmd_dashboard crmd_dashboard_metrics crmd_dashboard_options
   INSTALL lib/pacemaker
 )
 install(DIRECTORY page/ DESTINATION share/systole/dashboard OPTIONAL)

@@ -1,11 +1,13 @@
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
+#include <functional>
 
 #include "crmd/dashboard/cluster_feed.h"
 #include "crmd/dashboard/credentials.h"
 #include "crmd/dashboard/http_server.h"
 #include "crmd/dashboard/listener.h"
+#include "crmd/dashboard/metrics/metrics.h"
 #include "crmd/dashboard/options.h"
 #include "crmd/dashboard/router.h"
 #include "crmd/tools/input/stream.h"
@@ -84,19 +86,24 @@ base::Result<void> serve(Inputs inputs, cli::Output& output) {
   if (!on_interrupt) return on_interrupt.error();
 
   EventHub hub;
-  const ViewObserver observer = [](xml::Element, const policy::Plan&, const policy::view::View&) {};
+  Metrics metrics;
+  const ViewObserver observer = std::bind_front(&Metrics::update, &metrics);
   std::optional<ClusterFeed> feed;
   if (inputs.saved_cib) {
     SharedState state = evaluate(inputs.saved_cib->root(), Origin::kFile, observer);
     if (!state) return state.error();
     hub.publish(std::move(state));
   } else {
-    feed.emplace(loop, observer, [&](SharedState state) { hub.publish(std::move(state)); });
+    feed.emplace(loop, observer, [&](SharedState state) {
+      if (!state) metrics.unavailable();
+      hub.publish(std::move(state));
+    });
   }
   const history::Subscription subscription(loop, [&] { hub.history_changed(); });
 
-  Router router(inputs.access, std::move(inputs.assets), hub,
-                [&] { return error_response(404, "this build has no metrics"); });
+  Router router(inputs.access, std::move(inputs.assets), hub, [&] {
+    return Response{.content_type = std::string(Metrics::kContentType), .body = metrics.render()};
+  });
   HttpServer server([&](const Request& request) { return router.answer(request); });
   if (auto started = server.start(std::move(inputs.listener.socket), inputs.tls); !started) {
     return started;
