@@ -35,9 +35,10 @@ systole_library(lib_history
     incident_summary.cc
     incidents.cc
     json.cc
+    json_writer.cc
     outages.cc
     query.cc
   DEPS lib_history_store lib_model
 )
 # The JSON library takes longer to compile than all the rest.
-set_source_files_properties(json.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(json_writer.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -1,15 +1,13 @@
 #include "lib/history/json.h"
 
 #include <array>
-#include <nlohmann/json.hpp>
 
 #include "lib/history/event_text.h"
+#include "lib/history/json_writer.h"
 #include "lib/history/time_text.h"
 
 namespace systole::history {
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 constexpr int kSchemaVersion = 1;
 
@@ -20,192 +18,190 @@ std::string_view name_of(Enum value, const std::array<std::string_view, N>& name
   return index < N ? names[index] : "unknown";
 }
 
-Json seconds(Milliseconds length) {
+double seconds(Milliseconds length) {
   return static_cast<double>(length.count()) / 1000;
 }
 
-Json text_or_null(const std::string& text) {
-  return text.empty() ? Json() : Json(text);
+std::string time_or_empty(std::optional<Time> time) {
+  return time ? utc_text(*time) : "";
 }
 
-Json time_or_null(std::optional<Time> time) {
-  return time ? Json(utc_text(*time)) : Json();
+void write_text(JsonWriter& out, const std::string& text) {
+  out.text(text);
 }
 
-/// Without the reservation, an ordered object copies its members each time that it grows.
-Json object(std::size_t members) {
-  Json out = Json::object();
-  out.get_ref<Json::object_t&>().reserve(members);
-  return out;
+void write_id(JsonWriter& out, EventId id) {
+  out.text(id_text(id));
 }
 
-template <typename T, typename Convert>
-Json list(const std::vector<T>& items, Convert convert) {
-  Json out = Json::array();
-  for (const T& item : items) out.push_back(convert(item));
-  return out;
+void write_resource(JsonWriter& out, const HostedResource& resource) {
+  out.text(resource.id);
 }
 
-Json step_json(const DecisionStep& step) {
-  Json out = object(6);
-  out["verb"] = step.verb;
-  out["subject"] = step.subject;
-  out["from"] = text_or_null(step.from);
-  out["to"] = text_or_null(step.to);
-  out["reason"] = text_or_null(step.reason);
-  out["blocked"] = step.blocked;
-  return out;
+void write_hunk(JsonWriter& out, const DiffHunk& hunk) {
+  out.begin_object();
+  out.key("path").text(hunk.path);
+  out.key("lines").list(hunk.lines, write_text);
+  out.end_object();
+}
+
+void write_step(JsonWriter& out, const DecisionStep& step) {
+  out.begin_object();
+  out.key("verb").text(step.verb);
+  out.key("subject").text(step.subject);
+  out.key("from").text_or_null(step.from);
+  out.key("to").text_or_null(step.to);
+  out.key("reason").text_or_null(step.reason);
+  out.key("blocked").boolean(step.blocked);
+  out.end_object();
 }
 
 struct DetailWriter {
-  Json& out;
+  JsonWriter& out;
 
   void operator()(const NodeChange& change) const {
     constexpr std::array<std::string_view, 5> kNames = {"joined", "left", "lost", "controller_lost",
                                                         "fenced"};
-    out["node"] = change.node;
-    out["change"] = name_of(change.kind, kNames);
-    out["quorate"] = change.quorate;
-    out["resources"] = list(change.resources, [](const HostedResource& each) { return each.id; });
+    out.key("node").text(change.node);
+    out.key("change").text(name_of(change.kind, kNames));
+    out.key("quorate").boolean(change.quorate);
+    out.key("resources").list(change.resources, write_resource);
   }
   void operator()(const QuorumChange& change) const {
-    out["quorate"] = change.quorate;
-    out["members"] = change.members;
+    out.key("quorate").boolean(change.quorate);
+    out.key("members").list(change.members, write_text);
   }
-  void operator()(const DcChange& change) const { out["node"] = change.node; }
+  void operator()(const DcChange& change) const { out.key("node").text(change.node); }
   void operator()(const Decision& decision) const {
-    out["node"] = decision.dc;
-    out["transition"] = decision.transition;
-    out["actions"] = decision.actions;
-    out["duration_seconds"] = seconds(decision.duration);
-    out["other_causes"] = list(decision.other_causes, id_text);
-    out["steps"] = list(decision.steps, step_json);
+    out.key("node").text(decision.dc);
+    out.key("transition").integer(decision.transition);
+    out.key("actions").integer(decision.actions);
+    out.key("duration_seconds").number(seconds(decision.duration));
+    out.key("other_causes").list(decision.other_causes, write_id);
+    out.key("steps").list(decision.steps, write_step);
   }
   void operator()(const Action& action) const {
-    out["node"] = action.node;
-    out["resource"] = action.resource;
-    out["operation"] = action.operation;
-    out["interval_seconds"] = seconds(action.interval);
-    out["duration_seconds"] = seconds(action.duration);
-    out["result"] = result_text(action);
-    out["exit_code"] = action.exit_code;
-    out["exit_reason"] = text_or_null(action.exit_reason);
+    out.key("node").text(action.node);
+    out.key("resource").text(action.resource);
+    out.key("operation").text(action.operation);
+    out.key("interval_seconds").number(seconds(action.interval));
+    out.key("duration_seconds").number(seconds(action.duration));
+    out.key("result").text(result_text(action));
+    out.key("exit_code").integer(action.exit_code);
+    out.key("exit_reason").text_or_null(action.exit_reason);
   }
   void operator()(const Fencing& fencing) const {
-    out["node"] = fencing.target;
-    out["action"] = fencing.action;
-    out["succeeded"] = fencing.succeeded;
-    out["executor"] = text_or_null(fencing.executor);
-    out["origin"] = text_or_null(fencing.origin);
-    out["client"] = text_or_null(fencing.client);
-    out["reason"] = text_or_null(fencing.reason);
+    out.key("node").text(fencing.target);
+    out.key("action").text(fencing.action);
+    out.key("succeeded").boolean(fencing.succeeded);
+    out.key("executor").text_or_null(fencing.executor);
+    out.key("origin").text_or_null(fencing.origin);
+    out.key("client").text_or_null(fencing.client);
+    out.key("reason").text_or_null(fencing.reason);
   }
   void operator()(const ConfigurationChange& change) const {
-    out["node"] = text_or_null(change.node);
-    out["user"] = text_or_null(change.user);
-    out["client"] = text_or_null(change.client);
-    out["version"] = change.version;
-    out["diff"] = list(change.hunks, [](const DiffHunk& hunk) {
-      Json entry = object(2);
-      entry["path"] = hunk.path;
-      entry["lines"] = hunk.lines;
-      return entry;
-    });
+    out.key("node").text_or_null(change.node);
+    out.key("user").text_or_null(change.user);
+    out.key("client").text_or_null(change.client);
+    out.key("version").text(change.version);
+    out.key("diff").list(change.hunks, write_hunk);
   }
   void operator()(const Notice& notice) const {
     constexpr std::array<std::string_view, 7> kNames = {
         "attribute", "shutdown", "cleanup", "ticket", "conflict", "disk_failed", "disk_recovered"};
-    out["node"] = text_or_null(notice.node);
-    out["topic"] = name_of(notice.kind, kNames);
+    out.key("node").text_or_null(notice.node);
+    out.key("topic").text(name_of(notice.kind, kNames));
   }
 };
 
-Json event_json(const Event& event) {
-  Json out = object(13);
-  out["id"] = id_text(event.id);
-  out["time"] = utc_text(event.time);
-  out["kind"] = kind_name(event);
-  out["cause"] = event.cause == EventId() ? Json() : Json(id_text(event.cause));
-  out["text"] = describe(event);
+void write_event(JsonWriter& out, const Event& event) {
+  out.begin_object();
+  out.key("id").text(id_text(event.id));
+  out.key("time").text(utc_text(event.time));
+  out.key("kind").text(kind_name(event));
+  out.key("cause").text_or_null(event.cause == EventId() ? "" : id_text(event.cause));
+  out.key("text").text(describe(event));
   std::visit(DetailWriter{out}, event.details);
-  return out;
+  out.end_object();
 }
 
-Json outage_json(const Outage& outage) {
-  Json out = object(8);
-  out["resource"] = outage.resource;
-  out["role"] = outage.promoted_role ? "promoted" : "started";
-  out["planned"] = outage.planned;
-  out["node"] = outage.node;
-  out["begin"] = utc_text(outage.begin);
-  out["end"] = time_or_null(outage.end);
-  out["seconds"] = outage.end ? seconds(*outage.end - outage.begin) : Json();
-  Json& phases = out["phases"] = object(4);
-  phases["detect"] = seconds(outage.phases.detect);
-  phases["decide"] = seconds(outage.phases.decide);
-  phases["fence"] = seconds(outage.phases.fence);
-  phases["start"] = seconds(outage.phases.start);
-  return out;
+void write_outage(JsonWriter& out, const Outage& outage) {
+  out.begin_object();
+  out.key("resource").text(outage.resource);
+  out.key("role").text(outage.promoted_role ? "promoted" : "started");
+  out.key("planned").boolean(outage.planned);
+  out.key("node").text(outage.node);
+  out.key("begin").text(utc_text(outage.begin));
+  out.key("end").text_or_null(time_or_empty(outage.end));
+  out.key("seconds");
+  outage.end ? out.number(seconds(*outage.end - outage.begin)) : out.null();
+  out.key("phases").begin_object();
+  out.key("detect").number(seconds(outage.phases.detect));
+  out.key("decide").number(seconds(outage.phases.decide));
+  out.key("fence").number(seconds(outage.phases.fence));
+  out.key("start").number(seconds(outage.phases.start));
+  out.end_object();
+  out.end_object();
 }
 
-Json incident_json(const Incident& incident) {
+void write_incident(JsonWriter& out, const Incident& incident) {
   constexpr std::array<std::string_view, 9> kNames = {
       "node_lost",     "resource_failed", "quorum_lost", "fencing", "storage",
       "configuration", "node_left",       "node_joined", "other"};
-  Json out = object(8);
-  out["id"] = id_text(incident.id);
-  out["time"] = utc_text(incident.time);
-  out["end"] = utc_text(incident.end);
-  out["kind"] = name_of(incident.kind, kNames);
-  out["failure"] = is_failure(incident.kind);
-  out["summary"] = incident.summary;
-  out["outages"] = list(incident.outages, outage_json);
-  out["events"] = list(incident.events, event_json);
-  return out;
+  out.begin_object();
+  out.key("id").text(id_text(incident.id));
+  out.key("time").text(utc_text(incident.time));
+  out.key("end").text(utc_text(incident.end));
+  out.key("kind").text(name_of(incident.kind, kNames));
+  out.key("failure").boolean(is_failure(incident.kind));
+  out.key("summary").text(incident.summary);
+  out.key("outages").list(incident.outages, write_outage);
+  out.key("events").list(incident.events, write_event);
+  out.end_object();
 }
 
-Json availability_json(const Availability& entry) {
-  Json out = object(9);
-  out["resource"] = entry.resource;
-  out["role"] = entry.promoted_role ? "promoted" : "started";
-  out["availability"] = entry.ratio();
-  out["outages"] = entry.outages;
-  out["unplanned_seconds"] = seconds(entry.unplanned);
-  out["longest_seconds"] = seconds(entry.longest);
-  out["planned_seconds"] = seconds(entry.planned);
-  out["observed_seconds"] = seconds(entry.observed);
-  out["down"] = entry.down;
-  return out;
+void write_availability(JsonWriter& out, const Availability& entry) {
+  out.begin_object();
+  out.key("resource").text(entry.resource);
+  out.key("role").text(entry.promoted_role ? "promoted" : "started");
+  out.key("availability").number(entry.ratio());
+  out.key("outages").integer(static_cast<std::int64_t>(entry.outages));
+  out.key("unplanned_seconds").number(seconds(entry.unplanned));
+  out.key("longest_seconds").number(seconds(entry.longest));
+  out.key("planned_seconds").number(seconds(entry.planned));
+  out.key("observed_seconds").number(seconds(entry.observed));
+  out.key("down").boolean(entry.down);
+  out.end_object();
 }
 
-Json period_json(const Period& period) {
-  Json out = object(2);
-  out["begin"] = utc_text(period.begin);
-  out["end"] = utc_text(period.end);
-  return out;
+void write_period(JsonWriter& out, const Period& period) {
+  out.begin_object();
+  out.key("begin").text(utc_text(period.begin));
+  out.key("end").text(utc_text(period.end));
+  out.end_object();
 }
 
 }  // namespace
 
 std::string report_json(const Report& report, JsonLayout layout) {
-  Json out = object(7);
-  out["version"] = kSchemaVersion;
-  out["view"] = view_name(report.view);
-  out["period"] = period_json(report.period);
-  out["recorded_since"] = time_or_null(report.recorded_since);
-  out["gaps"] = list(report.gaps, period_json);
-  out["next_cursor"] = report.next ? Json(cursor_text(*report.next)) : Json();
-  Json& entries = out[std::string(view_name(report.view))];
+  JsonWriter out(layout);
+  out.begin_object();
+  out.key("version").integer(kSchemaVersion);
+  out.key("view").text(view_name(report.view));
+  write_period(out.key("period"), report.period);
+  out.key("recorded_since").text_or_null(time_or_empty(report.recorded_since));
+  out.key("gaps").list(report.gaps, write_period);
+  out.key("next_cursor").text_or_null(report.next ? cursor_text(*report.next) : "");
+  out.key(view_name(report.view));
   if (report.view == View::kIncidents) {
-    entries = list(report.incidents, incident_json);
+    out.list(report.incidents, write_incident);
   } else if (report.view == View::kAvailability) {
-    entries = list(report.availability, availability_json);
+    out.list(report.availability, write_availability);
   } else {
-    entries = list(report.events, event_json);
+    out.list(report.events, write_event);
   }
-  return out.dump(layout == JsonLayout::kIndented ? 2 : -1, ' ', false,
-                  Json::error_handler_t::replace) +
-         "\n";
+  out.end_object();
+  return std::move(out).finish();
 }
 
 }  // namespace systole::history
