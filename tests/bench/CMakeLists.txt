@@ -9,6 +9,13 @@ systole_executable(policy_bench_cluster_writer
   DEPS policy_bench_cluster
 )
 
+# A large history for dev bench history.
+systole_executable(history_writer
+  OUTPUT history_writer
+  SOURCES write_history.cc
+  DEPS lib_history_store
+)
+
 find_package(benchmark QUIET)
 if(benchmark_FOUND)
   systole_executable(policy_bench

@@ -1,0 +1,229 @@
+"""The history on real nodes: what it shows, that every node has it, and that the cluster never depends on it."""
+
+import json
+import subprocess
+
+from tests.harness import history
+from tests.harness import lab as labs
+from tests.harness.cluster import configuration, dummy
+from tests.harness.operated import OPTIONS, OperatedTest
+
+DATABASE = "/var/lib/pacemaker/history/history.db"
+SCHEMA = labs.SOURCE / "schemas/api/history-1.schema.json"
+VALIDATE = "import json, sys, jsonschema; jsonschema.validate(json.load(sys.stdin), json.load(open(sys.argv[1])))"
+STICKY = (("resource-stickiness", "1000"),)
+# Fails one monitor when /srv/fail exists, with an exit reason that tries to be more than text.
+FLAKY = r"""#!/bin/sh
+case $1 in
+    start) touch /run/flaky ;;
+    stop) rm -f /run/flaky ;;
+    monitor)
+        [ -e /run/flaky ] || exit 7
+        if rm /srv/fail 2>/dev/null; then
+            printf 'ocf-exit-reason:\047); DROP TABLE events; -- <b>"x"</b> \033[2J \377 PassWord=hunter2\n' >&2
+            exit 1
+        fi ;;
+    meta-data) echo '<resource-agent name="Flaky"><parameters/><actions/></resource-agent>' ;;
+esac
+exit 0
+"""
+ACLS = """<acls>
+  <acl_role id="reader">
+    <acl_permission id="reader-all" kind="read" xpath="/cib"/>
+    <acl_permission id="reader-hidden" kind="deny" xpath="//*[@id='hidden']"/>
+  </acl_role>
+  <acl_target id="ann"><role id="reader"/></acl_target>
+</acls>"""
+
+
+def prefer(resource, node):
+    """A location constraint."""
+    return f'<rsc_location id="prefer-{resource}" rsc="{resource}" node="{node}" score="100"/>'
+
+
+class HistoryTest(OperatedTest):
+    """Helpers of the tests below."""
+
+    def run_service_on_dc(self):
+        """Forms the cluster with a service on the DC, and returns the DC and the other nodes."""
+        self.form(resources="")
+        dc = self.lab.node(self.coordinator())
+        self.load(configuration(dummy("service", meta=STICKY), prefer("service", dc.name), OPTIONS, len(self.lab.nodes)))
+        self.wait_where("service", [dc.name])
+        self.settle()
+        return dc, [node for node in self.lab.nodes if node is not dc]
+
+    def wait_for_same_events(self, nodes):
+        """Until the nodes have the same events, which it returns."""
+        def same():
+            lists = [history.entries(node, "events") for node in nodes]
+            return lists[0] if all(events == lists[0] for events in lists) else None
+        return self.until(same, "all nodes have the same events")
+
+    def status_at(self, node, time):
+        """The JSON of `systole status --at`, once the node has that state."""
+        def status():
+            done = node.run("systole", "status", "--at", time, "--output-as=json", check=False)
+            return json.loads(done.stdout) if done.returncode <= 2 else None
+        return self.until(status, f"{node.name} has the state of {time}")
+
+    def validate(self, report):
+        """Holds a report against the published schema. Debian's Python has the validator."""
+        subprocess.run(["/usr/bin/python3", "-c", VALIDATE, SCHEMA], input=json.dumps(report), text=True, check=True)
+
+
+class Timeline(HistoryTest):
+    """What is recorded, and where."""
+
+    def test_survivor_and_rebooted_node_show_the_same_single_incident(self):
+        """The DC dies while it runs a service."""
+        dc, (survivor, other) = self.run_service_on_dc()
+        before = history.now(survivor)
+        dc.kill()
+        self.until(lambda: history.recovered(survivor, "--since", before), "the survivor shows the recovery")
+        self.settle()
+        self.wait_for_same_events([survivor, other])
+        after = history.now(survivor)
+        (incident,) = history.entries(survivor, "incidents", "--since", before)
+        holder = self.where("service")[0]
+        self.assertRegex(incident["summary"], rf"^{dc.name} lost -> fenced by node\d -> service moved to {holder}; "
+                         r"service was down [\d.]+ s \(detect 2\.2, decide [\d.]+, fence [\d.]+, start [\d.]+\)$")
+        (outage,) = incident["outages"]
+        self.assertAlmostEqual(sum(outage["phases"].values()), outage["seconds"])
+        by_id = {event["id"]: event for event in incident["events"]}
+        start = next(e for e in incident["events"] if e.get("operation") == "start" and e["resource"] == "service")
+        decision = by_id[start["cause"]]
+        self.assertIn(("Move", "service"), [(step["verb"], step["subject"]) for step in decision["steps"]])
+        self.assertEqual(by_id[decision["cause"]]["change"], "lost")
+        deciders = {event["node"] for event in history.entries(survivor, "events") if event["kind"] == "decision"}
+        self.assertIn(dc.name, deciders, "the decisions of the dead DC have survived")
+
+        # So that the rebooted node lacks more than a moment.
+        labs.run("sleep", "1")
+        dc.boot()
+        self.wait_for_coordinator()
+        self.settle()
+        self.wait_for_same_events(self.lab.nodes)
+        for node in self.lab.nodes:
+            report = history.report(node, "--since", before)
+            self.assertEqual((report["incidents"], report["gaps"]), ([incident], []), node.name)
+        self.assertIn(incident["summary"], dc.run("systole", "history", "--node", dc.name, "--since", "1h").stdout)
+
+        for node in (survivor, dc):
+            for time, state, place in ((before, "online", dc.name), (decision["time"], "unclean", dc.name),
+                                       (after, "offline", holder)):
+                status = self.status_at(node, time)
+                self.assertEqual(next(n["state"] for n in status["nodes"] if n["name"] == dc.name), state)
+                self.assertEqual(next(r["nodes"] for r in status["resources"] if r["id"] == "service"), [place])
+        self.assertEqual(self.status_at(dc, before)["planned_actions"], [])
+        self.assertIn("prefer-service", dc.run("systole", "explain", "--at", before, "service").stdout)
+        (entry,) = history.entries(dc, "availability")
+        self.assertEqual((entry["resource"], entry["outages"], entry["unplanned_seconds"]), ("service", 1, outage["seconds"]))
+        for view in ("incidents", "events", "changes", "availability"):
+            self.validate(history.report(dc, view))
+
+    def test_changes_secrets_access_and_hostile_text(self):
+        """A change shows its user and diff; secrets are not stored; ACLs apply; an exit reason stays text."""
+        self.form(resources="")
+        node = self.lab.nodes[0]
+        with open(node.directory / "etc/passwd", "a", encoding="utf-8") as file:
+            file.write("ann:x:4001:4000::/:/bin/sh\neve:x:4002:4000::/:/bin/sh\n")
+        node.install("flaky", FLAKY)
+        node.run("mount -t tmpfs tmpfs /usr/lib/ocf/resource.d/systole && cp /srv/flaky /usr/lib/ocf/resource.d/systole/Flaky")
+        text = configuration(dummy("service", "ocf:systole:Flaky") + dummy("hidden"), prefer("service", node.name),
+                             OPTIONS + (("enable-acl", "true"),))
+        self.load(text.replace("</configuration>", ACLS + "</configuration>"))
+        self.wait_where("service", [node.name])
+        for name, value in (("Password", "hunter2"), ("snmp_priv_passwd", "hunter2"), ("colour", "red"), ("colour", "blue")):
+            node.run("crm_resource", "--resource", "service", "--set-parameter", name, "--parameter-value", value)
+        self.settle()
+        with subprocess.Popen(node.command("systole", "history", "--follow", "--since", history.now(node)),
+                              stdout=subprocess.PIPE, text=True) as follower:
+            node.run("touch /srv/fail")
+            (incident,) = self.until(lambda: history.recovered(node), "the failure is recovered")
+            followed = next(line for line in follower.stdout if "was down" in line)
+            node.run("pkill", "-x", "systole")
+        self.assertIn("'); DROP TABLE events; -- <b>\"x\"</b>", followed)
+        self.assertNotIn("\033", followed)
+        self.assertIn(f"PassWord=****) -> service restarted on {node.name}", incident["summary"])
+
+        change = history.entries(self.lab.nodes[1], "changes")[-1]
+        self.assertEqual((change["user"], change["client"], change["node"]), ("root", "crm_resource", node.name))
+        old, new = change["diff"][0]["lines"]
+        self.assertRegex(old, '^- .*value="red"')
+        self.assertRegex(new, r'^\+ .*value="blue"')
+        everything = node.run("systole", "history", "events", "--detailed", "--limit=0").stdout
+        self.assertIn('name="Password" value="****"', everything)
+        self.assertNotIn("hunter2", everything)
+
+        def as_user(uid, *words):
+            return node.run("setpriv", f"--reuid={uid}", "--regid=haclient", "--clear-groups", *words, check=False)
+        seen = as_user(4001, "systole", "history", "events", "--detailed", "--limit=0").stdout
+        self.assertIn("start of service", seen)
+        self.assertIn("start of hidden", everything)
+        self.assertNotIn("hidden", seen)
+        past = as_user(4001, "systole", "status", "--at", "now").stdout
+        self.assertIn("service", past)
+        self.assertNotIn("hidden", past)
+        self.assertEqual(as_user(4002, "systole", "history").returncode, 77)
+        self.assertNotEqual(as_user(4001, "cat", DATABASE).returncode, 0)
+
+
+class Faults(HistoryTest):
+    """Two nodes, of which the survivor cannot record."""
+
+    lab_options = {"count": 2}
+
+    def fail_over_with(self, fault, repair):
+        """The failover happens while the survivor has the fault, and is in its history after the repair."""
+        dc, (survivor,) = self.run_service_on_dc()
+        self.wait_for_same_events(self.lab.nodes)
+        survivor.run(fault)
+        dc.kill()
+        self.wait_for_move("service", [survivor.name])
+        self.settle()
+        self.assertEqual(history.recovered(survivor), [])
+        survivor.run(repair)
+        return dc, survivor
+
+    def assert_recorded(self, dc, survivor):
+        """The survivor shows the failover."""
+        (incident,) = self.until(lambda: history.recovered(survivor), "the survivor shows the failover")
+        self.assertIn(f"{dc.name} lost -> fenced by {survivor.name} -> service moved to {survivor.name}", incident["summary"])
+
+    def test_stopped_then_killed_recorder(self):
+        """The controller keeps the events for the recorder's successor."""
+        dc, survivor = self.fail_over_with("pkill -STOP -f ^/usr/lib/pacemaker/systole-recorder",
+                                           "pkill -KILL -f ^/usr/lib/pacemaker/systole-recorder")
+        self.assert_recorded(dc, survivor)
+        self.assertEqual(history.report(survivor)["gaps"], [])
+
+    def test_full_disk(self):
+        """The history's folder gets a small disk that is full."""
+        folder = "/var/lib/pacemaker/history"
+        dc, survivor = self.fail_over_with(
+            f"mount -t tmpfs -o size=20m,mode=700,uid=$(id -u hacluster) tmpfs {folder}; cat /dev/zero >{folder}/filler; "
+            "pkill -KILL -f ^/usr/lib/pacemaker/systole-recorder", f"rm {folder}/filler")
+        self.assert_recorded(dc, survivor)
+        self.assertIn("Cannot record the history", survivor.log())
+
+    def test_corrupt_database_and_gap(self):
+        """A damaged file is set aside and rebuilt from the peer. Time that nobody recorded is a gap."""
+        dc, (other,) = self.run_service_on_dc()
+        running = history.now(other)
+        events = self.wait_for_same_events(self.lab.nodes)
+        other.run(f"for file in {DATABASE} {DATABASE}-wal; do "
+                  "dd if=/dev/urandom of=$file bs=4096 count=64 conv=notrunc; done; "
+                  "pkill -KILL -f ^/usr/lib/pacemaker/systole-recorder")
+        self.until(lambda: other.succeeds(f"test -e {DATABASE}.corrupt"), "the file is set aside")
+        self.assertEqual(self.wait_for_same_events(self.lab.nodes)[:len(events)], events)
+        self.assertEqual(self.status_at(other, running)["health"], "healthy")
+
+        other.stop_manager()
+        dc.stop_manager()
+        self.assertEqual(dc.pids("systole-recorder"), [])
+        stopped = history.now(dc)
+        (gap,) = self.until(lambda: history.report(dc, "--since", running)["gaps"], "the time since the shutdown is a gap")
+        self.assertLess(gap["begin"], stopped)
+        self.assertIn("gap: no node was recording", dc.run("systole", "history").stdout)
+        self.assertEqual(dc.run("systole", "status", "--at", stopped, check=False).returncode, 105)

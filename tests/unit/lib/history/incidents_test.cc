@@ -1,0 +1,103 @@
+#include "lib/history/incidents.h"
+
+#include <gmock/gmock.h>
+
+#include "tests/unit/lib/history/timeline.h"
+
+namespace systole::history::testing {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+
+constexpr Presence kAlone{.active = true};
+
+std::vector<std::string> summaries(const Timeline& timeline) {
+  OutageTracker tracker;
+  for (const Event& event : timeline.events) tracker.add(event);
+  std::vector<std::string> out;
+  for (const Incident& incident : group_incidents(timeline.events, tracker.outages())) {
+    out.push_back(incident.summary);
+  }
+  return out;
+}
+
+NodeChange lost(const std::string& node, std::vector<HostedResource> resources,
+                bool quorate = true) {
+  return {NodeChange::Kind::kLost, node,      quorate, Milliseconds(2100),
+          std::move(resources),    EventId(7)};
+}
+
+Decision recovery() {
+  return {.dc = "node1", .recovery = true};
+}
+
+TEST(Incidents, TellTheStoryAndThePhases_OfALostNode) {
+  Timeline timeline;
+  const EventId loss = timeline.add(0, lost("node2", {{"web", kAlone}, {"cache", kAlone}}));
+  const EventId plan = timeline.add(10, recovery(), loss);
+  timeline.add(170, Fencing{"node2", "reboot", "node1", "node1", "crmd", true}, plan);
+  timeline.add(300, action("start", "cache", "node3"), plan);
+  timeline.add(450, action("start", "web", "node3"), plan);
+  EXPECT_THAT(
+      summaries(timeline),
+      ElementsAre("node2 lost -> fenced by node1 -> cache, web moved to node3; web was down "
+                  "2.6 s (detect 2.1, decide 0.01, fence 0.16, start 0.28)"));
+}
+
+TEST(Incidents, AreOne_ForNodesLostTogether) {
+  Timeline timeline;
+  timeline.add(0, lost("node2", {{"web", kAlone}}));
+  timeline.add(0, lost("node3", {}));
+  EXPECT_THAT(summaries(timeline), ElementsAre("node2 lost, node3 lost; web is still down"));
+}
+
+TEST(Incidents, CountNoOutage_WithoutQuorumOrWithOtherInstances) {
+  Timeline timeline;
+  timeline.add(0, lost("node2", {{"web", kAlone}}, false));
+  timeline.add(0, lost("node3", {{"ping", {.active = true, .active_elsewhere = true}}}));
+  EXPECT_THAT(summaries(timeline), ElementsAre("node2 lost, node3 lost"));
+}
+
+TEST(Incidents, CountThePromotedRole) {
+  Timeline timeline;
+  const EventId loss = timeline.add(0, lost("node2", {{"db", {true, true, true, false}}}));
+  timeline.add(400, action("promote", "db", "node1"), timeline.add(10, recovery(), loss));
+  EXPECT_THAT(
+      summaries(timeline),
+      ElementsAre("node2 lost -> db promoted on node1; db had no promoted instance for 2.5 s "
+                  "(detect 2.1, decide 0.01, start 0.39)"));
+}
+
+TEST(Incidents, IgnoreALateStop_OfAPartitionThatWasNotFenced) {
+  Timeline timeline;
+  const EventId loss = timeline.add(0, lost("node2", {{"web", kAlone}}));
+  timeline.add(200, action("start", "web", "node1"), timeline.add(10, recovery(), loss));
+  timeline.add(900, action("stop", "web", "node2", kAlone));
+  OutageTracker tracker;
+  for (const Event& event : timeline.events) tracker.add(event);
+  EXPECT_EQ(tracker.outages().size(), 1U);
+  EXPECT_FALSE(tracker.any_open());
+}
+
+TEST(Incidents, NameTheChangeThatMovedAResource) {
+  Timeline timeline;
+  const EventId change = timeline.add(0, ConfigurationChange{"node1", "ann", "crm", "0.5.0"});
+  const EventId plan = timeline.add(10, Decision{.dc = "node1"}, change);
+  timeline.add(200, action("stop", "web", "node1", kAlone), plan);
+  timeline.add(400, action("start", "web", "node2"), plan);
+  EXPECT_THAT(summaries(timeline), ElementsAre("ann changed the configuration with crm on node1 -> "
+                                               "web moved to node2; web was down 0.30 s"));
+}
+
+TEST(Incidents, LeaveOutWhatChangesNoResource) {
+  Timeline timeline;
+  const EventId join = timeline.add(0, NodeChange{NodeChange::Kind::kJoined, "node2"});
+  timeline.add(90, action("monitor", "web", "node2"),
+               timeline.add(10, Decision{.dc = "node1"}, join));
+  timeline.add(99, ConfigurationChange{"node1", "ann", "crm", "0.5.0"});
+  EXPECT_THAT(summaries(timeline), IsEmpty());
+}
+
+}  // namespace
+}  // namespace systole::history::testing

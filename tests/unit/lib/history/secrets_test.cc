@@ -1,0 +1,38 @@
+#include "lib/history/secrets.h"
+
+#include <gmock/gmock.h>
+
+#include "lib/xml/document.h"
+
+namespace systole::history {
+namespace {
+
+TEST(Secrets, AreKnownByName_InAnyCase) {
+  for (const char* name : {"Password", "snmp_priv_passwd", "API_KEY", "db-pass", "secretKey"}) {
+    EXPECT_TRUE(is_secret_name(name)) << name;
+  }
+  for (const char* name : {"ip", "bypass", "keystone", "fail-count-token-service#start_0"}) {
+    EXPECT_FALSE(is_secret_name(name)) << name;
+  }
+}
+
+TEST(Secrets, AreMaskedInsideText) {
+  EXPECT_EQ(mask_text("user=a,PASSWORD=b,ro"), "user=a,PASSWORD=****,ro");
+  EXPECT_EQ(mask_text("run --passwd 'a b' now"), "run --passwd **** now");
+  EXPECT_EQ(mask_text("ftp://a:b@host/x"), "ftp://a:****@host/x");
+  EXPECT_EQ(mask_text("http://host:80/a@b password="), "http://host:80/a@b password=");
+}
+
+TEST(Secrets, LeaveNoTraceInAPatch) {
+  const auto patch = xml::Document::parse(R"(<diff digest="hunter2"><change path="/cib/x">
+      <change-list><change-attr name="value" value="hunter2"/></change-list>
+      <change-result><nvpair name="Passwd" value="hunter2"/></change-result></change>
+      <change><lrm_rsc_op op-digest="hunter2" exit-reason="bad pw=hunter2"/></change>
+      <change><group><!-- password=hunter2 --></group></change></diff>)");
+  mask_xml(patch->root());
+  EXPECT_THAT(patch->compact(), ::testing::Not(::testing::HasSubstr("hunter2")));
+  EXPECT_THAT(patch->compact(), ::testing::HasSubstr(R"(name="Passwd" value="****")"));
+}
+
+}  // namespace
+}  // namespace systole::history
