@@ -6,6 +6,7 @@ usage: python3 -m tests.bench.failover --stage DIR [--runs N] [CASE...]
   node     the node that has an address is killed; token 300 ms, fencing included
   agent    start, monitor and stop of ocf:systole:ip and of IPaddr2
   idle     wake-ups of the executor with 200 resources, with and without watching
+  lvs      one of 500 real servers dies while 20 others hang; ocf:systole:lvs and ldirectord
 
 Debian's Pacemaker must be installed (`./dev deps reference`). The exit status is 1 if a target is missed.
 """
@@ -23,6 +24,7 @@ import time
 import xml.etree.ElementTree as ET
 
 from tests.bench import failover_probes as probes
+from tests.bench import lvs_checks
 from tests.cluster import bench, demo
 from tests.cluster.watched import WATCHED_PIDS, primitive
 from tests.harness import cluster
@@ -272,7 +274,12 @@ def idle(args):
                 counts["watching"] <= counts["not watching"])
 
 
-CASES = {"faults": faults, "node": node_loss, "agent": agent_actions, "idle": idle}
+def lvs(args):
+    """A real server dies. This runs on user-mode Linux, which has IPVS."""
+    return lvs_checks.main(["--stage", str(args.stage), "--runs", str(args.runs)]) == 0
+
+
+CASES = {"faults": faults, "node": node_loss, "agent": agent_actions, "idle": idle, "lvs": lvs}
 
 
 def main():

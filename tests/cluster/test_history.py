@@ -47,11 +47,11 @@ class HistoryTest(OperatedTest):
     def run_service_on_dc(self):
         """Forms the cluster with a service on the DC, and returns the DC and the other nodes."""
         self.form(resources="")
-        dc = self.lab.node(self.coordinator())
-        self.load(configuration(dummy("service", meta=STICKY), prefer("service", dc.name), OPTIONS, len(self.lab.nodes)))
-        self.wait_where("service", [dc.name])
+        leader = self.lab.node(self.coordinator())
+        self.load(configuration(dummy("service", meta=STICKY), prefer("service", leader.name), OPTIONS, len(self.lab.nodes)))
+        self.wait_where("service", [leader.name])
         self.settle()
-        return dc, [node for node in self.lab.nodes if node is not dc]
+        return leader, [node for node in self.lab.nodes if node is not leader]
 
     def wait_for_same_events(self, nodes):
         """Until the nodes have the same events, which it returns."""
@@ -77,16 +77,16 @@ class Timeline(HistoryTest):
 
     def test_survivor_and_rebooted_node_show_the_same_single_incident(self):
         """The DC dies while it runs a service."""
-        dc, (survivor, other) = self.run_service_on_dc()
+        leader, (survivor, other) = self.run_service_on_dc()
         before = history.now(survivor)
-        dc.kill()
+        leader.kill()
         self.until(lambda: history.recovered(survivor, "--since", before), "the survivor shows the recovery")
         self.settle()
         self.wait_for_same_events([survivor, other])
         after = history.now(survivor)
         (incident,) = history.entries(survivor, "incidents", "--since", before)
         holder = self.where("service")[0]
-        self.assertRegex(incident["summary"], rf"^{dc.name} lost -> fenced by node\d -> service moved to {holder}; "
+        self.assertRegex(incident["summary"], rf"^{leader.name} lost -> fenced by node\d -> service moved to {holder}; "
                          r"service was down [\d.]+ s \(detect 2\.2, decide [\d.]+, fence [\d.]+, start [\d.]+\)$")
         (outage,) = incident["outages"]
         self.assertAlmostEqual(sum(outage["phases"].values()), outage["seconds"])
@@ -96,31 +96,31 @@ class Timeline(HistoryTest):
         self.assertIn(("Move", "service"), [(step["verb"], step["subject"]) for step in decision["steps"]])
         self.assertEqual(by_id[decision["cause"]]["change"], "lost")
         deciders = {event["node"] for event in history.entries(survivor, "events") if event["kind"] == "decision"}
-        self.assertIn(dc.name, deciders, "the decisions of the dead DC have survived")
+        self.assertIn(leader.name, deciders, "the decisions of the dead DC have survived")
 
         # So that the rebooted node lacks more than a moment.
         labs.run("sleep", "1")
-        dc.boot()
+        leader.boot()
         self.wait_for_coordinator()
         self.settle()
         self.wait_for_same_events(self.lab.nodes)
         for node in self.lab.nodes:
             report = history.report(node, "--since", before)
             self.assertEqual((report["incidents"], report["gaps"]), ([incident], []), node.name)
-        self.assertIn(incident["summary"], dc.run("systole", "history", "--node", dc.name, "--since", "1h").stdout)
+        self.assertIn(incident["summary"], leader.run("systole", "history", "--node", leader.name, "--since", "1h").stdout)
 
-        for node in (survivor, dc):
-            for time, state, place in ((before, "online", dc.name), (decision["time"], "unclean", dc.name),
+        for node in (survivor, leader):
+            for time, state, place in ((before, "online", leader.name), (decision["time"], "unclean", leader.name),
                                        (after, "offline", holder)):
                 status = self.status_at(node, time)
-                self.assertEqual(next(n["state"] for n in status["nodes"] if n["name"] == dc.name), state)
+                self.assertEqual(next(n["state"] for n in status["nodes"] if n["name"] == leader.name), state)
                 self.assertEqual(next(r["nodes"] for r in status["resources"] if r["id"] == "service"), [place])
-        self.assertEqual(self.status_at(dc, before)["planned_actions"], [])
-        self.assertIn("prefer-service", dc.run("systole", "explain", "--at", before, "service").stdout)
-        (entry,) = history.entries(dc, "availability")
+        self.assertEqual(self.status_at(leader, before)["planned_actions"], [])
+        self.assertIn("prefer-service", leader.run("systole", "explain", "--at", before, "service").stdout)
+        (entry,) = history.entries(leader, "availability")
         self.assertEqual((entry["resource"], entry["outages"], entry["unplanned_seconds"]), ("service", 1, outage["seconds"]))
         for view in ("incidents", "events", "changes", "availability"):
-            self.validate(history.report(dc, view))
+            self.validate(history.report(leader, view))
 
     def test_changes_secrets_access_and_hostile_text(self):
         """A change shows its user and diff; secrets are not stored; ACLs apply; an exit reason stays text."""
@@ -155,12 +155,15 @@ class Timeline(HistoryTest):
         everything = node.run("systole", "history", "events", "--detailed", "--limit=0").stdout
         self.assertIn('name="Password" value="****"', everything)
         self.assertNotIn("hunter2", everything)
+        self.assertIn("start of hidden", everything)
+        self.check_access(node)
 
+    def check_access(self, node):
+        """ann sees all but the resource "hidden", and eve sees nothing."""
         def as_user(uid, *words):
             return node.run("setpriv", f"--reuid={uid}", "--regid=haclient", "--clear-groups", *words, check=False)
         seen = as_user(4001, "systole", "history", "events", "--detailed", "--limit=0").stdout
         self.assertIn("start of service", seen)
-        self.assertIn("start of hidden", everything)
         self.assertNotIn("hidden", seen)
         past = as_user(4001, "systole", "status", "--at", "now").stdout
         self.assertIn("service", past)
@@ -176,40 +179,40 @@ class Faults(HistoryTest):
 
     def fail_over_with(self, fault, repair):
         """The failover happens while the survivor has the fault, and is in its history after the repair."""
-        dc, (survivor,) = self.run_service_on_dc()
+        leader, (survivor,) = self.run_service_on_dc()
         self.wait_for_same_events(self.lab.nodes)
         survivor.run(fault)
-        dc.kill()
+        leader.kill()
         self.wait_for_move("service", [survivor.name])
         self.settle()
         self.assertEqual(history.recovered(survivor), [])
         survivor.run(repair)
-        return dc, survivor
+        return leader, survivor
 
-    def assert_recorded(self, dc, survivor):
+    def assert_recorded(self, leader, survivor):
         """The survivor shows the failover."""
         (incident,) = self.until(lambda: history.recovered(survivor), "the survivor shows the failover")
-        self.assertIn(f"{dc.name} lost -> fenced by {survivor.name} -> service moved to {survivor.name}", incident["summary"])
+        self.assertIn(f"{leader.name} lost -> fenced by {survivor.name} -> service moved to {survivor.name}", incident["summary"])
 
     def test_stopped_then_killed_recorder(self):
         """The controller keeps the events for the recorder's successor."""
-        dc, survivor = self.fail_over_with("pkill -STOP -f ^/usr/lib/pacemaker/systole-recorder",
+        leader, survivor = self.fail_over_with("pkill -STOP -f ^/usr/lib/pacemaker/systole-recorder",
                                            "pkill -KILL -f ^/usr/lib/pacemaker/systole-recorder")
-        self.assert_recorded(dc, survivor)
+        self.assert_recorded(leader, survivor)
         self.assertEqual(history.report(survivor)["gaps"], [])
 
     def test_full_disk(self):
         """The history's folder gets a small disk that is full."""
         folder = "/var/lib/pacemaker/history"
-        dc, survivor = self.fail_over_with(
+        leader, survivor = self.fail_over_with(
             f"mount -t tmpfs -o size=20m,mode=700,uid=$(id -u hacluster) tmpfs {folder}; cat /dev/zero >{folder}/filler; "
             "pkill -KILL -f ^/usr/lib/pacemaker/systole-recorder", f"rm {folder}/filler")
-        self.assert_recorded(dc, survivor)
+        self.assert_recorded(leader, survivor)
         self.assertIn("Cannot record the history", survivor.log())
 
     def test_corrupt_database_and_gap(self):
         """A damaged file is set aside and rebuilt from the peer. Time that nobody recorded is a gap."""
-        dc, (other,) = self.run_service_on_dc()
+        leader, (other,) = self.run_service_on_dc()
         running = history.now(other)
         events = self.wait_for_same_events(self.lab.nodes)
         other.run(f"for file in {DATABASE} {DATABASE}-wal; do "
@@ -220,10 +223,10 @@ class Faults(HistoryTest):
         self.assertEqual(self.status_at(other, running)["health"], "healthy")
 
         other.stop_manager()
-        dc.stop_manager()
-        self.assertEqual(dc.pids("systole-recorder"), [])
-        stopped = history.now(dc)
-        (gap,) = self.until(lambda: history.report(dc, "--since", running)["gaps"], "the time since the shutdown is a gap")
+        leader.stop_manager()
+        self.assertEqual(leader.pids("systole-recorder"), [])
+        stopped = history.now(leader)
+        (gap,) = self.until(lambda: history.report(leader, "--since", running)["gaps"], "the time since the shutdown is a gap")
         self.assertLess(gap["begin"], stopped)
-        self.assertIn("gap: no node was recording", dc.run("systole", "history").stdout)
-        self.assertEqual(dc.run("systole", "status", "--at", stopped, check=False).returncode, 105)
+        self.assertIn("gap: no node was recording", leader.run("systole", "history").stdout)
+        self.assertEqual(leader.run("systole", "status", "--at", stopped, check=False).returncode, 105)

@@ -19,7 +19,7 @@ def report(node: labs.Node, *words: str) -> Json | None:
 def entries(node: labs.Node, view: str, *words: str) -> list[Json]:
     """The list of one view; empty while the command fails."""
     found = report(node, view, *words)
-    return found[view] if found else []
+    return list(found[view] if found else ())
 
 
 def recovered(node: labs.Node, *words: str) -> list[Json]:
