@@ -11,6 +11,4 @@ systole_library(lib_netlink
   DEPS lib_base
   SYSTEM PkgConfig::MNL
 )
-if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/ipvs/CMakeLists.txt)
-  add_subdirectory(ipvs)
-endif()
+add_subdirectory(ipvs)
