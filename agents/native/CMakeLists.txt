@@ -21,6 +21,7 @@ endfunction()
 
 add_subdirectory(common)
 add_subdirectory(network)
+add_subdirectory(filesystem)
 add_subdirectory(ip)
 add_subdirectory(lvs_realserver)
 add_subdirectory(lvs)

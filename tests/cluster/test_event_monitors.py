@@ -97,6 +97,12 @@ class Agents(ClusterTest, Steps):
     def test_mount_of_debians_filesystem_is_removed(self):
         self.check_mount("ocf:heartbeat:Filesystem")
 
+    def test_address_of_our_ip_is_deleted(self):
+        self.check_address("ocf:systole:ip")
+
+    def test_mount_of_our_filesystem_is_removed(self):
+        self.check_mount("ocf:systole:filesystem")
+
     def test_nginx_is_killed_after_a_probe_found_it_and_after_a_start(self):
         self.shell("nginx -c /srv/nginx.conf >/dev/null 2>&1")
         started_by_hand = labs.wait_until(lambda: self.shell(f"{NGINX_PID} 2>/dev/null", check=False), SECONDS, "nginx runs")

@@ -1,0 +1,113 @@
+#include "agents/native/filesystem/actions.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <sys/statfs.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+#include <algorithm>
+#include <cerrno>
+#include <memory>
+#include "agents/native/common/small_file.h"
+#include "agents/native/filesystem/bounded.h"
+#include "agents/native/filesystem/device.h"
+#include "agents/native/filesystem/identity.h"
+#include "lib/process/unique_fd.h"
+
+namespace systole::native::filesystem {
+namespace {
+
+constexpr int kReadDepth = 10;
+constexpr int kWriteDepth = 20;
+
+base::Result<void> check_reading(const Mount& mount) {
+  if (block_number(mount.source)) {
+    Block block;
+    if (auto done = read_block(mount.source, 0, block); !done) return done;
+  }
+  // A network file system asks its server for these figures, whereas a listing may be cached.
+  struct statfs figures {};
+  if (statfs(mount.target.c_str(), &figures) != 0) {
+    return system_error("read " + mount.target, errno);
+  }
+  const std::unique_ptr<DIR, int (*)(DIR*)> listing(opendir(mount.target.c_str()), closedir);
+  // Permissions, as with root_squash, say nothing about the health of the storage.
+  if (!listing && errno != EACCES) return system_error("read " + mount.target, errno);
+  return {};
+}
+
+/// Opens the directory of the status file. It follows no symbolic link, because the users of the
+/// file system could otherwise make root write anywhere.
+base::Result<process::UniqueFd> open_folder(const std::string& top, std::string_view relative) {
+  constexpr int kFlags = O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+  process::UniqueFd folder(open(top.c_str(), kFlags));
+  if (!folder) return system_error("open " + top, errno);
+  for (const std::string_view step : base::split(relative, "/")) {
+    const std::string name(step);
+    const std::string what = base::cat("write to ", top, "/", relative);
+    if (mkdirat(folder.get(), name.c_str(), 0755) != 0 && errno != EEXIST) {
+      return system_error(what, errno);
+    }
+    const int next = openat(folder.get(), name.c_str(), kFlags);
+    if (next < 0) return system_error(what, errno);
+    folder = process::UniqueFd(next);
+  }
+  return folder;
+}
+
+base::Result<void> check_writing(const Call& call, const Mount& mount) {
+  const std::string_view prefix = call.text("statusfile_prefix");
+  const size_t split = prefix.rfind('/') + 1;
+  const auto folder = open_folder(mount.target, prefix.substr(0, split));
+  if (!folder) return folder.error();
+  utsname node{};
+  uname(&node);
+  const std::string name = base::cat(prefix.substr(split), call.instance(), "_", node.nodename);
+  const std::string what = base::cat("write ", mount.target, "/", prefix.substr(0, split), name);
+  unlinkat(folder->get(), name.c_str(), 0);
+  const process::UniqueFd file(
+      openat(folder->get(), name.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  if (!file) return system_error(what, errno);
+  // Without direct I/O, which some file systems lack, fsync() still reaches the storage.
+  fcntl(file.get(), F_SETFL, O_DIRECT);
+  Block written;
+  written.bytes.fill('\n');
+  const ssize_t size = pwrite(file.get(), &written, sizeof written, 0);
+  if (size != sizeof written) return system_error(what, size < 0 ? errno : ENOSPC);
+  Block found;
+  if (fsync(file.get()) != 0 || pread(file.get(), &found, sizeof found, 0) < 0) {
+    return system_error(what, errno);
+  }
+  if (found.bytes != written.bytes) return {base::Errc::kIo, "cannot " + what + ": data was lost"};
+  return {};
+}
+
+}  // namespace
+
+Outcome monitor(const Call& call) {
+  const Config config = read_config(call);
+  if (config.directory.empty()) return misconfigured(check_config(call, config).error());
+  const base::Result<Mounts> table = read_mounts();
+  if (!table) return failed(table.error());
+  const Mount* own = find_own_mount(call, config, *table);
+  if (own == nullptr) {
+    return {Exit::kNotRunning,
+            base::cat("Device ", config.device, " is not mounted on ", config.directory)};
+  }
+  remember(call, config, *own);
+  const Mount* visible = containing_mount(*table, config.directory);
+  if (visible != nullptr && (visible->number != own->number || visible->root != own->root)) {
+    return {Exit::kGeneric, base::cat("The mount of ", visible->source, " on ", visible->target,
+                                      " covers ", config.directory)};
+  }
+  const int depth = call.check_level().value_or(0);
+  if (depth < kReadDepth) return {};
+  const bool writes = depth >= kWriteDepth && !config.read_only && check_config(call, config);
+  return outcome_of(run_bounded("check " + config.directory, call.timeout() * 9 / 10, [&] {
+    const base::Result<void> readable = check_reading(*own);
+    return readable && writes ? check_writing(call, *own) : readable;
+  }));
+}
+
+}  // namespace systole::native::filesystem

@@ -1,0 +1,154 @@
+#include "agents/native/filesystem/mounts.h"
+
+#include <libmount/libmount.h>
+#include <poll.h>
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <climits>
+#include <cstdio>
+#include <cstdlib>
+#include <memory>
+#include "agents/native/common/small_file.h"
+#include "lib/base/strings.h"
+
+namespace systole::native::filesystem {
+namespace {
+
+using Context = std::unique_ptr<libmnt_context, decltype(&mnt_free_context)>;
+
+constexpr int kTableReads = 20;
+
+std::string text_or_empty(const char* text) {
+  return text == nullptr ? "" : text;
+}
+
+base::Result<Mounts> parse_table(FILE* file, const std::string& path) {
+  const std::unique_ptr<libmnt_table, decltype(&mnt_unref_table)> table(mnt_new_table(),
+                                                                        mnt_unref_table);
+  const std::unique_ptr<libmnt_iter, decltype(&mnt_free_iter)> position(
+      mnt_new_iter(MNT_ITER_FORWARD), mnt_free_iter);
+  if (!table || !position) return system_error("read " + path, ENOMEM);
+  // By default libmount skips a line that it cannot parse, and stop would then miss a mount.
+  mnt_table_set_parser_errcb(table.get(), [](libmnt_table*, const char*, int) { return -EINVAL; });
+  if (mnt_table_parse_stream(table.get(), file, path.c_str()) != 0) {
+    return system_error("parse " + path, EINVAL);
+  }
+  Mounts mounts;
+  for (libmnt_fs* line = nullptr; mnt_table_next_fs(table.get(), position.get(), &line) == 0;) {
+    Mount mount{mnt_fs_get_id(line),
+                mnt_fs_get_parent_id(line),
+                mnt_fs_get_devno(line),
+                text_or_empty(mnt_fs_get_root(line)),
+                text_or_empty(mnt_fs_get_target(line)),
+                text_or_empty(mnt_fs_get_source(line)),
+                text_or_empty(mnt_fs_get_fstype(line))};
+    if (mount.root.ends_with("//deleted")) mount.root.resize(mount.root.rfind("//"));
+    mounts.push_back(std::move(mount));
+  }
+  return mounts;
+}
+
+base::Result<void> result_of(libmnt_context* context, int status, const std::string& what) {
+  std::array<char, 512> text{};
+  const int code = mnt_context_get_excode(context, status, text.data(), text.size());
+  if (code == MNT_EX_SUCCESS) return {};
+  const std::string why =
+      text[0] != '\0' ? text.data() : base::cat("the mount helper exited with ", code);
+  const int number = mnt_context_get_syscall_errno(context);
+  return {number == ENODEV ? base::Errc::kUnsupported : base::Errc::kIo,
+          base::cat("cannot ", what, ": ", why)};
+}
+
+}  // namespace
+
+base::Result<Mounts> read_mounts(std::string_view process) {
+  const std::string path = base::cat("/proc/", process, "/mountinfo");
+  for (int attempt = 1;; ++attempt) {
+    const std::unique_ptr<FILE, int (*)(FILE*)> file(std::fopen(path.c_str(), "re"), std::fclose);
+    if (!file) return system_error("read " + path, errno);
+    base::Result<Mounts> mounts = parse_table(file.get(), path);
+    // Kernels before 5.8 can skip lines if the table changes between two read() calls.
+    pollfd changed{fileno(file.get()), POLLPRI, 0};
+    if (poll(&changed, 1, 0) == 0 || attempt == kTableReads) return mounts;
+  }
+}
+
+Mounts subtree(const Mounts& table, const Mount& top) {
+  Mounts found = {top};
+  for (size_t next = 0; next < found.size(); ++next) {
+    for (const Mount& mount : table) {
+      if (mount.parent == found[next].id && mount.id != mount.parent) found.push_back(mount);
+    }
+  }
+  std::ranges::reverse(found);
+  return found;
+}
+
+const Mount* containing_mount(const Mounts& table, std::string_view path) {
+  // Walk down from the root as the kernel does. The longest target could be a covered mount.
+  const auto is_child = [&](const Mount& mount, const Mount* parent) {
+    if (parent != nullptr) return mount.parent == parent->id && mount.id != parent->id;
+    return mount.id == mount.parent ||
+           std::ranges::find(table, mount.parent, &Mount::id) == table.end();
+  };
+  for (const Mount* current = nullptr;;) {
+    const Mount* next = nullptr;
+    for (const Mount& mount : table) {
+      if (!is_within(path, mount.target) || !is_child(mount, current)) continue;
+      if (next == nullptr || mount.target.size() < next->target.size()) next = &mount;
+    }
+    if (next == nullptr) return current;
+    current = next;
+  }
+}
+
+std::string resolve_path(const std::string& path) {
+  std::string resolved;
+  // One step at a time, because realpath() fails as a whole on a missing or broken directory.
+  for (const std::string_view step : base::split(path, "/")) {
+    if (step.empty() || step == ".") continue;
+    if (step == "..") {
+      if (!resolved.empty()) resolved.resize(resolved.rfind('/'));
+      continue;
+    }
+    resolved += base::cat("/", step);
+    std::array<char, PATH_MAX> real{};
+    if (realpath(resolved.c_str(), real.data()) != nullptr) resolved = real.data();
+    if (resolved == "/") resolved.clear();
+  }
+  return resolved.empty() ? "/" : resolved;
+}
+
+bool is_within(std::string_view path, std::string_view directory) {
+  return path.starts_with(directory) &&
+         (directory == "/" || path.size() == directory.size() || path[directory.size()] == '/');
+}
+
+base::Result<void> attach(const Config& config) {
+  const std::string what = base::cat("mount ", config.device, " on ", config.directory);
+  const Context context(mnt_new_context(), mnt_free_context);
+  if (!context) return system_error(what, ENOMEM);
+  if (mnt_context_set_source(context.get(), config.device.c_str()) != 0 ||
+      mnt_context_set_target(context.get(), config.directory.c_str()) != 0 ||
+      mnt_context_set_fstype(context.get(), config.type.c_str()) != 0 ||
+      mnt_context_append_options(context.get(), config.options.c_str()) != 0) {
+    return system_error(what, EINVAL);
+  }
+  mnt_context_enable_rwonly_mount(context.get(), config.read_only ? 0 : 1);
+  return result_of(context.get(), mnt_context_mount(context.get()), what);
+}
+
+base::Result<void> detach(const std::string& target, int flags) {
+  const Context context(mnt_new_context(), mnt_free_context);
+  if (!context || mnt_context_set_target(context.get(), target.c_str()) != 0) {
+    return system_error("unmount " + target, ENOMEM);
+  }
+  // Both would access the file system, whose server may be dead.
+  mnt_context_disable_canonicalize(context.get(), 1);
+  mnt_context_disable_helpers(context.get(), 1);
+  mnt_context_enable_force(context.get(), flags & MNT_FORCE);
+  return result_of(context.get(), mnt_context_umount(context.get()), "unmount " + target);
+}
+
+}  // namespace systole::native::filesystem

@@ -1,0 +1,257 @@
+"""ocf:systole:filesystem on the real kernel, in a mount and PID namespace of its own."""
+
+import os
+import shlex
+import subprocess
+import tempfile
+import unittest
+
+from tests.harness import lab as labs
+
+TMPFS = {"device": "tmpfs", "fstype": "tmpfs"}
+BIND = {"device": "/mnt/source/part", "fstype": "none", "options": "bind"}
+SHORT = {"CRM_meta_timeout": "1500"}
+DATA = "/mnt/data"
+
+
+class Namespace(unittest.TestCase):
+    """The namespace has an empty /mnt. Its end removes all mounts and processes of the test."""
+
+    def setUp(self):
+        self.outside = self.enterContext(tempfile.TemporaryDirectory())
+        self.stage = os.environ["LAB_STAGE"]
+        self.agent = f"{self.stage}/usr/lib/ocf/resource.d/systole/filesystem"
+        self.holder = self.enterContext(subprocess.Popen(
+            ["unshare", "--mount", "--pid", "--fork", "--mount-proc", "sh", "-ec",
+             "mount -t tmpfs test /mnt; mount --make-shared /mnt; mount -t tmpfs test /run; echo ready; read -r _"],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+        self.assertEqual(self.holder.stdout.readline(), "ready\n")
+        self.inherited = self.sh("findmnt -rn -o ID,TARGET").splitlines()
+
+    def run_inside(self, *words):
+        spaces = f"/proc/{self.holder.pid}/ns"
+        return labs.run("nsenter", f"--mount={spaces}/mnt", f"--pid={spaces}/pid_for_children", *words, check=False, timeout=120)
+
+    def sh(self, command):
+        done = self.run_inside("sh", "-ec", command)
+        self.assertEqual(done.returncode, 0, f"{command}: {done.stdout}")
+        return done.stdout.strip()
+
+    def expect(self, code, action, depth=0, **parameters):
+        variables = [f"OCF_RESKEY_{name}={value}" for name, value in {"directory": DATA, **parameters}.items()]
+        done = self.run_inside("env", f"OCF_CHECK_LEVEL={depth}", *variables, self.agent, action)
+        self.assertEqual(done.returncode, code, f"{action} {parameters}: {done.stdout}")
+        return done.stdout
+
+    def mounted(self):
+        """The mount points that the test has added."""
+        lines = self.sh("findmnt -rn -o ID,TARGET").splitlines()
+        return sorted(line.split()[1] for line in lines if line not in self.inherited)
+
+    def user(self, setup, prefix=""):
+        """Starts a process that sleeps after the shell commands `setup`, and returns its id."""
+        script = shlex.quote(f"{setup}; exec sleep infinity")
+        pid = self.sh(f"{prefix} sh -ec {script} >/dev/null 2>&1 & echo $!")
+        labs.wait_until(lambda: self.sh(f"cat /proc/{pid}/comm") == "sleep", 30, f"'{setup}' has run")
+        return pid
+
+    def lives(self, pid):
+        return self.run_inside("readlink", f"/proc/{pid}/exe").returncode == 0
+
+    def assert_life_cycle(self, **parameters):
+        self.expect(7, "monitor", **parameters)
+        for action in ("stop", "validate-all", "start", "start"):
+            self.expect(0, action, **parameters)
+        self.assertEqual(len(self.mounted()), 1)
+        # The agent must also recognise a mount that it has not made.
+        self.sh("rm /run/resource-agents/*")
+        for depth in (0, 10, 20):
+            self.expect(0, "monitor", depth, **parameters)
+        for action in ("stop", "stop"):
+            self.expect(0, action, **parameters)
+        self.assertEqual(self.mounted(), [])
+        self.expect(7, "monitor", **parameters)
+
+    def assert_passes_tester(self, **parameters):
+        done = self.run_inside(f"{self.stage}/usr/sbin/systole", "agent", "test",
+                               "--strict", self.agent, f"directory={DATA}", *(f"{k}={v}" for k, v in parameters.items()))
+        self.assertEqual(done.returncode, 0, done.stdout)
+
+
+class NativeMounts(Namespace):
+
+    def test_tmpfs_on_a_path_with_a_link_and_a_space(self):
+        self.sh("mkdir /mnt/real; ln -s real /mnt/link")
+        self.assert_life_cycle(**TMPFS, directory="/mnt/link//new folder/")
+
+    def test_bind_mount(self):
+        self.sh("mkdir -p /mnt/source/part")
+        self.assert_life_cycle(**BIND)
+        self.assert_life_cycle(**{**BIND, "options": "bind,ro"})
+
+    def test_passes_the_agent_tester(self):
+        self.assert_passes_tester(**TMPFS)
+
+    def test_a_wrong_parameter_is_named_and_does_not_fail_probe_or_stop(self):
+        for name, value in (("device", ""), ("device", "sda1"), ("directory", ""), ("directory", "data"), ("directory", "/mnt/.."),
+                            ("fstype", ""), ("fstype", "ext4,xfs"), ("options", "remount"), ("run_fsck", "x"),
+                            ("force_unmount", "x"), ("signal_delay", "x"), ("statusfile_prefix", "../x")):
+            parameters = {"device": "/mnt/absent", "fstype": "ext4", name: value}
+            for action in ("validate-all", "start"):
+                self.assertIn(f"'{name}'", self.expect(6, action, **parameters))
+            self.expect(7, "monitor", **parameters)
+            self.expect(0, "stop", **parameters)
+
+    def test_a_missing_device_or_driver_only_fails_start(self):
+        for parameters in ({"device": "/mnt/absent", "fstype": "ext4"}, BIND, {"device": "x", "fstype": "nosuchfs"}):
+            self.expect(0, "validate-all", **parameters)
+            self.expect(5, "start", **parameters)
+            self.expect(7, "monitor", **parameters)
+            self.expect(0, "stop", **parameters)
+
+    def test_a_clone_of_a_local_file_system_is_refused(self):
+        clone = {"device": "/mnt/absent", "CRM_meta_clone_max": "2"}
+        self.assertIn("force_clones", self.expect(6, "start", **clone, fstype="ext4"))
+        self.expect(0, "validate-all", **clone, fstype="ext4", force_clones="true")
+        self.expect(0, "validate-all", **clone, fstype="gfs2")
+
+    def test_stop_ends_only_the_users_of_a_bind_mount(self):
+        self.sh(f"mkdir -p /mnt/source/part {DATA}2; cp /bin/sleep /mnt/source/part")
+        self.expect(0, "start", **BIND)
+        users = [self.user(f"cd {DATA}"), self.user(f"trap '' TERM; exec 3>{DATA}/file"),
+                 self.user(f"exec {DATA}/sleep infinity"), self.user(f"cd {DATA}", "unshare --mount --propagation slave")]
+        others = [self.user("cd /mnt/source/part; exec 3<file"), self.user(f"cd {DATA}2")]
+        self.assertIn("SIGKILL", self.expect(0, "stop", **BIND, signal_delay="200ms"))
+        self.assertEqual(self.mounted(), [])
+        self.assertEqual([pid for pid in users + others if self.lives(pid)], others)
+
+    def test_stop_names_the_processes_that_block_it(self):
+        self.expect(0, "start", **TMPFS)
+        pid = self.user(f"cd {DATA}")
+        self.assertIn(f"used by sleep ({pid})", self.expect(1, "stop", **TMPFS, **SHORT, force_unmount="false"))
+        self.assertTrue(self.lives(pid))
+        self.assertNotIn("SIGKILL", self.expect(0, "stop", **TMPFS, signal_delay="10s"))
+
+    def test_stop_does_not_signal_a_daemon_of_the_cluster(self):
+        self.expect(0, "start", **TMPFS)
+        pid = self.sh(f"cp /bin/sleep /mnt/corosync; cd {DATA}; /mnt/corosync infinity >/dev/null 2>&1 & echo $!")
+        labs.wait_until(lambda: self.sh(f"cat /proc/{pid}/comm") == "corosync", 30, "the process runs")
+        self.assertIn(f"corosync ({pid})", self.expect(1, "stop", **TMPFS, **SHORT))
+        self.assertTrue(self.lives(pid))
+
+    def test_stop_removes_submounts_but_not_their_originals(self):
+        self.sh("mkdir -p /mnt/source/part/sub; mount -t tmpfs sub /mnt/source/part/sub")
+        recursive = {**BIND, "options": "rbind"}
+        self.expect(0, "start", **recursive)
+        self.assertIn(f"{DATA}/sub", self.mounted())
+        self.expect(0, "stop", **recursive)
+        self.assertEqual(self.mounted(), ["/mnt/source/part/sub"])
+
+    def test_a_covered_mount_fails_the_monitor_and_is_stopped(self):
+        self.expect(0, "start", **TMPFS)
+        self.sh(f"mkdir {DATA}/sub; mount -t tmpfs sub {DATA}/sub; mount -t ramfs cover {DATA}")
+        self.assertIn("covers", self.expect(1, "monitor", **TMPFS))
+        self.expect(0, "stop", **TMPFS)
+        self.assertEqual(self.mounted(), [])
+
+    def test_the_write_check_follows_no_link(self):
+        self.expect(0, "start", **TMPFS)
+        self.sh(f"mkdir /mnt/other; ln -s /mnt/other {DATA}/.Filesystem_status")
+        self.expect(1, "monitor", 20, **TMPFS)
+        self.assertEqual(self.sh("ls /mnt/other"), "")
+
+    @unittest.skipUnless(os.path.exists("/dev/fuse"), "needs FUSE")
+    def test_checks_and_stop_survive_a_server_that_never_answers(self):
+        self.user(f"mkdir {DATA}; exec 3<>/dev/fuse; mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 dead {DATA}")
+        dead = {"device": "dead", "fstype": "fuse"}
+        self.expect(0, "monitor", **dead)
+        for depth in (10, 20):
+            self.assertIn("did not answer", self.expect(1, "monitor", depth, **dead, CRM_meta_timeout="300"))
+        self.expect(0, "stop", **dead)
+        self.assertEqual(self.mounted(), [])
+
+
+@unittest.skipUnless(os.path.exists("/dev/loop-control"), "needs loop devices")
+class NativeDisks(Namespace):
+
+    def image(self, name, options=""):
+        path = f"{self.outside}/{name}"
+        self.sh(f"truncate -s 16M {path}; mkfs.ext4 -q {options} {path}")
+        return path
+
+    def disk(self, image):
+        """The parameters for a new loop device."""
+        device = self.sh(f"losetup --find --show {image}")
+        self.addCleanup(labs.run, "losetup", "--detach", device)
+        return {"device": device, "fstype": "ext4"}
+
+    def test_disk_by_path_link_label_and_image(self):
+        label = f"native{os.getpid()}"
+        disk = self.disk(self.image("a", f"-L {label}"))
+        self.sh(f"ln -s {disk['device']} /mnt/link")
+        for device in (disk["device"], "/mnt/link", f"LABEL={label}", f"-L {label}", self.image("b")):
+            with self.subTest(device):
+                self.assert_life_cycle(device=device, fstype="auto")
+        self.assert_passes_tester(**disk)
+
+    def test_a_device_with_a_similar_name_is_left_alone(self):
+        for name in ("drbd1", "drbd10"):
+            self.sh(f"cp -a {self.disk(self.image(name))['device']} /mnt/{name}")
+        one, ten = ({"device": f"/mnt/{name}", "fstype": "ext4"} for name in ("drbd1", "drbd10"))
+        self.expect(0, "start", **ten)
+        self.expect(7, "monitor", **one)
+        self.assertIn("already mounted", self.expect(1, "start", **one))
+        self.expect(0, "stop", **one)
+        self.assertEqual(self.mounted(), [DATA])
+
+    def test_stop_finds_the_mount_after_the_name_of_its_device_has_gone(self):
+        self.sh(f"ln -s {self.disk(self.image('a'))['device']} /mnt/link")
+        self.expect(0, "start", device="/mnt/link", fstype="ext4")
+        self.sh("rm /mnt/link")
+        self.expect(0, "stop", device="/mnt/link", fstype="ext4")
+        self.assertEqual(self.mounted(), [])
+
+    def test_a_disk_that_is_mounted_elsewhere_is_refused(self):
+        disk = self.disk(self.image("a"))
+        self.assertIn("'fstype'", self.expect(2, "start", **{**disk, "fstype": "xfs"}))
+        self.sh(f"mkdir /mnt/other; mount {disk['device']} /mnt/other")
+        self.assertIn("already mounted", self.expect(1, "start", **disk))
+        self.expect(0, "stop", **disk)
+        self.assertEqual(self.mounted(), ["/mnt/other"])
+
+    def test_stop_fails_until_the_kernel_has_released_the_disk(self):
+        disk = self.disk(self.image("a"))
+        self.expect(0, "start", **disk)
+        self.sh(f"mkdir /mnt/other; mount --bind {DATA} /mnt/other")
+        self.assertIn("still mounted on /mnt/other", self.expect(1, "stop", **disk, **SHORT))
+        pid = self.user("cd /mnt/other")
+        self.sh("umount --lazy /mnt/other")
+        self.assertIn("still in use", self.expect(1, "stop", **disk, **SHORT))
+        self.sh(f"kill {pid}")
+        self.expect(0, "stop", **disk)
+
+    def test_fsck_policy(self):
+        for number, (features, policy, runs) in enumerate((("", "auto", False), ("", "force", True),
+                                                           ("-O ^has_journal", "auto", True), ("-O ^has_journal", "no", False))):
+            disk = {"device": self.image(number, features), "fstype": "ext4", "run_fsck": policy}
+            self.assertEqual("clean" in self.expect(0, "start", **disk), runs, disk)
+            self.expect(0, "stop", **disk)
+
+    def test_only_the_write_check_fails_on_a_file_system_that_became_read_only(self):
+        disk = self.disk(self.image("a"))
+        self.expect(0, "start", **disk)
+        self.sh(f"mount -o remount,ro {DATA}")
+        self.expect(0, "monitor", 10, **disk)
+        self.assertIn("Read-only", self.expect(1, "monitor", 20, **disk))
+
+    def test_ext4_that_fsck_has_marked_in_its_mmp_block_is_refused(self):
+        # A mark of a running node takes 11 seconds to confirm; tests/lab/test_native_disk.py covers it.
+        image = self.image("a", "-b 1024 -O mmp,^metadata_csum")
+        with open(image, "r+b") as file:
+            file.seek(1024 + 0x168)
+            file.seek(int.from_bytes(file.read(8), "little") * 1024 + 4)
+            file.write((0xE24D4D50).to_bytes(4, "little") + bytes(8) + b"other\0")
+        disk = self.disk(image)
+        for options in ("rw", "ro"):
+            self.assertIn("in use by fsck on other", self.expect(1, "start", **disk, options=options))
+        self.assertEqual(self.mounted(), [])
