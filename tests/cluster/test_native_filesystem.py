@@ -96,7 +96,7 @@ class NativeMounts(Namespace):
         for name, value in (("device", ""), ("device", "sda1"), ("directory", ""), ("directory", "data"), ("directory", "/mnt/.."),
                             ("fstype", ""), ("fstype", "ext4,xfs"), ("options", "remount"), ("run_fsck", "x"),
                             ("force_unmount", "x"), ("signal_delay", "x"), ("statusfile_prefix", "../x")):
-            parameters = {"device": "/mnt/absent", "fstype": "ext4", name: value}
+            parameters = {"device": "/mnt/absent", "fstype": "ext4"} | {name: value}
             for action in ("validate-all", "start"):
                 self.assertIn(f"'{name}'", self.expect(6, action, **parameters))
             self.expect(7, "monitor", **parameters)

@@ -71,6 +71,15 @@ bool has_option(const std::string& options, const char* name) {
   return mnt_optstr_get_option(options.c_str(), name, nullptr, nullptr) == 0;
 }
 
+/// Resolving a path can wait for a dead server, and a path in the mount table needs no resolving.
+std::string mount_point_of(std::string_view directory) {
+  while (directory.size() > 1 && directory.ends_with('/')) directory.remove_suffix(1);
+  const Mounts table = read_mounts().value_or({});
+  const Mount* mount = containing_mount(table, directory);
+  if (mount != nullptr && mount->target == directory) return mount->target;
+  return resolve_path(std::string(directory));
+}
+
 Kind kind_of(const Config& config) {
   if (has_option(config.options, "bind") || has_option(config.options, "rbind")) return Kind::kBind;
   if (is_one_of(config.type, "nfs nfs4 cifs smb3 ceph glusterfs lustre")) return Kind::kNetwork;
@@ -115,7 +124,7 @@ Config read_config(const Call& call) {
                               base::trim(call.text("device").substr(2)));
   }
   if (call.text("directory").starts_with('/')) {
-    config.directory = resolve_path(std::string(call.text("directory")));
+    config.directory = mount_point_of(call.text("directory"));
   }
   if (config.directory == "/") config.directory.clear();
   config.type = call.text("fstype");

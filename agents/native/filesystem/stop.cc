@@ -86,7 +86,8 @@ class Stopper {
 
   base::Result<void> detach_one(const Mount& each, const Mounts& mounts) const {
     // The kernel unmounts by path, and the path of a covered mount leads to another mount.
-    const int visible = mount_id_of(each.target);
+    // A forced unmount must not look the path up, because that can wait for the dead server.
+    const int visible = flags_ == 0 ? mount_id_of(each.target) : -1;
     if (visible >= 0 && visible != each.id) {
       return {base::Errc::kBusy, "cannot unmount " + each.target + ": another mount covers it"};
     }
