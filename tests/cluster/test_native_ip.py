@@ -71,10 +71,17 @@ class NativeNetwork(unittest.TestCase):
                 self.expect(0, action, ip=address)
             self.assertEqual(self.holders(address), [])
 
+    def test_both_agents_pass_the_agent_tester(self):
+        stage = os.environ["LAB_STAGE"]
+        for agent, parameters in (("ip", f"ip={V4}"), ("ip", f"ip={V6} vmac=auto"), ("lvs-realserver", f"ip={V4},{V6}")):
+            done = self.sh(self.node, f"{stage}/usr/sbin/systole agent test --strict --env HA_RSCTMP={self.state} "
+                                      f"{stage}/usr/lib/ocf/resource.d/systole/{agent} {parameters} 2>&1 || echo rejected")
+            self.assertNotIn("rejected", done, done)
+
     def test_background_announcements_end_with_the_address(self):
         self.expect(0, "start", ip=V4, arp_count="1000", arp_interval="60000")
         self.expect(0, "stop", ip=V4)
-        self.wait(lambda: not subprocess.check_output(["ip", "netns", "pids", self.node]))
+        self.assertEqual(subprocess.check_output(["ip", "netns", "pids", self.node]), b"")
 
     def test_refuses_an_address_that_another_machine_has(self):
         self.shell(self.peer, f"ip address add {V4}/24 dev eth0; ip address add {V6}/64 dev eth0 nodad")

@@ -2,6 +2,7 @@ systole_native_agent(agents_native_ip
   AGENT ip
   SOURCES
     actions.cc
+    announcers.cc
     config.cc
     interface.cc
     main.cc

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "agents/native/ip/announcers.h"
 #include "agents/native/ip/interface.h"
 #include "agents/native/ip/neighbours.h"
 #include "agents/native/network/service_address.h"
@@ -15,6 +16,7 @@ namespace {
 constexpr size_t kLongestLabel = 15;
 /// Ethernet needs a few seconds to negotiate after an interface is set up.
 constexpr std::chrono::milliseconds kCarrierWait{8000};
+constexpr std::chrono::milliseconds kAnnouncerWait{2000};
 
 SettingsHolder vmac_holder(const Call& call, const netlink::IpAddress& address) {
   return {call.state_directory(), "ip-vmac:" + address.text()};
@@ -48,7 +50,8 @@ void announce(const Call& call, Neighbours& neighbours, const netlink::Link& lin
               std::string_view count_parameter) {
   AnnouncementPlan plan{.count = static_cast<int>(call.integer(count_parameter)),
                         .interval = std::chrono::milliseconds(call.integer("arp_interval")),
-                        .background = call.flag("arp_bg")};
+                        .background = call.flag("arp_bg"),
+                        .announcers_file = call.state_file("ip")};
   if (plan.count == 0) return;
   if (const base::Result<Config> config = read_config(call)) plan.targets = config->arp_targets;
   if (const base::Result<void> done = neighbours.announce(link, plan); !done) {
@@ -178,6 +181,10 @@ Outcome stop(const Call& call) {
   // The address is gone. Settings that remain strict are no reason to fence the node.
   if (const auto released = release_settings(vmac_holder(call, identity->address)); !released) {
     base::log(base::LogLevel::kWarning, released.error().message, ", ignoring");
+  }
+  const auto limit = std::min(kAnnouncerWait, call.timeout() / 2);
+  if (const auto ended = await_announcers(call.state_file("ip"), limit); !ended) {
+    base::log(base::LogLevel::kWarning, ended.error().message, ", ignoring");
   }
   return {};
 }

@@ -14,6 +14,7 @@
 #include <cerrno>
 
 #include "agents/native/common/small_file.h"
+#include "agents/native/ip/announcers.h"
 #include "lib/base/log.h"
 #include "lib/netlink/route_events.h"
 
@@ -180,7 +181,7 @@ base::Result<void> Neighbours::announce(const netlink::Link& link, const Announc
 
   const pid_t child = fork();
   if (child < 0) return system_error("start the background announcements", errno);
-  if (child > 0) return {};
+  if (child > 0) return record_announcer(plan.announcers_file, child);
   detach_from_caller(socket_.get());
   const base::Result<void> done = repeat(link, packets, plan);
   if (!done) base::log(base::LogLevel::kWarning, done.error().message, ", ignoring");

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "agents/native/ip/packets.h"
@@ -15,6 +16,7 @@ struct AnnouncementPlan {
   std::chrono::milliseconds interval{0};
   bool background = true;
   std::vector<netlink::IpAddress> targets{};
+  std::string announcers_file{};  ///< where the background process is recorded
 };
 
 /// Talks to the other machines on an Ethernet about one address.
