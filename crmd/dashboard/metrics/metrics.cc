@@ -9,6 +9,7 @@
 #include "crmd/dashboard/metrics/exposition.h"
 #include "crmd/dashboard/metrics/health_series.h"
 #include "crmd/dashboard/metrics/history_series.h"
+#include "crmd/dashboard/metrics/last_change.h"
 #include "crmd/dashboard/metrics/pacemaker_series.h"
 #include "lib/history/open_source.h"
 
@@ -65,6 +66,8 @@ struct Metrics::State {
   SharedText cib_text;  ///< empty while the CIB is unavailable
   std::shared_ptr<SharedText> corosync_text = std::make_shared<SharedText>();
   std::shared_ptr<SharedText> history_text = std::make_shared<SharedText>();
+  std::shared_ptr<LastChange> last_change = std::make_shared<LastChange>();
+  Collector controller{"the controller", [change = last_change] { return change->confirm(); }};
   Collector corosync{"Corosync", corosync_reader(corosync_text)};
   Collector history{"the history", history_reader(history_text)};
 };
@@ -76,6 +79,7 @@ void Metrics::update(xml::Element cib, const policy::Plan& plan, const policy::v
   std::string text;
   append_pacemaker_series(text, cib, *plan.status);
   append_health_series(text, view);
+  state_->last_change->follow(cib);
   state_->cib_text.set(std::move(text));
 }
 
@@ -85,8 +89,10 @@ void Metrics::unavailable() {
 
 std::string Metrics::render() {
   const auto deadline = std::chrono::steady_clock::now() + kSourceLimit;
+  state_->controller.start();
   state_->corosync.start();
   state_->history.start();
+  const bool change_known = state_->controller.wait(deadline);
   const bool corosync_up = state_->corosync.wait(deadline);
   const bool history_up = state_->history.wait(deadline);
   const auto cib_text = state_->cib_text.get();
@@ -102,6 +108,7 @@ std::string Metrics::render() {
   // An old gauge would be wrong, but an old counter is merely late.
   if (corosync_up) out += *state_->corosync_text->get();
   out += *state_->history_text->get();
+  if (change_known && !cib_text->empty()) out += state_->last_change->text();
   out += *cib_text;
   return out;
 }

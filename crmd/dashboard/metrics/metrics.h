@@ -28,7 +28,7 @@ class Metrics {
   /// the first one.
   void unavailable();
 
-  /// One scrape in Prometheus's text format. It asks Corosync and the history, and blocks while
+  /// One scrape in Prometheus's text format. It asks the local daemons, and blocks while
   /// they answer, so do not call it on an event loop. A gauge reports a source that fails.
   std::string render();
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <ctime>
 #include <limits>
 #include <vector>
 
@@ -162,21 +161,9 @@ void append_locations(std::string& out, xml::Element cib) {
   }
 }
 
-void append_last_change(std::string& out, xml::Element cib) {
-  const std::string text(cib.attribute_or("cib-last-written", ""));
-  std::tm fields{};
-  if (strptime(text.c_str(), "%a %b %d %H:%M:%S %Y", &fields) == nullptr) return;
-  // The text has no time zone, and the exporter reads it as UTC. It declares a counter, for which
-  // promtool demands the suffix _total.
-  Family(out, "ha_cluster_pacemaker_config_last_change", MetricType::kUntyped,
-         "When the configuration was last changed, in seconds since the epoch.")
-      .add({}, static_cast<double>(timegm(&fields)));
-}
-
 }  // namespace
 
 void append_pacemaker_series(std::string& out, xml::Element cib, const policy::Status& status) {
-  append_last_change(out, cib);
   append_fail_counts(out, status);
   append_locations(out, cib);
   append_node_attributes(out, status);
