@@ -28,3 +28,4 @@ systole_executable(crmd_dashboard_main OUTPUT systole-dashboard
   INSTALL lib/pacemaker
 )
 install(DIRECTORY page/ DESTINATION share/systole/dashboard OPTIONAL)
+install(FILES ${CMAKE_SOURCE_DIR}/schemas/api/openapi.json DESTINATION share/systole/schemas)

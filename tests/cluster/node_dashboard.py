@@ -31,9 +31,11 @@ class NodeDashboard:
         self.token = parts.query.removeprefix("token=")
 
     def output(self):
+        """What it has printed so far, after a line with its process id."""
         return self.log.read_text(encoding="utf-8")
 
     def printed_url(self):
+        """None until the server is ready; LabError if it has ended."""
         if self.process.poll() is not None:
             raise labs.LabError(f"the dashboard ended with {self.process.returncode}: {self.output()}")
         return next((line for line in self.output().splitlines() if line.startswith("http")), None)

@@ -1,4 +1,4 @@
 systole_test(crmd_dashboard_test
-  SOURCES http_server_test.cc
-  DEPS crmd_dashboard_http
+  SOURCES event_hub_test.cc http_server_test.cc
+  DEPS crmd_dashboard
 )
