@@ -5,6 +5,7 @@ import pathlib
 import sys
 import time
 
+from tests.cluster.node_dashboard import NodeDashboard
 from tests.harness import lab as labs
 
 NAME = "demo"
@@ -42,13 +43,17 @@ class Progress:
         return value
 
 
-def prepare_web_pages(lab):
+def prepare_web_pages(lab, native_address=False):
+    """Without `native_address` the configuration uses IPaddr2, so that the benchmarks can also load it into Pacemaker."""
+    configuration = CONFIGURATION.read_text()
+    if not native_address:
+        configuration = configuration.replace('provider="systole" type="ip"', 'provider="heartbeat" type="IPaddr2"')
     for node in lab.nodes:
         html = node.directory / "srv" / "html"
         html.mkdir(parents=True, exist_ok=True)
         (html / "index.html").write_text(f"served by {node.name}\n")
         (node.directory / "srv" / "nginx.conf").write_text(NGINX_CONF)
-        (node.directory / "srv" / "demo.xml").write_text(CONFIGURATION.read_text())
+        (node.directory / "srv" / "demo.xml").write_text(configuration)
 
 
 def controller_ready(node):
@@ -71,11 +76,21 @@ def wait_for_service(lab, what):
         raise
 
 
+def closed_incident(node, victim):
+    """What `systole history` prints about the loss of `victim`, once the cluster has recovered from it."""
+    node.run("crm_resource", "--wait", "--timeout", "60s", timeout=120)
+
+    def told():
+        text = node.run("systole", "history", "--node", victim.name, "--limit", "1", check=False).stdout
+        return "was down" in text and text
+    return labs.wait_until(told, 60, "the incident is in the history")
+
+
 def start(args):
     lab = labs.Lab(NAME, pathlib.Path(args.stage).resolve())
     say("Three nodes, each with its own Corosync and Systole")
     lab.create()
-    prepare_web_pages(lab)
+    prepare_web_pages(lab, native_address=True)
     lab.start()
     first = lab.nodes[0]
     Progress("waiting for the coordinator").wait(lambda: controller_ready(first), 60)
@@ -91,9 +106,11 @@ def start(args):
     victim.kill()
     answer = wait_for_service(lab, "service answers again")
     print(f"   http://{ADDRESS}/ is now served by {answer}")
-    print(survivor.run("stonith_admin", "--history", victim.name, "--verbose", check=False).stdout)
+    say("What happened, from systole history")
+    print(closed_incident(survivor, victim))
     print(survivor.run("crm_mon", "-1", "-n", "-r").stdout)
     say("The cluster goes on running")
+    print(f"   dashboard:    {NodeDashboard(survivor).url}")
     print(f"   look at it:   sudo {HERE.relative_to(pathlib.Path.cwd())}/labctl exec {survivor.name} crm_mon")
     print(f"   a shell:      sudo {HERE.relative_to(pathlib.Path.cwd())}/labctl exec {survivor.name}")
     print(f"   power on:     sudo {HERE.relative_to(pathlib.Path.cwd())}/labctl on {victim.name}")

@@ -18,7 +18,7 @@
       </instance_attributes>
     </primitive>
     <group id="web">
-      <primitive id="web-address" class="ocf" provider="heartbeat" type="IPaddr2">
+      <primitive id="web-address" class="ocf" provider="systole" type="ip">
         <instance_attributes id="web-address-params">
           <nvpair id="web-address-ip" name="ip" value="10.99.0.100"/>
           <nvpair id="web-address-mask" name="cidr_netmask" value="24"/>
