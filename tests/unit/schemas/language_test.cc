@@ -85,6 +85,35 @@ TEST_F(Language, RefusesConstraintsOnResourcesThatDoNotExist) {
   EXPECT_FALSE(fits({.resources = primitive("a"), .constraints = order}));
 }
 
+TEST_F(Language, AResourceSetHasMembersOrRefersToAnotherSet) {
+  const auto fits_set = [&](std::string_view set, std::string_view schema = "pacemaker-3.9") {
+    const std::string order =
+        base::cat("<rsc_order id='o'><resource_set id='s'><resource_ref id='a'/></resource_set>",
+                  set, "</rsc_order>");
+    return fits({.resources = primitive("a"), .constraints = order}, schema);
+  };
+  EXPECT_TRUE(fits_set("<resource_set id='t'><resource_ref id='a'/></resource_set>"));
+  EXPECT_TRUE(fits_set("<resource_set id-ref='s'/>"));
+  EXPECT_FALSE(fits_set("<resource_set id-ref='s'/>", "pacemaker-4.0"));
+  EXPECT_FALSE(fits_set("<resource_set id='t'/>"));
+  EXPECT_FALSE(fits_set("<resource_set id-ref='s'><resource_ref id='a'/></resource_set>"));
+}
+
+TEST_F(Language, RefusesTheElementThatOnlyServesToCompileLists) {
+  for (const std::string_view attribute : {"", " never=''", " never='x'"}) {
+    const auto document = xml::Document::parse(
+        base::cat("<cib epoch='1' num_updates='0' admin_epoch='0' validate-with='pacemaker-3.9'>"
+                  "<configuration><crm_config/><nodes/><resources/><constraints/></configuration>"
+                  "<never_valid",
+                  attribute, "><nodes/><resources>", primitive("a"),
+                  "</resources><constraints/><resource_set id-ref='a'/></never_valid></cib>"));
+    ASSERT_TRUE(document.ok());
+    const auto violations = schemas_.validate(*document);
+    ASSERT_TRUE(violations.ok());
+    EXPECT_FALSE(violations->empty()) << attribute;
+  }
+}
+
 TEST_F(Language, VersionsDiffer) {
   const Pieces promoted{
       .resources = primitive("a"),
