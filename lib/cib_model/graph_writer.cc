@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <memory>
+#include <unordered_map>
 #include <vector>
 
 #include "lib/base/strings.h"
@@ -191,6 +192,19 @@ class Told {
   std::size_t node_place_ = 0;
 };
 
+/// Whether two texts are the same bytes in memory, which is quicker to tell than equality.
+bool is_same(model::Text a, model::Text b) {
+  return a.data() == b.data() && a.size() == b.size();
+}
+
+/// The attributes that name a node. They are escaped once, because every action repeats them.
+struct NodeText {
+  model::Text name;
+  model::Text uuid;
+  std::string in_head;
+  std::string in_attributes;
+};
+
 class GraphWriter {
  public:
   GraphWriter(const TextSink& sink, bool lines) : pen_(sink), lines_(lines), told_(lines_) {}
@@ -231,36 +245,42 @@ class GraphWriter {
   /// The operation and its key as text, which is kept for the next action: probes of a resource
   /// follow one another, and so do what waits for them.
   std::string_view operation_of(const GraphActionHead& head) {
-    const auto is_same = [](model::Text a, model::Text b) {
-      return a.data() == b.data() && a.size() == b.size();
-    };
     if (!is_same(head.key, key_) || !is_same(head.operation, operation_)) {
       key_ = head.key;
       operation_ = head.operation;
-      operation_text_ = base::cat("\" operation=\"", Quoted(operation_), "\" operation_key=\"",
-                                  Quoted(key_), "\"");
+      operation_text_.clear();
+      append_all(operation_text_, "\" operation=\"", Quoted(operation_), "\" operation_key=\"",
+                 Quoted(key_), "\"");
     }
     return operation_text_;
+  }
+
+  const NodeText& node_of(const GraphActionHead& head) {
+    NodeText& text = nodes_[head.node.data()];
+    if (text.in_head.empty() || !is_same(text.name, head.node) ||
+        !is_same(text.uuid, head.node_uuid)) {
+      const Quoted name(head.node);
+      const Quoted uuid(head.node_uuid);
+      text = {head.node, head.node_uuid,
+              base::cat(" on_node=\"", name, "\" on_node_uuid=\"", uuid, "\""),
+              base::cat(" ", model::kNodeAttribute, "=\"", name, "\" ", model::kNodeUuidAttribute,
+                        "=\"", uuid, "\"")};
+    }
+    return text;
   }
 
   void open_action(const GraphActionHead& head) {
     pen_.put("<", element_name(head.kind), head.cib_only ? " mode=\"cib\"" : "", " id=\"",
              Digits(head.id), operation_of(head));
     if (!head.internal_key.empty()) attribute("internal_operation_key", head.internal_key);
-    if (!head.node.empty()) {
-      pen_.put(" on_node=\"", Quoted(head.node), "\" on_node_uuid=\"", Quoted(head.node_uuid),
-               "\"");
-    }
+    if (!head.node.empty()) pen_.put(node_of(head).in_head);
     if (!head.router_node.empty()) attribute("router_node", head.router_node);
   }
 
   void write_told(const GraphAction& action) {
     told_.prepare(action);
     pen_.put(told_.before_node());
-    if (action.tells_node) {
-      attribute(model::kNodeAttribute, action.node);
-      attribute(model::kNodeUuidAttribute, action.node_uuid);
-    }
+    if (action.tells_node) pen_.put(node_of(action).in_attributes);
     pen_.put(told_.after_node());
   }
 
@@ -316,7 +336,8 @@ class GraphWriter {
   model::Text operation_;
   model::Text key_;
   std::string operation_text_ = "\" operation=\"\" operation_key=\"\"";
-  std::vector<const GraphActionHead*> heads_;  ///< by action; null: there is no such action
+  std::unordered_map<const char*, NodeText> nodes_;  ///< by the address of the node's name
+  std::vector<const GraphActionHead*> heads_;        ///< by action; null: there is no such action
 };
 
 }  // namespace

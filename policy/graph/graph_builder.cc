@@ -109,7 +109,9 @@ class GraphBuilder {
   /// The relations of an action, those from one action together, in the order of their ids.
   const std::vector<std::uint32_t>& sorted_relations(const Action& action) {
     sorted_ = action.before;
-    std::stable_sort(sorted_.begin(), sorted_.end(), [&](std::uint32_t a, std::uint32_t b) {
+    // The order among the relations from one action does not matter, so the sort need not be
+    // stable.
+    std::sort(sorted_.begin(), sorted_.end(), [&](std::uint32_t a, std::uint32_t b) {
       return plan_.relations[a].first < plan_.relations[b].first;
     });
     return sorted_;
