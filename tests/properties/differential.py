@@ -67,11 +67,12 @@ class Difference:
                 or any(name.startswith(bundle.get("id") + "-") for bundle in self.configuration.iter("bundle")))
 
     def follows_bundle(self, resource):
-        """Whether an order names both the resource and a bundle."""
+        """Whether an order names both a bundle and the resource or its group."""
+        names = {resource, *(group.get("id") for group in self.configuration.findall(f".//group/primitive[@id='{resource}']/.."))}
         bundles = {bundle.get("id") for bundle in self.configuration.iter("bundle")}
         orders = ({order.get("first"), order.get("then"), *(member.get("id") for member in order.iter("resource_ref"))}
                   for order in self.configuration.iter("rsc_order"))
-        return any(resource in named and named & bundles for named in orders)
+        return any(named & names and named & bundles for named in orders)
 
     def kind(self):
         """The documented kind of this difference, or None."""
@@ -90,11 +91,54 @@ class Difference:
         return None
 
 
+def without_influence_on_clones(configuration):
+    """Keeps dependents from influencing a clone through a finite positive colocation."""
+    clones = {clone.get("id") for clone in configuration.iter("clone")}
+    for colocation in configuration.iter("rsc_colocation"):
+        if colocation.get("with-rsc") in clones and colocation.get("score", "").isdigit():
+            colocation.set("influence", "false")
+
+
+def with_least_stickiness(configuration):
+    """Gives a stickiness of 1 to primitives outside of clones and bundles that have none at all."""
+    if configuration.find("rsc_defaults//nvpair[@name='resource-stickiness']") is not None:
+        return
+    for resource in configuration.findall("resources/primitive") + configuration.findall("resources/group"):
+        if resource.find(".//nvpair[@name='resource-stickiness']") is None:
+            name = resource.get("id") + "-control"
+            ET.SubElement(ET.SubElement(resource, "meta_attributes", id=name), "nvpair",
+                          id=name + "-stickiness", name="resource-stickiness", value="1")
+
+
+def kind_by_control(args, cib, difference, ours, debians):
+    """Tests a suspected cause: without it, the program that disrupts more must give the other one's plan."""
+    def control(edit):
+        tree = ET.parse(cib)
+        edit(tree.find("configuration"))
+        path = cib.with_name(cib.stem + "-control.xml")
+        tree.write(path)
+        return path
+
+    if not difference.change.startswith("edit: score"):
+        return None
+    if not difference.only_ours and oracle_disruptions(args.oracle, control(with_least_stickiness)) == ours:
+        return "2.1.5 moves a resource without stickiness between equal nodes"
+    if (not difference.only_debians and all(difference.is_instance(resource) for _, resource, _ in difference.only_ours)
+            and our_disruptions(args, control(without_influence_on_clones)) == debians):
+        return "a dependent with a finite score moves a clone instance"
+    return None
+
+
+def our_disruptions(args, cib):
+    """What our program disrupts, with the schemas of its build."""
+    environment = {**os.environ, "PCMK_schema_directory": str(args.build.resolve() / "schemas")}
+    return disruptions(args.build / "bin/crm_simulate", cib, environment)
+
+
 def compare(args, folder, seed, change):
     """Returns the kind of the result, and prints the case if nothing explains it."""
     cib = folder / f"{seed}.xml"
-    environment = {**os.environ, "PCMK_schema_directory": str(args.build.resolve() / "schemas")}
-    ours = disruptions(args.build / "bin/crm_simulate", cib, environment)
+    ours = our_disruptions(args, cib)
     if ours is None:
         sys.exit(f"seed {seed}: our crm_simulate failed")
     debians = oracle_disruptions(args.oracle, cib)
@@ -103,7 +147,8 @@ def compare(args, folder, seed, change):
     if ours == debians:
         return "equal"
     before = oracle_disruptions(args.oracle, folder / f"{seed}-before.xml") or set()
-    kind = Difference(change, ET.parse(cib).find("configuration"), ours - debians, debians - ours, before).kind()
+    difference = Difference(change, ET.parse(cib).find("configuration"), ours - debians, debians - ours, before)
+    kind = difference.kind() or kind_by_control(args, cib, difference, ours, debians)
     if kind is None:
         print(f"seed {seed} ({change}): only ours {sorted(ours - debians)}, only Debian's {sorted(debians - ours)}", flush=True)
     return kind or "unexplained"
