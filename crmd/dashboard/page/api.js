@@ -59,7 +59,12 @@ export function follow(on) {
     listen("history", () => on.history());
     listen("unavailable", (data) => stale(`The server cannot read the cluster's state: ${JSON.parse(data).error}`));
     listen("status", (data) => {
-      on.status(JSON.parse(data));
+      try {
+        on.status(JSON.parse(data));
+      } catch (error) {
+        stale("The page cannot show what the server sent; reload it.");
+        throw error;
+      }
       if (!current) on.history(); // Events may have been added in the meantime.
       current = true;
     });
@@ -75,8 +80,9 @@ export function follow(on) {
   connect();
 }
 
-/** Wraps an async task so that one call runs at a time. Calls during a run cause one more run, after a pause. */
-export function coalesce(task, pauseMs = 250) {
+/** Wraps an async task so that one call runs at a time. Calls during a run cause one more run after a pause,
+ * which grows with the task's duration so that an open page cannot keep a busy node's server occupied. */
+export function coalesce(task) {
   let running = false;
   let wanted = false;
   return async () => {
@@ -86,7 +92,9 @@ export function coalesce(task, pauseMs = 250) {
     try {
       while (wanted) {
         wanted = false;
+        const began = performance.now();
         await task();
+        const pauseMs = Math.min(RETRY_MS, 100 + 2 * (performance.now() - began));
         if (wanted) await new Promise((resolve) => setTimeout(resolve, pauseMs));
       }
     } finally {

@@ -59,27 +59,62 @@ export function table(headings, rows) {
     el("tbody", rows.map((cells) => el("tr", cells.map((cell) => el("td", cell)))))));
 }
 
-/** A <details> element whose body is built when it is first opened. `key` identifies it across updates. */
+const bodies = new WeakMap();
+
+function expand(details) {
+  if (details.children.length === 1) details.append(bodies.get(details)());
+}
+
+/** A <details> element whose body is built when it is opened. `key` identifies it across updates. */
 export function disclosure(key, summary, body) {
-  const details = el("details", { "data-fold": key }, el("summary", { "data-key": `fold/${key}` }, summary));
-  details.expand = () => details.children.length === 1 && details.append(body());
-  details.addEventListener("toggle", details.expand);
+  const details = el("details", { "data-key": key }, el("summary", { "data-key": `summary/${key}` }, summary));
+  bodies.set(details, body);
+  details.addEventListener("toggle", () => expand(details));
   return details;
 }
 
-/** Replaces the children. Unchanged content is left alone; focus and open disclosures survive a change. */
+function copyAttributes(from, to) {
+  for (const name of to.getAttributeNames()) if (!from.hasAttribute(name)) to.removeAttribute(name);
+  for (const { name, value } of from.attributes) {
+    if (to.getAttribute(name) === value) continue;
+    // The content security policy forbids setting the style attribute, but allows the style object.
+    if (name === "style") to.style.cssText = value;
+    else to.setAttribute(name, value);
+  }
+}
+
+/** Makes the children of `target` equal to those of `source`, and reuses the nodes that it can. */
+function morph(target, source) {
+  const old = [...target.childNodes];
+  const fresh = [...source.childNodes];
+  fresh.forEach((node, index) => {
+    const kept = old[index];
+    if (!kept) target.append(node);
+    else if (kept.nodeName !== node.nodeName || kept.dataset?.key !== node.dataset?.key) kept.replaceWith(node);
+    else if (node.nodeType === Node.TEXT_NODE) {
+      if (kept.data !== node.data) kept.data = node.data;
+    } else if (!kept.isEqualNode(node) || bodies.has(node) || node.querySelector("details")) {
+      // Equal disclosures can differ in the body that they have not built yet.
+      if (bodies.has(node)) bodies.set(kept, bodies.get(node));
+      copyAttributes(node, kept);
+      morph(kept, node);
+    }
+  });
+  for (const node of old.slice(fresh.length)) node.remove();
+}
+
+/** Sets the children. The focus, selected text, scroll positions and open disclosures survive an update. */
 export function fill(parent, ...children) {
   const next = el("div", children);
-  const open = new Set([...parent.querySelectorAll("details[open]")].map((each) => each.dataset.fold));
-  for (const details of next.querySelectorAll("details")) {
-    if (!open.has(details.dataset.fold)) continue;
-    details.expand();
-    details.open = true;
+  const open = new Set([...parent.querySelectorAll("details[open]")].map((each) => each.dataset.key));
+  // The collection is live, so the loop also reaches the disclosures that it creates.
+  for (const details of next.getElementsByTagName("details")) {
+    details.open = open.has(details.dataset.key);
+    if (details.open) expand(details);
   }
-  const fresh = [...next.childNodes];
-  const old = [...parent.childNodes];
-  if (fresh.length === old.length && fresh.every((node, index) => node.isEqualNode(old[index]))) return;
   const focused = parent.contains(document.activeElement) && document.activeElement.dataset.key;
-  parent.replaceChildren(...fresh);
-  if (focused) parent.querySelector(`[data-key="${CSS.escape(focused)}"]`)?.focus({ preventScroll: true });
+  morph(parent, next);
+  if (focused && document.activeElement.dataset.key !== focused) {
+    parent.querySelector(`[data-key="${CSS.escape(focused)}"]`)?.focus({ preventScroll: true });
+  }
 }

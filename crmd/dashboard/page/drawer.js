@@ -2,10 +2,9 @@
 
 import { coalesce, get } from "./api.js";
 import { badge, byId, el, fill, icon, opener, table } from "./dom.js";
-import { sentence } from "./format.js";
 import { HistoryList } from "./history.js";
 import { nodeLook, resourceLook } from "./model.js";
-import { failureEntry } from "./overview.js";
+import { failureEntry, problemText } from "./overview.js";
 import { explanation } from "./why.js";
 
 const dialog = byId("drawer");
@@ -20,7 +19,8 @@ const lines = (title, items) => items.length > 0 && section(title, el("ul.items"
 const pairs = (entries) => el("dl", entries.filter(([, value]) => value).map(([name, value]) => [el("dt", name), el("dd", value)]));
 
 function trouble(concerns) {
-  return [lines("Problems", status.problems.filter((each) => each.kind !== "operation_failed" && concerns(each)).map((each) => sentence(each.message))),
+  const problems = status.problems.filter((each) => each.kind !== "operation_failed" && concerns(each));
+  return [lines("Problems", problems.map((each) => el("span", problemText(each)))),
     lines("Failures", status.failures.filter(concerns).map((each) => failureEntry(each, status)))];
 }
 
@@ -100,7 +100,7 @@ document.addEventListener("click", (event) => {
   if (event.target === dialog) dialog.close();
   const target = event.target.closest("[data-resource], [data-node]");
   if (!target) return;
-  if (!dialog.open) returnTo = target.dataset.key;
+  if (!dialog.open) returnTo = (target.querySelector(".link") ?? target).dataset.key;
   const kind = "resource" in target.dataset ? "resource" : "node";
   open(kind, target.dataset[kind]);
 });

@@ -33,15 +33,21 @@ function cell(row, node) {
     badge(look), marked && el("span.mark.warn", { role: "img", "aria-label": CELLS.failures.text }, icon("warning")));
 }
 
+/** Names the nodes for layouts that have no room for words in the cells. */
+function whereText(row) {
+  const promoted = row.where.filter((name) => row.cells.get(name).state === "promoted");
+  if (promoted.length === 1) return `promoted on ${promoted[0]}`;
+  return row.where.length > 2 ? count(row.where.length, "node") : row.where.join(", ");
+}
+
 function rowElement(row, index) {
   const toggle = row.children.length > 0 && el("button.toggle",
     { type: "button", tabindex: -1, "aria-expanded": row.open, "aria-label": `Members of ${row.id}` }, icon("chevron"));
-  const where = row.where.length > 2 ? count(row.where.length, "node") : row.where.join(", ");
   return el(`tr.depth${row.depth}`, { "data-resource": row.id, "data-index": index, "aria-rowindex": index + 2 },
     el("th", { scope: "row", title: row.id }, el("div.resource", toggle || el("span.toggle"), opener("resource", row.id,
       el("span.name", row.id, row.kind !== "primitive" && el("span.tag", row.kind)),
       el("span.detail", row.detail ?? count(row.children.length, "member"))))),
-    el("td.state", badge(row.state), el("span.where", { title: row.where.join(", ") }, where)),
+    el("td.state", badge(row.state), el("span.where", { title: row.where.join(", ") }, whereText(row))),
     grid.columns.map((node) => cell(row, node)));
 }
 
@@ -57,7 +63,7 @@ function drawRows() {
   const spacer = (length) => {
     const element = el("tr.spacer", { "aria-hidden": true });
     element.style.height = `${length * ROW_HEIGHT}px`;
-    return length > 0 && element;
+    return element;
   };
   fill(body, spacer(first), rows.slice(first, end).map((row, index) => rowElement(row, first + index)), spacer(rows.length - end));
 }

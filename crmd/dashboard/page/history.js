@@ -5,6 +5,7 @@ import { el, fill, icon } from "./dom.js";
 import { availabilityTable, changeEntry, eventEntry, gapEntry, incidentEntry } from "./entries.js";
 import { clock, matches } from "./format.js";
 
+const RETRY_MS = 5000;
 const ENTRIES = { incidents: incidentEntry, changes: changeEntry, events: eventEntry };
 
 const searchable = (item) => [item.summary, item.text, item.user, item.resource,
@@ -16,6 +17,7 @@ export class HistoryList {
   #report = null;
   #error = null;
   #query = "";
+  #retry;
 
   /** A `brief` list has one page, and its incidents have no details. */
   constructor(element, { limit, brief = false }) {
@@ -23,7 +25,7 @@ export class HistoryList {
     this.refresh = coalesce(() => this.#load());
   }
 
-  /** Selects {view, resource}. With null, the list makes no more requests. */
+  /** Selects {view, resource, since}. With null, the list makes no more requests. */
   select(request) {
     this.#request = request;
     this.#pages = 1;
@@ -50,7 +52,7 @@ export class HistoryList {
         if (report.cursor) parameters.set("cursor", report.cursor);
         const answer = await get(`history?${parameters}`);
         report = { items: [...answer[request.view], ...report.items], gaps: [...answer.gaps, ...report.gaps],
-          cursor: answer.next_cursor, since: answer.recorded_since, period: answer.period };
+          cursor: answer.next_cursor, since: answer.recorded_since };
       }
     } catch (failure) {
       error = failure.message;
@@ -59,6 +61,8 @@ export class HistoryList {
     if (request !== this.#request) return;
     this.#report = report;
     this.#error = error;
+    clearTimeout(this.#retry);
+    if (error) this.#retry = setTimeout(this.refresh, RETRY_MS);
     this.#draw();
   }
 
@@ -76,7 +80,7 @@ export class HistoryList {
     const { view } = this.#request;
     const { cursor, since, gaps } = this.#report;
     const items = this.#report.items.filter((item) => matches(this.#query, searchable(item)));
-    const none = !items.length && el("p.empty", this.#query ? "No loaded entry matches the search." : "Nothing has been recorded yet.");
+    const none = !items.length && el("p.empty", this.#query ? "No loaded entry matches the search." : "Nothing was recorded in this period.");
     if (view === "availability") {
       return [none || availabilityTable(items), gaps.length > 0 && el("ol.timeline", gaps.map(gapEntry))];
     }
@@ -85,7 +89,8 @@ export class HistoryList {
       this.#pages++;
       this.refresh();
     });
-    return [none, this.#timeline(items), !this.brief && (cursor || since) && el("footer", cursor ? older : `The history begins at ${clock(since)}.`)];
+    const footer = cursor ? older : since && `The history begins at ${clock(since)}.`;
+    return [none, this.#timeline(items), !this.brief && footer && el("footer", footer)];
   }
 
   #draw() {

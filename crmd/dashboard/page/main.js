@@ -50,7 +50,7 @@ function navigate() {
   byId("history").hidden = view === "overview";
   byId("history-title").textContent = VIEWS[view];
   recent.select(view === "overview" ? { view: "incidents" } : null);
-  entries.select(view === "overview" ? null : { view });
+  entries.select(view === "overview" ? null : { view, since: byId("period").value });
   draw();
 }
 
@@ -66,6 +66,7 @@ function switchTheme() {
 
 function onKey(event) {
   if (event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey || byId("drawer").open) return;
+  if (event.target === byId("period")) return;
   const views = Object.keys(VIEWS);
   if (event.target === search) {
     if (!["ArrowDown", "Enter"].includes(event.key) || view !== "overview") return;
@@ -82,6 +83,7 @@ byId("theme").title = byId("theme").ariaLabel = "Switch between the light and th
 byId("theme").addEventListener("click", switchTheme);
 fill(byId("connection"), badge({ tone: "idle", icon: "clock", text: "Connecting" }));
 search.addEventListener("input", draw);
+byId("period").addEventListener("change", navigate);
 document.addEventListener("keydown", onKey);
 addEventListener("hashchange", navigate);
 navigate();

@@ -51,7 +51,7 @@ export function resourceLook(instances) {
   return some((each) => each.health !== "healthy") ? look(tone, "warning", text) : look("good", "check", text);
 }
 
-function groupBy(items, key) {
+export function groupBy(items, key) {
   const groups = new Map();
   for (const item of items) {
     if (!groups.has(key(item))) groups.set(key(item), []);

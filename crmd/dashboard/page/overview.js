@@ -2,7 +2,7 @@
 
 import { badge, byId, disclosure, el, fill, icon, opener } from "./dom.js";
 import { clock, count, duration, matches, score, sentence, words } from "./format.js";
-import { nodeLook } from "./model.js";
+import { groupBy, nodeLook } from "./model.js";
 
 const HEALTH = {
   healthy: { tone: "good", icon: "check", text: "Healthy" },
@@ -29,9 +29,22 @@ function shortList(key, items, render) {
       items.length > LIMIT && el("p.empty", `${items.length - LIMIT} more are not listed; “systole status” lists all.`)))];
 }
 
+/** A message that begins with a resource's id keeps that letter case. */
+export function problemText({ message, resource }) {
+  if (!resource || !message.startsWith(`${resource} `)) return sentence(message);
+  return [el("b", resource), message.slice(resource.length)];
+}
+
+/** A lost node or lost quorum explains the resources that are down, so a long list must not hide it. */
+function causesFirst(problems) {
+  if (problems.length <= SHOWN) return problems;
+  const causes = problems.filter((each) => !each.resource).slice(0, SHOWN / 2);
+  return [...causes, ...problems.filter((each) => !causes.includes(each))];
+}
+
 function problemLine(problem) {
   const look = HEALTH[problem.severity] ?? HEALTH.degraded;
-  const text = sentence(problem.message);
+  const text = problemText(problem);
   const kind = problem.resource ? "resource" : problem.node && "node";
   return [el(`span.mark.${look.tone}`, { role: "img", "aria-label": look.text }, icon(look.icon)),
     el("span", kind ? opener(kind, problem[kind], text) : text, problem.since && el("span.muted", ` since ${clock(problem.since)}`))];
@@ -46,7 +59,7 @@ export function showBanner(status) {
   byId("banner").className = `live ${look.tone}`;
   fill(byId("banner"),
     el("div.verdict", el("span.emblem", icon(look.icon)), el("div", el("h1", look.text), el("p", summary))),
-    status.problems.length > 0 && el("div.problems", shortList("problems", status.problems, problemLine)));
+    status.problems.length > 0 && el("div.problems", shortList("problems", causesFirst(status.problems), problemLine)));
 
   const members = status.nodes.filter((node) => node.kind === "cluster" && node.state === "online").map((node) => node.name);
   byId("no-quorum").hidden = status.cluster.quorate;
@@ -65,24 +78,39 @@ function meter(tones) {
   }));
 }
 
+/** The states of the primitives that run or should run. A clone counts only as many instances as it expects. */
+function wantedStates(resources) {
+  const expected = new Map();
+  const states = [];
+  for (const each of resources) expected.set(each.id, each.instances?.expected ?? expected.get(each.parent));
+  const primitives = resources.filter((each) => each.kind === "primitive" && !each.implicit);
+  for (const instances of groupBy(primitives, (each) => each.configured_id).values()) {
+    const active = instances.filter((each) => each.nodes.length);
+    const idle = instances.filter((each) => !each.nodes.length && each.should_run);
+    const missing = (expected.get(instances[0].id) ?? 1) - active.length;
+    states.push(...[...active, ...idle.slice(0, Math.max(0, missing))].map((each) => each.state));
+  }
+  return states;
+}
+
 function showFacts({ cluster, nodes, resources, problems }) {
   const fact = (label, value, more) => el("div.card.fact", el("span.muted", label), el("div.value", value), more);
   const ratio = (part, whole) => [part.toLocaleString("en"), el("small", ` of ${whole.toLocaleString("en")}`)];
   const state = (good, text, tone = "bad") => [el(`span.mark.${good ? "good" : tone}`, icon(good ? "check" : "warning")), text];
   const machines = nodes.filter((node) => node.kind !== "bundle");
-  const wanted = resources.filter((each) => each.kind === "primitive" && !each.implicit &&
-    (each.nodes.length || (each.should_run && (!each.anonymous || each.health !== "healthy"))));
-  const running = wanted.filter((each) => each.state === "running");
+  const wanted = wantedStates(resources);
+  const running = wanted.filter((each) => each === "running");
+  const devices = new Set(resources.filter((each) => each.agent?.startsWith("stonith:")).map((each) => each.configured_id));
   const noDevice = problems.some((each) => each.kind === "no_fence_device");
   const fencing = noDevice ? state(false, "No device") : state(cluster.fencing_enabled, cluster.fencing_enabled ? "Enabled" : "Disabled", "warn");
   fill(byId("facts"),
     fact("Nodes online", ratio(machines.filter((node) => node.state === "online").length, machines.length),
       meter(machines.map((node) => nodeLook(node).tone))),
     fact("Resources running", ratio(running.length, wanted.length),
-      meter(wanted.map((each) => ({ running: "good", starting: "info", unknown: "warn" })[each.state] ?? "bad"))),
+      meter(wanted.map((each) => ({ running: "good", starting: "info", unknown: "warn" })[each] ?? "bad"))),
     fact("Quorum", state(cluster.quorate, cluster.quorate ? "Quorate" : "No quorum"),
-      el("span.detail", `Policy without quorum: ${cluster.no_quorum_policy}`)),
-    fact("Fencing", fencing, el("span.detail", cluster.dc ? `The DC is ${cluster.dc}` : "No DC is elected")));
+      el("span.detail", cluster.dc ? `The DC is ${cluster.dc}` : "No DC is elected")),
+    fact("Fencing", fencing, el("span.detail", `${count(devices.size, "device")} configured`)));
 }
 
 export function failureEntry(failure, status) {

@@ -1,11 +1,11 @@
 // Draws the JSON of "systole explain": why a resource is where it is.
 
-import { badge, disclosure, el, table } from "./dom.js";
-import { score, sentence, words } from "./format.js";
+import { badge, disclosure, el } from "./dom.js";
+import { count, score, sentence, words } from "./format.js";
 
 const RULES = {
-  current: "It stays on its current node, which is as good as any other.",
-  wished: "It goes to the node where it is wanted, which is as good as any other.",
+  current: "It stays on its current node.",
+  wished: "It goes to the node where it is wanted.",
   roomiest: "No node has room for all that must run together, and this node has the most.",
   unmanaged: "It is unmanaged, so the cluster leaves it where it is.",
   "stop-all-resources": "The cluster option stop-all-resources is set.",
@@ -19,7 +19,7 @@ const TIES = {
   wish: "is where it is wanted",
   name: "comes first by name",
 };
-const NODES_SHOWN = 4;
+const SHOWN = 4;
 const PARTS_OPEN = 1;
 
 const amount = (value) => (value > 0 ? `+${score(value)}` : score(value));
@@ -36,7 +36,7 @@ function choice(resource) {
 function contributions(owner) {
   const all = (owner.contribution ?? []).filter((each) => each.amount !== 0 || (each.replaces && each.cause !== "default"));
   return all.length > 0 && el("ul.sum", all.map((each) =>
-    el("li", el("span", sentence(each.text)), el("code", each.replaces ? `= ${score(each.amount)}` : amount(each.amount)))));
+    el("li", el("span", each.text), el("code", each.replaces ? `= ${score(each.amount)}` : amount(each.amount)))));
 }
 
 function nodeVerdict(node) {
@@ -50,11 +50,23 @@ function nodeVerdict(node) {
     node.change && el("p.muted", `To be chosen: ${node.change.map((each) => each.text).join("; ")}.`));
 }
 
+function promotionVerdict(promotion) {
+  return el(promotion.promoted ? "div.candidate.chosen" : "div.candidate",
+    el("div.line", el("span", el("b", promotion.instance), promotion.node && ` on ${promotion.node}`, " ",
+      promotion.promoted && badge({ tone: "accent", icon: "star", text: "Promoted" })),
+    el("code", `promotion score ${score(promotion.value)}`)),
+    contributions(promotion));
+}
+
+function shortened(key, items, noun, render) {
+  const rest = items.slice(SHOWN);
+  return [items.slice(0, SHOWN).map(render), rest.length > 0 && disclosure(key, count(rest.length, noun), () => el("div", rest.map(render)))];
+}
+
 function scores(resource, key) {
   const rank = (node) => (node.chosen ? 1e7 : node.score ?? -1e7);
   const nodes = (resource.node ?? []).toSorted((a, b) => rank(b) - rank(a));
-  return [nodes.slice(0, NODES_SHOWN).map(nodeVerdict), nodes.length > NODES_SHOWN &&
-    disclosure(`nodes/${key}`, `${nodes.length - NODES_SHOWN} more nodes`, () => el("div", nodes.slice(NODES_SHOWN).map(nodeVerdict)))];
+  return shortened(`nodes/${key}`, nodes, "more node", nodeVerdict);
 }
 
 function place(resource) {
@@ -71,9 +83,7 @@ export function explanation(resource, key = resource.id) {
     (resource.planned ?? []).map((each) => el("p", el("b", each.blocked ? "Blocked: " : "Planned: "),
       `${each.verb} ${each.details}`, each.reason && ` (${each.reason})`)),
     !parts.length && scores(resource, key),
-    resource.promotion && table(["Instance", "Node", "Promotion score", "Result"], resource.promotion.map((each) =>
-      [each.instance, each.node, [el("code", score(each.value)), contributions(each)],
-        each.promoted && badge({ tone: "accent", icon: "star", text: "Promoted" })])),
+    resource.promotion && shortened(`promotion/${key}`, resource.promotion, "more instance", promotionVerdict),
     parts.map((part, index) => {
       const title = [el("b", part.id), " ", el("span.muted", place(part))];
       const body = () => explanation(part, `${key}/${part.id}`);
