@@ -1,0 +1,209 @@
+"""The dashboard's page in headless Chromium, on a running cluster."""
+
+import signal
+import xml.etree.ElementTree as ET
+
+from tests.cluster.node_dashboard import NodeDashboard
+from tests.harness import browser as browsers
+from tests.harness.cluster import configuration, dummy
+from tests.harness.operated import OperatedTest
+
+HOSTILE = """<img src=x onerror="window.attacked=1"></td><script>window.attacked=1</script>&amp;'"""
+# Fails one monitor when /srv/fail exists, with that file as the exit reason.
+AGENT = """#!/bin/sh
+case $1 in
+    start) touch /run/flaky ;;
+    stop) rm -f /run/flaky ;;
+    monitor)
+        [ -e /run/flaky ] || exit 7
+        if [ -e /srv/fail ]; then echo "ocf-exit-reason:$(cat /srv/fail)" >&2; rm /srv/fail; exit 1; fi ;;
+    meta-data) echo '<resource-agent name="Flaky"><parameters/><actions/></resource-agent>' ;;
+esac
+exit 0
+"""
+RESOURCES = (f'<group id="web">{dummy("address")}{dummy("service")}</group>'
+             '<clone id="db"><meta_attributes id="db-meta"><nvpair id="db-promotable" name="promotable" value="true"/>'
+             f'</meta_attributes>{dummy("store", "ocf:heartbeat:Stateful", "10s")}</clone>')
+CONSTRAINTS = ('<rsc_location id="first-choice" rsc="web" node="node2" score="100"/>'
+               '<rsc_location id="second-choice" rsc="web" node="node3" score="50"/>'
+               '<rsc_location id="primary" rsc="db" role="Promoted" node="node1" score="100"/>')
+LARGE_NODES, LARGE_RESOURCES = 32, 1000
+
+
+def cell(resource, node):
+    """The selector of a cell of the grid."""
+    return f'#grid [data-resource="{resource}"] [data-on="{node}"]'
+
+
+def large_cib():
+    """A CIB whose nodes are all offline."""
+    cib = ET.fromstring('<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"/>')
+    resources = "".join(dummy(f"item{number}") for number in range(LARGE_RESOURCES))
+    cib.extend([ET.fromstring(configuration(resources, count=LARGE_NODES)), ET.Element("status")])
+    return ET.tostring(cib, encoding="unicode")
+
+
+class PageTest(OperatedTest):
+    """The dashboard and the browser run on node1."""
+
+    def setUp(self):
+        super().setUp()
+        self.node = self.lab.nodes[0]
+        self.dashboard = None
+        self.browser = None
+
+    def open_page(self, *options):
+        """Starts a dashboard and a browser, and waits for the first status."""
+        with browsers.network_of(self.node):
+            self.dashboard = NodeDashboard(self.node, *options)
+        self.browser = browsers.Browser(self.node)
+        self.addCleanup(self.browser.close)
+        self.browser.open(self.dashboard.url)
+        self.browser.wait_for("#connection", "Live")
+        self.browser.run("window.sameDocument = true")
+
+    def rows(self):
+        """The resources that have a row in the grid."""
+        return self.browser.run("return [...document.querySelectorAll('#grid tr[data-resource]')]"
+                                ".map((row) => row.dataset.resource)")
+
+    def focused(self):
+        """The resource that has the keyboard focus."""
+        return self.browser.run("return document.activeElement.dataset.resource")
+
+    def assert_hostile_text(self, selector):
+        """The markup appears literally, and has created no element and run no script."""
+        self.browser.wait_for(selector, HOSTILE)
+        traces = self.browser.run("return [window.attacked, document.body.querySelector('main img, dialog img, script')]")
+        self.assertEqual(traces, [None, None], selector)
+
+    def test_the_page_follows_the_cluster_without_a_reload(self):
+        """The steps share a cluster and a browser, which take longer to start than the steps take."""
+        self.form(RESOURCES, CONSTRAINTS)
+        self.open_page()
+        self.check_healthy_cluster()
+        self.check_hostile_text()
+        self.check_failover()
+        self.assertEqual(self.browser.errors(), [])
+        self.check_lost_quorum()
+        self.check_stale_connection()
+        self.assertTrue(self.browser.run("return window.sameDocument"))
+
+    def check_healthy_cluster(self):
+        """Groups, roles, and the way to an explanation by keyboard."""
+        page = self.browser
+        page.wait_for("#banner h1", "Healthy")
+        page.wait_for(cell("service", "node2"), "Started")
+        page.wait_for(cell("db", "node1"), "Promoted")
+        page.wait_for(cell("db", "node3"), "Unpromoted")
+        self.assertEqual(page.text("#stale, #no-quorum, #failures"), "")
+        self.assertEqual(self.rows(), ["fencing", "web", "address", "service", "db"])
+        page.press(2 * browsers.DOWN + browsers.LEFT)
+        self.assertEqual(self.rows(), ["fencing", "web", "db"])
+        page.press(browsers.RIGHT + browsers.DOWN + browsers.ENTER)
+        page.wait_for("#drawer-title", "address")
+        page.wait_for("#drawer .chosen", "first-choice")
+        page.press(browsers.ESCAPE)
+        self.assertEqual(self.focused(), "address")
+
+    def check_hostile_text(self):
+        """An exit reason and a node attribute contain markup."""
+        page = self.browser
+        for member in self.lab.nodes:
+            # A node's /usr is read-only, so the agent takes the place of one that the test does not need.
+            member.install("Flaky", AGENT)
+            member.run("mount --bind /srv/Flaky /usr/lib/ocf/resource.d/heartbeat/Delay")
+        self.node.run("cibadmin", "--create", "--scope", "resources", "--xml-text", dummy("flaky", "ocf:heartbeat:Delay"))
+        self.settle()
+        host = self.lab.node(self.where("flaky")[0])
+        host.install("fail", HOSTILE)
+        for selector in ("#failures .reason", "#banner", "#recent"):
+            self.assert_hostile_text(selector)
+        self.assertEqual(self.focused(), "address", "updates keep the focus")
+
+        self.node.run("crm_attribute", "--node", "node1", "--name", "note", "--update", HOSTILE)
+        page.click('#grid [data-node="node1"]')
+        self.assert_hostile_text("#drawer table")
+        page.press(browsers.ESCAPE + "5")
+        self.assert_hostile_text("#entries .event")
+        page.press("3")
+        page.wait_for("#entries .added", "onerror")
+        page.press("1")
+        self.node.run("crm_resource", "--cleanup")
+        page.wait_for("#banner h1", "Healthy")
+
+    def check_failover(self):
+        """The grid and the history show that a node was lost."""
+        page = self.browser
+        self.lab.node("node2").kill()
+        page.wait_for(cell("service", "node3"), "Started")
+        page.wait_for('#grid [data-node="node2"]', "Offline")
+        page.wait_for("#banner h1", "Degraded")
+        self.assertEqual(page.text(cell("service", "node2")), "")
+        self.assertEqual(self.where("service"), ["node3"])
+        page.wait_for("#recent", "node2 lost")
+        page.press("2")
+        page.wait_for("#entries .entry:first-child", "fenced by")
+        for phase in ("detect", "fence", "start"):
+            page.wait_for("#entries .entry:first-child .phases", phase)
+            self.assertGreater(page.run(f"return document.querySelector('#entries .bar .{phase}').offsetWidth"), 0)
+        page.press("5")
+        page.wait_for("#entries footer", "Load older entries")
+        listed = "return document.querySelectorAll('#entries .event').length"
+        first_page = page.run(listed)
+        page.click("#entries footer button")
+        self.until(lambda: page.run(listed) > first_page, "older events are added")
+        page.press("4")
+        page.wait_for("#entries table", "service")
+        page.press("1")
+
+    def check_lost_quorum(self):
+        """The last peer is cut off while it runs the service."""
+        self.lab.node("node3").link(up=False)
+        self.browser.wait_for("#no-quorum", "This node has no quorum")
+        self.browser.wait_for(cell("service", "node3"), "Unknown")
+        self.assertIn("No quorum", self.browser.run("return document.title"))
+
+    def check_stale_connection(self):
+        """A stopped server keeps its connections open, so only the missing pings reveal it."""
+        self.node.run(f"kill -STOP {self.dashboard.pid}")
+        self.browser.wait_for("#stale", "stopped answering")
+        # nsenter has stopped together with the server, and passes this signal on.
+        self.dashboard.process.send_signal(signal.SIGCONT)
+        self.browser.wait_for("#connection", "Live")
+        self.assertEqual(self.browser.text("#stale"), "")
+        self.dashboard.stop()
+        self.browser.wait_for("#stale", "This page is stale")
+        self.browser.wait_for("#connection", "Stale")
+
+    def test_a_large_cluster_without_history(self):
+        """The node's cluster manager has never run, so only a saved CIB can be shown."""
+        self.node.boot(manager=False)
+        (self.node.directory / "srv/large.xml").write_text(large_cib())
+        self.open_page("--xml-file", "/srv/large.xml")
+        page = self.browser
+        page.wait_for("#recent", "The history is unavailable")
+        self.assertEqual(page.run("return document.querySelectorAll('#grid th.node').length"), LARGE_NODES)
+        self.assertLess(len(self.rows()), 100, "only the rows near the viewport have elements")
+        page.press(browsers.DOWN + browsers.END)
+        self.assertEqual(self.focused(), f"item{LARGE_RESOURCES - 1}")
+        page.press("/ITEM777")
+        self.assertEqual(self.rows(), ["item777"])
+
+        page.resize(400, 800)
+        page.wait_for('#grid [data-resource="item777"]', "Down")
+        self.assertLessEqual(page.run("return document.documentElement.scrollWidth"), 400)
+
+        background = "return getComputedStyle(document.body).backgroundColor"
+        before = page.run(background)
+        page.click("#theme")
+        chosen = page.run(background)
+        self.assertNotEqual(chosen, before)
+        page.open(self.dashboard.url)
+        self.assertEqual(page.run(background), chosen)
+
+        with browsers.network_of(self.node):
+            without_cluster = NodeDashboard(self.node)
+        page.open(without_cluster.url)
+        page.wait_for("#stale", "The server cannot read the cluster's state")
+        self.assertEqual(page.text("#banner"), "")
