@@ -76,12 +76,12 @@ def wait_for_service(lab, what):
         raise
 
 
-def closed_incident(node, victim):
+def closed_incident(node, victim, since):
     """What `systole history` prints about the loss of `victim`, once the cluster has recovered from it."""
     node.run("crm_resource", "--wait", "--timeout", "60s", timeout=120)
 
     def told():
-        text = node.run("systole", "history", "--node", victim.name, "--limit", "1", check=False).stdout
+        text = node.run("systole", "history", "--node", victim.name, "--since", since, check=False).stdout
         return "was down" in text and text
     return labs.wait_until(told, 60, "the incident is in the history")
 
@@ -103,11 +103,12 @@ def start(args):
     victim = lab.node(server)
     survivor = next(node for node in lab.nodes if node is not victim)
     say(f"Pulling the plug of {victim.name}, which serves http://{ADDRESS}/")
+    since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     victim.kill()
     answer = wait_for_service(lab, "service answers again")
     print(f"   http://{ADDRESS}/ is now served by {answer}")
     say("What happened, from systole history")
-    print(closed_incident(survivor, victim))
+    print(closed_incident(survivor, victim, since))
     print(survivor.run("crm_mon", "-1", "-n", "-r").stdout)
     say("The cluster goes on running")
     print(f"   dashboard:    {NodeDashboard(survivor).url}")
