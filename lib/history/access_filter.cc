@@ -16,22 +16,35 @@ void restrict(std::map<std::string, bool, std::less<>>& visible, std::string_vie
   entry = entry && seen;
 }
 
+/// Whether any of the user's rules denies, even if it matches nothing in today's CIB. To find out,
+/// every denying rule is pointed at the root.
+bool has_denial(const cib::Subject& subject, xml::Element cib) {
+  const xml::Element configuration = cib.first_child("configuration");
+  const xml::Element acls = configuration ? configuration.first_child("acls") : xml::Element();
+  if (!acls) return false;
+  const xml::Document rules = xml::Document::create("cib");
+  rules.root().append("configuration").append_copy(acls);
+  const auto denials = xml::xpath(rules.root(), "//acl_permission[@kind='deny'] | //deny");
+  if (!denials) return true;
+  for (xml::Element denial : *denials) denial.set_attribute("xpath", "/cib");
+  return cib::Permissions::of(subject, rules.root()).own(rules.root()) == Access::kDeny;
+}
+
 }  // namespace
 
 AccessFilter::AccessFilter(cib::Subject subject, xml::Element cib)
     : subject_(std::move(subject)), cib_(cib), permissions_(cib::Permissions::of(subject_, cib)) {
   survey(cib, Access::kDeny);
+  if (has_denial(subject_, cib)) return;
   const xml::Element configuration = cib.first_child("configuration");
-  sees_all_configuration_ = configuration && sees_subtree(configuration);
-  const xml::Element status = cib.first_child("status");
-  sees_all_status_ = status && sees_subtree(status);
+  sees_everything_ = permissions_.may_read(cib);
+  sees_all_configuration_ = configuration && permissions_.may_read(configuration);
 }
 
 void AccessFilter::survey(xml::Element element, Access inherited) {
   const Access access = permissions_.own(element).value_or(inherited);
   const bool seen = access != Access::kDeny;
   allows_anything_ = allows_anything_ || seen;
-  if (!seen && !element.is("nvpair")) sees_all_objects_ = false;
   if (element.is("node_state")) restrict(nodes_, element.attribute_or("uname", ""), seen);
   if (element.is("primitive") || element.is("lrm_resource")) {
     restrict(resources_, element.id(), seen);
@@ -41,22 +54,12 @@ void AccessFilter::survey(xml::Element element, Access inherited) {
 
 bool AccessFilter::sees_node(const std::string& name) const {
   const auto found = nodes_.find(name);
-  return found == nodes_.end() ? sees_all_objects_ : found->second;
+  return found == nodes_.end() ? sees_everything_ : found->second;
 }
 
 bool AccessFilter::sees_resource(const std::string& id) const {
   const auto found = resources_.find(std::string_view(id).substr(0, id.rfind(':')));
-  return found == resources_.end() ? sees_all_objects_ : found->second;
-}
-
-bool AccessFilter::sees_subtree(xml::Element element) const {
-  const auto hides = [&](xml::Element parent, const auto& self) -> bool {
-    for (const xml::Element child : parent.children()) {
-      if (permissions_.own(child) == Access::kDeny || self(child, self)) return true;
-    }
-    return false;
-  };
-  return permissions_.may_read(element) && !hides(element, hides);
+  return found == resources_.end() ? sees_everything_ : found->second;
 }
 
 /// A rule such as //nvpair[@name='x'] may match a part that was deleted since. Only a single
@@ -87,7 +90,7 @@ struct AccessFilter::Visitor {
     return sees_root() && filter.sees_node(change.node);
   }
   bool operator()(Decision& decision) const {
-    if (filter.sees_all_objects_) return true;
+    if (filter.sees_everything_) return true;
     std::erase_if(decision.steps, [&](const DecisionStep& step) {
       const auto hides = [&](const std::string& node) {
         return !node.empty() && !filter.sees_node(node);
@@ -111,9 +114,7 @@ struct AccessFilter::Visitor {
     return sees_root() || !change.hunks.empty();
   }
   /// Its text may contain the value of any attribute.
-  bool operator()(const Notice& /*notice*/) const {
-    return filter.sees_all_status_ && filter.sees_all_objects_;
-  }
+  bool operator()(const Notice& /*notice*/) const { return filter.sees_everything_; }
 };
 
 bool AccessFilter::filter(Event& event) const {

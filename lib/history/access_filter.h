@@ -11,8 +11,8 @@ namespace systole::history {
 
 /// Applies the CIB's access control to the history, for one user whom it restricts.
 ///
-/// The rules of today decide. Something that no longer exists has no rule of its own any more, so
-/// it is shown only to users who may read the whole CIB apart from the values of nvpairs.
+/// The rules of today decide. They cannot be evaluated for something that no longer exists, so
+/// that is shown only to users who may read the whole CIB and have no rule that denies.
 class AccessFilter {
  public:
   /// `cib` is the root of the current CIB and must outlive the filter.
@@ -33,16 +33,14 @@ class AccessFilter {
   void survey(xml::Element element, cib::Access inherited);
   bool sees_node(const std::string& name) const;
   bool sees_resource(const std::string& id) const;
-  bool sees_subtree(xml::Element element) const;
   bool sees_hunk(const DiffHunk& hunk) const;
 
   cib::Subject subject_;
   xml::Element cib_;
   cib::Permissions permissions_;
   bool allows_anything_ = false;
-  bool sees_all_objects_ = true;  ///< nothing but nvpairs is hidden
+  bool sees_everything_ = false;
   bool sees_all_configuration_ = false;
-  bool sees_all_status_ = false;
   std::map<std::string, bool, std::less<>> nodes_;      ///< by name: whether it is visible
   std::map<std::string, bool, std::less<>> resources_;  ///< by id
 };

@@ -9,11 +9,26 @@
 namespace systole::history {
 namespace {
 
-void collect_members(xml::Element element, std::string_view id, bool inside,
+/// Returns whether it found anything.
+bool collect_members(xml::Element element, std::string_view id, bool inside,
                      std::set<std::string, std::less<>>& members) {
   inside = inside || element.id() == id;
   if (inside && (element.is("primitive") || element.is("group"))) members.emplace(element.id());
-  for (const xml::Element child : element.children()) collect_members(child, id, inside, members);
+  bool found = inside;
+  for (const xml::Element child : element.children()) {
+    found = collect_members(child, id, inside, members) || found;
+  }
+  return found;
+}
+
+bool has_node(xml::Element element, std::string_view name) {
+  if (element.is("node") || element.is("node_state")) {
+    return base::equal_ignoring_case(element.attribute_or("uname", ""), name);
+  }
+  for (const xml::Element child : element.children()) {
+    if (has_node(child, name)) return true;
+  }
+  return false;
 }
 
 /// Whether a hunk's path or lines contain `name` as the whole value of an attribute.
@@ -32,8 +47,8 @@ bool mentions(const ConfigurationChange& change, const std::string& name) {
 
 EventFilter::EventFilter(Source& source, const std::string& resource, std::string node)
     : node_(std::move(node)) {
-  if (resource.empty()) return;
-  resources_.insert(resource);
+  if (resource.empty() && node_.empty()) return;
+  if (!resource.empty()) resources_.insert(resource);
   // Without a state the name still matches a primitive, so errors are left to the query itself.
   const auto coverage = source.coverage();
   if (!coverage || coverage->empty()) return;
@@ -42,7 +57,11 @@ EventFilter::EventFilter(Source& source, const std::string& resource, std::strin
   const auto cib = xml::Document::parse(*state);
   const xml::Element configuration =
       cib ? cib->root().first_child("configuration") : xml::Element();
-  if (configuration) collect_members(configuration, resource, false, resources_);
+  if (!configuration) return;
+  if (!resource.empty() && !collect_members(configuration, resource, false, resources_)) {
+    unknown_ = base::cat("resource '", resource, "'");
+  }
+  if (!node_.empty() && !has_node(cib->root(), node_)) unknown_ = base::cat("node '", node_, "'");
 }
 
 bool EventFilter::is_resource(std::string_view id) const {

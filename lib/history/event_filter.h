@@ -23,9 +23,13 @@ class EventFilter {
   bool is_resource(std::string_view id) const;
   bool is_node(std::string_view name) const;
 
+  /// "resource 'x'" or "node 'x'" if the newest state lacks it; otherwise empty.
+  const std::string& unknown() const { return unknown_; }
+
  private:
   std::set<std::string, std::less<>> resources_;
   std::string node_;
+  std::string unknown_;
 };
 
 }  // namespace systole::history

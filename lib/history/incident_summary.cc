@@ -24,9 +24,9 @@ class Items {
     if (seen_.insert(text).second && items_.size() < kItemsMax) items_.push_back(text);
   }
   bool empty() const { return items_.empty(); }
-  std::string text() const {
+  std::string text(std::string_view separator = ", ") const {
     const std::size_t rest = seen_.size() - items_.size();
-    return cat(base::join(items_, ", "), rest > 0 ? cat(" and ", rest, " more") : "");
+    return cat(base::join(items_, separator), rest > 0 ? cat(" and ", rest, " more") : "");
   }
 
  private:
@@ -42,19 +42,60 @@ std::string failure_text(const Action& action) {
              action.exit_reason.empty() ? result_text(action) : action.exit_reason, ")");
 }
 
+/// The value of an attribute in a line of a diff; empty if it has none.
+std::string_view attribute_in(std::string_view line, std::string_view name) {
+  const std::string start = cat(" ", name, "=\"");
+  const std::size_t begin = line.find(start);
+  if (begin == std::string_view::npos) return {};
+  line.remove_prefix(begin + start.size());
+  return line.substr(0, line.find('"'));
+}
+
+/// "set standby=on for node 2" or "added rsc_location cli-ban-web"; empty for anything else.
+std::string hunk_text(const DiffHunk& hunk) {
+  // The steps are cib, configuration, a section, and the object.
+  const std::vector<std::string_view> steps = base::split(hunk.path, "/");
+  if (steps.size() < 4 || hunk.lines.empty()) return {};
+  const std::vector<std::string_view> parts = base::split(steps[3], "['");
+  const std::string object = parts.size() > 2 ? cat(parts[0], " ", parts[2]) : cat(steps[3]);
+  const bool deletes = hunk.lines.back().starts_with('-');
+  if (steps.size() == 4 && (deletes || hunk.lines.front().starts_with('+'))) {
+    return cat(deletes ? "deleted " : "added ", object);
+  }
+  const auto pair = std::find_if(hunk.lines.rbegin(), hunk.lines.rend(), [](const auto& line) {
+    return line.find("<nvpair ") != std::string::npos;
+  });
+  if (pair == hunk.lines.rend() || hunk.lines.size() > 3) return cat("changed ", object);
+  const std::string owner = steps[2] == "crm_config" ? "" : cat(" for ", object);
+  if (deletes) return cat("unset ", attribute_in(*pair, "name"), owner);
+  return cat("set ", attribute_in(*pair, "name"), "=", attribute_in(*pair, "value"), owner);
+}
+
+std::string change_text(const ConfigurationChange& change) {
+  const std::string what = change.hunks.size() == 1 ? hunk_text(change.hunks.front()) : "";
+  return cat(change.user.empty() ? "somebody" : change.user, " ",
+             what.empty() ? "changed the configuration" : what);
+}
+
 /// Empty for an event that is a consequence.
 std::string cause_text(const Event& event, bool failure) {
   if (const auto* action = event.as<Action>()) {
     return action->failed && event.cause == EventId() ? failure_text(*action) : "";
   }
   if (event.as<Decision>() != nullptr || event.as<Fencing>() != nullptr) return "";
-  if (is_problem(event)) return describe(event);
   const auto* change = event.as<NodeChange>();
+  // A partition without quorum cannot tell whether the others are lost, or it is.
+  if (change != nullptr && change->kind == NodeChange::Kind::kLost && !change->quorate) {
+    return cat(change->node, " unreachable");
+  }
+  if (is_problem(event)) return describe(event);
   if (event.as<DcChange>() != nullptr || (change && change->kind == NodeChange::Kind::kFenced)) {
     return "";
   }
   // After a failure, a node that rejoins or a change that somebody made is no cause.
-  return failure ? "" : describe(event);
+  if (failure) return "";
+  const auto* edit = event.as<ConfigurationChange>();
+  return edit != nullptr ? change_text(*edit) : describe(event);
 }
 
 /// What happened to one resource.
@@ -81,6 +122,10 @@ struct Fate {
 class Story {
  public:
   explicit Story(const Incident& incident) {
+    for (const Event& event : incident.events) {
+      if (event.as<QuorumChange>() != nullptr && is_problem(event)) causes_.add(describe(event));
+    }
+    quorate_ = causes_.empty();
     // The cause of a failed start is the change that asked for it.
     const auto first_problem = std::ranges::find_if(incident.events, is_problem);
     for (auto event = incident.events.begin(); event != incident.events.end(); ++event) {
@@ -95,9 +140,10 @@ class Story {
 
   std::string text() const {
     std::vector<std::string> parts;
-    for (const Items& items : {causes_, fencings_, failures_, results()}) {
+    for (const Items& items : {causes_, fencings_, failures_}) {
       if (!items.empty()) parts.push_back(items.text());
     }
+    if (const Items items = results(); !items.empty()) parts.push_back(items.text("; "));
     return base::join(parts, " -> ");
   }
 
@@ -105,6 +151,7 @@ class Story {
   void add(const NodeChange& change) {
     if (change.kind == NodeChange::Kind::kJoined || change.kind == NodeChange::Kind::kLeft) return;
     if (change.kind != NodeChange::Kind::kFenced) lost_.insert(change.node);
+    if (!change.quorate) return;
     for (const HostedResource& hosted : change.resources)
       fates_[hosted.id].left.insert(change.node);
   }
@@ -112,9 +159,12 @@ class Story {
   void add(const Fencing& fencing) {
     if (!fencing.succeeded) return fencings_.add(cat("fencing of ", fencing.target, " failed"));
     if (fencing.action == "on") return;
+    const bool by_cluster =
+        fencing.client.empty() || fencing.client.starts_with("pacemaker-controld");
     const bool obvious = lost_.size() == 1 && lost_.contains(fencing.target);
     fencings_.add(cat(obvious ? "" : cat(fencing.target, " "), "fenced",
-                      fencing.executor.empty() ? "" : " by ", fencing.executor));
+                      fencing.executor.empty() ? "" : " by ", fencing.executor,
+                      by_cluster ? "" : cat(" at the request of ", fencing.client)));
   }
 
   void add(const Action& action, bool ordered) {
@@ -150,7 +200,8 @@ class Story {
       const bool changed = !fate.left.empty() || !fate.started.empty() || !fate.last_change.empty();
       if (changed) add_to(fate.text(), resource);
     }
-    if (last_decision_ != nullptr) {
+    // Without quorum, the start of everything that the other partition runs is blocked.
+    if (last_decision_ != nullptr && quorate_) {
       for (const DecisionStep& step : last_decision_->steps) {
         if (step.blocked) add_to("blocked", step.subject);
       }
@@ -160,6 +211,7 @@ class Story {
     return items;
   }
 
+  bool quorate_ = true;
   Items causes_;
   Items fencings_;
   Items failures_;

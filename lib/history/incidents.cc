@@ -72,7 +72,8 @@ bool matters(const Event& event) {
 
 IncidentKind kind_of(const Event& event) {
   if (const auto* change = event.as<NodeChange>()) {
-    if (is_problem(event)) return IncidentKind::kNodeLost;
+    if (is_problem(event))
+      return change->quorate ? IncidentKind::kNodeLost : IncidentKind::kQuorumLost;
     if (change->kind == NodeChange::Kind::kFenced) return IncidentKind::kFencing;
     return change->kind == NodeChange::Kind::kLeft ? IncidentKind::kNodeLeft
                                                    : IncidentKind::kNodeJoined;

@@ -10,6 +10,7 @@
 #include "lib/history/availability.h"
 #include "lib/history/event_filter.h"
 #include "lib/history/event_text.h"
+#include "lib/history/incident_summary.h"
 #include "lib/history/periods.h"
 
 namespace systole::history {
@@ -92,6 +93,10 @@ base::Result<std::vector<Incident>> incidents_in(Source& source, Range range,
     return position < range.begin || position >= range.end || !any(&EventFilter::about_resource) ||
            !any(&EventFilter::about_node);
   });
+  for (Incident& incident : incidents) {
+    const auto other = [&](const Outage& outage) { return !filter.is_resource(outage.resource); };
+    if (std::erase_if(incident.outages, other) > 0) incident.summary = summarize(incident);
+  }
   return incidents;
 }
 
@@ -137,6 +142,12 @@ base::Result<void> fill(Report& report, Source& source, const Query& query) {
     if (!events) return events.error();
     report.events = std::move(*events);
     report.next = cut_page(report.events, query.limit);
+  }
+  // A mistyped name must not look like a resource that never had a problem.
+  if (!filter.unknown().empty() && report.incidents.empty() && report.events.empty() &&
+      (report.availability.empty() || !query.node.empty())) {
+    return {base::Errc::kNotFound, base::cat("there is no ", filter.unknown(),
+                                             " in the cluster or in this part of its history")};
   }
   return {};
 }

@@ -58,7 +58,7 @@ struct Report {
   std::optional<Position> next{};  ///< present if there are older entries
 };
 
-/// Errors are those of the source.
+/// Errors are those of the source, and kNotFound for a resource or node that is unknown.
 base::Result<Report> run_query(Source& source, const Query& query, Time now = current_time());
 
 /// A cursor as text, for URLs and command lines.

@@ -14,8 +14,9 @@ namespace {
 constexpr std::array<std::string_view, 11> kSecretParts = {
     "passw",  "passphrase", "passcode", "secret",    "token",     "credential",
     "apikey", "accesskey",  "authkey",  "community", "privatekey"};
-/// These count only as whole words: "db_pass" and "api_key", but not "bypass" or "keystone".
-constexpr std::array<std::string_view, 6> kSecretWords = {"pass", "pwd", "pw", "key", "pin", "psk"};
+/// These count at the end of a word: "rootpw" and "api_key", but not "keystone".
+constexpr std::array<std::string_view, 6> kSecretEndings = {"pass", "pwd", "pw",
+                                                            "key",  "psk", "auth"};
 
 bool is_name_character(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';
@@ -27,34 +28,53 @@ std::size_t value_end(std::string_view text, std::size_t begin) {
     const std::size_t quote = text.find(text[begin], begin + 1);
     return quote == std::string_view::npos ? text.size() : quote + 1;
   }
-  return std::min(text.find_first_of(" \t\n,;", begin), text.size());
+  // A comma may be part of the secret, so only one that a further NAME= follows ends it.
+  const std::size_t blank = std::min(text.find_first_of(" \t\n", begin), text.size());
+  const std::string_view word = text.substr(0, blank);
+  const std::size_t equals = word.find('=', word.find_first_of(",;", begin));
+  return equals == std::string_view::npos ? blank : word.find_last_of(",;", equals);
 }
 
 /// The password of "scheme://user:password@host", if `colon` is the one after the scheme.
 std::pair<std::size_t, std::size_t> url_password(std::string_view text, std::size_t colon) {
   if (text.substr(colon, 3) != "://") return {};
   const std::size_t begin = colon + 3;
-  const std::string_view authority = text.substr(begin, text.find_first_of("/ ", begin) - begin);
+  const std::string_view authority = text.substr(begin, text.find(' ', begin) - begin);
   const std::size_t separator = authority.find(':');
   const std::size_t at = authority.rfind('@');
-  if (at == std::string_view::npos || separator > at) return {};
+  if (at == std::string_view::npos || separator > std::min(at, authority.find('/'))) return {};
   return {begin + separator + 1, begin + at};
 }
 
 /// The secret that follows the word from `begin` to `end`; an empty range if there is none.
 std::pair<std::size_t, std::size_t> secret_after(std::string_view text, std::size_t begin,
                                                  std::size_t end) {
-  if (end + 1 >= text.size()) return {};
-  if (text[end] == ':') return url_password(text, end);
+  if (text.substr(end, 3) == "://") return url_password(text, end);
   const std::string_view word = text.substr(begin, end - begin);
-  const bool has_value = text[end] == '=' || (text[end] == ' ' && word.starts_with("--"));
-  if (!has_value || !is_secret_name(word)) return {};
-  return {end + 1, value_end(text, end + 1)};
+  const bool needs_no_sign = word.starts_with("--") || word == "Bearer" || word == "Basic";
+  const std::size_t sign = text.find_first_not_of("\"' ", end);
+  if (sign == std::string_view::npos) return {};
+  const bool has_sign = text[sign] == '=' || text[sign] == ':';
+  if (!has_sign && !(needs_no_sign && text[end] == ' ')) return {};
+  const std::size_t value = text.find_first_not_of(' ', has_sign ? sign + 1 : end);
+  if (value == std::string_view::npos) return {};
+  if (word != "Bearer" && word != "Basic" && !is_secret_name(word)) return {};
+  return {value, value_end(text, value)};
+}
+
+/// Plans depend on these attributes, and a resource may be named "token-service".
+bool is_resource_counter(xml::Element element) {
+  const std::string_view name = element.attribute_or("name", "");
+  const std::string_view value = element.attribute_or("value", "");
+  return (name.starts_with("fail-count-") || name.starts_with("last-failure-") ||
+          name.starts_with("master-")) &&
+         (value.ends_with("INFINITY") || base::parse_integer<std::int64_t>(value));
 }
 
 void mask_attributes(xml::Element element) {
   std::vector<std::pair<std::string, std::string>> masked;
-  const bool holds_secret = is_secret_name(element.attribute_or("name", ""));
+  const bool holds_secret =
+      is_secret_name(element.attribute_or("name", "")) && !is_resource_counter(element);
   for (const xml::Attribute attribute : element.attributes()) {
     if (attribute.name == "value" && holds_secret) {
       masked.emplace_back(attribute.name, kMask);
@@ -73,13 +93,9 @@ bool is_secret_name(std::string_view name) {
   const std::string lower = base::to_lower(name);
   const auto is_part = [&](std::string_view part) { return lower.find(part) != lower.npos; };
   const auto is_word = [](std::string_view word) {
-    return std::ranges::find(kSecretWords, word) != kSecretWords.end();
+    const auto ends = [&](std::string_view ending) { return word.ends_with(ending); };
+    return word == "pin" || (word != "bypass" && std::ranges::any_of(kSecretEndings, ends));
   };
-  // The fail counts of a resource named "token-service" are no secrets, and plans depend on them.
-  if (lower.starts_with("fail-count-") || lower.starts_with("last-failure-") ||
-      lower.starts_with("master-")) {
-    return lower.starts_with("master-pass");
-  }
   return std::ranges::any_of(kSecretParts, is_part) ||
          std::ranges::any_of(base::split(lower, "_-. "), is_word) || lower == "#digests-all";
 }

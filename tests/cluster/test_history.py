@@ -67,6 +67,11 @@ class HistoryTest(OperatedTest):
             return json.loads(done.stdout) if done.returncode <= 2 else None
         return self.until(status, f"{node.name} has the state of {time}")
 
+    def only(self, entries):
+        """The single entry of a list."""
+        self.assertEqual(len(entries), 1, entries)
+        return entries[0]
+
     def validate(self, report):
         """Holds a report against the published schema. Debian's Python has the validator."""
         subprocess.run(["/usr/bin/python3", "-c", VALIDATE, SCHEMA], input=json.dumps(report), text=True, check=True)
@@ -84,19 +89,13 @@ class Timeline(HistoryTest):
         self.settle()
         self.wait_for_same_events([survivor, other])
         after = history.now(survivor)
-        (incident,) = history.entries(survivor, "incidents", "--since", before)
+        incident = self.only(history.entries(survivor, "incidents", "--since", before))
         holder = self.where("service")[0]
         self.assertRegex(incident["summary"], rf"^{leader.name} lost -> fenced by node\d -> service moved to {holder}; "
                          r"service was down [\d.]+ s \(detect 2\.2, decide [\d.]+, fence [\d.]+, start [\d.]+\)$")
         (outage,) = incident["outages"]
         self.assertAlmostEqual(sum(outage["phases"].values()), outage["seconds"])
-        by_id = {event["id"]: event for event in incident["events"]}
-        start = next(e for e in incident["events"] if e.get("operation") == "start" and e["resource"] == "service")
-        decision = by_id[start["cause"]]
-        self.assertIn(("Move", "service"), [(step["verb"], step["subject"]) for step in decision["steps"]])
-        self.assertEqual(by_id[decision["cause"]]["change"], "lost")
-        deciders = {event["node"] for event in history.entries(survivor, "events") if event["kind"] == "decision"}
-        self.assertIn(leader.name, deciders, "the decisions of the dead DC have survived")
+        decision = self.check_causes(incident, survivor, leader)
 
         # So that the rebooted node lacks more than a moment.
         labs.run("sleep", "1")
@@ -110,17 +109,52 @@ class Timeline(HistoryTest):
         self.assertIn(incident["summary"], leader.run("systole", "history", "--node", leader.name, "--since", "1h").stdout)
 
         for node in (survivor, leader):
-            for time, state, place in ((before, "online", leader.name), (decision["time"], "unclean", leader.name),
-                                       (after, "offline", holder)):
-                status = self.status_at(node, time)
-                self.assertEqual(next(n["state"] for n in status["nodes"] if n["name"] == leader.name), state)
-                self.assertEqual(next(r["nodes"] for r in status["resources"] if r["id"] == "service"), [place])
+            self.assertEqual([self.past(node, time, leader.name) for time in (before, decision["time"], after)],
+                             [("online", [leader.name]), ("unclean", [leader.name]), ("offline", [holder])])
         self.assertEqual(self.status_at(leader, before)["planned_actions"], [])
         self.assertIn("prefer-service", leader.run("systole", "explain", "--at", before, "service").stdout)
-        (entry,) = history.entries(leader, "availability")
+        entry = self.only(history.entries(leader, "availability"))
         self.assertEqual((entry["resource"], entry["outages"], entry["unplanned_seconds"]), ("service", 1, outage["seconds"]))
         for view in ("incidents", "events", "changes", "availability"):
             self.validate(history.report(leader, view))
+
+    def check_causes(self, incident, survivor, leader):
+        """The start links to its decision, which this returns, and that links to the loss."""
+        by_id = {event["id"]: event for event in incident["events"]}
+        start = next(e for e in incident["events"] if e.get("operation") == "start" and e["resource"] == "service")
+        decision = by_id[start["cause"]]
+        self.assertIn(("Move", "service"), [(step["verb"], step["subject"]) for step in decision["steps"]])
+        self.assertEqual(by_id[decision["cause"]]["change"], "lost")
+        deciders = {event["node"] for event in history.entries(survivor, "events") if event["kind"] == "decision"}
+        self.assertIn(leader.name, deciders, "the decisions of the dead DC have survived")
+        return decision
+
+    def past(self, node, time, name):
+        """The state of the node `name` and the places of the service at a past time."""
+        status = self.status_at(node, time)
+        return (next(n["state"] for n in status["nodes"] if n["name"] == name),
+                next(r["nodes"] for r in status["resources"] if r["id"] == "service"))
+
+    def test_a_minority_invents_no_outage_and_a_shutdown_names_its_node(self):
+        """A clone goes on running in the majority while the minority stops its instance."""
+        self.form(resources="")
+        self.load(configuration(f'<clone id="all">{dummy("copy")}</clone>', options=(("stonith-enabled", "false"),)))
+        self.wait_where("copy", ["node1", "node2", "node3"])
+        first, _, alone = self.lab.nodes
+        alone.link(False)
+        self.until(lambda: self.where("copy", alone) == [], "the minority has stopped its instance")
+        alone.link(True)
+        self.wait_for_coordinator()
+        self.settle()
+        alone.stop_manager()
+
+        def summaries():
+            return "\n".join(incident["summary"] for incident in history.entries(first, "incidents", "--resource", "all"))
+        self.until(lambda: "shutdown requested on node3 -> copy stopped on node3" in summaries(), "the shutdown is shown")
+        self.until(lambda: "quorum lost on node3, node1 unreachable, node2 unreachable -> copy stopped on node3" in summaries(),
+                   lambda: f"the minority's incident is shown in: {summaries()}")
+        self.assertEqual(self.only(history.entries(first, "availability"))["outages"], 0)
+        self.assertEqual(first.run("systole", "history", "--resource", "cpy", check=False).returncode, 105)
 
     def test_changes_secrets_access_and_hostile_text(self):
         """A change shows its user and diff; secrets are not stored; ACLs apply; an exit reason stays text."""
@@ -168,6 +202,11 @@ class Timeline(HistoryTest):
         past = as_user(4001, "systole", "status", "--at", "now").stdout
         self.assertIn("service", past)
         self.assertNotIn("hidden", past)
+        node.run("cibadmin", "--delete", "--xml-text", '<primitive id="hidden"/>')
+        self.settle()
+        seen = as_user(4001, "systole", "history", "events", "--detailed", "--limit=0").stdout
+        self.assertIn("start of service", seen)
+        self.assertNotIn("hidden", seen, "the rule holds for a deleted resource too")
         self.assertEqual(as_user(4002, "systole", "history").returncode, 77)
         self.assertNotEqual(as_user(4001, "cat", DATABASE).returncode, 0)
 

@@ -44,13 +44,14 @@ Activity activity_of(xml::Element lrm_resource) {
   return newest ? activity_after(newest) : Activity::kInactive;
 }
 
-/// The `lrm_resources` of the online nodes other than `node_id`.
+/// The `lrm_resources` of the online nodes other than `node_id`. For a partition without quorum,
+/// the nodes that it has lost are more likely the ones that go on running.
 std::vector<xml::Element> resources_elsewhere(const Replica& replica, std::string_view node_id) {
   std::vector<xml::Element> lists;
   const xml::Element status = replica.document.root().first_child("status");
   if (!status) return lists;
   for (const xml::Element node : status.children("node_state")) {
-    if (node.id() == node_id || node.attribute("in_ccm") != "true") continue;
+    if (node.id() == node_id || (replica.quorate && node.attribute("in_ccm") != "true")) continue;
     if (const xml::Element list = recorded_resources(replica, node.id())) lists.push_back(list);
   }
   return lists;

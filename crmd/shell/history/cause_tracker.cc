@@ -70,18 +70,25 @@ void CauseTracker::observe(Event& event, bool is_dc, history::Time now) {
                                     event.as<history::QuorumChange>() != nullptr)});
 }
 
+void CauseTracker::note_patch(const std::string& patchset) {
+  if (shutdown_requested_) return;
+  last_patch_ = patchset;
+  shutdown_requested_ = patchset.find(R"(name="shutdown")") != std::string::npos;
+}
+
 std::vector<Event> CauseTracker::decide(Event event) {
   auto& decision = std::get<Decision>(event.details);
   std::vector<Trigger> triggers = std::exchange(triggers_, {});
   const std::string patch = std::exchange(last_patch_, {});
   const bool continues = previous_ && continues_transition(event.time - decision.duration);
+  const bool shutdown = std::exchange(shutdown_requested_, false);
   last_result_.reset();
   const bool repeats = previous_ && previous_->steps == decision.steps;
   if (decision.actions == 0 && (decision.steps.empty() || repeats)) return {};
   std::vector<Event> events;
-  if (continues && std::ranges::all_of(triggers, &Trigger::incidental)) {
+  if (continues && !shutdown && std::ranges::all_of(triggers, &Trigger::incidental)) {
     triggers.insert(triggers.begin(), {previous_->id, previous_->recovery});
-  } else if (auto notice = triggers.empty() ? status_notice(patch) : std::nullopt) {
+  } else if (auto notice = triggers.empty() || shutdown ? status_notice(patch) : std::nullopt) {
     triggers.push_back({history::event_id(base::cat("notice ", event.id.value()))});
     // It must sort before its decision.
     const history::Time time = event.time - std::max(decision.duration, history::Milliseconds(1));

@@ -20,7 +20,7 @@ class CauseTracker {
   void observe(history::Event& event, bool is_dc, history::Time now);
 
   /// Notes a change of the CIB, which explains a decision for which no event is known.
-  void note_patch(const std::string& patchset) { last_patch_ = patchset; }
+  void note_patch(const std::string& patchset);
 
   /// Returns the events to record for a decision: none if it does nothing new, and otherwise the
   /// decision with its causes, after a notice of the change that caused it where there is no event.
@@ -43,7 +43,8 @@ class CauseTracker {
 
   std::vector<Trigger> triggers_;
   std::string last_patch_;
-  std::optional<Previous> previous_;          ///< the last decision that was recorded
+  bool shutdown_requested_ = false;   ///< by last_patch_, which is then kept until the next plan
+  std::optional<Previous> previous_;  ///< the last decision that was recorded
   std::optional<history::Time> last_result_;  ///< of an action or fencing since the last plan
   /// For each node in trouble, the decision to fence it, or else its loss.
   std::map<std::string, history::EventId> troubles_;

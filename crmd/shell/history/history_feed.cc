@@ -89,7 +89,9 @@ void HistoryFeed::note_patch(const std::string& patchset) {
 
 void HistoryFeed::end_step() {
   if (!server_) return;
-  if (controller_.synchronized()) had_quorum_ = controller_.quorate();
+  if (controller_.synchronized()) {
+    had_quorum_ = controller_.document().root().attribute("have-quorum") == "1";
+  }
   server_->begin_if_due();
 }
 

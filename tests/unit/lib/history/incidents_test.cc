@@ -36,7 +36,8 @@ TEST(Incidents, TellTheStoryAndThePhases_OfALostNode) {
   Timeline timeline;
   const EventId loss = timeline.add(0, lost("node2", {{"web", kAlone}, {"cache", kAlone}}));
   const EventId plan = timeline.add(10, recovery(), loss);
-  timeline.add(170, Fencing{"node2", "reboot", "node1", "node1", "crmd", true}, plan);
+  timeline.add(170, Fencing{"node2", "reboot", "node1", "node1", "pacemaker-controld.7", true},
+               plan);
   timeline.add(300, action("start", "cache", "node3"), plan);
   timeline.add(450, action("start", "web", "node3"), plan);
   EXPECT_THAT(
@@ -56,7 +57,7 @@ TEST(Incidents, CountNoOutage_WithoutQuorumOrWithOtherInstances) {
   Timeline timeline;
   timeline.add(0, lost("node2", {{"web", kAlone}}, false));
   timeline.add(0, lost("node3", {{"ping", {.active = true, .active_elsewhere = true}}}));
-  EXPECT_THAT(summaries(timeline), ElementsAre("node2 lost, node3 lost"));
+  EXPECT_THAT(summaries(timeline), ElementsAre("node2 unreachable, node3 lost"));
 }
 
 TEST(Incidents, CountThePromotedRole) {
@@ -82,11 +83,15 @@ TEST(Incidents, IgnoreALateStop_OfAPartitionThatWasNotFenced) {
 
 TEST(Incidents, NameTheChangeThatMovedAResource) {
   Timeline timeline;
-  const EventId change = timeline.add(0, ConfigurationChange{"node1", "ann", "crm", "0.5.0"});
+  const DiffHunk hunk{
+      "/cib/configuration/nodes/node[@id='1']/instance_attributes[@id='i']/nvpair[@id='p']",
+      {R"(+ <nvpair id="p" name="standby" value="on"/>)"}};
+  const EventId change =
+      timeline.add(0, ConfigurationChange{"node1", "ann", "crm", "0.5.0", {hunk}});
   const EventId plan = timeline.add(10, Decision{.dc = "node1"}, change);
   timeline.add(200, action("stop", "web", "node1", kAlone), plan);
   timeline.add(400, action("start", "web", "node2"), plan);
-  EXPECT_THAT(summaries(timeline), ElementsAre("ann changed the configuration with crm on node1 -> "
+  EXPECT_THAT(summaries(timeline), ElementsAre("ann set standby=on for node 1 -> "
                                                "web moved to node2; web was down 0.30 s"));
 }
 

@@ -8,19 +8,31 @@ namespace systole::history {
 namespace {
 
 TEST(Secrets, AreKnownByName_InAnyCase) {
-  for (const char* name : {"Password", "snmp_priv_passwd", "API_KEY", "db-pass", "secretKey"}) {
+  for (const char* name : {"Password", "snmp_priv_passwd", "API_KEY", "db-pass", "secretKey",
+                           "rootpw", "sshkey", "auth", "master-token"}) {
     EXPECT_TRUE(is_secret_name(name)) << name;
   }
-  for (const char* name : {"ip", "bypass", "keystone", "fail-count-token-service#start_0"}) {
+  for (const char* name : {"ip", "bypass", "keystone"}) {
     EXPECT_FALSE(is_secret_name(name)) << name;
   }
 }
 
 TEST(Secrets, AreMaskedInsideText) {
-  EXPECT_EQ(mask_text("user=a,PASSWORD=b,ro"), "user=a,PASSWORD=****,ro");
+  EXPECT_EQ(mask_text("user=a,PASSWORD=b,c,uid=5"), "user=a,PASSWORD=****,uid=5");
+  EXPECT_EQ(mask_text(R"({"password": "a b"} pw = c token: d)"),
+            R"({"password": ****} pw = **** token: ****)");
+  EXPECT_EQ(mask_text("Authorization: Bearer a"), "Authorization: Bearer ****");
   EXPECT_EQ(mask_text("run --passwd 'a b' now"), "run --passwd **** now");
-  EXPECT_EQ(mask_text("ftp://a:b@host/x"), "ftp://a:****@host/x");
-  EXPECT_EQ(mask_text("http://host:80/a@b password="), "http://host:80/a@b password=");
+  EXPECT_EQ(mask_text("ftp://a:b/c@host/x"), "ftp://a:****@host/x");
+  EXPECT_EQ(mask_text("http://host:80/a password="), "http://host:80/a password=");
+}
+
+TEST(Secrets, AreNotFailCountsOrPromotionScores) {
+  const auto status = xml::Document::parse(
+      R"(<s><nvpair name="fail-count-token#start_0" value="INFINITY"/><nvpair name="master-key" value="5"/></s>)");
+  const std::string before = status->compact();
+  mask_xml(status->root());
+  EXPECT_EQ(status->compact(), before);
 }
 
 TEST(Secrets, LeaveNoTraceInAPatch) {
