@@ -33,6 +33,7 @@ constexpr ValueSpec kPropertySpecs[] = {
     {"maintenance-mode", Type::kBoolean, kAsFalse},
     {"shutdown-lock", Type::kBoolean, kAsFalse},
     {"startup-fencing", Type::kBoolean, kAsTrue},
+    {"stop-after-migration", Type::kBoolean, kAsFalse},
     {"stop-all-resources", Type::kBoolean, kAsFalse},
     {"stop-orphan-actions", Type::kBoolean, kAsTrue},
     {"stop-orphan-resources", Type::kBoolean, kAsTrue},

@@ -93,8 +93,9 @@ std::string cause_text(const Event& event, bool failure) {
     return "";
   }
   // After a failure, a node that rejoins or a change that somebody made is no cause.
-  if (failure) return "";
   const auto* edit = event.as<ConfigurationChange>();
+  // The DC adds its own properties again after somebody has replaced the configuration.
+  if (failure || (edit != nullptr && edit->client == "crmd")) return "";
   return edit != nullptr ? change_text(*edit) : describe(event);
 }
 

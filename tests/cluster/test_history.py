@@ -1,6 +1,7 @@
 """The history on real nodes: what it shows, that every node has it, and that the cluster never depends on it."""
 
 import json
+import re
 import subprocess
 
 from tests.harness import history
@@ -146,13 +147,13 @@ class Timeline(HistoryTest):
         alone.link(True)
         self.wait_for_coordinator()
         self.settle()
-        alone.stop_manager()
 
         def summaries():
             return "\n".join(incident["summary"] for incident in history.entries(first, "incidents", "--resource", "all"))
+        minority = r"quorum lost on node3, node\d unreachable, node\d unreachable -> copy stopped on node3\n"
+        self.until(lambda: re.search(minority, summaries()), lambda: f"the minority's incident is shown in: {summaries()}")
+        alone.stop_manager()
         self.until(lambda: "shutdown requested on node3 -> copy stopped on node3" in summaries(), "the shutdown is shown")
-        self.until(lambda: "quorum lost on node3, node1 unreachable, node2 unreachable -> copy stopped on node3" in summaries(),
-                   lambda: f"the minority's incident is shown in: {summaries()}")
         self.assertEqual(self.only(history.entries(first, "availability"))["outages"], 0)
         self.assertEqual(first.run("systole", "history", "--resource", "cpy", check=False).returncode, 105)
 

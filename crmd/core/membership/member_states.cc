@@ -69,9 +69,12 @@ std::optional<history::NodeChange::Kind> change_of(const Peer& peer, xml::Elemen
   return std::nullopt;
 }
 
-void show_quorum(const MembershipContext& state) {
+/// A round without quorum clears "have-quorum" when it begins, so that attribute does not tell
+/// whether a change of members has cost the quorum. The shell drops the loss if there was none.
+void show_quorum(const MembershipContext& state, bool members_changed) {
   const std::string_view value = state.replica.quorate ? "1" : "0";
-  if (state.replica.document.root().attribute("have-quorum") == value) return;
+  const bool shown = state.replica.document.root().attribute("have-quorum") == value;
+  if (shown && (state.replica.quorate || !members_changed)) return;
   set_root_attribute(state, "have-quorum", value);
   history::QuorumChange change{state.replica.quorate, {}};
   for (const auto& [node, peer] : state.members.peers) {
@@ -123,7 +126,7 @@ void show_members(const MembershipContext& state, Cause cause) {
                             .quorate = state.replica.quorate,
                             .resources = hosted_resources(state.replica, node_id(node))});
   }
-  show_quorum(state);
+  show_quorum(state, !changes.empty());
   show_coordinator(state);
 }
 

@@ -35,7 +35,7 @@ void HistoryFeed::record(effect::Record record) {
   if (!server_) return;
   history::Event& event = record.event;
   if (event.as<history::Decision>() != nullptr) return record_decision(std::move(event));
-  // A node that starts alone finds "have-quorum" of its last run in the CIB, and has lost nothing.
+  // The core reports every partition without quorum, also that of a node that starts alone.
   const auto* quorum = event.as<history::QuorumChange>();
   if (quorum != nullptr && !quorum->quorate && !had_quorum_) return;
   causes_.observe(event, is_dc(), history::current_time());
