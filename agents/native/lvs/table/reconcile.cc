@@ -51,8 +51,8 @@ std::vector<DestinationChange> destination_changes(const Destinations& current,
       changes.push_back({Kind::kEdit, destination});
     }
   }
-  std::ranges::stable_partition(changes,
-                                [](const auto& change) { return change.destination.weight > 0; });
+  std::stable_partition(changes.begin(), changes.end(),
+                        [](const auto& change) { return change.destination.weight > 0; });
   for (const auto& [endpoint, destination] : current) {
     if (!wanted.contains(endpoint)) changes.push_back({Kind::kRemove, destination});
   }
