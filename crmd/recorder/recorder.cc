@@ -54,7 +54,7 @@ Recorder::~Recorder() {
 }
 
 base::Result<void> Recorder::start() {
-  const base::Result<void> opened = open();
+  base::Result<void> opened = open();
   if (!opened && opened.error().code == base::Errc::kVersion) return opened;
   if (!opened) fail(opened.error());
   return queries_.listen(settings_.paths.query_socket());

@@ -94,7 +94,8 @@ std::vector<Event> CauseTracker::decide(Event event) {
     const history::Time time = event.time - std::max(decision.duration, history::Milliseconds(1));
     events.push_back({triggers.back().id, time, {}, std::move(*notice)});
   }
-  std::ranges::stable_partition(triggers, &Trigger::problem);
+  std::stable_partition(triggers.begin(), triggers.end(),
+                        [](const Trigger& trigger) { return trigger.problem; });
   for (const Trigger& trigger : triggers) {
     decision.recovery = decision.recovery || trigger.problem;
     if (event.cause == EventId()) {
