@@ -18,6 +18,7 @@ class Namespace(unittest.TestCase):
     """The namespace has an empty /mnt. Its end removes all mounts and processes of the test."""
 
     def setUp(self):
+        # pylint: disable=consider-using-with  # enterContext() closes them.
         self.outside = self.enterContext(tempfile.TemporaryDirectory())
         self.stage = os.environ["LAB_STAGE"]
         self.agent = f"{self.stage}/usr/lib/ocf/resource.d/systole/filesystem"
@@ -26,18 +27,21 @@ class Namespace(unittest.TestCase):
              "mount -t tmpfs test /mnt; mount --make-shared /mnt; mount -t tmpfs test /run; echo ready; read -r _"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
         self.assertEqual(self.holder.stdout.readline(), "ready\n")
-        self.inherited = self.sh("findmnt -rn -o ID,TARGET").splitlines()
+        self.inherited = self.shell("findmnt -rn -o ID,TARGET").splitlines()
 
     def run_inside(self, *words):
+        """Runs a program in the namespace."""
         spaces = f"/proc/{self.holder.pid}/ns"
         return labs.run("nsenter", f"--mount={spaces}/mnt", f"--pid={spaces}/pid_for_children", *words, check=False, timeout=120)
 
-    def sh(self, command):
+    def shell(self, command):
+        """Runs a shell command that must succeed, and returns its output."""
         done = self.run_inside("sh", "-ec", command)
         self.assertEqual(done.returncode, 0, f"{command}: {done.stdout}")
         return done.stdout.strip()
 
     def expect(self, code, action, depth=0, **parameters):
+        """Runs the agent, checks its exit code and returns its messages."""
         variables = [f"OCF_RESKEY_{name}={value}" for name, value in {"directory": DATA, **parameters}.items()]
         done = self.run_inside("env", f"OCF_CHECK_LEVEL={depth}", *variables, self.agent, action)
         self.assertEqual(done.returncode, code, f"{action} {parameters}: {done.stdout}")
@@ -45,26 +49,28 @@ class Namespace(unittest.TestCase):
 
     def mounted(self):
         """The mount points that the test has added."""
-        lines = self.sh("findmnt -rn -o ID,TARGET").splitlines()
+        lines = self.shell("findmnt -rn -o ID,TARGET").splitlines()
         return sorted(line.split()[1] for line in lines if line not in self.inherited)
 
     def user(self, setup, prefix=""):
         """Starts a process that sleeps after the shell commands `setup`, and returns its id."""
         script = shlex.quote(f"{setup}; exec sleep infinity")
-        pid = self.sh(f"{prefix} sh -ec {script} >/dev/null 2>&1 & echo $!")
-        labs.wait_until(lambda: self.sh(f"cat /proc/{pid}/comm") == "sleep", 30, f"'{setup}' has run")
+        pid = self.shell(f"{prefix} sh -ec {script} >/dev/null 2>&1 & echo $!")
+        labs.wait_until(lambda: self.shell(f"cat /proc/{pid}/comm") == "sleep", 30, f"'{setup}' has run")
         return pid
 
     def lives(self, pid):
+        """Whether the process runs and is not a zombie."""
         return self.run_inside("readlink", f"/proc/{pid}/exe").returncode == 0
 
     def assert_life_cycle(self, **parameters):
+        """All actions work and can be repeated."""
         self.expect(7, "monitor", **parameters)
         for action in ("stop", "validate-all", "start", "start"):
             self.expect(0, action, **parameters)
         self.assertEqual(len(self.mounted()), 1)
         # The agent must also recognise a mount that it has not made.
-        self.sh("rm /run/resource-agents/*")
+        self.shell("rm /run/resource-agents/*")
         for depth in (0, 10, 20):
             self.expect(0, "monitor", depth, **parameters)
         for action in ("stop", "stop"):
@@ -73,19 +79,21 @@ class Namespace(unittest.TestCase):
         self.expect(7, "monitor", **parameters)
 
     def assert_passes_tester(self, **parameters):
+        """The agent tester reports no failure and no warning."""
         done = self.run_inside(f"{self.stage}/usr/sbin/systole", "agent", "test",
                                "--strict", self.agent, f"directory={DATA}", *(f"{k}={v}" for k, v in parameters.items()))
         self.assertEqual(done.returncode, 0, done.stdout)
 
 
 class NativeMounts(Namespace):
+    """Mounts that need no disk."""
 
     def test_tmpfs_on_a_path_with_a_link_and_a_space(self):
-        self.sh("mkdir /mnt/real; ln -s real /mnt/link")
+        self.shell("mkdir /mnt/real; ln -s real /mnt/link")
         self.assert_life_cycle(**TMPFS, directory="/mnt/link//new folder/")
 
     def test_bind_mount(self):
-        self.sh("mkdir -p /mnt/source/part")
+        self.shell("mkdir -p /mnt/source/part")
         self.assert_life_cycle(**BIND)
         self.assert_life_cycle(**{**BIND, "options": "bind,ro"})
 
@@ -93,7 +101,8 @@ class NativeMounts(Namespace):
         self.assert_passes_tester(**TMPFS)
 
     def test_a_wrong_parameter_is_named_and_does_not_fail_probe_or_stop(self):
-        for name, value in (("device", ""), ("device", "sda1"), ("directory", ""), ("directory", "data"), ("directory", "/mnt/.."),
+        for name, value in (("device", ""), ("device", "sda1"), ("directory", ""), ("directory", "data"),
+                            ("directory", "/mnt/.."),
                             ("fstype", ""), ("fstype", "ext4,xfs"), ("options", "remount"), ("run_fsck", "x"),
                             ("force_unmount", "x"), ("signal_delay", "x"), ("statusfile_prefix", "../x")):
             parameters = {"device": "/mnt/absent", "fstype": "ext4"} | {name: value}
@@ -116,7 +125,7 @@ class NativeMounts(Namespace):
         self.expect(0, "validate-all", **clone, fstype="gfs2")
 
     def test_stop_ends_only_the_users_of_a_bind_mount(self):
-        self.sh(f"mkdir -p /mnt/source/part {DATA}2; cp /bin/sleep /mnt/source/part")
+        self.shell(f"mkdir -p /mnt/source/part {DATA}2; cp /bin/sleep /mnt/source/part")
         self.expect(0, "start", **BIND)
         users = [self.user(f"cd {DATA}"), self.user(f"trap '' TERM; exec 3>{DATA}/file"),
                  self.user(f"exec {DATA}/sleep infinity"), self.user(f"cd {DATA}", "unshare --mount --propagation slave")]
@@ -134,13 +143,13 @@ class NativeMounts(Namespace):
 
     def test_stop_does_not_signal_a_daemon_of_the_cluster(self):
         self.expect(0, "start", **TMPFS)
-        pid = self.sh(f"cp /bin/sleep /mnt/corosync; cd {DATA}; /mnt/corosync infinity >/dev/null 2>&1 & echo $!")
-        labs.wait_until(lambda: self.sh(f"cat /proc/{pid}/comm") == "corosync", 30, "the process runs")
+        pid = self.shell(f"cp /bin/sleep /mnt/corosync; cd {DATA}; /mnt/corosync infinity >/dev/null 2>&1 & echo $!")
+        labs.wait_until(lambda: self.shell(f"cat /proc/{pid}/comm") == "corosync", 30, "the process runs")
         self.assertIn(f"corosync ({pid})", self.expect(1, "stop", **TMPFS, **SHORT))
         self.assertTrue(self.lives(pid))
 
     def test_stop_removes_submounts_but_not_their_originals(self):
-        self.sh("mkdir -p /mnt/source/part/sub; mount -t tmpfs sub /mnt/source/part/sub")
+        self.shell("mkdir -p /mnt/source/part/sub; mount -t tmpfs sub /mnt/source/part/sub")
         recursive = {**BIND, "options": "rbind"}
         self.expect(0, "start", **recursive)
         self.assertIn(f"{DATA}/sub", self.mounted())
@@ -149,16 +158,16 @@ class NativeMounts(Namespace):
 
     def test_a_covered_mount_fails_the_monitor_and_is_stopped(self):
         self.expect(0, "start", **TMPFS)
-        self.sh(f"mkdir {DATA}/sub; mount -t tmpfs sub {DATA}/sub; mount -t ramfs cover {DATA}")
+        self.shell(f"mkdir {DATA}/sub; mount -t tmpfs sub {DATA}/sub; mount -t ramfs cover {DATA}")
         self.assertIn("covers", self.expect(1, "monitor", **TMPFS))
         self.expect(0, "stop", **TMPFS)
         self.assertEqual(self.mounted(), [])
 
     def test_the_write_check_follows_no_link(self):
         self.expect(0, "start", **TMPFS)
-        self.sh(f"mkdir /mnt/other; ln -s /mnt/other {DATA}/.Filesystem_status")
+        self.shell(f"mkdir /mnt/other; ln -s /mnt/other {DATA}/.Filesystem_status")
         self.expect(1, "monitor", 20, **TMPFS)
-        self.assertEqual(self.sh("ls /mnt/other"), "")
+        self.assertEqual(self.shell("ls /mnt/other"), "")
 
     @unittest.skipUnless(os.path.exists("/dev/fuse"), "needs FUSE")
     def test_checks_and_stop_survive_a_server_that_never_answers(self):
@@ -173,22 +182,24 @@ class NativeMounts(Namespace):
 
 @unittest.skipUnless(os.path.exists("/dev/loop-control"), "needs loop devices")
 class NativeDisks(Namespace):
+    """ext4 on loop devices."""
 
     def image(self, name, options=""):
+        """Makes an image file with ext4 and returns its path."""
         path = f"{self.outside}/{name}"
-        self.sh(f"truncate -s 16M {path}; mkfs.ext4 -q {options} {path}")
+        self.shell(f"truncate -s 16M {path}; mkfs.ext4 -q {options} {path}")
         return path
 
     def disk(self, image):
         """The parameters for a new loop device."""
-        device = self.sh(f"losetup --find --show {image}")
+        device = self.shell(f"losetup --find --show {image}")
         self.addCleanup(labs.run, "losetup", "--detach", device)
         return {"device": device, "fstype": "ext4"}
 
     def test_disk_by_path_link_label_and_image(self):
         label = f"native{os.getpid()}"
         disk = self.disk(self.image("a", f"-L {label}"))
-        self.sh(f"ln -s {disk['device']} /mnt/link")
+        self.shell(f"ln -s {disk['device']} /mnt/link")
         for device in (disk["device"], "/mnt/link", f"LABEL={label}", f"-L {label}", self.image("b")):
             with self.subTest(device):
                 self.assert_life_cycle(device=device, fstype="auto")
@@ -196,7 +207,7 @@ class NativeDisks(Namespace):
 
     def test_a_device_with_a_similar_name_is_left_alone(self):
         for name in ("drbd1", "drbd10"):
-            self.sh(f"cp -a {self.disk(self.image(name))['device']} /mnt/{name}")
+            self.shell(f"cp -a {self.disk(self.image(name))['device']} /mnt/{name}")
         one, ten = ({"device": f"/mnt/{name}", "fstype": "ext4"} for name in ("drbd1", "drbd10"))
         self.expect(0, "start", **ten)
         self.expect(7, "monitor", **one)
@@ -205,16 +216,16 @@ class NativeDisks(Namespace):
         self.assertEqual(self.mounted(), [DATA])
 
     def test_stop_finds_the_mount_after_the_name_of_its_device_has_gone(self):
-        self.sh(f"ln -s {self.disk(self.image('a'))['device']} /mnt/link")
+        self.shell(f"ln -s {self.disk(self.image('a'))['device']} /mnt/link")
         self.expect(0, "start", device="/mnt/link", fstype="ext4")
-        self.sh("rm /mnt/link")
+        self.shell("rm /mnt/link")
         self.expect(0, "stop", device="/mnt/link", fstype="ext4")
         self.assertEqual(self.mounted(), [])
 
     def test_a_disk_that_is_mounted_elsewhere_is_refused(self):
         disk = self.disk(self.image("a"))
         self.assertIn("'fstype'", self.expect(2, "start", **{**disk, "fstype": "xfs"}))
-        self.sh(f"mkdir /mnt/other; mount {disk['device']} /mnt/other")
+        self.shell(f"mkdir /mnt/other; mount {disk['device']} /mnt/other")
         self.assertIn("already mounted", self.expect(1, "start", **disk))
         self.expect(0, "stop", **disk)
         self.assertEqual(self.mounted(), ["/mnt/other"])
@@ -222,12 +233,12 @@ class NativeDisks(Namespace):
     def test_stop_fails_until_the_kernel_has_released_the_disk(self):
         disk = self.disk(self.image("a"))
         self.expect(0, "start", **disk)
-        self.sh(f"mkdir /mnt/other; mount --bind {DATA} /mnt/other")
+        self.shell(f"mkdir /mnt/other; mount --bind {DATA} /mnt/other")
         self.assertIn("still mounted on /mnt/other", self.expect(1, "stop", **disk, **SHORT))
         pid = self.user("cd /mnt/other")
-        self.sh("umount --lazy /mnt/other")
+        self.shell("umount --lazy /mnt/other")
         self.assertIn("still in use", self.expect(1, "stop", **disk, **SHORT))
-        self.sh(f"kill {pid}")
+        self.shell(f"kill {pid}")
         self.expect(0, "stop", **disk)
 
     def test_fsck_policy(self):
@@ -240,7 +251,7 @@ class NativeDisks(Namespace):
     def test_only_the_write_check_fails_on_a_file_system_that_became_read_only(self):
         disk = self.disk(self.image("a"))
         self.expect(0, "start", **disk)
-        self.sh(f"mount -o remount,ro {DATA}")
+        self.shell(f"mount -o remount,ro {DATA}")
         self.expect(0, "monitor", 10, **disk)
         self.assertIn("Read-only", self.expect(1, "monitor", 20, **disk))
 
