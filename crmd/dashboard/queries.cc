@@ -66,6 +66,7 @@ base::Result<history::Query> read_history_query(const Request& request, history:
 }
 
 Response history_failure(const base::Error& error) {
+  if (error.code == Errc::kNotFound) return error_response(404, error.message);
   return error_response(error.code == Errc::kPermission ? 403 : 503, error.message);
 }
 

@@ -139,7 +139,7 @@ class DashboardApi(DashboardTest):
         for view in ("incidents", "events", "availability"):
             report = self.described("/api/v1/history", view=view, since="1h", until="now", resource="web")
             self.assertEqual(report["view"], view)
-        self.assertEqual(self.described("/api/v1/history", view="events", node="node9")["events"], [])
+        self.assertIn("node9", self.described("/api/v1/history", 404, view="events", node="node9")["error"])
 
     def test_invalid_parameters_are_named(self):
         for name, value in (("view", "all"), ("since", "soon"), ("until", "\0"), ("limit", "-1"), ("cursor", "x"),
@@ -174,7 +174,7 @@ class DashboardApi(DashboardTest):
         status = self.await_event(stream, "status", lambda data: "forged" in str(data))
         self.assertIn(MARKUP, [node["attributes"].get("note") for node in status["nodes"]])
         self.assertIn(MARKUP, self.described(EXPLAIN, 404, resource=MARKUP)["error"])
-        self.assertEqual(self.described("/api/v1/history", view="events", resource="' OR 1=1 --")["events"], [])
+        self.assertIn("' OR 1=1 --", self.described("/api/v1/history", 404, view="events", resource="' OR 1=1 --")["error"])
         self.assertIn("/\ufffd", json.loads(self.get("/%ff").read().decode())["error"])
 
     def test_events_tell_of_the_history_and_that_the_server_lives(self):
