@@ -134,6 +134,20 @@ class NativeMounts(Namespace):
         self.assertEqual(self.mounted(), [])
         self.assertEqual([pid for pid in users + others if self.lives(pid)], others)
 
+    def test_stop_ends_a_process_that_has_only_a_socket_on_the_mount(self):
+        self.shell("mkdir -p /mnt/source/part")
+        self.expect(0, "start", **BIND)
+        program = ("import os, socket, sys; s = socket.socket(socket.AF_UNIX); s.bind(sys.argv[1]); "
+                   "s.set_inheritable(True); os.execvp('sleep', ['sleep', 'infinity'])")
+        user, other = (self.user(f'cd /; exec python3 -c "{program}" "{path}"') for path in (f"{DATA}/a b", "/mnt/source/part/c"))
+        self.expect(0, "stop", **BIND, CRM_meta_timeout="10000")
+        self.assertEqual([pid for pid in (user, other) if self.lives(pid)], [other])
+
+    def test_a_bind_mount_may_be_read_only_if_its_source_is(self):
+        self.shell("mkdir -p /mnt/source/part; mount -t tmpfs -o ro source /mnt/source/part")
+        for action in ("start", "monitor", "stop"):
+            self.expect(0, action, **BIND)
+
     def test_stop_names_the_processes_that_block_it(self):
         self.expect(0, "start", **TMPFS)
         pid = self.user(f"cd {DATA}")
@@ -227,8 +241,13 @@ class NativeDisks(Namespace):
         self.assertIn("'fstype'", self.expect(2, "start", **{**disk, "fstype": "xfs"}))
         self.shell(f"mkdir /mnt/other; mount {disk['device']} /mnt/other")
         self.assertIn("already mounted", self.expect(1, "start", **disk))
-        self.expect(0, "stop", **disk)
+        self.assertIn("still mounted on /mnt/other", self.expect(1, "stop", **disk, **SHORT))
         self.assertEqual(self.mounted(), ["/mnt/other"])
+        pid = self.user("cd /mnt/other")
+        self.shell("umount --lazy /mnt/other")
+        self.assertIn("still in use", self.expect(1, "stop", **disk, **SHORT))
+        self.shell(f"kill {pid}")
+        self.expect(0, "stop", **disk)
 
     def test_stop_fails_until_the_kernel_has_released_the_disk(self):
         disk = self.disk(self.image("a"))
@@ -248,12 +267,13 @@ class NativeDisks(Namespace):
             self.assertEqual("clean" in self.expect(0, "start", **disk), runs, disk)
             self.expect(0, "stop", **disk)
 
-    def test_only_the_write_check_fails_on_a_file_system_that_became_read_only(self):
+    def test_the_monitor_fails_on_a_file_system_that_became_read_only(self):
         disk = self.disk(self.image("a"))
         self.expect(0, "start", **disk)
         self.shell(f"mount -o remount,ro {DATA}")
-        self.expect(0, "monitor", 10, **disk)
-        self.assertIn("Read-only", self.expect(1, "monitor", 20, **disk))
+        for depth in (0, 10, 20):
+            self.assertIn("read-only", self.expect(1, "monitor", depth, **disk))
+        self.expect(0, "monitor", **disk, options="ro")
 
     def test_ext4_that_fsck_has_marked_in_its_mmp_block_is_refused(self):
         # A mark of a running node takes 11 seconds to confirm; tests/lab/test_native_disk.py covers it.

@@ -108,4 +108,17 @@ std::optional<std::string> remembered_disk(const Call& call, const Config& confi
   return path;
 }
 
+std::optional<std::string> disk_in_use(const Config& config) {
+  if (config.kind != Kind::kDisk) return std::nullopt;
+  std::string device = find_device(config.device);
+  if (!block_number(device) || !is_claimed(device)) return std::nullopt;
+  std::string type = probe_value(device, "TYPE");
+  if (type.empty()) type = config.type;
+  // DRBD, LVM, RAID and LUKS hold their backing disks, which no node can mount.
+  const bool is_backing = type == "drbd" || type == "crypto_LUKS" || type.ends_with("_member");
+  // Each subvolume of Btrfs may be a resource of its own.
+  if (is_backing || type == "btrfs" || is_cluster_type(type)) return std::nullopt;
+  return device;
+}
+
 }  // namespace systole::native::filesystem

@@ -21,4 +21,7 @@ base::Result<void> forget(const Call& call);
 /// The block device of the remembered mount, if no other mount may keep it after a stop.
 std::optional<std::string> remembered_disk(const Call& call, const Config& config);
 
+/// The configured block device, if this node uses its file system and no second node may do so.
+std::optional<std::string> disk_in_use(const Config& config);
+
 }  // namespace systole::native::filesystem

@@ -7,6 +7,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <memory>
 #include "agents/native/common/small_file.h"
@@ -20,6 +21,20 @@ namespace {
 
 constexpr int kReadDepth = 10;
 constexpr int kWriteDepth = 20;
+constexpr std::array<std::string_view, 6> kReadOnlyTypes = {"cramfs", "erofs",    "iso9660",
+                                                            "romfs",  "squashfs", "udf"};
+
+/// Some mounts are read-only although their options do not ask for it.
+bool should_be_writable(const Config& config, const Mount& mount, const Mounts& table) {
+  if (config.read_only) return false;
+  if (config.kind == Kind::kBind) {
+    const Mount* origin = containing_mount(table, resolve_path(config.device));
+    return origin != nullptr && !origin->read_only;
+  }
+  // A FUSE server, or an overlay without an upper directory, makes this choice itself.
+  if (config.kind == Kind::kVirtual) return mount.type == "tmpfs";
+  return std::ranges::find(kReadOnlyTypes, mount.type) == kReadOnlyTypes.end();
+}
 
 base::Result<void> check_reading(const Mount& mount) {
   if (block_number(mount.source)) {
@@ -100,6 +115,9 @@ Outcome monitor(const Call& call) {
   if (visible != nullptr && (visible->number != own->number || visible->root != own->root)) {
     return {Exit::kGeneric, base::cat("The mount of ", visible->source, " on ", visible->target,
                                       " covers ", config.directory)};
+  }
+  if (own->read_only && should_be_writable(config, *own, *table)) {
+    return {Exit::kGeneric, base::cat("The file system on ", config.directory, " is read-only")};
   }
   const int depth = call.check_level().value_or(0);
   if (depth < kReadDepth) return {};

@@ -43,6 +43,9 @@ base::Result<Mounts> parse_table(FILE* file, const std::string& path) {
                 text_or_empty(mnt_fs_get_target(line)),
                 text_or_empty(mnt_fs_get_source(line)),
                 text_or_empty(mnt_fs_get_fstype(line))};
+    // After an error, ext4 shows emergency_ro instead of ro in newer kernels.
+    mount.read_only = mnt_fs_get_option(line, "ro", nullptr, nullptr) == 0 ||
+                      mnt_fs_get_option(line, "emergency_ro", nullptr, nullptr) == 0;
     if (mount.root.ends_with("//deleted")) mount.root.resize(mount.root.rfind("//"));
     mounts.push_back(std::move(mount));
   }

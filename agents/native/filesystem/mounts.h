@@ -18,6 +18,7 @@ struct Mount {
   std::string target;
   std::string source;
   std::string type;
+  bool read_only = false;  ///< the mount or its whole file system
 };
 using Mounts = std::vector<Mount>;
 

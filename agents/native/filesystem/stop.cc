@@ -132,7 +132,9 @@ class Stopper {
   /// A file system stays active after its mount has gone if it is also mounted elsewhere, or if it
   /// was unmounted lazily. Another node would destroy it by mounting it then.
   base::Result<void> await_release() const {
-    const std::optional<std::string> disk = remembered_disk(call_, config_);
+    std::optional<std::string> disk = remembered_disk(call_, config_);
+    // A start that refused the disk because it is mounted elsewhere has remembered nothing.
+    if (!disk) disk = disk_in_use(config_);
     if (!disk) return {};
     const auto limit = std::max(time_left(), call_.timeout() / 20);
     const base::Result<void> released = run_bounded("release " + *disk, limit, [&] {

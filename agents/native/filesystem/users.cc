@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <climits>
+#include <fstream>
 #include <map>
 #include <memory>
 #include <set>
@@ -56,15 +57,41 @@ std::set<int> ids_of_copies(const std::string& pid, const Mounts& mounts) {
   return ids;
 }
 
-bool uses_any(const std::string& pid, const std::set<int>& ids, const std::string& top) {
+/// The paths of bound Unix sockets, by the text of a descriptor's link: "socket:[INODE]".
+using Sockets = std::map<std::string, std::string>;
+
+/// The sockets below `top` in the network namespace of a process.
+Sockets sockets_below(const std::string& pid, const std::string& top) {
+  constexpr size_t kInodeColumn = 6;
+  Sockets sockets;
+  std::ifstream table(base::cat("/proc/", pid, "/net/unix"));
+  for (std::string line; std::getline(table, line);) {
+    const size_t gap = line.find(" /");
+    if (gap == std::string::npos) continue;
+    const auto columns = base::split(std::string_view(line).substr(0, gap), " ");
+    const std::string path = line.substr(gap + 1);
+    if (columns.size() != kInodeColumn + 1 || !is_within(path, top)) continue;
+    sockets.emplace(base::cat("socket:[", columns[kInodeColumn], "]"), path);
+  }
+  return sockets;
+}
+
+bool uses_any(const std::string& pid, const std::set<int>& ids, const std::string& top,
+              const Sockets& sockets) {
   const std::string process = base::cat("/proc/", pid, "/");
   std::vector<std::string> links = {"cwd", "root", "exe"};
   for (const char* folder : {"fd/", "map_files/"}) {
     for (const std::string& name : entries_of(process + folder)) links.push_back(folder + name);
   }
   return std::ranges::any_of(links, [&](const std::string& link) {
+    const std::string text = link_text(process + link);
+    if (const auto socket = sockets.find(text); socket != sockets.end()) {
+      // The socket keeps the mount busy even after its file has been removed.
+      const std::string folder = socket->second.substr(0, socket->second.rfind('/'));
+      return ids.contains(mount_id_of(base::cat(process, "root", folder)));
+    }
     // The text is only a quick filter, which keeps us away from unrelated file systems.
-    return link_text(process + link).starts_with(top) && ids.contains(mount_id_of(process + link));
+    return text.starts_with(top) && ids.contains(mount_id_of(process + link));
   });
 }
 
@@ -90,6 +117,7 @@ std::vector<User> find_users(const Mounts& mounts) {
   if (mounts.empty()) return users;
   const std::set<pid_t> ancestry = own_ancestry();
   std::map<std::string, std::set<int>> ids_by_namespace;
+  std::map<std::string, Sockets> sockets_by_namespace;
   std::set<int>& own_ids = ids_by_namespace[link_text("/proc/self/ns/mnt")];
   std::string top = mounts.front().target;
   for (const Mount& mount : mounts) {
@@ -105,7 +133,10 @@ std::vector<User> find_users(const Mounts& mounts) {
       ids->second = ids_of_copies(entry, mounts);
       ids->second.insert(own_ids.begin(), own_ids.end());
     }
-    if (!uses_any(entry, ids->second, top)) continue;
+    const auto [sockets, is_unread] =
+        sockets_by_namespace.try_emplace(link_text("/proc/" + entry + "/ns/net"));
+    if (is_unread) sockets->second = sockets_below(entry, top);
+    if (!uses_any(entry, ids->second, top, sockets->second)) continue;
     const std::string name(base::trim(read_file("/proc/" + entry + "/comm").value_or("")));
     const auto is_prefix = [&](std::string_view daemon) { return name.starts_with(daemon); };
     users.push_back(

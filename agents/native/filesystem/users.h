@@ -15,7 +15,8 @@ struct User {
 };
 
 /// The processes that have a file, a mapping, their program, their root or their working directory
-/// on one of the mounts, or on its copy in another mount namespace.
+/// on one of the mounts, or on its copy in another mount namespace. A Unix socket counts if it was
+/// bound by a path that starts with the mount point.
 ///
 /// Mount ids decide. Device numbers, which fuser -m compares, would also select every user of the
 /// file system that a bind mount comes from.
