@@ -74,7 +74,7 @@ class NativeNetwork(unittest.TestCase):
     def test_both_agents_pass_the_agent_tester(self):
         stage = os.environ["LAB_STAGE"]
         for agent, parameters in (("ip", f"ip={V4}"), ("ip", f"ip={V6} vmac=auto"), ("lvs-realserver", f"ip={V4},{V6}")):
-            done = self.sh(self.node, f"{stage}/usr/sbin/systole agent test --strict --env HA_RSCTMP={self.state} "
+            done = self.shell(self.node, f"{stage}/usr/sbin/systole agent test --strict --env HA_RSCTMP={self.state} "
                                       f"{stage}/usr/lib/ocf/resource.d/systole/{agent} {parameters} 2>&1 || echo rejected")
             self.assertNotIn("rejected", done, done)
 
@@ -104,9 +104,27 @@ class NativeNetwork(unittest.TestCase):
         self.expect(0, "stop", ip="198.51.100.1", nic="eth0")
         self.assertEqual(self.holders("198.51.100.2"), ["eth0"])
 
+    def test_an_address_on_another_interface_fails_the_monitor_and_is_stopped(self):
+        self.shell(self.node, "ip link add eth1 type veth peer eth2; ip link set eth1 up; ip link set eth2 up")
+        for address in (V4, V6):
+            self.shell(self.node, f"ip address add {address} dev eth1; ip address add {address} dev lo")
+            for action in ("monitor", "start"):
+                self.assertIn("is on eth1", self.expect(1, action, ip=address, nic="eth0"))
+            self.expect(0, "stop", ip=address, nic="eth0")
+            self.assertEqual(self.holders(address), ["lo"])
+
+    def test_a_link_local_or_hidden_address_belongs_only_to_its_interface(self):
+        self.shell(self.node, "ip link add eth1 type veth peer eth2")
+        for address, nic in (("fe80::10", "eth0"), (V4, "lo")):
+            self.shell(self.node, f"ip address add {address} dev eth1")
+            self.expect(7, "monitor", ip=address, nic=nic)
+            self.expect(0, "stop", ip=address, nic=nic)
+            self.assertEqual(self.holders(address), ["eth1"])
+
     def test_a_wrong_parameter_is_named_and_does_not_fail_probe_or_stop(self):
         for name, value, code in (("ip", "", 6), ("ip", V4 + "/24", 6), ("cidr_netmask", "33", 6), ("vmac", "x", 6),
-                                  ("nic", "eth9", 5), ("iflabel", "x" * 12, 2), ("arp_targets", V6, 6)):
+                                  ("nic", "eth9", 5), ("iflabel", "x" * 12, 2), ("arp_targets", V6, 6),
+                                  ("ip", "192.0.2.255", 2)):
             parameters = {"ip": V4} | {name: value}
             for action in ("validate-all", "start"):
                 self.assertIn(f"'{name}'", self.expect(code, action, **parameters))

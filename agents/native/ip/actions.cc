@@ -29,6 +29,10 @@ Outcome check_link(const Call& call, const netlink::Link& link) {
 }
 
 Outcome check_holding(const Call& call, const Holding& holding) {
+  if (holding.is_misplaced) {
+    return {Exit::kGeneric, base::cat("Address ", holding.entry.address.text(), " is on ",
+                                      holding.link.name, " instead of ", call.text("nic"))};
+  }
   if ((holding.entry.flags & IFA_F_DADFAILED) != 0) {
     return {Exit::kGeneric, base::cat("Address ", holding.entry.address.text(),
                                       " failed duplicate address detection")};
@@ -67,6 +71,12 @@ Outcome check_attachment(const Call& call, const Config& config,
     return {Exit::kInstalled, attachment.error().message};
   }
   const netlink::Link& link = attachment->link;
+  const netlink::IpAddress& address = config.identity.address;
+  if (!address.is_ipv6() && attachment->prefix_length < 31 &&
+      address == address.last_in_network(attachment->prefix_length)) {
+    return {Exit::kArgs, base::cat("Parameter 'ip' is the broadcast address of its network: ",
+                                   address.text(), "/", attachment->prefix_length)};
+  }
   if (call.is_set("iflabel") &&
       link.name.size() + 1 + call.text("iflabel").size() > kLongestLabel) {
     return {Exit::kArgs, base::cat("Parameter 'iflabel' is too long: ", link.name, ":",

@@ -11,8 +11,21 @@
 namespace systole::native::ip {
 namespace {
 
+bool is_hiding_name(std::string_view name) {
+  return name == "lo" || name == "tunl0" || name == "ip6tnl0";
+}
+
 bool hides_addresses(const netlink::Link& link) {
-  return link.loopback || link.name == "tunl0" || link.name == "ip6tnl0";
+  return link.loopback || is_hiding_name(link.name);
+}
+
+/// Whether the same address on another interface is a different one. That is so for a link-local
+/// address, and for the hidden copy that a real server has next to the director's address.
+bool is_tied_to_nic(const Identity& identity) {
+  const netlink::IpAddress& address = identity.address;
+  const bool link_local =
+      address.is_ipv6() && address.bytes()[0] == 0xfe && (address.bytes()[1] & 0xc0) == 0x80;
+  return link_local || is_hiding_name(identity.nic);
 }
 
 bool is_any_vmac(const netlink::Link& link) {
@@ -69,7 +82,9 @@ base::Result<std::vector<Holding>> find_holdings(netlink::Socket& socket,
     if (!link) return link.error();
     if (link->name == vmac_interface(identity.address) ||
         (identity.nic.empty() ? !hides_addresses(*link) : link->name == identity.nic)) {
-      holdings.push_back({entry, *link});
+      holdings.insert(std::ranges::find(holdings, true, &Holding::is_misplaced), {entry, *link});
+    } else if (!hides_addresses(*link) && !is_tied_to_nic(identity)) {
+      holdings.push_back({entry, *link, true});
     }
   }
   return holdings;

@@ -12,10 +12,12 @@ namespace systole::native::ip {
 struct Holding {
   netlink::InterfaceAddress entry;
   netlink::Link link;
+  bool is_misplaced = false;  ///< `nic` names another interface
 };
 
 /// Where the resource's address is now. Routes play no part, so a change of routes cannot fail a
 /// monitor. An address on lo or on a tunnel of lvs-realserver counts only if `nic` names it.
+/// Misplaced holdings come last.
 base::Result<std::vector<Holding>> find_holdings(netlink::Socket& socket, const Identity& identity);
 
 /// Where a start puts the address.
