@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <cstdlib>
 #include <string>
 
 #include "agents/command/shell.h"
@@ -48,8 +49,9 @@ constexpr std::array kParameters = {
               .summary = "Convention of the monitor command",
               .description =
                   "exit: 0 is running and other codes are stopped. lsb and ocf: the exit "
-                  "codes of that standard. heartbeat: the output contains 'running' or "
-                  "'OK'. The default is exit for monitor_cmd and heartbeat for script."},
+                  "codes of that standard. heartbeat: the exit code is 0 and the output "
+                  "contains 'running' or 'OK'. The default is exit for monitor_cmd, lsb for a "
+                  "script in /etc/init.d, and heartbeat for other scripts."},
     kUserParameter};
 
 std::string script_path(const Call& call) {
@@ -85,6 +87,14 @@ bool text_says_running(const std::string& text) {
   return lower.find("running") != std::string::npos || text.find("OK") != std::string::npos;
 }
 
+std::string_view status_style(const Call& call) {
+  if (call.is_set("status")) return call.text("status");
+  if (call.is_set("monitor_cmd")) return "exit";
+  const std::string path = script_path(call);
+  return path.starts_with("/etc/init.d/") || path.starts_with("/etc/rc.d/init.d/") ? "lsb"
+                                                                                   : "heartbeat";
+}
+
 Outcome service_state(const Call& call, Shell& shell) {
   constexpr int kLastLsbStopped = 3;
   if (!has_monitor(call)) {
@@ -95,12 +105,15 @@ Outcome service_state(const Call& call, Shell& shell) {
   const Line line = line_for(call, "monitor_cmd", "status");
   const Answer answer = shell.run(line.text);
   if (!answer.problem.ok()) return answer.failure(line.parameter);
-  std::string_view style = call.text("status");
-  if (style.empty()) style = call.is_set("monitor_cmd") ? "exit" : "heartbeat";
-  if (style == "heartbeat" ? text_says_running(answer.out) : answer.code == 0) return {};
+  const std::string_view style = status_style(call);
+  if (answer.code == 0 && (style != "heartbeat" || text_says_running(answer.out))) return {};
   const bool failed = (style == "lsb" && answer.code > kLastLsbStopped) ||
                       (style == "ocf" && answer.code != static_cast<int>(Exit::kNotRunning));
   return failed ? answer.failure(line.parameter) : Outcome{Exit::kNotRunning, answer.summary};
+}
+
+bool is_relative_path(std::string_view script) {
+  return !script.starts_with('/') && script.find('/') != std::string_view::npos;
 }
 
 Outcome validate_with(const Call& call, Shell& shell) {
@@ -112,7 +125,7 @@ Outcome validate_with(const Call& call, Shell& shell) {
   if (script.empty() && call.is_set("arguments")) {
     return misconfigured(bad_parameter("arguments", "needs the parameter 'script'"));
   }
-  if (!script.starts_with('/') && script.find('/') != std::string_view::npos) {
+  if (is_relative_path(script)) {
     return misconfigured(bad_parameter("script", "must be an absolute path or a name"));
   }
   Outcome valid = shell.validate({"start_cmd", "stop_cmd", "monitor_cmd", "arguments"});
@@ -162,15 +175,23 @@ Outcome start(const Call& call) {
   return up.ok() ? remember(call, kStarted) : up;
 }
 
-/// Whether the configuration is too broken for a start to have run any command.
-bool cannot_have_started(const Call& call, Shell& shell) {
-  return !native::read_file(call.state_file("script")) &&
-         (!call.check() || validate_with(call, shell).exit == Exit::kConfigured);
+bool has_usable_monitor(const Call& call, Shell& shell) {
+  if (call.is_set("monitor_cmd")) return shell.validate({"monitor_cmd"}).ok();
+  return call.is_set("script") && !is_relative_path(call.text("script")) &&
+         shell.validate({"arguments"}).ok();
+}
+
+/// Whether the configuration is too broken for a start to have run any command, and the monitor
+/// command does not find a service that was started in another way.
+bool is_broken_and_stopped(const Call& call, Shell& shell) {
+  if (native::read_file(call.state_file("script"))) return false;
+  if (call.check() && validate_with(call, shell).exit != Exit::kConfigured) return false;
+  return !has_usable_monitor(call, shell) || !service_state(call, shell).ok();
 }
 
 Outcome stop(const Call& call) {
   Shell shell(call);
-  if (cannot_have_started(call, shell)) return {};
+  if (is_broken_and_stopped(call, shell)) return {};
   const Outcome before = service_state(call, shell);
   const bool stopped = before.exit == Exit::kNotRunning;
   if ((stopped || before.exit == Exit::kInstalled) &&
@@ -193,7 +214,7 @@ Outcome stop(const Call& call) {
 
 Outcome monitor(const Call& call) {
   Shell shell(call);
-  if (cannot_have_started(call, shell)) return {Exit::kNotRunning};
+  if (is_broken_and_stopped(call, shell)) return {Exit::kNotRunning};
   Outcome state = service_state(call, shell);
   // A probe must not report a started service as stopped because its monitor command is gone.
   if (state.exit == Exit::kInstalled && native::read_file(call.state_file("script"))) {
@@ -218,5 +239,9 @@ constexpr native::Agent kAgent{
 }  // namespace systole::command
 
 int main(int argc, char** argv) {
+  // The names of the conventions are often written in capitals, as in "LSB".
+  if (const char* status = std::getenv("OCF_RESKEY_status")) {
+    setenv("OCF_RESKEY_status", systole::base::to_lower(status).c_str(), 1);
+  }
   return systole::native::run_agent(systole::command::kAgent, argc, argv);
 }

@@ -46,6 +46,15 @@ void set_variable(process::Command& command, std::string_view name, std::string_
   command.environment.push_back(base::cat(prefix, value));
 }
 
+/// A shell that runs `program` with `line` in $SYSTOLE_LINE. If the line were an argument,
+/// `pgrep -f NAME` would find the shell itself.
+process::Command shell_command(const char* program, std::string_view line) {
+  process::Command command{.argv = {"/bin/sh", "-c", program},
+                           .environment = command_environment()};
+  set_variable(command, "SYSTOLE_LINE", line);
+  return command;
+}
+
 native::Outcome apply_user(const native::Call& call, process::Command& command) {
   if (!call.is_set("user")) return {};
   const std::string name(call.text("user"));
@@ -115,7 +124,7 @@ Answer Shell::execute(const process::Command& command, milliseconds limit) {
 }
 
 Answer Shell::run(const std::string& line, milliseconds limit) {
-  process::Command command{.argv = {"/bin/sh", "-c", line}, .environment = command_environment()};
+  process::Command command = shell_command(R"(eval "unset SYSTOLE_LINE; $SYSTOLE_LINE")", line);
   if (const native::Outcome user = apply_user(call_, command); !user.ok()) {
     return {.problem = {user.exit, "cannot be executed"}, .summary = user.reason};
   }
@@ -129,7 +138,8 @@ Answer Shell::run_program(std::vector<std::string> argv) {
 native::Outcome Shell::validate(const std::vector<std::string_view>& parameters) {
   for (const std::string_view name : parameters) {
     if (!call_.is_set(name)) continue;
-    const Answer parsed = run_program({"/bin/sh", "-n", "-c", std::string(call_.text(name))});
+    const Answer parsed =
+        execute(shell_command(R"(printf %s "$SYSTOLE_LINE" | /bin/sh -n)", call_.text(name)), {});
     if (!parsed.problem.ok()) return parsed.failure("syntax check");
     if (parsed.code == 0) continue;
     return native::misconfigured(

@@ -70,6 +70,43 @@ class CommandAgentsTest(KitTest):
                 self.expect(agent, "monitor", 7, **parameters)
                 self.expect(agent, "stop", 0, **parameters)
 
+    def test_a_wrong_parameter_does_not_hide_a_running_service(self):
+        """The probe finds the service, and the stop ends it or fails."""
+        flag = self.folder / "flag"
+        commands = {"start_cmd": f"touch {flag}", "stop_cmd": f"rm {flag}", "monitor_cmd": f"test -e {flag}"}
+        for wrong in ({"status": "LSB"}, {"status": "nonsense"}, {"start_cmd": "("}, {"arguments": "x"}):
+            with self.subTest(wrong=wrong):
+                flag.touch()
+                self.expect(SCRIPT, "monitor", 0, **commands | wrong)
+                self.expect(SCRIPT, "stop", 0, **commands | wrong)
+                self.assertFalse(flag.exists())
+                self.expect(SCRIPT, "monitor", 7, **commands | wrong)
+        self.expect(SCRIPT, "start", 0, status="LSB", **commands)
+        self.expect(SCRIPT, "stop", 0, status="LSB", **commands)
+        self.expect(SCRIPT, "stop", 6, "'stop_cmd'", start_cmd="true", monitor_cmd="true")
+
+    def test_a_failed_status_command_never_means_running(self):
+        """The words of the heartbeat convention count only with exit code 0."""
+        self.expect(SCRIPT, "monitor", 7, start_cmd="true", stop_cmd="true", status="heartbeat",
+                    monitor_cmd="echo 'no longer running; NOT OK'; exit 3")
+
+    def test_an_init_script_follows_lsb(self):
+        """The test's folder replaces /etc/init.d in a mount namespace."""
+        inside = ["unshare", "--map-root-user", "--mount", "sh", "-ec", 'mount --bind "$0" /etc/init.d; exec "$@"', self.folder]
+        if run(*inside, "true").returncode != 0:
+            self.skipTest("needs a mount namespace and /etc/init.d")
+        script = self.folder / "svc"
+        for text, status, code in (("svc is up", 0, 0), ("no longer running; NOT OK", 3, 7), ("unknown", 4, 1)):
+            script.write_text(f"#!/bin/sh\necho '{text}'\nexit {status}\n")
+            script.chmod(0o755)
+            for name in ("svc", "/etc/init.d/svc"):
+                done = run(*inside, SCRIPT, "monitor", env=dict(self.environment, OCF_RESKEY_script=name))
+                self.assertEqual(done.returncode, code, f"{name}, {text}: {done.stderr}")
+
+    def test_pgrep_does_not_find_the_shell_that_runs_it(self):
+        """The command line is not among the shell's arguments."""
+        self.expect(SCRIPT, "monitor", 7, start_cmd="true", stop_cmd="true", monitor_cmd=f"pgrep -f {self.folder}/daemon && true")
+
     def test_stop_needs_confirmation(self):
         """A stop fails if the service keeps running, or if a started service cannot be examined."""
         commands = {"start_cmd": "true", "stop_cmd": "true"}
