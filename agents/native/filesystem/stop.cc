@@ -137,7 +137,7 @@ class Stopper {
     if (!disk) disk = disk_in_use(config_);
     if (!disk) return {};
     const auto limit = std::max(time_left(), call_.timeout() / 20);
-    const base::Result<void> released = run_bounded("release " + *disk, limit, [&] {
+    base::Result<void> released = run_bounded("release " + *disk, limit, [&] {
       while (is_claimed(*disk)) std::this_thread::sleep_for(kRetryPause);
       return base::Result<void>();
     });
