@@ -8,6 +8,7 @@ source archive), the checks are skipped with a message. The exit status is 1 if 
 """
 
 import argparse
+import re
 import sys
 from pathlib import Path
 
@@ -17,6 +18,13 @@ ROOT = Path(__file__).resolve().parents[2]
 RELEASE_1 = "c2cad39"
 SCRIPT_CHECKS = {"pylint": scripts.check_pylint, "mypy": scripts.check_mypy, "shellcheck": scripts.check_shellcheck}
 TOOLS = [*SCRIPT_CHECKS, "clang-tidy"]
+
+
+def without_included_headers(root: Path, paths: list[str]) -> list[str]:
+    """Leaves out the headers that a source among `paths` includes; clang-tidy reports their findings with that source."""
+    sources = "\n".join((root / path).read_text(errors="replace") for path in paths if path.endswith(".cc"))
+    included = set(re.findall(r'^#include "(.+)"', sources, re.M))
+    return [path for path in paths if path not in included]
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -48,7 +56,10 @@ def main() -> int:
         return 0
     failed = []
     for tool in tools:
-        reports = SCRIPT_CHECKS[tool](ROOT, paths) if tool in SCRIPT_CHECKS else tidy.check_clang_tidy(ROOT, paths, new)
+        if tool in SCRIPT_CHECKS:
+            reports = SCRIPT_CHECKS[tool](ROOT, paths)
+        else:
+            reports = tidy.check_clang_tidy(ROOT, without_included_headers(ROOT, paths), new)
         if reports:
             print(*reports, sep="\n", flush=True)
             failed.append(tool)

@@ -6,7 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from tests.lint import history, lint, scripts, tidy
+from tests.lint import history, lint, new_code, scripts, tidy
 
 
 class FolderTest(unittest.TestCase):
@@ -148,6 +148,10 @@ class ClangTidy(FolderTest):
         self.assertEqual(self.check("lib/a.cc").findings, [])
         self.assertIn("lib/a.h:1:", self.check("lib/a.cc", "lib/a.h").findings[0])
         self.assertIn("lib/a.h:1:", self.check("lib/a.h").findings[0])
+
+    def test_a_header_is_checked_by_itself_only_if_no_checked_source_includes_it(self):
+        self.assertEqual(new_code.without_included_headers(self.root, ["lib/a.cc", "lib/a.h", "b.h"]), ["lib/a.cc", "b.h"])
+        self.assertEqual(new_code.without_included_headers(self.root, ["lib/a.h"]), ["lib/a.h"])
 
     def test_a_header_is_checked_with_the_flags_of_a_source(self):
         self.write("lib/b.h", '#pragma once\n#include <cstddef>\n#include "lib/a.h"\n')
