@@ -35,7 +35,7 @@ std::string server_table(const lvs::ServiceReport& service) {
   if (service.servers.empty()) return "    no real servers\n";
   std::vector<Row> rows = {{"SERVER", "METHOD", "WEIGHT", "ACTIVE", "INACTIVE", "STATE"}};
   for (const lvs::ServerReport& server : service.servers) rows.push_back(row_of(server));
-  std::array<std::size_t, Row().size()> widths{};
+  std::array<std::size_t, std::tuple_size_v<Row>> widths{};
   for (const Row& row : rows) {
     for (std::size_t column = 0; column < row.size(); ++column) {
       widths[column] = std::max(widths[column], row[column].size());
