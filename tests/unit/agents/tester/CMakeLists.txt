@@ -7,3 +7,6 @@ foreach(name tester command_agents)
   set_tests_properties(agents_${name}_test PROPERTIES
     LABELS "unit" ENVIRONMENT "SYSTOLE_BUILD=${CMAKE_BINARY_DIR}" TIMEOUT 600)
 endforeach()
+
+# With sanitizers, this test takes more than a minute.
+set_property(TEST agents_tester_test APPEND PROPERTY LABELS long)
