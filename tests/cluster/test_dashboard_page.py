@@ -5,22 +5,11 @@ import xml.etree.ElementTree as ET
 
 from tests.cluster.node_dashboard import NodeDashboard
 from tests.harness import browser as browsers
+from tests.harness import flaky
 from tests.harness.cluster import configuration, dummy
 from tests.harness.operated import OperatedTest
 
 HOSTILE = """<img src=x onerror="window.attacked=1"></td><script>window.attacked=1</script>&amp;'"""
-# Fails one monitor when /srv/fail exists, with that file as the exit reason.
-AGENT = """#!/bin/sh
-case $1 in
-    start) touch /run/flaky ;;
-    stop) rm -f /run/flaky ;;
-    monitor)
-        [ -e /run/flaky ] || exit 7
-        if [ -e /srv/fail ]; then echo "ocf-exit-reason:$(cat /srv/fail)" >&2; rm /srv/fail; exit 1; fi ;;
-    meta-data) echo '<resource-agent name="Flaky"><parameters/><actions/></resource-agent>' ;;
-esac
-exit 0
-"""
 RESOURCES = (f'<group id="web">{dummy("address")}{dummy("service")}</group>'
              '<clone id="db"><meta_attributes id="db-meta"><nvpair id="db-promotable" name="promotable" value="true"/>'
              f'</meta_attributes>{dummy("store", "ocf:heartbeat:Stateful", "10s")}</clone>')
@@ -111,7 +100,7 @@ class PageTest(OperatedTest):
         page = self.browser
         for member in self.lab.nodes:
             # A node's /usr is read-only, so the agent takes the place of one that the test does not need.
-            member.install("Flaky", AGENT)
+            member.install("Flaky", flaky.AGENT)
             member.run("mount --bind /srv/Flaky /usr/lib/ocf/resource.d/heartbeat/Delay")
         self.node.run("cibadmin", "--create", "--scope", "resources", "--xml-text", dummy("flaky", "ocf:heartbeat:Delay"))
         self.settle()

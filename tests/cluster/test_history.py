@@ -4,7 +4,7 @@ import json
 import re
 import subprocess
 
-from tests.harness import history
+from tests.harness import flaky, history
 from tests.harness import lab as labs
 from tests.harness.cluster import configuration, dummy
 from tests.harness.operated import OPTIONS, OperatedTest
@@ -13,21 +13,8 @@ DATABASE = "/var/lib/pacemaker/history/history.db"
 SCHEMA = labs.SOURCE / "schemas/api/history-1.schema.json"
 VALIDATE = "import json, sys, jsonschema; jsonschema.validate(json.load(sys.stdin), json.load(open(sys.argv[1])))"
 STICKY = (("resource-stickiness", "1000"),)
-# Fails one monitor when /srv/fail exists, with an exit reason that tries to be more than text.
-FLAKY = r"""#!/bin/sh
-case $1 in
-    start) touch /run/flaky ;;
-    stop) rm -f /run/flaky ;;
-    monitor)
-        [ -e /run/flaky ] || exit 7
-        if rm /srv/fail 2>/dev/null; then
-            printf 'ocf-exit-reason:\047); DROP TABLE events; -- <b>"x"</b> \033[2J \377 PassWord=hunter2\n' >&2
-            exit 1
-        fi ;;
-    meta-data) echo '<resource-agent name="Flaky"><parameters/><actions/></resource-agent>' ;;
-esac
-exit 0
-"""
+# An exit reason that tries to be more than text.
+HOSTILE = b"'); DROP TABLE events; -- <b>\"x\"</b> \x1b[2J \xff PassWord=hunter2"
 ACLS = """<acls>
   <acl_role id="reader">
     <acl_permission id="reader-all" kind="read" xpath="/cib"/>
@@ -163,7 +150,7 @@ class Timeline(HistoryTest):
         node = self.lab.nodes[0]
         with open(node.directory / "etc/passwd", "a", encoding="utf-8") as file:
             file.write("ann:x:4001:4000::/:/bin/sh\neve:x:4002:4000::/:/bin/sh\n")
-        node.install("flaky", FLAKY)
+        node.install("flaky", flaky.AGENT)
         node.run("mount -t tmpfs tmpfs /usr/lib/ocf/resource.d/systole && cp /srv/flaky /usr/lib/ocf/resource.d/systole/Flaky")
         text = configuration(dummy("service", "ocf:systole:Flaky") + dummy("hidden"), prefer("service", node.name),
                              OPTIONS + (("enable-acl", "true"),))
@@ -174,7 +161,7 @@ class Timeline(HistoryTest):
         self.settle()
         with subprocess.Popen(node.command("systole", "history", "--follow", "--since", history.now(node)),
                               stdout=subprocess.PIPE, text=True) as follower:
-            node.run("touch /srv/fail")
+            node.install("fail", HOSTILE)
             (incident,) = self.until(lambda: history.recovered(node), "the failure is recovered")
             followed = next(line for line in follower.stdout if "was down" in line)
             node.run("pkill", "-x", "systole")

@@ -2,21 +2,10 @@
 
 import json
 
+from tests.harness import flaky
 from tests.harness.cluster import dummy
 from tests.harness.operated import OperatedTest
 
-# Fails one monitor when /srv/fail exists, with an exit reason that is not UTF-8.
-AGENT = r"""#!/bin/sh
-case $1 in
-    start) touch /run/flaky ;;
-    stop) rm -f /run/flaky ;;
-    monitor)
-        [ -e /run/flaky ] || exit 7
-        if rm /srv/fail 2>/dev/null; then printf 'ocf-exit-reason:bad \377 byte\n' >&2; exit 1; fi ;;
-    meta-data) echo '<resource-agent name="Flaky"><parameters/><actions/></resource-agent>' ;;
-esac
-exit 0
-"""
 PREFER_NODE3 = '<rsc_location id="prefer" rsc="service" node="node3" score="100"/>'
 
 
@@ -49,11 +38,11 @@ class StatusTest(OperatedTest):
 
         for member in self.lab.nodes:
             # A node's /usr is read-only, so the agent takes the place of one that the test does not need.
-            member.install("Flaky", AGENT)
+            member.install("Flaky", flaky.AGENT)
             member.run("mount --bind /srv/Flaky /usr/lib/ocf/resource.d/heartbeat/Delay")
         node.run("cibadmin", "--create", "--scope", "resources", "--xml-text", dummy("flaky", "ocf:heartbeat:Delay"))
         self.settle()
-        self.lab.node(self.where("flaky")[0]).run("touch /srv/fail")
+        self.lab.node(self.where("flaky")[0]).install("fail", b"bad \xff byte")
         status = self.expect(node, 1, {"operation_failed"})
         self.assertRegex(status["failures"][0]["exit_reason"], "^bad .* byte$")
         self.assertIsNotNone(status["problems"][0]["since"])
