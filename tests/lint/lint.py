@@ -31,6 +31,7 @@ LAYERS = {
     "lib/ocf": ["lib/base", "lib/model", "lib/xml", "lib/process"],
     "lib/history": ["lib/base", "lib/model", "lib/xml", "lib/cib", "lib/daemon", "lib/process"],
     "lib/netlink": ["lib/base", "lib/daemon"],
+    "lib/import": ["lib/base", "lib/model", "lib/xml"],
     "lib/cli": ["lib/base", "lib/xml", "lib/model", "lib/cib_model", "lib/client", "policy"],
     "lib/remote": ["lib/base", "lib/daemon", "lib/ipc", "lib/process"],
     "lib/client": ["lib/base", "lib/model", "lib/xml", "lib/ipc", "lib/cib", "lib/daemon", "lib/ocf", "lib/remote"],
@@ -42,14 +43,15 @@ LAYERS = {
     "crmd/remote_login": [],
     "crmd/shell": ["lib", "policy", "crmd/core"],
     "crmd/supervisor": ["lib"],
-    "crmd/tools": ["lib", "policy"],
+    "crmd/tools": ["lib", "policy", "crmd/prediction"],
     "crmd/tools/input": ["lib"],
-    "crmd/cli": ["lib", "policy", "crmd/tools/input"],
+    "crmd/prediction": ["lib", "policy", "crmd/tools/input"],
+    "crmd/cli": ["lib", "policy", "crmd/prediction", "crmd/tools/input"],
     "crmd/cli/agent": ["lib", "crmd/cli", "agents/tester"],
     "crmd/cli/dashboard": ["lib", "crmd/cli", "crmd/dashboard"],
     "crmd/cli/lvs": ["lib", "crmd/cli", "agents/native"],
     "crmd/recorder": ["lib", "policy"],
-    "crmd/dashboard": ["lib", "policy", "crmd/cli/explain", "crmd/tools/input"],
+    "crmd/dashboard": ["lib", "policy", "crmd/prediction", "crmd/cli/explain", "crmd/tools/input"],
     "agents/command": ["lib", "agents/native/common"],
     "agents/native": ["lib"],
     "agents/tester": ["lib", "agents/executor"],
@@ -63,7 +65,7 @@ LAYERS = {
     "fencing/agents": ["lib"],
 }
 
-CORES = ("lib/base", "lib/model", "policy", "crmd/core", "agents/executor/core", "fencing/core")
+CORES = ("lib/base", "lib/model", "lib/import", "policy", "crmd/core", "agents/executor/core", "fencing/core")
 NOT_CORES = ("policy/render", "policy/verify")
 
 # What a core may not do -> what it does instead.
