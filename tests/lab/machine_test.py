@@ -34,12 +34,13 @@ class MachineTest(cluster.ClusterTest):
 
     form_seconds = SECONDS
     servers = 0  # machines beside the cluster
+    quorum = None  # the quorum options of corosync.conf, instead of the lab's
 
     @classmethod
     def make_lab(cls):
         # Corosync keeps quiet for longer with a long token, and leaves more of a slow machine to the others.
         return machines.Machines(os.environ["LAB_NAME"], os.environ["LAB_KERNEL"], os.environ["LAB_DISK"], count=2, token=10000,
-                                 stage=os.environ.get("LAB_STAGE") or None, servers=cls.servers)
+                                 stage=os.environ.get("LAB_STAGE") or None, servers=cls.servers, quorum=cls.quorum)
 
     @classmethod
     def configure(cls, resources, constraints, **options):
