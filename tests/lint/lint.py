@@ -25,6 +25,7 @@ LAYERS = {
     "lib/process": ["lib/base", "lib/daemon"],
     "lib/ipc": ["lib/base", "lib/daemon", "lib/xml"],
     "lib/cluster": ["lib/base", "lib/daemon"],
+    "lib/corosync_conf": ["lib/base", "lib/cluster", "lib/process"],
     "lib/cib": ["lib/base", "lib/xml"],
     "lib/cib/store": ["lib/base", "lib/xml", "lib/cib", "lib/process"],
     "lib/cib_model": ["lib/base", "lib/model", "lib/xml", "lib/cib"],

@@ -1,0 +1,8 @@
+systole_library(lib_corosync_conf
+  SOURCES
+    interpret.cc
+    parse.cc
+    source.cc
+  DEPS lib_base lib_cluster
+  SYSTEM PkgConfig::COROSYNC
+)
