@@ -13,9 +13,8 @@ systole_library(crmd_simulate
     simulate.cc
     status_report.cc
     summary_report.cc
-    transition.cc
     transition_run.cc
-  DEPS crmd_tools_input policy_verify policy_core policy_render lib_cib lib_cib_model lib_cli lib_xml lib_base
+  DEPS crmd_prediction crmd_tools_input policy_verify policy_core policy_render lib_cib lib_cib_model lib_cli lib_xml lib_base
 )
 
 systole_executable(crm_simulate

@@ -1,12 +1,11 @@
 #include "crmd/tools/crm_simulate/cluster_copy.h"
 
 #include <algorithm>
-#include <array>
 
+#include "crmd/prediction/transition.h"
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
 #include "lib/xml/xpath.h"
-#include "policy/digest/digest.h"
 
 namespace systole::policy::tool {
 
@@ -33,19 +32,6 @@ long long last_call(xml::Element entry) {
     highest = std::max(highest, call.value_or(0));
   }
   return highest;
-}
-
-std::string digest_of(const model::GraphAction& action, std::int64_t interval_ms) {
-  static constexpr std::array<std::string_view, 6> kNeverCounted = {
-      "id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcmk_external_ip"};
-  AttributeTable counted;
-  for_each_attribute(action, [&](model::Text name, model::Text value) {
-    const bool timeout = name == "CRM_meta_timeout" && interval_ms > 0;
-    if (name.starts_with("CRM_meta_") && !timeout) return;
-    if (std::find(kNeverCounted.begin(), kNeverCounted.end(), name) != kNeverCounted.end()) return;
-    counted.add(name, value);
-  });
-  return parameters_digest(counted);
 }
 
 void set_down(xml::Element state) {

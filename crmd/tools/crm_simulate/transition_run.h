@@ -3,9 +3,9 @@
 #include <optional>
 #include <vector>
 
+#include "crmd/prediction/transition.h"
 #include "crmd/tools/crm_simulate/cluster_copy.h"
 #include "crmd/tools/crm_simulate/execution_report.h"
-#include "crmd/tools/crm_simulate/transition.h"
 #include "policy/plan.h"
 
 namespace systole::policy::tool {

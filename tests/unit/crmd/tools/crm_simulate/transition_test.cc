@@ -1,4 +1,4 @@
-#include "crmd/tools/crm_simulate/transition.h"
+#include "crmd/prediction/transition.h"
 
 #include <gtest/gtest.h>
 

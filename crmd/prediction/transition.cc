@@ -1,9 +1,12 @@
-#include "crmd/tools/crm_simulate/transition.h"
+#include "crmd/prediction/transition.h"
 
+#include <algorithm>
+#include <array>
 #include <unordered_map>
 #include <unordered_set>
 
 #include "lib/base/score.h"
+#include "policy/digest/digest.h"
 
 namespace systole::policy::tool {
 
@@ -12,7 +15,7 @@ namespace {
 class Execution {
  public:
   Execution(const model::TransitionGraph& graph,
-            const std::function<bool(const model::GraphAction&)>& perform)
+            const std::function<ActionEnd(const model::GraphAction&)>& perform)
       : graph_(graph), perform_(perform), done_(graph.synapses.size()) {}
 
   TransitionEnd run() {
@@ -33,9 +36,10 @@ class Execution {
       done_[i] = true;
       fired = true;
       const model::GraphAction& action = graph_.synapses[i].action;
-      if (perform_(action)) {
+      const ActionEnd end = perform_(action);
+      if (end == ActionEnd::kSucceeded) {
         confirmed_.insert(action.id);
-      } else {
+      } else if (end == ActionEnd::kFailed) {
         failed_.insert(action.id);
         aborted_ = true;
       }
@@ -56,7 +60,7 @@ class Execution {
   }
 
   const model::TransitionGraph& graph_;
-  const std::function<bool(const model::GraphAction&)>& perform_;
+  const std::function<ActionEnd(const model::GraphAction&)>& perform_;
   std::vector<bool> done_;
   std::unordered_set<std::uint32_t> confirmed_;
   std::unordered_set<std::uint32_t> failed_;
@@ -67,7 +71,27 @@ class Execution {
 
 TransitionEnd execute(const model::TransitionGraph& graph,
                       const std::function<bool(const model::GraphAction&)>& perform) {
+  return execute_each(graph, [&](const model::GraphAction& action) {
+    return perform(action) ? ActionEnd::kSucceeded : ActionEnd::kFailed;
+  });
+}
+
+TransitionEnd execute_each(const model::TransitionGraph& graph,
+                           const std::function<ActionEnd(const model::GraphAction&)>& perform) {
   return Execution(graph, perform).run();
+}
+
+std::string digest_of(const model::GraphAction& action, std::int64_t interval_ms) {
+  static constexpr std::array<std::string_view, 6> kNeverCounted = {
+      "id", "crm_feature_set", "op-digest", "on_node", "on_node_uuid", "pcmk_external_ip"};
+  AttributeTable counted;
+  for_each_attribute(action, [&](model::Text name, model::Text value) {
+    const bool timeout = name == "CRM_meta_timeout" && interval_ms > 0;
+    if (name.starts_with("CRM_meta_") && !timeout) return;
+    if (std::find(kNeverCounted.begin(), kNeverCounted.end(), name) != kNeverCounted.end()) return;
+    counted.add(name, value);
+  });
+  return parameters_digest(counted);
 }
 
 }  // namespace systole::policy::tool

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
@@ -15,5 +16,18 @@ enum class TransitionEnd { kComplete, kTerminated };
 /// without a failure that means that the transition was invalid.
 TransitionEnd execute(const model::TransitionGraph& graph,
                       const std::function<bool(const model::GraphAction&)>& perform);
+
+enum class ActionEnd {
+  kSucceeded,
+  kFailed,  ///< aborts the transition
+  kStuck,   ///< it never succeeds, but the actions that do not wait for it go on
+};
+
+/// Like execute(), for actions that may also get stuck.
+TransitionEnd execute_each(const model::TransitionGraph& graph,
+                           const std::function<ActionEnd(const model::GraphAction&)>& perform);
+
+/// The digest of the parameters that the history records with the result of `action`.
+std::string digest_of(const model::GraphAction& action, std::int64_t interval_ms);
 
 }  // namespace systole::policy::tool

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "crmd/prediction/prediction.h"
+#include "policy/plan.h"
+
+namespace systole::crmd::prediction {
+
+/// Why the fencing of each node has failed, by the node's name.
+using FencingFailures = std::map<std::string, std::string, std::less<>>;
+
+/// Whether the view's resource is a service of its own: a primitive outside of anonymous clones and
+/// bundles, an anonymous or promotable clone, or a bundle. Outages are reported for these.
+bool is_service(const policy::view::View& view, policy::view::ResourceIndex index);
+
+/// The outages of a cluster that has settled. `view` was built from `plan`.
+std::vector<Outage> find_outages(const policy::Plan& plan, const policy::view::View& view,
+                                 const FencingFailures& fencing_failures);
+
+}  // namespace systole::crmd::prediction

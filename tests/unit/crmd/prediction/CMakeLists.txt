@@ -1,0 +1,6 @@
+systole_test(crmd_prediction_test
+  SOURCES
+    ../../policy/cluster.cc
+    prediction_test.cc
+  DEPS crmd_prediction policy_render_view lib_cib_model lib_xml
+)
