@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "crmd/tools/crm_simulate/transition.h"
+#include "crmd/prediction/transition.h"
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/xml/write.h"
