@@ -1,0 +1,1 @@
+"""The exerciser: random faults on real Corosync nodes, audited from outside the cluster manager."""
