@@ -1,0 +1,31 @@
+# Converts the configurations of Heartbeat, ldirectord, keepalived and Piranha to a CIB.
+systole_core_library(lib_import
+  SOURCES
+    address.cc
+    block.cc
+    braces.cc
+    cib_writer.cc
+    conversion.cc
+    corosync_writer.cc
+    heartbeat/fence_devices.cc
+    heartbeat/ha_cf.cc
+    heartbeat/haresources.cc
+    import.cc
+    keepalived/checkers.cc
+    keepalived/globals.cc
+    keepalived/keepalived.cc
+    keepalived/preprocessor.cc
+    keepalived/routes.cc
+    keepalived/trackers.cc
+    keepalived/virtual_servers.cc
+    keepalived/vrrp.cc
+    ldirectord.cc
+    ldirectord_checks.cc
+    patterns.cc
+    piranha.cc
+    pool.cc
+    report.cc
+    resources.cc
+    words.cc
+  DEPS lib_base lib_xml
+)

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "lib/import/conversion.h"
+
+/// The resources and constraints that several formats need.
+namespace systole::importer {
+
+struct FloatingAddress {
+  Directive origin{};
+  Address address{};
+  /// The others are empty if the source does not give them.
+  std::string netmask{};
+  std::string nic{};
+  std::string label{};
+  std::string broadcast{};
+  std::string mac{};
+};
+
+/// Reads ADDRESS[/PREFIX][/INTERFACE[:LABEL]][/BROADCAST], as Heartbeat writes an address.
+FloatingAddress parse_floating_address(Conversion& conversion, const Directive& origin,
+                                       std::string_view text);
+/// Sets the interface and the label from INTERFACE[:LABEL].
+void set_interface(Conversion& conversion, std::string_view text, FloatingAddress& address);
+
+/// The resource ocf:systole:ip. It reports the address as converted.
+Primitive address_resource(Conversion& conversion, const FloatingAddress& address);
+
+/// A resource ocf:systole:script.
+Primitive script_resource(Conversion& conversion, Place place, std::string_view name,
+                          Parameters parameters);
+/// A resource that runs the `on_start` and `on_stop` commands and ignores their exit codes.
+Primitive hook_resource(Conversion& conversion, Place place, std::string_view name,
+                        const std::vector<Words>& on_start, const std::vector<Words>& on_stop);
+
+/// A command line that succeeds while the interface `nic` has a carrier.
+std::string link_test(const std::string& nic);
+
+/// Adds a clone of `primitive`, and returns the clone's id.
+std::string add_clone(Conversion& conversion, Place place, Primitive primitive);
+/// Adds `location` with an id that is made from its resource and `suffix`.
+void add_location(Conversion& conversion, Place place, std::string_view suffix, Location location);
+void add_dependency(Conversion& conversion, Place place, const std::string& resource,
+                    const std::string& needed);
+
+/// Whether `name` can be the name or the address of a node in corosync.conf.
+bool is_node_word(std::string_view name);
+
+}  // namespace systole::importer
