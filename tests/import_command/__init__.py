@@ -1,0 +1,1 @@
+"""Tests of `systole import` that need no cluster."""
