@@ -49,6 +49,7 @@ LAYERS = {
     "crmd/prediction": ["lib", "policy", "crmd/tools/input"],
     "crmd/cli": ["lib", "policy", "crmd/prediction", "crmd/tools/input"],
     "crmd/cli/agent": ["lib", "crmd/cli", "agents/tester"],
+    "crmd/cli/check": ["lib", "policy", "crmd/cli", "fencing/core", "fencing/shell/cib_reader.h"],
     "crmd/cli/dashboard": ["lib", "crmd/cli", "crmd/dashboard"],
     "crmd/cli/lvs": ["lib", "crmd/cli", "agents/native"],
     "crmd/recorder": ["lib", "policy"],
