@@ -25,10 +25,8 @@ milliseconds reset_time(const State& state, const std::string& target) {
   const milliseconds watchdog = known == state.watchdogs.incarnations.end()
                                     ? state.self.incarnation.watchdog
                                     : known->second.watchdog;
-  if (watchdog == milliseconds(0)) return watchdog;
-  const milliseconds time = state.configuration.watchdog_timeout.wait(watchdog);
-  const milliseconds least = state.watchdogs.quorum.device_sync_timeout + kSbdNotices + watchdog;
-  return time == milliseconds(0) ? time : std::max(time, least);
+  return time_until_reset(state.configuration.watchdog_timeout, watchdog,
+                          state.watchdogs.quorum.device_sync_timeout);
 }
 
 bool is_there(const State& state, NodeNumber node) {
@@ -132,6 +130,14 @@ ActionResult answer(const State& state, const Run& run) {
 
 bool is_watchdog(const Device& device) {
   return device.id == kWatchdogDevice && device.agent == kWatchdogAgent;
+}
+
+milliseconds time_until_reset(base::WatchdogTimeout property, milliseconds watchdog,
+                              milliseconds device_sync_timeout) {
+  if (watchdog == milliseconds(0)) return watchdog;
+  const milliseconds time = property.wait(watchdog);
+  const milliseconds least = device_sync_timeout + kSbdNotices + watchdog;
+  return time == milliseconds(0) ? time : std::max(time, least);
 }
 
 void configure_watchdog(Configuration& configuration, milliseconds own_watchdog) {

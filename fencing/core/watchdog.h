@@ -23,6 +23,11 @@ namespace systole::fencing {
 
 bool is_watchdog(const Device& device);
 
+/// How long the fencer waits for a lost node whose sbd has the timeout `watchdog`. Zero if the node
+/// has no watchdog or the property turns watchdog fencing off.
+milliseconds time_until_reset(base::WatchdogTimeout property, milliseconds watchdog,
+                              milliseconds device_sync_timeout);
+
 /// Puts the device "watchdog" into a configuration, or out of it, as the property, this node's
 /// watchdog and a resource of that name want it.
 void configure_watchdog(Configuration& configuration, milliseconds own_watchdog);

@@ -1,18 +1,22 @@
+# What the CIB says about fencing. `systole check` reads it too.
+systole_library(fencing_configuration
+  SOURCES cib_reader.cc node_rule.cc
+  DEPS fencing_core lib_base lib_model lib_xml lib_cib
+)
+
 # The fencer daemon; its library is linked by tests.
 systole_library(fencing_shell
   SOURCES
     agent_runner.cc
-    cib_reader.cc
     codec.cc
     fencer_daemon.cc
     lone_cluster.cc
     metadata.cc
-    node_rule.cc
     permission.cc
     replies.cc
     request_reader.cc
     stonith_service.cc
-  DEPS fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib
+  DEPS fencing_configuration fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib
 )
 systole_executable(pacemaker_fenced OUTPUT pacemaker-fenced
   SOURCES main.cc
