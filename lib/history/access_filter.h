@@ -21,6 +21,9 @@ class AccessFilter {
   /// Whether the user may read any part of the CIB.
   bool allows_anything() const { return allows_anything_; }
 
+  /// Whether no part of the configuration is hidden from the user.
+  bool sees_all_configuration() const { return sees_all_configuration_; }
+
   /// Removes the parts of `event` that the user may not see. False if nothing of it may be shown.
   bool filter(Event& event) const;
 

@@ -5,3 +5,4 @@ systole_test(crmd_cli_test
     status_test.cc
   DEPS crmd_cli policy_core lib_cib_model
 )
+add_subdirectory(check)

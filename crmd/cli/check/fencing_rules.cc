@@ -1,0 +1,202 @@
+#include <algorithm>
+
+#include "crmd/cli/check/fence_paths.h"
+#include "crmd/cli/check/fixes.h"
+#include "crmd/cli/check/rules.h"
+#include "fencing/core/watchdog.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::check_command {
+namespace {
+
+using base::cat;
+
+/// Long enough for a usual device to cut the power before the other node begins.
+constexpr Milliseconds kRaceDelay{5000};
+
+std::string create_device(const std::string& id, const std::string& target) {
+  const std::string hosts =
+      xml_element("nvpair", {{"id", id + "-hosts"}, {"name", "pcmk_host_list"}, {"value", target}});
+  const std::string monitor =
+      xml_element("op", {{"id", id + "-monitor"}, {"name", "monitor"}, {"interval", "60s"}});
+  return create_element(
+      "resources", xml_element("primitive", {{"id", id}, {"class", "stonith"}, {"type", "AGENT"}},
+                               xml_element("instance_attributes", {{"id", id + "-params"}}, hosts) +
+                                   xml_element("operations", {}, monitor)));
+}
+
+/// The device `id` as some node other than `target` has it.
+const fencing::Device* device_elsewhere(const Facts& facts, const std::string& id,
+                                        const std::string& target) {
+  for (const auto& [node, configuration] : facts.fencers) {
+    for (const fencing::Device& device : configuration.devices) {
+      if (node != target && device.id == id) return &device;
+    }
+  }
+  return nullptr;
+}
+
+/// Describes why the device `id` cannot fence the subject of `finding`. False if it can.
+bool explain_device(const Facts& facts, const std::string& id, Finding& finding) {
+  const std::string& target = finding.subject;
+  const fencing::Device* device = device_elsewhere(facts, id, target);
+  const auto& resources = facts.snapshot().resources;
+  if (id == fencing::kWatchdogDevice && device == nullptr) {
+    finding.fix = "Set up watchdog fencing, or remove the device watchdog from the level.";
+  } else if (std::none_of(resources.begin(), resources.end(),
+                          [&](const model::ResourceConfig& each) { return each.id == id; })) {
+    finding.fix = cat("Create the device ", id,
+                      ". Replace AGENT with one from 'stonith_admin --list-installed', and then "
+                      "set its parameters.");
+    finding.commands = {create_device(id, target)};
+  } else if (device == nullptr) {
+    finding.fix = cat("The device ", id, " is stopped, or no other node may use it. Remove the ",
+                      "cause that this command shows.");
+    finding.commands = {cat("systole explain ", shell_word(id))};
+  } else if (device->host_check() == fencing::HostCheck::kStaticList &&
+             !device->lists_target(target)) {
+    const std::string hosts = cat(device->parameter("pcmk_host_list"), " ", target);
+    finding.fix = cat("If ", id, " controls the power of ", target, ", add the node to its list.");
+    finding.commands = {set_parameter(id, "pcmk_host_list", base::trim(hosts))};
+  } else {
+    return false;
+  }
+  return true;
+}
+
+/// A configured device that names `target`, or else the id for a new one.
+std::string device_meant_for(const Facts& facts, const std::string& target) {
+  for (const policy::RscId id : facts.primitives) {
+    const policy::Resource& resource = facts.status.resource(id);
+    if (!resource.is_fence_device() || resource.agent.type == fencing::kWatchdogAgent) continue;
+    fencing::Device device;
+    for (const model::AttributeSet& set : resource.config->parameters) {
+      for (const model::NameValue& pair : set.values) {
+        device.parameters.emplace(pair.name, pair.value);
+      }
+    }
+    if (device.lists_target(target)) return std::string(resource.base_id);
+  }
+  return "fence-" + target;
+}
+
+bool both_nodes_may_fence(const Facts& facts) {
+  if (facts.status.options.no_quorum_policy == policy::NoQuorumPolicy::kIgnore) return true;
+  // Without Corosync's settings, assume the usual ones.
+  return !facts.corosync || (facts.corosync->two_node && !facts.corosync->auto_tie_breaker);
+}
+
+/// Makes the fencing of `favoured` by `device` begin later, and leaves that of `other` as it is.
+std::vector<std::string> delay_commands(const fencing::Device& device, const std::string& favoured,
+                                        const std::string& other) {
+  std::string delays = cat(favoured, ":", cib_duration(device.delay_for(favoured, 0) + kRaceDelay));
+  if (const Milliseconds kept = device.delay_for(other, 0); kept > Milliseconds::zero()) {
+    delays += cat(";", other, ":", cib_duration(kept));
+  }
+  std::vector<std::string> commands = {set_parameter(device.id, "pcmk_delay_base", delays)};
+  // The maximum would cap the new delay.
+  if (device.delay_max() > Milliseconds::zero()) {
+    commands.push_back(set_parameter(device.id, "pcmk_delay_max", "0"));
+  }
+  return commands;
+}
+
+std::optional<Finding> judge_fence_timeout(const Facts& facts, const fencing::Device& device) {
+  const Milliseconds msgwait = is_sbd_device(device) ? sbd_msgwait(facts) : Milliseconds::zero();
+  const Milliseconds waits =
+      duration_parameter(device, "delay") + duration_parameter(device, "power_wait");
+  // The agent external/sbd itself demands 1.2 times msgwait, and sbd(8) recommends twice.
+  const Milliseconds needed = waits + msgwait * 6 / 5;
+  const Milliseconds timeout = fence_timeout(facts, device);
+  if (timeout >= needed && timeout > waits) return std::nullopt;
+  const std::string value = cib_duration(waits + std::max(2 * msgwait, Milliseconds(60000)));
+  const fencing::Action action = fence_action(facts, device);
+  const std::string own = cat("pcmk_", to_string(action), "_timeout");
+  const bool has_own = device.has_own_timeout(action);
+  return Finding{
+      .subject = device.id,
+      .problem = cat(has_own ? own : "stonith-timeout", " is ", cib_duration(timeout), ", but ",
+                     device.id, " needs more than ", cib_duration(waits + msgwait), " for ",
+                     msgwait > Milliseconds::zero() ? "sbd's msgwait and its own waits."
+                                                    : "its parameters delay and power_wait."),
+      .consequence = "Fencing times out, so the resources of a failed node are not recovered.",
+      .fix = "Raise the timeout.",
+      .commands = {has_own ? set_parameter(device.id, own, value)
+                           : set_property(facts, "stonith-timeout", value, "fencing-timeout")}};
+}
+
+}  // namespace
+
+Findings find_disabled_fencing(const Facts& facts) {
+  if (facts.status.options.fencing_enabled) return {};
+  return {{.subject = "",
+           .problem = "Fencing is disabled.",
+           .consequence = "The cluster starts the resources of a node that stops responding, "
+                          "although they may still run there. That can corrupt shared data.",
+           .fix = "Configure a fence device for each node, and then enable fencing.",
+           .commands = {set_property(facts, "stonith-enabled", "true", "fencing-enabled")}}};
+}
+
+Findings find_nodes_without_fencing(const Facts& facts) {
+  Findings findings;
+  if (!facts.status.options.fencing_enabled) return findings;
+  for (const std::string& target : fence_targets(facts)) {
+    if (!fence_routes(facts, target).empty()) continue;
+    const std::vector<fencing::Level> levels = fence_levels(facts, target);
+    Finding finding{
+        .subject = target,
+        .problem = levels.empty()
+                       ? cat("No other node has a fence device for ", target, ".")
+                       : cat("No fencing level of ", target, " has all of its devices available."),
+        .consequence = cat("If ", target, " fails, its resources start nowhere else until ",
+                           "somebody runs 'stonith_admin --confirm ", target, "'."),
+        .fix = "Configure a fence device that another node can use."};
+    const std::vector<std::string> devices =
+        levels.empty() ? std::vector{device_meant_for(facts, target)} : levels.front().devices;
+    for (const std::string& id : devices) {
+      if (explain_device(facts, id, finding)) break;
+    }
+    findings.push_back(std::move(finding));
+  }
+  return findings;
+}
+
+Findings find_fence_race(const Facts& facts) {
+  if (!facts.status.options.fencing_enabled || facts.fencers.size() != 2) return {};
+  if (!both_nodes_may_fence(facts) || priority_delay(facts) > Milliseconds::zero()) return {};
+  const std::string& first = facts.fencers.begin()->first;
+  const std::string& second = facts.fencers.rbegin()->first;
+  const std::vector<FenceRoute> to_first = fence_routes(facts, first);
+  const std::vector<FenceRoute> to_second = fence_routes(facts, second);
+  if (to_first.empty() || to_second.empty()) return {};
+  const fencing::Device& device = *to_first.front().front();
+  const FenceDelay one = fence_delay(device, first);
+  const FenceDelay other = fence_delay(*to_second.front().front(), second);
+  if (fencing::is_watchdog(device) || one.least != one.most || other.least != other.most ||
+      one.least != other.least) {
+    return {};
+  }
+  return {{.subject = "",
+           .problem = cat("No delay decides whether ", first, " or ", second, " fences first.",
+                          facts.corosync ? "" : " This assumes Corosync's two_node."),
+           .consequence = "When the network between them fails, the nodes can power each other "
+                          "off at the same time, and all resources stop.",
+           .fix = cat("Delay the fencing of ", first, ", so that it survives."),
+           .commands = delay_commands(device, first, second)}};
+}
+
+Findings find_short_fence_timeouts(const Facts& facts) {
+  Findings findings;
+  if (!facts.status.options.fencing_enabled) return findings;
+  std::set<std::string> seen;
+  for (const auto& fencer : facts.fencers) {
+    for (const fencing::Device& device : fencer.second.devices) {
+      if (!seen.insert(device.id).second) continue;
+      if (auto finding = judge_fence_timeout(facts, device))
+        findings.push_back(*std::move(finding));
+    }
+  }
+  return findings;
+}
+
+}  // namespace systole::crmd::check_command

@@ -1,0 +1,101 @@
+#include "crmd/cli/check/fixes.h"
+
+#include <algorithm>
+#include <variant>
+
+#include "lib/base/strings.h"
+
+namespace systole::crmd::check_command {
+namespace {
+
+using base::cat;
+
+std::string pair_id(const Facts& facts, const model::AttributeSet& set, std::string_view name) {
+  const auto found = facts.pair_ids.find({std::string(set.id), std::string(name)});
+  return found == facts.pair_ids.end() ? "NVPAIR_ID" : found->second;
+}
+
+bool is_used(const model::Snapshot& snapshot, std::string_view id) {
+  for (const model::ResourceConfig& resource : snapshot.resources) {
+    for (const model::OperationConfig& op : resource.operations) {
+      if (op.id == id) return true;
+    }
+  }
+  return std::any_of(snapshot.constraints.begin(), snapshot.constraints.end(),
+                     [id](const model::Constraint& constraint) {
+                       return std::visit([](const auto& one) { return one.id; }, constraint) == id;
+                     });
+}
+
+}  // namespace
+
+std::string shell_word(std::string_view text) {
+  constexpr std::string_view kPlain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+=.,:/@";
+  if (!text.empty() && text.find_first_not_of(kPlain) == std::string_view::npos) {
+    return std::string(text);
+  }
+  std::string word = "'";
+  for (const char c : text) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return word + "'";
+}
+
+std::string cib_duration(Milliseconds length) {
+  return length.count() % 1000 == 0 ? cat(length.count() / 1000, "s") : cat(length.count(), "ms");
+}
+
+std::string set_property(const Facts& facts, std::string_view name, std::string_view value,
+                         std::string_view newer_name) {
+  return cat("crm_attribute --name ", facts.properties.contains(newer_name) ? newer_name : name,
+             " --update ", shell_word(value));
+}
+
+std::string set_parameter(std::string_view resource, std::string_view name,
+                          std::string_view value) {
+  return cat("crm_resource --resource ", shell_word(resource), " --set-parameter ",
+             shell_word(name), " --parameter-value ", shell_word(value));
+}
+
+std::string xml_element(std::string_view name, const XmlAttributes& attributes,
+                        std::string_view children) {
+  std::string xml = cat("<", name);
+  for (const auto& [key, value] : attributes) {
+    xml += cat(" ", key, "=\"");
+    for (const char c : value) {
+      xml += c == '"' || c == '&' || c == '<' ? cat("&#", int{c}, ";") : std::string(1, c);
+    }
+    xml += '"';
+  }
+  return children.empty() ? xml + "/>" : cat(xml, ">", children, "</", name, ">");
+}
+
+std::string create_element(std::string_view section, std::string_view xml) {
+  return cat("cibadmin --create --scope ", section, " --xml-text ", shell_word(xml));
+}
+
+std::string modify_element(std::string_view xml) {
+  return cat("cibadmin --modify --xml-text ", shell_word(xml));
+}
+
+std::string delete_element(std::string_view name, std::string_view id) {
+  return cat("cibadmin --delete --xml-text ",
+             shell_word(xml_element(name, {{"id", std::string(id)}})));
+}
+
+std::string rename_pair(const Facts& facts, const model::AttributeSet& set, std::string_view name,
+                        std::string_view new_name) {
+  return modify_element(
+      xml_element("nvpair", {{"id", pair_id(facts, set, name)}, {"name", std::string(new_name)}}));
+}
+
+std::string delete_pair(const Facts& facts, const model::AttributeSet& set, std::string_view name) {
+  return delete_element("nvpair", pair_id(facts, set, name));
+}
+
+std::string unused_id(const Facts& facts, const std::string& wanted) {
+  std::string id = wanted;
+  for (int number = 2; is_used(facts.snapshot(), id); ++number) id = cat(wanted, "-", number);
+  return id;
+}
+
+}  // namespace systole::crmd::check_command

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "crmd/cli/check/facts.h"
+
+/// The shell commands that findings suggest. They use the cluster's own tools, which are always
+/// installed and also work on a file (CIB_file). Every value is quoted for the shell.
+namespace systole::crmd::check_command {
+
+using XmlAttributes = std::vector<std::pair<std::string_view, std::string>>;
+
+std::string shell_word(std::string_view text);
+
+/// A duration as the CIB spells it: "20s" or "500ms".
+std::string cib_duration(Milliseconds length);
+
+/// Sets a cluster property. `newer_name` is used instead where the CIB has it, because it wins.
+std::string set_property(const Facts& facts, std::string_view name, std::string_view value,
+                         std::string_view newer_name = {});
+std::string set_parameter(std::string_view resource, std::string_view name, std::string_view value);
+
+std::string xml_element(std::string_view name, const XmlAttributes& attributes,
+                        std::string_view children = {});
+std::string create_element(std::string_view section, std::string_view xml);
+std::string modify_element(std::string_view xml);
+std::string delete_element(std::string_view name, std::string_view id);
+
+/// Change one name-value pair by its id, so that the command does not show a secret value.
+std::string rename_pair(const Facts& facts, const model::AttributeSet& set, std::string_view name,
+                        std::string_view new_name);
+std::string delete_pair(const Facts& facts, const model::AttributeSet& set, std::string_view name);
+
+/// `wanted`, or with a number appended if an operation or a constraint has that id.
+std::string unused_id(const Facts& facts, const std::string& wanted);
+
+}  // namespace systole::crmd::check_command

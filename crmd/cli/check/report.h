@@ -1,0 +1,27 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "crmd/cli/check/failover.h"
+#include "crmd/cli/check/rules.h"
+
+namespace systole::crmd::check_command {
+
+struct Report {
+  Findings findings;
+  std::optional<Failover> failover;
+  std::vector<std::string> not_checked;
+
+  /// Of the findings that are not suppressed.
+  int count(Severity severity) const;
+};
+
+/// Control characters in names are escaped.
+std::string report_text(const Report& report);
+
+/// As schemas/api/check-1.schema.json describes it.
+std::string report_json(const Report& report);
+
+}  // namespace systole::crmd::check_command

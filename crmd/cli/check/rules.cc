@@ -1,0 +1,76 @@
+#include "crmd/cli/check/rules.h"
+
+#include <algorithm>
+
+#include "lib/base/strings.h"
+
+namespace systole::crmd::check_command {
+namespace {
+
+constexpr Rule kRules[] = {
+    {"fencing-disabled", Severity::kError, find_disabled_fencing, false},
+    {"node-without-fencing", Severity::kError, find_nodes_without_fencing, true},
+    {"fence-timeout-short", Severity::kError, find_short_fence_timeouts, true},
+    {"watchdog-unusable", Severity::kError, find_unusable_watchdog, false},
+    {"sbd-qdevice-timeout", Severity::kError, find_sbd_faster_than_qdevice, false},
+    {"sbd-msgwait-short", Severity::kError, find_short_msgwait, false},
+    {"two-node-quorum", Severity::kError, find_two_nodes_without_quorum, true},
+    {"missing-parameter", Severity::kError, find_missing_parameters, true},
+    {"drbd-constraints", Severity::kError, find_unconstrained_drbd_mounts, true},
+    {"enabled-at-boot", Severity::kError, find_enabled_units, false},
+    {"fence-race", Severity::kWarning, find_fence_race, true},
+    {"quorum-ignored", Severity::kWarning, find_ignored_quorum, false},
+    {"single-link", Severity::kWarning, find_single_link, false},
+    {"watchdog-timeout-short", Severity::kWarning, find_short_watchdog_timeout, false},
+    {"no-monitor", Severity::kWarning, find_missing_monitors, true},
+    {"no-role-monitor", Severity::kWarning, find_missing_role_monitors, true},
+    {"timeout-below-advice", Severity::kWarning, find_timeouts_below_advice, true},
+    {"timeout-near-duration", Severity::kWarning, find_timeouts_near_durations, true},
+    {"unknown-parameter", Severity::kWarning, find_unknown_parameters, false},
+    {"misspelled-meta", Severity::kWarning, find_misspelled_meta, false},
+    {"leftover-constraint", Severity::kWarning, find_leftover_constraints, false},
+    {"maintenance", Severity::kWarning, find_maintenance, false},
+};
+
+}  // namespace
+
+std::span<const Rule> all_rules() {
+  return kRules;
+}
+
+base::Result<std::vector<Suppression>> parse_suppressions(std::string_view text) {
+  std::vector<Suppression> suppressions;
+  for (const std::string_view word : base::split(text, ", \t\n")) {
+    const std::string_view id = word.substr(0, word.find(':'));
+    const auto is_named = [id](const Rule& rule) { return rule.id == id; };
+    if (std::none_of(std::begin(kRules), std::end(kRules), is_named)) {
+      std::vector<std::string> ids;
+      for (const Rule& rule : kRules) ids.emplace_back(rule.id);
+      std::sort(ids.begin(), ids.end());
+      return {base::Errc::kUsage,
+              base::cat("there is no rule '", id, "'; the rules are ", base::join(ids, ", "))};
+    }
+    suppressions.push_back(
+        {std::string(id), std::string(word.substr(std::min(word.size(), id.size() + 1)))});
+  }
+  return suppressions;
+}
+
+Findings run_rules(const Facts& facts, const std::vector<Suppression>& suppressions) {
+  Findings findings;
+  for (const Rule& rule : kRules) {
+    if (rule.needs_whole_cib && !facts.whole_cib) continue;
+    for (Finding& finding : rule.run(facts)) {
+      finding.id = rule.id;
+      finding.severity = rule.severity;
+      finding.suppressed =
+          std::any_of(suppressions.begin(), suppressions.end(), [&](const Suppression& each) {
+            return each.id == rule.id && (each.subject.empty() || each.subject == finding.subject);
+          });
+      findings.push_back(std::move(finding));
+    }
+  }
+  return findings;
+}
+
+}  // namespace systole::crmd::check_command

@@ -1,0 +1,7 @@
+systole_test(crmd_cli_check_test
+  SOURCES
+    failover_test.cc
+    machine_test.cc
+    rules_test.cc
+  DEPS crmd_cli_check lib_cib_model
+)
