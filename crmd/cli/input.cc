@@ -3,7 +3,6 @@
 #include "crmd/tools/input/stream.h"
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
-#include "lib/cib_model/snapshot_reader.h"
 #include "lib/cli/local_time.h"
 #include "lib/client/cib_client.h"
 #include "lib/xml/document.h"
@@ -50,7 +49,7 @@ const std::array<cli::Option, 4> kInputOptions = {
                 "Plan as if it were this time (ISO 8601)"},
 };
 
-base::Result<CibInput> read_cib(const cli::CommandLine& line, std::string_view program) {
+base::Result<cib_model::ReadOptions> read_options(const cli::CommandLine& line) {
   const base::Timestamp now = cli::local_now();
   cib_model::ReadOptions options;
   options.now = now.seconds;
@@ -65,9 +64,15 @@ base::Result<CibInput> read_cib(const cli::CommandLine& line, std::string_view p
     options.utc_offset = time->utc_offset;
     options.explicit_now = true;
   }
+  return options;
+}
+
+base::Result<CibInput> read_cib(const cli::CommandLine& line, std::string_view program) {
+  const auto options = read_options(line);
+  if (!options) return options.error();
   auto document = read_document(line, program);
   if (!document) return document.error();
-  auto snapshot = cib_model::read_snapshot(document->root(), options);
+  auto snapshot = cib_model::read_snapshot(document->root(), *options);
   if (!snapshot) return snapshot.error();
   return CibInput{*std::move(document), std::make_unique<model::Snapshot>(*std::move(snapshot))};
 }

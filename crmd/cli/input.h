@@ -3,6 +3,7 @@
 #include <array>
 #include <memory>
 
+#include "lib/cib_model/snapshot_reader.h"
 #include "lib/cli/command_line.h"
 #include "lib/cli/option.h"
 #include "lib/model/snapshot.h"
@@ -21,6 +22,9 @@ extern const std::array<cli::Option, 4> kInputOptions;
 /// none, else what reading and understanding the CIB fail with.
 base::Result<std::unique_ptr<model::Snapshot>> read_input(const cli::CommandLine& line,
                                                           std::string_view program);
+
+/// How to read a snapshot, now or at the time that the command line names. Errors: kUsage.
+base::Result<cib_model::ReadOptions> read_options(const cli::CommandLine& line);
 
 /// A snapshot and the document from which it was read.
 struct CibInput {

@@ -1,0 +1,24 @@
+# systole plan, and everything that systole apply shares with it.
+systole_library(crmd_cli_plan
+  SOURCES
+    children.cc
+    cluster_parts.cc
+    crmsh.cc
+    difference.cc
+    downtime.cc
+    masked_values.cc
+    operations.cc
+    options.cc
+    patch_file.cc
+    placement.cc
+    plan.cc
+    preview.cc
+    preview_output.cc
+    proposal.cc
+    revert.cc
+    undo.cc
+  DEPS crmd_cli_input crmd_prediction policy_core policy_render_view policy_verify policy_view
+       lib_cib_store lib_history lib_process_child
+)
+
+install(FILES ${CMAKE_SOURCE_DIR}/schemas/api/plan-1.schema.json DESTINATION share/systole/schemas)

@@ -1,0 +1,118 @@
+#include "crmd/cli/plan/crmsh.h"
+
+#include <unistd.h>
+
+#include <cstdlib>
+#include <filesystem>
+
+#include "crmd/cli/plan/deferred_signals.h"
+#include "lib/base/strings.h"
+#include "lib/cib/store/durable_file.h"
+#include "lib/client/file_input.h"
+#include "lib/history/secrets.h"
+#include "lib/process/child.h"
+
+namespace systole::crmd::plan_command {
+namespace {
+
+using base::cat;
+using base::Errc;
+
+constexpr base::Milliseconds kCrmTimeout = std::chrono::minutes(5);
+
+/// A folder that only we can read, because a configuration contains passwords.
+class PrivateFolder {
+ public:
+  PrivateFolder() {
+    const char* parent = std::getenv("TMPDIR");
+    path_ = cat(parent != nullptr && *parent == '/' ? parent : "/tmp", "/systole-plan.XXXXXX");
+    exists_ = ::mkdtemp(path_.data()) != nullptr;
+  }
+  ~PrivateFolder() {
+    std::error_code ignored;
+    if (exists_) std::filesystem::remove_all(path_, ignored);
+  }
+  PrivateFolder(const PrivateFolder&) = delete;
+  PrivateFolder& operator=(const PrivateFolder&) = delete;
+
+  bool exists() const { return exists_; }
+  const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+  bool exists_ = false;
+};
+
+/// Empty if crmsh is not installed.
+std::string find_crm() {
+  const char* variable = std::getenv("PATH");
+  const std::string folders = cat(variable == nullptr ? "" : variable, ":/usr/sbin");
+  for (const std::string_view folder : base::split(folders, ":")) {
+    std::string path = cat(folder, "/crm");
+    if (path.starts_with('/') && ::access(path.c_str(), X_OK) == 0) return path;
+  }
+  return "";
+}
+
+/// Any other CIB_ variable could send crm's commit to a cluster or a shadow.
+std::vector<std::string> crm_environment(const std::string& cib_file) {
+  std::vector<std::string> environment = {"CIB_file=" + cib_file};
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    if (!std::string_view(*entry).starts_with("CIB_")) environment.emplace_back(*entry);
+  }
+  return environment;
+}
+
+/// Without the color codes, which crm prints into a pipe too, and without secrets.
+std::vector<std::string> message_lines(const process::Outcome& outcome) {
+  std::string text = cat(outcome.err.text(), "\n", outcome.out.text());
+  for (std::size_t at = text.find('\x1b'); at != std::string::npos; at = text.find('\x1b', at)) {
+    const std::size_t end = text.find('m', at);
+    text.erase(at, end == std::string::npos ? end : end - at + 1);
+  }
+  std::vector<std::string> lines;
+  for (const std::string_view line : base::split(text, "\r\n")) {
+    lines.push_back(history::mask_text(line));
+  }
+  return lines;
+}
+
+}  // namespace
+
+base::Result<xml::Document> load_with_crmsh(const xml::Document& cib, std::string_view text,
+                                            Unmentioned unmentioned, Warnings& warnings) {
+  const std::string crm = find_crm();
+  if (crm.empty()) {
+    return {Errc::kNoSuchFile,
+            "the file is not XML, and crm is not installed; install crmsh to use its syntax"};
+  }
+  const DeferredSignals signals;
+  const PrivateFolder folder;
+  if (!folder.exists()) return cib::file_error("create", folder.path());
+  const std::string cib_file = folder.path() + "/cib.xml";
+  const std::string input_file = folder.path() + "/input.crm";
+  base::Result<void> written = cib::write_file(cib_file, cib.indented());
+  if (written) written = cib::write_file(input_file, text);
+  if (!written) return written.error();
+
+  // "push" keeps the XML ids of unchanged objects, which "replace" would make up again.
+  const auto outcome =
+      process::run({.argv = {crm, "configure", "load",
+                             unmentioned == Unmentioned::kKeep ? "update" : "push", input_file},
+                    .environment = crm_environment(cib_file),
+                    .umask = 077},
+                   {.timeout = kCrmTimeout}, signals.descriptor());
+  if (!outcome) return outcome.error();
+  const std::vector<std::string> lines = message_lines(*outcome);
+  if (outcome->end == process::End::kTimedOut)
+    return {Errc::kTimeout, "crm did not finish in time"};
+  if (outcome->end != process::End::kExited || outcome->code != 0) {
+    return {Errc::kInvalidArgument, cat("crm refused the file:\n  ", base::join(lines, "\n  "))};
+  }
+  for (const std::string& line : lines) warnings.push_back("crm: " + line);
+  const auto result = client::read_input_file(cib_file);
+  if (!result) return result.error();
+  return xml::Document::parse(result->text);
+}
+
+}  // namespace systole::crmd::plan_command

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "crmd/cli/plan/difference.h"
+#include "crmd/cli/plan/downtime.h"
+#include "crmd/cli/plan/proposal.h"
+#include "crmd/prediction/prediction.h"
+#include "lib/cib_model/snapshot_reader.h"
+#include "lib/client/cib_client.h"
+
+namespace systole::crmd::plan_command {
+
+/// A change and its consequences.
+struct Preview {
+  xml::Document cib;            ///< as it was read
+  xml::Document configuration;  ///< after the change
+  std::vector<ObjectChange> changes{};
+  prediction::Prediction prediction{};
+  /// One for each step of the prediction.
+  std::vector<std::optional<Downtime>> downtimes{};
+  Warnings warnings{};
+  /// Why access control would refuse the change.
+  std::optional<std::string> refusal{};
+
+  bool interrupts() const { return !changes.empty() && prediction.interrupts(); }
+};
+
+/// Opens the cluster or the file. The error says which of them could not be reached.
+base::Result<std::unique_ptr<client::CibClient>> open_target(const client::CibSource& target);
+
+/// Reads the whole CIB. Errors: kPermission if access control hides what a prediction needs.
+base::Result<xml::Document> read_whole_cib(client::CibClient& target);
+
+/// Reads the CIB and predicts what `change` would do to it. Nothing is changed.
+base::Result<Preview> make_preview(const Invocation& invocation);
+
+/// What the cluster in `cib` would do with another configuration. `cib` is as before afterwards.
+base::Result<prediction::Prediction> predict_with(xml::Element cib, xml::Element configuration,
+                                                  const cib_model::ReadOptions& options);
+
+/// The predicted actions as sorted sentences, without reasons and instance numbers. Two predictions
+/// with equal lists do the same.
+std::vector<std::string> action_list(const prediction::Prediction& prediction);
+
+/// Identifies the changes and actions that a preview shows. It does not depend on any secret.
+std::string plan_id(const Preview& preview);
+
+}  // namespace systole::crmd::plan_command

@@ -1,0 +1,26 @@
+#pragma once
+
+#include "crmd/cli/plan/cluster_parts.h"
+#include "crmd/cli/plan/options.h"
+#include "lib/base/result.h"
+#include "lib/cib/version.h"
+#include "lib/xml/document.h"
+
+namespace systole::crmd::plan_command {
+
+/// The configuration that a cluster would have after a change. It fits the cluster's schema.
+struct Proposal {
+  xml::Document configuration;
+  Warnings warnings;
+};
+
+/// Works out what `change` makes of the configuration of `cib`; nothing is changed. An error about
+/// a file names the file, the line and the element.
+base::Result<Proposal> propose(xml::Element cib, const ChangeRequest& change);
+
+/// The patch from the configuration of `cib` to `configuration`. It applies only to exactly
+/// `version` of the CIB.
+xml::Document conditional_patch(xml::Element cib, xml::Element configuration,
+                                const cib::Version& version);
+
+}  // namespace systole::crmd::plan_command
