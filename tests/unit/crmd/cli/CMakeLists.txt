@@ -6,3 +6,4 @@ systole_test(crmd_cli_test
   DEPS crmd_cli policy_core lib_cib_model
 )
 add_subdirectory(check)
+add_subdirectory(plan)
