@@ -183,20 +183,17 @@ def measure_node_loss(lab, agent):
     # The port goes down first, because the kernel of a killed lab node would answer until its namespace is removed.
     victim.link(False)
     victim.kill()
-    seconds = probes.first_answer(lab, demo.ADDRESS) - began
-    settle(coordinator)
-    victim.start()
-    wait_for_members(lab)
-    settle(coordinator)
-    return seconds
+    return probes.first_answer(lab, demo.ADDRESS) - began
 
 
 def node_loss(args):
     """The loss of a node, until its address answers from another."""
-    samples = {}
-    for side, agent in ((SYSTOLE, OUR_IP), (PACEMAKER, DEBIANS_IP)):
-        with running_cluster(args, side, token=300) as lab:
-            samples[side] = [measure_node_loss(lab, agent) for _ in range(args.runs)]
+    samples = {SYSTOLE: [], PACEMAKER: []}
+    # Each run has a new cluster. With so short a token, Corosync can split the other nodes when the victim joins again.
+    for _ in range(args.runs):
+        for side, agent in ((SYSTOLE, OUR_IP), (PACEMAKER, DEBIANS_IP)):
+            with running_cluster(args, side, token=300) as lab:
+                samples[side].append(measure_node_loss(lab, agent))
     return all([show_limit("node killed: the address answers", samples, 1),
                 show_ratio("node killed", samples[SYSTOLE], samples[PACEMAKER], 2.5)])
 
