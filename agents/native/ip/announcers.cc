@@ -13,12 +13,19 @@ namespace {
 constexpr std::string_view kListVersion = "systole-ip-announcers 1\n";
 /// The position of the start time in /proc/PID/stat, counted from the state.
 constexpr size_t kStartTimeField = 19;
+constexpr size_t kFlagsField = 6;
+/// The kernel's PF_EXITING. Such a process sends nothing more, although the kernel needs another
+/// 10 ms or more to close its packet socket.
+constexpr unsigned kExitingFlag = 0x4;
 
 /// The line of a process, or an empty text if it has ended. The start time exposes a reused id.
 std::string line_of(std::string_view pid) {
   const std::string stat = read_file(base::cat("/proc/", pid, "/stat")).value_or("");
   const auto fields = base::split(std::string_view(stat).substr(stat.rfind(')') + 1), " ");
   if (fields.size() <= kStartTimeField || fields[0] == "Z" || fields[0] == "X") return "";
+  if ((base::parse_integer<unsigned>(fields[kFlagsField]).value_or(0) & kExitingFlag) != 0) {
+    return "";
+  }
   return base::cat(pid, " ", fields[kStartTimeField]);
 }
 
