@@ -14,6 +14,9 @@ namespace systole::policy {
 
 namespace {
 
+/// A meta attribute of monitors. The resource's value applies where the operation has none.
+constexpr model::Text kEventDriven = "event-driven";
+
 using model::GraphActionKind;
 using model::Text;
 
@@ -276,6 +279,8 @@ class ActionWriter::Attributes {
     }
     if (action_.key.interval_ms > 0) {
       add("CRM_meta_interval", number(action_.key.interval_ms));
+      const AttributeTable& own = status_.resource(*action_.resource).meta;
+      if (own.contains(kEventDriven)) add_meta_value(kEventDriven, own.value_or(kEventDriven, {}));
     }
   }
 

@@ -7,7 +7,7 @@ import os
 import unittest
 
 from tests.cluster import demo, service_machine
-from tests.cluster.watched import WATCHED_PIDS, primitive
+from tests.cluster.watched import WATCHED_PIDS, pairs, primitive
 from tests.harness import lab as labs
 from tests.harness.cluster import ClusterTest
 
@@ -137,6 +137,14 @@ class Agents(ClusterTest, Steps):
 
     def test_meta_attribute_turns_it_off(self):
         self.add(sleeper("off", {"event-driven": "false"}), sleeper("on"))
+        self.wait_watched("cat /run/on.pid")
+        self.shell("kill -9 $(cat /run/off.pid)")
+        self.assert_process_recovers("on", "cat /run/on.pid")
+        self.assertEqual(self.failures("off"), 0)
+
+    def test_meta_attribute_of_the_resource_turns_it_off(self):
+        meta = pairs("meta_attributes", "off-meta", {"event-driven": "false"})
+        self.add(sleeper("off").replace("<operations>", meta + "<operations>"), sleeper("on"))
         self.wait_watched("cat /run/on.pid")
         self.shell("kill -9 $(cat /run/off.pid)")
         self.assert_process_recovers("on", "cat /run/on.pid")
