@@ -17,6 +17,8 @@ systole_core_library(policy_core
     graph/action_writer.cc
     graph/graph_builder.cc
     graph/summary.cc
+    graph/ties.cc
+    graph/waiting.cc
     plan.cc
     ordering/barriers.cc
     ordering/bind.cc

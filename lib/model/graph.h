@@ -9,6 +9,7 @@
 
 #include "lib/model/owed_work.h"
 #include "lib/model/text.h"
+#include "lib/model/ties.h"
 
 namespace systole::model {
 
@@ -98,7 +99,8 @@ Text attribute_of(const GraphAction& action, std::string_view name, Text fallbac
 struct Synapse {
   int priority = 0;
   GraphAction action;
-  std::vector<std::uint32_t> inputs;  ///< ids of actions, ascending
+  std::vector<std::uint32_t> inputs;   ///< ids of actions, ascending
+  std::optional<Ties::UnitId> unit{};  ///< absent for actions that concern no resource
 };
 
 /// What to do, in which order. Synapses are in the order in which they are tried; their ids are
@@ -116,6 +118,7 @@ struct TransitionGraph {
   /// Inputs that no synapse provides; a graph with any can never be completed.
   std::vector<GraphActionHead> missing;
   Obligations obligations;
+  Ties ties;
   /// Where the text of actions lives.
   std::vector<std::shared_ptr<const TextPool>> texts;
 };

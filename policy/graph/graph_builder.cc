@@ -4,6 +4,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/graph/action_writer.h"
+#include "policy/graph/ties.h"
 #include "policy/ordering/inputs.h"
 #include "policy/status/queries.h"
 
@@ -18,6 +19,7 @@ class GraphBuilder {
         status_(plan.status()),
         texts_(std::make_shared<model::TextPool>()),
         writer_(plan, *texts_),
+        ties_(find_ties(status_, plan.placement())),
         emitted_(plan.size()) {
     graph_.transition_id = transition_id;
     graph_.texts = {status_.snapshot->pool, status_.pool, texts_};
@@ -31,6 +33,7 @@ class GraphBuilder {
     for (std::size_t i = plan_.size(); i-- > 0;) emit(ActionId(static_cast<std::uint32_t>(i)));
     find_missing();
     graph_.obligations = plan_.obligations;
+    graph_.ties = std::move(ties_.ties);
     // Last: the parameters of actions may have rules.
     graph_.recheck_by = status_.next_change.when();
     return std::move(graph_);
@@ -124,6 +127,7 @@ class GraphBuilder {
     model::Synapse& synapse = graph_.synapses.emplace_back();
     writer_.write(action, synapse.action);
     synapse.priority = action.priority;
+    synapse.unit = unit_of(status_, ties_, action);
     if (action.resource) {
       synapse.priority =
           std::max(synapse.priority, plan_.resource(*action.resource).priority.value());
@@ -164,6 +168,7 @@ class GraphBuilder {
   model::TransitionGraph graph_;
   std::shared_ptr<model::TextPool> texts_;
   ActionWriter writer_;
+  ResourceTies ties_;
   std::vector<std::uint8_t> emitted_;
   std::vector<std::uint32_t> sorted_;  ///< of the action that is being written
 };

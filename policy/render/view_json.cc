@@ -143,6 +143,7 @@ Json json_object(const view::PlannedAction& action) {
           {"fence_action", json_value(action.fence_action)},
           {"reason", json_value(action.reason)},
           {"blocked", action.blocked},
+          {"waits_for", action.waits_for ? json_object(*action.waits_for) : Json()},
           {"message", action_message(action)}};
 }
 

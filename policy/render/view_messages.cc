@@ -138,8 +138,13 @@ std::string problem_message(const view::View& view, const view::Problem& problem
 }
 
 std::string action_message(const view::PlannedAction& action) {
-  return base::cat(action.blocked ? "Blocked: " : "", action_phrase(action),
-                   action.reason ? base::cat("; reason: ", *action.reason) : "");
+  std::string text = base::cat(action.blocked ? "Blocked: " : "", action_phrase(action),
+                               action.reason ? base::cat("; reason: ", *action.reason) : "");
+  if (const auto& pending = action.waits_for) {
+    text += base::cat("; waits for the ", pending->operation, " of ", pending->resource, " on ",
+                      pending->node);
+  }
+  return text;
 }
 
 std::string_view stop_reason_text(view::StopReason reason) {

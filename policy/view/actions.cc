@@ -2,6 +2,7 @@
 #include <array>
 
 #include "lib/base/check.h"
+#include "policy/graph/waiting.h"
 #include "policy/view/parts.h"
 
 namespace systole::policy::view {
@@ -20,8 +21,14 @@ constexpr std::array kSummaryVerbs = {
     SummaryVerb{"Demote", ActionKind::kDemote},   SummaryVerb{"Re-promote", ActionKind::kRepromote},
 };
 
+std::optional<PendingOperation> as_pending(const model::UnfinishedWork* work) {
+  if (work == nullptr) return std::nullopt;
+  return PendingOperation{work->resource, work->node, work->task};
+}
+
 /// Reads the actions, because the summary omits shutdowns and fencing that cannot be executed.
-void add_node_actions(const Plan& plan, ActionKind kind, std::vector<PlannedAction>& list) {
+void add_node_actions(const Plan& plan, const Waiting& waiting, ActionKind kind,
+                      std::vector<PlannedAction>& list) {
   const Task task = kind == ActionKind::kFence ? Task::kFence : Task::kShutdown;
   for (std::uint32_t i = 0; i < plan.actions->size(); ++i) {
     const Action& source = plan.actions->action(ActionId(i));
@@ -32,6 +39,7 @@ void add_node_actions(const Plan& plan, ActionKind kind, std::vector<PlannedActi
     action.fence_action = unless_empty(source.fence_operation);
     action.reason = unless_empty(source.reason);
     action.blocked = !source.runnable;
+    action.waits_for = as_pending(waiting.of_node(action.node, to_string(task)));
   }
 }
 
@@ -66,11 +74,14 @@ std::vector<PendingOperation> list_pending_operations(const Status& status) {
 
 std::vector<PlannedAction> list_planned_actions(const Plan& plan) {
   std::vector<PlannedAction> actions;
-  add_node_actions(plan, ActionKind::kFence, actions);
+  const Waiting waiting(*plan.status, plan.graph);
+  add_node_actions(plan, waiting, ActionKind::kFence, actions);
   for (const SummaryLine& line : plan.summary) {
-    if (!line.verb.starts_with("Fence")) actions.push_back(resource_action(line));
+    if (line.verb.starts_with("Fence")) continue;
+    actions.push_back(resource_action(line));
+    if (!line.blocked) actions.back().waits_for = as_pending(waiting.of_resource(line.subject));
   }
-  add_node_actions(plan, ActionKind::kShutdown, actions);
+  add_node_actions(plan, waiting, ActionKind::kShutdown, actions);
   return actions;
 }
 

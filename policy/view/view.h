@@ -185,7 +185,8 @@ struct PlannedAction {
   std::optional<Role> role;  ///< the role that an instance of a promotable clone will have
   std::optional<std::string> fence_action;  ///< "reboot", "off" or "on"
   std::optional<std::string> reason;
-  bool blocked = false;  ///< it is needed, but cannot be executed
+  bool blocked = false;                       ///< it is needed, but cannot be executed
+  std::optional<PendingOperation> waits_for;  ///< it starts only after the end of this operation
 };
 
 struct Ticket {

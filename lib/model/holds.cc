@@ -1,0 +1,277 @@
+#include "lib/model/holds.h"
+
+#include <array>
+#include <deque>
+#include <map>
+#include <unordered_map>
+#include <utility>
+
+namespace systole::model {
+namespace {
+
+using UnitId = Ties::UnitId;
+/// An index into the unfinished work.
+using Cause = std::size_t;
+
+constexpr std::string_view kFenceTask = "stonith";
+
+std::string_view without_instance(std::string_view resource) {
+  return resource.substr(0, resource.find(':'));
+}
+
+/// Whether the task leaves every resource where it is, in the role that it has.
+bool only_observes(std::string_view task) {
+  return task == "monitor" || task == "cancel";
+}
+
+/// Whether the action changes a resource, or depends on a correct idea of its state.
+bool has_effect(const GraphAction& action) {
+  // The fencing of a guest is a pseudo-action.
+  if (action.kind == GraphActionKind::kPseudo) return action.operation == kFenceTask;
+  return !only_observes(action.operation);
+}
+
+class HoldFinder {
+ public:
+  HoldFinder(const TransitionGraph& graph, const std::vector<UnfinishedWork>& work)
+      : graph_(graph), work_(work), units_(graph.ties.units.size()) {
+    holds_.waits_for.resize(graph.synapses.size());
+    unit_by_name_.insert(graph.ties.primitives.begin(), graph.ties.primitives.end());
+    connections_.insert(graph.ties.remote_nodes.begin(), graph.ties.remote_nodes.end());
+    for (UnitId id = 0; id < graph.ties.units.size(); ++id) {
+      units_[id].uses_capacity = graph.ties.units[id].uses_capacity;
+      for (const UnitId other : graph.ties.units[id].depends_on) add_tie(id, other);
+    }
+    read_actions();
+  }
+
+  Holds find() && {
+    for (const UnfinishedWork& each : work_) {
+      if (!each.resource.empty()) tie_to_node(unit_named(each.resource), each.node);
+    }
+    for (Cause cause = 0; cause < work_.size(); ++cause) {
+      if (!work_[cause].resource.empty()) unsettle(unit_named(work_[cause].resource), cause);
+    }
+    hold_fencings();
+    hold_arrivals();
+    spread();
+    hold_shutdowns();
+    spread();
+    for (const auto& [name, id] : unit_by_name_) {
+      const Unit& unit = units_[id];
+      if (unit.reached[kUp] || unit.reached[kDown]) holds_.uncertain.emplace(name);
+    }
+    return std::move(holds_);
+  }
+
+ private:
+  /// Towards what a unit depends on, and towards what depends on it.
+  enum Direction : std::uint8_t { kUp, kDown };
+
+  struct Unit {
+    std::array<std::vector<UnitId>, 2> ties;  ///< by direction
+    std::vector<std::size_t> actions;
+    bool uses_capacity = false;
+    bool has_effect = false;
+    bool unsettled = false;
+    std::array<bool, 2> reached = {};  ///< by direction
+  };
+  struct Visit {
+    UnitId unit = 0;
+    Direction direction = kUp;
+    Cause cause = 0;
+  };
+
+  const GraphAction& action_at(std::size_t place) const { return graph_.synapses[place].action; }
+
+  /// A resource that the plan does not know is tied to nothing but itself.
+  UnitId unit_named(std::string_view resource) {
+    const auto [entry, is_new] =
+        unit_by_name_.try_emplace(without_instance(resource), static_cast<UnitId>(units_.size()));
+    if (is_new) units_.emplace_back();
+    return entry->second;
+  }
+
+  void add_tie(UnitId dependent, UnitId other) {
+    units_[dependent].ties[kUp].push_back(other);
+    units_[other].ties[kDown].push_back(dependent);
+  }
+
+  void tie_to_node(UnitId unit, std::string_view node) {
+    const auto connection = connections_.find(node);
+    if (connection != connections_.end()) add_tie(unit, connection->second);
+  }
+
+  void read_actions() {
+    std::unordered_map<std::uint32_t, std::size_t> place_by_id;
+    for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
+      const GraphAction& action = action_at(place);
+      place_by_id[action.id] = place;
+      std::optional<UnitId> unit = graph_.synapses[place].unit;
+      if (!unit && action.resource) unit = unit_named(action.resource->id);
+      unit_of_action_.push_back(unit);
+      if (!unit) continue;
+      units_[*unit].actions.push_back(place);
+      if (!has_effect(action)) continue;
+      units_[*unit].has_effect = true;
+      tie_to_node(*unit, action.node);
+    }
+    dependents_.resize(graph_.synapses.size());
+    for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
+      for (const std::uint32_t input : graph_.synapses[place].inputs) {
+        const auto source = place_by_id.find(input);
+        if (source != place_by_id.end()) dependents_[source->second].push_back(place);
+      }
+    }
+  }
+
+  /// Nothing that the plan says about the unit is carried out, so its ties wait as well.
+  void unsettle(UnitId id, Cause cause) {
+    if (std::exchange(units_[id].unsettled, true)) return;
+    for (const std::size_t place : units_[id].actions) hold(place, cause);
+    visits_.push_back({id, kUp, cause});
+    visits_.push_back({id, kDown, cause});
+  }
+
+  void hold(std::size_t place, Cause cause) {
+    if (holds_.waits_for[place]) return;
+    holds_.waits_for[place] = cause;
+    newly_held_.emplace_back(place, cause);
+  }
+
+  void spread() {
+    while (!visits_.empty() || !newly_held_.empty()) {
+      if (!visits_.empty()) {
+        follow_ties(visits_.front());
+        visits_.pop_front();
+        continue;
+      }
+      const auto [place, cause] = newly_held_.front();
+      newly_held_.pop_front();
+      for (const std::size_t dependent : dependents_[place]) hold(dependent, cause);
+      // A service is not stopped now if its start has to wait.
+      const std::optional<UnitId> unit = unit_of_action_[place];
+      if (unit && has_effect(action_at(place))) unsettle(*unit, cause);
+      // A connection stays as it is until its node is fenced.
+      const auto connection = connections_.find(action_at(place).node);
+      if (action_at(place).kind == GraphActionKind::kFence && connection != connections_.end()) {
+        unsettle(connection->second, cause);
+      }
+    }
+  }
+
+  /// A unit that has nothing to do passes the wait on in one direction only. Two services on one
+  /// shared file system therefore do not wait for each other.
+  void follow_ties(Visit visit) {
+    Unit& unit = units_[visit.unit];
+    if (std::exchange(unit.reached[visit.direction], true)) return;
+    if (unit.has_effect) unsettle(visit.unit, visit.cause);
+    for (const UnitId next : unit.ties[visit.direction]) {
+      visits_.push_back({next, visit.direction, visit.cause});
+    }
+  }
+
+  /// A node is not fenced twice, and the state of a remote node is that of its connection.
+  void hold_fencings() {
+    std::map<std::string_view, Cause> causes;
+    for (Cause cause = 0; cause < work_.size(); ++cause) {
+      const UnfinishedWork& work = work_[cause];
+      if (work.task == kFenceTask) causes.emplace(work.node, cause);
+      if (connections_.contains(work.resource)) causes.emplace(work.resource, cause);
+    }
+    for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
+      if (action_at(place).kind != GraphActionKind::kFence) continue;
+      const auto found = causes.find(action_at(place).node);
+      if (found != causes.end()) hold(place, found->second);
+    }
+  }
+
+  /// The nodes on which the plan may count less utilization than there is.
+  std::map<std::string_view, Cause> nodes_of_uncertain_load() {
+    std::set<std::pair<std::string_view, std::string_view>> planned_starts;
+    for (const Synapse& synapse : graph_.synapses) {
+      const GraphAction& action = synapse.action;
+      if (action.operation == "start" && action.resource) {
+        planned_starts.emplace(action.resource->id, action.node);
+      }
+    }
+    std::map<std::string_view, Cause> nodes;
+    for (Cause cause = 0; cause < work_.size(); ++cause) {
+      const UnfinishedWork& work = work_[cause];
+      if (work.resource.empty() || only_observes(work.task) || work.task == "notify") continue;
+      if (!units_[unit_named(work.resource)].uses_capacity) continue;
+      if (work.task == "start" && planned_starts.contains({work.resource, work.node})) continue;
+      nodes.emplace(work.node, cause);
+      for (const std::string& node : work.other_nodes) nodes.emplace(node, cause);
+    }
+    return nodes;
+  }
+
+  void hold_arrivals() {
+    const std::map<std::string_view, Cause> nodes = nodes_of_uncertain_load();
+    for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
+      const GraphAction& action = action_at(place);
+      const std::optional<UnitId> unit = unit_of_action_[place];
+      if (action.operation != "start" && action.operation != "migrate_from") continue;
+      const auto found = nodes.find(action.node);
+      if (found != nodes.end() && unit && units_[*unit].uses_capacity) hold(place, found->second);
+    }
+  }
+
+  /// A node leaves only when nothing is left to do on it or through it.
+  void hold_shutdowns() {
+    std::map<std::string_view, Cause> nodes;
+    for (Cause cause = 0; cause < work_.size(); ++cause) {
+      nodes.emplace(work_[cause].node, cause);
+      for (const std::string& node : work_[cause].other_nodes) nodes.emplace(node, cause);
+    }
+    for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
+      const std::optional<Cause> cause = holds_.waits_for[place];
+      if (!cause || action_at(place).kind != GraphActionKind::kResource) continue;
+      nodes.emplace(action_at(place).node, *cause);
+      nodes.emplace(action_at(place).router_node, *cause);
+    }
+    for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
+      if (action_at(place).operation != "do_shutdown") continue;
+      const auto found = nodes.find(action_at(place).node);
+      if (found != nodes.end()) hold(place, found->second);
+    }
+  }
+
+  const TransitionGraph& graph_;
+  const std::vector<UnfinishedWork>& work_;
+  std::vector<Unit> units_;
+  std::unordered_map<std::string_view, UnitId> unit_by_name_;
+  std::unordered_map<std::string_view, UnitId> connections_;  ///< by node name
+  std::vector<std::optional<UnitId>> unit_of_action_;         ///< by place
+  std::vector<std::vector<std::size_t>> dependents_;          ///< by place
+  std::deque<Visit> visits_;
+  std::deque<std::pair<std::size_t, Cause>> newly_held_;
+  Holds holds_;
+};
+
+}  // namespace
+
+UnfinishedWork work_of(const GraphAction& action) {
+  UnfinishedWork work{.resource = std::string(action.resource ? action.resource->id : Text()),
+                      .task = std::string(action.operation),
+                      .node = std::string(action.node)};
+  for (const Text node : {action.router_node, attribute_of(action, "CRM_meta_migrate_source"),
+                          attribute_of(action, "CRM_meta_migrate_target")}) {
+    if (!node.empty()) work.other_nodes.emplace_back(node);
+  }
+  return work;
+}
+
+bool Holds::is_uncertain(std::string_view resource) const {
+  return uncertain.contains(without_instance(resource));
+}
+
+Holds find_holds(const TransitionGraph& graph, const std::vector<UnfinishedWork>& work) {
+  if (!work.empty()) return HoldFinder(graph, work).find();
+  Holds none;
+  none.waits_for.resize(graph.synapses.size());
+  return none;
+}
+
+}  // namespace systole::model

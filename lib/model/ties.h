@@ -1,0 +1,30 @@
+#pragma once
+
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "lib/model/text.h"
+
+namespace systole::model {
+
+/// Which resources depend on which, whether or not a plan has actions for them (decision 0032).
+///
+/// A unit is a top-level resource with everything in it: a primitive, a group, a clone or a bundle.
+/// Some units stand for no resource; they join two sets without a tie for each pair.
+struct Ties {
+  using UnitId = std::uint32_t;
+  using Names = std::vector<std::pair<Text, UnitId>>;
+
+  struct Unit {
+    /// By an order or a colocation, or because it runs in a container or on a remote node.
+    std::vector<UnitId> depends_on;
+    bool uses_capacity = false;  ///< the placement strategy counts its utilization
+  };
+
+  std::vector<Unit> units;
+  Names primitives;    ///< by configured id, without the number of an instance
+  Names remote_nodes;  ///< by node name: the unit of the node's connection
+};
+
+}  // namespace systole::model

@@ -1,0 +1,161 @@
+#include "policy/graph/ties.h"
+
+#include <algorithm>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+#include <variant>
+
+#include "lib/base/strings.h"
+#include "lib/model/scalars.h"
+#include "policy/placement/references.h"
+#include "policy/status/queries.h"
+
+namespace systole::policy {
+namespace {
+
+using UnitId = model::Ties::UnitId;
+
+std::string_view without_instance(std::string_view resource) {
+  return resource.substr(0, resource.find(':'));
+}
+
+/// Reads the record directly, because the status ignores the history of a node that looks offline.
+bool may_be_active(const model::HistoryResource& record) {
+  const model::HistoryOperation* newest = nullptr;
+  for (const model::HistoryOperation& operation : record.operations) {
+    if (operation.status == op_status::kPending) return true;
+    if (newest == nullptr || operation.call_id >= newest->call_id) newest = &operation;
+  }
+  if (newest == nullptr) return record.was_active;
+  if (newest->operation == "stop") return newest->rc != rc::kOk;
+  const bool probed = newest->operation == "monitor" && newest->interval_ms == 0;
+  return !probed || (newest->rc != rc::kNotRunning && newest->rc != rc::kNotInstalled);
+}
+
+class TieFinder {
+ public:
+  explicit TieFinder(const Status& status) : status_(status) {
+    out_.unit_by_resource.resize(status.resources.size());
+    out_.ties.units.resize(status.resources.size());
+    for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
+      out_.unit_by_resource[i] = top_of(status, RscId(i), true).value();
+    }
+  }
+
+  void add_primitive(RscId id) {
+    const Resource& resource = status_.resource(id);
+    add_name(resource.base_id, unit(id));
+    add_name(resource.history_name(), unit(id));
+    if (resource.launcher) tie(unit(id), unit(*resource.launcher));
+    if (status_.options.placement_strategy != PlacementStrategy::kDefault &&
+        !resource.utilization.empty()) {
+      out_.ties.units[unit(id)].uses_capacity = true;
+    }
+  }
+
+  void add_remote_node(const Node& node, RscId connection) {
+    out_.ties.remote_nodes.emplace_back(node.name, unit(connection));
+    if (node.state == nullptr) return;
+    for (const model::HistoryResource& record : node.state->history) {
+      const auto known = units_by_name_.find(without_instance(record.id));
+      if (known != units_by_name_.end() && may_be_active(record)) {
+        tie(known->second, unit(connection));
+      }
+    }
+  }
+
+  void add_colocation(const Colocation& colocation) {
+    tie(unit(colocation.dependent), unit(colocation.primary));
+  }
+
+  void add_chain(const std::vector<RscId>& members) {
+    for (std::size_t i = 1; i < members.size(); ++i) tie(unit(members[i]), unit(members[i - 1]));
+  }
+
+  void add_order(const model::OrderConstraint& order) {
+    if (order.sets.empty()) {
+      const auto first = resolve_reference(status_, order.first);
+      const auto then = resolve_reference(status_, order.then);
+      if (!first || !then) return;
+      if (is_serial(order.kind)) {
+        add_chain(first->resources);
+        add_chain(then->resources);
+      }
+      tie_sets(then->resources, first->resources);
+      return;
+    }
+    std::vector<RscId> previous;
+    for (const model::ResourceSet& set : order.sets) {
+      std::vector<RscId> members = resolve_set(status_, set).resources;
+      const bool sequential = set.sequential.empty() || model::is_true(set.sequential);
+      if (sequential || is_serial(order.kind) || is_serial(set.kind)) add_chain(members);
+      tie_sets(members, previous);
+      previous = std::move(members);
+    }
+  }
+
+  ResourceTies take() && { return std::move(out_); }
+
+ private:
+  static bool is_serial(model::Text kind) { return base::equal_ignoring_case(kind, "Serialize"); }
+
+  UnitId unit(RscId id) const { return out_.unit_by_resource[id.value()]; }
+
+  void tie(UnitId dependent, UnitId other) {
+    std::vector<UnitId>& ties = out_.ties.units[dependent].depends_on;
+    if (dependent != other && (ties.empty() || ties.back() != other)) ties.push_back(other);
+  }
+
+  void tie_sets(const std::vector<RscId>& dependents, const std::vector<RscId>& others) {
+    if (dependents.empty() || others.empty()) return;
+    const auto joint = static_cast<UnitId>(out_.ties.units.size());
+    out_.ties.units.emplace_back();
+    for (const RscId id : dependents) tie(unit(id), joint);
+    for (const RscId id : others) tie(joint, unit(id));
+  }
+
+  /// A leftover of an earlier configuration may have the name of a configured resource.
+  void add_name(model::Text name, UnitId id) {
+    const auto [known, is_new] = units_by_name_.try_emplace(without_instance(name), id);
+    if (is_new) out_.ties.primitives.emplace_back(known->first, id);
+    tie(id, known->second);
+    tie(known->second, id);
+  }
+
+  const Status& status_;
+  ResourceTies out_;
+  std::unordered_map<std::string_view, UnitId> units_by_name_;
+};
+
+}  // namespace
+
+ResourceTies find_ties(const Status& status, const Placement& placement) {
+  TieFinder finder(status);
+  for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
+    if (status.resources[i].is_primitive()) finder.add_primitive(RscId(i));
+  }
+  for (const Node& node : status.nodes) {
+    if (node.connection) finder.add_remote_node(node, *node.connection);
+  }
+  for (const Colocation& colocation : placement.colocations) finder.add_colocation(colocation);
+  for (const ApartSet& set : placement.apart_sets) finder.add_chain(set.members);
+  for (const model::Constraint& constraint : status.snapshot->constraints) {
+    if (const auto* order = std::get_if<model::OrderConstraint>(&constraint)) {
+      finder.add_order(*order);
+    }
+  }
+  return std::move(finder).take();
+}
+
+std::optional<UnitId> unit_of(const Status& status, const ResourceTies& ties,
+                              const Action& action) {
+  std::optional<RscId> resource = action.resource;
+  if (action.task == Task::kFence && action.pseudo && action.node) {
+    resource = status.node(*action.node).connection;
+  }
+  if (!resource) return std::nullopt;
+  return ties.unit_by_resource[resource->value()];
+}
+
+}  // namespace systole::policy

@@ -1,0 +1,119 @@
+#include "lib/model/holds.h"
+
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace systole::model {
+namespace {
+
+/// The units `app`, `web` and `remote1`; the last is the connection to the node of that name.
+class HoldsTest : public testing::Test {
+ protected:
+  using Ids = std::vector<std::uint32_t>;
+
+  HoldsTest() {
+    graph_.ties.units.resize(3);
+    graph_.ties.primitives = {{"app", 0}, {"web", 1}, {"remote1", 2}};
+    graph_.ties.remote_nodes = {{"remote1", 2}};
+  }
+
+  /// Returns the id of the new action.
+  std::uint32_t add(GraphActionKind kind, Text task, Text resource, Text node, Ids inputs = {}) {
+    Synapse& synapse = graph_.synapses.emplace_back();
+    synapse.action.id = static_cast<std::uint32_t>(graph_.synapses.size());
+    synapse.action.kind = kind;
+    synapse.action.operation = task;
+    synapse.action.node = node;
+    if (!resource.empty()) {
+      auto named = std::make_shared<GraphResource>();
+      named->id = resource;
+      synapse.action.resource = std::move(named);
+    }
+    synapse.inputs = std::move(inputs);
+    return synapse.action.id;
+  }
+  std::uint32_t operation(Text task, Text resource, Text node, Ids inputs = {}) {
+    return add(GraphActionKind::kResource, task, resource, node, std::move(inputs));
+  }
+  std::uint32_t fence(Text node) { return add(GraphActionKind::kFence, "stonith", {}, node); }
+  std::uint32_t shut_down(Text node) {
+    return add(GraphActionKind::kCluster, "do_shutdown", {}, node);
+  }
+
+  Ids held(const std::vector<UnfinishedWork>& work) const {
+    const Holds holds = find_holds(graph_, work);
+    Ids ids;
+    for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
+      if (holds.waits_for[place]) ids.push_back(graph_.synapses[place].action.id);
+    }
+    return ids;
+  }
+
+  TransitionGraph graph_;
+};
+
+TEST_F(HoldsTest, HoldsNothing_WithoutUnfinishedWork) {
+  operation("start", "app", "node1");
+  EXPECT_EQ(held({}), Ids{});
+}
+
+TEST_F(HoldsTest, MatchesInstancesAndUnknownResources_ByTheirNames) {
+  const auto instance = operation("start", "app:1", "node1");
+  const auto unknown = operation("stop", "removed", "node1");
+  operation("start", "web", "node1");
+  EXPECT_EQ(held({{"app:0", "stop", "node2"}, {"removed", "monitor", "node2"}}),
+            (Ids{instance, unknown}));
+}
+
+TEST_F(HoldsTest, LetsATiedResourceBeMonitored_ButNotChanged) {
+  graph_.ties.units[0].depends_on = {1};
+  const auto monitor = operation("monitor", "web", "node1");
+  EXPECT_EQ(held({{"app", "start", "node2"}}), Ids{});
+  const auto stop = operation("stop", "web", "node1");
+  EXPECT_EQ(held({{"app", "start", "node2"}}), (Ids{monitor, stop}));
+}
+
+TEST_F(HoldsTest, LetsAFencingStart_UnlessAnotherTransitionHasIt) {
+  const auto fencing = fence("node3");
+  const auto start = operation("start", "web", "node1", {fencing});
+  EXPECT_EQ(held({{"app", "start", "node3"}}), Ids{});
+  EXPECT_EQ(held({{"", "stonith", "node3"}}), (Ids{fencing, start}));
+}
+
+TEST_F(HoldsTest, KeepsAConnection_WhileAnOperationRunsThroughIt) {
+  const auto stop = operation("stop", "remote1", "node1");
+  EXPECT_EQ(held({{"app", "monitor", "remote1"}}), Ids{stop});
+  EXPECT_EQ(held({{"app", "monitor", "node1"}}), Ids{});
+}
+
+TEST_F(HoldsTest, HoldsARemoteNodesFencingAndOperations_WhileItsConnectionChanges) {
+  const auto fencing = fence("remote1");
+  const auto start = operation("start", "web", "remote1");
+  operation("start", "app", "node1");
+  EXPECT_EQ(held({{"remote1", "start", "node1"}}), (Ids{fencing, start}));
+}
+
+TEST_F(HoldsTest, HoldsAShutdown_WhileTheNodeIsInvolved) {
+  const auto target = shut_down("node2");
+  const auto holder = shut_down("node3");
+  shut_down("node4");
+  const auto stop = operation("stop", "app", "node3");
+  EXPECT_EQ(held({{"app", "migrate_to", "node1", {"node1", "node2"}}}),
+            (Ids{target, holder, stop}));
+}
+
+TEST_F(HoldsTest, CountsThePlannedStartsOfOthers_AgainstANodesCapacity) {
+  graph_.ties.units[0].uses_capacity = true;
+  graph_.ties.units[1].uses_capacity = true;
+  const auto web = operation("start", "web", "node1");
+  const auto app = operation("start", "app", "node2");
+  EXPECT_EQ(held({{"app", "start", "node1"}}), (Ids{web, app})) << "this plan has app elsewhere";
+  graph_.synapses.back().action.node = "node1";
+  EXPECT_EQ(held({{"app", "start", "node1"}}), Ids{app});
+}
+
+}  // namespace
+}  // namespace systole::model
