@@ -61,7 +61,7 @@ struct Applier {
   void operator()(const message::Result& m) const {
     if (!take_receipt(state.membership_context(), sender, m)) return;
     on_result(state.operation_context(), sender, m,
-              awaits_operation(state.transition_context(), m.result.operation.transition_key));
+              expects_result(state.transition_context(), m.result.operation.transition_key));
   }
   void operator()(const message::OperationLost& m) const {
     on_operation_lost(state.operation_context(), m);

@@ -31,7 +31,7 @@ struct Recipient {
     operation_started(state.transition_context(), r.operation);
   }
   void operator()(const report::OperationEnded& r) const {
-    operation_ended(state.transition_context(), r.transition_key, r.as_expected);
+    operation_ended(state.transition_context(), r);
   }
   void operator()(const report::OperationRefused& r) const {
     operation_refused(state.transition_context(), r.transition_key);

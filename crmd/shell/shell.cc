@@ -96,7 +96,7 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
       planner_(
           loop, settings_.plan_inputs,
           [this](const model::Snapshot& snapshot) { return calculate(snapshot); },
-          [this](event::PlanReady plan) { deliver(std::move(plan)); }),
+          [this](const event::PlanReady& plan) { deliver(plan); }),
       agents_(loop),
       executor_(loop, {context_.self_name, std::to_string(context_.self.value())}, agents_,
                 [this](Event event) { deliver(std::move(event)); }),

@@ -247,7 +247,7 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
     if (is_connection(operation)) record_connection(state, message, action);
   }
   if (is_notification(operation)) {
-    state.report(report::OperationEnded{operation.transition_key, true});
+    state.report(report::OperationEnded{operation.transition_key, true, under_way});
     return;
   }
   if (message.never_ran) {
@@ -255,7 +255,7 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
     // the coordinator finds it.
     if (remote_node_of(state.replica, operation.node).empty()) {
       forget_resource(state, operation.node_id, operation.resource, Cause::kOutside);
-      state.report(report::OperationEnded{operation.transition_key, false});
+      state.report(report::OperationEnded{operation.transition_key, false, under_way});
     } else {
       state.report(report::OperationUnreachable{operation.transition_key});
     }
@@ -263,7 +263,7 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
   }
   if (result.status == OpStatus::kCancelled) {
     if (is_recurring(operation)) recurring_ended(state, operation);
-    state.report(report::OperationEnded{operation.transition_key, true});
+    state.report(report::OperationEnded{operation.transition_key, true, under_way});
     return;
   }
   if (under_way && !message.concluded) remote_node_answered(state, operation);
@@ -274,7 +274,7 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
                 shutdown_lock);
   if (as_expected && is_connection(operation)) connection_changed(state, operation);
   if (failed && !message.repeated) count_failure(state, message);
-  state.report(report::OperationEnded{operation.transition_key, as_expected});
+  state.report(report::OperationEnded{operation.transition_key, as_expected, under_way});
 }
 
 bool may_forget_resource(Replica& replica, const Actor& actor, const std::string& node,

@@ -13,7 +13,7 @@ namespace systole::crmd {
 /// An operation was given to a node: it is recorded as pending, and on that node executed.
 void on_execute(const OperationContext& state, NodeNumber sender, const message::Execute& message);
 void on_cancel(const OperationContext& state, NodeNumber sender, const message::Cancel& message);
-/// `awaited`: the current transition of this node waits for the result.
+/// `awaited`: every plan that this node carries out or makes stays right if the operation succeeds.
 void on_result(const OperationContext& state, NodeNumber sender, const message::Result& message,
                bool awaited);
 

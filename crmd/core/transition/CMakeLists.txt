@@ -10,5 +10,6 @@ systole_core_library(crmd_core_transition
     fences.cc
     owed_work.cc
     transition.cc
+    unfinished_work.cc
   DEPS crmd_core_operations
 )

@@ -5,6 +5,7 @@
 
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
+#include "crmd/core/transition/coordination.h"
 #include "crmd/core/transition/transition.h"
 #include "lib/base/strings.h"
 
@@ -20,11 +21,11 @@ std::size_t limit_of(std::string_view text) {
   return number && *number > 0 ? static_cast<std::size_t>(*number) : 0;
 }
 
-bool is_migration(const model::GraphAction& action) {
-  return action.operation == "migrate_to" || action.operation == "migrate_from";
+bool is_migration(std::string_view task) {
+  return task == "migrate_to" || task == "migrate_from";
 }
 
-bool is_reached(std::size_t limit, const std::map<std::string_view, std::size_t>& counts,
+bool is_reached(std::size_t limit, const std::map<std::string, std::size_t, std::less<>>& counts,
                 std::string_view node) {
   const auto count = counts.find(node);
   return limit != 0 && count != counts.end() && count->second >= limit;
@@ -32,14 +33,16 @@ bool is_reached(std::size_t limit, const std::map<std::string_view, std::size_t>
 
 }  // namespace
 
-ActionLimits::ActionLimits(const TransitionContext& state)
+ActionLimits::ActionLimits(const TransitionContext& state, const model::TransitionGraph& graph)
     : state_(state),
-      batch_limit_(limit_of(state.coordination.transition->graph().batch_limit)),
+      batch_limit_(limit_of(graph.batch_limit)),
       node_limit_(limit_of(cluster_property(state.replica, "node-action-limit", "0"))),
-      migration_limit_(limit_of(state.coordination.transition->graph().migration_limit)) {
-  // Nothing of earlier transitions is under way while this one orders operations.
-  for (const model::GraphAction* action : state.coordination.transition->outstanding()) {
-    add(*action);
+      migration_limit_(limit_of(graph.migration_limit)) {
+  for (const auto& [number, running] : state.coordination.running) {
+    for (const model::GraphAction* action : running.transition.outstanding()) add(*action);
+  }
+  for (const auto& [key, flight] : state.operations.in_flight) {
+    if (!awaits_operation(state, key)) add_in_flight(flight);
   }
 }
 
@@ -58,7 +61,7 @@ bool ActionLimits::has_room(std::string_view node) const {
 }
 
 bool ActionLimits::holds_back_migration(const model::GraphAction& action) const {
-  return is_migration(action) &&
+  return is_migration(action.operation) &&
          std::any_of(kEndsOfMigration.begin(), kEndsOfMigration.end(), [&](std::string_view end) {
            return is_reached(migration_limit_, migrations_, attribute_of(action, end));
          });
@@ -67,9 +70,20 @@ bool ActionLimits::holds_back_migration(const model::GraphAction& action) const 
 void ActionLimits::add(const model::GraphAction& action) {
   if (action.kind != model::GraphActionKind::kResource) return;
   ++total_;
-  ++operations_[executing_node(action)];
-  if (!is_migration(action)) return;
-  for (const std::string_view end : kEndsOfMigration) ++migrations_[attribute_of(action, end)];
+  ++operations_[std::string(executing_node(action))];
+  if (!is_migration(action.operation)) return;
+  for (const std::string_view end : kEndsOfMigration) {
+    ++migrations_[std::string(attribute_of(action, end))];
+  }
+}
+
+void ActionLimits::add_in_flight(const InFlight& flight) {
+  ++total_;
+  ++operations_[node_name(state_.replica, flight.target)];
+  if (!is_migration(flight.operation.task)) return;
+  for (const auto& [name, value] : flight.operation.parameters) {
+    if (std::ranges::count(kEndsOfMigration, name) != 0) ++migrations_[value];
+  }
 }
 
 }  // namespace systole::crmd

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
+#include <string>
 #include <string_view>
 
 #include "crmd/core/transition/coordination_state.h"
@@ -9,7 +11,7 @@
 
 namespace systole::crmd {
 
-/// How many more operations of the current transition may be ordered now.
+/// How many more operations may be ordered now.
 ///
 /// - In the cluster, batch-limit at a time.
 /// - On a node, what it says itself (PCMK_node_action_limit), else node-action-limit, else twice
@@ -22,7 +24,8 @@ namespace systole::crmd {
 /// first result. To be made anew in each step; that costs as much as there is under way.
 class ActionLimits {
  public:
-  explicit ActionLimits(const TransitionContext& state);
+  /// `graph` gives the limits; the operations of all transitions count against them.
+  ActionLimits(const TransitionContext& state, const model::TransitionGraph& graph);
 
   /// Whether the executor of a member may be given one more operation.
   bool has_room(std::string_view node) const;
@@ -32,9 +35,10 @@ class ActionLimits {
   void add(const model::GraphAction& action);
 
  private:
-  using Counts = std::map<std::string_view, std::size_t>;
+  using Counts = std::map<std::string, std::size_t, std::less<>>;
 
   std::size_t limit_of_node(std::string_view node) const;
+  void add_in_flight(const InFlight& flight);
 
   const TransitionContext& state_;
   // 0: no limit.

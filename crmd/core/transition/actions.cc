@@ -1,5 +1,7 @@
 #include "crmd/core/transition/actions.h"
 
+#include <algorithm>
+
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/node_names.h"
@@ -26,10 +28,11 @@ Milliseconds milliseconds_of(const GraphAction& action, std::string_view name,
   return number ? Milliseconds(*number) : fallback;
 }
 
-std::string transition_key(const TransitionContext& state, const GraphAction& action) {
+std::string transition_key(const TransitionContext& state, const Transition& transition,
+                           const GraphAction& action) {
   TransitionKey key;
   key.action = action.id;
-  key.transition = state.coordination.transition->number();
+  key.transition = transition.number();
   key.target_rc =
       base::parse_integer<int>(attribute_of(action, "CRM_meta_op_target_rc")).value_or(0);
   key.uuid = state.boot.transition_uuid;
@@ -52,9 +55,10 @@ void keep_recorded_agent(const Replica& replica, Operation& operation) {
   operation.type = record.attribute_or("type", "");
 }
 
-Operation operation_of(const TransitionContext& state, const GraphAction& action) {
+Operation operation_of(const TransitionContext& state, const Transition& transition,
+                       const GraphAction& action) {
   Operation out;
-  out.transition_key = transition_key(state, action);
+  out.transition_key = transition_key(state, transition, action);
   out.resource = action.resource ? action.resource->id : model::Text();
   if (action.resource) {
     out.standard = action.resource->standard;
@@ -90,27 +94,30 @@ enum class Started : std::uint8_t {
   kImpossible,  ///< left out, with what waits for it
 };
 
-Started start_cancel(const TransitionContext& state, const GraphAction& action, NodeNumber target) {
+Started start_cancel(const TransitionContext& state, const Transition& transition,
+                     const GraphAction& action, NodeNumber target) {
   message::Cancel cancel;
   cancel.round = state.agreement.round;
   cancel.now = state.now;
   cancel.target = target;
-  cancel.transition_key = transition_key(state, action);
+  cancel.transition_key = transition_key(state, transition, action);
   cancel.resource = action.resource ? action.resource->id : model::Text();
   cancel.task = attribute_of(action, "CRM_meta_operation");
   cancel.interval = milliseconds_of(action, "CRM_meta_interval", Milliseconds::zero());
   cancel.key = operation_key(cancel.resource, cancel.task, cancel.interval);
   cancel.node = action.node;
-  cancel_sent(state, cancel.transition_key);
+  cancel_sent(state, cancel.transition_key, model::work_of(action));
   state.multicast(cancel);
   return Started::kOutstanding;
 }
 
-Started start_resource_action(const TransitionContext& state, const GraphAction& action) {
+Started start_resource_action(const TransitionContext& state, const Transition& transition,
+                              const GraphAction& action) {
   const std::optional<NodeNumber> target = target_of(state.replica, action);
   if (!target || !action.resource) return Started::kImpossible;
-  if (action.operation == "cancel") return start_cancel(state, action, *target);
-  message::Execute execute{state.agreement.round, state.now, *target, operation_of(state, action)};
+  if (action.operation == "cancel") return start_cancel(state, transition, action, *target);
+  message::Execute execute{state.agreement.round, state.now, *target,
+                           operation_of(state, transition, action)};
   state.coordination.sent.insert(execute.operation.transition_key);
   state.multicast(execute);
   return Started::kOutstanding;
@@ -169,19 +176,20 @@ void record_maintenance(const TransitionContext& state, const GraphAction& actio
   state.multicast(change);
 }
 
-Started start_action(const TransitionContext& state, const GraphAction& action) {
+Started start_action(const TransitionContext& state, const Transition& transition,
+                     const GraphAction& action) {
   switch (action.kind) {
     case GraphActionKind::kPseudo:
       if (!action.maintenance.empty()) record_maintenance(state, action);
       if (action.operation == "stonith") tell_guest_fenced(state, action);
       return Started::kDone;
     case GraphActionKind::kFence:
-      request_fencing(state, action);
+      request_fencing(state, transition, action);
       return Started::kOutstanding;
     case GraphActionKind::kCluster:
       return start_cluster_action(state, action);
     case GraphActionKind::kResource:
-      return start_resource_action(state, action);
+      return start_resource_action(state, transition, action);
   }
   return Started::kImpossible;
 }
@@ -197,50 +205,51 @@ bool awaits_controller(const Members& members, NodeNumber node) {
 /// failed is all that tells the next plan, maybe another coordinator's, of the node's loss: without
 /// it the node's services would be started elsewhere at once. And a new one could be made to what
 /// is reset a moment later.
-bool awaits_end_of_its_node(const Coordination& coordination, const GraphAction& action) {
+bool awaits_end_of_its_node(const Coordination& coordination, const Transition& transition,
+                            const GraphAction& action) {
   const bool changes = action.operation == "start" || action.operation == "stop";
   if (!changes || !action.resource || !is_connection(*action.resource)) return false;
   const model::Text node = action.resource->id;
-  return is_being_fenced(coordination, node) || coordination.transition->has_fencing_left(node);
+  return is_being_fenced(coordination, node) || transition.has_fencing_left(node);
 }
 
-bool has_to_wait(const TransitionContext& state, const GraphAction& action) {
+bool has_to_wait(const TransitionContext& state, const Transition& transition,
+                 const GraphAction& action) {
   if (action.kind == GraphActionKind::kFence) return false;
   const std::optional<NodeNumber> target = target_of(state.replica, action);
   if (target && awaits_controller(state.members, *target)) return true;
   // What a probe may still find on the node has to be stopped before the node leaves.
   if (action.operation == "do_shutdown") {
-    return state.coordination.transition->has_operations_left(action.node);
+    const auto runs_there = [&](const auto& entry) { return entry.second.target == target; };
+    return transition.has_operations_left(action.node) ||
+           std::ranges::any_of(state.operations.in_flight, runs_there);
   }
-  return awaits_end_of_its_node(state.coordination, action);
+  return awaits_end_of_its_node(state.coordination, transition, action);
 }
 
 }  // namespace
 
-void start_ready_actions(const TransitionContext& state) {
-  Transition& transition = *state.coordination.transition;
-  ActionLimits limits(state);
+void start_ready_actions(const TransitionContext& state, RunningTransition& running) {
+  Transition& transition = running.transition;
+  if (!transition.has_ready()) return write_owed_work(state, running.owed_work);
+  ActionLimits limits(state, transition.graph());
   const auto has_room = [&](std::string_view node) { return limits.has_room(node); };
   std::vector<std::uint32_t> postponed;
   std::vector<std::uint32_t> left_out;
   while (const GraphAction* action = transition.take_ready(has_room)) {
-    if (state.coordination.only_fencings && action->kind != GraphActionKind::kFence) {
-      left_out.push_back(action->id);
-      continue;
-    }
-    if (has_to_wait(state, *action) || limits.holds_back_migration(*action)) {
+    if (has_to_wait(state, transition, *action) || limits.holds_back_migration(*action)) {
       postponed.push_back(action->id);
       continue;
     }
-    state.coordination.owed_work.action_starts(action->id);
-    write_owed_work(state);
-    switch (start_action(state, *action)) {
+    running.owed_work.action_starts(action->id);
+    write_owed_work(state, running.owed_work);
+    switch (start_action(state, transition, *action)) {
       case Started::kOutstanding:
         limits.add(*action);
         break;
       case Started::kDone:
         transition.confirm(action->id);
-        state.coordination.owed_work.action_succeeded(action->id);
+        running.owed_work.action_succeeded(action->id);
         break;
       case Started::kImpossible:
         state.log(base::LogLevel::kError,
@@ -249,7 +258,7 @@ void start_ready_actions(const TransitionContext& state) {
         break;
     }
   }
-  write_owed_work(state);
+  write_owed_work(state, running.owed_work);
   for (const std::uint32_t id : postponed) transition.put_back(id);
   for (const std::uint32_t id : left_out) transition.leave_out(id);
 }

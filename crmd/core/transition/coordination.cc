@@ -15,6 +15,7 @@
 #include "crmd/core/transition/fences.h"
 #include "crmd/core/transition/owed_work.h"
 #include "crmd/core/transition/transition.h"
+#include "crmd/core/transition/unfinished_work.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
 
@@ -22,6 +23,9 @@ namespace systole::crmd {
 namespace {
 
 constexpr Milliseconds kCollect = Milliseconds(100);
+/// A plan that is not urgent begins at least so many planning times after the last one began.
+constexpr int kPlanningPause = 2;
+constexpr Milliseconds kLongestPause = std::chrono::seconds(5);
 /// What a remote node without a connection refused is not ordered more often than this.
 constexpr Milliseconds kUnreachableRetry = std::chrono::seconds(10);
 constexpr Milliseconds kDefaultStartupWait = std::chrono::seconds(20);
@@ -55,15 +59,21 @@ void become_coordinator(const TransitionContext& state) {
                        property_duration(state.replica, "dc-deadtime", kDefaultStartupWait)});
 }
 
+void drop_plans(Coordination& coordination) {
+  coordination.running.clear();
+  coordination.planning.reset();
+  coordination.unfinished.clear();
+  coordination.sent.clear();
+  coordination.cancelling.clear();
+  coordination.telling.clear();
+  coordination.undelivered_owed_work = 0;
+}
+
 void stop_coordinating(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   coordination.active = false;
   coordination.collecting_since.reset();
-  coordination.transition.reset();
-  coordination.planning.reset();
-  coordination.sent.clear();
-  coordination.telling.clear();
-  coordination.undelivered_owed_work = 0;
+  drop_plans(coordination);
 }
 
 /// Nodes went away that may have to be fenced: that must not wait for slow operations elsewhere.
@@ -78,17 +88,18 @@ bool has_nodes_to_fence(const Replica& replica, const Members& members) {
 
 bool may_plan(const TransitionContext& state) {
   const Coordination& coordination = state.coordination;
-  if (coordination.planning || coordination.transition || !coordination.sent.empty()) return false;
+  if (coordination.planning || !coordination.sent.empty()) return false;
   // A plan would have the same node fenced again.
   if (!coordination.telling.empty()) return false;
   if (coordination.undelivered_owed_work != 0) return false;
   if (!is_membership_recorded(state.replica, state.agreement, state.quorum, state.members))
     return false;
-  if (!state.operations.in_flight.empty() &&
-      !(coordination.dirty && has_nodes_to_fence(state.replica, state.members))) {
-    return false;
-  }
   return coordination.startup_over || !has_unseen_nodes(state.replica, state.members);
+}
+
+bool has_unfinished_work(const TransitionContext& state) {
+  return !state.operations.in_flight.empty() || !state.coordination.running.empty() ||
+         !state.coordination.cancelling.empty();
 }
 
 /// Whether more news is waited for before the next plan. transition-delay counts from the first
@@ -98,8 +109,13 @@ bool collects_news(const TransitionContext& state) {
   if (!coordination.collecting_since) coordination.collecting_since = state.now.steady;
   Milliseconds due =
       *coordination.collecting_since + property_duration(state.replica, "transition-delay", {});
-  if (!coordination.dirty && coordination.plans > 0) {
-    due = std::max(due, coordination.last_plan_at + kCollect);
+  const bool urgent =
+      coordination.dirty || (coordination.plan_again && !has_unfinished_work(state));
+  if (!urgent && coordination.plans > 0) {
+    // Operations may end faster than a large cluster is planned.
+    const Milliseconds pause =
+        std::clamp(kPlanningPause * coordination.planning_time, kCollect, kLongestPause);
+    due = std::max(due, coordination.last_plan_at + pause);
   }
   if (due <= state.now.steady) return false;
   if (std::exchange(coordination.plan_timer, due) != due) {
@@ -118,61 +134,72 @@ void request_plan(const TransitionContext& state) {
   coordination.retry_due = false;
   coordination.last_plan_at = state.now.steady;
   coordination.planning = PlanId(++coordination.plans);
-  coordination.only_fencings = !state.operations.in_flight.empty();
+  coordination.unfinished = list_unfinished_work(state);
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kReplan, 0}});
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kUnreachable, 0}});
   state.out.push_back(
       effect::Plan{*coordination.planning, wall_seconds(state.now), state.now.utc_offset});
 }
 
-void finish_transition(const TransitionContext& state) {
-  Coordination& coordination = state.coordination;
-  if (coordination.transition->unstarted() != 0 && !coordination.only_fencings &&
-      !coordination.transition->winds_down()) {
-    state.log(
-        base::LogLevel::kError,
-        base::cat("transition ", coordination.transition->number(), " ended with ",
-                  coordination.transition->unstarted(), " actions that could not be started"));
-  }
-  if (coordination.plan_again) coordination.dirty = true;
-  coordination.transition.reset();
-}
-
-/// Ends a transition that was overtaken once nothing more of it has to be done. A promotion that
-/// was begun is told to the other copies: they follow the one that was promoted.
-void wind_down(const TransitionContext& state) {
-  Coordination& coordination = state.coordination;
-  Transition& transition = *coordination.transition;
-  if (coordination.dirty) {
-    transition.wind_down();
-  } else {
-    // Agents set attributes as they start. What a limit holds back would else wait for the slowest
-    // operation of the cluster, and copies would not be told of those that have started.
+/// Starts what the transition may start now. Returns whether it has ended.
+bool advance(const TransitionContext& state, RunningTransition& running) {
+  Transition& transition = running.transition;
+  // A promotion that was begun is still told to the other copies: they follow the promoted one.
+  if (state.coordination.dirty) transition.wind_down();
+  start_ready_actions(state, running);
+  if (state.coordination.soft_dirty && !transition.finished()) {
+    // Agents set attributes as they start. What a limit holds back would else wait for another
+    // plan each time, and copies would not be told of those that have started.
     transition.wind_down_after_ready();
   }
-  start_ready_actions(state);
-  const bool under_way = !state.operations.in_flight.empty() || !coordination.sent.empty();
-  if (!transition.has_duties_left() && transition.finished()) {
-    finish_transition(state);
-  } else if (!transition.has_duties_left() || !under_way) {
-    coordination.transition.reset();
+  if (transition.winds_down()) {
+    transition.leave_fencings_out();
+    return transition.outstanding().empty();
   }
+  if (transition.finished() && transition.unstarted() != 0) {
+    state.log(base::LogLevel::kError,
+              base::cat("transition ", transition.number(), " ended with ", transition.unstarted(),
+                        " actions that could not be started"));
+  }
+  return transition.finished();
 }
 
 void carry_on(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   if (coordination.dirty && has_nodes_to_fence(state.replica, state.members)) {
-    coordination.transition.reset();
-  } else if (coordination.dirty) {
-    wind_down(state);
-  } else {
-    start_ready_actions(state);
-    if (coordination.transition->finished()) {
-      finish_transition(state);
-    } else if (coordination.soft_dirty) {
-      wind_down(state);
+    coordination.running.clear();
+  }
+  for (auto entry = coordination.running.begin(); entry != coordination.running.end();) {
+    if (advance(state, entry->second)) {
+      note_progress(coordination, entry->first);
+      entry = coordination.running.erase(entry);
+    } else {
+      ++entry;
     }
   }
+}
+
+/// Makes a transition of a plan. What depends on unfinished work is left to a later plan.
+void accept_plan(const TransitionContext& state, const model::TransitionGraph& graph,
+                 const std::vector<model::UnfinishedWork>& unfinished) {
+  Coordination& coordination = state.coordination;
+  const model::Holds holds = model::find_holds(graph, unfinished);
+  const std::uint32_t number = ++coordination.transitions;
+  Transition transition(graph, number);
+  std::size_t held = 0;
+  for (std::size_t place = 0; place < graph.synapses.size(); ++place) {
+    if (!holds.waits_for[place]) continue;
+    transition.hold(graph.synapses[place].action.id);
+    ++held;
+  }
+  coordination.running.emplace(
+      number,
+      RunningTransition{std::move(transition), track_owed_work(state, graph.obligations, holds)});
+  const std::size_t actions = graph.synapses.size() - held;
+  record_decision(state, number, actions);
+  state.log(base::LogLevel::kInfo,
+            base::cat("transition ", number, " with ", actions, " actions",
+                      held == 0 ? "" : base::cat("; ", held, " more wait for unfinished work")));
 }
 
 /// What was planned, or would be, with a quorum that has changed is nothing to act upon. The group
@@ -188,8 +215,8 @@ bool is_plan_due(const TransitionContext& state) {
   // The coordinator answers its own clients at once, ahead of their attribute changes.
   const AttributeQueue& attributes = state.attributes.queue;
   return !coordination.active || coordination.planning || coordination.dirty ||
-         coordination.soft_dirty || coordination.retry_due || is_quorum_outdated(state) ||
-         attributes.under_way || !attributes.waiting.empty();
+         coordination.soft_dirty || coordination.plan_again || coordination.retry_due ||
+         is_quorum_outdated(state) || attributes.under_way || !attributes.waiting.empty();
 }
 
 std::uint64_t overdue_timer(std::string_view key) {
@@ -234,19 +261,24 @@ void watch_time(const TransitionContext& state, const model::TransitionGraph& gr
   state.out.push_back(effect::ArmTimer{{TimerId::Kind::kReplan, 0}, wait});
 }
 
+/// Returns whether the order or cancellation was this coordinator's and unanswered.
+bool forget_order(Coordination& coordination, const std::string& transition_key) {
+  return coordination.sent.erase(transition_key) + coordination.cancelling.erase(transition_key) >
+         0;
+}
+
 void leave_out_operation(const TransitionContext& state, const std::string& transition_key) {
-  state.coordination.sent.erase(transition_key);
-  if (awaits_operation(state, transition_key)) {
-    state.coordination.transition->leave_out(parse_transition_key(transition_key)->action);
-  }
+  forget_order(state.coordination, transition_key);
+  if (!awaits_operation(state, transition_key)) return;
+  const TransitionKey key = *parse_transition_key(transition_key);
+  state.coordination.running.at(key.transition).transition.leave_out(key.action);
 }
 
 void on_operation_overdue(const TransitionContext& state, std::uint64_t number) {
-  const std::set<std::string>& sent = state.coordination.sent;
-  const auto cancel = std::find_if(sent.begin(), sent.end(), [&](const std::string& key) {
-    return overdue_timer(key) == number;
-  });
-  if (cancel != sent.end()) operation_refused(state, std::string(*cancel));
+  const auto& cancelling = state.coordination.cancelling;
+  const auto cancel = std::ranges::find_if(
+      cancelling, [&](const auto& entry) { return overdue_timer(entry.first) == number; });
+  if (cancel != cancelling.end()) operation_refused(state, std::string(cancel->first));
   for (const auto& [key, flight] : state.operations.in_flight) {
     if (overdue_timer(key) != number) continue;
     message::Result result;
@@ -278,7 +310,7 @@ void need_plan(const TransitionContext& state, Urgency urgency) {
   Coordination& coordination = state.coordination;
   if (urgency == Urgency::kSoft) {
     coordination.soft_dirty = true;
-  } else if (urgency == Urgency::kAfterwards && coordination.transition) {
+  } else if (urgency == Urgency::kAfterwards && !coordination.running.empty()) {
     coordination.plan_again = true;
   } else if (urgency == Urgency::kInAWhile) {
     coordination.retry_due = true;
@@ -303,26 +335,14 @@ void coordinate(const TransitionContext& state) {
   if (is_quorum_outdated(state)) return;
   describe_cluster(state);
   announce_fencings(state);
-  if (coordination.only_fencings && state.operations.in_flight.empty()) {
-    coordination.only_fencings = false;
-    coordination.dirty = true;
-  }
-  if (coordination.transition) carry_on(state);
-  if ((coordination.dirty || coordination.soft_dirty) && may_plan(state) &&
-      !tell_lost_operations(state)) {
-    request_plan(state);
-  }
+  carry_on(state);
+  const bool wanted = coordination.dirty || coordination.soft_dirty || coordination.plan_again;
+  if (wanted && may_plan(state) && !tell_lost_operations(state)) request_plan(state);
 }
 
 void pause_coordination(const TransitionContext& state) {
-  Coordination& coordination = state.coordination;
-  coordination.transition.reset();
-  coordination.planning.reset();
-  coordination.sent.clear();
-  coordination.telling.clear();
-  coordination.undelivered_owed_work = 0;
-  coordination.only_fencings = false;
-  coordination.dirty = true;
+  drop_plans(state.coordination);
+  state.coordination.dirty = true;
 }
 
 void start_coordination(const TransitionContext& state) {
@@ -331,11 +351,14 @@ void start_coordination(const TransitionContext& state) {
 }
 
 bool awaits_operation(const TransitionContext& state, std::string_view transition_key) {
-  const Coordination& coordination = state.coordination;
   const std::optional<TransitionKey> key = parse_transition_key(transition_key);
-  return key && coordination.transition && key->uuid == state.boot.transition_uuid &&
-         key->transition == coordination.transition->number() &&
-         coordination.transition->waits_for(key->action);
+  return key && key->uuid == state.boot.transition_uuid &&
+         awaits_action(state.coordination, key->transition, key->action);
+}
+
+bool expects_result(const TransitionContext& state, const std::string& transition_key) {
+  return awaits_operation(state, transition_key) ||
+         (state.coordination.active && state.operations.in_flight.contains(transition_key));
 }
 
 void operation_started(const TransitionContext& state, const Operation& operation) {
@@ -343,32 +366,33 @@ void operation_started(const TransitionContext& state, const Operation& operatio
   if (is_coordinator(state)) watch_operation(state, operation);
 }
 
-void cancel_sent(const TransitionContext& state, const std::string& transition_key) {
-  state.coordination.sent.insert(transition_key);
+void cancel_sent(const TransitionContext& state, const std::string& transition_key,
+                 model::UnfinishedWork cancellation) {
+  state.coordination.cancelling[transition_key] = std::move(cancellation);
   watch_order(state, transition_key, Milliseconds::zero());
 }
 
-void operation_ended(const TransitionContext& state, const std::string& transition_key,
-                     bool as_expected) {
-  stop_watching(state, transition_key);
-  const bool ours = state.coordination.sent.erase(transition_key) > 0;
-  if (!awaits_operation(state, transition_key)) {
-    // The end of what an earlier plan began is what the next plan waits for.
-    if (ours) need_plan(state, Urgency::kHard);
+void operation_ended(const TransitionContext& state, const report::OperationEnded& end) {
+  Coordination& coordination = state.coordination;
+  stop_watching(state, end.transition_key);
+  const bool ours = forget_order(coordination, end.transition_key);
+  if (!awaits_operation(state, end.transition_key)) {
+    // Its transition is gone, so only a new plan goes on from here.
+    if (ours || (end.was_in_flight && coordination.active)) coordination.plan_again = true;
     return;
   }
-  const std::uint32_t action = parse_transition_key(transition_key)->action;
-  if (as_expected) {
-    state.coordination.transition->confirm(action);
-    state.coordination.owed_work.action_succeeded(action);
-    write_owed_work(state);
-    if (state.coordination.owed_work.requires_another_plan(action)) {
-      need_plan(state, Urgency::kAfterwards);
-    }
-  } else {
-    state.coordination.transition->leave_out(action);
+  const TransitionKey key = *parse_transition_key(end.transition_key);
+  RunningTransition& running = coordination.running.at(key.transition);
+  if (!end.as_expected) {
+    running.transition.leave_out(key.action);
     need_plan(state, Urgency::kHard);
+    return;
   }
+  running.transition.confirm(key.action);
+  running.owed_work.action_succeeded(key.action);
+  write_owed_work(state, running.owed_work);
+  note_progress(coordination, key.transition);
+  if (running.owed_work.requires_another_plan(key.action)) need_plan(state, Urgency::kAfterwards);
 }
 
 void operation_refused(const TransitionContext& state, const std::string& transition_key) {
@@ -389,6 +413,8 @@ void on_plan_ready(const TransitionContext& state, const event::PlanReady& event
   Coordination& coordination = state.coordination;
   if (coordination.planning != event.id) return;
   coordination.planning.reset();
+  coordination.planning_time = state.now.steady - coordination.last_plan_at;
+  const std::vector<model::UnfinishedWork> unfinished = std::exchange(coordination.unfinished, {});
   if (!event.graph) {
     state.log(base::LogLevel::kError, base::cat("no plan: ", event.graph.error().message));
     coordination.retry_due = true;
@@ -397,11 +423,7 @@ void on_plan_ready(const TransitionContext& state, const event::PlanReady& event
   watch_time(state, *event.graph);
   if (!coordination.telling.empty()) coordination.dirty = true;
   if (coordination.dirty) return;
-  coordination.transition.emplace(*event.graph, ++coordination.transitions);
-  track_owed_work(state, event.graph->obligations);
-  record_decision(state, coordination.transitions, event.graph->synapses.size());
-  state.log(base::LogLevel::kInfo, base::cat("transition ", coordination.transitions, " with ",
-                                             event.graph->synapses.size(), " actions"));
+  accept_plan(state, *event.graph, unfinished);
 }
 
 void on_coordination_timer(const TransitionContext& state, const TimerId& timer) {
@@ -434,9 +456,10 @@ std::string coordination_state(const TransitionContext& state) {
   if (coordinator != state.self()) return "S_NOT_DC";
   const Coordination& coordination = state.coordination;
   if (has_reporters(state.members)) return "S_INTEGRATION";
-  if (coordination.transition || !coordination.sent.empty()) return "S_TRANSITION_ENGINE";
+  const bool ordering = !coordination.sent.empty() || !coordination.cancelling.empty();
+  if (!coordination.running.empty() || ordering) return "S_TRANSITION_ENGINE";
   if (is_plan_due(state)) return "S_POLICY_ENGINE";
-  // Operations outlive their transition when a node is lost.
+  // Operations outlive their transition when the members change.
   const bool in_flight = !state.operations.in_flight.empty() || !coordination.telling.empty() ||
                          coordination.undelivered_owed_work != 0;
   return in_flight ? "S_TRANSITION_ENGINE" : "S_IDLE";

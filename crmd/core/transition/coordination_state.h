@@ -17,6 +17,7 @@
 #include "crmd/core/transition/transition.h"
 #include "crmd/core/wire/step.h"
 #include "crmd/core/wire/types.h"
+#include "lib/model/holds.h"
 
 namespace systole::crmd {
 
@@ -65,6 +66,12 @@ enum class AwaitedWord : std::uint8_t {
   kAnswer,  ///< the group has the question
 };
 
+/// A plan that is being carried out.
+struct RunningTransition {
+  Transition transition;
+  OwedWorkTracker owed_work;
+};
+
 /// Deciding when to plan, and carrying plans out. Used on the coordinator only.
 struct Coordination {
   bool active = false;           ///< this node is the coordinator
@@ -74,26 +81,30 @@ struct Coordination {
   bool startup_over = false;     ///< nodes never seen are not waited for any longer
   bool dirty = false;            ///< something changed that a plan may depend on
   bool soft_dirty = false;       ///< attributes changed
-  bool plan_again = false;       ///< the transition leaves something to do
+  /// The running transitions are right, but there may be work that none of them does.
+  bool plan_again = false;
   /// Work is left for a later plan: the last one failed, or a remote node could not be reached.
   bool retry_due = false;
   std::optional<Milliseconds> collecting_since;  ///< news for the next plan (steady)
   std::optional<Milliseconds> plan_timer;        ///< when that fires (steady)
   Milliseconds last_plan_at{};
+  Milliseconds planning_time{};  ///< what the last plan took
   std::uint64_t plans = 0;
   /// When an operation was last refused for want of a connection (steady).
   std::optional<Milliseconds> unreachable_at;
   std::optional<PlanId> planning;
-  /// The plan in question is used for its fencings alone, since operations are under way.
-  bool only_fencings = false;
+  /// What was unfinished when that plan was requested.
+  std::vector<model::UnfinishedWork> unfinished;
   std::uint32_t transitions = 0;  ///< transitions of this process so far
-  std::optional<Transition> transition;
-  OwedWorkTracker owed_work;  ///< of the latest transition
+  /// By number. No two of them act on resources that are tied to each other.
+  std::map<std::uint32_t, RunningTransition> running;
   /// Changes of the owed work that were multicast and not yet delivered. No plan is made meanwhile:
   /// it would repeat work that is done.
   std::uint32_t undelivered_owed_work = 0;
-  /// Transition keys of orders sent and not yet delivered, or of cancellations not yet answered.
+  /// Transition keys of orders sent and not yet delivered.
   std::set<std::string> sent;
+  /// Cancellations that are not answered yet, by transition key.
+  std::map<std::string, model::UnfinishedWork> cancelling;
   std::uint64_t next_fence = 1;
   std::map<FenceToken, PendingFence> fencing;
   /// By target and action: that a node is not let in says nothing of how to get rid of it.
@@ -121,6 +132,14 @@ struct TransitionContext : Step {
   Coordination& coordination;
   Observations& observations;
 };
+
+/// Whether that transition is running and waits for the end of that action.
+bool awaits_action(const Coordination& coordination, std::uint32_t transition,
+                   std::uint32_t action);
+
+/// An action of the transition has ended, or the transition itself. A plan that was requested after
+/// this transition's may have left actions out because of it, so another plan is needed.
+void note_progress(Coordination& coordination, std::uint32_t transition);
 
 void check_invariants(const Coordination& coordination);
 

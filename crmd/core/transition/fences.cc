@@ -82,16 +82,15 @@ bool is_fresh(const Now& now, const SeenFencing& seen) {
 }
 
 /// Keeps a fencing for later if the last ones like it failed a moment ago.
-bool postpone(const TransitionContext& state, const model::GraphAction& action,
-              const std::string& kind) {
+bool postpone(const TransitionContext& state, std::uint32_t transition,
+              const model::GraphAction& action, const std::string& kind) {
   Coordination& coordination = state.coordination;
   const auto failed = coordination.failed_fencings.find({std::string(action.node), kind});
   if (failed == coordination.failed_fencings.end() || failed->second.next_try <= state.now.steady) {
     return false;
   }
-  const std::uint32_t transition = coordination.transition->number();
-  std::erase_if(coordination.postponed_fencings, [transition](const PostponedFencing& postponed) {
-    return postponed.transition != transition;
+  std::erase_if(coordination.postponed_fencings, [&](const PostponedFencing& postponed) {
+    return !awaits_action(coordination, postponed.transition, postponed.action.id);
   });
   coordination.postponed_fencings.push_back({transition, action});
   return true;
@@ -99,23 +98,24 @@ bool postpone(const TransitionContext& state, const model::GraphAction& action,
 
 }  // namespace
 
-void request_fencing(const TransitionContext& state, const model::GraphAction& action) {
+void request_fencing(const TransitionContext& state, const Transition& transition,
+                     const model::GraphAction& action) {
   Coordination& coordination = state.coordination;
   const std::string kind(attribute_of(action, "CRM_meta_stonith_action"));
   for (auto& [token, pending] : coordination.fencing) {
     if (pending.target != action.node || pending.action != kind) continue;
     pending.action_id = action.id;
-    pending.transition = coordination.transition->number();
+    pending.transition = transition.number();
     return;
   }
-  if (postpone(state, action, kind)) return;
+  if (postpone(state, transition.number(), action, kind)) return;
   const FenceToken token(coordination.next_fence++);
   PendingFence pending;
   pending.target = action.node;
   pending.action = kind;
   pending.incarnation = incarnation_of(state, action.node);
   pending.action_id = action.id;
-  pending.transition = coordination.transition->number();
+  pending.transition = transition.number();
   pending.device_digests = attribute_of(action, "CRM_meta_digests_all");
   pending.open_device_digests = attribute_of(action, "CRM_meta_digests_secure");
   coordination.fencing[token] = pending;
@@ -124,8 +124,8 @@ void request_fencing(const TransitionContext& state, const model::GraphAction& a
   fence.target = action.node;
   fence.target_id = action.node_uuid;
   fence.action = kind;
-  fence.timeout = base::parse_duration(coordination.transition->graph().stonith_timeout)
-                      .value_or(std::chrono::seconds(60));
+  fence.timeout =
+      base::parse_duration(transition.graph().stonith_timeout).value_or(std::chrono::seconds(60));
   const std::string_view delay = attribute_of(action, "CRM_meta_priority_fencing_delay");
   if (!delay.empty()) {
     fence.delay = base::parse_duration(delay).value_or(Milliseconds::zero());
@@ -154,9 +154,9 @@ void tell_guest_fenced(const TransitionContext& state, const model::GraphAction&
 void request_postponed_fencings(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   for (const PostponedFencing& postponed : std::exchange(coordination.postponed_fencings, {})) {
-    const bool current =
-        coordination.transition && coordination.transition->number() == postponed.transition;
-    if (current) request_fencing(state, postponed.action);
+    if (!awaits_action(coordination, postponed.transition, postponed.action.id)) continue;
+    request_fencing(state, coordination.running.at(postponed.transition).transition,
+                    postponed.action);
   }
 }
 
@@ -322,7 +322,7 @@ bool awaits_fencing(const Coordination& coordination, const message::Fenced& mes
       coordination.fencing.begin(), coordination.fencing.end(), [&](const auto& entry) {
         const PendingFence& pending = entry.second;
         return pending.target == message.target && pending.action == message.action &&
-               coordination.transition && pending.transition == coordination.transition->number();
+               awaits_action(coordination, pending.transition, pending.action_id);
       });
 }
 
@@ -337,8 +337,9 @@ void fencing_told(const TransitionContext& state, const message::Fenced& message
     }
     if (!counts) {
       need_plan(state, Urgency::kHard);
-    } else if (coordination.transition && coordination.transition->number() == pending.transition) {
-      coordination.transition->confirm(pending.action_id);
+    } else if (awaits_action(coordination, pending.transition, pending.action_id)) {
+      coordination.running.at(pending.transition).transition.confirm(pending.action_id);
+      note_progress(coordination, pending.transition);
     }
     fence = coordination.fencing.erase(fence);
   }

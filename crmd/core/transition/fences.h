@@ -10,7 +10,8 @@ namespace systole::crmd {
 
 /// Asks the fencer, unless it is at it already. After failures it is asked later and later; the
 /// rest of the transition goes on.
-void request_fencing(const TransitionContext& state, const model::GraphAction& action);
+void request_fencing(const TransitionContext& state, const Transition& transition,
+                     const model::GraphAction& action);
 
 /// Whether the coordinator has the node fenced at this moment.
 bool is_being_fenced(const Coordination& coordination, std::string_view node);

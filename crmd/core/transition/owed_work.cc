@@ -1,6 +1,7 @@
 #include "crmd/core/transition/owed_work.h"
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -26,6 +27,18 @@ void append_owed_action(xml::Element list, const std::string& id,
   entry.set_attribute("on_node", action->node);
   entry.set_attribute("cause-resource", action->cause_resource);
   entry.set_attribute("cause-operation", action->cause_operation);
+}
+
+std::set<std::string> entries_of_uncertain_resources(const Replica& replica,
+                                                     const model::Holds& holds) {
+  std::set<std::string> ids;
+  const xml::Element status = replica.document.root().first_child("status");
+  const xml::Element list = status ? status.first_child(model::kOwedWorkElement) : xml::Element();
+  if (!list) return ids;
+  for (const xml::Element entry : list.children(model::kOwedActionElement)) {
+    if (holds.is_uncertain(entry.attribute_or("resource", ""))) ids.emplace(entry.id());
+  }
+  return ids;
 }
 
 }  // namespace
@@ -73,17 +86,20 @@ OwedWorkTracker::Changes OwedWorkTracker::take_changes() {
   return std::exchange(changes_, {});
 }
 
-void track_owed_work(const TransitionContext& state, model::Obligations obligations) {
+OwedWorkTracker track_owed_work(const TransitionContext& state, model::Obligations obligations,
+                                const model::Holds& holds) {
   // A coordinator of level 1 would restart a resource without erasing its entry, and a later one
   // would then restart it again.
   if (state.agreement.level < 2) obligations.triggers.clear();
   // Whether an entry applies may depend on the result of an operation that is still in flight.
-  if (state.coordination.only_fencings) obligations.obsolete.clear();
-  state.coordination.owed_work = OwedWorkTracker(std::move(obligations));
+  const std::set<std::string> undecided = entries_of_uncertain_resources(state.replica, holds);
+  std::erase_if(obligations.obsolete,
+                [&](const std::string& id) { return undecided.contains(id); });
+  return OwedWorkTracker(std::move(obligations));
 }
 
-void write_owed_work(const TransitionContext& state) {
-  const OwedWorkTracker::Changes changes = state.coordination.owed_work.take_changes();
+void write_owed_work(const TransitionContext& state, OwedWorkTracker& tracker) {
+  const OwedWorkTracker::Changes changes = tracker.take_changes();
   if (changes.empty()) return;
   const xml::Document status = xml::Document::create("status");
   const xml::Element list = status.root().append(model::kOwedWorkElement);

@@ -10,6 +10,7 @@
 #include "crmd/core/wire/message.h"
 #include "crmd/core/wire/report.h"
 #include "crmd/core/wire/types.h"
+#include "lib/model/holds.h"
 #include "lib/model/owed_work.h"
 
 /// The coordinator keeps the work that a transition owes in the status section, where the next plan
@@ -42,12 +43,13 @@ class OwedWorkTracker {
   Changes changes_;
 };
 
-/// Begins to track the transition that the coordinator has just accepted.
-void track_owed_work(const TransitionContext& state, model::Obligations obligations);
+/// The tracker for a plan that the coordinator has just accepted.
+OwedWorkTracker track_owed_work(const TransitionContext& state, model::Obligations obligations,
+                                const model::Holds& holds);
 
 /// Multicasts the tracker's changes, if it has any. Messages keep their order, so every member that
 /// sees an operation which is sent after this call also has the entries that it causes.
-void write_owed_work(const TransitionContext& state);
+void write_owed_work(const TransitionContext& state, OwedWorkTracker& tracker);
 
 /// Notes the delivery of a CIB change and returns what the change means for the current plan: the
 /// coordinator's own record of owed work does not interrupt it.

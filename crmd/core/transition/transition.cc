@@ -27,10 +27,13 @@ Transition::Transition(model::TransitionGraph graph, std::uint32_t number)
   unstarted_ = steps_.size();
 }
 
-void Transition::make_ready(std::size_t place) {
+model::Text Transition::queue_of(std::size_t place) const {
   const model::GraphAction& action = graph_.synapses[place].action;
-  const bool needs_executor = action.kind == model::GraphActionKind::kResource;
-  ready_[needs_executor ? executing_node(action) : model::Text()].insert(place);
+  return action.kind == model::GraphActionKind::kResource ? executing_node(action) : model::Text();
+}
+
+void Transition::make_ready(std::size_t place) {
+  ready_[queue_of(place)].insert(place);
   steps_[place].state = State::kReady;
 }
 
@@ -66,24 +69,23 @@ void Transition::wind_down() {
   }
 }
 
-bool Transition::has_duties_left() const {
-  if (!ready_.empty()) return true;
-  std::vector<bool> ends(steps_.size());
-  for (std::size_t place = 0; place < steps_.size(); ++place) {
-    const bool fences = graph_.synapses[place].action.kind == model::GraphActionKind::kFence;
-    ends[place] = steps_[place].state == State::kConfirmed ||
-                  (steps_[place].state == State::kTaken && !fences);
+void Transition::leave_fencings_out() {
+  for (const model::GraphAction* action : outstanding()) {
+    if (action->kind == model::GraphActionKind::kFence) leave_out(action->id);
   }
-  const auto is_ending = [&](std::uint32_t input) {
-    const auto source = by_id_.find(input);
-    return source != by_id_.end() && ends[source->second];
-  };
-  for (std::size_t place = 0; place < steps_.size(); ++place) {
-    if (steps_[place].state != State::kWaiting || !is_duty(place)) continue;
-    const std::vector<std::uint32_t>& inputs = graph_.synapses[place].inputs;
-    if (std::all_of(inputs.begin(), inputs.end(), is_ending)) return true;
+}
+
+void Transition::hold(std::uint32_t action_id) {
+  const auto found = by_id_.find(action_id);
+  if (found == by_id_.end()) return;
+  const std::size_t place = found->second;
+  if (steps_[place].state == State::kReady) {
+    const auto queue = ready_.find(queue_of(place));
+    queue->second.erase(place);
+    if (queue->second.empty()) ready_.erase(queue);
   }
-  return false;
+  steps_[place].state = State::kHeld;
+  --unstarted_;
 }
 
 void Transition::put_back(std::uint32_t action_id) {
@@ -121,6 +123,26 @@ std::vector<const model::GraphAction*> Transition::outstanding() const {
   std::vector<const model::GraphAction*> actions;
   actions.reserve(outstanding_.size());
   for (const std::size_t place : outstanding_) actions.push_back(&graph_.synapses[place].action);
+  return actions;
+}
+
+std::vector<const model::GraphAction*> Transition::remaining() const {
+  std::vector<std::size_t> places;
+  std::vector<std::size_t> inputs_left;
+  for (std::size_t place = 0; place < steps_.size(); ++place) {
+    const State state = steps_[place].state;
+    if (state == State::kReady || state == State::kTaken) places.push_back(place);
+    inputs_left.push_back(steps_[place].inputs_left);
+  }
+  std::vector<const model::GraphAction*> actions;
+  for (std::size_t next = 0; next < places.size(); ++next) {
+    actions.push_back(&graph_.synapses[places[next]].action);
+    for (const std::size_t place : steps_[places[next]].dependents) {
+      if (--inputs_left[place] == 0 && steps_[place].state == State::kWaiting && may_start(place)) {
+        places.push_back(place);
+      }
+    }
+  }
   return actions;
 }
 

@@ -41,9 +41,12 @@ class Transition {
   /// The same, but what is ready already and waits only for room may still start.
   void wind_down_after_ready() { winding_down_ = true; }
   bool winds_down() const { return winding_down_; }
-  /// While it winds down: whether the end of what is under way, fencing apart, lets more of that
-  /// start.
-  bool has_duties_left() const;
+  /// Stops waiting for the fencings that it asked for. They go on, and a later plan takes them
+  /// over.
+  void leave_fencings_out();
+  /// The action is left to a later plan. To be called before any action is taken, and for
+  /// everything that waits for the action as well.
+  void hold(std::uint32_t action_id);
 
   /// The action succeeded. Unknown ids and repetitions are ignored.
   void confirm(std::uint32_t action_id);
@@ -56,20 +59,24 @@ class Transition {
   bool has_fencing_left(std::string_view node) const;
   /// The actions that it waits for.
   std::vector<const model::GraphAction*> outstanding() const;
+  /// Those, and all that it will start if everything succeeds.
+  std::vector<const model::GraphAction*> remaining() const;
 
+  bool has_ready() const { return !ready_.empty(); }
   /// Nothing is outstanding and nothing can start any more.
   bool finished() const { return outstanding_.empty() && ready_.empty(); }
   /// Actions that were never started; not empty after the end only for graphs with loops.
   std::size_t unstarted() const { return unstarted_; }
 
  private:
-  enum class State : std::uint8_t { kWaiting, kReady, kTaken, kConfirmed, kLeftOut };
+  enum class State : std::uint8_t { kWaiting, kReady, kTaken, kConfirmed, kLeftOut, kHeld };
   struct Step {
     State state = State::kWaiting;
     std::size_t inputs_left = 0;
     std::vector<std::size_t> dependents;
   };
 
+  model::Text queue_of(std::size_t place) const;
   void make_ready(std::size_t place);
   bool is_duty(std::size_t place) const;
   bool may_start(std::size_t place) const { return !winding_down_ || is_duty(place); }

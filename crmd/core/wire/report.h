@@ -57,6 +57,7 @@ struct OperationStarted {
 struct OperationEnded {
   std::string transition_key;
   bool as_expected = false;
+  bool was_in_flight = false;  ///< false for the later results of a recurring operation
 };
 
 /// The operation was not given to an executor.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "lib/base/log.h"
+#include "policy/graph/waiting.h"
 #include "policy/plan.h"
 
 namespace systole::crmd {
@@ -10,7 +11,14 @@ namespace systole::crmd {
 CalculatedPlan calculate_plan(const model::Snapshot& snapshot) {
   policy::Plan plan = policy::plan(snapshot);
   std::vector<history::DecisionStep> steps;
+  const policy::Waiting waiting(*plan.status, plan.graph);
   for (const policy::SummaryLine& line : plan.summary) {
+    // The plan that really starts it will record the step.
+    if (const model::UnfinishedWork* work = waiting.of_resource(line.subject)) {
+      base::log(base::LogLevel::kInfo, "Plan: ", line.verb, " ", line.subject, " waits for the ",
+                policy::describe(*work));
+      continue;
+    }
     base::log(base::LogLevel::kNotice, "Plan: ", line.verb, " ", line.subject,
               line.details.empty() ? "" : " ", line.details, line.reason.empty() ? "" : " because ",
               line.reason, line.blocked ? " (blocked)" : "");

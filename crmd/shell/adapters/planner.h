@@ -28,7 +28,7 @@ namespace systole::crmd {
 class Planner {
  public:
   using Calculate = std::function<base::Result<model::TransitionGraph>(const model::Snapshot&)>;
-  using Done = std::function<void(event::PlanReady)>;
+  using Done = std::function<void(const event::PlanReady&)>;
 
   /// `calculate` runs in another thread, `done` in the loop's. `loop` outlives this.
   Planner(daemon::EventLoop& loop, std::string directory, Calculate calculate, Done done);

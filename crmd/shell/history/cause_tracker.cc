@@ -15,6 +15,7 @@ using history::EventId;
 using history::NodeChange;
 
 constexpr std::size_t kTriggersMax = 256;
+constexpr std::size_t kDecisionsMax = 256;
 /// A plan that follows a result within this time continues the work of the previous one.
 constexpr history::Milliseconds kContinuation = std::chrono::seconds(2);
 
@@ -63,6 +64,7 @@ void CauseTracker::observe(Event& event, bool is_dc, history::Time now) {
   const bool connected =
       change != nullptr && change->membership == EventId() && !fenced && !problem;
   if (ordered || connected) last_result_ = now;
+  if (ordered) last_result_cause_ = event.cause;
   if (((ordered || connected) && !problem) || triggers_.size() >= kTriggersMax) return;
   const bool joined = change != nullptr && change->kind == NodeChange::Kind::kJoined;
   triggers_.push_back({event.id, problem || fenced,
@@ -83,11 +85,11 @@ std::vector<Event> CauseTracker::decide(Event event) {
   const bool continues = previous_ && continues_transition(event.time - decision.duration);
   const bool shutdown = std::exchange(shutdown_requested_, false);
   last_result_.reset();
-  const bool repeats = previous_ && previous_->steps == decision.steps;
+  const bool repeats = previous_ && *previous_ == decision.steps;
   if (decision.actions == 0 && (decision.steps.empty() || repeats)) return {};
   std::vector<Event> events;
   if (continues && !shutdown && std::ranges::all_of(triggers, &Trigger::incidental)) {
-    triggers.insert(triggers.begin(), {previous_->id, previous_->recovery});
+    triggers.insert(triggers.begin(), continued_decision());
   } else if (auto notice = triggers.empty() || shutdown ? status_notice(patch) : std::nullopt) {
     triggers.push_back({history::event_id(base::cat("notice ", event.id.value()))});
     // It must sort before its decision.
@@ -107,9 +109,18 @@ std::vector<Event> CauseTracker::decide(Event event) {
   for (const history::DecisionStep& step : decision.steps) {
     if (step.verb.starts_with("Fence")) troubles_[step.subject] = event.id;
   }
-  previous_ = {event.id, decision.recovery, decision.steps};
+  previous_ = decision.steps;
+  if (decisions_.size() == kDecisionsMax) decisions_.pop_front();
+  decisions_.push_back({event.id, decision.recovery});
   events.push_back(std::move(event));
   return events;
+}
+
+CauseTracker::Trigger CauseTracker::continued_decision() const {
+  const auto found =
+      std::find_if(decisions_.begin(), decisions_.end(),
+                   [&](const Trigger& decision) { return decision.id == last_result_cause_; });
+  return found == decisions_.end() ? decisions_.back() : *found;
 }
 
 bool CauseTracker::continues_transition(history::Time planned) const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -32,20 +33,21 @@ class CauseTracker {
     bool problem = false;
     bool incidental = false;  ///< a join or a new DC, which may merely fall into a recovery
   };
-  struct Previous {
-    history::EventId id;
-    bool recovery = false;
-    std::vector<history::DecisionStep> steps;
-  };
 
   void link(history::Event& event);
   bool continues_transition(history::Time planned) const;
+  /// The decision of the last result. It need not be the latest, since transitions run side by
+  /// side.
+  Trigger continued_decision() const;
 
   std::vector<Trigger> triggers_;
   std::string last_patch_;
-  bool shutdown_requested_ = false;   ///< by last_patch_, which is then kept until the next plan
-  std::optional<Previous> previous_;  ///< the last decision that was recorded
+  bool shutdown_requested_ = false;  ///< by last_patch_, which is then kept until the next plan
+  /// The steps of the last decision that was recorded.
+  std::optional<std::vector<history::DecisionStep>> previous_;
   std::optional<history::Time> last_result_;  ///< of an action or fencing since the last plan
+  history::EventId last_result_cause_;
+  std::deque<Trigger> decisions_;  ///< the latest that were recorded, the newest last
   /// For each node in trouble, the decision to fence it, or else its loss.
   std::map<std::string, history::EventId> troubles_;
   std::optional<history::Position> last_node_change_;

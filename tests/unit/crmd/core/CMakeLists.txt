@@ -40,7 +40,8 @@ systole_test(crmd_core_test
 # The controller together with the policy engine.
 systole_test(crmd_transitions_test
   SOURCES
+    transition/in_flight_test.cc
     transition/interrupted_migration_test.cc
     transition/owed_work_test.cc
-  DEPS crmd_core lib_cib_model policy_core
+  DEPS crmd_core lib_cib_model policy_core policy_view
 )

@@ -229,11 +229,12 @@ TEST_F(Operations, ProbeThatFindsAPromotedInstance_IsKeptAsUnexpected) {
   EXPECT_EQ(group_.cib(1).find("fail-count"), std::string::npos);
 }
 
-TEST_F(Operations, NoPlan_WhileAnOperationIsUnderWay) {
+TEST_F(Operations, PlanDuringAnOperation_DoesNotActOnItsResource) {
   plan({{action(0, "start", 2), {}}});
   group_.clear();
   group_.ask(1, Group::option("a", "1"));
-  EXPECT_TRUE(group_.effects<effect::Plan>(coordinator_).empty());
+  plan({{action(0, "start", 3), {}}});
+  EXPECT_TRUE(group_.effects<effect::Execute>(3).empty());
 }
 
 TEST_F(Operations, PlanOvertakenByAChange_IsDropped) {

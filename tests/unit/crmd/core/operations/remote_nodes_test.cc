@@ -113,7 +113,11 @@ class RemoteNodes : public testing::Test {
     connected.remote = kFar;
     connected.resources = std::move(known_there);
     group_.handle(node, connected);
+    const auto early = group_.effects<effect::Plan>(coordinator_);
     finish(node, 0);
+    // A plan that was requested during the operation would hold whatever uses the connection.
+    if (early.empty()) return;
+    group_.handle(coordinator_, event::PlanReady{early.back().id, model::TransitionGraph{}});
   }
 
   xml::Element far() {

@@ -298,9 +298,9 @@ TEST(OwedWork, IsNotRecorded_WhileAMemberOfLevelOneMayBecomeCoordinator) {
   for (const base::ProtocolLevel level : {1, 2}) {
     ControllerState state(nullptr);
     state.agreement.level = level;
-    track_owed_work(state.transition_context(), obligations);
-    state.coordination.owed_work.action_starts(1);
-    EXPECT_EQ(state.coordination.owed_work.take_changes().empty(), level == 1);
+    OwedWorkTracker tracker = track_owed_work(state.transition_context(), obligations, {});
+    tracker.action_starts(1);
+    EXPECT_EQ(tracker.take_changes().empty(), level == 1);
   }
 }
 

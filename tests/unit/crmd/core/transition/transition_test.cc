@@ -118,14 +118,14 @@ TEST(Transition, DoesItsDuties_WhenItWindsDown) {
   Transition transition(graph_with_duties(), 1);
   EXPECT_EQ(take_all(transition), (std::vector<std::uint32_t>{10}));
   transition.wind_down();
-  EXPECT_TRUE(transition.has_duties_left()) << "the end of 10 lets 12 start";
+  EXPECT_EQ(transition.remaining().size(), 4U) << "all but 11";
   transition.confirm(10);
   EXPECT_EQ(take_all(transition), (std::vector<std::uint32_t>{12})) << "11 is no duty";
   transition.confirm(12);
   EXPECT_EQ(take_all(transition), (std::vector<std::uint32_t>{13}));
   transition.confirm(13);
   EXPECT_EQ(take_all(transition), (std::vector<std::uint32_t>{14}));
-  EXPECT_FALSE(transition.has_duties_left());
+  EXPECT_EQ(transition.remaining().size(), 1U);
   transition.confirm(14);
   EXPECT_TRUE(transition.finished());
 }
@@ -133,13 +133,13 @@ TEST(Transition, DoesItsDuties_WhenItWindsDown) {
 TEST(Transition, HasNoDuties_WhenWhatTheyAreAboutWasNotBegunOrFailed) {
   Transition untouched(graph_with_duties(), 1);
   untouched.wind_down();
-  EXPECT_FALSE(untouched.has_duties_left());
+  EXPECT_TRUE(untouched.remaining().empty());
   EXPECT_TRUE(take_all(untouched).empty());
   Transition failed(graph_with_duties(), 1);
   take_all(failed);
   failed.leave_out(10);
   failed.wind_down();
-  EXPECT_FALSE(failed.has_duties_left());
+  EXPECT_TRUE(failed.remaining().empty());
   EXPECT_TRUE(failed.finished());
 }
 
@@ -149,7 +149,19 @@ TEST(Transition, DoesNotWaitForFencing_WhenItWindsDown) {
   Transition transition(std::move(graph), 1);
   take_all(transition);
   transition.wind_down();
-  EXPECT_FALSE(transition.has_duties_left());
+  transition.leave_fencings_out();
+  EXPECT_TRUE(transition.finished());
+}
+
+TEST(Transition, EndsWithoutWhatIsHeld) {
+  Transition transition(graph_of({{}, {10}, {}}), 1);
+  transition.hold(10);
+  transition.hold(11);
+  EXPECT_EQ(transition.remaining().size(), 1U);
+  EXPECT_EQ(take_all(transition), (std::vector<std::uint32_t>{12}));
+  transition.confirm(12);
+  EXPECT_TRUE(transition.finished());
+  EXPECT_EQ(transition.unstarted(), 0U);
 }
 
 }  // namespace

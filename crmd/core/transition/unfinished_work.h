@@ -1,0 +1,14 @@
+#pragma once
+
+#include <vector>
+
+#include "crmd/core/transition/coordination_state.h"
+#include "lib/model/holds.h"
+
+namespace systole::crmd {
+
+/// Everything that a plan made now cannot rely on: the operations in flight, whichever coordinator
+/// ordered them, and what the running transitions are still going to do.
+std::vector<model::UnfinishedWork> list_unfinished_work(const TransitionContext& state);
+
+}  // namespace systole::crmd

@@ -1,0 +1,50 @@
+"""A recovery does not wait for an unrelated operation. What depends on that operation does."""
+
+import json
+
+from tests.cluster.watched import primitive
+from tests.harness import cluster
+from tests.harness import lab as labs
+
+
+def prefer(resource, node, score=100):
+    """XML of a location constraint."""
+    return f'<rsc_location id="{resource}-{node}" rsc="{resource}" node="{node}" score="{score}"/>'
+
+
+class SlowStart(cluster.ClusterTest):
+    """The start of `archive` ends only when the test creates /run/go on its node."""
+
+    def test_only_dependents_wait(self):
+        """A service fails, and then the DC is lost, while the start is in flight."""
+        coordinator = self.lab.node(self.coordinator())
+        slow, spare = (node for node in self.lab.nodes if node is not coordinator)
+        resources = cluster.dummy("web")
+        constraints = prefer("web", coordinator.name) + prefer("web", spare.name, 50)
+        self.load(cluster.configuration(resources, constraints, [("stonith-action", "off")]))
+        self.settle()
+        resources += cluster.dummy("index") + primitive("archive", "ocf:systole:script", {
+            "start_cmd": "echo >>/run/starts; until test -e /run/go; do sleep 0.1; done; touch /run/archive",
+            "stop_cmd": "rm -f /run/archive", "monitor_cmd": "test -e /run/archive"})
+        constraints += prefer("archive", slow.name) + prefer("index", spare.name)
+        constraints += '<rsc_order id="archive-index" first="archive" then="index"/>'
+        self.load(cluster.configuration(resources, constraints, [("stonith-action", "off")]))
+        slow.wait_for_output("1", "grep", "-c", "", "/run/starts")
+
+        state = "/run/resource-agents/Dummy-web.state"
+        coordinator.run("rm", state)
+        labs.wait_until(lambda: coordinator.run("test", "-e", state, check=False).returncode == 0, cluster.SETTLE_SECONDS,
+                        "web is restarted")
+        coordinator.kill()
+        self.wait_for_move("web", [spare.name])
+
+        self.assertEqual(self.where("index"), [])
+        self.assertIn(f"waits for the start of archive on {slow.name}", spare.run("systole", "status", check=False).stdout)
+        planned = json.loads(spare.run("systole", "status", "--output-as=json", check=False).stdout)["planned_actions"]
+        self.assertEqual([action["waits_for"] for action in planned if action["resource"] == "index"],
+                         [{"resource": "archive", "node": slow.name, "operation": "start"}])
+
+        slow.run("touch", "/run/go")
+        self.settle()
+        self.assertEqual(self.where("index"), [spare.name])
+        self.assertEqual(slow.run("grep", "-c", "", "/run/starts").stdout, "1\n", "archive was started once")
