@@ -4,6 +4,7 @@ usage: python3 -m tests.bench.failover --stage DIR [--runs N] [CASE...]
 
   faults   a process is killed, an address is deleted, a mount is removed; Debian's agents with 10 s monitors
   node     the node that has an address is killed; token 300 ms, fencing included
+  overlap  the same recoveries, with and without an unrelated start of 25 s in flight
   agent    start, monitor and stop of ocf:systole:ip and of IPaddr2
   idle     wake-ups of the executor with 200 resources, with and without watching
   lvs      one of 500 real servers dies while 20 others hang; ocf:systole:lvs and ldirectord
@@ -36,6 +37,7 @@ ADDRESS = {"ip": demo.ADDRESS, "cidr_netmask": 24}
 NO_COLLISION_WAIT = {"run_arping": "false"}
 MONITOR_SECONDS = 10
 IDLE_RESOURCES = 200
+SLOW_SECONDS = 25
 
 
 def show(what, values, target="", holds=True):
@@ -166,36 +168,99 @@ def faults(args):
     return all([*held, show_limit("address deleted: IPaddr2 has it back", column("address deleted", 1), 0.5)])
 
 
-def measure_node_loss(lab, agent):
-    """Kills a node that has the address and is not the DC. Returns the seconds until the address answers again."""
+def begin_slow_start(node):
+    """Has an unrelated resource start on a node, and returns while that is in flight."""
+    slow = primitive("slow", "ocf:heartbeat:Delay", {"startdelay": SLOW_SECONDS, "stopdelay": 0, "mondelay": 0})
+    node.run("cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-text",
+             f'<configuration><resources>{slow}</resources><constraints>'
+             f'<rsc_location id="slow-home" rsc="slow" node="{node.name}" score="INFINITY"/></constraints></configuration>')
+    labs.wait_until(lambda: is_slow_starting(node), 60, "the slow start is in flight")
+
+
+def is_slow_starting(node):
+    """Whether the start of that resource is in flight."""
+    return status_of(node).find("resources/resource[@id='slow'][@role='Starting']") is not None
+
+
+def check_slow_start(node):
+    """A measurement counts only if the slow start has outlasted it."""
+    if not is_slow_starting(node):
+        raise labs.LabError("the slow start ended before the recovery did")
+
+
+def measure_node_loss(lab, agent, kill_dc=False, slow=False):
+    """Kills the node that has the address. Returns the seconds until the address answers again."""
     coordinator = lab.node(status_of(lab.nodes[0]).find("summary/current_dc").get("name"))
-    victim = next(node for node in lab.nodes if node is not coordinator)
+    other = next(node for node in lab.nodes if node is not coordinator)
+    victim, survivor = (coordinator, other) if kill_dc else (other, coordinator)
     # With the action "reboot", the time that the lab needs to boot a node would count as fencing.
     configure(lab, primitive("address", agent, ADDRESS, f"{MONITOR_SECONDS}s"),
               f'<rsc_location id="home" rsc="address" node="{victim.name}" score="100"/>'
-              f'<rsc_location id="fencing-home" rsc="fencing" node="{coordinator.name}" score="100"/>',
+              f'<rsc_location id="fencing-home" rsc="fencing" node="{survivor.name}" score="100"/>',
               [("stonith-action", "off")])
     labs.wait_until(lambda: f"{demo.ADDRESS}/" in victim.run("ip", "address").stdout, 60, f"{victim.name} has the address")
     settle(coordinator)
+    if slow:
+        begin_slow_start(survivor)
     time.sleep(2)  # The agents repeat their announcements in the background.
     probes.first_answer(lab, demo.ADDRESS)
     began = time.monotonic()
     # The port goes down first, because the kernel of a killed lab node would answer until its namespace is removed.
     victim.link(False)
     victim.kill()
-    return probes.first_answer(lab, demo.ADDRESS) - began
+    seconds = probes.first_answer(lab, demo.ADDRESS) - began
+    if slow:
+        check_slow_start(survivor)
+    return seconds
 
 
 def node_loss(args):
     """The loss of a node, until its address answers from another."""
-    samples = {SYSTOLE: [], PACEMAKER: []}
-    # Each run has a new cluster. With so short a token, Corosync can split the other nodes when the victim joins again.
-    for _ in range(args.runs):
-        for side, agent in ((SYSTOLE, OUR_IP), (PACEMAKER, DEBIANS_IP)):
-            with running_cluster(args, side, token=300) as lab:
-                samples[side].append(measure_node_loss(lab, agent))
-    return all([show_limit("node killed: the address answers", samples, 1),
-                show_ratio("node killed", samples[SYSTOLE], samples[PACEMAKER], 2.5)])
+    held = []
+    for what, kill_dc in (("node killed", False), ("DC killed", True)):
+        samples = {SYSTOLE: [], PACEMAKER: []}
+        # Each run has a new cluster. With so short a token, Corosync can split the other nodes when the victim joins again.
+        for _ in range(args.runs):
+            for side, agent in ((SYSTOLE, OUR_IP), (PACEMAKER, DEBIANS_IP)):
+                with running_cluster(args, side, token=300) as lab:
+                    samples[side].append(measure_node_loss(lab, agent, kill_dc))
+        held += [show_limit(f"{what}: the address answers", samples, 1), show_ratio(what, samples[SYSTOLE], samples[PACEMAKER], 2.5)]
+    return all(held)
+
+
+def measure_restart(args, slow):
+    """Deletes an address in a new cluster. Returns the seconds until it is back."""
+    with running_cluster(args, SYSTOLE, token=3000) as lab:
+        node, other = lab.nodes[1:]
+        configure(lab, primitive("address", OUR_IP, ADDRESS, f"{MONITOR_SECONDS}s"),
+                  f'<rsc_location id="home" rsc="address" node="{node.name}" score="INFINITY"/>')
+        if slow:
+            begin_slow_start(other)
+        time.sleep(1)
+        with contextlib.closing(probes.AddressAdded(node, demo.ADDRESS)) as added:
+            seconds = probes.run_fault(node, FAULTS["address deleted"][2], [added])[0]
+        if slow:
+            check_slow_start(other)
+        return seconds
+
+
+def measure_takeover(args, slow):
+    """Kills a node of a new cluster. Returns the seconds until its address answers again."""
+    with running_cluster(args, SYSTOLE, token=300) as lab:
+        return measure_node_loss(lab, OUR_IP, slow=slow)
+
+
+def overlap(args):
+    """Recoveries beside a slow operation. Pacemaker waits for its end."""
+    held = []
+    for what, measure in (("address deleted: it is back", measure_restart), ("node killed: the address answers", measure_takeover)):
+        samples = {"idle": [], "during the start": []}
+        for _ in range(args.runs):
+            for slow, each in enumerate(samples.values()):
+                each.append(measure(args, slow))
+        alone, beside = map(statistics.median, samples.values())
+        held.append(show(what, milliseconds(samples), "at most 100 ms more", beside - alone <= 0.1))
+    return all(held)
 
 
 ACTIONS = ("start", "monitor", "stop")
@@ -276,7 +341,7 @@ def lvs(args):
     return lvs_checks.main(["--stage", str(args.stage), "--runs", str(args.runs)]) == 0
 
 
-CASES = {"faults": faults, "node": node_loss, "agent": agent_actions, "idle": idle, "lvs": lvs}
+CASES = {"faults": faults, "node": node_loss, "overlap": overlap, "agent": agent_actions, "idle": idle, "lvs": lvs}
 
 
 def main():
@@ -299,8 +364,8 @@ def main():
         parser.error(f"Systole is not installed in {args.stage}: ./dev bench failover does that")
     if not pathlib.Path("/usr/sbin/pacemakerd").exists():
         parser.error("Debian's Pacemaker is not installed: run ./dev deps reference")
-    if {"node", "agent"} & set(args.cases or CASES) and not (args.stage / "usr/lib/ocf/resource.d/systole/ip").exists():
-        parser.error(f"the cases node and agent need {OUR_IP}, which is not installed in {args.stage}")
+    if {"node", "overlap", "agent"} & set(args.cases or CASES) and not (args.stage / "usr/lib/ocf/resource.d/systole/ip").exists():
+        parser.error(f"the cases node, overlap and agent need {OUR_IP}, which is not installed in {args.stage}")
     missed = []
     for name in args.cases or CASES:
         print(f"-- {name}, medians of {args.runs}", flush=True)
