@@ -6,8 +6,8 @@
 #include <string>
 
 #include "agents/command/shell.h"
+#include "agents/command/state_file.h"
 #include "agents/native/common/agent.h"
-#include "agents/native/common/small_file.h"
 #include "lib/base/log.h"
 
 namespace systole::command {
@@ -20,6 +20,7 @@ using native::Outcome;
 using native::Parameter;
 using native::Type;
 
+constexpr std::string_view kName = "check";
 constexpr std::chrono::milliseconds kRetryPause{500};
 constexpr int kNagiosWarning = 1;
 
@@ -101,6 +102,12 @@ Outcome check_once(const Call& call, Shell& shell) {
   const Outcome updated = update_attribute(call, shell,
                                            {"--update", result.ok() ? "1" : "0", "--delay",
                                             base::cat(call.duration("dampen").count(), "ms")});
+  // The controller may be restarting. A failure would stop this resource and delete the attribute,
+  // which moves healthy services away. The next monitor repeats the update.
+  if (result.ok() && !updated.ok() && call.action() == "monitor") {
+    base::log(base::LogLevel::kWarning, updated.reason, ", ignoring");
+    return {};
+  }
   // A command that is not installed says nothing about the node's health.
   return result.exit == Exit::kInstalled ? result : updated;
 }
@@ -130,7 +137,7 @@ Outcome start(const Call& call) {
     result = attempt(call, shell);
   }
   if (!result.ok()) return result;
-  return native::outcome_of(native::replace_file(call.state_file("check"), "started\n"));
+  return native::outcome_of(write_state(call, kName, State::kStarted));
 }
 
 Outcome stop(const Call& call) {
@@ -140,11 +147,12 @@ Outcome stop(const Call& call) {
     const Outcome deleted = update_attribute(call, shell, {"--delete"});
     if (!deleted.ok()) base::log(base::LogLevel::kWarning, deleted.reason, ", ignoring");
   }
-  return native::outcome_of(native::remove_file(call.state_file("check")));
+  return native::outcome_of(write_state(call, kName, State::kStopped));
 }
 
 Outcome monitor(const Call& call) {
-  if (!native::read_file(call.state_file("check"))) return {Exit::kNotRunning};
+  if (read_state(call, kName).value_or(State::kStarted) == State::kStopped)
+    return {Exit::kNotRunning};
   if (const base::Result<void> valid = call.check(); !valid) {
     return {Exit::kGeneric, valid.error().message};
   }
@@ -156,12 +164,17 @@ Outcome monitor(const Call& call) {
 }
 
 constexpr std::array kActions = {
-    Action{.name = "start", .run = start, .timeout = "60s"}, Action{"stop", stop},
-    Action{.name = "monitor", .run = monitor, .timeout = "30s", .interval = "10s", .depth = "0"},
+    Action{.name = "start", .run = if_readable<kName, start>, .timeout = "60s"},
+    Action{"stop", if_readable<kName, stop>},
+    Action{.name = "monitor",
+           .run = if_readable<kName, monitor>,
+           .timeout = "30s",
+           .interval = "10s",
+           .depth = "0"},
     Action{"validate-all", validate}};
 
 constexpr native::Agent kAgent{
-    "check", "Runs a command as a health check",
+    kName, "Runs a command as a health check",
     "Runs a Nagios plugin, a mon monitor or any other command at each monitor. A failed check "
     "either fails this resource or sets a node attribute to 0.",
     kParameters, kActions};

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "agents/command/shell.h"
+#include "agents/command/state_file.h"
 #include "agents/native/common/agent.h"
-#include "agents/native/common/small_file.h"
 
 namespace systole::command {
 namespace {
@@ -22,9 +22,7 @@ using native::Outcome;
 using native::Parameter;
 
 constexpr std::chrono::milliseconds kPollPause{100};
-/// The state file exists from the moment a start command runs until a stop has succeeded.
-constexpr std::string_view kStarting = "starting\n";
-constexpr std::string_view kStarted = "started\n";
+constexpr std::string_view kName = "script";
 
 constexpr std::array kParameters = {
     Parameter{.name = "start_cmd",
@@ -95,12 +93,17 @@ std::string_view status_style(const Call& call) {
                                                                                    : "heartbeat";
 }
 
+State remembered(const Call& call) {
+  return read_state(call, kName).value_or(State::kStarting);
+}
+
 Outcome service_state(const Call& call, Shell& shell) {
   constexpr int kLastLsbStopped = 3;
   if (!has_monitor(call)) {
-    const base::Result<std::string> state = native::read_file(call.state_file("script"));
-    if (!state) return {Exit::kNotRunning};
-    return *state == kStarted ? Outcome{} : Outcome{Exit::kGeneric, "The start did not finish"};
+    const State state = remembered(call);
+    if (state == State::kStopped) return {Exit::kNotRunning};
+    return state == State::kStarted ? Outcome{}
+                                    : Outcome{Exit::kGeneric, "The start did not finish"};
   }
   const Line line = line_for(call, "monitor_cmd", "status");
   const Answer answer = shell.run(line.text);
@@ -141,12 +144,12 @@ Outcome validate(const Call& call) {
   return validate_with(call, shell);
 }
 
-Outcome remember(const Call& call, std::string_view state) {
-  return native::outcome_of(native::replace_file(call.state_file("script"), state));
+Outcome remember(const Call& call, State state) {
+  return native::outcome_of(write_state(call, kName, state));
 }
 
 Outcome forget(const Call& call) {
-  return native::outcome_of(native::remove_file(call.state_file("script")));
+  return remember(call, State::kStopped);
 }
 
 /// Repeats the monitor command until it gives `wanted` or the time is up.
@@ -164,15 +167,15 @@ Outcome start(const Call& call) {
   if (Outcome valid = validate_with(call, shell); !valid.ok()) return valid;
   Outcome before = service_state(call, shell);
   if (before.exit == Exit::kInstalled) return before;
-  if (before.ok()) return remember(call, kStarted);
-  if (Outcome saved = remember(call, kStarting); !saved.ok()) return saved;
+  if (before.ok()) return remember(call, State::kStarted);
+  if (Outcome saved = remember(call, State::kStarting); !saved.ok()) return saved;
   const Line line = line_for(call, "start_cmd", "start");
   const Answer answer = shell.run(line.text);
   // Without a monitor, the stop command of a service that is not installed would have to succeed.
   if (answer.problem.exit == Exit::kInstalled && !has_monitor(call)) forget(call);
   if (!answer.succeeded()) return answer.failure(line.parameter);
   const Outcome up = has_monitor(call) ? wait_for_state(call, shell, Exit::kSuccess) : Outcome{};
-  return up.ok() ? remember(call, kStarted) : up;
+  return up.ok() ? remember(call, State::kStarted) : up;
 }
 
 bool has_usable_monitor(const Call& call, Shell& shell) {
@@ -184,7 +187,7 @@ bool has_usable_monitor(const Call& call, Shell& shell) {
 /// Whether the configuration is too broken for a start to have run any command, and the monitor
 /// command does not find a service that was started in another way.
 bool is_broken_and_stopped(const Call& call, Shell& shell) {
-  if (native::read_file(call.state_file("script"))) return false;
+  if (remembered(call) != State::kStopped) return false;
   if (call.check() && validate_with(call, shell).exit != Exit::kConfigured) return false;
   return !has_usable_monitor(call, shell) || !service_state(call, shell).ok();
 }
@@ -194,8 +197,7 @@ Outcome stop(const Call& call) {
   if (is_broken_and_stopped(call, shell)) return {};
   const Outcome before = service_state(call, shell);
   const bool stopped = before.exit == Exit::kNotRunning;
-  if ((stopped || before.exit == Exit::kInstalled) &&
-      !native::read_file(call.state_file("script"))) {
+  if ((stopped || before.exit == Exit::kInstalled) && remembered(call) == State::kStopped) {
     return {};
   }
   // After a crash or an interrupted start, the stop command may still have something to clean up.
@@ -217,20 +219,20 @@ Outcome monitor(const Call& call) {
   if (is_broken_and_stopped(call, shell)) return {Exit::kNotRunning};
   Outcome state = service_state(call, shell);
   // A probe must not report a started service as stopped because its monitor command is gone.
-  if (state.exit == Exit::kInstalled && native::read_file(call.state_file("script"))) {
+  if (state.exit == Exit::kInstalled && remembered(call) != State::kStopped) {
     state.exit = Exit::kGeneric;
   }
   return state;
 }
 
 constexpr std::array kActions = {
-    Action{.name = "start", .run = start, .timeout = "60s"},
-    Action{.name = "stop", .run = stop, .timeout = "60s"},
-    Action{.name = "monitor", .run = monitor, .interval = "10s", .depth = "0"},
+    Action{.name = "start", .run = if_readable<kName, start>, .timeout = "60s"},
+    Action{.name = "stop", .run = if_readable<kName, stop>, .timeout = "60s"},
+    Action{.name = "monitor", .run = if_readable<kName, monitor>, .interval = "10s", .depth = "0"},
     Action{"validate-all", validate}};
 
 constexpr native::Agent kAgent{
-    "script", "Runs start, stop and monitor commands as a resource",
+    kName, "Runs start, stop and monitor commands as a resource",
     "Manages a service with three commands, or with a script that follows the conventions of "
     "Heartbeat's resource.d. Start and stop return when the monitor command confirms them.",
     kParameters, kActions};

@@ -54,6 +54,36 @@ class CommandAgentsTest(KitTest):
         self.expect(CHECK, "monitor", 0, command='[ "$(id -un)" = nobody ]', user="nobody")
         self.assertEqual(self.processes(), [])
 
+    def test_state_files(self):
+        """A file without a version still opens, and one of a later version is refused and kept."""
+        self.environment["OCF_RESOURCE_INSTANCE"] = "r"
+        for agent, parameters in ((CHECK, {"command": "true"}), (SCRIPT, {"start_cmd": "true", "stop_cmd": "true"})):
+            state = self.folder / f"systole-{agent.name}-r"
+            self.expect(agent, "start", 0, **parameters)
+            self.assertEqual(state.read_text(), "version 1\nstarted\n")
+            state.write_text("version 10\nstarted\n")
+            for action in ("start", "monitor", "stop"):
+                self.expect(agent, action, 1, f"{state} has version 10", **parameters)
+            self.assertEqual(state.read_text(), "version 10\nstarted\n")
+            state.write_text("starting\n")
+            self.expect(agent, "monitor", 1 if agent == SCRIPT else 0, **parameters)
+            state.write_text("started\n")
+            self.expect(agent, "monitor", 0, **parameters)
+            self.expect(agent, "stop", 0, **parameters)
+            self.assertFalse(state.exists())
+
+    def test_a_passing_check_survives_a_restart_of_the_controller(self):
+        """The update of the attribute fails meanwhile. A failing check must not leave the attribute at 1."""
+        self.environment["HA_SBIN_DIR"] = str(self.folder)
+        updater = self.folder / "attrd_updater"
+        updater.symlink_to("/bin/true")
+        self.expect(CHECK, "start", 0, command="true", attribute="healthy")
+        updater.unlink()
+        updater.symlink_to("/bin/false")
+        self.expect(CHECK, "monitor", 0, command="true", attribute="healthy")
+        self.expect(CHECK, "monitor", 1, "attribute update", command="false", attribute="healthy")
+        self.expect(CHECK, "start", 1, "attribute update", command="true", attribute="healthy")
+
     def test_bad_input(self):
         """The reason names the parameter, the probe says stopped, and the stop succeeds."""
         for agent, code, name, parameters in [
