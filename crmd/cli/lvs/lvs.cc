@@ -11,6 +11,7 @@
 #include "crmd/cli/lvs/listing.h"
 #include "crmd/cli/lvs/resources.h"
 #include "lib/base/strings.h"
+#include "lib/netlink/addresses.h"
 
 namespace systole::crmd::lvs_command {
 namespace {
@@ -182,6 +183,18 @@ cli::ExitCode list(const Request& request, cli::Output& output) {
   return code;
 }
 
+/// A standby director without connection synchronisation counts no connections, however many the
+/// server has. Which director gets the packets of a firewall mark cannot be told.
+bool sees_connections(const lvs::Config& config) {
+  auto socket = netlink::Socket::open(netlink::Protocol::kRoute);
+  if (config.sync || !socket) return true;
+  return std::ranges::any_of(config.services, [&](const lvs::VirtualService& each) {
+    if (each.service.id.mark != 0) return true;
+    const auto entries = netlink::find_address(*socket, each.service.id.endpoint.address);
+    return !entries || !entries->empty();
+  });
+}
+
 /// The resources that the drain or restore concerns. It fails before anything is changed if a
 /// resource is invalid, because nobody can tell whether that one uses the server.
 Result<std::vector<Update>> plan_updates(const std::vector<Resource>& resources,
@@ -269,6 +282,14 @@ Result<void> drain_or_restore(const Request& request, Direction direction, cli::
   Result<void> result;
   for (Update& update : *updates) {
     Result<void> waited = wait_for_director(request, update, deadline);
+    const auto config = config_of(*std::ranges::find(*resources, update.resource, &Resource::id));
+    if (waited && request.until_idle && config && !sees_connections(*config)) {
+      waited = base::Error{
+          Errc::kIo,
+          base::cat("the change is saved, but cannot wait for ", update.resource,
+                    ": this node is a standby and does not see the connections; repeat the "
+                    "command on the node that has the virtual address")};
+    }
     if (result) result = std::move(waited);
     if (request.format == cli::OutputFormat::kText) output.line(update_text(request, update));
   }
