@@ -23,11 +23,11 @@ constexpr std::array kParameters = {
     Parameter{.name = "method",
               .type = Type::kSelect,
               .default_value = "dr",
-              .choices = "dr tun",
+              .choices = "dr tun tunnel",
               .unique_group = "address",
               .summary = "Forwarding method of the director",
-              .description = "With dr (direct routing) the addresses go on lo. With tun (IP "
-                             "tunnel) they go on tunl0, or on ip6tnl0 for IPv6."}};
+              .description = "With dr (direct routing) the addresses go on lo. With tunnel, or "
+                             "tun for short, they go on tunl0, or on ip6tnl0 for IPv6."}};
 
 /// A virtual address and the interface that must hold it.
 struct Placement {
@@ -41,7 +41,7 @@ Result<std::vector<Placement>> read_placements(const Call& call) {
     const Result<IpAddress> address = parse_unicast("ip", word);
     if (!address) return address.error();
     const char* tunnel = address->is_ipv6() ? "ip6tnl0" : "tunl0";
-    placements.push_back({*address, call.text("method") == "tun" ? tunnel : "lo"});
+    placements.push_back({*address, call.text("method") == "dr" ? "lo" : tunnel});
   }
   if (placements.empty()) return bad_parameter("ip", "is required");
   return placements;

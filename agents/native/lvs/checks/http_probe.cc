@@ -83,11 +83,27 @@ class HttpProbe final : public Probe {
     return body.size() < kLongestAnswer ? size : 0;
   }
 
+  /// Many servers end a body of unstated length by closing the connection without TLS's
+  /// close_notify. libcurl calls that an error, although it accepts the same answer without TLS.
+  bool is_ended_by_close(CURLcode code) const {
+    if (code != CURLE_RECV_ERROR || check_.kind != CheckKind::kHttps) return false;
+    long status = 0;
+    long error = 0;
+    curl_easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(easy_, CURLINFO_OS_ERRNO, &error);
+    const auto has_header = [&](const char* name) {
+      curl_header* header = nullptr;
+      return curl_easy_header(easy_, name, 0, CURLH_HEADER, -1, &header) == CURLHE_OK;
+    };
+    return status != 0 && error == 0 && !has_header("Content-Length") &&
+           !has_header("Transfer-Encoding");
+  }
+
   Verdict judge(CURLcode code) const {
     if (code == CURLE_OUT_OF_MEMORY || code == CURLE_SSL_CACERT_BADFILE) {
       return {Outcome::kInconclusive, curl_easy_strerror(code)};
     }
-    if (code != CURLE_OK && body_.size() < kLongestAnswer) {
+    if (code != CURLE_OK && body_.size() < kLongestAnswer && !is_ended_by_close(code)) {
       long error = socket_error_;
       if (error == 0) curl_easy_getinfo(easy_, CURLINFO_OS_ERRNO, &error);
       if (error != 0 && code == CURLE_COULDNT_CONNECT) {
