@@ -181,6 +181,10 @@ class VirtualServerReader {
     }
     if (seconds != 0) pool_.parameters.emplace_back("persistent", cat(seconds, "s"));
     if (mask != nullptr) add_persistent_netmask(conversion_, *mask, pool_);
+    if (mask != nullptr && section_.value() == "group") {
+      conversion_.note(*mask, Outcome::kApproximated,
+                       "it now takes effect; keepalived 2.2.7 ignores it for a group");
+    }
     if (block_.choice("persistence_engine", "parameter persistence_engine", "sip")) {
       pool_.parameters.emplace_back("persistence_engine", "sip");
     }
@@ -194,6 +198,18 @@ class VirtualServerReader {
             .port = line.values.size() > 1 ? conversion_.port_of(line, line.value(1)) : 0,
             .method = forwarding.method,
             .options = forwarding.tunnel};
+  }
+
+  /// For a firewall mark without NAT, keepalived gives the kernel port 0 and only checks the port.
+  void clear_port_for_mark(RealServer& server) const {
+    const bool has_mark =
+        std::any_of(pool_.services.begin(), pool_.services.end(),
+                    [](const VirtualService& service) { return service.mark != 0; });
+    if (!has_mark || server.method == "nat") return;
+    for (Check& check : server.checks) {
+      if (check.port == 0) check.port = server.port;
+    }
+    server.port = 0;
   }
 
   void read_real_server(const Directive& section) {
@@ -213,6 +229,7 @@ class VirtualServerReader {
     read_checkers(conversion_, block, read_checker_settings(conversion_, block, settings_),
                   globals_, server);
     block.finish(kServerDisposals);
+    clear_port_for_mark(server);
     add_server(conversion_, pool_, std::move(server));
   }
 
@@ -220,6 +237,7 @@ class VirtualServerReader {
     const Directive* method = block_.take("sorry_server_lvs_method", "method of the fallback");
     if (const Directive* sorry = block_.take("sorry_server", "parameter fallback")) {
       pool_.fallbacks = {server_at(*sorry, read_forwarding(conversion_, method, forwarding_))};
+      clear_port_for_mark(pool_.fallbacks.front());
     }
     if (const auto quorum = block_.number("quorum", "parameter min_weight", kPositive)) {
       pool_.parameters.emplace_back("min_weight", cat(*quorum));

@@ -206,7 +206,8 @@ class VrrpReader {
       conversion_.note(*list, Outcome::kConverted, "members of the group");
       for (const Directive& line : list->children) read_address(line, nic, unit);
     }
-    if (const Directive* line = block.take("use_vmac", "")) set_virtual_mac(*line, router_id, unit);
+    if (const Directive* line = block.take("use_vmac", "parameter vmac"))
+      set_virtual_mac(*line, router_id, unit);
     if (const Directive* line =
             block.take("lvs_sync_daemon_interface", "parameter sync_interface")) {
       setup_.sync_daemon = {line->place, line->keyword, {cat(line->value()), "inst", unit.name}};

@@ -62,6 +62,13 @@ TEST(ImportKeepalived, ExpandsGroupsOfServices) {
   EXPECT_EQ(result.value("lvs-g", "service"), "udp/192.0.2.1:53 udp/192.0.2.2:53 fwmark/4");
 }
 
+TEST(ImportKeepalived, OnlyChecksThePort_ForAMarkWithDirectRouting) {
+  const Imported result = keepalived(
+      "virtual_server fwmark 7 {\nlb_kind DR\nreal_server 192.0.2.11 80 {\nTCP_CHECK\n}\n}\n");
+  EXPECT_EQ(result.value("lvs-fwmark-7", "real_servers"), "192.0.2.11");
+  EXPECT_EQ(result.value("lvs-fwmark-7", "check_port"), "80");
+}
+
 TEST(ImportKeepalived, MakesOneGroupOfASyncGroup) {
   const Imported result = keepalived(
       vrrp_instance(
