@@ -1,0 +1,114 @@
+"""An imported haresources on real Corosync, compared with Heartbeat's own ResourceManager."""
+
+import pathlib
+import shutil
+import xml.etree.ElementTree as ET
+
+from tests.harness import cluster
+from tests.harness import lab as labs
+
+HEARTBEAT = pathlib.Path(__file__).resolve().parents[2] / "build" / "heartbeat"
+
+HARESOURCES = """\
+node1 step::a::first IPaddr2::10.99.0.100/24/eth0 step::a::second Filesystem::none::/srv/a::tmpfs \\
+      SendArp::10.99.0.100/eth0 step::a::third
+node2 step::b::first IPaddr2::10.99.0.101/24/eth0 step::b::second Filesystem::none::/srv/b::tmpfs step::b::third
+"""
+HA_CF = "node node1 node2\nbcast eth0\nauto_failback on\n"
+
+# Stands between Heartbeat's scripts, and records which of them are active when it starts or stops.
+STEP = """#!/bin/sh
+state=/run/step-$1-$2
+case $1 in a) address=10.99.0.100 ;; *) address=10.99.0.101 ;; esac
+case $3 in
+    start) touch "$state" ;;
+    stop) rm -f "$state" ;;
+    *) if [ -e "$state" ]; then echo running; exit 0; else echo stopped; exit 3; fi ;;
+esac
+echo "$3 $2 address=$(ip -o address show to $address | wc -l) mount=$(grep -c " /srv/$1 " /proc/mounts)" >>"/srv/trace-$1"
+"""
+
+START = ["start first address=0 mount=0", "start second address=1 mount=0", "start third address=1 mount=1"]
+STOP = ["stop third address=1 mount=1", "stop second address=1 mount=0", "stop first address=0 mount=0"]
+
+
+class ImportedHeartbeat(cluster.ClusterTest):
+    """The addresses and the file systems use Systole's agents, and the other resources Heartbeat's scripts."""
+
+    lab_options = {"count": 2}
+    import_options = ()
+
+    def install_heartbeat(self, node):
+        """Puts the files of Debian's package at /etc/ha.d, until the node is powered off."""
+        srv = node.directory / "srv"
+        if not (srv / "ha.d").exists():
+            shutil.copytree(HEARTBEAT / "etc/ha.d", srv / "ha.d")
+            shutil.copy("/etc/ha.d/shellfuncs", srv / "ha.d")
+            shutil.copy(HEARTBEAT / "usr/share/heartbeat/ResourceManager", srv)
+            (srv / "ha.d/haresources").write_text(HARESOURCES)
+            (srv / "ha.d/ha.cf").write_text(HA_CF)
+            (srv / "ha.d/resource.d/step").write_text(STEP)
+            (srv / "ha.d/resource.d/step").chmod(0o755)
+            for name in "ab":
+                (srv / name).mkdir()
+        node.run("mount", "--bind", "/srv/ha.d", "/etc/ha.d")
+
+    def take_trace(self, node, group, expected):
+        """Waits for as many steps as are expected, compares them and forgets them."""
+        path = node.directory / "srv" / f"trace-{group}"
+        labs.wait_until(lambda: path.exists() and len(path.read_text().splitlines()) >= len(expected),
+                        cluster.SETTLE_SECONDS, f"{node.name} has run {len(expected)} steps of group {group}")
+        self.assertEqual(path.read_text().splitlines(), expected)
+        path.unlink()
+
+    def load_imported(self, node):
+        """Imports the node's files and adds the lab's fence device, as the report asks."""
+        node.run("systole", "import", "haresources", "/etc/ha.d/haresources", "--output-dir", "/srv/new", *self.import_options)
+        configuration = ET.parse(node.directory / "srv/new/cib.xml").find("configuration")
+        resources = configuration.find("resources")
+        resources.remove(resources.find("primitive[@id='fence-placeholder']"))
+        resources.append(ET.fromstring(cluster.FENCING))
+        ET.SubElement(configuration.find("crm_config/cluster_property_set"), "nvpair",
+                      id="action", name="stonith-action", value="off")
+        for number in "12":
+            ET.SubElement(configuration.find("nodes"), "node", id=number, uname=f"node{number}")
+        self.load(ET.tostring(configuration, encoding="unicode"))
+
+    def test_fails_over_and_back_in_heartbeats_order(self):
+        self.assertTrue(HEARTBEAT.exists(), "./dev test unpacks Debian's heartbeat package")
+        node1, node2 = self.lab.nodes
+        for node in self.lab.nodes:
+            self.install_heartbeat(node)
+        for action, steps in (("takegroup", START), ("givegroup", STOP)):
+            node1.run("/srv/ResourceManager", action, "step::a::first", timeout=120)
+            self.take_trace(node1, "a", steps)
+
+        self.load_imported(node1)
+        self.take_trace(node1, "a", START)
+        self.take_trace(node2, "b", START)
+        self.settle()
+
+        node1.kill()
+        self.take_trace(node2, "a", START)
+        self.assertTrue(self.fence_events("node1", node2))
+
+        # The node gets Heartbeat's scripts only after it has booted, so it must not start anything before.
+        node2.run("crm_attribute", "--node", "node1", "--name", "standby", "--update", "on")
+        node1.start()
+        self.wait_for_coordinator()
+        self.install_heartbeat(node1)
+        node1.run("crm_resource", "--refresh", "--node", "node1")
+        self.settle()
+        node2.run("crm_attribute", "--node", "node1", "--name", "standby", "--delete")
+        self.take_trace(node1, "a", START)
+        self.take_trace(node2, "a", STOP)
+        self.settle()
+        for node in self.lab.nodes:
+            self.assertFalse((node.directory / "srv/trace-b").exists(), "the other line was not touched")
+        self.assertEqual(self.monitor().findall("failures/failure"), [])
+
+
+class ImportedHeartbeatWithAllScripts(ImportedHeartbeat):
+    """Heartbeat's IPaddr2 and Filesystem scripts stay in use too."""
+
+    import_options = ("--keep-scripts",)
