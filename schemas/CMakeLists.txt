@@ -41,6 +41,9 @@ endforeach()
 # JSON Schemas of the output of the systole command.
 install(FILES api/history-1.schema.json api/status-1.schema.json DESTINATION share/systole/schemas)
 
+# Named by the metadata of the compiled agents.
+install(FILES ocf-1.1.dtd DESTINATION share/systole/schemas)
+
 # RELAX NG schemas of the tools' XML output, at the paths where pcs looks for them.
 install(FILES api/api-result.rng api/cluster-status.rng api/simulation.rng api/tool-results.rng
         DESTINATION share/pacemaker/api)

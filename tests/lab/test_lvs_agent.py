@@ -49,9 +49,7 @@ class Agent(unittest.TestCase):
         self.machine.run("systole", "agent", "test", "ocf:systole:lvs", *options, timeout=300)
         done = self.machine.run("ocf-tester", "-n", "lb", *(word for option in options for word in ("-o", option)), AGENT,
                                 timeout=300, check=False)
-        # Debian's ocf-tester validates the metadata against the DTD of OCF 1.0, which has no reload-agent.
-        failures = [line.split(": ", 1)[1] for line in done.stdout.splitlines() if line.startswith("* rc=")]
-        self.assertEqual(failures, ["Your agent produces meta-data which does not conform to ra-api-1.dtd"], done.stdout)
+        self.assertIn("passed all tests", done.stdout, done.stderr)
 
     def test_a_reload_changes_services_and_options(self):
         self.call("start", **PLAIN)

@@ -7,6 +7,10 @@
 namespace systole::native {
 namespace {
 
+/// For ocf-tester. The parser of release 1 refuses a DTD inside the document.
+constexpr std::string_view kDocumentType =
+    "<!DOCTYPE resource-agent SYSTEM \"/usr/share/systole/schemas/ocf-1.1.dtd\">\n";
+
 /// ` name="value"`, or nothing for an empty value.
 std::string xml_attribute(std::string_view name, std::string_view value) {
   if (value.empty()) return "";
@@ -57,8 +61,8 @@ std::string parameter_element(const Parameter& parameter) {
 
 std::string metadata_of(const Agent& agent) {
   std::string xml =
-      base::cat("<?xml version=\"1.0\"?>\n<resource-agent", xml_attribute("name", agent.name),
-                " version=\"1.0\">\n  <version>1.1</version>\n",
+      base::cat("<?xml version=\"1.0\"?>\n", kDocumentType, "<resource-agent",
+                xml_attribute("name", agent.name), " version=\"1.0\">\n  <version>1.1</version>\n",
                 descriptions("  ", agent.summary, agent.description), "  <parameters>\n");
   for (const Parameter& parameter : agent.parameters) xml += parameter_element(parameter);
   xml += "  </parameters>\n  <actions>\n";
