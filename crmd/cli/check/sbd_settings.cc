@@ -16,7 +16,7 @@ std::string take_assignment(std::string_view& text, int& lines) {
     const char c = text.front();
     text.remove_prefix(1);
     if (c == '\n') ++lines;
-    if (c == '\n' && quote == 0) break;
+    if ((c == '\n' || c == '\r') && quote == 0) break;
     if (c == '\\' && quote != '\'' && in_value && !text.empty()) {
       if (text.front() == '\n') ++lines;
       if (text.front() != '\n') out += text.front();

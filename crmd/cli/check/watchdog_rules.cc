@@ -79,16 +79,14 @@ Findings find_sbd_faster_than_qdevice(const Facts& facts) {
     return {};
   }
   const Milliseconds sync_timeout = facts.corosync->device->sync_timeout;
-  if (facts.sbd->watchdog_timeout > sync_timeout) return {};
+  if (facts.sbd->watchdog_timeout >= sync_timeout) return {};
   const std::int64_t watchdog = in_seconds(sync_timeout) + 5;
   Finding finding{
       .subject = "",
-      .problem = cat("SBD_WATCHDOG_TIMEOUT is ", cib_duration(facts.sbd->watchdog_timeout),
-                     ", not more than the quorum device's sync_timeout of ",
-                     cib_duration(sync_timeout), "."),
-      .consequence =
-          "sbd refuses to start with these timeouts, and the cluster services wait "
-          "for it.",
+      .problem =
+          cat("SBD_WATCHDOG_TIMEOUT is ", cib_duration(facts.sbd->watchdog_timeout),
+              ", less than the quorum device's sync_timeout of ", cib_duration(sync_timeout), "."),
+      .consequence = "sbd does not trust the quorum, and the cluster services do not start.",
       .fix = "Raise the timeout on every node, and restart the cluster.",
       .commands = {set_sbd_setting("SBD_WATCHDOG_TIMEOUT", cat(watchdog))}};
   const Milliseconds longer = std::chrono::seconds(watchdog);

@@ -22,6 +22,7 @@ TEST(SbdSettings, ReadsLikeSystemd) {
                                    .value();
   EXPECT_THAT(settings.devices, testing::ElementsAre("/dev/a", "/dev/b"));
   EXPECT_EQ(settings.watchdog_timeout, 15s);
+  EXPECT_EQ(parse_sbd_settings("# a\rSBD_WATCHDOG_TIMEOUT=7\r")->watchdog_timeout, 7s);
   EXPECT_EQ(parse_sbd_settings("")->watchdog_timeout, 5s);
 }
 

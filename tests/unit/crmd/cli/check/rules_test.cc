@@ -82,6 +82,8 @@ TEST_F(Rules, WatchdogTimeouts) {
   use_watchdog("69", 35s);
   EXPECT_EQ(found(), "watchdog-timeout-short");
   use_watchdog("70", 30s);
+  EXPECT_EQ(found(), "");
+  use_watchdog("70", 29s);
   EXPECT_EQ(found(), "sbd-qdevice-timeout");
 }
 
