@@ -101,7 +101,9 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
       executor_(loop, {context_.self_name, std::to_string(context_.self.value())}, agents_,
                 [this](Event event) { deliver(std::move(event)); }),
       remotes_(loop, agents_, [this](Event event) { deliver(std::move(event)); }),
-      fencer_(loop, [this](Event event) { deliver(std::move(event)); }) {}
+      fencer_(
+          loop, [this](Event event) { deliver(std::move(event)); },
+          [this](const model::FenceTest& test) { history_.record(test); }) {}
 
 Shell::~Shell() = default;
 

@@ -18,3 +18,5 @@ systole_core_library(fencing_core
     watchdog.cc
   DEPS lib_base
 )
+
+add_subdirectory(fence_test)

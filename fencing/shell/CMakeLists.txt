@@ -9,6 +9,8 @@ systole_library(fencing_shell
   SOURCES
     agent_runner.cc
     codec.cc
+    fence_test_codec.cc
+    fence_test_service.cc
     fencer_daemon.cc
     lone_cluster.cc
     metadata.cc
@@ -16,7 +18,7 @@ systole_library(fencing_shell
     replies.cc
     request_reader.cc
     stonith_service.cc
-  DEPS fencing_configuration fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib
+  DEPS fencing_configuration fencing_fence_test fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib
 )
 systole_executable(pacemaker_fenced OUTPUT pacemaker-fenced
   SOURCES main.cc

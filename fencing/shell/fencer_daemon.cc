@@ -56,7 +56,9 @@ FencerDaemon::FencerDaemon(daemon::EventLoop& loop, cluster::Cluster& cluster, O
                 feed(AgentFinished{.run = run, .result = std::move(result)});
               }),
       service_(
-          state_, [this](Event event) { on_client(std::move(event)); }, access()) {
+          state_, [this](Event event) { on_client(std::move(event)); }, access(),
+          [this](fence_test::Ask ask) { return tests_.request(std::move(ask)); }),
+      tests_(loop, test_handlers()) {
   state_.self = {
       .number = cluster.local_node(), .name = cluster.local_name(), .protocol = options_.protocol};
 }
@@ -67,18 +69,34 @@ StonithService::Access FencerDaemon::access() {
   // Alone it has no configuration that could forbid anything.
   if (!options_.watch_cib) {
     return {.may_fence = [](const std::string&, std::string_view) { return true; },
-            .hide_parameters = [](const std::string&, std::vector<QueryRow>&) {}};
+            .hide_parameters = [](const std::string&, std::vector<QueryRow>&) {},
+            .may_read_device = [](const std::string&, std::string_view) { return true; }};
   }
   const auto cib = [this] {
     const xml::Document* known = watcher_ ? watcher_->cib() : nullptr;
     return known != nullptr ? known->root() : xml::Element();
   };
-  return {.may_fence = [cib](const std::string& user,
-                             std::string_view target) { return may_fence(cib(), user, target); },
-          .hide_parameters =
-              [cib](const std::string& user, std::vector<QueryRow>& rows) {
-                hide_parameters(cib(), user, rows);
-              }};
+  return {
+      .may_fence = [cib](const std::string& user,
+                         std::string_view target) { return may_fence(cib(), user, target); },
+      .hide_parameters = [cib](const std::string& user,
+                               std::vector<QueryRow>& rows) { hide_parameters(cib(), user, rows); },
+      .may_read_device =
+          [cib](const std::string& user, std::string_view device) {
+            return may_read_device(cib(), user, device);
+          }};
+}
+
+FenceTestService::Handlers FencerDaemon::test_handlers() {
+  const auto to_clients = [this](const auto& effect) { service_.apply(effect); };
+  return {.world =
+              [this] {
+                return fence_test::World{state_, steady_now(), wall_now()};
+              },
+          .execute = [this](const ExecRequested& request) { feed(request); },
+          .waiting = to_clients,
+          .finished = to_clients,
+          .announce = to_clients};
 }
 
 base::Result<void> FencerDaemon::start() {
@@ -89,6 +107,11 @@ base::Result<void> FencerDaemon::start() {
   quorum_changed(cluster_.quorum());
   from_cib_.read = !options_.watch_cib;
   configure(from_cib_);
+  // First, so that no peer sees this fencer without it and takes it for one of an earlier release.
+  if (const auto joined = tests_.join(cluster_); !joined) {
+    base::log(base::LogLevel::kWarning,
+              "This node cannot take part in fence tests: ", joined.error().message, ", ignoring");
+  }
   auto group = cluster_.join(
       cluster::kFencerGroup,
       {.on_view = [this](const cluster::View& view) { on_view(view); },
@@ -145,6 +168,11 @@ void FencerDaemon::act(const ArmTimer& effect) {
   });
 }
 
+void FencerDaemon::act(const ExecReply& effect) {
+  if ((effect.token.value() & fence_test::kTokenBit) != 0) return tests_.on_reply(effect);
+  service_.apply(effect);
+}
+
 void FencerDaemon::act(const LeftOut&) {
   failed_({Errc::kNeedResync,
            "the other nodes excluded this fencer because it did not respond; restarting it"});
@@ -153,6 +181,7 @@ void FencerDaemon::act(const LeftOut&) {
 void FencerDaemon::act(const StayOut& effect) {
   base::log(base::LogLevel::kCritical, effect.reason);
   group_.reset();
+  tests_.leave();
   // A fencer that was serving exits at once: that kills its agents and disconnects its clients.
   restart_ = loop_.call_after(serving_ ? milliseconds(0) : kStayOutTime, [this] {
     failed_({Errc::kNeedResync, "restarting to negotiate the peer protocol again"});

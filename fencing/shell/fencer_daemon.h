@@ -8,6 +8,7 @@
 
 #include "fencing/core/step.h"
 #include "fencing/shell/agent_runner.h"
+#include "fencing/shell/fence_test_service.h"
 #include "fencing/shell/stonith_service.h"
 #include "lib/client/cib_watcher.h"
 #include "lib/cluster/cluster.h"
@@ -47,6 +48,7 @@ class FencerDaemon {
 
  private:
   StonithService::Access access();
+  FenceTestService::Handlers test_handlers();
   void feed(Event event);
   void on_client(Event event);
   void apply(Effect& effect);
@@ -62,6 +64,7 @@ class FencerDaemon {
   void act(const KillAgent& effect) { runner_.kill(effect.run); }
   void act(const ArmTimer& effect);
   void act(const CancelTimer& effect) { timers_.erase(effect.timer); }
+  void act(const ExecReply& effect);
   void act(const LeftOut& effect);
   void act(const StayOut& effect);
   void act(const LogLine& effect);
@@ -81,6 +84,7 @@ class FencerDaemon {
   std::map<TimerKey, daemon::Timer> timers_;
   AgentRunner runner_;
   StonithService service_;
+  FenceTestService tests_;
   std::unique_ptr<client::CibWatcher> watcher_;
   std::unique_ptr<cluster::Group> group_;
   daemon::Timer restart_;  ///< runs while this fencer stays out

@@ -63,6 +63,11 @@ bool may_fence(Element cib, const std::string& user, std::string_view target) {
   return status && permissions->may_write(state_of(status, target));
 }
 
+bool may_read_device(Element cib, const std::string& user, std::string_view id) {
+  const auto permissions = restrictions(cib, user);
+  return !permissions || may_read_device(*permissions, cib, id);
+}
+
 void hide_parameters(Element cib, const std::string& user, std::vector<QueryRow>& rows) {
   const auto permissions = restrictions(cib, user);
   if (!permissions) return;

@@ -22,4 +22,7 @@ bool may_fence(xml::Element cib, const std::string& user, std::string_view targe
 /// are as in may_fence().
 void hide_parameters(xml::Element cib, const std::string& user, std::vector<QueryRow>& rows);
 
+/// Whether the user may read the device and all of its parameters in the CIB.
+bool may_read_device(xml::Element cib, const std::string& user, std::string_view id);
+
 }  // namespace systole::fencing

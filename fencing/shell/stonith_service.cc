@@ -8,6 +8,7 @@
 #include "fencing/shell/request_reader.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/client/fence_test_message.h"
 #include "lib/client/fencer_message.h"
 #include "lib/ipc/endpoints.h"
 
@@ -49,6 +50,7 @@ const std::vector<StonithService::Operation>& StonithService::operations() {
       {"st_execute", false, &StonithService::execute},
       {"st_fence", false, &StonithService::fence},
       {"st_fence_history", false, &StonithService::history},
+      {wire::kFenceTest, false, &StonithService::test},
   };
   return kOperations;
 }
@@ -114,7 +116,11 @@ void StonithService::on_register(const ipc::Peer& peer, const ipc::Message& mess
 void StonithService::on_subscribe(const ipc::Peer& peer, const ipc::Message& message,
                                   Element request) {
   auto& subscriptions = clients_[peer.connection].subscriptions;
-  if (const auto kind = request.attribute("st_notify_activate")) subscriptions.emplace(*kind);
+  // The result of a fence test is not filtered by access control.
+  if (const auto kind = request.attribute("st_notify_activate");
+      kind && (peer.privileged || *kind != wire::kNotifyFenceTest)) {
+    subscriptions.emplace(*kind);
+  }
   if (const auto kind = request.attribute("st_notify_deactivate")) {
     subscriptions.erase(std::string(*kind));
   }
@@ -288,6 +294,56 @@ void StonithService::history(Pending&& pending, Element request) {
   if ((options & wire::kBroadcast) != 0) {
     notify(wire::kNotifyHistorySynced, make_notification(wire::kNotifyHistorySynced, success()));
   }
+}
+
+void StonithService::test(Pending&& pending, Element request) {
+  const Element input = request_input(request, wire::kFenceTest);
+  if (!input) return refuse(pending, "the request names no node", kRcInvalidParameter);
+  const auto seconds = base::parse_integer<std::int32_t>(request.attribute_or("st_timeout", ""));
+  const fence_test::Ask ask{make_unique_id(), client::read_fence_test_targets(input),
+                            std::chrono::seconds(seconds.value_or(0))};
+  for (const std::string& target : ask.targets) {
+    if (!permitted(pending, known_spelling(state_, target))) return;
+  }
+  const Token token = keep(std::move(pending));
+  tests_.emplace(ask.id, token);
+  const base::Result<void> started = start_test_(ask);
+  if (started) return;
+  tests_.erase(ask.id);
+  const bool invalid = started.error().code == Errc::kInvalidArgument;
+  refuse(pending_.extract(token).mapped(), started.error().message,
+         invalid ? kRcInvalidParameter : kRcError);
+}
+
+void StonithService::apply(const fence_test::Wait& effect) {
+  const auto found = tests_.find(effect.id);
+  if (found != tests_.end()) apply(FenceTimeout{.token = found->second, .total = effect.time});
+}
+
+void StonithService::apply(const fence_test::Finished& effect) {
+  const auto token = tests_.extract(effect.test.id);
+  if (token.empty()) return;
+  const auto found = pending_.extract(token.mapped());
+  if (found.empty()) return;
+  const Pending& pending = found.mapped();
+  model::FenceTest result = effect.test;
+  for (model::FenceTestTarget& target : result.targets) {
+    for (model::FencePath& path : target.paths) {
+      // An agent's error message may quote its parameters.
+      if (!pending.user.empty() && !access_.may_read_device(pending.user, path.device)) {
+        path.reason.clear();
+      }
+    }
+  }
+  const Document answer = make_reply(pending.frame, success());
+  client::write_fence_test(answer.root(), result);
+  send(pending, answer);
+}
+
+void StonithService::apply(const fence_test::Announce& effect) {
+  const Document notification = make_notification(wire::kNotifyFenceTest, success());
+  client::write_fence_test(notification.root(), effect.test);
+  notify(wire::kNotifyFenceTest, notification);
 }
 
 void StonithService::apply(const FenceReply& effect) {

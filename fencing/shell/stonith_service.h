@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "fencing/core/fence_test/tester.h"
 #include "fencing/core/state.h"
 #include "fencing/shell/replies.h"
 #include "lib/ipc/server.h"
@@ -23,17 +24,23 @@ namespace systole::fencing {
 class StonithService {
  public:
   using Feed = std::function<void(Event)>;
+  using StartTest = std::function<base::Result<void>(fence_test::Ask)>;
   /// What ordinary users may do and see.
   struct Access {
     /// See may_fence().
     std::function<bool(const std::string& user, std::string_view target)> may_fence;
     /// See hide_parameters().
     std::function<void(const std::string& user, std::vector<QueryRow>& rows)> hide_parameters;
+    /// See may_read_device().
+    std::function<bool(const std::string& user, std::string_view device)> may_read_device;
   };
 
   /// `state` and what `feed` and `access` reach outlive this.
-  StonithService(const State& state, Feed feed, Access access)
-      : state_(state), feed_(std::move(feed)), access_(std::move(access)) {}
+  StonithService(const State& state, Feed feed, Access access, StartTest start_test)
+      : state_(state),
+        feed_(std::move(feed)),
+        access_(std::move(access)),
+        start_test_(std::move(start_test)) {}
 
   /// Begins to serve. kExists when another fencer of this node does.
   base::Result<void> start(daemon::EventLoop& loop);
@@ -48,6 +55,9 @@ class StonithService {
   void apply(const HistoryNotice& effect);
   void apply(const DeviceNotice& effect);
   void apply(const LevelNotice& effect);
+  void apply(const fence_test::Wait& effect);
+  void apply(const fence_test::Finished& effect);
+  void apply(const fence_test::Announce& effect);
 
  private:
   struct Client {
@@ -85,6 +95,7 @@ class StonithService {
   void execute(Pending&& pending, xml::Element request);
   void fence(Pending&& pending, xml::Element request);
   void history(Pending&& pending, xml::Element request);
+  void test(Pending&& pending, xml::Element request);
 
   Token keep(Pending pending);
   /// Whether who asks may do this to `target`; if not, it has been answered.
@@ -98,6 +109,8 @@ class StonithService {
   const State& state_;
   Feed feed_;
   Access access_;
+  StartTest start_test_;
+  std::map<std::string, Token> tests_;  ///< the request of each running fence test, by its id
   std::unique_ptr<ipc::Server> server_;
   std::map<ipc::ConnectionId, Client> clients_;
   std::map<Token, Pending> pending_;

@@ -2,7 +2,6 @@
 systole_library(fencing_tools
   SOURCES
     agent_commands.cc
-    fencer_connection.cc
     history_output.cc
     options.cc
     stonith_admin.cc

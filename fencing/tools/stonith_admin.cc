@@ -10,12 +10,12 @@
 #include <vector>
 
 #include "fencing/tools/agent_commands.h"
-#include "fencing/tools/fencer_connection.h"
 #include "fencing/tools/history_output.h"
 #include "fencing/tools/options.h"
 #include "lib/base/strings.h"
 #include "lib/cli/fence_history.h"
 #include "lib/cli/help.h"
+#include "lib/client/fencer_connection.h"
 
 namespace systole::fencing {
 namespace {
@@ -71,10 +71,11 @@ Failure failure_of(const FencerResult& result) {
 constexpr std::chrono::seconds kFencerPatience{18};
 constexpr std::chrono::milliseconds kBetweenTries{500};
 
-base::Result<std::unique_ptr<FencerConnection>> open_fencer(std::string_view name, bool patiently) {
+base::Result<std::unique_ptr<client::FencerConnection>> open_fencer(std::string_view name,
+                                                                    bool patiently) {
   const auto end = std::chrono::steady_clock::now() + kFencerPatience;
   while (true) {
-    auto connection = FencerConnection::open(name);
+    auto connection = client::FencerConnection::open(name);
     const bool absent = !connection && connection.error().code == Errc::kNotConnected;
     if (!absent || !patiently || std::chrono::steady_clock::now() > end) return connection;
     std::this_thread::sleep_for(kBetweenTries);

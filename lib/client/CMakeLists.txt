@@ -13,7 +13,9 @@ systole_library(lib_client
     executor_client.cc
     executor_connection.cc
     executor_message.cc
+    fence_test_message.cc
     fencer_client.cc
+    fencer_connection.cc
     fencer_message.cc
     live_cib.cc
     password_prompt.cc

@@ -4,6 +4,7 @@
 
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/client/fence_test_message.h"
 #include "lib/ipc/client.h"
 #include "lib/ipc/endpoints.h"
 
@@ -46,8 +47,12 @@ void FencerClient::connect() {
       });
   if (!attached) return lose(attached.error());
   // Without asking for responses: those would have to be waited for.
-  for (const std::string& message : {fencer_register_message(name_),
-                                     fencer_subscribe_message(fencer_wire::kNotifyFence, true)}) {
+  std::vector<std::string> messages = {fencer_register_message(name_),
+                                       fencer_subscribe_message(fencer_wire::kNotifyFence, true)};
+  if (handlers_.on_fence_test) {
+    messages.push_back(fencer_subscribe_message(fencer_wire::kNotifyFenceTest, true));
+  }
+  for (const std::string& message : messages) {
     if (const auto sent = connection_->send(message); !sent) return lose(sent.error());
   }
   if (handlers_.on_connected) handlers_.on_connected();
@@ -85,6 +90,8 @@ void FencerClient::on_event(const std::string& text) {
     FenceEvent read = read_fence_event(fence);
     read.result = read_fencer_result(root);
     handlers_.on_fence(read);
+  } else if (root.attribute_or("subt", "") == fencer_wire::kNotifyFenceTest) {
+    if (handlers_.on_fence_test) handlers_.on_fence_test(read_fence_test(root));
   }
 }
 

@@ -9,6 +9,7 @@
 #include "lib/base/result.h"
 #include "lib/client/fencer_message.h"
 #include "lib/daemon/event_loop.h"
+#include "lib/model/fence_test.h"
 
 namespace systole::ipc {
 class Client;
@@ -30,6 +31,8 @@ class FencerClient {
     std::function<void()> on_disconnected{};
     /// A fencing has ended, whoever asked for it, on any node.
     std::function<void(const FenceEvent&)> on_fence{};
+    /// A fence test has ended, on any node.
+    std::function<void(const model::FenceTest&)> on_fence_test{};
   };
   /// An error means that there is no answer (kNotConnected, kTimeout, kProtocol); what failed is in
   /// the result.

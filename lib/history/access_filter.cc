@@ -107,6 +107,17 @@ struct AccessFilter::Visitor {
     return filter.sees_node(action.node) && filter.sees_resource(action.resource);
   }
   bool operator()(const Fencing& fencing) const { return filter.sees_node(fencing.target); }
+  bool operator()(FenceTest& test) const {
+    std::erase_if(test.paths, [&](const TestedPath& path) {
+      return !filter.sees_node(path.executor) || !filter.sees_resource(path.device);
+    });
+    // An agent's error message may quote its parameters.
+    for (TestedPath& path : test.paths) {
+      if (!filter.sees_all_configuration_) path.reason.clear();
+    }
+    if (!filter.sees_node(test.origin)) test.origin.clear();
+    return filter.sees_node(test.target);
+  }
   bool operator()(ConfigurationChange& change) const {
     std::erase_if(change.hunks, [&](const DiffHunk& hunk) { return !filter.sees_hunk(hunk); });
     // The root of the CIB says who changed it last.

@@ -153,8 +153,26 @@ struct Notice {
   std::string text;
 };
 
+/// One device as one node found it in a fence test.
+struct TestedPath {
+  std::string executor;
+  std::string device;
+  std::string result;  ///< one of model::FencePath::kResultNames
+  Milliseconds duration{};
+  std::string reason{};
+};
+
+/// What `systole fence-test` found for one node. Nobody was fenced.
+struct FenceTest {
+  std::string target;
+  std::string origin;   ///< the node on which it was requested
+  std::string verdict;  ///< one of model::FenceTestTarget::kVerdictNames
+  bool succeeded = false;
+  std::vector<TestedPath> paths{};
+};
+
 using Details = std::variant<NodeChange, QuorumChange, DcChange, Decision, Action, Fencing,
-                             ConfigurationChange, Notice>;
+                             ConfigurationChange, Notice, FenceTest>;
 
 struct Event {
   EventId id;

@@ -76,6 +76,10 @@ bool EventFilter::is_node(std::string_view name) const {
 bool EventFilter::about_resource(const Event& event) const {
   if (resources_.empty()) return true;
   if (const auto* action = event.as<Action>()) return is_resource(action->resource);
+  if (const auto* test = event.as<FenceTest>()) {
+    return std::ranges::any_of(test->paths,
+                               [&](const TestedPath& path) { return is_resource(path.device); });
+  }
   if (const auto* change = event.as<NodeChange>()) {
     return std::ranges::any_of(
         change->resources, [&](const HostedResource& hosted) { return is_resource(hosted.id); });
@@ -96,6 +100,7 @@ bool EventFilter::about_node(const Event& event) const {
   if (const auto* change = event.as<NodeChange>()) return is_node(change->node);
   if (const auto* change = event.as<DcChange>()) return is_node(change->node);
   if (const auto* fencing = event.as<Fencing>()) return is_node(fencing->target);
+  if (const auto* test = event.as<FenceTest>()) return is_node(test->target);
   if (const auto* notice = event.as<Notice>()) return is_node(notice->node);
   if (const auto* change = event.as<QuorumChange>()) {
     return std::ranges::any_of(change->members, [&](const auto& node) { return is_node(node); });

@@ -59,13 +59,22 @@ struct Describer {
                change.client.empty() ? "" : " with ", change.client, " on ", change.node);
   }
   std::string operator()(const Notice& notice) const { return notice.text; }
+  std::string operator()(const FenceTest& test) const {
+    std::string text = cat("fence test of ", test.target, ": ", test.verdict);
+    for (const TestedPath& path : test.paths) {
+      text += cat("; ", path.device, " from ", path.executor, ": ", path.result, " in ",
+                  duration_text(path.duration));
+    }
+    return text;
+  }
 };
 
 }  // namespace
 
 std::string_view kind_name(const Event& event) {
   constexpr std::array<std::string_view, std::variant_size_v<Details>> kNames = {
-      "node", "quorum", "dc", "decision", "action", "fencing", "configuration", "notice"};
+      "node",    "quorum",        "dc",     "decision",  "action",
+      "fencing", "configuration", "notice", "fence_test"};
   const auto* action = event.as<Action>();
   return action != nullptr && action->failed ? "failure" : kNames[event.details.index()];
 }

@@ -112,6 +112,21 @@ struct DetailWriter {
     out.key("node").text_or_null(notice.node);
     out.key("topic").text(name_of(notice.kind, kNames));
   }
+  void operator()(const FenceTest& test) const {
+    out.key("node").text(test.target);
+    out.key("origin").text_or_null(test.origin);
+    out.key("succeeded").boolean(test.succeeded);
+    out.key("verdict").text(test.verdict);
+    out.key("paths").list(test.paths, [](JsonWriter& json, const TestedPath& path) {
+      json.begin_object();
+      json.key("executor").text(path.executor);
+      json.key("device").text(path.device);
+      json.key("result").text(path.result);
+      json.key("duration_seconds").number(seconds(path.duration));
+      json.key("reason").text_or_null(path.reason);
+      json.end_object();
+    });
+  }
 };
 
 void write_event(JsonWriter& out, const Event& event) {

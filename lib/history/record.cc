@@ -43,6 +43,12 @@ void fields(auto& archive, ConfigurationChange& v) {
 void fields(auto& archive, Notice& v) {
   archive(v.kind, v.node, v.text);
 }
+void fields(auto& archive, TestedPath& v) {
+  archive(v.executor, v.device, v.result, v.duration, v.reason);
+}
+void fields(auto& archive, FenceTest& v) {
+  archive(v.target, v.origin, v.verdict, v.succeeded, v.paths);
+}
 /// The id and the time are in the record's position.
 void fields(auto& archive, Event& v) {
   archive(v.cause, v.details);

@@ -147,6 +147,8 @@ void mask_event(Event& event) {
     action->exit_reason = mask_text(action->exit_reason);
   } else if (auto* fencing = std::get_if<Fencing>(&event.details)) {
     fencing->reason = mask_text(fencing->reason);
+  } else if (auto* test = std::get_if<FenceTest>(&event.details)) {
+    for (TestedPath& path : test->paths) path.reason = mask_text(path.reason);
   }
 }
 

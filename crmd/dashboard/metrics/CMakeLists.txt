@@ -3,6 +3,7 @@ systole_library(crmd_dashboard_metrics
     collector.cc
     corosync_series.cc
     exposition.cc
+    fence_test_series.cc
     health_series.cc
     history_series.cc
     last_change.cc

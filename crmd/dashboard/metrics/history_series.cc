@@ -33,7 +33,8 @@ HistorySeries::HistorySeries(Time start)
     : reread_from_(start),
       failovers_(kDurationBounds),
       phases_{failovers_, failovers_, failovers_, failovers_},
-      plans_(kPlanningBounds) {
+      plans_(kPlanningBounds),
+      fence_tests_(start) {
   // Prometheus sees the first increase of a counter only if it has seen the 0 before.
   for (const char* name : {"demote", "monitor", "promote", "start", "stop"}) operation(name);
   for (const char* action : {"off", "on", "reboot"}) {
@@ -63,6 +64,7 @@ base::Result<void> HistorySeries::read(history::Source& source, Time now) {
     reread_from_ = std::max(reread_from_, reached - kLateness);
     forget_old_events();
   }
+  if (auto older = fence_tests_.read_older(source); !older) return older;
   if (coverage->empty() || recorded < now) {
     return {base::Errc::kNotConnected, "the recorder on this node is not recording"};
   }
@@ -74,6 +76,7 @@ HistorySeries::Operation& HistorySeries::operation(const std::string& name) {
 }
 
 void HistorySeries::count(const Event& event) {
+  fence_tests_.note(event);
   if (const auto* action = event.as<history::Action>()) {
     Operation& counts = operation(action->operation);
     counts.durations.observe(action->duration);
@@ -149,7 +152,7 @@ std::string HistorySeries::text() const {
     fencings.add({{"action", key.first}, {"outcome", key.second ? "succeeded" : "failed"}},
                  static_cast<double>(total));
   }
-  return out;
+  return out + fence_tests_.text();
 }
 
 }  // namespace systole::crmd::dashboard

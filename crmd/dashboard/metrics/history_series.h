@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "crmd/dashboard/metrics/exposition.h"
+#include "crmd/dashboard/metrics/fence_test_series.h"
 #include "lib/base/result.h"
 #include "lib/history/source.h"
 
@@ -54,6 +55,7 @@ class HistorySeries {
   Histogram plans_;
   std::map<std::string, Operation> operations_;
   std::map<std::pair<std::string, bool>, std::int64_t> fencings_;  ///< by action and success
+  FenceTestSeries fence_tests_;
 };
 
 }  // namespace systole::crmd::dashboard

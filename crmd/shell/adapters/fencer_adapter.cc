@@ -40,13 +40,14 @@ std::string description_of(const client::FenceEvent& fencing) {
 
 }  // namespace
 
-FencerAdapter::FencerAdapter(daemon::EventLoop& loop, Deliver deliver)
+FencerAdapter::FencerAdapter(daemon::EventLoop& loop, Deliver deliver, OnFenceTest on_fence_test)
     : deliver_(std::move(deliver)),
       client_(loop, std::string(kFencerClientName),
               {.on_connected = [this] { on_connected(); },
                .on_disconnected =
                    [] { log(LogLevel::kWarning, "The connection to the fencer is lost"); },
-               .on_fence = [this](const client::FenceEvent& fencing) { on_fence(fencing); }}) {}
+               .on_fence = [this](const client::FenceEvent& fencing) { on_fence(fencing); },
+               .on_fence_test = std::move(on_fence_test)}) {}
 
 void FencerAdapter::fence(const effect::Fence& request) {
   requests_[request.token] = request;

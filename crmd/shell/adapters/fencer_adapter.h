@@ -18,9 +18,11 @@ namespace systole::crmd {
 class FencerAdapter {
  public:
   using Deliver = std::function<void(Event)>;
+  /// A fence test concerns only the history, not the controller's core.
+  using OnFenceTest = std::function<void(const model::FenceTest&)>;
 
   /// `loop` outlives this.
-  FencerAdapter(daemon::EventLoop& loop, Deliver deliver);
+  FencerAdapter(daemon::EventLoop& loop, Deliver deliver, OnFenceTest on_fence_test = {});
 
   void start() { client_.start(); }
 

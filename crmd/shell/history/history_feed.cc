@@ -81,6 +81,24 @@ void HistoryFeed::record(const ConfigurationAlert& alert) {
   send({history::event_id(key), now, {}, Notice{kind, alert.node, alert.description}});
 }
 
+void HistoryFeed::record(const model::FenceTest& test) {
+  if (!server_) return;
+  for (const model::FenceTestTarget& target : test.targets) {
+    history::FenceTest details{target.name, test.origin, std::string(target.verdict_name()),
+                               target.can_be_fenced()};
+    for (const model::FencePath& path : target.paths) {
+      details.paths.push_back({path.executor, path.device, std::string(path.result_name()),
+                               path.duration, path.reason});
+    }
+    const history::Event event{
+        history::event_id(base::cat("fence test ", test.id, " ", target.name)),
+        history::Time(Milliseconds(test.time_ms)),
+        {},
+        std::move(details)};
+    send(event);
+  }
+}
+
 void HistoryFeed::note_patch(const std::string& patchset) {
   if (!server_) return;
   if (is_dc()) causes_.note_patch(patchset);

@@ -8,6 +8,7 @@
 #include "crmd/core/controller.h"
 #include "crmd/shell/history/cause_tracker.h"
 #include "crmd/shell/history/feed_server.h"
+#include "lib/model/fence_test.h"
 
 namespace systole::crmd {
 
@@ -24,6 +25,7 @@ class HistoryFeed {
   void record(effect::Record record);
   void record(const event::FenceObserved& fencing);
   void record(const ConfigurationAlert& alert);
+  void record(const model::FenceTest& test);
   void note_patch(const std::string& patchset);
 
   /// A plan was requested; its duration counts from now.

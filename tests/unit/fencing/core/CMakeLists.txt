@@ -14,3 +14,4 @@ systole_test(fencing_core_test
     watchdog_test.cc
   DEPS fencing_core
 )
+add_subdirectory(fence_test)

@@ -13,8 +13,8 @@
 #include <thread>
 
 #include "fencing/shell/lone_cluster.h"
-#include "fencing/tools/fencer_connection.h"
 #include "lib/client/fencer_client.h"
+#include "lib/client/fencer_connection.h"
 #include "lib/ipc/client.h"
 #include "lib/ipc/endpoints.h"
 
@@ -254,7 +254,7 @@ TEST_F(FencerDaemonTest, AnswersAnUnknownRequestAsProtocolError) {
 }
 
 TEST_F(FencerDaemonTest, KeepsHistory_AndAcceptsAPersonsWord) {
-  auto connection = FencerConnection::open("tool");
+  auto connection = client::FencerConnection::open("tool");
   ASSERT_TRUE(connection.ok());
   const xml::Document input =
       client::fence_input({.target = "n7", .action = "off", .timeout = std::chrono::seconds(0)});
@@ -278,7 +278,7 @@ TEST_F(FencerDaemonTest, KeepsHistory_AndAcceptsAPersonsWord) {
 }
 
 TEST_F(FencerDaemonTest, RefusesABadLevel_AndTellsEverybodyAboutGoodOnes) {
-  auto connection = FencerConnection::open("tool");
+  auto connection = client::FencerConnection::open("tool");
   auto listener = ipc::Client::connect(ipc::endpoint::kFencer);
   ASSERT_TRUE(connection.ok() && listener.ok());
   ASSERT_TRUE((*listener)->request(client::fencer_register_message("l"), milliseconds(5000)).ok());

@@ -32,7 +32,9 @@ class StonithServiceTest : public testing::Test {
            .hide_parameters =
                [](const std::string&, std::vector<QueryRow>& rows) {
                  for (QueryRow& row : rows) row.device.parameters.clear();
-               }});
+               },
+           .may_read_device = [](const std::string&, std::string_view) { return false; }},
+          [](const fence_test::Ask&) { return base::Result<void>(); });
       EXPECT_TRUE(service.start(loop).ok());
       loop_ = &loop;
       ready.set_value();

@@ -125,6 +125,17 @@ class HistoryCounters : public testing::Test {
   int events_ = 0;
 };
 
+TEST_F(HistoryCounters, LastFenceTestSuccess_SurvivesAFailureAndARestart) {
+  record(-20s, history::FenceTest{"node2", "node1", "working", true});
+  record(-10s, history::FenceTest{"node2", "node1", "degraded", true});
+  record(5s, history::FenceTest{"node2", "node1", "no-path", false});
+  record(5s, history::FenceTest{"node3", "node1", "unsafe", false});
+  scrape(6s);
+  expect("fence_test_last_success_timestamp_seconds{node=\"node2\"} 1727999990");
+  expect("fence_test_last_success_timestamp_seconds{node=\"node3\"} 0");
+  expect("fence_test_succeeded{node=\"node2\"} 0");
+}
+
 TEST_F(HistoryCounters, FailoverIsCountedOnceWithItsPhases) {
   const auto decision = lose_node();
   scrape(11s);

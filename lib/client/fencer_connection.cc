@@ -1,4 +1,4 @@
-#include "fencing/tools/fencer_connection.h"
+#include "lib/client/fencer_connection.h"
 
 #include <algorithm>
 #include <optional>
@@ -9,7 +9,7 @@
 #include "lib/ipc/connect_error.h"
 #include "lib/ipc/endpoints.h"
 
-namespace systole::fencing {
+namespace systole::client {
 namespace {
 
 using std::chrono::milliseconds;
@@ -34,16 +34,14 @@ FencerConnection::~FencerConnection() = default;
 base::Result<std::unique_ptr<FencerConnection>> FencerConnection::open(std::string_view name) {
   auto client = ipc::Client::connect(ipc::endpoint::kFencer);
   if (!client) return ipc::as_absent(client.error());
-  const auto registered =
-      (*client)->request(client::fencer_register_message(name), kRegisterTimeout);
+  const auto registered = (*client)->request(fencer_register_message(name), kRegisterTimeout);
   if (!registered) return registered.error();
   return std::unique_ptr<FencerConnection>(new FencerConnection(std::move(*client)));
 }
 
-base::Result<xml::Document> FencerConnection::call(client::FencerCall call,
-                                                   const xml::Document* input) {
+base::Result<xml::Document> FencerConnection::call(FencerCall call, const xml::Document* input) {
   call.call = ++last_call_;
-  const auto sent = client_->send(client::fencer_call_message(call, input));
+  const auto sent = client_->send(fencer_call_message(call, input));
   if (!sent) return sent.error();
   auto deadline = steady_clock::now() + call.timeout + kGrace;
   for (;;) {
@@ -56,11 +54,11 @@ base::Result<xml::Document> FencerConnection::call(client::FencerCall call,
     if (!message) return message.error();
     const xml::Element root = message->root();
     if (call_of(root) != call.call) continue;
-    if (root.is(client::fencer_wire::kReply)) return std::move(*message);
+    if (root.is(fencer_wire::kReply)) return std::move(*message);
     const auto total = base::parse_integer<int>(root.attribute_or("st_timeout", ""));
     if (total) deadline = steady_clock::now() + seconds(std::max(*total, 0)) + kGrace;
   }
   return base::Error{base::Errc::kTimeout, "Timer expired"};
 }
 
-}  // namespace systole::fencing
+}  // namespace systole::client

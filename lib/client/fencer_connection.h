@@ -12,7 +12,7 @@ namespace systole::ipc {
 class Client;
 }
 
-namespace systole::fencing {
+namespace systole::client {
 
 /// A tool's connection to the fencer of this node. Blocks.
 class FencerConnection {
@@ -25,7 +25,7 @@ class FencerConnection {
 
   /// Asks and waits for the reply as long as the fencer says it can take. A null `input` sends
   /// none.
-  base::Result<xml::Document> call(client::FencerCall call, const xml::Document* input);
+  base::Result<xml::Document> call(FencerCall call, const xml::Document* input);
 
  private:
   explicit FencerConnection(std::unique_ptr<ipc::Client> client);
@@ -34,4 +34,4 @@ class FencerConnection {
   int last_call_ = 1;
 };
 
-}  // namespace systole::fencing
+}  // namespace systole::client
