@@ -18,6 +18,7 @@ SERVICE_ADDRESS = "10.99.0.100"
 SUBSTITUTIONS = (
     (r"192\.0\.2\.100\b", SERVICE_ADDRESS),
     (r"192\.0\.2\.1([12])\b", r"10.99.0.\1"),
+    (r"203\.0\.113\.1([12])\b", r"10.98.0.\1"),
     (r"fence_ipmilan", "fence_netns"),
     (r"ip=\S+ username=\S+ password=\S+ lanplus=1", "socket=/run/power/socket"),
 )
@@ -59,6 +60,7 @@ class BareNode(labs.Node):
         self.start()
         labs.wait_until(lambda: self.run("test -e /run/power/socket", check=False).returncode == 0, FORM_SECONDS,
                         f"{self.name} has booted")
+        self.run(f"ip addr add 10.98.0.{self.number}/24 dev eth0")  # the page's second network
         self.run("mkdir /var/log/crmsh && mount -t tmpfs tmpfs /var/cache")  # crmsh writes there
 
     def run_script(self, script):
