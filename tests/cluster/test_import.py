@@ -62,17 +62,18 @@ class ImportedHeartbeat(cluster.ClusterTest):
         path.unlink()
 
     def load_imported(self, node):
-        """Imports the node's files and adds the lab's fence device, as the report asks."""
+        """Imports the node's files, adds the lab's fence device as the report asks, and applies the result."""
         node.run("systole", "import", "haresources", "/etc/ha.d/haresources", "--output-dir", "/srv/new", *self.import_options)
-        configuration = ET.parse(node.directory / "srv/new/cib.xml").find("configuration")
+        path = node.directory / "srv/new/cib.xml"
+        cib = ET.parse(path)
+        configuration = cib.find("configuration")
         resources = configuration.find("resources")
         resources.remove(resources.find("primitive[@id='fence-placeholder']"))
         resources.append(ET.fromstring(cluster.FENCING))
         ET.SubElement(configuration.find("crm_config/cluster_property_set"), "nvpair",
                       id="action", name="stonith-action", value="off")
-        for number in "12":
-            ET.SubElement(configuration.find("nodes"), "node", id=number, uname=f"node{number}")
-        self.load(ET.tostring(configuration, encoding="unicode"))
+        cib.write(path)
+        node.run("systole", "apply", "--yes", "/srv/new/cib.xml", timeout=2 * cluster.SETTLE_SECONDS)
 
     def test_fails_over_and_back_in_heartbeats_order(self):
         self.assertTrue(HEARTBEAT.exists(), "./dev test unpacks Debian's heartbeat package")
