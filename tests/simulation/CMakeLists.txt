@@ -1,25 +1,66 @@
 # Whole clusters in virtual time: target simulation, program systole-sim.
+
+# The parts of the shells that do no input or output of their own. Their libraries would bring in
+# Corosync, libqb and GnuTLS.
+systole_library(simulation_shell_parts
+  SOURCES
+    ${CMAKE_SOURCE_DIR}/crmd/shell/adapters/group_views.cc
+    ${CMAKE_SOURCE_DIR}/crmd/shell/storage/stamp_file.cc
+    ${CMAKE_SOURCE_DIR}/fencing/shell/cib_reader.cc
+    ${CMAKE_SOURCE_DIR}/fencing/shell/codec.cc
+    ${CMAKE_SOURCE_DIR}/fencing/shell/node_rule.cc
+    ${CMAKE_SOURCE_DIR}/lib/cluster/cluster.cc
+    ${CMAKE_SOURCE_DIR}/lib/cluster/fragments.cc
+  DEPS crmd_core fencing_core lib_cib lib_cib_store
+)
 systole_library(simulation
   SOURCES
-    agents.cc
-    cluster.cc
-    cluster_changes.cc
-    cluster_checks.cc
-    cluster_faults.cc
-    cluster_watchdogs.cc
-    machine.cc
+    blueprint.cc
+    disk.cc
+    file_system.cc
+    group_link.cc
     network.cc
+    process.cc
+    votequorum.cc
+    world.cc
+
+    controller_clients.cc
+    controller_daemon.cc
+    executor_daemon.cc
+    fencer_daemon.cc
+    installation.cc
+    machine.cc
     remote_link.cc
     remote_machine.cc
-    test_planner.cc
-    votequorum.cc
-  DEPS crmd_core lib_cib lib_cib_model policy_core
+
+    administrator.cc
+    administrator_checks.cc
+    audit.cc
+    audit_healed.cc
+    group_checks.cc
+    liveness.cc
+    saboteur.cc
+    services.cc
+
+    cluster.cc
+    system_calls.cc
+  DEPS simulation_shell_parts agents_executor_core lib_cib_model policy_core
 )
+# The storage code runs unchanged on a simulated file system; see system_calls.cc.
+foreach(call access close fsync link mkstemp open read rename stat unlink write)
+  target_link_options(simulation INTERFACE LINKER:--wrap=${call})
+endforeach()
 systole_executable(systole_sim
   OUTPUT systole-sim
   SOURCES main.cc
   DEPS simulation
 )
+# A run spends a quarter of its time in the allocator of the C library, so a faster one is used where
+# it is installed. The sanitizers bring their own.
+find_library(SYSTOLE_MIMALLOC mimalloc)
+if(SYSTOLE_MIMALLOC AND NOT SYSTOLE_SANITIZE)
+  target_link_libraries(systole_sim PRIVATE -Wl,--no-as-needed ${SYSTOLE_MIMALLOC})
+endif()
 systole_test(simulation_test
   SOURCES simulation_test.cc
   DEPS simulation

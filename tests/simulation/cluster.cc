@@ -1,275 +1,191 @@
 #include "tests/simulation/cluster.h"
 
 #include <algorithm>
-#include <cstdio>
+#include <fstream>
 
-#include "lib/base/check.h"
-#include "lib/base/strings.h"
-#include "lib/cib_model/snapshot_reader.h"
-#include "policy/plan.h"
-#include "tests/simulation/test_planner.h"
+#include "tests/simulation/administrator.h"
+#include "tests/simulation/group_checks.h"
+#include "tests/simulation/installation.h"
+#include "tests/simulation/liveness.h"
+#include "tests/simulation/saboteur.h"
 
 namespace systole::simulation {
-
-namespace effect = crmd::effect;
-namespace event = crmd::event;
-
 namespace {
 
-std::vector<crmd::ConfiguredNode> node_list(std::uint32_t count) {
-  std::vector<crmd::ConfiguredNode> nodes;
-  for (std::uint32_t i = 1; i <= count; ++i) {
-    nodes.push_back({crmd::NodeNumber(i), base::cat("node", i), 1});
-  }
-  return nodes;
-}
+/// Longer than the timeout of any operation and than any timer that retries something, but much
+/// shorter than cluster-recheck-interval, which must not be needed to repair anything.
+constexpr Microseconds kQuietTime = kOperationTimeout + 5s;
+constexpr Microseconds kHealingLimit = 800s;
 
-}  // namespace
-
-Cluster::Cluster(const Options& options)
-    : options_(options),
-      random_(options.seed),
-      network_(schedule_, random_, machines_, Votequorum(options.quorum, options.nodes)) {
-  const std::vector<crmd::ConfiguredNode> nodes = node_list(options.nodes);
-  Surroundings& surroundings = *this;
-  for (const crmd::ConfiguredNode& node : nodes) {
-    machines_.push_back(
-        std::make_unique<Machine>(schedule_, random_, faults_, surroundings, nodes, node.number));
+class Cluster : private Surroundings {
+ public:
+  explicit Cluster(const Options& options)
+      : options_(options),
+        at_(options, *this),
+        administrator_(at_),
+        saboteur_(at_, administrator_),
+        checks_(at_) {
+    at_.after_event = [this] { checks_.check(); };
   }
-  for (std::uint32_t i = 1; i <= options.remotes; ++i) {
-    remotes_.push_back(std::make_unique<RemoteMachine>(schedule_, random_, faults_,
-                                                       Machine::kWallBase, base::cat("remote", i)));
-  }
-}
 
-Cluster::~Cluster() = default;
+  Verdict run();
 
-void Cluster::trace(const std::string& line) {
-  for (const char c : line) {
-    trace_hash_ = (trace_hash_ ^ static_cast<unsigned char>(c)) * 0x100000001b3U;
+ private:
+  base::ProtocolRange protocol() override;
+  RemoteMachine& remote(const std::string& name) override {
+    return dynamic_cast<RemoteMachine&>(at_.host(name));
   }
-  if (options_.verbose) {
-    std::printf("%12.6f %s\n", static_cast<double>(schedule_.now().count()) / 1e6, line.c_str());
+  void run_fence_agent(const fencing::RunAgent& order, std::function<bool()> runs,
+                       std::function<void(bool)> done) override {
+    saboteur_.run_fence_agent(order, std::move(runs), std::move(done));
   }
-}
+  void plan_requested(Machine& from, crmd::PlanId plan) override;
+  void fencing_requested(Machine& from, const std::string& target) override {
+    at_.world.note_activity();
+    checks_.check_fencing(from, target);
+  }
+  void replied(Machine& from, const crmd::effect::ReplyCib& reply) override {
+    administrator_.replied(from, reply);
+  }
+  void conflict_found(Machine& from, const std::string& overridden) override {
+    ++verdict_.conflicts;
+    administrator_.check_conflict(from, overridden);
+  }
 
-void Cluster::multicast(Machine& from, std::string bytes) {
-  network_.multicast(from, std::move(bytes));
-}
+  bool all_work() const;
+  bool set_up();
+  void watch_last_man_standing();
+  bool heal();
+  void report();
 
-base::Result<model::TransitionGraph> Cluster::calculate(const Machine& from,
-                                                        const effect::Plan& order) const {
-  const xml::Element root = from.controller().document().root();
-  if (!options_.engine) return plan_simply(root);
-  cib_model::ReadOptions reading;
-  reading.now = order.now;
-  base::Result<model::Snapshot> snapshot = cib_model::read_snapshot(root, reading);
-  if (!snapshot) return snapshot.error();
-  return policy::plan(*snapshot).graph;
-}
-
-void Cluster::plan(Machine& from, const effect::Plan& order) {
-  count_plan();
-  note_working_minority(from);
-  base::Result<model::TransitionGraph> calculated = calculate(from, order);
-  if (!calculated) {
-    trace(base::cat(from.name(), " cannot plan: ", calculated.error().message));
-    from.step(event::PlanReady{order.id, calculated.error()});
-    return;
-  }
-  model::TransitionGraph graph = std::move(calculated).value();
-  std::string text = base::cat(from.name(), " plans ", order.id.value(), ":");
-  for (const model::Synapse& synapse : graph.synapses) {
-    text += base::cat(" ", synapse.action.key, "@", synapse.action.node);
-  }
-  trace(text);
-  schedule_.after(Microseconds(random_.between(500, 20000)),
-                  [this, &from, process = from.process(), id = order.id, graph = std::move(graph)] {
-                    if (from.process() == process) from.step(event::PlanReady{id, graph});
-                  });
-}
+  const Options& options_;
+  Installation at_;
+  Administrator administrator_;
+  Saboteur saboteur_;
+  GroupChecks checks_;
+  Verdict verdict_;
+  std::chrono::seconds plan_second_{};  ///< the second in which plans are being counted
+  int plans_in_second_ = 0;
+};
 
 base::ProtocolRange Cluster::protocol() {
-  const bool old = options_.protocol == Protocol::kLevelOne ||
-                   (options_.protocol == Protocol::kMixed && random_.chance(40));
+  const Protocol offered = at_.blueprint.protocol;
+  const bool old =
+      offered == Protocol::kLevelOne || (offered == Protocol::kMixed && at_.world.chance(40));
+  if (old) at_.world.count(Fault::kOldProtocol);
   return old ? base::kReleaseOneProtocol : base::kSupportedProtocol;
 }
 
-void Cluster::boot(Machine& machine, Microseconds delay) {
-  schedule_.after(delay, [this, &machine] {
-    if (machine.powered()) return;
-    trace(base::cat(machine.name(), " boots"));
-    machine.power_on();
-    network_.votequorum().restart(machine.number());
-    network_.changed(Microseconds(random_.between(1000, 300000)));
-    if (machine.boots() == 1 || !random_.chance(25)) return machine.start_controller();
-    // Only Corosync is enabled, and somebody starts the cluster manager by hand.
-    schedule_.after(Microseconds(random_.between(1000000, 45000000)),
-                    [this, &machine, boots = machine.boots()] {
-                      if (!machine.powered() || machine.boots() != boots || machine.first_start()) {
-                        return;
-                      }
-                      trace(base::cat(machine.name(), ": controller started late"));
-                      machine.start_controller();
-                      network_.changed(Microseconds(random_.between(100, 50000)));
-                    });
-  });
+void Cluster::plan_requested(Machine& from, crmd::PlanId plan) {
+  constexpr int kMostInASecond = 80;
+  World& world = at_.world;
+  ++verdict_.plans;
+  world.note_activity();
+  const auto second = std::chrono::duration_cast<std::chrono::seconds>(world.now());
+  plans_in_second_ = second == plan_second_ ? plans_in_second_ + 1 : 1;
+  plan_second_ = second;
+  if (plans_in_second_ > kMostInASecond) world.violate("plans in a circle");
+  administrator_.note_plan(from);
+  if (options_.plan_inputs.empty()) return;
+  const std::string path = base::cat(options_.plan_inputs, "/", from.name(), "-", plan.value(), "-",
+                                     world.now().count() / 1000, ".xml");
+  std::ofstream file(path);
+  file << from.controller().document().xml().indented() << std::flush;
+  if (!file) world.violate("cannot write ", path);
 }
 
-void Cluster::boot(RemoteMachine& machine, Microseconds delay) {
-  schedule_.after(delay, [this, &machine] {
-    if (machine.powered()) return;
-    trace(base::cat(machine.name(), " boots"));
-    machine.power_on();
-  });
+bool Cluster::all_work() const {
+  return std::all_of(at_.machines.begin(), at_.machines.end(),
+                     [](const auto& machine) {
+                       return machine->is_working() && machine->controller().quorate() &&
+                              !machine->daemon().disk().busy() &&
+                              !machine->fencer().has_operations();
+                     }) &&
+         std::all_of(at_.remotes.begin(), at_.remotes.end(),
+                     [](const auto& machine) { return machine->powered(); });
 }
 
-RemoteMachine& Cluster::remote(const std::string& name) {
-  const auto found = std::find_if(remotes_.begin(), remotes_.end(),
-                                  [&](const auto& machine) { return machine->name() == name; });
-  CHECK(found != remotes_.end());
-  return **found;
-}
-
-Machine* Cluster::find_machine(const std::string& name) {
-  const auto found = std::find_if(machines_.begin(), machines_.end(),
-                                  [&](const auto& machine) { return machine->name() == name; });
-  return found == machines_.end() ? nullptr : found->get();
-}
-
-void Cluster::crash(Machine& machine, Microseconds down_for) {
-  trace(base::cat(machine.name(), " loses power"));
-  machine.power_off();
-  network_.changed(Microseconds(random_.between(50000, 1000000)));
-  boot(machine, down_for);
-}
-
-void Cluster::kill_controller(Machine& machine) {
-  if (!machine.has_controller()) return;
-  trace(base::cat(machine.name(), ": controller killed"));
-  machine.kill_controller();
-  network_.changed(Microseconds(random_.between(100, 5000)));
-  schedule_.after(Microseconds(random_.between(50000, 600000)), [this, &machine] {
-    if (!machine.powered() || machine.has_controller()) return;
-    trace(base::cat(machine.name(), ": controller restarted"));
-    machine.respawn_controller();
-    network_.changed(Microseconds(random_.between(100, 50000)));
-  });
-}
-
-void Cluster::controller_exited(Machine& from, const effect::Exit& exit) {
-  if (exit.after == effect::After::kReset) {
-    schedule_.after(Microseconds(random_.between(100, 5000)), [this, &from] {
-      if (from.powered()) crash(from, Microseconds(random_.between(2000000, 15000000)));
-    });
-    return;
+void Cluster::watch_last_man_standing() {
+  constexpr Microseconds kWindow = 10s;
+  for (const auto& machine : at_.machines) {
+    if (at_.world.now() - at_.network.stable_since(machine->number()) < kWindow) continue;
+    at_.network.votequorum().window_passed(at_.network.quorum(machine->number()).members);
   }
-  const bool clean = exit.after != effect::After::kRestart;
-  if (clean) {
-    network_.left(from.process());
-    from.agents().end_executor();
+  at_.world.after(1s, [this] { watch_last_man_standing(); });
+}
+
+bool Cluster::set_up() {
+  World& world = at_.world;
+  world.show(base::cat("configuration: ", at_.blueprint.configuration));
+  const Microseconds spread = world.chance(70) ? 1ms : 2s;
+  for (Host* host : at_.hosts) host->boot_after(world.between(0s, spread));
+  if (at_.blueprint.quorum == QuorumMode::kLastManStanding) watch_last_man_standing();
+  at_.run_for(2500ms);
+  if (at_.run_until([this] { return all_work(); }, 10s)) administrator_.configure();
+  if (at_.run_until([this] { return administrator_.acknowledged() == 1; }, 10s)) return true;
+  world.violate("a cluster without faults does not start");
+  return false;
+}
+
+bool Cluster::heal() {
+  constexpr int kMostRounds = 5;
+  const auto is_quiet = [this] {
+    return at_.world.now() - at_.world.active_at() > kQuietTime && all_work();
+  };
+  for (int round = 0; round < kMostRounds; ++round) {
+    if (!at_.run_until(is_quiet, kHealingLimit)) break;
+    if (administrator_.lift_restrictions()) continue;
+    checks_.check_healed();
+    administrator_.check_acknowledged();
+    const xml::Element cib = at_.machines.front()->controller().document().root();
+    at_.audit.check_healed(cib.first_child("configuration"));
+    return !at_.world.violation();
   }
-  network_.changed(Microseconds(random_.between(100, 5000)));
-  const Microseconds pause = clean ? Microseconds(random_.between(2000000, 20000000))
-                                   : Microseconds(random_.between(50000, 600000));
-  schedule_.after(pause, [this, &from, clean] {
-    if (!from.powered() || from.has_controller()) return;
-    trace(base::cat(from.name(), ": controller started again"));
-    clean ? from.start_controller() : from.respawn_controller();
-    network_.changed(Microseconds(random_.between(100, 50000)));
-  });
+  at_.world.violate("the cluster does not settle after healing");
+  return false;
 }
 
-void Cluster::fence(Machine& from, const effect::Fence& order) {
-  trace(base::cat(from.name(), " fences ", order.target));
-  check_fencing(from, order.target);
-  if (options_.watchdogs) {
-    const Machine* target = find_machine(order.target);
-    CHECK(target != nullptr);
-    return wait_for_watchdog({.from = &from,
-                              .process = from.process(),
-                              .order = order,
-                              .boots = target->boots(),
-                              .since = schedule_.now(),
-                              .end = schedule_.now() + std::chrono::seconds(40)});
-  }
-  const bool fails = random_.chance(faults_.fencing_fails);
-  schedule_.after(Microseconds(random_.between(100000, 3000000)), [this, &from,
-                                                                   process = from.process(), order,
-                                                                   fails] {
-    const Machine* victim = find_machine(order.target);
-    const bool lies = !fails && random_.chance(faults_.fencing_lies) && victim != nullptr &&
-                      may_be_told_dead(*victim);
-    const Microseconds answer_after = fails || lies ? Microseconds(0) : fence_delay();
-    if (lies) trace(base::cat(order.target, " lives on, whatever the device says"));
-    if (!fails && !lies) fence_target(from.name(), order.target, order.action, answer_after);
-    const event::FenceFinished done{order.token, !fails, fails ? "simulated device failure" : ""};
-    schedule_.after(answer_after, [&from, process, done] {
-      if (from.process() == process) from.step(done);
-    });
-  });
-}
-
-Microseconds Cluster::fence_delay() {
-  return Microseconds(random_.chance(faults_.fencing_slow) ? random_.between(0, 30000000) : 0);
-}
-
-void Cluster::take_power(const std::string& target) {
-  Machine* const member = find_machine(target);
-  if (member == nullptr) {
-    remote(target).power_off();
-    boot(remote(target), Microseconds(random_.between(2000000, 15000000)));
-    return;
-  }
-  const bool was_on = member->powered();
-  if (was_on) member->power_off();
-  network_.changed(Microseconds(random_.between(50000, 1000000)));
-  if (was_on) boot(*member, Microseconds(random_.between(2000000, 15000000)));
-}
-
-void Cluster::fence_target(const std::string& origin, const std::string& target,
-                           const std::string& action, Microseconds told_after) {
-  ++verdict_.fencings;
-  trace(base::cat(target, " is fenced by ", origin));
-  take_power(target);
-  tell_fencing({target, action, true, origin}, told_after);
-}
-
-void Cluster::tell_fencing(const event::FenceObserved& seen, Microseconds after) {
-  for (const auto& other : machines_) {
-    if (!other->powered() || !other->has_controller()) continue;
-    schedule_.after(after + Microseconds(random_.between(100, 5000)),
-                    [&machine = *other, process = other->process(), seen] {
-                      if (machine.process() == process) machine.step(seen);
-                    });
+void Cluster::report() {
+  const World& world = at_.world;
+  verdict_.events = at_.events;
+  verdict_.acknowledged = administrator_.acknowledged();
+  verdict_.fencings = saboteur_.fencings();
+  verdict_.faults = world.counts();
+  verdict_.fingerprint = base::cat(world.trace_hash(), "-", at_.events);
+  const std::optional<std::string>& violation = world.violation();
+  if (!violation) return;
+  verdict_.violation =
+      base::cat("seed ", options_.seed, ", ", at_.blueprint.nodes, " nodes, quorum ",
+                to_string(at_.blueprint.quorum), ", at ", world.now().count(), " us: ", *violation);
+  for (const auto& machine : at_.machines) {
+    if (!options_.verbose || !machine->has_controller()) continue;
+    world.show(
+        base::cat(machine->name(), " has\n", machine->controller().document().xml().indented()));
   }
 }
 
 Verdict Cluster::run() {
-  for (const auto& machine : machines_) boot(*machine, Microseconds(random_.between(0, 2000000)));
-  for (const auto& machine : remotes_) boot(*machine, Microseconds(random_.between(0, 2000000)));
-  if (options_.watchdogs) {
-    for (const auto& machine : machines_) watch(*machine, {});
-  }
-  if (options_.quorum == QuorumMode::kLastManStanding) watch_last_man_standing();
-  schedule_.after(std::chrono::seconds(8), [this] { configure_resources(); });
-  schedule_.after(std::chrono::seconds(20), [this] { inject(); });
-  const Microseconds faulty_end = options_.faulty;
-  schedule_.after(faulty_end, [this] { start_healing(); });
-  const Microseconds end = faulty_end + options_.healing;
-  const Microseconds quiet_from = end - std::chrono::seconds(40);
-  bool counting = false;
-  while (!verdict_.violation && schedule_.run_next(end)) {
-    ++verdict_.events;
-    check();
-    if (!counting && schedule_.now() >= quiet_from) {
-      counting = true;
-      last_plan_count_ = verdict_.plans;
+  World& world = at_.world;
+  if (set_up()) {
+    // Often the first faults hit the first start of the resources.
+    at_.run_for(world.between(0s, 4s));
+    saboteur_.begin();
+    const Microseconds drawn = world.between(5s, world.chance(85) ? 30s : 90s);
+    at_.run_for(options_.faulty ? *options_.faulty : drawn);
+    saboteur_.end();
+    // A DC of protocol level 1 need not plan while operations are in flight.
+    if (heal() && options_.liveness && at_.blueprint.protocol == Protocol::kCurrent) {
+      verdict_.liveness_checked = check_recovery_does_not_wait(at_);
     }
   }
-  if (!verdict_.violation) check_healed();
-  verdict_.fingerprint = base::cat(trace_hash_, "-", verdict_.events);
+  report();
   return verdict_;
+}
+
+}  // namespace
+
+Verdict simulate(const Options& options) {
+  return Cluster(options).run();
 }
 
 }  // namespace systole::simulation

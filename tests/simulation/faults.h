@@ -1,18 +1,100 @@
 #pragma once
 
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
 namespace systole::simulation {
 
-/// How often things go wrong now, in percent of the occasions.
-struct Faults {
-  int start_fails = 0;
-  int stop_fails = 0;
-  int operation_hangs = 0;
-  int fencing_fails = 0;
-  int fencing_slow = 0;  ///< the device answers long after the power went
-  int fencing_lies = 0;  ///< the device says that it succeeded, and the node lives on
-  int disk_full = 0;
-  int disk_slow = 0;
-  int disk_hangs = 0;  ///< a write takes up to a minute
+/// The kinds of faults and of operator actions. Each is counted when it takes effect.
+enum class Fault : std::uint8_t {
+  kPowerCut,
+  kPowerCutInStep,
+  kColdStart,
+  kPartition,
+  kQuorumTrouble,
+  kControllerKilled,
+  kExecutorKilled,
+  kFencerKilled,
+  kKeeperKilled,
+  kKilledInStep,
+  kControllerHangs,
+  kFencerHangs,
+  kClockJump,
+  kOldProtocol,
+  kInterruptedWrite,
+  kTornWrite,
+  kUnsyncedName,
+  kDiskFull,
+  kDiskSlow,
+  kDiskHangs,
+  kServiceDies,
+  kAgentFails,
+  kStopFails,
+  kAgentTimesOut,
+  kAgentVerySlow,
+  kDeviceFails,
+  kDeviceSlow,
+  kDeviceLies,
+  kFalseConfirmation,
+  kWatchdogReset,
+  kRemoteUnreachable,
+  kRemotePowerCut,
+  kOperatorFences,
+  kShutdown,
+  kEdit,
+  kRefresh,
+  kAttributeChange,
+};
+
+/// In the order of the enumerators.
+inline constexpr std::array<std::string_view, 37> kFaultNames = {"power-cut",
+                                                                 "power-cut-in-step",
+                                                                 "cold-start",
+                                                                 "partition",
+                                                                 "quorum-trouble",
+                                                                 "controller-killed",
+                                                                 "executor-killed",
+                                                                 "fencer-killed",
+                                                                 "keeper-killed",
+                                                                 "killed-in-step",
+                                                                 "controller-hangs",
+                                                                 "fencer-hangs",
+                                                                 "clock-jump",
+                                                                 "old-protocol",
+                                                                 "interrupted-write",
+                                                                 "torn-write",
+                                                                 "unsynced-name",
+                                                                 "disk-full",
+                                                                 "disk-slow",
+                                                                 "disk-hangs",
+                                                                 "service-dies",
+                                                                 "agent-fails",
+                                                                 "stop-fails",
+                                                                 "agent-times-out",
+                                                                 "agent-very-slow",
+                                                                 "device-fails",
+                                                                 "device-slow",
+                                                                 "device-lies",
+                                                                 "false-confirmation",
+                                                                 "watchdog-reset",
+                                                                 "remote-unreachable",
+                                                                 "remote-power-cut",
+                                                                 "operator-fences",
+                                                                 "shutdown",
+                                                                 "edit",
+                                                                 "refresh",
+                                                                 "attribute-change"};
+static_assert(static_cast<std::size_t>(Fault::kAttributeChange) + 1 == kFaultNames.size());
+
+/// One number for each kind of fault.
+template <typename Number>
+struct PerFault {
+  std::array<Number, kFaultNames.size()> values{};
+
+  Number& operator[](Fault fault) { return values[static_cast<std::size_t>(fault)]; }
+  Number operator[](Fault fault) const { return values[static_cast<std::size_t>(fault)]; }
 };
 
 }  // namespace systole::simulation

@@ -1,5 +1,10 @@
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
 #include <cstdio>
-#include <cstdlib>
+#include <ctime>
+#include <string>
 #include <string_view>
 
 #include "lib/base/strings.h"
@@ -7,109 +12,206 @@
 
 namespace {
 
+using systole::base::cat;
+using systole::simulation::kFaultNames;
+using systole::simulation::Options;
+using systole::simulation::Verdict;
+
+constexpr const char* kUsage =
+    R"(usage: systole-sim [OPTION]...
+Runs one simulated cluster for each seed, and ends with 1 if one of them breaks a promise.
+  --seeds N            run N seeds (default: 10)
+  --first SEED         begin with this seed (default: 1)
+  --seed SEED          run this seed alone
+  --cpu-seconds N      begin no more seeds after this processor time
+  --stop-at-failure    end at the first seed that fails
+  --quiet              print only the failures and the summary
+  --verbose            print the trace of each run
+  --plan-inputs DIR    keep the input of each plan in this folder
+  --liveness           also check that no recovery waits for an unrelated operation
+Each seed draws its own cluster. These options fix parts of it:
+  --nodes N  --remotes N  --resources N  --seconds N (of faults)  --watchdogs
+  --protocol 1|mixed|current
+  --quorum majority|two-node|two-node-no-wait|device|tie-breaker|last-man-standing|weighted|lowered-votes
+)";
+
+/// From so many seeds on, a run fails if a kind of fault has never struck.
+constexpr std::uint64_t kLongRun = 1000;
+
 struct Arguments {
-  systole::simulation::Options options;
+  Options options;
   std::uint64_t seeds = 10;
+  std::uint64_t cpu_seconds = 0;  ///< 0: no limit
+  bool quiet = false;
+  bool stop_at_failure = false;
 };
 
-bool parse_choice(std::string_view option, std::string_view value,
-                  systole::simulation::Options& out) {
+bool parse_flag(std::string_view word, Arguments& out) {
+  if (word == "--verbose") {
+    out.options.verbose = true;
+  } else if (word == "--watchdogs") {
+    out.options.watchdogs = true;
+  } else if (word == "--liveness") {
+    out.options.liveness = true;
+  } else if (word == "--quiet") {
+    out.quiet = true;
+  } else if (word == "--stop-at-failure") {
+    out.stop_at_failure = true;
+  } else if (word == "--simple-planner") {
+    std::fputs("--simple-planner has no effect: every run uses the real planner\n", stderr);
+  } else {
+    return false;
+  }
+  return true;
+}
+
+bool parse_number(std::string_view option, std::uint64_t number, Arguments& out) {
+  constexpr std::uint64_t kMostNodes = 32;
+  constexpr std::uint64_t kMostResources = 10000;
+  if (option == "--seeds") {
+    out.seeds = number;
+  } else if (option == "--seed") {
+    out.options.seed = number;
+    out.seeds = 1;
+  } else if (option == "--first") {
+    out.options.seed = number;
+  } else if (option == "--cpu-seconds") {
+    out.cpu_seconds = number;
+  } else if (option == "--nodes" && number >= 1 && number <= kMostNodes) {
+    out.options.nodes = static_cast<std::uint32_t>(number);
+  } else if (option == "--remotes" && number <= kMostNodes) {
+    out.options.remotes = static_cast<std::uint32_t>(number);
+  } else if (option == "--resources" && number <= kMostResources) {
+    out.options.resources = static_cast<int>(number);
+  } else if (option == "--seconds") {
+    out.options.faulty = std::chrono::seconds(number);
+  } else {
+    return false;
+  }
+  return true;
+}
+
+bool parse_value(std::string_view option, std::string_view value, Arguments& out) {
   using systole::simulation::Protocol;
   if (option == "--quorum") {
-    const auto mode = systole::simulation::quorum_mode_named(value);
-    out.quorum = mode.value_or(out.quorum);
-    return mode.has_value();
+    out.options.quorum = systole::simulation::quorum_mode_named(value);
+    return out.options.quorum.has_value();
   }
-  out.protocol = value == "1" ? Protocol::kLevelOne : Protocol::kMixed;
-  return value == "1" || value == "mixed";
+  if (option == "--protocol") {
+    if (value == "1") out.options.protocol = Protocol::kLevelOne;
+    if (value == "mixed") out.options.protocol = Protocol::kMixed;
+    if (value == "current") out.options.protocol = Protocol::kCurrent;
+    return out.options.protocol.has_value();
+  }
+  if (option == "--plan-inputs") {
+    out.options.plan_inputs = value;
+    return true;
+  }
+  const auto number = systole::base::parse_integer<std::uint64_t>(value);
+  return number && parse_number(option, *number, out);
 }
 
 bool parse(int argc, char** argv, Arguments& out) {
   for (int i = 1; i < argc; ++i) {
-    const std::string_view word = argv[i];
-    if (word == "--verbose") {
-      out.options.verbose = true;
-      continue;
-    }
-    if (word == "--watchdogs") {
-      out.options.watchdogs = true;
-      continue;
-    }
-    if (word == "--simple-planner") {
-      out.options.engine = false;
-      continue;
-    }
-    if (i + 1 >= argc) return false;
-    if (word == "--quorum" || word == "--protocol") {
-      if (!parse_choice(word, argv[++i], out.options)) return false;
-      continue;
-    }
-    const auto number = systole::base::parse_integer<std::uint64_t>(argv[++i]);
-    if (!number) return false;
-    if (word == "--seeds") {
-      out.seeds = *number;
-    } else if (word == "--seed") {
-      out.options.seed = *number;
-      out.seeds = 1;
-    } else if (word == "--first") {
-      out.options.seed = *number;
-    } else if (word == "--nodes") {
-      out.options.nodes = static_cast<std::uint32_t>(*number);
-    } else if (word == "--remotes") {
-      out.options.remotes = static_cast<std::uint32_t>(*number);
-    } else if (word == "--resources") {
-      out.options.resources = static_cast<int>(*number);
-    } else if (word == "--seconds") {
-      out.options.faulty = std::chrono::seconds(*number);
-    } else {
-      return false;
+    if (parse_flag(argv[i], out)) continue;
+    if (i + 1 >= argc || !parse_value(argv[i], argv[i + 1], out)) return false;
+    ++i;
+  }
+  return true;
+}
+
+/// What to print if the current seed crashes. A signal handler cannot format it.
+std::array<char, 96> last_words{};
+
+void tell_crash(int signal) {
+  std::fflush(stdout);
+  const std::string_view words = last_words.data();
+  [[maybe_unused]] const ssize_t written = write(STDOUT_FILENO, words.data(), words.size());
+  std::signal(signal, SIG_DFL);
+  std::raise(signal);
+}
+
+double processor_seconds() {
+  return static_cast<double>(std::clock()) / CLOCKS_PER_SEC;
+}
+
+std::string counts_of(const Verdict& verdict) {
+  return cat(verdict.events, " events, ", verdict.plans, " plans, ", verdict.acknowledged,
+             " changes acknowledged, ", verdict.fencings, " fencings, ", verdict.conflicts,
+             " conflicts");
+}
+
+/// The sums over all seeds.
+struct Totals {
+  Verdict sum;
+  std::uint64_t seeds = 0;
+  std::uint64_t failed = 0;
+  std::uint64_t liveness_checks = 0;
+
+  void add(const Verdict& verdict) {
+    ++seeds;
+    if (verdict.violation) ++failed;
+    if (verdict.liveness_checked) ++liveness_checks;
+    sum.events += verdict.events;
+    sum.plans += verdict.plans;
+    sum.acknowledged += verdict.acknowledged;
+    sum.fencings += verdict.fencings;
+    sum.conflicts += verdict.conflicts;
+    for (std::size_t i = 0; i < kFaultNames.size(); ++i) {
+      sum.faults.values.at(i) += verdict.faults.values.at(i);
     }
   }
-  return out.options.nodes >= 1 && out.options.nodes <= 32;
+};
+
+/// Returns whether the run as a whole has passed.
+bool summarize(const Totals& totals, const Options& options) {
+  // Options that fix a part of the cluster rule some faults out.
+  const bool all_drawn = !options.nodes && !options.quorum && !options.protocol &&
+                         !options.remotes && !options.faulty && !options.watchdogs;
+  std::string counts;
+  std::string missing;
+  for (std::size_t i = 0; i < kFaultNames.size(); ++i) {
+    counts += cat(" ", kFaultNames.at(i), "=", totals.sum.faults.values.at(i));
+    if (totals.sum.faults.values.at(i) == 0) missing += cat(" ", kFaultNames.at(i));
+  }
+  if (options.liveness && totals.liveness_checks == 0) missing += " liveness-check";
+  std::printf("%s seeds in %.1f s of processor time: %s\nfaults:%s\n", cat(totals.seeds).c_str(),
+              processor_seconds(),
+              cat(counts_of(totals.sum), ", ", totals.liveness_checks, " liveness checks").c_str(),
+              counts.c_str());
+  const bool incomplete = all_drawn && totals.seeds >= kLongRun && !missing.empty();
+  if (incomplete) std::printf("FAILED: these never happened:%s\n", missing.c_str());
+  if (totals.failed != 0)
+    std::puts(cat(totals.failed, " of ", totals.seeds, " runs failed").c_str());
+  return totals.failed == 0 && !incomplete;
 }
 
 }  // namespace
 
-/// Runs simulated clusters, one for each seed, and ends with 1 when one broke a promise.
 int main(int argc, char** argv) {
   Arguments arguments;
   if (!parse(argc, argv, arguments)) {
-    std::fputs(
-        "usage: systole-sim [--seeds N] [--first SEED] [--seed SEED] [--nodes N] "
-        "[--remotes N] [--resources N] [--seconds N] [--simple-planner] [--watchdogs] "
-        "[--protocol 1|mixed] [--quorum MODE] [--verbose]\n"
-        "modes: majority two-node two-node-no-wait device tie-breaker last-man-standing weighted "
-        "lowered-votes\n",
-        stderr);
+    std::fputs(kUsage, stderr);
     return 2;
   }
-  int failed = 0;
-  const std::uint64_t first = arguments.options.seed;
-  for (std::uint64_t i = 0; i < arguments.seeds; ++i) {
-    arguments.options.seed = first + i;
-    const systole::simulation::Verdict verdict =
-        systole::simulation::Cluster(arguments.options).run();
+  std::signal(SIGABRT, tell_crash);
+  Totals totals;
+  for (Options options = arguments.options; totals.seeds < arguments.seeds; ++options.seed) {
+    const auto limit = static_cast<double>(arguments.cpu_seconds);
+    if (limit > 0 && processor_seconds() >= limit) break;
+    last_words.fill('\0');
+    cat("FAILED seed ", options.seed, ": the program aborted\n")
+        .copy(last_words.data(), last_words.size() - 1);
+    const Verdict verdict = systole::simulation::simulate(options);
+    totals.add(verdict);
     if (verdict.violation) {
-      ++failed;
-      std::printf("FAILED %s\n  again with the same options and: --seed %llu --verbose\n",
-                  verdict.violation->c_str(),
-                  static_cast<unsigned long long>(arguments.options.seed));
-    } else {
-      std::printf(
-          "seed %llu: %llu events, %llu plans, %llu changes acknowledged, %llu fencings, %llu "
-          "conflicts\n",
-          static_cast<unsigned long long>(arguments.options.seed),
-          static_cast<unsigned long long>(verdict.events),
-          static_cast<unsigned long long>(verdict.plans),
-          static_cast<unsigned long long>(verdict.acknowledged),
-          static_cast<unsigned long long>(verdict.fencings),
-          static_cast<unsigned long long>(verdict.conflicts));
+      std::printf("FAILED %s\n  again with the same options and: --seed %s --verbose\n",
+                  verdict.violation->c_str(), cat(options.seed).c_str());
+    } else if (!arguments.quiet) {
+      std::puts(cat("seed ", options.seed, ": ", counts_of(verdict)).c_str());
     }
     std::fflush(stdout);
+    if (verdict.violation && arguments.stop_at_failure) break;
   }
-  if (failed != 0) {
-    std::printf("%d of %llu runs failed\n", failed,
-                static_cast<unsigned long long>(arguments.seeds));
-  }
-  return failed == 0 ? 0 : 1;
+  return summarize(totals, arguments.options) ? 0 : 1;
 }

@@ -1,99 +1,139 @@
 #pragma once
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
-#include <map>
+#include <deque>
+#include <functional>
 #include <memory>
-#include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "tests/simulation/machine.h"
+#include "lib/cluster/cluster.h"
+#include "lib/cluster/fragments.h"
 #include "tests/simulation/votequorum.h"
+#include "tests/simulation/world.h"
 
 namespace systole::simulation {
 
-/// What Corosync does: one total order of messages in each component, and the same messages
-/// delivered to all who go on together before each change of members.
+using base::NodeNumber;
+
+enum class GroupName : std::uint8_t { kControllers, kFencers };
+
+/// A process as the client libraries of Corosync call it. The calls must only queue work.
+class CorosyncClient {
+ public:
+  virtual ~CorosyncClient() = default;
+  virtual void on_piece(const cluster::Member& sender,
+                        const std::shared_ptr<const std::string>& piece) = 0;
+  virtual void on_view(const cluster::View& view) = 0;
+  virtual void on_ring(const cluster::Ring& ring) = 0;
+  virtual void on_quorum(const cluster::Quorum& quorum) = 0;
+};
+
+/// What Corosync does: one total order of messages in each ring, and the same messages delivered to
+/// all who go on together before each change of members. A ring that has lost a member orders
+/// nothing until the next one is formed.
 class Network {
  public:
-  Network(Schedule& schedule, Random& random, std::vector<std::unique_ptr<Machine>>& machines,
-          Votequorum votequorum)
-      : schedule_(schedule),
-        random_(random),
-        machines_(machines),
-        votequorum_(std::move(votequorum)) {}
+  Network(World& world, QuorumMode mode, std::uint32_t nodes);
 
-  void multicast(Machine& from, std::string bytes);
+  void start_node(NodeNumber node);
+  void stop_node(NodeNumber node);
 
-  /// Who can reach whom from now on: machines with equal numbers. Noticed after a moment.
+  /// Who can reach whom from now on: nodes with equal numbers. Noticed after a moment.
   void set_partition(std::vector<int> component_of);
-  void heal() { set_partition(std::vector<int>(machines_.size(), 0)); }
+  void heal() { set_partition(std::vector<int>(nodes_.size(), 0)); }
   /// Everybody reaches everybody, and has had the time to notice.
   bool is_whole() const;
+  bool connected(NodeNumber a, NodeNumber b) const;
 
-  /// The machines that Corosync on `machine` counts as members.
-  std::vector<crmd::NodeNumber> members(const Machine& machine) const;
+  /// `client` is called until it leaves or its node stops.
+  cluster::Member join(NodeNumber node, GroupName group, CorosyncClient& client);
+  void leave(NodeNumber node, GroupName group, cluster::LeaveReason reason);
+  void send(NodeNumber node, GroupName group, std::string piece);
 
-  /// Since when those members have been the same.
-  Microseconds stable_since(const Machine& machine) const;
+  /// What votequorum on `node` says. It has no members while Corosync has formed no ring there.
+  const cluster::Quorum& quorum(NodeNumber node) const { return at(node).quorum; }
+  /// Since when its members have been the same.
+  Microseconds stable_since(NodeNumber node) const { return at(node).stable_since; }
+  /// Is called for each node whose quorum() has changed.
+  void watch_quorum(std::function<void(NodeNumber)> changed) { watcher_ = std::move(changed); }
 
-  /// Call changed() after a change to it.
+  /// Call recalculate() after a change to it.
   Votequorum& votequorum() { return votequorum_; }
-  const Votequorum& votequorum() const { return votequorum_; }
+  void recalculate(Microseconds delay);
 
-  /// A machine or a controller came or went: noticed after `delay`.
-  void changed(Microseconds delay);
-  /// The controller left in good order.
-  void left(std::uint64_t process) { left_.insert(process); }
-
-  /// Members of one group that have delivered the same messages.
+  /// Controllers that have been given the same messages and views.
   struct Group {
     std::uint64_t id = 0;  ///< greater for later ones
-    std::vector<Machine*> members;
-    bool level = false;  ///< everybody has delivered everything
+    std::vector<NodeNumber> members;
   };
-  std::vector<Group> groups() const;
+  /// The groups that have delivered everything since the last call.
+  std::vector<Group> take_level_groups();
 
  private:
-  struct Message {
-    crmd::NodeNumber sender;
-    std::uint64_t process = 0;
-    std::string bytes;
+  static constexpr std::size_t kGroups = 2;
+
+  struct Entry {
+    enum class Kind : std::uint8_t { kPiece, kJoin, kLeave };
+    Kind kind = Kind::kPiece;
+    std::size_t group = 0;
+    cluster::Member member{};
+    cluster::LeaveReason reason = cluster::LeaveReason::kLeft;
+    std::shared_ptr<const std::string> piece{};
   };
   struct Ring {
-    std::uint64_t id = 0;
-    std::vector<crmd::NodeNumber> corosync;               ///< machines
-    std::map<crmd::NodeNumber, std::uint64_t> processes;  ///< members of the group
-    std::vector<Message> log;
-    std::map<crmd::NodeNumber, std::size_t> delivered;
-    std::map<crmd::NodeNumber, Microseconds> last_at;
+    cluster::Ring id;
+    std::vector<NodeNumber> members;
+    std::deque<Entry> log;
+    bool broken = false;
+    std::uint64_t group_id = 0;
+    bool unchecked = false;  ///< the controllers got something since take_level_groups()
   };
-  using RingPtr = std::shared_ptr<Ring>;
+  struct Seat {
+    std::vector<cluster::Member> members;  ///< of the group, as far as this node has delivered
+    CorosyncClient* client = nullptr;
+    cluster::Member self;
+  };
+  struct Node {
+    NodeNumber number;
+    bool running = false;
+    std::shared_ptr<Ring> ring;
+    std::size_t delivered = 0;  ///< entries of the ring's log
+    Microseconds delivery_at{};
+    std::deque<Entry> outbox;  ///< not ordered yet
+    bool token_due = false;
+    std::array<Seat, kGroups> seats;
+    cluster::Quorum quorum;
+    Microseconds stable_since{};
+  };
 
+  Node& at(NodeNumber node) { return nodes_[node.value() - 1]; }
+  const Node& at(NodeNumber node) const { return nodes_[node.value() - 1]; }
+  static CorosyncClient* joined_client(const Seat& seat);
+
+  void submit(Node& node, Entry entry);
+  void await_token(Node& node);
+  void order(Node& node);
+  void deliver_next(Node& node);
+  void apply(Node& node, const Entry& entry);
   void reconfigure();
-  void form(const std::vector<Machine*>& component);
-  void replace_rings(const std::vector<Machine*>& component, const RingPtr& next,
-                     const std::map<RingPtr, std::vector<Machine*>>& from);
-  void flush(Ring& ring, const std::vector<Machine*>& together);
-  void announce(Machine& machine, const Ring& next, const RingPtr& previous);
-  void tell_quorum(Machine& machine, const Ring& ring);
-  void append(const RingPtr& ring, Message message);
-  Machine& machine(crmd::NodeNumber number) { return *machines_[number.value() - 1]; }
+  void flush(const std::vector<Node*>& together);
+  void form(const std::vector<Node*>& component);
+  void announce(Node& node, std::size_t group, const std::vector<cluster::Member>& members);
+  void update_quorum(Node& node, const std::vector<NodeNumber>& members);
 
-  Schedule& schedule_;
-  Random& random_;
-  std::vector<std::unique_ptr<Machine>>& machines_;
+  World& world_;
+  QuorumMode mode_;
   Votequorum votequorum_;
-  std::map<crmd::NodeNumber, bool> known_quorum_;  ///< as of the last reconfiguration
-  std::map<crmd::NodeNumber, Microseconds> stable_since_;
+  std::vector<Node> nodes_;
   std::vector<int> component_of_;
   Microseconds partition_changed_{};
-  std::map<crmd::NodeNumber, RingPtr> ring_of_;  ///< of a group's member
-  std::map<crmd::NodeNumber, std::vector<crmd::NodeNumber>> corosync_of_;
-  std::map<crmd::NodeNumber, Microseconds> machine_sends_;  ///< when the last message is ordered
-  std::set<std::uint64_t> left_;                            ///< processes
-  std::uint64_t rings_ = 0;
+  std::function<void(NodeNumber)> watcher_;
+  std::vector<std::shared_ptr<Ring>> level_;
+  std::uint64_t deliveries_ = 0;
+  std::uint64_t serial_ = 0;  ///< numbers rings, groups and processes
 };
 
 }  // namespace systole::simulation

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "tests/simulation/agents.h"
-
 namespace systole::simulation {
 
 namespace event = crmd::event;
@@ -12,6 +10,10 @@ using crmd::OpStatus;
 
 namespace {
 constexpr std::chrono::seconds kBetweenAttempts{1};
+// Exit codes of the OCF resource agent API.
+constexpr int kOk = 0;
+constexpr int kGenericError = 1;
+constexpr int kNotRunning = 7;
 }  // namespace
 
 RemoteLink::~RemoteLink() {
@@ -78,8 +80,9 @@ void RemoteLink::greet(const Operation& start) {
   begun_by_ = start;
   event::ExecutorConnected connected;
   connected.remote = machine_.name();
-  connected.running = machine_.agents().recurring();
-  connected.resources = machine_.agents().known();
+  connected.running = machine_.executor().operations();
+  std::erase_if(connected.running, [](const auto& running) { return running.interval == 0ms; });
+  connected.resources = machine_.executor().resources();
   process_.deliver(connected);
   finish(start, kOk, OpStatus::kDone);
 }

@@ -18,14 +18,14 @@ namespace systole::simulation {
 class RemoteLink {
  public:
   /// The process around it.
-  struct Process {
+  struct Owner {
     /// Runs something later, unless the process has ended then.
     std::function<void(Microseconds, std::function<void()>)> later;
     std::function<void(const crmd::Event&)> deliver;
     std::function<std::int64_t()> wall_seconds;
   };
 
-  RemoteLink(RemoteMachine& machine, Process process)
+  RemoteLink(RemoteMachine& machine, Owner process)
       : machine_(machine), process_(std::move(process)) {}
   ~RemoteLink();
   RemoteLink(const RemoteLink&) = delete;
@@ -37,7 +37,9 @@ class RemoteLink {
 
   bool is_up() const { return session_.has_value(); }
   /// Null while nobody there would hear.
-  Agents* agents() { return is_up() && machine_.hears(*session_) ? &machine_.agents() : nullptr; }
+  ExecutorDaemon* executor() {
+    return is_up() && machine_.hears(*session_) ? &machine_.executor() : nullptr;
+  }
 
  private:
   void dial(const crmd::Operation& start, Microseconds left);
@@ -48,7 +50,7 @@ class RemoteLink {
   void finish(const crmd::Operation& operation, int rc, crmd::OpStatus status);
 
   RemoteMachine& machine_;
-  Process process_;
+  Owner process_;
   std::uint64_t attempt_ = 0;
   std::optional<RemoteMachine::Session> session_;
   std::optional<crmd::Operation> starting_;

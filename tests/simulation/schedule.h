@@ -1,14 +1,17 @@
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <map>
+#include <tuple>
 #include <utility>
+#include <vector>
 
 namespace systole::simulation {
 
 using Microseconds = std::chrono::microseconds;
+using Task = std::function<void()>;
 
 /// Virtual time: what is to happen when. Things at one instant happen in the order in which they
 /// were planned.
@@ -16,28 +19,40 @@ class Schedule {
  public:
   Microseconds now() const { return now_; }
 
-  void after(Microseconds delay, std::function<void()> what) {
-    queue_.emplace(std::make_pair(now_ + delay, ++count_), std::move(what));
+  void after(Microseconds delay, Task what) {
+    queue_.push_back({now_ + std::max(delay, Microseconds(0)), ++count_, std::move(what)});
+    std::push_heap(queue_.begin(), queue_.end(), Later());
   }
 
   /// Does the next thing, if there is one until `end`.
   bool run_next(Microseconds end) {
-    const auto first = queue_.begin();
-    if (first == queue_.end() || first->first.first > end) {
+    if (queue_.empty() || queue_.front().at > end) {
       now_ = end;
       return false;
     }
-    now_ = first->first.first;
-    const std::function<void()> what = std::move(first->second);
-    queue_.erase(first);
-    what();
+    std::pop_heap(queue_.begin(), queue_.end(), Later());
+    const Entry entry = std::move(queue_.back());
+    queue_.pop_back();
+    now_ = entry.at;
+    entry.what();
     return true;
   }
 
  private:
+  struct Entry {
+    Microseconds at{};
+    std::uint64_t number = 0;
+    Task what;
+  };
+  struct Later {
+    bool operator()(const Entry& a, const Entry& b) const {
+      return std::tie(a.at, a.number) > std::tie(b.at, b.number);
+    }
+  };
+
   Microseconds now_{};
   std::uint64_t count_ = 0;
-  std::map<std::pair<Microseconds, std::uint64_t>, std::function<void()>> queue_;
+  std::vector<Entry> queue_;
 };
 
 }  // namespace systole::simulation

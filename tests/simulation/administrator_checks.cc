@@ -2,9 +2,8 @@
 #include <algorithm>
 
 #include "lib/base/check.h"
-#include "lib/base/strings.h"
 #include "lib/cib/storage_notices.h"
-#include "tests/simulation/cluster.h"
+#include "tests/simulation/administrator.h"
 
 namespace systole::simulation {
 namespace {
@@ -12,16 +11,14 @@ namespace {
 /// Each change adds one element, so the ids tell the ancestry without the controller's help.
 std::set<std::string> changes_in(xml::Element cib) {
   std::set<std::string> ids;
-  const xml::Element configuration = cib.first_child("configuration");
-  if (const xml::Element set =
-          configuration.first_child("crm_config").first_child("cluster_property_set", "load")) {
+  const xml::Element properties = cib.first_child("configuration").first_child("crm_config");
+  if (const xml::Element set = properties.first_child("cluster_property_set", "load")) {
     for (const xml::Element pair : set.children("nvpair")) ids.emplace(pair.id());
   }
-  if (configuration.first_child("resources").first_child()) ids.emplace("resources");
   return ids;
 }
 
-std::set<std::string> changes_in(const std::string& text) {
+std::set<std::string> changes_in(std::string_view text) {
   const base::Result<xml::Document> document = xml::Document::parse(text);
   CHECK(document.ok());
   return changes_in(document->root());
@@ -29,37 +26,36 @@ std::set<std::string> changes_in(const std::string& text) {
 
 }  // namespace
 
-void Cluster::replied(Machine& from, const crmd::effect::ReplyCib& reply) {
-  const auto asked = asked_.find({from.process(), reply.token.value()});
-  if (asked == asked_.end()) return;
-  const std::string id = asked_.extract(asked).mapped();
+void Administrator::replied(Machine& from, const crmd::effect::ReplyCib& reply) {
+  const auto asked = asked_.extract(reply.token.value());
+  if (asked.empty()) return;
+  const std::string& id = asked.mapped();
   if (reply.answer.error) {
-    trace(base::cat(from.name(), " does not promise ", id, ": ", reply.answer.error->message));
+    world_.trace(from.name(), " does not promise ", id, ": ", reply.answer.error->message);
     return;
   }
-  trace(base::cat(from.name(), " acknowledges ", id,
-                  reply.answer.provisional ? " provisionally" : ""));
+  world_.trace(from.name(), " acknowledges ", id, reply.answer.provisional ? " provisionally" : "");
   acknowledged_.insert(id);
-  ++verdict_.acknowledged;
   const std::string quoted = base::cat("\"", id, "\"");
-  const auto disks = std::count_if(machines_.begin(), machines_.end(), [&](const auto& machine) {
-    const auto& stored = machine->disk().stored;
-    return stored && stored->text.find(quoted) != std::string::npos;
-  });
-  const bool on_majority = 2 * static_cast<std::size_t>(disks) > machines_.size();
-  if (options_.quorum == QuorumMode::kMajority && !reply.answer.provisional && on_majority) {
+  const auto disks =
+      std::count_if(at_.machines.begin(), at_.machines.end(), [&](const auto& machine) {
+        return machine->daemon().disk().configuration().find(quoted) != std::string::npos;
+      });
+  const bool on_majority = 2 * static_cast<std::size_t>(disks) > at_.machines.size();
+  if (at_.blueprint.quorum == QuorumMode::kMajority && !reply.answer.provisional && on_majority) {
     on_majority_.insert(id);
   }
 }
 
 /// Members of Corosync without a cluster manager can give a single controller quorum. If it then
 /// runs the services, it is the side that worked last, and its configuration may win.
-void Cluster::note_working_minority(const Machine& from) {
+void Administrator::note_plan(const Machine& from) {
   const crmd::Controller& controller = from.controller();
   const std::vector<crmd::NodeView> nodes = controller.nodes();
   const auto controllers = std::count_if(
       nodes.begin(), nodes.end(), [](const crmd::NodeView& node) { return node.controller; });
-  if (!controller.quorate() || 2 * static_cast<std::size_t>(controllers) > machines_.size()) return;
+  if (!controller.quorate() || 2 * static_cast<std::size_t>(controllers) > at_.machines.size())
+    return;
   const xml::Element cib = controller.document().root();
   for (const xml::Element state : cib.first_child("status").children("node_state")) {
     const bool pending = state.attribute("in_ccm") == "true" && state.attribute("join") == "down";
@@ -69,37 +65,37 @@ void Cluster::note_working_minority(const Machine& from) {
   std::erase_if(on_majority_, [&](const std::string& id) { return !has.contains(id); });
 }
 
-void Cluster::conflict_found(Machine& from, const std::string& overridden) {
-  ++verdict_.conflicts;
-  trace(base::cat(from.name(), " keeps a conflict file"));
-  if (options_.protocol == Protocol::kMixed) return;
+void Administrator::check_conflict(const Machine& from, const std::string& overridden) {
+  world_.trace(from.name(), " keeps a conflict file");
+  if (at_.blueprint.protocol == Protocol::kMixed) return;
   const std::set<std::string> loser = changes_in(overridden);
   const std::set<std::string> winner = changes_in(from.controller().document().root());
   if (std::includes(loser.begin(), loser.end(), winner.begin(), winner.end())) {
-    violate(base::cat("the configuration of ", from.name(), " was replaced by its ancestor"));
+    world_.violate("the configuration of ", from.name(), " was replaced by its ancestor");
   }
 }
 
-void Cluster::check_acknowledged(const crmd::Controller& controller) {
-  const xml::Element cib = controller.document().root();
+void Administrator::check_acknowledged() {
+  const xml::Element cib = at_.machines.front()->controller().document().root();
   std::set<std::string> kept = changes_in(cib);
   for (const std::string& id : on_majority_) {
-    if (!kept.contains(id)) violate(base::cat(id, " was on a majority of disks and is overridden"));
+    if (!kept.contains(id)) world_.violate(id, " was on a majority of disks and is overridden");
   }
-  for (const auto& machine : machines_) {
+  for (const auto& machine : at_.machines) {
     const xml::Element state = cib.first_child("status").first_child(
         "node_state", std::to_string(machine->number().value()));
     if (!state) continue;
     const cib::StorageNotices notices = cib::read_storage_notices(state);
     if (!notices.disk_error.empty()) {
-      violate(base::cat(machine->name(), " reports a disk error after healing"));
+      world_.violate(machine->name(), " reports a disk error after healing");
     }
     for (const std::string& file : notices.conflict_files) {
-      kept.merge(changes_in(machine->disk().conflicts.at(file)));
+      const std::string_view text = machine->daemon().disk().conflict(file);
+      if (xml::Document::parse(text)) kept.merge(changes_in(text));
     }
   }
   for (const std::string& id : acknowledged_) {
-    if (!kept.contains(id)) violate(base::cat("acknowledged ", id, " is lost"));
+    if (!kept.contains(id)) world_.violate("acknowledged ", id, " is lost");
   }
 }
 

@@ -1,0 +1,203 @@
+// The checks that run whenever an operation is sent, begins or ends.
+#include "tests/simulation/audit.h"
+
+#include <algorithm>
+
+#include "lib/base/check.h"
+
+namespace systole::simulation {
+
+Services& Audit::host(std::string_view name) const {
+  const auto found = std::find_if(hosts_.begin(), hosts_.end(),
+                                  [&](const Services* host) { return host->host() == name; });
+  CHECK(found != hosts_.end());
+  return **found;
+}
+
+/// Zero for a remote node.
+NodeNumber Audit::number_of(const Services& host) const {
+  const auto index = std::find(hosts_.begin(), hosts_.end(), &host) - hosts_.begin();
+  return NodeNumber(index < blueprint_.nodes ? static_cast<std::uint32_t>(index + 1) : 0);
+}
+
+bool Audit::can_talk(const Services& a, const Services& b) const {
+  const NodeNumber first = number_of(a);
+  const NodeNumber second = number_of(b);
+  return first == NodeNumber() || second == NodeNumber() || network_.connected(first, second);
+}
+
+bool Audit::is_promotable(std::string_view primitive) const {
+  const Blueprint::Resource* const resource = blueprint_.owner_of(primitive);
+  return resource != nullptr && resource->kind == Blueprint::Kind::kPromotable;
+}
+
+std::vector<Services*> Audit::hosts_where(const std::string& primitive, Test test) const {
+  std::vector<Services*> found;
+  for (Services* host : hosts_) {
+    if (test(host->at(primitive))) found.push_back(host);
+  }
+  return found;
+}
+
+void Audit::check_limits(const std::string& primitive) {
+  // A fence device may be in use from several nodes, and has to be before any fencing.
+  const Blueprint::Resource* const resource = blueprint_.owner_of(primitive);
+  if (resource == nullptr) return;
+  const auto check = [&](Test test, int limit, std::string_view state) {
+    std::vector<std::string> names;
+    for (const Services* host : hosts_where(primitive, test)) names.push_back(host->host());
+    if (static_cast<int>(names.size()) <= limit) return;
+    world_.violate(primitive, " is ", state, " on ", base::join(names, " and "));
+  };
+  check([](const Instance& instance) { return instance.active; }, resource->copies, "active");
+  check([](const Instance& instance) { return instance.promoted; }, 1, "promoted");
+}
+
+bool Audit::always_holds(const Blueprint::Constraint& constraint) const {
+  return constraint.initial && !released_.contains(constraint.id);
+}
+
+/// As in Pacemaker, an order after a promotion stops and restarts its dependent only if that is
+/// also colocated with the promoted role. Neither does it when another order restarts the promoted
+/// instance, because the promotion is then left to the next plan (decision 0018).
+bool Audit::follows_promotion(const Blueprint::Constraint& order) const {
+  bool colocated = false;
+  for (const Blueprint::Constraint& other : blueprint_.constraints) {
+    if (other.is_order() && other.dependent == order.primary) return false;
+    colocated = colocated || (other.tie == Blueprint::Tie::kWithPromoted &&
+                              other.dependent == order.dependent && always_holds(other));
+  }
+  return colocated;
+}
+
+/// A DC without quorum can neither stop nor fence what runs outside its partition.
+bool Audit::is_responsible(const Order& order, const Services& host) const {
+  const std::vector<NodeNumber>& members = network_.quorum(order.coordinator).members;
+  return order.quorate || std::count(members.begin(), members.end(), number_of(host)) != 0;
+}
+
+std::string Audit::judge_start(const Order& order) const {
+  const std::vector<std::string>& members = order.resource->primitives;
+  const auto self = std::find(members.begin(), members.end(), order.primitive);
+  if (self != members.begin()) {
+    // The order of a group implies the others for its later members.
+    if (order.host->at(*std::prev(self)).counts_as_started) return {};
+    return base::cat("before ", *std::prev(self), ", which precedes it in its group");
+  }
+  for (const Blueprint::Constraint& constraint : blueprint_.constraints) {
+    if (!constraint.is_order() || !always_holds(constraint)) continue;
+    if (&blueprint_.resources[constraint.dependent] != order.resource) continue;
+    const std::string& first = blueprint_.resources[constraint.primary].primitives.back();
+    const Test started = [](const Instance& instance) { return instance.counts_as_started; };
+    const Test promoted = [](const Instance& instance) { return instance.counts_as_promoted; };
+    if (hosts_where(first, constraint.tie == Blueprint::Tie::kAfter ? started : promoted).empty()) {
+      return base::cat("before ", first, ", against order ", constraint.id);
+    }
+  }
+  return {};
+}
+
+std::string Audit::judge_stop(const Order& order) const {
+  const Instance& instance = order.host->at(order.primitive);
+  const bool demotes = order.task == "demote";
+  // To end what serves nobody breaks no order.
+  if (!instance.healthy || (demotes && !instance.promoted)) return {};
+  const std::vector<std::string>& members = order.resource->primitives;
+  const auto next = std::next(std::find(members.begin(), members.end(), order.primitive));
+  if (next != members.end()) {
+    if (!order.host->at(*next).active) return {};
+    return base::cat("before ", *next, ", which follows it in its group");
+  }
+  // The dependents of a clone need only one of its instances.
+  const Test started = [](const Instance& other) { return other.counts_as_started; };
+  if (!demotes && hosts_where(order.primitive, started).size() > 1) return {};
+  const Blueprint::Tie tie = demotes ? Blueprint::Tie::kAfterPromotion : Blueprint::Tie::kAfter;
+  for (const Blueprint::Constraint& constraint : blueprint_.constraints) {
+    if (constraint.tie != tie || !always_holds(constraint)) continue;
+    if (demotes && !follows_promotion(constraint)) continue;
+    if (&blueprint_.resources[constraint.primary] != order.resource) continue;
+    const std::string& then = blueprint_.resources[constraint.dependent].primitives.front();
+    for (const Services* host : hosts_where(then, [](const Instance& it) { return it.active; })) {
+      if (!is_responsible(order, *host)) continue;
+      return base::cat("while ", then, " runs on ", host->host(), ", against order ",
+                       constraint.id);
+    }
+  }
+  return {};
+}
+
+/// A node that has lost power runs nothing, but only its fencing or its return tells the DC so.
+std::string Audit::judge_takeover(const Order& order) const {
+  if (order.resource->is_clone() && order.task == "start") return {};
+  const Test lost = [](const Instance& instance) { return instance.awaits_fencing; };
+  for (Services* host : hosts_where(order.primitive, lost)) {
+    if (order.task == "promote" && !host->at(order.primitive).counts_as_promoted) continue;
+    if (host != order.host) return base::cat("before ", host->host(), " was fenced");
+  }
+  return {};
+}
+
+void Audit::operation_sent(NodeNumber coordinator, bool quorate, const crmd::Operation& operation) {
+  const Order order{.coordinator = coordinator,
+                    .quorate = quorate,
+                    .host = &host(operation.node),
+                    .resource = blueprint_.owner_of(operation.resource),
+                    .primitive = operation.resource,
+                    .task = operation.task};
+  if (order.resource == nullptr) return;
+  std::string objection;
+  if (order.task == "start" || order.task == "promote") objection = judge_takeover(order);
+  if (order.task == "start" && objection.empty()) objection = judge_start(order);
+  if (order.task == "stop" || order.task == "demote") objection = judge_stop(order);
+  if (objection.empty()) return;
+  objections_[operation.transition_key] = base::cat(order.task, " of ", order.primitive, " on ",
+                                                    operation.node, " was sent ", objection);
+}
+
+void Audit::agent_begins(Services& host, const executor::Operation& operation) {
+  if (host.at(operation.resource).busy) {
+    world_.violate("two agents of ", operation.resource, " run at once on ", host.host());
+  }
+  if (operation.recurring()) return;
+  world_.note_activity();
+  world_.trace(host.host(), ": agent begins ", operation.action, " of ", operation.resource, " ",
+               parameter_of(operation, "CRM_meta_notify_type"), " ",
+               parameter_of(operation, "CRM_meta_notify_operation"));
+  const auto objection = objections_.find(operation.user_data);
+  if (objection != objections_.end()) world_.violate(objection->second);
+}
+
+void Audit::agent_ended(Services& host, const executor::Operation& operation,
+                        const executor::AgentResult& result) {
+  const bool ok = result.code == model::ExitCode::kOk;
+  if (operation.recurring()) return;
+  world_.note_activity();
+  world_.trace(host.host(), ": agent ends ", operation.action, " of ", operation.resource, " with ",
+               static_cast<int>(result.code));
+  if (!ok || operation.action == "monitor" || operation.action == "notify") return;
+  for (Services* other : hosts_) {
+    Instance& instance = other->at(operation.resource);
+    if (instance.announced.contains(operation.action)) {
+      instance.owed[operation.action] = {&host, host.boots()};
+    }
+    // The manager cannot count on an instance that was lost once it has replaced that instance.
+    if (other == &host || instance.active) continue;
+    const Blueprint::Resource* const resource = blueprint_.owner_of(operation.resource);
+    if (operation.action == "promote") instance.counts_as_promoted = false;
+    if (operation.action == "start" && resource != nullptr && !resource->is_clone()) {
+      instance.counts_as_started = false;
+    }
+  }
+}
+
+void Audit::notified(Instance& instance, const executor::Operation& operation) {
+  const std::string task(parameter_of(operation, "CRM_meta_notify_operation"));
+  if (parameter_of(operation, "CRM_meta_notify_type") == "post") {
+    instance.announced.erase(task);
+    instance.owed.erase(task);
+  } else if (instance.healthy) {
+    instance.announced.insert(task);
+  }
+}
+
+}  // namespace systole::simulation

@@ -1,0 +1,190 @@
+#include "tests/simulation/fencer_daemon.h"
+
+#include <utility>
+
+#include "fencing/core/step.h"
+#include "fencing/core/watchdog.h"
+#include "fencing/shell/cib_reader.h"
+#include "fencing/shell/codec.h"
+#include "tests/simulation/machine.h"
+
+namespace systole::simulation {
+
+FencerDaemon::FencerDaemon(Machine& machine)
+    : machine_(machine),
+      world_(machine.site().world),
+      process_(world_),
+      link_(world_, machine.site().network, process_,
+            {.on_view = [this](const cluster::View& view) { on_view(view); },
+             .on_message = [this](const cluster::Member& sender,
+                                  const std::string& bytes) { on_message(sender, bytes); },
+             .on_quorum = [this](const cluster::Quorum& quorum) { on_quorum(quorum); }}) {}
+
+void FencerDaemon::start() {
+  process_.begin();
+  state_ = {};
+  state_.self = {.number = machine_.number(),
+                 .name = machine_.name(),
+                 .incarnation = {.id = machine_.incarnation(), .watchdog = machine_.watchdog()},
+                 .protocol = machine_.site().surroundings.protocol()};
+  serving_ = false;
+  answers_.clear();
+  timers_.clear();
+  agents_.clear();
+  link_.join(machine_.number(), GroupName::kFencers);
+  fencing::Configuration unread;
+  unread.read = false;
+  configure(std::move(unread));
+  read_configuration();
+}
+
+void FencerDaemon::end(cluster::LeaveReason reason) {
+  if (!process_.alive()) return;
+  process_.end();
+  link_.leave(reason);
+}
+
+void FencerDaemon::read_configuration() {
+  process_.later(world_.between(100us, 5ms), [this] {
+    if (!machine_.has_controller()) return;
+    configure(
+        fencing::read_configuration(machine_.controller().document().root(), machine_.name()));
+  });
+}
+
+void FencerDaemon::configure(fencing::Configuration configuration) {
+  for (const cluster::ConfiguredNode& node : machine_.site().nodes) {
+    configuration.node_ids.emplace(node.name, node.number.value());
+  }
+  for (fencing::Device& device : configuration.devices) {
+    device.capabilities = {.known = true, .plug = true};
+  }
+  fencing::configure_watchdog(configuration, machine_.watchdog());
+  if (configuration != state_.configuration) {
+    feed(fencing::ConfigurationChanged{std::move(configuration)});
+  }
+}
+
+void FencerDaemon::fence(const std::string& target, fencing::Action action,
+                         const fencing::FenceOrder& order, Answer answer) {
+  const fencing::Token token(++serial_);
+  if (answer) answers_[token] = std::move(answer);
+  process_.later(100us, [this, token, target, action, order] {
+    feed(fencing::FenceRequested{.token = token,
+                                 .id = base::cat(machine_.name(), "-", token.value()),
+                                 .target = target,
+                                 .action = action,
+                                 .order = order,
+                                 .client = "client",
+                                 .client_id = "1"});
+  });
+}
+
+void FencerDaemon::confirm(const std::string& target) {
+  const fencing::Token token(++serial_);
+  process_.later(100us, [this, token, target] {
+    feed(fencing::ConfirmRequested{.token = token,
+                                   .id = base::cat(machine_.name(), "-", token.value()),
+                                   .target = target,
+                                   .client = "operator",
+                                   .client_id = "2"});
+  });
+}
+
+void FencerDaemon::on_view(const cluster::View& view) {
+  fencing::ViewChanged event;
+  for (const cluster::Member& member : view.members) event.members.insert(member.node);
+  for (const cluster::Member& member : view.joined) event.joined.insert(member.node);
+  feed(std::move(event));
+}
+
+void FencerDaemon::on_message(const cluster::Member& sender, const std::string& bytes) {
+  base::Result<fencing::Message> message = fencing::decode(bytes);
+  if (!message) {
+    world_.violate("a fencer cannot read a message: ", message.error().message);
+    return;
+  }
+  feed(fencing::Delivered{{.sender = sender.node, .message = std::move(*message)}});
+  if (!process_.alive() || serving_ || !state_.sync.complete) return;
+  serving_ = true;
+  machine_.daemon().connect_fencer();
+}
+
+void FencerDaemon::on_quorum(const cluster::Quorum& quorum) {
+  feed(fencing::QuorumChanged{
+      .quorate = quorum.quorate,
+      .two_node = quorum.two_node,
+      .members = {quorum.members.begin(), quorum.members.end()},
+      .split_possible = cluster::expected_votes_allow_split(quorum, machine_.site().nodes),
+      .device_sync_timeout = quorum.device_sync_timeout});
+}
+
+void FencerDaemon::feed(fencing::Event event) {
+  const std::uint64_t id = process_.id();
+  if (id == 0) return;
+  const std::int64_t wall = machine_.clock().wall().count();
+  const fencing::Input input{.steady = fencing::SteadyTime(machine_.clock().steady()),
+                             .wall = {.seconds = wall / 1000, .nanoseconds = wall % 1000 * 1000000},
+                             .random = world_.random().next(),
+                             .event = std::move(event)};
+  for (const fencing::Effect& effect : fencing::step(state_, input)) {
+    if (process_.may_continue(id)) carry_out(effect);
+  }
+}
+
+void FencerDaemon::carry_out(const fencing::Effect& effect) {
+  if (const auto* multicast = std::get_if<fencing::Multicast>(&effect)) {
+    link_.multicast(fencing::encode(multicast->message));
+  } else if (const auto* run = std::get_if<fencing::RunAgent>(&effect)) {
+    run_agent(*run);
+  } else if (const auto* kill = std::get_if<fencing::KillAgent>(&effect)) {
+    agents_.erase(kill->run);
+  } else if (const auto* timer = std::get_if<fencing::ArmTimer>(&effect)) {
+    arm(*timer);
+  } else if (const auto* cancel = std::get_if<fencing::CancelTimer>(&effect)) {
+    timers_.erase(cancel->timer);
+  } else if (const auto* reply = std::get_if<fencing::FenceReply>(&effect)) {
+    if (const auto answer = answers_.extract(reply->token)) answer.mapped()(reply->entry);
+  } else if (const auto* notice = std::get_if<fencing::FenceNotice>(&effect)) {
+    machine_.daemon().observe_fencing(notice->entry);
+  } else if (const auto* line = std::get_if<fencing::LogLine>(&effect)) {
+    world_.trace(machine_.name(), " fencer: ", line->text);
+  } else if (std::holds_alternative<fencing::ResetNode>(effect)) {
+    machine_.reset_soon();
+  } else if (std::holds_alternative<fencing::LeftOut>(effect)) {
+    machine_.kill(Daemon::kFencer);
+  } else if (const auto* stay_out = std::get_if<fencing::StayOut>(&effect)) {
+    world_.violate("a fencer stays out although all speak level 1: ", stay_out->reason);
+  }
+}
+
+void FencerDaemon::arm(const fencing::ArmTimer& order) {
+  timers_[order.timer] = ++serial_;
+  process_.later(order.after, [this, key = order.timer, serial = serial_] {
+    const auto armed = timers_.find(key);
+    if (armed == timers_.end() || armed->second != serial) return;
+    timers_.erase(armed);
+    feed(fencing::TimerFired{key});
+  });
+}
+
+void FencerDaemon::run_agent(const fencing::RunAgent& order) {
+  agents_.insert(order.run);
+  const auto runs = [this, id = process_.id(), run = order.run] {
+    return id == process_.id() && agents_.contains(run);
+  };
+  const auto finish = [this, runs, run = order.run](const fencing::ActionResult& result) {
+    if (!runs()) return;
+    agents_.erase(run);
+    process_.run([this, run, result] { feed(fencing::AgentFinished{run, result}); });
+  };
+  world_.after(order.timeout, [finish] {
+    finish(fencing::failure(fencing::ExecutionStatus::kTimeout, "the agent timed out"));
+  });
+  machine_.site().surroundings.run_fence_agent(order, runs, [finish](bool succeeded) {
+    finish(succeeded ? fencing::success()
+                     : fencing::failure(fencing::ExecutionStatus::kDone, "the device failed"));
+  });
+}
+
+}  // namespace systole::simulation

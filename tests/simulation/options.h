@@ -1,0 +1,36 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "tests/simulation/votequorum.h"
+
+namespace systole::simulation {
+
+/// The peer protocol levels that the daemons offer.
+enum class Protocol : std::uint8_t {
+  kCurrent,
+  kLevelOne,  ///< configurations are ranked as in release 1
+  kMixed,     ///< each daemon that starts offers the one or the other
+};
+
+/// One run. What is left out is drawn from the seed.
+struct Options {
+  std::uint64_t seed = 1;
+  std::optional<std::uint32_t> nodes{};
+  std::optional<QuorumMode> quorum{};
+  std::optional<Protocol> protocol{};
+  std::optional<std::uint32_t> remotes{};  ///< nodes that are no members of Corosync
+  std::optional<int> resources{};          ///< a group or a clone counts as one
+  bool watchdogs = false;                  ///< nothing but their watchdogs fences the nodes
+  bool verbose = false;
+  /// A folder for the input of each plan, as NODE-PLAN-MILLISECONDS.xml; empty: they are not kept.
+  std::string plan_inputs{};
+  /// Ends with a recovery while an unrelated operation is in flight.
+  bool liveness = false;
+  std::optional<std::chrono::seconds> faulty{};  ///< how long things go wrong
+};
+
+}  // namespace systole::simulation

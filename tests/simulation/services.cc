@@ -1,0 +1,195 @@
+#include "tests/simulation/services.h"
+
+#include <utility>
+
+#include "tests/simulation/audit.h"
+
+namespace systole::simulation {
+
+using model::ExitCode;
+
+namespace {
+
+void end_service(Instance& instance) {
+  instance.active = false;
+  instance.healthy = false;
+  instance.promoted = false;
+  instance.announced.clear();
+  instance.owed.clear();
+}
+
+}  // namespace
+
+std::string_view parameter_of(const executor::Operation& operation, std::string_view name) {
+  for (const executor::Parameter& parameter : operation.parameters) {
+    if (parameter.name == name) return parameter.value;
+  }
+  return {};
+}
+
+Services::Services(World& world, Audit& audit, std::string host)
+    : world_(world), audit_(audit), host_(std::move(host)) {
+  audit.add_host(*this);
+}
+
+void Services::power_on() {
+  powered_ = true;
+  ++boots_;
+  note_fenced();
+}
+
+void Services::power_off() {
+  powered_ = false;
+  for (auto& [primitive, instance] : instances_) {
+    instance.awaits_fencing = instance.awaits_fencing || instance.active;
+    instance.busy = false;
+    end_service(instance);
+  }
+  if (std::exchange(reported_dead_, false)) note_fenced();
+}
+
+void Services::note_fenced() {
+  for (auto& [primitive, instance] : instances_) instance.awaits_fencing = false;
+}
+
+void Services::kill(const std::string& primitive) {
+  world_.trace(primitive, " dies on ", host_);
+  world_.count(Fault::kServiceDies);
+  end_service(at(primitive));
+}
+
+void Services::delay_next(std::string action, std::string primitive, Microseconds time) {
+  delayed_action_ = std::move(action);
+  delayed_primitive_ = std::move(primitive);
+  delay_ = time;
+}
+
+void Services::draw_faults(Run& run) {
+  const executor::Operation& operation = run.operation;
+  run.duration = world_.between(2ms, world_.chance(85) ? 200ms : 2s);
+  if (operation.recurring()) run.duration = world_.between(2ms, 50ms);
+  if (operation.action == delayed_action_ && operation.resource == delayed_primitive_) {
+    delayed_primitive_.clear();
+    run.duration = delay_;
+    delayed_until_ = world_.now() + delay_;
+    return;
+  }
+  // There are many more monitors than other operations.
+  if (operation.action == "monitor" && !world_.chance(15)) return;
+  if (world_.strikes(Fault::kAgentTimesOut)) {
+    run.times_out = true;
+    run.duration = operation.timeout;
+    return;
+  }
+  if (world_.strikes(Fault::kAgentVerySlow)) {
+    run.duration = world_.between(3s, world_.chance(70) ? 12s : operation.timeout - 1s);
+  }
+  run.fails = world_.strikes(operation.action == "stop" ? Fault::kStopFails : Fault::kAgentFails);
+}
+
+Services::Run Services::begin(const executor::Operation& operation) {
+  Run run{.operation = operation};
+  draw_faults(run);
+  audit_.agent_begins(*this, operation);
+  Instance& instance = at(operation.resource);
+  instance.busy = true;
+  const std::string& action = operation.action;
+  if (action == "start" && !instance.healthy) {
+    instance.active = true;
+    instance.counts_as_started = false;
+    instance.parameter = parameter_of(operation, "p");
+  } else if (action == "promote" && instance.healthy) {
+    instance.promoted = true;
+  } else if (action == "stop" || action == "demote") {
+    instance.counts_as_promoted = false;
+    instance.counts_as_started = instance.counts_as_started && action == "demote";
+  } else if (action == "notify") {
+    // An agent that fails or is killed has still been notified.
+    audit_.notified(instance, operation);
+  } else if (action == "migrate_to") {
+    run.target_boots = audit_.host(parameter_of(operation, "CRM_meta_migrate_target")).boots();
+  }
+  if (action == "start" || action == "promote") audit_.check_limits(operation.resource);
+  return run;
+}
+
+executor::AgentResult Services::finish(const Run& run) {
+  const executor::Operation& operation = run.operation;
+  Instance& instance = at(operation.resource);
+  instance.busy = false;
+  executor::AgentResult result{
+      .code = ExitCode::kGenericError,
+      .status = run.times_out ? model::ExecutionStatus::kTimedOut : model::ExecutionStatus::kDone};
+  if (operation.action == "notify") {
+    if (!run.fails && !run.times_out) result.code = ExitCode::kOk;
+  } else if (!run.fails && !run.times_out) {
+    result.code = complete(run, instance);
+  } else if (operation.action != "monitor" && operation.action != "migrate_to") {
+    instance.healthy = false;
+  }
+  audit_.agent_ended(*this, operation, result);
+  return result;
+}
+
+ExitCode Services::complete(const Run& run, Instance& instance) {
+  const executor::Operation& operation = run.operation;
+  const std::string& action = operation.action;
+  if (action == "monitor") return monitor(operation, instance);
+  if (action == "migrate_to") return migrate(run, instance);
+  if (action == "stop") {
+    instance = {};
+    publish_score(operation.resource);
+    return ExitCode::kOk;
+  }
+  if (!instance.active) return ExitCode::kNotRunning;
+  if (action == "start") {
+    if (!std::exchange(instance.healthy, true)) {
+      instance.started_at = world_.now();
+      instance.rediscovered = false;
+      instance.score = static_cast<int>(world_.random().between(1, 9));
+    }
+    instance.counts_as_started = true;
+    publish_score(operation.resource);
+    return ExitCode::kOk;
+  }
+  if (action == "demote") instance.promoted = false;
+  if (!instance.healthy) return ExitCode::kGenericError;
+  if (action == "promote") {
+    if (!std::exchange(instance.counts_as_promoted, true)) instance.promoted_at = world_.now();
+  }
+  return ExitCode::kOk;
+}
+
+ExitCode Services::monitor(const executor::Operation& operation, Instance& instance) {
+  if (!instance.active) return ExitCode::kNotRunning;
+  if (!operation.recurring()) instance.rediscovered = true;
+  if (!instance.healthy) {
+    return instance.promoted ? ExitCode::kFailedPromoted : ExitCode::kGenericError;
+  }
+  instance.counts_as_started = true;
+  instance.counts_as_promoted = instance.promoted;
+  publish_score(operation.resource);
+  return instance.promoted ? ExitCode::kRunningPromoted : ExitCode::kOk;
+}
+
+/// As with a virtual machine, the service runs on the target when migrate_to has succeeded.
+ExitCode Services::migrate(const Run& run, Instance& instance) {
+  const std::string& primitive = run.operation.resource;
+  Services& target = audit_.host(parameter_of(run.operation, "CRM_meta_migrate_target"));
+  if (!instance.healthy || !target.powered() || target.boots() != run.target_boots ||
+      !audit_.can_talk(*this, target) || target.at(primitive).busy) {
+    return ExitCode::kGenericError;
+  }
+  target.at(primitive) = instance;
+  end_service(instance);
+  audit_.check_limits(primitive);
+  return ExitCode::kOk;
+}
+
+void Services::publish_score(const std::string& primitive) {
+  if (!set_score_ || !audit_.is_promotable(primitive)) return;
+  const Instance& instance = at(primitive);
+  set_score_(primitive, instance.active ? std::optional(instance.score) : std::nullopt);
+}
+
+}  // namespace systole::simulation

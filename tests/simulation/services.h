@@ -1,0 +1,108 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "agents/executor/core/types.h"
+#include "tests/simulation/world.h"
+
+namespace systole::simulation {
+
+class Audit;
+class Services;
+
+/// One primitive on one machine, as it really is.
+struct Instance {
+  bool active = false;    ///< it may use its data: from the begin of a start to the end of a stop
+  bool healthy = false;   ///< its monitor succeeds
+  bool promoted = false;  ///< from the begin of a promotion to the end of a demotion
+  bool busy = false;      ///< an agent runs for it
+  int score = 0;          ///< for the promotion
+  std::string parameter;  ///< the value of `p` with which it was started
+  Microseconds started_at{};  ///< a migration keeps it
+  Microseconds promoted_at{};
+
+  // What the manager may believe. A failure changes none of these, because nobody knows it at once.
+  bool counts_as_started = false;
+  bool counts_as_promoted = false;
+  /// It was active when its machine lost power, and nobody can be sure of that loss yet.
+  bool awaits_fencing = false;
+  /// A probe has found it running, so the manager had lost the record of its start.
+  bool rediscovered = false;
+
+  // Notifications, by the names of operations.
+  std::set<std::string> announced;  ///< it got the pre-notification and no post-notification yet
+  /// Of those, the operations that have succeeded since, with their hosts and the boots of those.
+  std::map<std::string, std::pair<const Services*, int>> owed;
+};
+
+/// The services of one machine, and the resource agents that act on them.
+class Services {
+ public:
+  /// An agent that runs.
+  struct Run {
+    executor::Operation operation;
+    Microseconds duration{};
+    bool fails = false;
+    bool times_out = false;
+    int target_boots = 0;  ///< of the target of a migration, when that began
+  };
+  /// Sets the promotion score of a primitive, or deletes it.
+  using SetScore = std::function<void(const std::string&, std::optional<int>)>;
+
+  Services(World& world, Audit& audit, std::string host);
+
+  const std::string& host() const { return host_; }
+  bool powered() const { return powered_; }
+  int boots() const { return boots_; }
+  void power_on();
+  void power_off();
+  /// From now on the other nodes may rely on this machine having been down.
+  void note_fenced();
+  /// A person or a device has falsely said so. The other nodes may rely on it once this boot ends.
+  void note_reported_dead() { reported_dead_ = true; }
+  void on_score(SetScore set_score) { set_score_ = std::move(set_score); }
+
+  Run begin(const executor::Operation& operation);
+  executor::AgentResult finish(const Run& run);
+  /// The agent is killed.
+  void abort(const Run& run) { at(run.operation.resource).busy = false; }
+
+  /// The service dies by itself.
+  void kill(const std::string& primitive);
+  /// The next such action of the primitive takes so long.
+  void delay_next(std::string action, std::string primitive, Microseconds time);
+  /// That action has begun and not ended.
+  bool runs_delayed_action() const { return world_.now() < delayed_until_; }
+
+  Instance& at(const std::string& primitive) { return instances_[primitive]; }
+
+ private:
+  void draw_faults(Run& run);
+  model::ExitCode complete(const Run& run, Instance& instance);
+  model::ExitCode monitor(const executor::Operation& operation, Instance& instance);
+  model::ExitCode migrate(const Run& run, Instance& instance);
+  void publish_score(const std::string& primitive);
+
+  World& world_;
+  Audit& audit_;
+  std::string host_;
+  bool powered_ = false;
+  bool reported_dead_ = false;
+  int boots_ = 0;
+  std::map<std::string, Instance> instances_;
+  SetScore set_score_;
+  std::string delayed_action_;
+  std::string delayed_primitive_;
+  Microseconds delay_{};
+  Microseconds delayed_until_{};
+};
+
+/// Empty if the operation has no such parameter.
+std::string_view parameter_of(const executor::Operation& operation, std::string_view name);
+
+}  // namespace systole::simulation

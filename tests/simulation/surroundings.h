@@ -1,0 +1,35 @@
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "crmd/core/wire/effect.h"
+#include "fencing/core/effect.h"
+#include "lib/base/peer_protocol.h"
+
+namespace systole::simulation {
+
+class Machine;
+class RemoteMachine;
+
+/// What the daemons of a machine need of the rest of the simulation, and what they report to it.
+class Surroundings {
+ public:
+  virtual ~Surroundings() = default;
+
+  /// The protocol levels of a daemon that starts now.
+  virtual base::ProtocolRange protocol() = 0;
+  /// The machine behind a connection resource.
+  virtual RemoteMachine& remote(const std::string& name) = 0;
+  /// A fence agent runs. It acts only while `runs` returns true, and ends by calling `done`.
+  virtual void run_fence_agent(const fencing::RunAgent& order, std::function<bool()> runs,
+                               std::function<void(bool succeeded)> done) = 0;
+
+  virtual void plan_requested(Machine& from, crmd::PlanId plan) = 0;
+  virtual void fencing_requested(Machine& from, const std::string& target) = 0;
+  virtual void replied(Machine& from, const crmd::effect::ReplyCib& reply) = 0;
+  /// The controller has replaced its configuration and asks for the old one to be saved.
+  virtual void conflict_found(Machine& from, const std::string& overridden) = 0;
+};
+
+}  // namespace systole::simulation
