@@ -224,7 +224,8 @@ def node_loss(args):
             for side, agent in ((SYSTOLE, OUR_IP), (PACEMAKER, DEBIANS_IP)):
                 with running_cluster(args, side, token=300) as lab:
                     samples[side].append(measure_node_loss(lab, agent, kill_dc))
-        held += [show_limit(f"{what}: the address answers", samples, 1), show_ratio(what, samples[SYSTOLE], samples[PACEMAKER], 2.5)]
+        held += [show_limit(f"{what}: the address answers", samples, 1),
+                 show_ratio(what, samples[SYSTOLE], samples[PACEMAKER], 2.5)]
     return all(held)
 
 
@@ -253,7 +254,8 @@ def measure_takeover(args, slow):
 def overlap(args):
     """Recoveries beside a slow operation. Pacemaker waits for its end."""
     held = []
-    for what, measure in (("address deleted: it is back", measure_restart), ("node killed: the address answers", measure_takeover)):
+    for what, measure in (("address deleted: it is back", measure_restart),
+                          ("node killed: the address answers", measure_takeover)):
         samples = {"idle": [], "during the start": []}
         for _ in range(args.runs):
             for slow, each in enumerate(samples.values()):
@@ -364,7 +366,8 @@ def main():
         parser.error(f"Systole is not installed in {args.stage}: ./dev bench failover does that")
     if not pathlib.Path("/usr/sbin/pacemakerd").exists():
         parser.error("Debian's Pacemaker is not installed: run ./dev deps reference")
-    if {"node", "overlap", "agent"} & set(args.cases or CASES) and not (args.stage / "usr/lib/ocf/resource.d/systole/ip").exists():
+    needs_ip = {"node", "overlap", "agent"} & set(args.cases or CASES)
+    if needs_ip and not (args.stage / "usr/lib/ocf/resource.d/systole/ip").exists():
         parser.error(f"the cases node, overlap and agent need {OUR_IP}, which is not installed in {args.stage}")
     missed = []
     for name in args.cases or CASES:
