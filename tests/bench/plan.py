@@ -24,7 +24,8 @@ def with_parameter(cib, count):
     configuration = ET.fromstring(cib).find("configuration")
     for primitive in list(configuration.iter("primitive"))[-count:]:
         name = f"{primitive.get('id')}-benchmark"
-        ET.SubElement(ET.SubElement(primitive, "instance_attributes", id=name), "nvpair", id=f"{name}-port", name="port", value="81")
+        parameters = ET.SubElement(primitive, "instance_attributes", id=name)
+        ET.SubElement(parameters, "nvpair", id=f"{name}-port", name="port", value="81")
     return ET.tostring(configuration)
 
 
@@ -38,7 +39,7 @@ def measure(args, folder, words):
                               stdout=subprocess.DEVNULL, check=False)
         times.append(time.monotonic() - begin)
         if done.returncode != INTERRUPTIONS:
-            raise labs.LabError(f"systole plan {' '.join(words)} exited with {done.returncode}, but it should predict interruptions")
+            raise labs.LabError(f"systole plan {' '.join(words)} exited with {done.returncode} instead of {INTERRUPTIONS}")
     return times
 
 

@@ -47,8 +47,10 @@ def pairs(tag, owner, values):
 
 def service(name, role=None, **parameters):
     """XML of a primitive of our agent."""
-    return (f'<primitive id="{name}" class="ocf" provider="systole" type="Logged">{pairs("instance_attributes", name, parameters)}'
-            f'{pairs("meta_attributes", name, {"target-role": role} if role else {})}</primitive>')
+    return (f'<primitive id="{name}" class="ocf" provider="systole" type="Logged">'
+            f'{pairs("instance_attributes", name, parameters)}'
+            f'{pairs("meta_attributes", name, {"target-role": role} if role else {})}'
+            f'<operations><op id="{name}-monitor" name="monitor" interval="60s" timeout="20s"/></operations></primitive>')
 
 
 def group(*members):
@@ -122,8 +124,8 @@ class CrmshLab(labs.Lab):
     node_class = CrmshNode
 
 
-class PlanAndApply(ClusterTest):
-    """One cluster for all tests; each begins with one running resource."""
+class PlanTest(ClusterTest):
+    """One cluster for all tests of a class; each test begins with one running resource."""
 
     @classmethod
     def make_lab(cls):
@@ -212,13 +214,18 @@ class PlanAndApply(ClusterTest):
             if action["kind"] in ("stop", "restart", "move"):
                 expected.append(("stop", resource, action["from_node"] or action["node"]))
             # The promotion of a stopped instance includes its start.
-            if action["kind"] in ("start", "restart", "move") or (action["kind"] == "promote" and (resource, action["node"]) not in before):
+            was_stopped = (resource, action["node"]) not in before
+            if action["kind"] in ("start", "restart", "move") or (action["kind"] == "promote" and was_stopped):
                 expected.append(("start", resource, action["node"]))
         operations = self.take_operations()
         self.assertEqual(operations, sorted(expected))
         if any(entry[0] == "stop" for entry in operations):
             self.assertEqual(planned.returncode, 3)
         self.systole(0, "plan", *words)
+
+
+class PlanAndApply(PlanTest):
+    """All tests share one cluster, because its start takes longer than most of them."""
 
     def test_the_cluster_ends_as_planned_for_each_edit(self):
         """The agents start and stop exactly what the plan lists, and a second plan finds no change."""
@@ -273,10 +280,12 @@ class PlanAndApply(ClusterTest):
         updates = 'n=0; while [ -e /srv/busy ]; do attrd_updater --name load --update $((n += 1)); done'
         with subprocess.Popen(self.node.command("sh", "-c", updates)):
             try:
-                labs.wait_until(lambda: 'name="load"' in self.node.run("cibadmin", "--query").stdout, FORM_SECONDS, "updates arrive")
+                labs.wait_until(lambda: 'name="load"' in self.node.run("cibadmin", "--query").stdout, FORM_SECONDS,
+                                "updates arrive")
                 call.stdin.write("y\n")
                 call.stdin.flush()
-                labs.wait_until(lambda: call.poll() is not None or 'value="81"' in self.current(), SETTLE_SECONDS, "apply commits")
+                labs.wait_until(lambda: call.poll() is not None or 'value="81"' in self.current(), SETTLE_SECONDS,
+                                "apply commits")
             finally:
                 (self.node.directory / "srv/busy").unlink()
         output = call.communicate(timeout=SETTLE_SECONDS)
@@ -377,8 +386,10 @@ class PlanAndApply(ClusterTest):
         self.node.run("mkdir /var/log/crmsh && mount -t tmpfs tmpfs /var/cache")  # crmsh writes there
         # The nodes share the host's home directory, which crmsh must not change.
         options = {"prefix": ("env", "HOME=/srv", "PYTHONPYCACHEPREFIX=/tmp/pycache")}
-        path = self.file('primitive fencing stonith:fence_netns params socket="/run/power/socket" pcmk_host_list="node1 node2 node3"\n'
-                         "primitive app ocf:systole:Logged params password=hunter2\nlocation app-on-node2 app 100: node2\n", "new.crm")
+        path = self.file('primitive fencing stonith:fence_netns params socket="/run/power/socket" '
+                         'pcmk_host_list="node1 node2 node3"\n'
+                         "primitive app ocf:systole:Logged params password=hunter2\n"
+                         "location app-on-node2 app 100: node2\n", "new.crm")
         self.systole(0, "apply", "--yes", "--allow-interruption", path, **options)
         self.assertEqual(self.active(), [("app", "node2", False)])
         self.assertEqual(self.online(), ["node1", "node2", "node3"])
@@ -394,7 +405,8 @@ class PlanAndApply(ClusterTest):
             file.write("ben:x:4002:4000::/:/bin/sh\neve:x:4003:4000::/:/bin/sh\n")
 
         def text(role, port):
-            return self.file(whole(service("web", role, port=port), options=[("enable-acl", "true")]).replace("</configuration>", ACLS))
+            content = whole(service("web", role, port=port), options=[("enable-acl", "true")])
+            return self.file(content.replace("</configuration>", ACLS))
 
         ben, eve = (("setpriv", f"--reuid={uid}", "--regid=haclient", "--clear-groups") for uid in (4002, 4003))
         apply = ("apply", "--yes", "--allow-interruption")
@@ -430,6 +442,7 @@ class PlanAndApply(ClusterTest):
         self.wait_for_coordinator()
         self.settle()
         plan = self.apply(f"/var/lib/pacemaker/cib/{saved.name}")["plan"]
-        self.assertEqual([(change["kind"], change["id"]) for change in plan["changes"]], [("removed", "winner"), ("added", "loser")])
+        self.assertEqual([(change["kind"], change["id"]) for change in plan["changes"]],
+                         [("removed", "winner"), ("added", "loser")])
         self.assertIn("Delete the conflict file", " ".join(plan["warnings"]))
         self.assertIn('id="loser"', self.current())

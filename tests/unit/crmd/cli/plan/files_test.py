@@ -8,6 +8,7 @@ import gzip
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -44,7 +45,8 @@ STARTED = """<lrm id="1"><lrm_resources><lrm_resource id="web" class="ocf" provi
  op-secure-params=" password " op-secure-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/></lrm_resource></lrm_resources></lrm>"""
 ONLINE = 'in_ccm="true" crmd="online" join="member" expected="member"'
 CIB = ('<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="7" num_updates="3" have-quorum="1" dc-uuid="1">'
-       f'{configuration(nodes=NODES, options=VERSION + OPTIONS)}<status><node_state id="1" uname="n1" {ONLINE}>{STARTED}</node_state>'
+       f'{configuration(nodes=NODES, options=VERSION + OPTIONS)}<status>'
+       f'<node_state id="1" uname="n1" {ONLINE}>{STARTED}</node_state>'
        f'<node_state id="2" uname="n2" {ONLINE}/></status></cib>')
 
 
@@ -70,7 +72,8 @@ class Files(unittest.TestCase):
     maxDiff = None
 
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.folder = pathlib.Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.folder)
         self.cib = self.folder / "saved.xml"
         self.cib.write_text(CIB)
 
@@ -97,7 +100,8 @@ class Files(unittest.TestCase):
     def apply(self, content, *words):
         """Applies a change twice, of which the second time must change nothing."""
         for changed in (True, False):
-            report = json.loads(self.systole(0, "apply", content, "--yes", "--allow-interruption", "--output-as=json", *words).stdout)
+            done = self.systole(0, "apply", content, "--yes", "--allow-interruption", "--output-as=json", *words)
+            report = json.loads(done.stdout)
             schema = strict_schema("apply")
             schema["properties"]["plan"] = {}
             jsonschema.validate(report, schema)
@@ -140,8 +144,10 @@ class Files(unittest.TestCase):
 
     def test_secrets_are_never_printed_but_cause_a_restart(self):
         """Whether they are added, changed or removed."""
-        self.assertEqual([action["kind"] for action in self.plan(3, configuration(web(password="hunter2")))["actions"]], ["restart"])
-        for resources in (web(password="hunter2", url="ftp://a:hunter2@h"), web(password="hunter3", options="--passwd hunter3"), ""):
+        plan = self.plan(3, configuration(web(password="hunter2")))
+        self.assertEqual([action["kind"] for action in plan["actions"]], ["restart"])
+        for resources in (web(password="hunter2", url="ftp://a:hunter2@h"),
+                          web(password="hunter3", options="--passwd hunter3"), ""):
             for words in ((), ("--output-as=json",)):
                 done = self.systole(3, "plan", configuration(resources), *words)
                 self.assertNotIn("hunter", done.stdout + done.stderr)
@@ -152,8 +158,10 @@ class Files(unittest.TestCase):
         """crm configure show prints six asterisks for a password, and we print four."""
         self.assert_refused(configuration(web(password="******")), "line 4: element nvpair 'web-password': .*masked")
         self.apply(configuration(web(password="hunter2", url="ftp://a:hunter2@h")))
-        self.apply(configuration(web(password="******", url="ftp://a:****@h", banner="**** hi").replace("web-password", "other-id")))
-        self.plan(0, configuration(web(password="hunter2", url="ftp://a:hunter2@h", banner="**** hi").replace("web-password", "other-id")))
+        masked, real = (configuration(web(password=password, url=url, banner="**** hi").replace("web-password", "other-id"))
+                        for password, url in (("******", "ftp://a:****@h"), ("hunter2", "ftp://a:hunter2@h")))
+        self.apply(masked)
+        self.plan(0, real)
         self.assertIn("masked", self.systole(1, "plan", configuration(web(url="ftp://a:****@other"))).stderr)
 
     def test_a_remote_node_gets_an_entry_that_only_a_patch_removes(self):
@@ -170,9 +178,11 @@ class Files(unittest.TestCase):
                         configuration(nodes='<node id="1" uname="N2"/><node id="x" uname="n1"/>'),
                         configuration(options=OPTIONS + VERSION.replace("2.1.5", "1.0"))):
             self.assertEqual(self.plan(0, content)["warnings"], [])
-        self.assertIn("Node n2 is not in the new configuration", self.plan(0, configuration(nodes='<node id="1" uname="n1"/>'))["warnings"][0])
+        self.assertIn("Node n2 is not in the new configuration",
+                      self.plan(0, configuration(nodes='<node id="1" uname="n1"/>'))["warnings"][0])
         self.plan(0, patch("""<change operation="delete" path="/cib/configuration/nodes/node[@id='2']"/>"""))
-        self.assertIn("does not know node n3", self.plan(2, configuration(nodes=NODES + '<node id="3" uname="n3"/>'))["warnings"][0])
+        self.assertIn("does not know node n3",
+                      self.plan(2, configuration(nodes=NODES + '<node id="3" uname="n3"/>'))["warnings"][0])
         self.assert_refused(configuration(nodes='<node id="2" uname="n3"/>'), "belongs to node 'n2'")
 
     def test_other_spellings_of_a_file_are_the_same_configuration(self):
@@ -192,7 +202,8 @@ class Files(unittest.TestCase):
         self.assert_refused(patch(create.replace("class", "klass")), "line 2: element primitive 'db'")
         self.assert_refused("<diff><diff-added/></diff>", "format 2")
         self.apply(patch(create + '<change operation="delete" path="/cib/status"/>', epoch=7))
-        self.apply(patch("""<change operation="move" path="/configuration/resources/primitive[@id='db']" position="0"/>""", epoch=0))
+        move = """<change operation="move" path="/configuration/resources/primitive[@id='db']" position="0"/>"""
+        self.apply(patch(move, epoch=0))
         self.apply(patch(f"""<change operation="delete" path="{RESOURCES}/primitive[@id='db']"/>"""))
         self.plan(0, configuration())
         self.assertIn("web_start_0", self.cib.read_text())
@@ -201,7 +212,8 @@ class Files(unittest.TestCase):
         """They can be repeated and combined."""
         for words in (("--standby", "n1"), ("--move", "web", "n2")):
             self.assertEqual(self.plan(3, None, *words)["placement"], [{"resource": "web", "node": "n2", "promoted": False}])
-        self.assertEqual([entry["resource"] for entry in self.plan(3, None, "--standby", "n1", "--standby", "n2")["down"]], ["web"])
+        plan = self.plan(3, None, "--standby", "n1", "--standby", "n2")
+        self.assertEqual([entry["resource"] for entry in plan["down"]], ["web"])
         self.assert_refused(None, "no node 'n9'", "--standby", "n9")
         self.assert_refused(None, "no resource 'x'", "--move", "x", "n1")
         self.assert_refused(None, "a resource and a node", "--move", "web")
@@ -245,8 +257,10 @@ class Files(unittest.TestCase):
         calls = []
         for number in range(4):
             (self.folder / f"{number}.xml").write_text(configuration(web(port=number)))
-            calls.append(self.enterContext(subprocess.Popen(self.command("apply", self.folder / f"{number}.xml"), stdin=subprocess.PIPE,
-                                                            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, bufsize=0)))
+            call = subprocess.Popen(  # pylint: disable=consider-using-with
+                self.command("apply", self.folder / f"{number}.xml"),
+                stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, bufsize=0)
+            calls.append(self.enterContext(call))
             self.assertIn(b"[y/N]", calls[-1].stderr.read(4096))
         for call in calls:
             call.stdin.write(b"y\n")
