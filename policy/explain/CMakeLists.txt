@@ -2,6 +2,7 @@
 systole_core_library(policy_explain
   SOURCES
     change.cc
+    changer.cc
     contributions.cc
     explanation.cc
     names.cc

@@ -1,196 +1,290 @@
 #include "policy/explain/trial.h"
 
 #include <algorithm>
+#include <memory>
+#include <set>
+#include <utility>
 
-#include "lib/base/strings.h"
-#include "policy/status/history_keys.h"
+#include "policy/explain/changer.h"
+#include "policy/explain/contributions.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy::explain {
 
 namespace {
 
-using model::Text;
+using Kind = Remedy::Kind;
 
-/// A copy of a snapshot that is being changed. Each function returns whether it could.
-class Changer {
- public:
-  Changer(const Plan& plan, RscId rsc)
-      : status_(*plan.status), rsc_(rsc), snapshot_(*plan.status->snapshot) {}
-
-  bool apply(const Explanation& explanation, const NodeVerdict& verdict) {
-    if (!make_ready(verdict)) return false;
-    for (const NodeVerdict& chosen : explanation.nodes) {
-      if (!chosen.chosen) continue;
-      for (const std::size_t place : verdict.change.rivals) {
-        if (!remove(chosen.contributions[place])) return false;
-      }
-    }
-    for (const std::size_t place : verdict.change.bans) {
-      if (!remove(verdict.contributions[place])) return false;
-    }
-    const base::Score missing = verdict.change.missing;
-    if (missing.value() > 0 || verdict.change.node_must_be_named) prefer(verdict.node, missing);
-    return true;
-  }
-
-  const model::Snapshot& snapshot() const { return snapshot_; }
-
- private:
-  void erase_attribute(NodeId node, Text name) {
-    const auto erase = [&](model::AttributeSets& sets) {
-      for (model::AttributeSet& set : sets) {
-        std::erase_if(set.values, [&](const auto& entry) { return entry.name == name; });
-      }
-    };
-    for (model::NodeConfig& config : snapshot_.nodes) {
-      if (config.name == status_.node(node).name) erase(config.attributes);
-    }
-    for (model::NodeState& state : snapshot_.states) {
-      if (state.id == status_.node(node).id) erase(state.attributes);
-    }
-  }
-
-  bool make_ready(const NodeVerdict& verdict) {
-    switch (verdict.state) {
-      case NodeState::kReady:
-        return true;
-      case NodeState::kStandby:
-        erase_attribute(verdict.node, "standby");
-        return true;
-      case NodeState::kMaintenance:
-        erase_attribute(verdict.node, "maintenance");
-        return true;
-      case NodeState::kOffline:
-      case NodeState::kUnclean:
-      case NodeState::kPending:
-      case NodeState::kStandbyOnFail:
-      case NodeState::kLeaving:
-        break;
-    }
-    return false;
-  }
-
-  bool remove(const Contribution& contribution) {
-    const ScoreWhy& why = contribution.entry.why;
-    switch (why.cause) {
-      case ScoreCause::kLocation:
-        remove_location(why);
-        return true;
-      case ScoreCause::kFailure:
-      case ScoreCause::kMigrationThreshold:
-        forget_failures(why.other.value_or(rsc_), contribution);
-        return true;
-      case ScoreCause::kTicket:
-        return grant(why.detail);
-      case ScoreCause::kTargetRole:
-        return start();
-      default:
-        return false;
-    }
-  }
-
-  void remove_location(const ScoreWhy& why) {
-    std::erase_if(snapshot_.constraints, [&](const model::Constraint& constraint) {
-      const auto* location = std::get_if<model::LocationConstraint>(&constraint);
-      if (location == nullptr || location->id != why.detail) return false;
-      return why.rule.empty() || (location->rule && location->rule->id == why.rule);
-    });
-  }
-
-  /// As a cleanup does: the failed operations and their counts go, everything else stays.
-  void forget_failures(RscId rsc, const Contribution& contribution) {
-    const bool everywhere = contribution.entry.why.cause == ScoreCause::kFailure;
-    const Text node = status_.node(contribution.entry.node).id;
-    const Text name = base_name(status_.resource(rsc).history_name());
-    const auto is_count = [&](const model::NameValue& entry) {
-      return entry.name.starts_with(base::cat("fail-count-", name, "#")) ||
-             entry.name.starts_with(base::cat("last-failure-", name, "#"));
-    };
-    for (model::NodeState& state : snapshot_.states) {
-      if (!everywhere && state.id != node) continue;
-      for (model::AttributeSet& set : state.attributes) std::erase_if(set.values, is_count);
-      for (model::HistoryResource& entry : state.history) {
-        if (base_name(entry.id) != name) continue;
-        std::erase_if(entry.operations, [](const model::HistoryOperation& op) {
-          return op.rc.has_value() && *op.rc != expected_rc(op) && op.status != op_status::kPending;
-        });
-      }
-    }
-  }
-
-  bool grant(Text ticket) {
-    if (ticket.empty()) return false;
-    for (model::TicketState& state : snapshot_.tickets) {
-      if (state.id != ticket) continue;
-      state.granted = true;
-      state.standby = false;
-      return true;
-    }
-    snapshot_.tickets.push_back({ticket, true, false});
-    return true;
-  }
-
-  bool start() {
-    const auto target = status_.resource(rsc_).meta.find("target-role");
-    if (!target || parse_role(*target) != Role::kStopped) return false;
-    for (model::ResourceConfig& config : snapshot_.resources) {
-      if (config.id != status_.resource(rsc_).base_id) continue;
-      model::AttributeSet block;
-      block.score = base::Score::infinity();
-      block.values = {{"target-role", "Started"}};
-      config.meta.push_back(std::move(block));
-    }
-    return true;
-  }
-
-  void prefer(NodeId node, base::Score score) {
-    model::LocationConstraint constraint;
-    constraint.id = "#trial";
-    constraint.resource = status_.resource(rsc_).id;
-    constraint.node = status_.node(node).name;
-    constraint.score = snapshot_.pool->keep(base::to_string(score));
-    snapshot_.constraints.emplace_back(constraint);
-  }
-
-  const Status& status_;
-  RscId rsc_;
-  model::Snapshot snapshot_;
-};
+/// Longer chains of colocations are rare, and a cycle must end somewhere.
+constexpr int kLongestChain = 64;
+constexpr int kMostPlansForOneNode = 12;
+/// The cost of a plan grows with resources times nodes. This many of those take about a second.
+constexpr std::size_t kCellsForAllPlans = 300'000;
 
 std::string node_of(const Plan& plan, RscId rsc) {
   const auto node = plan.placement->resource(rsc).node;
   return node ? std::string(plan.status->node(*node).name) : std::string();
 }
 
-}  // namespace
-
-std::optional<Trial> try_change(const Plan& plan, const Explanation& explanation,
-                                const NodeVerdict& verdict) {
-  const Resource& rsc = plan.status->resource(explanation.resource);
-  const bool part = rsc.instance >= 0 || bundle_of(*plan.status, explanation.resource).has_value();
-  if (!rsc.is_primitive() || rsc.removed || part) return std::nullopt;
-  if (verdict.chosen || verdict.change.impossible) return std::nullopt;
-  Changer changer(plan, explanation.resource);
-  if (!changer.apply(explanation, verdict)) return std::nullopt;
-  const Plan changed = policy::plan(changer.snapshot());
-  const auto same = [&](RscId id) {
-    return find_resource(*changed.status, plan.status->resource(id).id);
-  };
-  Trial out;
-  for (std::size_t i = 0; i < plan.status->resources.size(); ++i) {
-    const RscId id(static_cast<std::uint32_t>(i));
-    const auto other = same(id);
-    if (!other || !plan.status->resource(id).is_primitive()) continue;
-    const std::string before = node_of(plan, id);
-    const std::string after = node_of(changed, *other);
-    if (id == explanation.resource) {
-      out.chosen = after == plan.status->node(verdict.node).name;
-    } else if (before != after) {
-      out.others.push_back({std::string(plan.status->resource(id).id), before, after});
+/// The primitives that can stand for `rsc`: itself, the first member of a group, the instances of
+/// an anonymous clone, or the containers of a bundle.
+std::vector<RscId> candidates_for(const Status& status, RscId rsc) {
+  const Resource& resource = status.resource(rsc);
+  std::vector<RscId> found;
+  if (resource.is_bundle()) {
+    for (const Replica& replica : resource.bundle.replicas) found.push_back(replica.container);
+  } else if (resource.is_primitive() && in_anonymous_clone(status, rsc)) {
+    for_each_primitive(status, top_of(status, rsc), [&](RscId id) {
+      if (status.resource(id).base_id == resource.base_id) found.push_back(id);
+    });
+  } else if (resource.is_primitive()) {
+    found.push_back(rsc);
+  } else {
+    for (const RscId child : resource.children) {
+      if (resource.is_group() || status.resource(child).is_group()) {
+        const std::vector<RscId> first = candidates_for(status, child);
+        found.insert(found.end(), first.begin(), first.end());
+      } else {
+        found.push_back(child);
+      }
+      if (resource.is_group()) break;
     }
   }
-  return out;
+  return found;
+}
+
+bool is_placed_on(const Plan& plan, RscId rsc, NodeId node) {
+  const std::vector<RscId> candidates = candidates_for(*plan.status, rsc);
+  return std::any_of(candidates.begin(), candidates.end(),
+                     [&](RscId id) { return plan.placement->resource(id).node == node; });
+}
+
+/// Of several instances, one without a node is the easiest to bring to another one.
+std::optional<RscId> representative(const Plan& plan, RscId rsc) {
+  const std::vector<RscId> candidates = candidates_for(*plan.status, rsc);
+  for (const RscId id : candidates) {
+    if (!plan.placement->resource(id).node) return id;
+  }
+  return candidates.empty() ? std::nullopt : std::optional(candidates.front());
+}
+
+/// The resource that `rsc` must run with, and that is not on `node`.
+std::optional<RscId> absent_primary(const Plan& plan, RscId rsc, NodeId node) {
+  for (const Contribution& contribution : contributions_to(plan, rsc, node)) {
+    const ScoreWhy& why = contribution.entry.why;
+    if (!contribution.bans() || why.cause != ScoreCause::kColocation || !why.other) continue;
+    const Colocation* colocation = find_colocation(plan, rsc, why);
+    if (colocation != nullptr && colocation->score.value() < 0) continue;
+    if (!is_placed_on(plan, *why.other, node)) return representative(plan, *why.other);
+  }
+  return std::nullopt;
+}
+
+/// The resource whose own scores keep `rsc` from `node`.
+RscId decider_of(const Plan& plan, RscId rsc, NodeId node) {
+  RscId decider = representative(plan, rsc).value_or(rsc);
+  std::set<RscId> seen = {decider};
+  while (const auto primary = absent_primary(plan, decider, node)) {
+    if (!seen.insert(*primary).second) break;
+    decider = *primary;
+  }
+  return decider;
+}
+
+/// An infinite summand that a resource has taken over from another one must go where it began.
+void add_origins(const Plan& plan, const Remedy& remedy, int depth, std::vector<Remedy>& out) {
+  const ScoreEntry& entry = remedy.contribution.entry;
+  const ScoreCause cause = entry.why.cause;
+  const bool borrowed = cause == ScoreCause::kDependent || cause == ScoreCause::kFloor ||
+                        cause == ScoreCause::kParent;
+  const std::size_t before = out.size();
+  if (borrowed && entry.why.other && depth < kLongestChain) {
+    std::vector<RscId> sources = {*entry.why.other};
+    if (plan.status->resource(sources.front()).is_group()) {
+      const std::vector<RscId>& members = plan.status->resource(sources.front()).children;
+      sources.insert(sources.end(), members.begin(), members.end());
+    }
+    for (const RscId source : sources) {
+      for (const Contribution& origin : contributions_to(plan, source, entry.node)) {
+        const bool back = origin.entry.why.cause == ScoreCause::kColocation;
+        if (origin.entry.amount != entry.amount || back || out.size() > before) continue;
+        add_origins(plan, {remedy.kind, source, remedy.node, origin}, depth + kLongestChain / 4,
+                    out);
+      }
+    }
+  }
+  if (out.size() == before) out.push_back(remedy);
+}
+
+/// The next changes for `rsc`. A score comes last and alone, because the other changes alter it.
+/// Nothing if no change helps.
+std::optional<std::vector<Remedy>> next_remedies(const Plan& plan, RscId rsc, NodeId node) {
+  const RscId decider = decider_of(plan, rsc, node);
+  const Explanation explanation = explain(plan, decider);
+  const auto verdict = std::find_if(explanation.nodes.begin(), explanation.nodes.end(),
+                                    [&](const NodeVerdict& at) { return at.node == node; });
+  if (verdict == explanation.nodes.end() || verdict->change.impossible) return std::nullopt;
+  const Change& change = verdict->change;
+  std::vector<Remedy> remedies;
+  if (change.node_must_be_ready) remedies.push_back({Kind::kReadyNode, decider, node});
+  if (change.node_must_be_named) remedies.push_back({Kind::kNameNode, decider, node});
+  for (const std::size_t place : change.bans) {
+    const Contribution& ban = verdict->contributions[place];
+    const ScoreCause cause = ban.entry.why.cause;
+    if (cause == ScoreCause::kNodeKind || cause == ScoreCause::kOwnNode) return std::nullopt;
+    const bool of_the_node = cause == ScoreCause::kNodeState || cause == ScoreCause::kDefault;
+    if (of_the_node && change.node_must_be_ready) continue;
+    add_origins(plan, {Kind::kRemoveBan, decider, node, ban}, 0, remedies);
+  }
+  for (const NodeVerdict& chosen : explanation.nodes) {
+    for (const std::size_t place : change.rivals) {
+      if (!chosen.chosen) break;
+      add_origins(plan, {Kind::kRemoveRival, decider, node, chosen.contributions[place]}, 0,
+                  remedies);
+    }
+  }
+  if (!remedies.empty()) return remedies;
+  if (change.missing.value() <= 0) return std::nullopt;
+  return std::vector<Remedy>{{Kind::kRaiseScore, decider, node, {}, change.missing}};
+}
+
+std::vector<Displacement> displacements(const Plan& before, const Plan& after) {
+  std::vector<Displacement> moved;
+  for (std::size_t i = 0; i < before.status->resources.size(); ++i) {
+    const RscId id(static_cast<std::uint32_t>(i));
+    const Resource& resource = before.status->resource(id);
+    const auto same = find_resource(*after.status, resource.id);
+    if (!same || !resource.is_primitive() || node_of(before, id) == node_of(after, *same)) continue;
+    moved.push_back({std::string(resource.id), node_of(before, id), node_of(after, *same)});
+  }
+  return moved;
+}
+
+}  // namespace
+
+/// The search for one resource and one node. Ids differ between plans, so it holds on to names.
+class Adviser::Search {
+ public:
+  Search(Adviser& adviser, RscId rsc, NodeId node)
+      : adviser_(adviser),
+        name_(adviser.plan_.status->resource(rsc).id),
+        node_name_(adviser.plan_.status->node(node).name),
+        pool_(std::make_shared<model::TextPool>()) {}
+
+  std::optional<Known> run() {
+    for (int plans = 0; plans <= kMostPlansForOneNode; ++plans) {
+      const auto rsc = find_resource(*current().status, name_);
+      const auto node = current().status->node_by_name.find(node_name_);
+      if (!rsc || node == current().status->node_by_name.end()) break;
+      if (is_placed_on(current(), *rsc, node->second)) return finish(Advice::Check::kConfirmed);
+      const auto remedies = next_remedies(current(), *rsc, node->second);
+      if (!remedies && plans == 0) return std::nullopt;
+      if (!remedies) break;
+      if (!try_remedies(*remedies)) return finish(Advice::Check::kUnchecked);
+    }
+    return Known{{.check = Advice::Check::kRefuted, .steps = {}, .leader = {}, .others = {}}, {}};
+  }
+
+ private:
+  const Plan& current() const { return plan_ ? *plan_ : adviser_.plan_; }
+
+  void note(const Remedy& remedy) {
+    const Status& status = *current().status;
+    const std::string resource(status.resource(constrained_as(status, remedy.resource)).id);
+    if (remedy.kind == Kind::kRaiseScore) {
+      // Several raises of one score are one step, which keeps the place of the first.
+      Remedy total = remedy;
+      const auto [raise, is_new] = raises_.try_emplace(resource, base::Score(), steps_.size());
+      total.amount = raise->second.first += remedy.amount;
+      if (is_new) steps_.push_back({resource, {}});
+      steps_[raise->second.second].text = adviser_.wording_(current(), total);
+      return;
+    }
+    std::string text = adviser_.wording_(current(), remedy);
+    const auto is_same = [&](const Advice::Step& step) { return step.text == text; };
+    if (text.empty() || std::any_of(steps_.begin(), steps_.end(), is_same)) return;
+    steps_.push_back({remedy.kind == Kind::kReadyNode ? std::string() : resource, std::move(text)});
+  }
+
+  /// Whether a plan with the remedies could be made.
+  bool try_remedies(const std::vector<Remedy>& remedies) {
+    for (const Remedy& remedy : remedies) note(remedy);
+    if (adviser_.plans_left_ == 0) return false;
+    auto changed = std::make_unique<model::Snapshot>(*current().status->snapshot);
+    changed->pool = pool_;
+    std::size_t applied = 0;
+    for (const Remedy& remedy : remedies)
+      applied += apply_remedy(current(), remedy, *changed) ? 1 : 0;
+    // A remedy that cannot be tried may be the mere consequence of one that can.
+    if (applied == 0) return false;
+    --adviser_.plans_left_;
+    plan_ = policy::plan(*changed, 1, Reasons::kKept);
+    snapshot_ = std::move(changed);
+    return true;
+  }
+
+  Known finish(Advice::Check check) {
+    Known known;
+    known.advice.check = check;
+    if (check == Advice::Check::kConfirmed) {
+      known.moved = displacements(adviser_.plan_, current());
+    } else {
+      for (const auto& [resource, raise] : raises_) steps_[raise.second].text.clear();
+      std::erase_if(steps_, [](const Advice::Step& step) { return step.text.empty(); });
+    }
+    known.advice.steps = std::move(steps_);
+    return known;
+  }
+
+  Adviser& adviser_;
+  std::string name_;
+  std::string node_name_;
+  /// Holds the text of the changes. The original pool may be shared with other threads.
+  std::shared_ptr<model::TextPool> pool_;
+  std::unique_ptr<model::Snapshot> snapshot_;
+  std::optional<Plan> plan_;  ///< of `snapshot_`
+  std::vector<Advice::Step> steps_;
+  /// By resource, the sum of its raises and their position in `steps_`.
+  std::map<std::string, std::pair<base::Score, std::size_t>> raises_;
+};
+
+Adviser::Adviser(const Plan& plan, Wording wording)
+    : plan_(plan),
+      wording_(std::move(wording)),
+      plans_left_(std::clamp<std::size_t>(
+          kCellsForAllPlans / (plan.status->resources.size() * plan.status->nodes.size() + 1),
+          kMostPlansForOneNode, 1000)) {}
+
+std::optional<Advice> Adviser::advise(const Explanation& explanation, const NodeVerdict& verdict) {
+  const Status& status = *plan_.status;
+  const RscId rsc = explanation.resource;
+  const Resource& resource = status.resource(rsc);
+  if (!resource.is_primitive() || verdict.change.impossible) return std::nullopt;
+  if (is_placed_on(plan_, rsc, verdict.node)) return std::nullopt;
+  const RscId decider = decider_of(plan_, rsc, verdict.node);
+  const bool anonymous = in_anonymous_clone(status, rsc);
+  const auto is_it = [&](const Displacement& moved) {
+    const auto id = find_resource(status, moved.resource);
+    const bool same =
+        id && (anonymous ? status.resource(*id).base_id == resource.base_id : id == rsc);
+    return same && moved.to == status.node(verdict.node).name;
+  };
+  std::optional<Known> found;
+  const auto known = known_.find({decider, verdict.node});
+  if (known != known_.end() &&
+      std::any_of(known->second.moved.begin(), known->second.moved.end(), is_it)) {
+    found = known->second;
+  } else {
+    found = Search(*this, rsc, verdict.node).run();
+    if (!found) return std::nullopt;
+    if (!found->moved.empty()) known_[{decider, verdict.node}] = *found;
+  }
+  Advice advice = std::move(found->advice);
+  advice.others = std::move(found->moved);
+  std::erase_if(advice.others, is_it);
+  const RscId leader = constrained_as(status, decider);
+  if (leader != constrained_as(status, rsc)) advice.leader = status.resource(leader).id;
+  return advice;
 }
 
 }  // namespace systole::policy::explain

@@ -196,11 +196,12 @@ struct Tally {
 };
 
 void try_changes(const Plan& plan, const Explanation& explanation, Tally& tally) {
+  explain::Adviser adviser(plan, [](const Plan&, const explain::Remedy&) { return "a step"; });
   for (const NodeVerdict& verdict : explanation.nodes) {
-    const auto trial = explain::try_change(plan, explanation, verdict);
-    if (!trial) continue;
+    const auto advice = adviser.advise(explanation, verdict);
+    if (!advice || advice->check == explain::Advice::Check::kUnchecked) continue;
     ++tally.tried;
-    if (trial->chosen) {
+    if (advice->check == explain::Advice::Check::kConfirmed) {
       ++tally.true_ones;
     } else {
       tally.untrue += base::cat(" ", plan.status->resource(explanation.resource).id, "@",

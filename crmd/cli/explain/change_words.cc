@@ -5,20 +5,19 @@
 
 #include "crmd/cli/explain/words.h"
 #include "lib/base/strings.h"
-#include "policy/explain/contributions.h"
+#include "policy/explain/changer.h"
 
 namespace systole::policy::words {
 
 namespace {
 
 using explain::Contribution;
-using explain::Explanation;
 using explain::NodeState;
-using explain::NodeVerdict;
+using explain::Remedy;
 
-std::string node_change(const Plan& plan, const NodeVerdict& verdict) {
-  const std::string name(node_name(plan, verdict.node));
-  switch (verdict.state) {
+std::string node_change(const Plan& plan, NodeId node) {
+  const std::string name(node_name(plan, node));
+  switch (explain::state_of(plan, node)) {
     case NodeState::kReady:
       return {};
     case NodeState::kOffline:
@@ -55,36 +54,17 @@ std::string stop_change(const Plan& plan, RscId rsc) {
   if (!target || parse_role(*target) != Role::kStopped) {
     return base::cat("the failures of ", resource.id, " must be cleaned up");
   }
-  return "its target-role must not be Stopped";
-}
-
-std::string ban_change(const Plan& plan, RscId rsc, const Contribution& contribution);
-
-/// What would allow `rsc` on `node`, if one thing of its own keeps it away.
-std::string root_change(const Plan& plan, RscId rsc, NodeId node) {
-  for (const Contribution& contribution : explain::contributions_to(plan, rsc, node)) {
-    const ScoreCause kind = contribution.entry.why.cause;
-    const bool own = kind != ScoreCause::kColocation && kind != ScoreCause::kDependent &&
-                     kind != ScoreCause::kFloor;
-    if (contribution.bans() && own) return ban_change(plan, rsc, contribution);
-  }
-  return {};
-}
-
-std::string dependent_change(const Plan& plan, const ScoreEntry& entry) {
-  std::string root = root_change(plan, *entry.why.other, entry.node);
-  if (!root.empty()) return root;
-  return base::cat(other(plan, entry), " must be allowed on ", node_name(plan, entry.node));
+  return base::cat("the target-role of ", resource.base_id, " must not be Stopped");
 }
 
 std::string colocation_change(const Plan& plan, RscId rsc, const ScoreEntry& entry) {
   const std::string name = other(plan, entry);
   const std::string node(node_name(plan, entry.node));
-  const Colocation* colocation = find_colocation(plan, rsc, entry.why);
-  if (colocation != nullptr && colocation->score.value() < 0) {
-    return base::cat(name, " must leave ", node);
-  }
+  const Colocation* colocation = explain::find_colocation(plan, rsc, entry.why);
   const bool role = colocation != nullptr && colocation->primary_role == Role::kPromoted;
+  if (colocation != nullptr && colocation->score.value() < 0) {
+    return base::cat(name, role ? " must not be promoted on " : " must leave ", node);
+  }
   return base::cat(name, role ? " must be promoted on " : " must run on ", node);
 }
 
@@ -120,11 +100,10 @@ std::string ban_change(const Plan& plan, RscId rsc, const Contribution& contribu
       return colocation_change(plan, rsc, entry);
     case ScoreCause::kDependent:
     case ScoreCause::kFloor:
-      return dependent_change(plan, entry);
-    case ScoreCause::kCapacity:
-      return base::cat(node, " must get more room");
     case ScoreCause::kParent:
       return base::cat(other(plan, entry), " must be allowed on ", node);
+    case ScoreCause::kCapacity:
+      return base::cat(node, " must get more room");
     case ScoreCause::kNodeFull:
       return base::cat("the other instance of ", other(plan, entry), " must leave ", node);
     case ScoreCause::kCloneFull:
@@ -142,12 +121,6 @@ std::string ban_change(const Plan& plan, RscId rsc, const Contribution& contribu
       return {};
   }
   return {};
-}
-
-/// Whether nothing that people can change takes a summand away.
-bool is_unchangeable(const Contribution& contribution) {
-  const ScoreCause cause = contribution.entry.why.cause;
-  return cause == ScoreCause::kNodeKind || cause == ScoreCause::kOwnNode;
 }
 
 struct ReasonWord {
@@ -195,49 +168,51 @@ std::string happening(std::string_view text, bool possible) {
 
 }  // namespace
 
-std::vector<std::string> change(const Plan& plan, const Explanation& explanation,
-                                const NodeVerdict& verdict) {
-  std::vector<std::string> out;
-  const auto say = [&](std::string clause) {
-    const bool known = std::find(out.begin(), out.end(), clause) != out.end();
-    if (!clause.empty() && !known) out.push_back(std::move(clause));
-  };
-  if (verdict.change.impossible) return out;
-  for (const std::size_t place : verdict.change.bans) {
-    if (is_unchangeable(verdict.contributions[place])) return {};
+std::string remedy(const Plan& plan, const Remedy& remedy) {
+  const std::string_view name =
+      resource_name(plan, explain::constrained_as(*plan.status, remedy.resource));
+  const std::string_view node = node_name(plan, remedy.node);
+  switch (remedy.kind) {
+    case Remedy::Kind::kReadyNode:
+      return node_change(plan, remedy.node);
+    case Remedy::Kind::kNameNode:
+      return base::cat("a location constraint of ", name, " must name ", node);
+    case Remedy::Kind::kRemoveBan:
+      return ban_change(plan, remedy.resource, remedy.contribution);
+    case Remedy::Kind::kRemoveRival:
+      if (remedy.contribution.entry.why.cause == ScoreCause::kStickiness) {
+        return base::cat("the resource-stickiness of ", name, " must be 0 instead of INFINITY");
+      }
+      return base::cat("what gives ", node_name(plan, remedy.contribution.entry.node),
+                       " INFINITY must go (", cause(plan, remedy.resource, remedy.contribution),
+                       ")");
+    case Remedy::Kind::kRaiseScore:
+      break;
   }
-  if (verdict.change.node_must_be_ready) say(node_change(plan, verdict));
-  if (verdict.change.node_must_be_named) {
-    say(base::cat("a location constraint must name ", node_name(plan, verdict.node)));
-  }
-  for (const std::size_t place : verdict.change.bans) {
-    say(ban_change(plan, explanation.resource, verdict.contributions[place]));
-  }
-  for (const NodeVerdict& chosen : explanation.nodes) {
-    if (!chosen.chosen) continue;
-    for (const std::size_t place : verdict.change.rivals) {
-      say(base::cat("what gives ", node_name(plan, chosen.node), " INFINITY must go (",
-                    cause(plan, explanation.resource, chosen.contributions[place]), ")"));
-    }
-  }
-  const int missing = verdict.change.missing.value();
-  if (missing > 0) {
-    say(base::cat("its score must grow by ", base::to_string(verdict.change.missing)));
-  }
-  return out;
+  return base::cat("the score of ", name, " must grow by ", base::to_string(remedy.amount));
 }
 
-std::vector<std::string> trial(const Plan& plan, const Explanation& explanation,
-                               const NodeVerdict& verdict, const explain::Trial& trial) {
-  constexpr std::size_t kShown = 8;
-  const std::string_view rsc = resource_name(plan, explanation.resource);
-  const std::string_view node = node_name(plan, verdict.node);
-  std::vector<std::string> out;
-  if (!trial.chosen) {
-    out.push_back(base::cat("Tried: ", rsc, " would still not go to ", node,
-                            "; what it goes with has a say, too."));
-    return out;
+std::string advice(const explain::Advice& advice) {
+  std::vector<std::string> clauses;
+  clauses.reserve(advice.steps.size());
+  for (const explain::Advice::Step& step : advice.steps) clauses.push_back(step.text);
+  switch (advice.check) {
+    case explain::Advice::Check::kConfirmed:
+      return list(clauses);
+    case explain::Advice::Check::kRefuted:
+      return "no simple change brings it there";
+    case explain::Advice::Check::kUnchecked:
+      break;
   }
+  if (clauses.empty()) return "not checked; name the node to have it checked";
+  return base::cat(list(clauses), " (not checked; more may be needed)");
+}
+
+std::vector<std::string> trial(std::string_view rsc, std::string_view node,
+                               const explain::Advice& trial) {
+  constexpr std::size_t kShown = 8;
+  std::vector<std::string> out;
+  if (trial.check != explain::Advice::Check::kConfirmed) return out;
   if (trial.others.empty()) {
     out.push_back(
         base::cat("Tried: ", rsc, " would go to ", node, ", and nothing else would move."));

@@ -32,7 +32,11 @@ std::string right(const std::string& text, std::size_t width) {
 class Writer {
  public:
   Writer(const ExplainView& view, cli::Output& output)
-      : plan_(view.plan), status_(*view.plan.status), view_(view), output_(output) {}
+      : plan_(view.plan),
+        status_(*view.plan.status),
+        view_(view),
+        output_(output),
+        adviser_(view.plan, words::remedy) {}
 
   void run() {
     const Explanation& explanation = view_.explanation;
@@ -219,30 +223,28 @@ class Writer {
   }
 
   void print_changes(const Explanation& explanation) {
+    const std::string own = name(explanation.resource);
     std::vector<Block> blocks;
+    std::vector<std::string> leaders;
+    std::vector<std::string> tried;
     for (const NodeVerdict& verdict : explanation.nodes) {
-      if (verdict.chosen || !is_asked(verdict)) continue;
-      const std::vector<std::string> clauses = words::change(plan_, explanation, verdict);
-      if (!clauses.empty()) add_block(blocks, {{name(verdict.node)}, words::list(clauses), {}});
+      const auto advice = is_asked(verdict) ? adviser_.advise(explanation, verdict) : std::nullopt;
+      if (!advice) continue;
+      add_block(blocks, {{name(verdict.node)}, words::advice(*advice), {}});
+      if (view_.node) tried = words::trial(own, name(verdict.node), *advice);
+      const bool known = std::count(leaders.begin(), leaders.end(), advice->leader) != 0;
+      if (!advice->leader.empty() && !known) leaders.push_back(advice->leader);
+    }
+    for (const std::string& leader : leaders) {
+      title(base::cat(own, " follows ", leader, ", which decides the node: systole explain ",
+                      leader));
     }
     if (!blocks.empty())
       title(base::cat("For ", view_.node ? name(*view_.node) : std::string("another node"),
                       " to be chosen, all else being as it is:"));
     print_blocks(blocks);
-    if (view_.node) print_trial(explanation);
+    for (const std::string& line : tried) cli::print_line(output_, base::cat("  ", line));
     print_hints(explanation);
-  }
-
-  /// What planning again gave with the change made.
-  void print_trial(const Explanation& explanation) {
-    for (const NodeVerdict& verdict : explanation.nodes) {
-      if (verdict.node != *view_.node) continue;
-      const auto trial = explain::try_change(plan_, explanation, verdict);
-      if (!trial) return;
-      for (const std::string& line : words::trial(plan_, explanation, verdict, *trial)) {
-        cli::print_line(output_, base::cat("  ", line));
-      }
-    }
   }
 
   /// Commands for what people meet most.
@@ -558,6 +560,7 @@ class Writer {
   const Status& status_;
   const ExplainView& view_;
   cli::Output& output_;
+  explain::Adviser adviser_;
 };
 
 }  // namespace

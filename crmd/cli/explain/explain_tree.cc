@@ -19,9 +19,12 @@ using explain::Promotion;
 class TreeWriter {
  public:
   explicit TreeWriter(const ExplainView& view)
-      : view_(view), plan_(view.plan), status_(*view.plan.status) {}
+      : view_(view),
+        plan_(view.plan),
+        status_(*view.plan.status),
+        adviser_(view.plan, words::remedy) {}
 
-  void add(Element& parent, const Explanation& explanation) const {
+  void add(Element& parent, const Explanation& explanation) {
     const Resource& rsc = status_.resource(explanation.resource);
     Element& out = parent.add("resource");
     out.set("id", rsc.id).set("kind", kind_of(rsc));
@@ -84,7 +87,7 @@ class TreeWriter {
     out.set("text", words::cause(plan_, rsc, contribution));
   }
 
-  void add_node(Element& parent, const Explanation& explanation, const NodeVerdict& verdict) const {
+  void add_node(Element& parent, const Explanation& explanation, const NodeVerdict& verdict) {
     Element& out = parent.add("node");
     out.set("name", words::node_name(plan_, verdict.node));
     if (verdict.score) out.set_number("score", verdict.score->value());
@@ -95,19 +98,21 @@ class TreeWriter {
       add_contribution(out, explanation.resource, contribution);
     }
     if (verdict.chosen || !explanation.rule) return;
-    for (const std::string& clause : words::change(plan_, explanation, verdict)) {
-      out.add("change").set("text", clause);
+    const auto advice = adviser_.advise(explanation, verdict);
+    if (!advice) return;
+    if (!advice->leader.empty()) out.set("follows", advice->leader);
+    out.set_boolean("checked", advice->check != explain::Advice::Check::kUnchecked);
+    for (const explain::Advice::Step& step : advice->steps) {
+      Element& change = out.add("change").set("text", step.text);
+      if (!step.resource.empty()) change.set("resource", step.resource);
     }
-    if (view_.node) add_trial(out, explanation, verdict);
+    if (view_.node && advice->check != explain::Advice::Check::kUnchecked) add_trial(out, *advice);
   }
 
-  void add_trial(Element& parent, const Explanation& explanation,
-                 const NodeVerdict& verdict) const {
-    const auto trial = explain::try_change(plan_, explanation, verdict);
-    if (!trial) return;
+  static void add_trial(Element& parent, const explain::Advice& advice) {
     Element& out = parent.add("trial");
-    out.set_boolean("chosen", trial->chosen);
-    for (const explain::Displacement& other : trial->others) {
+    out.set_boolean("chosen", advice.check == explain::Advice::Check::kConfirmed);
+    for (const explain::Displacement& other : advice.others) {
       Element& moved = out.add("moved");
       moved.set("resource", other.resource);
       if (!other.from.empty()) moved.set("from", other.from);
@@ -159,6 +164,7 @@ class TreeWriter {
   const ExplainView& view_;
   const Plan& plan_;
   const Status& status_;
+  explain::Adviser adviser_;
 };
 
 }  // namespace

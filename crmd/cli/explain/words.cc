@@ -6,6 +6,7 @@
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 #include "lib/model/execution.h"
+#include "policy/explain/changer.h"
 #include "policy/explain/contributions.h"
 #include "policy/status/queries.h"
 
@@ -51,7 +52,7 @@ std::string root_cause(const Plan& plan, RscId rsc, NodeId node) {
 std::string must_be_with(const Plan& plan, RscId rsc, const ScoreEntry& entry) {
   const RscId other = *entry.why.other;
   const std::string name(resource_name(plan, other));
-  const Colocation* colocation = find_colocation(plan, rsc, entry.why);
+  const Colocation* colocation = explain::find_colocation(plan, rsc, entry.why);
   if (colocation != nullptr && colocation->primary_role == Role::kPromoted) {
     std::vector<NodeId> promoted;
     for_each_primitive(*plan.status, other, [&](RscId p) {
@@ -200,19 +201,6 @@ std::string clone_full(const Plan& plan, const ScoreWhy& why) {
 }
 
 }  // namespace
-
-const Colocation* find_colocation(const Plan& plan, RscId rsc, const ScoreWhy& why) {
-  const auto is_or_holds = [&](RscId outer, RscId inner) {
-    return outer == inner || is_ancestor(*plan.status, outer, inner);
-  };
-  for (const Colocation& colocation : plan.placement->colocations) {
-    if (colocation.id == why.detail && is_or_holds(colocation.dependent, rsc) &&
-        is_or_holds(colocation.primary, *why.other)) {
-      return &colocation;
-    }
-  }
-  return nullptr;
-}
 
 std::string_view node_name(const Plan& plan, NodeId node) {
   return plan.status->node(node).name;

@@ -28,14 +28,16 @@ std::string cause(const Plan& plan, RscId rsc, const explain::Contribution& cont
 /// "is in standby": what keeps a node from getting resources.
 std::string state(const Plan& plan, NodeId node, explain::NodeState state);
 
-/// What would have to happen for `verdict`'s node to be chosen, as clauses: "location constraint
-/// ban-web must be removed", "201 more points are needed".
-std::vector<std::string> change(const Plan& plan, const explain::Explanation& explanation,
-                                const explain::NodeVerdict& verdict);
+/// One change as a clause: "location constraint ban-web must go". It names the resource that must
+/// change, because that is often not the one that was asked about.
+std::string remedy(const Plan& plan, const explain::Remedy& remedy);
 
-/// What came of trying a change, as sentences.
-std::vector<std::string> trial(const Plan& plan, const explain::Explanation& explanation,
-                               const explain::NodeVerdict& verdict, const explain::Trial& trial);
+/// All steps of the advice in one line, which also says if they were not checked.
+std::string advice(const explain::Advice& advice);
+
+/// What the plan with the confirmed advice does, as sentences. Empty for other advice.
+std::vector<std::string> trial(std::string_view rsc, std::string_view node,
+                               const explain::Advice& trial);
 
 /// The reason of an action: "because db cannot start" for "unrunnable db start".
 std::string reason(std::string_view text);
@@ -46,9 +48,6 @@ std::vector<std::string> actions(const Plan& plan, const std::vector<explain::Ac
 /// "alpha, beta and gamma".
 std::string list(const std::vector<std::string>& words);
 std::string nodes(const Plan& plan, const std::vector<NodeId>& nodes);
-
-/// The colocation that an entry of `rsc` comes from; null where none is known.
-const Colocation* find_colocation(const Plan& plan, RscId rsc, const ScoreWhy& why);
 
 std::string_view node_name(const Plan& plan, NodeId node);
 std::string_view resource_name(const Plan& plan, RscId rsc);

@@ -82,6 +82,18 @@ TEST(SystoleExplain, OfAGroup_TellsOfItsFirstMember) {
   EXPECT_THAT(run.out, HasSubstr("+9  what group member web wants"));
 }
 
+TEST(SystoleExplain, OfAGroupMember_LeadsToTheMemberThatDecides) {
+  Cluster cluster;
+  cluster.resources = "<group id='g'>" + primitive("ip") + primitive("web") + "</group>";
+  cluster.constraints = "<rsc_location id='l' rsc='g' node='b' score='9'/>";
+  const ToolRun run = explained(cluster, {"web"});
+  EXPECT_THAT(run.out, HasSubstr("web follows ip, which decides the node: systole explain ip"));
+  EXPECT_THAT(run.out, HasSubstr("  a: the score of ip must grow by 10\n"));
+  const ToolRun json = explained(cluster, {"--output-as=json", "web", "a"});
+  EXPECT_THAT(json.out, HasSubstr("\"follows\": \"ip\""));
+  EXPECT_THAT(json.out, HasSubstr("\"checked\": true"));
+}
+
 TEST(SystoleExplain, OfAClone_TellsOfNodesWithoutInstance) {
   Cluster cluster;
   cluster.resources = "<clone id='c'>" + primitive("web") + "</clone>";
