@@ -47,6 +47,7 @@ LAYERS = {
     "crmd/tools": ["lib", "policy", "crmd/prediction"],
     "crmd/tools/input": ["lib"],
     "crmd/prediction": ["lib", "policy", "crmd/tools/input"],
+    "crmd/prediction/what_if": ["lib", "policy", "crmd/prediction", "fencing/core", "fencing/shell/cib_reader.h"],
     "crmd/cli": ["lib", "policy", "crmd/prediction", "crmd/tools/input"],
     "crmd/cli/agent": ["lib", "crmd/cli", "agents/tester"],
     "crmd/cli/check": ["lib", "policy", "crmd/cli", "fencing/core", "fencing/shell/cib_reader.h"],
