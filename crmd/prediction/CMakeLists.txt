@@ -3,3 +3,4 @@ systole_core_library(crmd_prediction
   SOURCES cluster_model.cc outages.cc prediction.cc reasons.cc transition.cc
   DEPS policy_explain policy_view policy_core lib_model lib_base
 )
+add_subdirectory(what_if)

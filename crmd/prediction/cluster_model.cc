@@ -147,8 +147,9 @@ void ClusterModel::record(const Result& result, const GraphAction* action) {
   op.status = policy::op_status::kDone;
   op.last_change = clock_;
   op.feature_set = model::kFeatureSet;
+  // The clock stands for the coordinator, so that a later model counts its transitions anew.
   op.transition_key =
-      keep(base::cat(*op.call_id, ":", transition_, ":", result.expected_rc, ":prediction"));
+      keep(base::cat(*op.call_id, ":", transition_, ":", result.expected_rc, ":", clock_));
   op.transition_magic = keep(base::cat("0:", result.rc, ";", op.transition_key));
   op.on_node = keep(result.node);
   if (action != nullptr) {

@@ -4,3 +4,4 @@ systole_test(crmd_prediction_test
     prediction_test.cc
   DEPS crmd_prediction policy_render_view lib_cib_model lib_xml
 )
+add_subdirectory(what_if)

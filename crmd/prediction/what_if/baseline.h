@@ -1,0 +1,34 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "crmd/prediction/cluster_model.h"
+#include "crmd/prediction/what_if/fence_paths.h"
+#include "crmd/prediction/what_if/quorum.h"
+#include "crmd/prediction/what_if/report.h"
+#include "policy/plan.h"
+
+namespace systole::crmd::what_if {
+
+/// The settled cluster from which every failure starts. Threads share it and only read it.
+struct Baseline {
+  const prediction::ClusterModel& cluster;
+  const policy::Status& status;  ///< of the cluster, with its whole history
+  const policy::view::View& view;
+  const FencePaths& fencing;
+  const Quorum& quorum;
+  NodeNames online;  ///< the members of the cluster, without remote nodes
+  std::vector<Service> services = {};
+  /// By the id of each service and of each of its parts, the position in `services`.
+  std::unordered_map<std::string, std::size_t> service_of = {};
+};
+
+/// Where the resource at `index` runs, without its failed and unknown instances.
+Place place_of(const policy::view::View& view, policy::view::ResourceIndex index);
+
+}  // namespace systole::crmd::what_if
