@@ -38,8 +38,23 @@ bool is_connection(const model::GraphResource& resource) {
          resource.type == "remote";
 }
 
+/// The controller also counts the parameters whose names cannot be those of XML attributes.
+std::string recorded_digest(const GraphAction& action, std::int64_t interval_ms) {
+  if (!action.attributes || action.attributes->odd.empty()) {
+    return policy::tool::digest_of(action, interval_ms);
+  }
+  std::vector<model::NameValue> all = action.attributes->named;
+  all.insert(all.end(), action.attributes->odd.begin(), action.attributes->odd.end());
+  std::ranges::sort(all, {}, &model::NameValue::name);
+  GraphAction merged;
+  merged.attributes = model::make_attributes(std::move(all));
+  return policy::tool::digest_of(merged, interval_ms);
+}
+
+/// A record without a call id would count as newer than any result.
 void store(model::HistoryResource& entry, const HistoryOperation& op) {
-  std::erase_if(entry.operations, [&](const HistoryOperation& old) { return old.id == op.id; });
+  std::erase_if(entry.operations,
+                [&](const HistoryOperation& old) { return old.id == op.id || old.call_id == -1; });
   entry.operations.push_back(op);
 }
 
@@ -153,7 +168,7 @@ void ClusterModel::record(const Result& result, const GraphAction* action) {
   op.transition_magic = keep(base::cat("0:", result.rc, ";", op.transition_key));
   op.on_node = keep(result.node);
   if (action != nullptr) {
-    op.digest = keep(policy::tool::digest_of(*action, result.interval_ms));
+    op.digest = keep(recorded_digest(*action, result.interval_ms));
     op.migrate_source = keep(attribute_of(*action, "CRM_meta_migrate_source"));
     op.migrate_target = keep(attribute_of(*action, "CRM_meta_migrate_target"));
     entry.container = keep(attribute_of(*action, "CRM_meta_container"));

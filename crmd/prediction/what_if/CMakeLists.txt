@@ -10,7 +10,7 @@ systole_library(crmd_what_if
     report.cc
     report_json.cc
     simulation.cc
-  DEPS crmd_prediction fencing_shell fencing_core lib_corosync_conf lib_cib lib_xml lib_base
+  DEPS crmd_prediction fencing_configuration fencing_core lib_corosync_conf lib_cib lib_xml lib_base
   SYSTEM Threads::Threads
 )
 

@@ -102,6 +102,13 @@ TEST(Prediction, PromotesANewClone_AndSaysThatItGuessed) {
   EXPECT_EQ(prediction.caveats.size(), 1U);
 }
 
+TEST(Prediction, StartsOnce_WhenAParameterHasAnOddName) {
+  Cluster cluster;
+  cluster.resources = primitive(
+      "web", "<instance_attributes id='p'>" + nvpair("1", "x") + "</instance_attributes>");
+  EXPECT_EQ(predicted(cluster).steps.size(), 1U);
+}
+
 Assumptions start_fails_on_a() {
   return {.failure_of = [](const model::GraphAction& action) {
     return action.operation == "start" && action.node == "a" ? std::optional(1) : std::nullopt;
