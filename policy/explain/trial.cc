@@ -208,8 +208,12 @@ class Adviser::Search {
 
   /// Whether a plan with the remedies could be made.
   bool try_remedies(const std::vector<Remedy>& remedies) {
+    const std::size_t known_steps = steps_.size();
     for (const Remedy& remedy : remedies) note(remedy);
-    if (adviser_.plans_left_ == 0) return false;
+    // A step that is asked for again is needed, but its trial did not achieve it. For example, no
+    // constraint promotes an instance whose agent forbids that.
+    const bool repeats = steps_.size() == known_steps && remedies.front().kind != Kind::kRaiseScore;
+    if (repeats || adviser_.plans_left_ == 0) return false;
     auto changed = std::make_unique<model::Snapshot>(*current().status->snapshot);
     changed->pool = pool_;
     std::size_t applied = 0;
@@ -260,6 +264,9 @@ std::optional<Advice> Adviser::advise(const Explanation& explanation, const Node
   const RscId rsc = explanation.resource;
   const Resource& resource = status.resource(rsc);
   if (!resource.is_primitive() || verdict.change.impossible) return std::nullopt;
+  // These parts of a bundle go wherever their container goes, which has advice of its own.
+  const bool inside = clone_of(status, rsc) || resource.is_remote_connection;
+  if (inside && bundle_of(status, rsc)) return std::nullopt;
   if (is_placed_on(plan_, rsc, verdict.node)) return std::nullopt;
   const RscId decider = decider_of(plan_, rsc, verdict.node);
   const bool anonymous = in_anonymous_clone(status, rsc);

@@ -195,8 +195,16 @@ struct Tally {
   std::string untrue;
 };
 
-void try_changes(const Plan& plan, const Explanation& explanation, Tally& tally) {
-  explain::Adviser adviser(plan, [](const Plan&, const explain::Remedy&) { return "a step"; });
+/// The adviser tells steps apart by their text.
+std::string identify(const Plan& plan, const explain::Remedy& remedy) {
+  const ScoreEntry& entry = remedy.contribution.entry;
+  return base::cat(
+      static_cast<int>(remedy.kind), " ", plan.status->resource(remedy.resource).base_id, " ",
+      static_cast<int>(entry.why.cause), " ", entry.why.detail, " ", entry.node.value());
+}
+
+void try_changes(const Plan& plan, explain::Adviser& adviser, const Explanation& explanation,
+                 Tally& tally) {
   for (const NodeVerdict& verdict : explanation.nodes) {
     const auto advice = adviser.advise(explanation, verdict);
     if (!advice || advice->check == explain::Advice::Check::kUnchecked) continue;
@@ -208,7 +216,7 @@ void try_changes(const Plan& plan, const Explanation& explanation, Tally& tally)
                                 plan.status->node(verdict.node).name);
     }
   }
-  for (const Explanation& part : explanation.parts) try_changes(plan, part, tally);
+  for (const Explanation& part : explanation.parts) try_changes(plan, adviser, part, tally);
 }
 
 Tally try_all_changes(const std::vector<std::string>& files) {
@@ -222,8 +230,9 @@ Tally try_all_changes(const std::vector<std::string>& files) {
         cib_model::read_snapshot(document->root(), {.now = 1700000000, .from_file = true});
     if (!snapshot) continue;
     const Plan plan = policy::plan(*snapshot, 1, Reasons::kKept);
+    explain::Adviser adviser(plan, identify);
     for (const RscId id : plan.status->top_level) {
-      try_changes(plan, explain::explain(plan, id), tally);
+      try_changes(plan, adviser, explain::explain(plan, id), tally);
     }
   }
   return tally;
