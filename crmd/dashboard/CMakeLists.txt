@@ -22,9 +22,14 @@ systole_library(crmd_dashboard
 
 add_subdirectory(metrics)
 
+systole_library(crmd_dashboard_what_if
+  SOURCES what_if_worker.cc
+  DEPS crmd_dashboard crmd_dashboard_metrics crmd_what_if
+)
+
 systole_executable(crmd_dashboard_main OUTPUT systole-dashboard
   SOURCES main.cc
-  DEPS crmd_dashboard crmd_dashboard_metrics crmd_dashboard_options
+  DEPS crmd_dashboard crmd_dashboard_metrics crmd_dashboard_options crmd_dashboard_what_if
   INSTALL lib/pacemaker
 )
 install(DIRECTORY page/ DESTINATION share/systole/dashboard OPTIONAL)

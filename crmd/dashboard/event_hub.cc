@@ -44,6 +44,12 @@ void EventHub::history_changed() {
   changed_.notify_all();
 }
 
+void EventHub::what_if_changed() {
+  const std::lock_guard lock(mutex_);
+  ++what_if_version_;
+  changed_.notify_all();
+}
+
 void EventHub::close() {
   const std::lock_guard lock(mutex_);
   closed_ = true;
@@ -55,9 +61,10 @@ SharedState EventHub::current() const {
   return state_;
 }
 
-Stream EventHub::subscribe() {
+Stream EventHub::subscribe(bool with_what_if) {
   const std::lock_guard lock(mutex_);
   Progress sent{.history_version = history_version_,
+                .what_if_version = with_what_if ? std::optional(what_if_version_) : std::nullopt,
                 .next_ping = std::chrono::steady_clock::now() + ping_interval_};
   return [this, sent]() mutable { return next_events(sent); };
 }
@@ -66,17 +73,22 @@ std::optional<std::string> EventHub::next_events(Progress& sent) {
   std::unique_lock lock(mutex_);
   changed_.wait_until(lock, sent.next_ping, [&] {
     return closed_ || sent.state_version != state_version_ ||
-           sent.history_version != history_version_;
+           sent.history_version != history_version_ ||
+           sent.what_if_version.value_or(what_if_version_) != what_if_version_;
   });
   if (closed_) return std::nullopt;
   const bool new_state = std::exchange(sent.state_version, state_version_) != state_version_;
   const bool new_history =
       std::exchange(sent.history_version, history_version_) != history_version_;
+  const bool new_what_if =
+      sent.what_if_version &&
+      std::exchange(*sent.what_if_version, what_if_version_) != what_if_version_;
   const SharedState state = state_;
   lock.unlock();
 
   std::string events = new_state ? state_event(state) : "";
   if (new_history) events += event("history", "{}");
+  if (new_what_if) events += event("what-if", "{}");
   if (const auto now = std::chrono::steady_clock::now(); now >= sent.next_ping) {
     sent.next_ping = now + ping_interval_;
     events += event("ping", "{}");

@@ -19,19 +19,22 @@ class EventHub {
 
   void publish(SharedState state);
   void history_changed();
+  void what_if_changed();
   /// Ends all streams, also later ones.
   void close();
 
   SharedState current() const;
 
   /// Server-sent events for one client, beginning with the current state. The hub must outlive it.
-  Stream subscribe();
+  /// Only a client that asks for it gets the event "what-if", which older clients do not know.
+  Stream subscribe(bool with_what_if = false);
 
  private:
   /// What one client has been sent.
   struct Progress {
     std::uint64_t state_version = 0;
     std::uint64_t history_version = 0;
+    std::optional<std::uint64_t> what_if_version{};  ///< nothing if the client does not want it
     std::chrono::steady_clock::time_point next_ping{};
   };
 
@@ -43,6 +46,7 @@ class EventHub {
   SharedState state_{base::Errc::kNotConnected, "the cluster's state has not been read yet"};
   std::uint64_t state_version_ = 1;
   std::uint64_t history_version_ = 0;
+  std::uint64_t what_if_version_ = 0;
   bool closed_ = false;
 };
 

@@ -1,7 +1,6 @@
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
-#include <functional>
 
 #include "crmd/dashboard/cluster_feed.h"
 #include "crmd/dashboard/credentials.h"
@@ -10,9 +9,11 @@
 #include "crmd/dashboard/metrics/metrics.h"
 #include "crmd/dashboard/options.h"
 #include "crmd/dashboard/router.h"
+#include "crmd/dashboard/what_if_worker.h"
 #include "crmd/tools/input/stream.h"
 #include "lib/base/strings.h"
 #include "lib/cli/tool.h"
+#include "lib/corosync_conf/source.h"
 #include "lib/history/subscription.h"
 
 namespace systole::crmd::dashboard {
@@ -78,6 +79,16 @@ base::Result<Inputs> open_inputs(const Settings& settings) {
   return inputs;
 }
 
+std::optional<corosync_conf::Settings> running_corosync() {
+  auto settings = corosync_conf::read_running();
+  return settings ? std::optional(*std::move(settings)) : std::nullopt;
+}
+
+/// A saved CIB need not be that of the local cluster.
+std::optional<corosync_conf::Settings> unknown_corosync() {
+  return std::nullopt;
+}
+
 base::Result<void> serve(Inputs inputs, cli::Output& output) {
   daemon::EventLoop loop;
   const auto on_term = loop.on_signal(SIGTERM, [&] { loop.stop(); });
@@ -87,23 +98,34 @@ base::Result<void> serve(Inputs inputs, cli::Output& output) {
 
   EventHub hub;
   Metrics metrics;
-  const ViewObserver observer = std::bind_front(&Metrics::update, &metrics);
+  WhatIfWorker what_if({.read_corosync = inputs.saved_cib ? unknown_corosync : running_corosync,
+                        .changed = [&] { hub.what_if_changed(); }});
+  const ViewObserver observer = [&](xml::Element cib, const policy::Plan& plan,
+                                    const policy::view::View& view) {
+    metrics.update(cib, plan, view);
+    what_if.observe(cib, *plan.status->snapshot);
+  };
   std::optional<ClusterFeed> feed;
   if (inputs.saved_cib) {
     SharedState state = evaluate(inputs.saved_cib->root(), Origin::kFile, observer);
     if (!state) return state.error();
+    what_if.update(state);
     hub.publish(std::move(state));
   } else {
     feed.emplace(loop, observer, [&](SharedState state) {
       if (!state) metrics.unavailable();
+      what_if.update(state);
       hub.publish(std::move(state));
     });
   }
   const history::Subscription subscription(loop, [&] { hub.history_changed(); });
 
-  Router router(inputs.access, std::move(inputs.assets), hub, [&] {
-    return Response{.content_type = std::string(Metrics::kContentType), .body = metrics.render()};
-  });
+  const auto scrape = [&] {
+    return Response{.content_type = std::string(Metrics::kContentType),
+                    .body = metrics.render() + what_if.metrics()};
+  };
+  Router router(inputs.access, std::move(inputs.assets), hub, scrape,
+                [&] { return what_if.answer(); });
   HttpServer server([&](const Request& request) { return router.answer(request); });
   if (auto started = server.start(std::move(inputs.listener.socket), inputs.tls); !started) {
     return started;

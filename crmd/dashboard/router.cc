@@ -58,11 +58,12 @@ Response Router::log_in(const std::string& token) const {
 Response Router::route(const Request& request) {
   const std::string& path = request.path;
   if (path == "/metrics") return scrape_();
+  if (path == "/api/v1/what-if") return what_if_();
   if (path == "/api/v1/history") return answer_history(request);
   if (path == "/api/v1/events") {
     return {.content_type = "text/event-stream",
             .headers = {{"X-Accel-Buffering", "no"}},
-            .stream = hub_.subscribe()};
+            .stream = hub_.subscribe(request.query.contains("what-if"))};
   }
   if (path == "/api/v1/status" || path.starts_with(kExplainPath)) {
     const SharedState state = hub_.current();

@@ -22,11 +22,12 @@ class Router {
  public:
   using Scraper = std::function<Response()>;
 
-  Router(Access access, Assets assets, EventHub& hub, Scraper scrape)
+  Router(Access access, Assets assets, EventHub& hub, Scraper scrape, Scraper what_if)
       : access_(std::move(access)),
         assets_(std::move(assets)),
         hub_(hub),
-        scrape_(std::move(scrape)) {}
+        scrape_(std::move(scrape)),
+        what_if_(std::move(what_if)) {}
 
   Response answer(const Request& request);
 
@@ -39,6 +40,7 @@ class Router {
   Assets assets_;
   EventHub& hub_;
   Scraper scrape_;
+  Scraper what_if_;
   /// Clients get one core and the memory of one plan, however many of them ask.
   std::mutex planning_;
 };

@@ -88,7 +88,7 @@ class DashboardTest(ClusterTest):
         """Reads server-sent events until one of that name fulfils the condition, and returns its data."""
         def matching():
             event, data, empty = (stream.readline().decode() for _ in range(3))
-            self.assertRegex(event, r"^event: (status|unavailable|history|ping)\n$")
+            self.assertRegex(event, r"^event: (status|unavailable|history|what-if|ping)\n$")
             self.assertEqual(empty, "\n")
             document = json.loads(data.removeprefix("data: "))
             return event == f"event: {name}\n" and condition(document) and [document]
@@ -125,6 +125,22 @@ class DashboardApi(DashboardTest):
                              self.command_json("explain", "--output-as=json", resource))
         for node in ("node1", "node2"):
             self.assertEqual(self.described(EXPLAIN, node=node), self.command_json("explain", "--output-as=json", "web", node))
+
+    def test_the_what_if_matrix_and_its_metric_follow_the_configuration(self):
+        def agree():
+            report = self.command_json("what-if", "--output-as=json")
+            metric = f"\nsystole_single_points_of_failure {report['single_points_of_failure']}\n"
+            return self.described("/api/v1/what-if") == report and metric in self.get("/metrics").read().decode() and report
+        self.settle()
+        before = labs.wait_until(agree, 60, "the dashboard agrees with the command")
+        stream = self.get("/api/v1/events?what-if=1")
+        ban = '<rsc_location id="pin" rsc="web" node="node2" score="-INFINITY"/>'
+        self.node.run("cibadmin", "--create", "--scope", "constraints", "--xml-text", ban)
+        self.addCleanup(self.settle)
+        self.addCleanup(self.node.run, "cibadmin", "--delete", "--xml-text", ban)
+        self.await_event(stream, "what-if")
+        after = labs.wait_until(agree, 60, "the dashboard agrees with the command again")
+        self.assertGreater(after["single_points_of_failure"], before["single_points_of_failure"])
 
     def test_the_pages_of_the_history_add_up_to_the_whole(self):
         for number in range(4):

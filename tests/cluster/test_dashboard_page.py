@@ -71,6 +71,7 @@ class PageTest(OperatedTest):
         self.form(RESOURCES, CONSTRAINTS)
         self.open_page()
         self.check_healthy_cluster()
+        self.check_what_if()
         self.check_hostile_text()
         self.check_failover()
         self.assertEqual(self.browser.errors(), [])
@@ -94,6 +95,15 @@ class PageTest(OperatedTest):
         page.wait_for("#drawer .chosen", "first-choice")
         page.press(browsers.ESCAPE)
         self.assertEqual(self.focused(), "address")
+
+    def check_what_if(self):
+        """The matrix names a failure with its outage."""
+        page = self.browser
+        page.press("6")
+        page.wait_for("#what-if-verdict", "of failure")
+        page.wait_for("#what-if-matrix", "node2 cannot be fenced: device fencing does not work")
+        page.press("1")
+        page.wait_for(cell("service", "node2"), "Started")
 
     def check_hostile_text(self):
         """An exit reason and a node attribute contain markup."""

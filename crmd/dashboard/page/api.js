@@ -18,7 +18,7 @@ export async function get(path) {
   throw Object.assign(new Error(message), { status: response.status });
 }
 
-/** Follows the cluster, and reconnects for ever. Calls on.status(json), on.history() and on.stale(reason, lastContact). */
+/** Follows the cluster, and reconnects for ever. Calls on.status(json), on.history(), on.whatIf() and on.stale(reason, lastContact). */
 export function follow(on) {
   let source;
   let timer;
@@ -53,10 +53,11 @@ export function follow(on) {
   }
 
   function connect() {
-    source = new EventSource("api/v1/events");
+    source = new EventSource("api/v1/events?what-if=1");
     expectMore();
     listen("ping", () => {});
     listen("history", () => on.history());
+    listen("what-if", () => on.whatIf());
     listen("unavailable", (data) => stale(`The server cannot read the cluster's state: ${JSON.parse(data).error}`));
     listen("status", (data) => {
       try {
@@ -66,6 +67,7 @@ export function follow(on) {
         throw error;
       }
       if (!current) on.history(); // Events may have been added in the meantime.
+      if (!current) on.whatIf();
       current = true;
     });
     source.onerror = () => {

@@ -7,6 +7,7 @@ import { clock, sentence } from "./format.js";
 import { focusRow, searchGrid, showGrid } from "./grid.js";
 import { HistoryList } from "./history.js";
 import { showBanner, showOverview } from "./overview.js";
+import { refreshWhatIf, showWhatIf } from "./what_if.js";
 
 const VIEWS = {
   overview: "Overview",
@@ -14,6 +15,7 @@ const VIEWS = {
   changes: "Configuration changes",
   availability: "Availability",
   events: "Events",
+  "what-if": "What if",
 };
 const recent = new HistoryList(byId("recent"), { limit: 4, brief: true });
 const entries = new HistoryList(byId("entries"), { limit: 50 });
@@ -40,6 +42,7 @@ function draw() {
   recent.search(query);
   entries.search(query);
   searchGrid(query);
+  showWhatIf(view === "what-if", query);
   if (status) showOverview(status, query);
 }
 
@@ -47,10 +50,11 @@ function navigate() {
   const wanted = location.hash.slice(1);
   view = Object.hasOwn(VIEWS, wanted) ? wanted : "overview";
   for (const link of document.querySelectorAll("nav a")) link.ariaCurrent = link.hash === `#${view}` ? "page" : null;
-  byId("history").hidden = view === "overview";
+  const listsHistory = view !== "overview" && view !== "what-if";
+  byId("history").hidden = !listsHistory;
   byId("history-title").textContent = VIEWS[view];
   recent.select(view === "overview" ? { view: "incidents" } : null);
-  entries.select(view === "overview" ? null : { view, since: byId("period").value });
+  entries.select(listsHistory ? { view, since: byId("period").value } : null);
   draw();
 }
 
@@ -104,5 +108,6 @@ follow({
     entries.refresh();
     refreshDrawerHistory();
   },
+  whatIf: refreshWhatIf,
   stale: showConnection,
 });
