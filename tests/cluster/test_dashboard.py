@@ -107,6 +107,8 @@ class DashboardApi(DashboardTest):
     """A dashboard on a running cluster."""
 
     def test_every_route_answers_as_described_and_needs_the_token(self):
+        # The server listens before it has read the CIB.
+        labs.wait_until(lambda: self.get("/api/v1/what-if").status == 200, 30, "the first state is analyzed")
         for route in OPENAPI["paths"]:
             with self.subTest(route):
                 self.described(route)

@@ -70,8 +70,8 @@ class PageTest(OperatedTest):
         """The steps share a cluster and a browser, which take longer to start than the steps take."""
         self.form(RESOURCES, CONSTRAINTS)
         self.open_page()
-        self.check_healthy_cluster()
         self.check_what_if()
+        self.check_healthy_cluster()
         self.check_hostile_text()
         self.check_failover()
         self.assertEqual(self.browser.errors(), [])
