@@ -258,6 +258,7 @@ Prediction settle(ClusterModel& cluster, const Assumptions& assumptions) {
     out.after = policy::view::build_view(plan);
     if (out.transitions == 0) out.before = out.after;
     std::vector<Step> planned;
+    planned.reserve(out.after.planned_actions.size());
     for (const PlannedAction& action : out.after.planned_actions) {
       planned.push_back(describe_step(plan, action, out.transitions + 1));
     }

@@ -45,14 +45,16 @@ def main():
     args = parser.parse_args()
     kept = True
     with tempfile.NamedTemporaryFile(suffix=".xml") as cib:
-        subprocess.run([args.build / "bin/policy_bench_cluster", str(args.nodes), str(args.resources), "running"], stdout=cib, check=True)
+        generator = args.build / "bin/policy_bench_cluster"
+        subprocess.run([generator, str(args.nodes), str(args.resources), "running"], stdout=cib, check=True)
         for name, options, budget in JOBS:
             command = [args.build / "bin/systole", "what-if", "-x", cib.name, "--output-as=json", "--progress", *options]
             walls, processor, counts = zip(*(measure(command) for _ in range(args.runs)))
             wall = statistics.median(walls)
             kept = kept and wall < budget
             print(f"what-if, {args.nodes} nodes x {args.resources} resources, {name} ({counts[0]}): {wall:.2f} s, "
-                  f"processor {statistics.median(processor):.2f} s, budget {budget} s{'' if wall < budget else ': NOT KEPT'}", flush=True)
+                  f"processor {statistics.median(processor):.2f} s, budget {budget} s{'' if wall < budget else ': NOT KEPT'}",
+                  flush=True)
     return 0 if kept else 1
 
 

@@ -11,6 +11,7 @@ from tests.harness.cluster import SETTLE_SECONDS, configuration, dummy
 from tests.harness.operated import OPTIONS, OperatedTest
 
 STATE = "/run/resource-agents"
+LIST_STATES = f'for f in {STATE}/*.state; do [ -f "$f" ] && echo "$f $(cat "$f")"; done; true'
 DATABASE = """<clone id="database"><meta_attributes id="database-meta">
   <nvpair id="database-promotable" name="promotable" value="true"/></meta_attributes>
   <primitive id="db" class="ocf" provider="heartbeat" type="Stateful"><operations>
@@ -20,6 +21,7 @@ DATABASE = """<clone id="database"><meta_attributes id="database-meta">
 ACL = ('<acls><acl_role id="reader"><acl_permission id="reads" kind="read" xpath="{}"/></acl_role>'
        '<acl_target id="nobody"><role id="reader"/></acl_target></acls>')
 GROUP = f'<group id="web">{dummy("address")}{dummy("server")}</group>'
+WEB_WITH_DATABASE = '<rsc_colocation id="web-with-db" rsc="web" with-rsc="database" with-rsc-role="Promoted" score="INFINITY"/>'
 
 
 def location(resource, node, score):
@@ -38,7 +40,8 @@ class WhatIfTest(OperatedTest):
         text = configuration(resources, constraints, OPTIONS + tuple(options), count=len(self.lab.nodes))
         if device:
             name, value = device.split("=")
-            text = text.replace('<nvpair id="fencing-hosts"', f'<nvpair id="extra" name="{name}" value="{value}"/><nvpair id="fencing-hosts"')
+            hosts = '<nvpair id="fencing-hosts"'
+            text = text.replace(hosts, f'<nvpair id="extra" name="{name}" value="{value}"/>{hosts}')
         self.load(text)
         self.wait_for_start()
 
@@ -70,7 +73,7 @@ class WhatIfTest(OperatedTest):
         places = {each["id"]: ([], []) for each in report["resources"]}
         for node in self.lab.nodes:
             try:
-                listing = node.run(f'for f in {STATE}/*.state; do [ -f "$f" ] && echo "$f $(cat "$f")"; done; true', check=False).stdout
+                listing = node.run(LIST_STATES, check=False).stdout
             except labs.LabError:
                 continue  # It is off.
             for path, *content in map(str.split, listing.splitlines()):
@@ -86,7 +89,8 @@ class WhatIfTest(OperatedTest):
             try:
                 seen = self.online(node)
                 # Until it has noticed the failure, the node may ask a DC that is gone.
-                idle = "S_IDLE" in node.run("crmadmin", "--timeout=1s", "--status", self.coordinator(node) or node.name, check=False).stdout
+                dc = self.coordinator(node) or node.name
+                idle = "S_IDLE" in node.run("crmadmin", "--timeout=1s", "--status", dc, check=False).stdout
             except labs.LabError:
                 return False  # It was fenced at this moment.
             if seen != (members if node.name in members else [node.name]) or not idle:
@@ -126,8 +130,8 @@ class WhatIfThreeNodes(WhatIfTest):
     def setUp(self):
         super().setUp()
         self.form_with(GROUP + DATABASE + dummy("pinned"),
-                       location("web", "node1", 100) + location("pinned", "node1", "-INFINITY") + location("pinned", "node2", "-INFINITY")
-                       + '<rsc_colocation id="web-with-db" rsc="web" with-rsc="database" with-rsc-role="Promoted" score="INFINITY"/>')
+                       location("web", "node1", 100) + location("pinned", "node1", "-INFINITY")
+                       + location("pinned", "node2", "-INFINITY") + WEB_WITH_DATABASE)
 
     def test_resources_fail_and_then_two_nodes(self):
         """The failures add up, and each prediction starts from the state that the last one left."""
@@ -152,9 +156,9 @@ class WhatIfThreeNodes(WhatIfTest):
         report = self.what_if()
         [split] = [each for each in report["failures"] if each["kind"] == "partition"]
         self.assertEqual({each["cause"] for each in split["outcomes"][0]["changes"]}, {"no-quorum"})
+        expected = self.expected(report, split["outcomes"][0]["changes"])
         second.link(False)
-        self.until(lambda: self.has_reacted([first.name]) and self.observed(report) == self.expected(report, split["outcomes"][0]["changes"]),
-                   "both partitions stop everything")
+        self.until(lambda: self.has_reacted([first.name]) and self.observed(report) == expected, "both sides stop")
 
     def test_a_node_is_isolated(self):
         """The majority fences it."""
@@ -190,10 +194,11 @@ class WhatIfTwoNodes(WhatIfTest):
     def test_a_node_fails(self):
         """The survivor has quorum alone."""
         self.form_with(GROUP, location("web", "node1", 100))
-        self.assertEqual(self.check("node1 fails", self.lab.node("node1").kill, ["node2"]), {"address": "moves", "server": "moves"})
+        self.assertEqual(self.check("node1 fails", self.lab.node("node1").kill, ["node2"]),
+                         {"address": "moves", "server": "moves"})
 
     def test_access_control_applies(self):
-        """A user who may not read the status gets an error, and not a prediction for a cluster that is assumed to be healthy."""
+        """A user who may not read the status gets an error, and not a prediction from assumptions."""
         self.form_with(GROUP, options=[("enable-acl", "true")])
         node = self.lab.nodes[0]
         as_nobody = ("setpriv", "--reuid=nobody", "--regid=haclient", "--clear-groups", "systole", "what-if")
@@ -210,7 +215,8 @@ class WhatIfTwoNodes(WhatIfTest):
 
     def test_the_priority_delay_protects_the_service(self):
         """The node with the service wins."""
-        self.form_with(dummy("service", meta=[("priority", "10")]), location("service", "node1", 100), [("priority-fencing-delay", "20s")])
+        self.form_with(dummy("service", meta=[("priority", "10")]), location("service", "node1", 100),
+                       [("priority-fencing-delay", "20s")])
         self.assertEqual(self.split("node1"), {})
 
     def test_without_fencing_the_service_runs_twice(self):
@@ -254,5 +260,6 @@ class WhatIfQuorumDevice(WhatIfTest):
         for node in self.lab.nodes:
             node.install("before-manager", START_DEVICE)
         self.form_with(dummy("service"), location("service", "node1", 100))
-        self.until(lambda: all(node.succeeds("corosync-quorumtool -s | grep -Eq '^Total votes: +3'") for node in self.lab.nodes), "the device votes")
+        has_vote = "corosync-quorumtool -s | grep -Eq '^Total votes: +3'"
+        self.until(lambda: all(node.succeeds(has_vote) for node in self.lab.nodes), "the device votes")
         self.assertEqual(self.check("node1 fails", self.lab.node("node1").kill, ["node2"]), {"service": "moves"})
