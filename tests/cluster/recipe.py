@@ -1,0 +1,154 @@
+"""Runs the shell blocks of the pages in doc/admin/recipes on the nodes of a lab.
+
+Lab nodes have no systemd, package manager or IPMI. SUBSTITUTIONS and STAND_INS list what all tests change for that reason,
+and each test adds its own changes.
+"""
+
+import concurrent.futures
+import re
+import subprocess
+import sys
+
+from tests.harness import lab as labs
+
+PAGES = labs.SOURCE / "doc/admin/recipes"
+ADDRESS = "10.99.0.100"
+BLOCK_SECONDS = 900
+
+SUBSTITUTIONS = (
+    (r"192\.0\.2\.1([12])\b", r"10.99.0.\1"),
+    (r"192\.0\.2\.", "10.99.0."),
+    (r"fence_ipmilan", "fence_netns"),
+    # A fenced node stays off until the test starts it.
+    (r"ip=\S+ username=\S+ password=\S+ lanplus=1", "socket=/run/power/socket pcmk_reboot_action=off"),
+)
+
+# `apt install` only verifies that the node has the packages. A test defines functions such as start_UNIT.
+STAND_INS = r"""
+apt() { shift; dpkg-query --show --showformat='${db:Status-Status}\n' "$@" | grep -cx installed | grep -qx $#; }
+systemctl() {
+    local verb=$1 unit
+    shift
+    for unit; do
+        case $verb in
+        start | stop) "${verb}_$unit" ;;
+        disable) ! declare -F "disable_$unit" >/dev/null || "disable_$unit" ;;
+        esac
+    done
+}
+"""
+
+
+def blocks(page, substitutions=()):
+    """The shell blocks of a page as pairs: the place that its first line names, and its script for the lab."""
+    found = []
+    for script in re.findall(r"^```sh\n(.*?)^```$", (PAGES / page).read_text(), re.M | re.S):
+        for pattern, replacement in (*substitutions, *SUBSTITUTIONS):
+            script = re.sub(pattern, replacement, script)
+        found.append((re.match(r"# On (.*)\n", script).group(1), script))
+    return found
+
+
+class RecipeMixin:
+    """For a ClusterTest with two nodes."""
+
+    substitutions = ()
+    stand_ins = ""
+
+    def places(self):
+        """The machines for each place that a block can name."""
+        return {"both nodes": self.lab.nodes, **{node.name: [node] for node in self.lab.nodes}}
+
+    def run_block(self, place, script):
+        """Runs a script on all machines of a place at the same time. It must succeed without a complaint from crmsh."""
+        def run_on(machine):
+            return machine.run("bash", "-ec", STAND_INS + self.stand_ins + script, timeout=BLOCK_SECONDS, check=False)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            for done in pool.map(run_on, self.places()[place]):
+                self.assertEqual(done.returncode, 0, script + done.stdout)
+                if "crm -f" in script:
+                    self.assertNotRegex(done.stdout, "ERROR|WARNING", script)
+
+    def follow(self, *pages):
+        """Runs all blocks of these pages."""
+        for page in pages:
+            for place, script in blocks(page, self.substitutions):
+                self.run_block(place, script)
+
+    def roles(self, resource):
+        """The node that runs a resource, and the other node."""
+        names = labs.wait_until(lambda: self.where(resource), BLOCK_SECONDS, f"{resource} is active", 0.5)
+        return sorted(self.lab.nodes, key=lambda node: node.name not in names)
+
+    def assert_no_failure(self):
+        """No operation has failed."""
+        self.assertEqual([failure.attrib for failure in self.monitor().findall("failures/failure")], [])
+
+    def assert_clean(self):
+        """No operation has failed, and `systole check` has no finding, except that the lab has only one network."""
+        self.assert_no_failure()
+        done = self.lab.nodes[0].run("systole", "check", "--ignore", "single-link", check=False, timeout=BLOCK_SECONDS)
+        self.assertEqual(done.returncode, 0, done.stdout)
+
+
+class WebServer:
+    """A web server in a network namespace at the lab's switch. Its page is its name."""
+
+    def __init__(self, lab, name, address):
+        self.name = name
+        self.netns = f"{lab.name}-{name}"
+        self.folder = lab.directory / name
+        self.process = None
+        self.folder.mkdir()
+        (self.folder / "index.html").write_text(name)
+        labs.run("ip", "netns", "del", self.netns, check=False)
+        labs.run("ip", "netns", "add", self.netns)
+        labs.run("ip", "-n", lab.switch, "link", "add", name, "type", "veth", "peer", "name", "eth0", "netns", self.netns)
+        labs.run("ip", "-n", lab.switch, "link", "set", name, "master", "br0", "up")
+        self.run("sh", "-ec", f"ip link set lo up; ip address add {address}/24 dev eth0; ip link set eth0 up")
+        self.start()
+
+    def run(self, *words, **options):
+        """Runs a command of the host in the server's network."""
+        return labs.run("ip", "netns", "exec", self.netns, *words, **options)
+
+    def start(self):
+        """Starts the server's process. Unlike http.server's own main program, it does not look up its host name."""
+        program = "import http.server as h, socketserver as s; s.TCPServer.allow_reuse_address = True; " \
+                  "s.ThreadingTCPServer(('', 80), h.SimpleHTTPRequestHandler).serve_forever()"
+        # pylint: disable-next=consider-using-with
+        self.process = subprocess.Popen(["ip", "netns", "exec", self.netns, sys.executable, "-c", program], cwd=self.folder,
+                                        stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+    def stop(self):
+        """Kills the server's process."""
+        self.process.kill()
+        self.process.wait()
+
+    def remove(self):
+        """Removes the process and the namespace."""
+        self.stop()
+        labs.run("ip", "netns", "del", self.netns)
+
+
+def web_servers(test, *addresses):
+    """Starts the servers web1, web2 and so on for the duration of a test."""
+    servers = []
+    for number, address in enumerate(addresses, 1):
+        servers.append(WebServer(test.lab, f"web{number}", address))
+        test.addCleanup(servers[-1].remove)
+    return servers
+
+
+def wait_for_answers(lab, names, seconds, address=ADDRESS):
+    """Waits until six requests in a row are answered, by exactly these servers."""
+    answers = set()
+
+    def complete():
+        answers.clear()
+        for _ in range(6):
+            answers.add((lab.http_get(address, 5) or "no answer").strip())
+            if not answers <= set(names):
+                return False
+        return answers == set(names)
+    labs.wait_until(complete, seconds, lambda: f"{names} answer at {address} (now: {answers})", 0.5)
