@@ -99,7 +99,7 @@ class WebServer:
         self.netns = f"{lab.name}-{name}"
         self.folder = lab.directory / name
         self.process = None
-        self.folder.mkdir()
+        self.folder.mkdir(exist_ok=True)
         (self.folder / "index.html").write_text(name)
         labs.run("ip", "netns", "del", self.netns, check=False)
         labs.run("ip", "netns", "add", self.netns)
@@ -128,6 +128,8 @@ class WebServer:
     def remove(self):
         """Removes the process and the namespace."""
         self.stop()
+        # The kernel would remove the link only some time after the namespace, and the next test needs its name.
+        self.run("ip", "link", "del", "eth0")
         labs.run("ip", "netns", "del", self.netns)
 
 
