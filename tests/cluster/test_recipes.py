@@ -109,7 +109,7 @@ class QuorumDevice(RecipeTest):
         self.run_block(*service)
         self.settle()
         self.assert_clean()
-        node1.run("crm_resource --resource address --move --node node2 && crm_resource --wait && crm_resource --resource address --clear")
+        node1.run("crm_resource -r address --move --node node2 && crm_resource --wait && crm_resource -r address --clear")
         self.wait_where("address", ["node2"])
 
         for node in self.lab.nodes:
@@ -119,4 +119,4 @@ class QuorumDevice(RecipeTest):
         self.assertIn(recipe.ADDRESS, node1.run("ip address").stdout)
 
         self.arbiter.run("kill $(cat /run/corosync-qnetd/corosync-qnetd.pid)")
-        labs.wait_until(lambda: recipe.ADDRESS not in node1.run("ip address").stdout, SETTLE_SECONDS, "node1 gives up the address")
+        labs.wait_until(lambda: recipe.ADDRESS not in node1.run("ip address").stdout, SETTLE_SECONDS, "node1 stops the address")

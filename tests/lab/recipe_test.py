@@ -30,6 +30,6 @@ class RecipeTest(recipe.RecipeMixin, MachineTest):
     def wait_for_mirror(self):
         """Waits until both copies of the DRBD recipe are up to date and either may be promoted."""
         first = self.lab.nodes[0]
-        self.wait(lambda: "UpToDate/UpToDate" in first.run("drbdadm dstate data", check=False).stdout, "both copies are up to date")
+        self.wait(lambda: "UpToDate/UpToDate" in first.run("drbdadm dstate data", check=False).stdout, "the copies are equal")
         self.wait(lambda: "drbd-fence" not in first.run("cibadmin --query --scope constraints").stdout, "DRBD lifts its ban")
         self.wait_active("drbd", *self.lab.nodes)

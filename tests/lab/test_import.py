@@ -284,7 +284,8 @@ class Piranha(ImportTest):
     def holders(self):
         """For the virtual address and the NAT router address, the names of the running nodes that have it."""
         listings = {node.name: node.run("ip", "address").stdout for node in self.running()}
-        return [[name for name, text in listings.items() if f" {address}/24 " in text] for address in ("10.0.0.2", "192.168.10.254")]
+        return [[name for name, text in listings.items() if f" {address}/24 " in text]
+                for address in ("10.0.0.2", "192.168.10.254")]
 
     def wait_served_by(self, node):
         """Waits until only this director has both addresses, and both real servers answer through it."""
@@ -318,7 +319,8 @@ class Piranha(ImportTest):
         self.wait(lambda: table(primary) == {service, second}, "the dead server has left the table")
         recipe.wait_for_answers(self.lab, ["web2"], SECONDS, "10.0.0.2")
         web[0].start()
-        self.wait(lambda: self.health(primary) == "recovering" and first not in table(primary), "the server waits for its re-entry")
+        self.wait(lambda: self.health(primary) == "recovering" and first not in table(primary),
+                  "the server waits for its re-entry")
         self.wait_served_by(primary)
 
         self.cut_power(primary)

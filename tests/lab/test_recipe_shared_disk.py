@@ -61,7 +61,7 @@ class SharedDisk(RecipeTest):
         both_keys = self.keys()
         self.assertEqual(len(both_keys), 2)
         self.assert_clean()
-        node1.run("crm_resource --resource data --ban --node node1 && crm_resource --wait && crm_resource --resource data --clear")
+        node1.run("crm_resource -r data --ban --node node1 && crm_resource --wait && crm_resource -r data --clear")
         self.wait_active("data", node2)
         writer = Writer(self.lab, node2.address, "/data/numbers")
         self.addCleanup(writer.stop)
@@ -81,7 +81,8 @@ class SharedDisk(RecipeTest):
         node2.kill()
         node2.start()
         self.wait(lambda: node2.run("true", check=False).returncode == 0, "node2 has booted")
-        self.run_block("node2", f"systemctl start iscsid; iscsiadm --mode node --loginall=automatic; udevadm wait --timeout=60 {DISK}")
+        self.run_block("node2",
+                       f"systemctl start iscsid; iscsiadm --mode node --loginall=automatic; udevadm wait --timeout=60 {DISK}")
         self.wait(lambda: self.online(node2), "node2 runs the manager")
         self.assertEqual(len(self.keys()), 1, "node2 waits for its peer")
         self.split("off")
