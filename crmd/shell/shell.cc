@@ -164,8 +164,9 @@ Result<void> Shell::start() {
 model::TransitionGraph Shell::calculate(const model::Snapshot& snapshot) {
   CalculatedPlan plan = calculate_plan(snapshot);
   // The planner posts the graph next, from this thread, so no other plan's steps come in between.
-  loop_.post(
-      [this, steps = std::move(plan.steps)]() mutable { history_.note_steps(std::move(steps)); });
+  loop_.post([this, steps = std::move(plan.steps), waiting = std::move(plan.waiting)]() mutable {
+    history_.note_steps(std::move(steps), std::move(waiting));
+  });
   return std::move(plan.graph);
 }
 

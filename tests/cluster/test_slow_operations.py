@@ -15,6 +15,30 @@ def prefer(resource, node, score=100):
 class SlowStart(cluster.ClusterTest):
     """The start of `archive` ends only when the test creates /run/go on its node."""
 
+    def test_a_recovery_that_waits_keeps_its_cause(self):
+        """`base` fails while a resource that is ordered after it starts."""
+        node = self.lab.nodes[0]
+        resources, constraints = cluster.dummy("base"), prefer("base", node.name)
+        self.load(cluster.configuration(resources, constraints))
+        self.settle()
+        self.load(cluster.configuration(
+            resources + primitive("app", "ocf:systole:script", {
+                "start_cmd": "touch /run/app; until test -e /run/app-go; do sleep 0.1; done", "stop_cmd": "rm -f /run/app",
+                "monitor_cmd": "test -e /run/app"}),
+            constraints + prefer("app", node.name) + '<rsc_order id="base-app" first="base" then="app"/>'))
+        node.wait_for_output("/run/app", "ls", "/run/app")
+        node.run("rm", "/run/resource-agents/Dummy-base.state")
+        labs.wait_until(lambda: "waits for the start of app" in node.run("systole", "status", check=False).stdout,
+                        cluster.SETTLE_SECONDS, "the recovery waits")
+        node.run("touch", "/run/app-go")
+        self.settle()
+
+        def recovery():
+            return [line for line in node.run("systole", "history").stdout.splitlines() if "base restarted" in line]
+        self.assertRegex(labs.wait_until(recovery, cluster.SETTLE_SECONDS, "the history has the recovery")[0], "base.* failed")
+        self.load(cluster.configuration(""))
+        self.settle()
+
     def test_only_dependents_wait(self):
         """A service fails, and then the DC is lost, while the start is in flight."""
         coordinator = self.lab.node(self.coordinator())

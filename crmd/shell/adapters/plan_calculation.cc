@@ -11,10 +11,14 @@ namespace systole::crmd {
 CalculatedPlan calculate_plan(const model::Snapshot& snapshot) {
   policy::Plan plan = policy::plan(snapshot);
   std::vector<history::DecisionStep> steps;
+  std::vector<std::string> held;
   const policy::Waiting waiting(*plan.status, plan.graph);
   for (const policy::SummaryLine& line : plan.summary) {
     // The plan that really starts it will record the step.
-    if (const model::UnfinishedWork* work = waiting.of_resource(line.subject)) {
+    const model::UnfinishedWork* work =
+        line.verb.starts_with("Fence") ? nullptr : waiting.of_resource(line.subject);
+    if (work != nullptr) {
+      held.push_back(line.subject);
       base::log(base::LogLevel::kInfo, "Plan: ", line.verb, " ", line.subject, " waits for the ",
                 policy::describe(*work));
       continue;
@@ -25,7 +29,7 @@ CalculatedPlan calculate_plan(const model::Snapshot& snapshot) {
     steps.push_back(
         {line.verb, line.subject, line.origin, line.destination, line.reason, line.blocked});
   }
-  return {std::move(plan.graph), std::move(steps)};
+  return {std::move(plan.graph), std::move(steps), std::move(held)};
 }
 
 }  // namespace systole::crmd

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "lib/history/event.h"
@@ -11,6 +12,7 @@ namespace systole::crmd {
 struct CalculatedPlan {
   model::TransitionGraph graph;
   std::vector<history::DecisionStep> steps;  ///< its summary, for the history
+  std::vector<std::string> waiting;          ///< the resources whose steps are left to a later plan
 };
 
 /// The transition that brings the cluster from where `snapshot` shows it to where its configuration

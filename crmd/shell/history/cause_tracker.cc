@@ -69,7 +69,8 @@ void CauseTracker::observe(Event& event, bool is_dc, history::Time now) {
   const bool joined = change != nullptr && change->kind == NodeChange::Kind::kJoined;
   triggers_.push_back({event.id, problem || fenced,
                        !problem && (joined || event.as<history::DcChange>() != nullptr ||
-                                    event.as<history::QuorumChange>() != nullptr)});
+                                    event.as<history::QuorumChange>() != nullptr),
+                       action != nullptr ? action->resource : ""});
 }
 
 void CauseTracker::note_patch(const std::string& patchset) {
@@ -78,9 +79,16 @@ void CauseTracker::note_patch(const std::string& patchset) {
   shutdown_requested_ = patchset.find(R"(name="shutdown")") != std::string::npos;
 }
 
-std::vector<Event> CauseTracker::decide(Event event) {
+std::vector<Event> CauseTracker::decide(Event event, const std::vector<std::string>& waiting) {
   auto& decision = std::get<Decision>(event.details);
-  std::vector<Trigger> triggers = std::exchange(triggers_, {});
+  std::vector<Trigger> triggers;
+  for (Trigger& trigger : std::exchange(triggers_, {})) {
+    const bool waits = std::ranges::any_of(waiting, [&](const std::string& subject) {
+      return subject == trigger.resource ||
+             subject.substr(0, subject.find(':')) == trigger.resource;
+    });
+    (waits ? triggers_ : triggers).push_back(std::move(trigger));
+  }
   const std::string patch = std::exchange(last_patch_, {});
   const bool continues = previous_ && continues_transition(event.time - decision.duration);
   const bool shutdown = std::exchange(shutdown_requested_, false);

@@ -25,13 +25,16 @@ class CauseTracker {
 
   /// Returns the events to record for a decision: none if it does nothing new, and otherwise the
   /// decision with its causes, after a notice of the change that caused it where there is no event.
-  std::vector<history::Event> decide(history::Event decision);
+  /// The failure of a resource in `waiting` remains the cause of the decision that recovers it.
+  std::vector<history::Event> decide(history::Event decision,
+                                     const std::vector<std::string>& waiting);
 
  private:
   struct Trigger {
     history::EventId id;
     bool problem = false;
     bool incidental = false;  ///< a join or a new DC, which may merely fall into a recovery
+    std::string resource{};   ///< that has failed
   };
 
   void link(history::Event& event);

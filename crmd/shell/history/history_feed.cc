@@ -48,7 +48,8 @@ void HistoryFeed::record_decision(history::Event event) {
   decision.steps = std::exchange(steps_, {});
   decision.duration =
       std::chrono::ceil<Milliseconds>(std::chrono::steady_clock::now() - plan_requested_);
-  std::vector<history::Event> events = causes_.decide(std::move(event));
+  std::vector<history::Event> events =
+      causes_.decide(std::move(event), std::exchange(waiting_, {}));
   for (history::Event& each : events) {
     auto* notice = std::get_if<Notice>(&each.details);
     if (notice != nullptr && !notice->node.empty()) {

@@ -31,7 +31,10 @@ class HistoryFeed {
   /// A plan was requested; its duration counts from now.
   void note_plan_request() { plan_requested_ = std::chrono::steady_clock::now(); }
   /// The steps of the plan that is about to be delivered to the controller.
-  void note_steps(std::vector<history::DecisionStep> steps) { steps_ = std::move(steps); }
+  void note_steps(std::vector<history::DecisionStep> steps, std::vector<std::string> waiting) {
+    steps_ = std::move(steps);
+    waiting_ = std::move(waiting);
+  }
 
   /// Call it when the effects of a step have been carried out.
   void end_step();
@@ -49,6 +52,7 @@ class HistoryFeed {
   CauseTracker causes_;
   std::chrono::steady_clock::time_point plan_requested_;
   std::vector<history::DecisionStep> steps_;
+  std::vector<std::string> waiting_;
   bool had_quorum_ = false;  ///< after the previous step
   std::unique_ptr<FeedServer> server_;
 };
