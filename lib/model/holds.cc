@@ -24,6 +24,11 @@ bool only_observes(std::string_view task) {
   return task == "monitor" || task == "cancel";
 }
 
+bool is_probe(const GraphAction& action) {
+  return action.resource && action.operation == "monitor" &&
+         attribute_of(action, "CRM_meta_interval", "0") == "0";
+}
+
 /// Whether the action changes a resource, or depends on a correct idea of its state.
 bool has_effect(const GraphAction& action) {
   // The fencing of a guest is a pseudo-action.
@@ -37,20 +42,26 @@ class HoldFinder {
       : graph_(graph), work_(work), units_(graph.ties.units.size()) {
     holds_.waits_for.resize(graph.synapses.size());
     unit_by_name_.insert(graph.ties.primitives.begin(), graph.ties.primitives.end());
+    starting_.insert(graph.ties.starting.begin(), graph.ties.starting.end());
     connections_.insert(graph.ties.remote_nodes.begin(), graph.ties.remote_nodes.end());
     for (UnitId id = 0; id < graph.ties.units.size(); ++id) {
       units_[id].uses_capacity = graph.ties.units[id].uses_capacity;
       for (const UnitId other : graph.ties.units[id].depends_on) add_tie(id, other);
     }
+    // The operations of a deleted connection are in the unit of its name.
+    for (const auto& [node, unit] : graph.ties.remote_nodes) {
+      if (const UnitId named = unit_named(node); named != unit) {
+        add_tie(named, unit);
+        add_tie(unit, named);
+      }
+    }
     read_actions();
   }
 
   Holds find() && {
-    for (const UnfinishedWork& each : work_) {
-      if (!each.resource.empty()) tie_to_node(unit_named(each.resource), each.node);
-    }
+    find_dispensable_probes();
     for (Cause cause = 0; cause < work_.size(); ++cause) {
-      if (!work_[cause].resource.empty()) unsettle(unit_named(work_[cause].resource), cause);
+      if (!work_[cause].resource.empty()) begin_with(cause);
     }
     hold_fencings();
     hold_arrivals();
@@ -60,6 +71,9 @@ class HoldFinder {
     for (const auto& [name, id] : unit_by_name_) {
       const Unit& unit = units_[id];
       if (unit.reached[kUp] || unit.reached[kDown]) holds_.uncertain.emplace(name);
+    }
+    for (const std::size_t place : dispensable_) {
+      if (!holds_.waits_for[place]) holds_.skipped.push_back(place);
     }
     return std::move(holds_);
   }
@@ -84,7 +98,7 @@ class HoldFinder {
 
   const GraphAction& action_at(std::size_t place) const { return graph_.synapses[place].action; }
 
-  /// A resource that the plan does not know is tied to nothing but itself.
+  /// A resource that is not configured gets a unit of its own.
   UnitId unit_named(std::string_view resource) {
     const auto [entry, is_new] =
         unit_by_name_.try_emplace(without_instance(resource), static_cast<UnitId>(units_.size()));
@@ -107,8 +121,8 @@ class HoldFinder {
     for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
       const GraphAction& action = action_at(place);
       place_by_id[action.id] = place;
-      std::optional<UnitId> unit = graph_.synapses[place].unit;
-      if (!unit && action.resource) unit = unit_named(action.resource->id);
+      const std::optional<UnitId> unit =
+          action.resource ? unit_named(action.resource->id) : graph_.synapses[place].unit;
       unit_of_action_.push_back(unit);
       if (!unit) continue;
       units_[*unit].actions.push_back(place);
@@ -125,11 +139,49 @@ class HoldFinder {
     }
   }
 
-  /// Nothing that the plan says about the unit is carried out, so its ties wait as well.
+  /// A connection may take a minute to fail, and then there is no such probe either.
+  void find_dispensable_probes() {
+    std::set<std::string_view> connecting;
+    for (const UnfinishedWork& work : work_) {
+      if (work.task == "start" && connections_.contains(work.resource))
+        connecting.insert(work.resource);
+    }
+    if (connecting.empty()) return;
+    const std::set<std::string_view> active(graph_.ties.active.begin(), graph_.ties.active.end());
+    for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
+      const GraphAction& action = action_at(place);
+      if (is_probe(action) && connecting.contains(action.node) &&
+          active.contains(without_instance(action.resource->id))) {
+        dispensable_.insert(place);
+      }
+    }
+  }
+
+  void begin_with(Cause cause) {
+    const UnfinishedWork& work = work_[cause];
+    const UnitId unit = unit_named(work.resource);
+    unsettle(unit, cause);
+    // If the plan knows the resource's state, it has ordered the resource's stop before whatever
+    // would harm it.
+    const bool state_is_known =
+        work.task == "notify" ||
+        (work.task == "start" && starting_.contains({work.resource, work.node}));
+    if (!state_is_known) visits_.push_back({unit, kUp, cause});
+    const auto connection = connections_.find(work.node);
+    if (connection != connections_.end()) visits_.push_back({connection->second, kUp, cause});
+    if (unit >= graph_.ties.units.size() && !only_observes(work.task)) unsettle_all(cause);
+  }
+
+  /// The ties of a deleted resource are gone with it, and it may live on under a new name.
+  void unsettle_all(Cause cause) {
+    if (std::exchange(all_unsettled_, true)) return;
+    for (UnitId id = 0; id < units_.size(); ++id) unsettle(id, cause);
+  }
+
+  /// Nothing that the plan says about the unit is carried out, so what depends on it waits as well.
   void unsettle(UnitId id, Cause cause) {
     if (std::exchange(units_[id].unsettled, true)) return;
     for (const std::size_t place : units_[id].actions) hold(place, cause);
-    visits_.push_back({id, kUp, cause});
     visits_.push_back({id, kDown, cause});
   }
 
@@ -148,7 +200,9 @@ class HoldFinder {
       }
       const auto [place, cause] = newly_held_.front();
       newly_held_.pop_front();
-      for (const std::size_t dependent : dependents_[place]) hold(dependent, cause);
+      for (const std::size_t dependent : dependents_[place]) {
+        if (!dispensable_.contains(dependent)) hold(dependent, cause);
+      }
       // A service is not stopped now if its start has to wait.
       const std::optional<UnitId> unit = unit_of_action_[place];
       if (unit && has_effect(action_at(place))) unsettle(*unit, cause);
@@ -245,6 +299,9 @@ class HoldFinder {
   std::unordered_map<std::string_view, UnitId> connections_;  ///< by node name
   std::vector<std::optional<UnitId>> unit_of_action_;         ///< by place
   std::vector<std::vector<std::size_t>> dependents_;          ///< by place
+  std::set<std::pair<std::string_view, std::string_view>> starting_;
+  std::set<std::size_t> dispensable_;  ///< places
+  bool all_unsettled_ = false;
   std::deque<Visit> visits_;
   std::deque<std::pair<std::size_t, Cause>> newly_held_;
   Holds holds_;

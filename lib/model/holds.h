@@ -29,6 +29,9 @@ UnfinishedWork work_of(const GraphAction& action);
 struct Holds {
   /// For each synapse: the index of the unfinished work that it waits for.
   std::vector<std::optional<std::size_t>> waits_for;
+  /// The synapses that count as done although they do not run. They are probes on a remote node
+  /// that is still being connected, of resources that are already running elsewhere.
+  std::vector<std::size_t> skipped;
   /// The primitives whose planned state may be wrong, by configured id.
   std::set<std::string, std::less<>> uncertain;
 

@@ -23,8 +23,13 @@ struct Ties {
   };
 
   std::vector<Unit> units;
-  Names primitives;    ///< by configured id, without the number of an instance
-  Names remote_nodes;  ///< by node name: the unit of the node's connection
+  /// By configured id, without the number of an instance. Deleted resources are not listed.
+  Names primitives;
+  Names remote_nodes;        ///< by node name: the unit of the node's connection
+  std::vector<Text> active;  ///< the primitives that run somewhere, by configured id
+  /// The starts that the plan knows to be in flight, as the executor's name of the resource and the
+  /// node. It treats such a resource as running.
+  std::vector<std::pair<Text, Text>> starting;
 };
 
 }  // namespace systole::model

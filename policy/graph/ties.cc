@@ -45,8 +45,16 @@ class TieFinder {
 
   void add_primitive(RscId id) {
     const Resource& resource = status_.resource(id);
-    add_name(resource.base_id, unit(id));
-    add_name(resource.history_name(), unit(id));
+    if (!status_.resource(top_of(status_, id, true)).removed) {
+      add_name(resource.base_id, unit(id));
+      add_name(resource.history_name(), unit(id));
+    }
+    if (resource.start_pending && resource.pending_node && resource.pending_task == "start") {
+      out_.ties.starting.emplace_back(resource.history_name(),
+                                      status_.node(*resource.pending_node).name);
+    } else if (!resource.active_on.empty()) {
+      out_.ties.active.push_back(resource.base_id);
+    }
     if (resource.launcher) tie(unit(id), unit(*resource.launcher));
     if (status_.options.placement_strategy != PlacementStrategy::kDefault &&
         !resource.utilization.empty()) {
@@ -78,19 +86,19 @@ class TieFinder {
       const auto first = resolve_reference(status_, order.first);
       const auto then = resolve_reference(status_, order.then);
       if (!first || !then) return;
-      if (is_serial(order.kind)) {
-        add_chain(first->resources);
-        add_chain(then->resources);
-      }
       tie_sets(then->resources, first->resources);
+      if (is_serial(order.kind)) tie_sets(first->resources, then->resources);
       return;
     }
     std::vector<RscId> previous;
     for (const model::ResourceSet& set : order.sets) {
       std::vector<RscId> members = resolve_set(status_, set).resources;
       const bool sequential = set.sequential.empty() || model::is_true(set.sequential);
-      if (sequential || is_serial(order.kind) || is_serial(set.kind)) add_chain(members);
+      if (sequential) add_chain(members);
       tie_sets(members, previous);
+      // Of serialized resources, each waits for any other.
+      if (is_serial(order.kind) || is_serial(set.kind)) tie_sets(members, members);
+      if (is_serial(order.kind)) tie_sets(previous, members);
       previous = std::move(members);
     }
   }
@@ -115,7 +123,7 @@ class TieFinder {
     for (const RscId id : others) tie(joint, unit(id));
   }
 
-  /// A leftover of an earlier configuration may have the name of a configured resource.
+  /// The history may know a resource by a name that is now another's.
   void add_name(model::Text name, UnitId id) {
     const auto [known, is_new] = units_by_name_.try_emplace(without_instance(name), id);
     if (is_new) out_.ties.primitives.emplace_back(known->first, id);

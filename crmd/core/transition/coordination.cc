@@ -192,6 +192,8 @@ void accept_plan(const TransitionContext& state, const model::TransitionGraph& g
     transition.hold(graph.synapses[place].action.id);
     ++held;
   }
+  for (const std::size_t place : holds.skipped) transition.skip(graph.synapses[place].action.id);
+  held += holds.skipped.size();
   coordination.running.emplace(
       number,
       RunningTransition{std::move(transition), track_owed_work(state, graph.obligations, holds)});

@@ -88,6 +88,14 @@ void Transition::hold(std::uint32_t action_id) {
   --unstarted_;
 }
 
+void Transition::skip(std::uint32_t action_id) {
+  const auto found = by_id_.find(action_id);
+  if (found == by_id_.end()) return;
+  hold(action_id);
+  steps_[found->second].state = State::kTaken;
+  confirm(action_id);
+}
+
 void Transition::put_back(std::uint32_t action_id) {
   const auto found = by_id_.find(action_id);
   if (found == by_id_.end() || steps_[found->second].state != State::kTaken) return;

@@ -47,6 +47,8 @@ class Transition {
   /// The action is left to a later plan. To be called before any action is taken, and for
   /// everything that waits for the action as well.
   void hold(std::uint32_t action_id);
+  /// The same, but what waits for the action may start. To be called after the calls of hold().
+  void skip(std::uint32_t action_id);
 
   /// The action succeeded. Unknown ids and repetitions are ignored.
   void confirm(std::uint32_t action_id);

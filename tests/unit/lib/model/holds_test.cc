@@ -60,12 +60,38 @@ TEST_F(HoldsTest, HoldsNothing_WithoutUnfinishedWork) {
   EXPECT_EQ(held({}), Ids{});
 }
 
-TEST_F(HoldsTest, MatchesInstancesAndUnknownResources_ByTheirNames) {
+TEST_F(HoldsTest, MatchesInstances_ByTheirNames) {
   const auto instance = operation("start", "app:1", "node1");
-  const auto unknown = operation("stop", "removed", "node1");
   operation("start", "web", "node1");
-  EXPECT_EQ(held({{"app:0", "stop", "node2"}, {"removed", "monitor", "node2"}}),
-            (Ids{instance, unknown}));
+  EXPECT_EQ(held({{"app:0", "stop", "node2"}}), Ids{instance});
+}
+
+TEST_F(HoldsTest, HoldsAllButFencing_WhileADeletedResourceChanges) {
+  const auto probe = operation("monitor", "web", "node1");
+  const auto own = operation("stop", "deleted", "node1");
+  fence("node3");
+  EXPECT_EQ(held({{"deleted", "start", "node2"}}), (Ids{probe, own}));
+  EXPECT_EQ(held({{"deleted", "monitor", "node2"}}), Ids{own});
+}
+
+TEST_F(HoldsTest, LeavesWhatAKnownStartDependsOn_ToTheOrdersOfTheGraph) {
+  graph_.ties.units[0].depends_on = {1};
+  const auto start = operation("start", "web", "node3");
+  EXPECT_EQ(held({{"app", "start", "node2"}}), Ids{start});
+  graph_.ties.starting = {{"app", "node2"}};
+  EXPECT_EQ(held({{"app", "start", "node2"}}), Ids{});
+}
+
+TEST_F(HoldsTest, SkipsTheProbeOfARunningResource_OnANodeThatIsBeingConnected) {
+  graph_.ties.active = {"web"};
+  const auto connect = operation("start", "remote1", "node1");
+  const auto skipped = operation("monitor", "web", "remote1", {connect});
+  operation("start", "web", "node1", {skipped});
+  const auto probe = operation("monitor", "app", "remote1", {connect});
+  const auto start = operation("start", "app", "node1", {probe});
+  const std::vector<UnfinishedWork> work = {{"remote1", "start", "node1"}};
+  EXPECT_EQ(held(work), (Ids{connect, probe, start}));
+  EXPECT_EQ(find_holds(graph_, work).skipped, std::vector<std::size_t>{skipped - 1});
 }
 
 TEST_F(HoldsTest, LetsATiedResourceBeMonitored_ButNotChanged) {
@@ -87,6 +113,8 @@ TEST_F(HoldsTest, KeepsAConnection_WhileAnOperationRunsThroughIt) {
   const auto stop = operation("stop", "remote1", "node1");
   EXPECT_EQ(held({{"app", "monitor", "remote1"}}), Ids{stop});
   EXPECT_EQ(held({{"app", "monitor", "node1"}}), Ids{});
+  graph_.ties.starting = {{"app", "remote1"}};
+  EXPECT_EQ(held({{"app", "start", "remote1"}}), Ids{stop});
 }
 
 TEST_F(HoldsTest, HoldsARemoteNodesFencingAndOperations_WhileItsConnectionChanges) {

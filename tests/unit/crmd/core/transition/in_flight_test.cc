@@ -100,6 +100,62 @@ TEST_F(SlowOperation, DoesNotDelay_AResourceOnTheSameSharedBase) {
   EXPECT_EQ(finished_.back(), "start web node1");
 }
 
+TEST_F(SlowOperation, DoesNotDelay_ASibling_WhenTheirSharedCloneGrows) {
+  others_ = "<clone id='storage'>" + primitive("disk") + "</clone>";
+  const std::string ties = order("storage", "web") + order("storage", "slow") +
+                           colocation("web", "storage") + colocation("slow", "storage");
+  constraints_ = ties + prefer("storage", 1, -1000000);
+  begin_start();
+  constraints_ = ties + prefer("slow", 3);
+  apply(primitive("slow"));
+  fail("web", 2);
+  EXPECT_EQ(finished_, (Names{"start disk node1", "stop web node2", "start web node2"}));
+}
+
+TEST_F(SlowOperation, DoesNotDelay_AnotherPrerequisiteOfItsDependent) {
+  others_ = primitive("app");
+  constraints_ = order("slow", "app") + order("web", "app");
+  begin_start();
+  fail("web", 2);
+  EXPECT_EQ(finished_, restart_);
+}
+
+TEST_F(SlowOperation, DoesNotDelay_ARecovery_WhileARemoteNodeIsBeingConnected) {
+  apply("");
+  hold("start far node3");
+  constraints_ = prefer("far", 3);
+  apply("<primitive id='far' class='ocf' provider='pacemaker' type='remote'/>");
+  finished_.clear();
+  fail("web", 2);
+  EXPECT_EQ(finished_, restart_);
+}
+
+TEST_F(SlowOperation, Delays_TheSameServiceUnderANewName) {
+  begin_start();
+  constraints_ = prefer("renamed", 1);
+  apply(primitive("renamed"));
+  EXPECT_EQ(finished_, Names{});
+  release("start slow node3");
+  EXPECT_EQ(finished("renamed"), Names{"start renamed node1"});
+}
+
+TEST_F(SlowOperation, Delays_WhatItDependedOn_AfterItIsDeleted) {
+  constraints_ = order("web", "slow");
+  begin_stop();
+  constraints_ = prefer("web", 1, 500);
+  apply("");
+  EXPECT_EQ(finished_, Names{});
+  release("stop slow node3");
+  EXPECT_EQ(finished_, (Names{"stop slow node3", "stop web node2", "start web node1"}));
+}
+
+TEST_F(SlowOperation, Delays_AStartThatIsSerializedWithIt) {
+  constraints_ = order("web", "slow", "kind='Serialize'");
+  begin_start();
+  fail("web", 2);
+  EXPECT_EQ(finished_, Names{});
+}
+
 TEST_F(SlowOperation, DoesNotDelay_TheNextStepOfAnInterruptedChain) {
   others_ = primitive("first") + primitive("second");
   constraints_ = order("first", "second") + prefer("first", 1) + prefer("second", 1);
