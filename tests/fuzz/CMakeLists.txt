@@ -47,3 +47,12 @@ systole_fuzzer(cib_plan_fuzz SEEDED RUNS 1500
   SOURCES cib_plan_fuzz.cc cib_mutator.cc
   DEPS properties_generator policy_core lib_cib_model lib_xml
 )
+
+add_library(import_fuzz OBJECT import_fuzz.cc)
+target_link_libraries(import_fuzz PUBLIC lib_import)
+foreach(format haresources ldirectord keepalived lvs_cf)
+  systole_fuzzer(import_${format}_fuzz SEEDED RUNS 1000
+    SOURCES $<TARGET_OBJECTS:import_fuzz>
+    DEPS lib_import
+  )
+endforeach()
