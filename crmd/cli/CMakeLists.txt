@@ -18,18 +18,9 @@ systole_library(crmd_cli
        crmd_cli_input
 )
 
-foreach(command history dashboard agent lvs)
+foreach(command history plan apply what_if check fence_test dashboard agent lvs import)
   add_subdirectory(${command})
   target_link_libraries(crmd_cli PUBLIC crmd_cli_${command})
-endforeach()
-
-foreach(command plan apply what_if check fence_test import)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${command}/CMakeLists.txt)
-    add_subdirectory(${command})
-    string(TOUPPER ${command} name)
-    target_link_libraries(crmd_cli PUBLIC crmd_cli_${command})
-    target_compile_definitions(crmd_cli PRIVATE SYSTOLE_COMMAND_${name})
-  endif()
 endforeach()
 
 systole_executable(systole

@@ -5,30 +5,18 @@
 #include <vector>
 
 #include "crmd/cli/agent/agent.h"
+#include "crmd/cli/apply/apply.h"
+#include "crmd/cli/check/check.h"
 #include "crmd/cli/dashboard/dashboard.h"
 #include "crmd/cli/explain/explain.h"
-#include "crmd/cli/history/history.h"
-#include "crmd/cli/lvs/lvs.h"
-#include "crmd/cli/status/status.h"
-#include "lib/base/strings.h"
-#ifdef SYSTOLE_COMMAND_PLAN
-#include "crmd/cli/plan/plan.h"
-#endif
-#ifdef SYSTOLE_COMMAND_APPLY
-#include "crmd/cli/apply/apply.h"
-#endif
-#ifdef SYSTOLE_COMMAND_WHAT_IF
-#include "crmd/cli/what_if/what_if.h"
-#endif
-#ifdef SYSTOLE_COMMAND_CHECK
-#include "crmd/cli/check/check.h"
-#endif
-#ifdef SYSTOLE_COMMAND_FENCE_TEST
 #include "crmd/cli/fence_test/fence_test.h"
-#endif
-#ifdef SYSTOLE_COMMAND_IMPORT
+#include "crmd/cli/history/history.h"
 #include "crmd/cli/import/import.h"
-#endif
+#include "crmd/cli/lvs/lvs.h"
+#include "crmd/cli/plan/plan.h"
+#include "crmd/cli/status/status.h"
+#include "crmd/cli/what_if/what_if.h"
+#include "lib/base/strings.h"
 
 namespace systole::policy {
 
@@ -73,27 +61,15 @@ std::span<const Command> commands() {
       {"status", crmd::status::kProgram, crmd::status::run},
       {"explain", kExplainProgram, run_explain},
       {"history", crmd::history_command::kProgram, crmd::history_command::run},
-#ifdef SYSTOLE_COMMAND_PLAN
       {"plan", crmd::plan_command::kProgram, crmd::plan_command::run},
-#endif
-#ifdef SYSTOLE_COMMAND_APPLY
       {"apply", crmd::apply_command::kProgram, crmd::apply_command::run},
-#endif
-#ifdef SYSTOLE_COMMAND_WHAT_IF
       {"what-if", crmd::what_if_command::kProgram, crmd::what_if_command::run},
-#endif
-#ifdef SYSTOLE_COMMAND_CHECK
       {"check", crmd::check_command::kProgram, crmd::check_command::run},
-#endif
-#ifdef SYSTOLE_COMMAND_FENCE_TEST
       {"fence-test", crmd::fence_test_command::kProgram, crmd::fence_test_command::run},
-#endif
       {"dashboard", crmd::dashboard_command::kProgram, crmd::dashboard_command::run},
       {"agent", crmd::agent_command::kProgram, crmd::agent_command::run},
       {"lvs", crmd::lvs_command::kProgram, crmd::lvs_command::run},
-#ifdef SYSTOLE_COMMAND_IMPORT
       {"import", crmd::import_command::kProgram, crmd::import_command::run},
-#endif
   };
   return kCommands;
 }
