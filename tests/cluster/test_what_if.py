@@ -89,8 +89,8 @@ class WhatIfTest(OperatedTest):
             try:
                 seen = self.online(node)
                 # Until it has noticed the failure, the node may ask a DC that is gone.
-                dc = self.coordinator(node) or node.name
-                idle = "S_IDLE" in node.run("crmadmin", "--timeout=1s", "--status", dc, check=False).stdout
+                coordinator = self.coordinator(node) or node.name
+                idle = "S_IDLE" in node.run("crmadmin", "--timeout=1s", "--status", coordinator, check=False).stdout
             except labs.LabError:
                 return False  # It was fenced at this moment.
             if seen != (members if node.name in members else [node.name]) or not idle:
