@@ -55,11 +55,30 @@ void keep_recorded_agent(const Replica& replica, Operation& operation) {
   operation.type = record.attribute_or("type", "");
 }
 
+/// An instance of a clone that has become anonymous still runs under its numbered name, and only an
+/// operation with that name reaches it.
+std::string name_on_node(const Replica& replica, const GraphAction& action) {
+  if (!action.resource) return {};
+  std::string id(action.resource->id);
+  const bool anonymous = !action.resource->long_id.empty() && id.find(':') == std::string::npos;
+  if (!anonymous || action.operation == "delete") return id;
+  const xml::Element records = recorded_resources(replica, std::string(action.node_uuid));
+  if (!records) return id;
+  std::string numbered;
+  for (const xml::Element record : records.children("lrm_resource")) {
+    const std::string_view name = record.id();
+    if (name.substr(0, name.find(':')) != id || !may_be_running(record)) continue;
+    if (name == id) return id;
+    if (numbered.empty() || name == action.resource->long_id) numbered = name;
+  }
+  return numbered.empty() ? id : numbered;
+}
+
 Operation operation_of(const TransitionContext& state, const Transition& transition,
                        const GraphAction& action) {
   Operation out;
   out.transition_key = transition_key(state, transition, action);
-  out.resource = action.resource ? action.resource->id : model::Text();
+  out.resource = name_on_node(state.replica, action);
   if (action.resource) {
     out.standard = action.resource->standard;
     out.provider = action.resource->provider;
@@ -101,7 +120,7 @@ Started start_cancel(const TransitionContext& state, const Transition& transitio
   cancel.now = state.now;
   cancel.target = target;
   cancel.transition_key = transition_key(state, transition, action);
-  cancel.resource = action.resource ? action.resource->id : model::Text();
+  cancel.resource = name_on_node(state.replica, action);
   cancel.task = attribute_of(action, "CRM_meta_operation");
   cancel.interval = milliseconds_of(action, "CRM_meta_interval", Milliseconds::zero());
   cancel.key = operation_key(cancel.resource, cancel.task, cancel.interval);

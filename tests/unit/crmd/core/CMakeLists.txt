@@ -43,5 +43,6 @@ systole_test(crmd_transitions_test
     transition/in_flight_test.cc
     transition/interrupted_migration_test.cc
     transition/owed_work_test.cc
+    transition/renamed_instances_test.cc
   DEPS crmd_core lib_cib_model policy_core policy_view
 )
