@@ -196,7 +196,7 @@ void Audit::notified(Instance& instance, const executor::Operation& operation) {
     instance.announced.erase(task);
     instance.owed.erase(task);
   } else if (instance.healthy) {
-    instance.announced.insert(task);
+    instance.announced[task] = world_.now();
   }
 }
 

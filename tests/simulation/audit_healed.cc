@@ -56,9 +56,10 @@ void Audit::check_running(const Blueprint::Resource& resource, xml::Element conf
     for (Services* host : hosts) {
       const Instance& instance = host->at(primitive);
       if (!instance.healthy) world_.violate(primitive, " is not recovered on ", host->host());
-      // A probe cannot tell with which parameters a service was started.
+      // A probe cannot tell with which parameters a service was started. As in Pacemaker, the
+      // parameters are not compared while the last operation is a demotion.
       const bool outdated = instance.parameter != value_of(configuration, primitive + "-values-p");
-      if (outdated && !instance.rediscovered) {
+      if (outdated && !instance.rediscovered && !instance.was_demoted) {
         world_.violate(primitive, " still runs with its old parameter on ", host->host());
       }
     }
@@ -110,6 +111,9 @@ void Audit::check_notified(const Blueprint::Resource& resource) {
       for (const auto& [task, cause] : instance.owed) {
         // The result of an operation may have been lost with its node, or with the status.
         if (cause.first->boots() != cause.second || instance.rediscovered) continue;
+        // When partitions merge, the status of one side is lost, with the work that it owes.
+        const NodeNumber node = number_of(*host) == NodeNumber() ? NodeNumber(1) : number_of(*host);
+        if (network_.merged_at(node) > instance.announced.at(task)) continue;
         world_.violate(primitive, " on ", host->host(), " never got the post-notification of a ",
                        task);
       }

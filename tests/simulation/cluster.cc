@@ -173,8 +173,7 @@ Verdict Cluster::run() {
     const Microseconds drawn = world.between(5s, world.chance(85) ? 30s : 90s);
     at_.run_for(options_.faulty ? *options_.faulty : drawn);
     saboteur_.end();
-    // A DC of protocol level 1 need not plan while operations are in flight.
-    if (heal() && options_.liveness && at_.blueprint.protocol == Protocol::kCurrent) {
+    if (heal() && options_.liveness) {
       verdict_.liveness_checked = check_recovery_does_not_wait(at_);
     }
   }

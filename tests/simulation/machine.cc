@@ -50,7 +50,8 @@ void Machine::on_boot() {
 void Machine::on_power_loss() {
   ++supervisor_;
   ++quorum_changes_;
-  quorate_ = false;
+  const Microseconds without_quorum =
+      std::exchange(quorate_, false) ? 0us : world().now() - quorum_changed_at_;
   controller_.end(cluster::LeaveReason::kProcessDown);
   fencer_.end(cluster::LeaveReason::kProcessDown);
   controller_.disk().lose_power();
@@ -58,7 +59,7 @@ void Machine::on_power_loss() {
   first_start_.reset();
   if (watchdog() == 0s) return;
   // Had it only lost the network, its watchdog would have reset it by then.
-  world().after(watchdog(), [this, boots = services().boots()] {
+  world().after(watchdog() - without_quorum, [this, boots = services().boots()] {
     if (boots == services().boots()) services().note_fenced();
   });
 }
@@ -126,6 +127,7 @@ void Machine::quorum_changed() {
   const bool quorate = site_.network.quorum(number_).quorate;
   if (std::exchange(quorate_, quorate) == quorate) return;
   ++quorum_changes_;
+  quorum_changed_at_ = world().now();
   if (quorate || watchdog() == 0s) return;
   world().after(watchdog() + world().between(0s, 4s), [this, changes = quorum_changes_] {
     if (changes != quorum_changes_) return;

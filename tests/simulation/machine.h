@@ -75,6 +75,7 @@ class Machine : public Host {
   std::optional<Microseconds> first_start_;
   std::uint64_t first_controller_ = 0;
   bool quorate_ = false;
+  Microseconds quorum_changed_at_{};
   std::uint64_t quorum_changes_ = 0;
 };
 

@@ -28,7 +28,7 @@ Runs one simulated cluster for each seed, and ends with 1 if one of them breaks 
   --quiet              print only the failures and the summary
   --verbose            print the trace of each run
   --plan-inputs DIR    keep the input of each plan in this folder
-  --liveness           also check that no recovery waits for an unrelated operation
+  --no-liveness        do not check that recoveries overtake unrelated operations
 Each seed draws its own cluster. These options fix parts of it:
   --nodes N  --remotes N  --resources N  --seconds N (of faults)  --watchdogs
   --protocol 1|mixed|current
@@ -51,8 +51,8 @@ bool parse_flag(std::string_view word, Arguments& out) {
     out.options.verbose = true;
   } else if (word == "--watchdogs") {
     out.options.watchdogs = true;
-  } else if (word == "--liveness") {
-    out.options.liveness = true;
+  } else if (word == "--liveness" || word == "--no-liveness") {
+    out.options.liveness = word == "--liveness";
   } else if (word == "--quiet") {
     out.quiet = true;
   } else if (word == "--stop-at-failure") {

@@ -216,6 +216,7 @@ void Network::form(const std::vector<Node*>& component) {
   for (Node* node : component) {
     node->ring = next;
     node->delivered = 0;
+    if (by_old_ring.size() > 1) node->merged_at = world_.now();
     for (const Seat& seat : node->seats) {
       if (CorosyncClient* client = joined_client(seat)) client->on_ring(next->id);
     }

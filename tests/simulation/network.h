@@ -57,6 +57,8 @@ class Network {
   const cluster::Quorum& quorum(NodeNumber node) const { return at(node).quorum; }
   /// Since when its members have been the same.
   Microseconds stable_since(NodeNumber node) const { return at(node).stable_since; }
+  /// When its ring was last formed from several rings.
+  Microseconds merged_at(NodeNumber node) const { return at(node).merged_at; }
   /// Is called for each node whose quorum() has changed.
   void watch_quorum(std::function<void(NodeNumber)> changed) { watcher_ = std::move(changed); }
 
@@ -107,6 +109,7 @@ class Network {
     std::array<Seat, kGroups> seats;
     cluster::Quorum quorum;
     Microseconds stable_since{};
+    Microseconds merged_at{};
   };
 
   Node& at(NodeNumber node) { return nodes_[node.value() - 1]; }

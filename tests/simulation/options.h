@@ -29,7 +29,7 @@ struct Options {
   /// A folder for the input of each plan, as NODE-PLAN-MILLISECONDS.xml; empty: they are not kept.
   std::string plan_inputs{};
   /// Ends with a recovery while an unrelated operation is in flight.
-  bool liveness = false;
+  bool liveness = true;
   std::optional<std::chrono::seconds> faulty{};  ///< how long things go wrong
 };
 

@@ -14,7 +14,7 @@ constexpr std::array<std::pair<Fault, int>, 10> kRates = {{{Fault::kDiskFull, 40
                                                            {Fault::kStopFails, 15},
                                                            {Fault::kAgentTimesOut, 4},
                                                            {Fault::kAgentVerySlow, 25},
-                                                           {Fault::kDeviceFails, 50},
+                                                           {Fault::kDeviceFails, 80},
                                                            {Fault::kDeviceSlow, 50},
                                                            {Fault::kDeviceLies, 50}}};
 

@@ -152,7 +152,10 @@ ExitCode Services::complete(const Run& run, Instance& instance) {
     publish_score(operation.resource);
     return ExitCode::kOk;
   }
-  if (action == "demote") instance.promoted = false;
+  if (action == "demote") {
+    instance.promoted = false;
+    instance.was_demoted = true;
+  }
   if (!instance.healthy) return ExitCode::kGenericError;
   if (action == "promote") {
     if (!std::exchange(instance.counts_as_promoted, true)) instance.promoted_at = world_.now();

@@ -3,9 +3,9 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "agents/executor/core/types.h"
 #include "tests/simulation/world.h"
@@ -33,9 +33,11 @@ struct Instance {
   bool awaits_fencing = false;
   /// A probe has found it running, so the manager had lost the record of its start.
   bool rediscovered = false;
+  bool was_demoted = false;  ///< since its start
 
   // Notifications, by the names of operations.
-  std::set<std::string> announced;  ///< it got the pre-notification and no post-notification yet
+  /// When it got the pre-notifications for which it has had no post-notification yet.
+  std::map<std::string, Microseconds> announced;
   /// Of those, the operations that have succeeded since, with their hosts and the boots of those.
   std::map<std::string, std::pair<const Services*, int>> owed;
 };
