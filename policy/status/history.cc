@@ -184,6 +184,7 @@ void read_histories(Status& status) {
       status.resource(*connection).next_role = Role::kStopped;
     }
   }
+  apply_migrations_to_remote_nodes(status);
 }
 
 Status read_status(const model::Snapshot& snapshot, Reasons reasons) {

@@ -18,13 +18,17 @@ std::optional<NodeId> node_named(const Status& status, Text name) {
   return found->second;
 }
 
-/// What `node` recorded about the entry's resource, or null.
-const model::HistoryResource* record_on(HistoryEntry& entry, NodeId node) {
-  const model::NodeState* state = entry.status.node(node).state;
+const model::HistoryResource* record_on(const Node& node, Text resource) {
+  const model::NodeState* state = node.state;
   if (state == nullptr) return nullptr;
   const auto found = std::find_if(state->history.begin(), state->history.end(),
-                                  [&](const auto& record) { return record.id == entry.record.id; });
+                                  [&](const auto& record) { return record.id == resource; });
   return found == state->history.end() ? nullptr : &*found;
+}
+
+/// What `node` recorded about the entry's resource, or null.
+const model::HistoryResource* record_on(HistoryEntry& entry, NodeId node) {
+  return record_on(entry.status.node(node), entry.record.id);
 }
 
 bool moves_resource(const HistoryOperation& op) {
@@ -112,7 +116,38 @@ void apply_unfinished(HistoryEntry& entry, const HistoryOperation& op,
   }
 }
 
+/// The remote node to which `op` may have moved the resource, if no operation there has followed.
+std::optional<NodeId> unconfirmed_remote_target(const Status& status, const HistoryLink& source,
+                                                const HistoryOperation& op) {
+  if (op.operation != "migrate_to" || op.status == op_status::kPending) return std::nullopt;
+  const auto target = node_named(status, op.migrate_target);
+  if (!target || node_named(status, op.migrate_source) != source.node) return std::nullopt;
+  const Node& node = status.node(*target);
+  if (!node.is_remote_kind() || !node.online) return std::nullopt;
+  const model::HistoryResource* record = record_on(node, source.entry->id);
+  const HistoryOperation* from = find_migrate_from(record, op);
+  if (from != nullptr && from->status != op_status::kPending) return std::nullopt;
+  if (from != nullptr && has_newer_move(source.entry, op, true)) return std::nullopt;
+  const bool overtaken = has_newer_state(record, from != nullptr ? *from : op, from != nullptr);
+  return has_completed_operation(record) && !overtaken ? target : std::nullopt;
+}
+
 }  // namespace
+
+void apply_migrations_to_remote_nodes(Status& status) {
+  for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
+    Resource& rsc = status.resources[i];
+    for (const HistoryLink& source : rsc.history) {
+      for (const HistoryOperation& op : source.entry->operations) {
+        const auto target = unconfirmed_remote_target(status, source, op);
+        if (!target || is_active_on(rsc, *target)) continue;
+        rsc.role = std::max(rsc.role, Role::kStarted);
+        fail_migration(rsc);
+        add_active_node(status, RscId(i), *target);
+      }
+    }
+  }
+}
 
 void apply_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
   const auto source = node_named(entry.status, op.migrate_source);
