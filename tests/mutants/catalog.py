@@ -1,0 +1,117 @@
+"""The planted bugs.
+
+A mutant replaces a text that occurs exactly once in its file. `BUG` in the replacement is true only in a process whose
+environment names that mutant, so one program has all of them.
+"""
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Mutant:
+    """One planted bug."""
+
+    name: str
+    path: str
+    old: str
+    new: str
+    options: tuple[str, ...] = ()  # For systole-sim: the kind of cluster in which the bug matters.
+
+
+def skip(name: str, path: str, statement: str, *options: str) -> Mutant:
+    """A mutant that leaves out a statement."""
+    return Mutant(name, path, statement, f"if (!BUG) {statement}", options)
+
+
+TRANSITION = "crmd/core/transition/"
+OPERATIONS = "crmd/core/operations/"
+REPLICATION = "crmd/core/replication/"
+MEMBERSHIP = "crmd/core/membership/"
+TWO_NODES = ("--nodes", "2")
+MANY_RESOURCES = ("--resources", "7")
+
+MUTANTS = [
+    # The DC.
+    Mutant("fencing-is-not-awaited", TRANSITION + "actions.cc", "request_fencing(state, transition, action);",
+           "request_fencing(state, transition, action); if (BUG) return Started::kDone;"),
+    Mutant("failed-fencing-counts-as-done", TRANSITION + "fences.cc", "if (event.succeeded) {", "if (BUG || event.succeeded) {"),
+    Mutant("action-is-confirmed-when-sent", TRANSITION + "actions.cc", "state.multicast(execute);",
+           "state.multicast(execute); if (BUG) return Started::kDone;"),
+    Mutant("owed-restart-is-forgotten", TRANSITION + "owed_work.cc", "entry.recorded = true;",
+           'if (BUG && entry.action.operation == "start") continue; entry.recorded = true;', MANY_RESOURCES),
+    Mutant("owed-notification-is-forgotten", TRANSITION + "owed_work.cc", "changes_[entry.action.id] = entry.action;",
+           'if (!BUG || entry.action.operation != "notify") changes_[entry.action.id] = entry.action;'),
+    # Planning while operations are in flight.
+    Mutant("recovery-waits-for-every-operation", TRANSITION + "coordination.cc",
+           "if (!coordination.telling.empty()) return false;",
+           "if (!coordination.telling.empty() || (BUG && !state.operations.in_flight.empty())) return false;"),
+    skip("operations-in-flight-hold-nothing", TRANSITION + "unfinished_work.cc",
+         "work.push_back(work_in_flight(state.replica, flight));"),
+    skip("dependents-are-not-held", "lib/model/holds.cc", "visits_.push_back({id, kDown, cause});", *MANY_RESOURCES),
+    skip("dependencies-are-not-held", "lib/model/holds.cc", "visits_.push_back({unit, kUp, cause});", *MANY_RESOURCES),
+    # Operations and their results.
+    Mutant("failure-is-taken-for-success", OPERATIONS + "history.cc", "key && result.rc == key->target_rc;",
+           "key && (BUG || result.rc == key->target_rc);"),
+    skip("held-results-are-dropped", OPERATIONS + "executor_link.cc",
+         "for (const event::OperationFinished& held : event.held) on_operation_finished(state, held);"),
+    skip("lost-monitors-are-not-noticed", OPERATIONS + "executor_link.cc", "reconcile_recurring(state, state.executors.local);"),
+    # Membership.
+    Mutant("lost-node-counts-as-shut-down", MEMBERSHIP + "membership.cc", "peer.leaving || peer.state == State::kLeft",
+           "BUG || peer.leaving || peer.state == State::kLeft"),
+    Mutant("reboot-is-not-noticed", MEMBERSHIP + "membership.cc", "{.booted = !peer.incarnation.empty()",
+           "{.booted = !BUG && !peer.incarnation.empty()"),
+    skip("receipts-outlive-a-boot", MEMBERSHIP + "membership.cc", "peer.receipts = {};"),
+    # Replication and storage.
+    Mutant("change-is-acknowledged-before-the-write", REPLICATION + "redundancy.cc",
+           "return static_cast<std::size_t>(copies) >=", "return BUG || static_cast<std::size_t>(copies) >="),
+    Mutant("ancestor-may-win", REPLICATION + "ancestry.cc", "std::make_tuple(!is_ancestor(own),",
+           "std::make_tuple(BUG ? node == preferred : !is_ancestor(own),", TWO_NODES),
+    Mutant("overridden-configuration-is-not-kept", REPLICATION + "ancestry.cc",
+           "if (provably_descends_from(winner, loser)) return false;",
+           "if (BUG || provably_descends_from(winner, loser)) return false;", TWO_NODES),
+    Mutant("file-is-not-flushed", "lib/cib/store/durable_file.cc", "if (::fsync(file.get())", "if (!BUG && ::fsync(file.get())"),
+    Mutant("folder-is-not-flushed", "lib/cib/store/durable_file.cc", "if (::fsync(directory.get()) != 0)",
+           "if (!BUG && ::fsync(directory.get()) != 0)", TWO_NODES),
+    Mutant("file-is-replaced-in-place", "lib/cib/store/durable_file.cc", 'const std::string temporary = path + ".new";',
+           'if (BUG) return write_file(path, text); const std::string temporary = path + ".new";'),
+    # Messages.
+    Mutant("pieces-of-an-old-ring-are-taken", "lib/cluster/fragments.cc",
+           "if (header->ring != ring_) return std::vector<std::string>();",
+           "if (!BUG && header->ring != ring_) return std::vector<std::string>();"),
+    Mutant("long-message-is-not-repeated-after-a-join", "lib/cluster/fragments.cc", "if (pieces_back_ == 0) return;",
+           "if (BUG || pieces_back_ == 0) return;"),
+    # The executor.
+    Mutant("result-is-not-held", "agents/executor/core/results.cc",
+           "if (state.confirmation_expected || state.clients.empty()) hold(step, told);",
+           "if (!BUG && (state.confirmation_expected || state.clients.empty())) hold(step, told);"),
+    Mutant("running-agent-is-not-adopted", "agents/executor/core/restore.cc", "if (record.run != RunId() &&",
+           "if (!BUG && record.run != RunId() &&"),
+    Mutant("lost-run-counts-as-success", "agents/executor/core/results.cc",
+           "  if (action.lost_before || action.cancelled || removed ||",
+           "  if (BUG) return on_run_ended(step, run, {.code = ExitCode::kOk, .status = ExecutionStatus::kDone});"
+           "  if (action.lost_before || action.cancelled || removed ||"),
+    Mutant("monitor-reports-only-once", "agents/executor/core/results.cc", "|| !action.reported || changed)",
+           "|| !action.reported || (changed && !BUG))"),
+    # The fencer.
+    Mutant("first-device-of-a-level-suffices", "fencing/core/attempts.cc", "  if (++operation.cursor.step <",
+           "  if (!BUG && ++operation.cursor.step <"),
+    Mutant("last-failure-counts-as-success", "fencing/core/attempts.cc", "} else if (past_required_steps(operation)) {",
+           "} else if (BUG || past_required_steps(operation)) {"),
+    Mutant("watchdog-is-not-awaited", "fencing/core/watchdog.cc", ".after = lost ? wait.time : left",
+           ".after = lost ? (BUG ? milliseconds(1000) : wait.time) : left", ("--watchdogs",)),
+    Mutant("watchdog-wait-ignores-membership", "fencing/core/watchdog.cc", "&& !is_there(state, node);",
+           "&& (BUG || !is_there(state, node));", ("--watchdogs",)),
+    # The planner.
+    skip("start-does-not-wait-for-stop", "policy/ordering/implied.cc",
+         "store(id, Task::kStop, id, Task::kStart, kOrder | kFirstImpliesThen | kRestart);"),
+    skip("group-stops-in-any-order", "policy/ordering/implied.cc",
+         "store(member, Task::kStop, *previous, Task::kStop, kOrder | kRestart);"),
+    skip("group-starts-in-any-order", "policy/ordering/implied.cc",
+         "store(*previous, Task::kStart, member, Task::kStart, kFirstImpliesThen | kUnrunnableBlocks);"),
+    skip("promotion-does-not-wait-for-demotion", "policy/ordering/implied.cc",
+         "store(instance, Task::kDemote, id, Task::kDemoted, kFirstShows);"),
+    Mutant("one-instance-too-many-is-promoted", "policy/placement/promotion.cc", "(promoted < limit ||",
+           "(promoted < limit + (BUG ? 1 : 0) ||"),
+    skip("migrate-from-does-not-wait", "policy/actions/migration.cc",
+         "relate(Task::kMigrateTo, Task::kMigrateFrom, kOrder | kUnmigratableBlocks);", *MANY_RESOURCES),
+]

@@ -1,0 +1,109 @@
+"""Plants bugs in a copy of the sources, and checks that the simulator finds each of them.
+
+usage: python3 -m tests.mutants.run [--work DIR] [--seeds N] [--jobs N] [NAME...]     NAME picks mutants that contain it
+
+The copy is built once, and an environment variable turns on one bug at a time. The seeds that a mutant has run are then run
+without it, and must pass. The exit status is 1 if a mutant survives, if its patch no longer applies, or if such a seed fails.
+"""
+
+import argparse
+import os
+import re
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+
+from tests.mutants import plant
+from tests.mutants.catalog import MUTANTS, Mutant
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+@dataclass(frozen=True)
+class Failure:
+    """The first seed that failed."""
+
+    seed: int
+    reason: str
+
+
+def build(work: Path, jobs: int) -> Path:
+    """Returns the simulator that has all mutants."""
+    plant.plant(ROOT, work, MUTANTS)
+    for command in (["cmake", "--preset", "release"],
+                    ["ninja", "-C", "build/release", "-j", str(jobs), "systole_sim"]):
+        done = subprocess.run(command, cwd=work, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        if done.returncode != 0:
+            sys.exit(f"{done.stdout}\nThe copy with the mutants does not build in {work}.")
+    return work / "build/release/bin/systole-sim"
+
+
+def first_failure(simulator: Path, name: str, options: tuple[str, ...], seeds: int) -> Failure | None:
+    """Runs seeds from 1 with the mutant of that name, or with none, until one fails."""
+    done = subprocess.run([str(simulator), "--quiet", "--stop-at-failure", "--seeds", str(seeds), *options],
+                          env={**os.environ, plant.VARIABLE: name}, capture_output=True, text=True, check=False)
+    if done.returncode == 0:
+        return None
+    found = re.search(r"^FAILED seed (\d+).*?: (.*)", done.stdout, re.M)
+    if not found:
+        sys.exit(f"{done.stdout}{done.stderr}\nsystole-sim ended with {done.returncode} and named no seed ({name or 'no mutant'}).")
+    return Failure(int(found[1]), f"{found[2]} {done.stderr}".strip())
+
+
+def hunt(simulator: Path, mutant: Mutant, seeds: int) -> Failure | None:
+    """Looks for one mutant, and prints the result."""
+    failure = first_failure(simulator, mutant.name, mutant.options, seeds)
+    if failure:
+        replay = " ".join([*mutant.options, "--seed", str(failure.seed)])
+        print(f"found     {mutant.name}: {replay}: {failure.reason}", flush=True)
+    else:
+        print(f"SURVIVED  {mutant.name}: {seeds} seeds pass", flush=True)
+    return failure
+
+
+def passes_unmutated(simulator: Path, options: tuple[str, ...], seeds: int) -> bool:
+    """Runs the same seeds without any mutant, and prints the result."""
+    failure = first_failure(simulator, "", options, seeds)
+    what = " ".join([*options, "--seeds", str(seeds)])
+    if failure:
+        print(f"FAILED    without a mutant: {what}: seed {failure.seed}: {failure.reason}", flush=True)
+    else:
+        print(f"passed    without a mutant: {what}", flush=True)
+    return failure is None
+
+
+def main() -> int:
+    """Returns the exit status."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--work", type=Path, default=ROOT / "build/mutants", help="the folder for the copy and its build")
+    parser.add_argument("--seeds", type=int, default=3000, help="how many seeds a mutant may survive")
+    parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1, help="how many processes run at a time")
+    parser.add_argument("names", nargs="*", metavar="NAME")
+    arguments = parser.parse_args()
+    work = arguments.work.resolve()
+    if ROOT.is_relative_to(work) or (work.is_relative_to(ROOT) and not work.is_relative_to(ROOT / "build")):
+        parser.error("--work must be below build/ or outside the sources")
+    chosen = [mutant for mutant in MUTANTS if not arguments.names or any(name in mutant.name for name in arguments.names)]
+    if not chosen:
+        parser.error("no mutant has such a name")
+    try:
+        simulator = build(work, arguments.jobs)
+    except plant.StaleMutants as error:
+        print(f"These mutants no longer apply; update them in tests/mutants/catalog.py:\n{error}", file=sys.stderr)
+        return 1
+    with ThreadPoolExecutor(arguments.jobs) as pool:
+        failures = list(pool.map(lambda mutant: hunt(simulator, mutant, arguments.seeds), chosen))
+        used: dict[tuple[str, ...], int] = {}
+        for mutant, failure in zip(chosen, failures):
+            if failure:
+                used[mutant.options] = max(used.get(mutant.options, 0), failure.seed)
+        clean = list(pool.map(lambda item: passes_unmutated(simulator, *item), used.items()))
+    found = sum(failure is not None for failure in failures)
+    print(f"{found} of {len(chosen)} mutants found")
+    return 0 if found == len(chosen) and all(clean) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
