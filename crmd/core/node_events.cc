@@ -7,11 +7,13 @@
 #include "crmd/core/membership/member_states.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/pending_nodes.h"
+#include "crmd/core/operations/history.h"
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/ancestry.h"
 #include "crmd/core/replication/durability.h"
 #include "crmd/core/replication/node_names.h"
+#include "crmd/core/replication/node_state.h"
 #include "crmd/core/replication/recording.h"
 #include "crmd/core/reports.h"
 #include "crmd/core/transition/coordination.h"
@@ -28,6 +30,7 @@ bool record_fencing(ControllerState& state, const message::Fenced& message) {
   if (!mark_fenced(state.membership_context(), *node, message)) return false;
   if (state.exiting) return true;
   const Cause cause = awaited ? Cause::kExpected : Cause::kOutside;
+  reprobe_migration_targets(state.operation_context(), node_id(*node));
   clear_history(state.operation_context(), *node, cause);
   clear_attributes(state.attribute_context(), *node, cause);
   show_members(state.membership_context(), cause);

@@ -45,11 +45,30 @@ void forget_entry(const OperationContext& state, const std::string& node,
               Cause::kExpected);
 }
 
+/// A reload replaces the entry of the last operation, and is recorded as a start. That of a
+/// promoted instance has to keep its role, or another instance would be promoted without its
+/// demotion.
+Operation as_recorded(const OperationContext& state, Operation operation) {
+  const bool reloads = operation.task == "reload" || operation.task == "reload-agent";
+  if (!reloads || state.agreement.level < 2) return operation;
+  const xml::Element record =
+      recorded_resource(state.replica, operation.node_id, operation.resource);
+  const xml::Element last =
+      record ? record.first_child("lrm_rsc_op", history_id(operation)) : record;
+  if (last && (last.attribute("operation") == "promote" ||
+               base::parse_integer<int>(last.attribute_or("rc-code", "")) == kPromotedRc)) {
+    operation.task = "promote";
+    operation.key = operation_key(operation.resource, operation.task, operation.interval);
+  }
+  return operation;
+}
+
 void record_pending(const OperationContext& state, const Operation& operation, const Now& now) {
   const xml::Document status = xml::Document::create("status");
   const xml::Element resources =
       append_resources(state.replica, status.root(), operation.node_id, operation.node);
-  append_pending(append_lrm_resource(resources, operation), operation, wall_seconds(now));
+  append_pending(append_lrm_resource(resources, operation), as_recorded(state, operation),
+                 wall_seconds(now));
   modify_status(state, status, Cause::kExpected);
 }
 
@@ -75,8 +94,9 @@ void record_result(const OperationContext& state, const OperationResult& result,
                                    (result.rc == 0 || result.rc == kPromotedRc) && key &&
                                    key->target_rc != result.rc;
   const xml::Element resource = append_lrm_resource(resources, result.operation);
-  append_result(resource, with_recorded_time(state.agreement, result),
-                is_failure(result) || unexpectedly_active);
+  OperationResult recorded = with_recorded_time(state.agreement, result);
+  recorded.operation = as_recorded(state, std::move(recorded.operation));
+  append_result(resource, recorded, is_failure(result) || unexpectedly_active);
   record_lock(state.replica, result, shutdown_lock, resource);
   modify_status(state, status, cause);
 }
@@ -287,6 +307,25 @@ void forget_resource(const OperationContext& state, const std::string& node,
                      const std::string& resource, Cause cause) {
   if (!quotable(node) || !quotable(resource)) return;
   delete_path(state, resource_path(node, resource), cause);
+}
+
+void reprobe_migration_targets(const OperationContext& state, const std::string& node) {
+  const xml::Element resources = recorded_resources(state.replica, node);
+  // Members of release 1 would keep the record, and the replicas would differ.
+  if (!resources || state.agreement.level < 2) return;
+  std::vector<std::pair<std::string, std::string>> arrivals;
+  for (const xml::Element resource : resources.children("lrm_resource")) {
+    for (const xml::Element entry : resource.children("lrm_rsc_op")) {
+      if (entry.attribute("operation") != "migrate_to") continue;
+      const std::string target(entry.attribute_or("migrate_target", ""));
+      arrivals.emplace_back(attribute_node_id(state.replica, target), resource.id());
+    }
+  }
+  for (const auto& [target, resource] : arrivals) {
+    const xml::Element record = recorded_resource(state.replica, target, resource);
+    if (record && !may_be_running(record))
+      forget_resource(state, target, resource, Cause::kOutside);
+  }
 }
 
 void doubt_resource(const OperationContext& state, const std::string& remote,

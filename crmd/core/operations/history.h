@@ -48,4 +48,9 @@ void forget_failures(const OperationContext& state, const std::string& node,
 /// stop is not to be fenced in the middle of that.
 bool operations_go_on(const Replica& replica, const Operations& operations, const Now& now);
 
+/// To be called before the history of a lost node is erased. Its `migrate_to` may be the only
+/// record that a resource runs on the target of the migration, so the resource is probed there
+/// again.
+void reprobe_migration_targets(const OperationContext& state, const std::string& node);
+
 }  // namespace systole::crmd

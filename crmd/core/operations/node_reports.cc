@@ -4,6 +4,7 @@
 
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/executor_link.h"
+#include "crmd/core/operations/history.h"
 #include "crmd/core/operations/shutdown_locks.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
@@ -81,6 +82,7 @@ void apply_report(const OperationContext& state, NodeNumber sender, const messag
   if (rejoin.booted) {
     // Whatever ran there in the boot before does not run any more.
     forget_operations(state, sender);
+    reprobe_migration_targets(state, node_id(sender));
     clear_history(state, sender, Cause::kOutside);
   }
   if (message.replaces_history) {
@@ -93,6 +95,7 @@ void apply_report(const OperationContext& state, NodeNumber sender, const messag
       state.report(report::OperationStarted{operation});
     }
   } else if (rejoin.doubtful) {
+    reprobe_migration_targets(state, node_id(sender));
     clear_history(state, sender, Cause::kOutside);
   }
   restore_locks(state, sender, locks);

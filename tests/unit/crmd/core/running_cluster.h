@@ -85,6 +85,9 @@ class RunningCluster : public testing::Test {
     run();
   }
 
+  /// The resource begins to run on the node without an operation there, as a migrated guest does.
+  void appear(const std::string& resource, std::uint32_t node) { active_[{resource, node}] = 0; }
+
   void hold(const std::string& name) { held_.insert(name); }
   void fail_once(const std::string& name) { failing_.insert(name); }
   void release(const std::string& name) {

@@ -50,6 +50,28 @@ TEST_F(Failures, ThatAPlanClears_AreNotShownAnyLonger) {
       << "the resource is still to be recovered";
 }
 
+using Reloads = Failures;
+
+/// The simulation found two promoted instances (seed 741).
+TEST_F(Reloads, KeepTheRoleOnRecord) {
+  const auto recorded = [&] {
+    return std::string(xml::find(group_.node_state(3, 2), "lrm_rsc_op", "r0_last_0")
+                           .attribute_or("operation", ""));
+  };
+  for (const auto& [task, role] : {std::pair{"start", "start"},
+                                   {"reload-agent", "start"},
+                                   {"promote", "promote"},
+                                   {"reload-agent", "promote"}}) {
+    settle();
+    graph_ = {};
+    add(task, "node2");
+    carry_out_graph();
+    EXPECT_EQ(recorded(), role) << "while " << task << " runs";
+    finish(2, 0, 0);
+    EXPECT_EQ(recorded(), role) << "after " << task;
+  }
+}
+
 class RecordedTime : public PlannedGroup {
  protected:
   RecordedTime() { form(); }

@@ -35,5 +35,21 @@ TEST_F(InterruptedMigration, IsNotMistakenForAnEarlierOneThatSucceeded) {
   call_off_migration();
 }
 
+/// The simulation found a second start (seed 39 with seven resources).
+TEST_F(InterruptedMigration, IsFoundOnItsTarget_WhenTheFencingOfItsSourceErasesItsRecord) {
+  place_on(2);
+  // A fencing right after a boot would not count.
+  group_.pass(std::chrono::seconds(120));
+  hold("migrate_to guest node2");
+  place_on(3);
+  appear("guest", 3);
+  place_on(1);
+  finished_.clear();
+  group_.handle(1, event::FenceObserved{"node2", "reboot", true, "node3"});
+  lose_node(2);
+  EXPECT_FALSE(finished("node3").empty()) << "the guest runs on node3 and has to leave it";
+  EXPECT_EQ(finished("start"), Names{});
+}
+
 }  // namespace
 }  // namespace systole::crmd
