@@ -117,8 +117,10 @@ std::string Audit::judge_stop(const Order& order) const {
     if (demotes && !follows_promotion(constraint)) continue;
     if (&blueprint_.resources[constraint.primary] != order.resource) continue;
     const std::string& then = blueprint_.resources[constraint.dependent].primitives.front();
-    for (const Services* host : hosts_where(then, [](const Instance& it) { return it.active; })) {
-      if (!is_responsible(order, *host)) continue;
+    for (Services* host : hosts_where(then, [](const Instance& it) { return it.active; })) {
+      // As in Pacemaker, a stop does not wait for the probe of a dependent whose history was
+      // erased.
+      if (!is_responsible(order, *host) || host->at(then).was_refreshed) continue;
       return base::cat("while ", then, " runs on ", host->host(), ", against order ",
                        constraint.id);
     }

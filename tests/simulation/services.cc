@@ -157,6 +157,8 @@ ExitCode Services::complete(const Run& run, Instance& instance) {
     instance.was_demoted = true;
   }
   if (!instance.healthy) return ExitCode::kGenericError;
+  // The DC records the parameters of migrate_from as those with which the service runs.
+  if (action == "migrate_from") instance.parameter = parameter_of(operation, "p");
   if (action == "promote") {
     if (!std::exchange(instance.counts_as_promoted, true)) instance.promoted_at = world_.now();
   }

@@ -33,7 +33,8 @@ struct Instance {
   bool awaits_fencing = false;
   /// A probe has found it running, so the manager had lost the record of its start.
   bool rediscovered = false;
-  bool was_demoted = false;  ///< since its start
+  bool was_refreshed = false;  ///< somebody has asked to erase its history since its start
+  bool was_demoted = false;    ///< since its start
 
   // Notifications, by the names of operations.
   /// When it got the pre-notifications for which it has had no post-notification yet.

@@ -52,6 +52,21 @@ TEST(Simulation, KeepsItsPromises_MixedProtocolLevels) {
   run_seeds({.seed = 8000, .nodes = 3, .protocol = Protocol::kMixed}, 3);
 }
 
+// Seeds that have found bugs. Each bug has a scenario or a unit test as well, because a change to
+// the simulator or to the product changes what a seed does.
+
+TEST(SimulationRegression, UnfinishedMigrationToARemoteNode_IsNotStartedTwice) {
+  run_seeds({.seed = 290}, 1);
+}
+
+TEST(SimulationRegression, MigrationFromAFencedSource_IsNotStartedTwice) {
+  run_seeds({.seed = 39, .resources = 7}, 1);
+}
+
+TEST(SimulationRegression, ReloadOfThePromotedInstance_DoesNotPromoteASecondOne) {
+  run_seeds({.seed = 741}, 1);
+}
+
 TEST(Simulation, RepeatsBitForBit_TheSameSeed) {
   const Verdict first = simulate({.seed = 7, .nodes = 3});
   EXPECT_EQ(first.fingerprint, simulate({.seed = 7, .nodes = 3}).fingerprint);

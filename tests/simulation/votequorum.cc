@@ -110,7 +110,11 @@ void Votequorum::recalculate(const std::vector<Partition>& partitions) {
   move_device_vote(partitions);
   for (const Partition& partition : partitions) {
     const bool quorate = has_quorum(partition);
-    for (const crmd::NodeNumber node : partition) state_[node].quorate = quorate;
+    for (const crmd::NodeNumber node : partition) {
+      state_[node].quorate = quorate;
+      // With wait_for_all, a node that loses quorum waits for all nodes again.
+      if (!quorate) state_[node].has_seen_all = false;
+    }
   }
 }
 
