@@ -15,6 +15,28 @@ bool disposes_of(const Disposal& disposal, std::string_view keyword) {
   });
 }
 
+/// Whether `text` has an operator or a substitution of the shell outside of quotes. An ampersand
+/// within a word, as in a URL, does not count.
+bool has_shell_syntax(std::string_view text) {
+  char quote = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    const char next = at + 1 < text.size() ? text[at + 1] : ' ';
+    if (c == '\\' && (quote == 0 || next == '\\' || next == quote)) {
+      ++at;
+    } else if (quote != 0) {
+      if (c == quote) quote = 0;
+    } else if (c == '\'' || c == '"') {
+      quote = c;
+    } else if (std::string_view("|;<>`").find(c) != std::string_view::npos ||
+               (c == '$' && next == '(') ||
+               (c == '&' && (next == '&' || next == ' ' || next == '\t'))) {
+      return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 std::vector<const Directive*> Block::take_all(std::string_view keywords) {
@@ -41,8 +63,17 @@ const Directive* Block::take(std::string_view keywords, std::string_view target)
   return found.back();
 }
 
-std::optional<std::string> Block::text(std::string_view keywords, std::string_view target) {
+const Directive* Block::take_single(std::string_view keywords, std::string_view target) {
   const Directive* directive = take(keywords, target);
+  if (directive != nullptr && directive->values.size() > 1) {
+    conversion_.note(*directive, Outcome::kApproximated,
+                     "the words after its value are ignored; give each directive its own line");
+  }
+  return directive;
+}
+
+std::optional<std::string> Block::text(std::string_view keywords, std::string_view target) {
+  const Directive* directive = take_single(keywords, target);
   if (directive == nullptr) return std::nullopt;
   if (!directive->values.empty()) return directive->values.front();
   conversion_.expected(*directive, "a value", "");
@@ -51,7 +82,7 @@ std::optional<std::string> Block::text(std::string_view keywords, std::string_vi
 
 std::optional<std::string> Block::choice(std::string_view keywords, std::string_view target,
                                          std::string_view choices) {
-  const Directive* directive = take(keywords, target);
+  const Directive* directive = take_single(keywords, target);
   if (directive == nullptr) return std::nullopt;
   const Words words = split_at_spaces(choices);
   for (const std::string& word : words) {
@@ -63,13 +94,13 @@ std::optional<std::string> Block::choice(std::string_view keywords, std::string_
 
 std::optional<int> Block::number(std::string_view keywords, std::string_view target,
                                  Bounds bounds) {
-  const Directive* directive = take(keywords, target);
+  const Directive* directive = take_single(keywords, target);
   if (directive == nullptr) return std::nullopt;
   return number_in(conversion_, *directive, directive->value(), bounds);
 }
 
 std::optional<Duration> Block::seconds(std::string_view keywords, std::string_view target) {
-  const Directive* directive = take(keywords, target);
+  const Directive* directive = take_single(keywords, target);
   if (directive == nullptr) return std::nullopt;
   const std::optional<Duration> duration = parse_seconds(directive->value());
   if (duration && *duration >= Duration(10) && *duration <= std::chrono::hours(24)) return duration;
@@ -78,7 +109,7 @@ std::optional<Duration> Block::seconds(std::string_view keywords, std::string_vi
 }
 
 std::optional<bool> Block::flag(std::string_view keywords, std::string_view target) {
-  const Directive* directive = take(keywords, target);
+  const Directive* directive = take_single(keywords, target);
   if (directive == nullptr) return std::nullopt;
   if (directive->values.empty()) return true;
   const std::optional<bool> value = base::parse_bool(directive->value());
@@ -111,6 +142,12 @@ int number_in(Conversion& conversion, const Directive& directive, std::string_vi
 }
 
 Words command_in(Conversion& conversion, const Directive& directive, std::string_view text) {
+  if (has_shell_syntax(text)) {
+    conversion.expected(directive,
+                        "a program and its arguments, not shell syntax; move the command into a "
+                        "script, or write \"/bin/sh -c 'COMMAND'\"",
+                        "");
+  }
   const std::optional<Words> words = split_command(text);
   if (words && !words->empty() && !words->front().empty()) return *words;
   conversion.expected(directive, words ? "a command" : "a closing quote in the command", "");

@@ -53,6 +53,9 @@ class Block {
   void finish(std::span<const Disposal> disposals = {});
 
  private:
+  /// As `take`, for a directive with at most one value. Further words are reported as ignored.
+  const Directive* take_single(std::string_view keywords, std::string_view target);
+
   Conversion& conversion_;
   const std::vector<Directive>& directives_;
   std::vector<bool> taken_;
@@ -62,7 +65,8 @@ class Block {
 int number_in(Conversion& conversion, const Directive& directive, std::string_view text,
               Bounds bounds = {});
 
-/// The words of the command line `text`. It fails the conversion if there are none.
+/// The words of the command line `text`. It fails the conversion if there are none, or if `text`
+/// needs a shell.
 Words command_in(Conversion& conversion, const Directive& directive, std::string_view text);
 
 /// `text`, which must be the name of a network interface.

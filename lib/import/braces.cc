@@ -39,10 +39,20 @@ class BraceParser {
   }
 
  private:
+  bool expects_password() const {
+    if (!in_directive_) return false;
+    const Directive& last = open_.back().children.back();
+    return last.keyword == "auth_pass" && last.values.empty();
+  }
+
   /// Returns the length of the token at the front of `text`.
   std::size_t read_token(Place place, std::string_view text) {
     std::size_t length = 1;
-    if (text.front() == '{') {
+    if (expects_password() && text.front() != '"') {
+      // After a brace in a password, the rest of it would appear in the report as a keyword.
+      length = std::min(text.find_first_of(" \t"), text.size());
+      add_word(place, text.substr(0, length));
+    } else if (text.front() == '{') {
       open_block(place);
     } else if (text.front() == '}') {
       close_block(place);

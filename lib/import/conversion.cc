@@ -20,6 +20,12 @@ constexpr std::size_t kLongestId = 48;
 constexpr std::size_t kLongestKeyword = 60;
 constexpr std::size_t kLongestReason = 400;
 
+/// The keyword for a message. In a mistaken KEYWORD=VALUE, the value may be a secret.
+std::string shown_keyword(const Directive& directive) {
+  const std::size_t equals = std::min(directive.keyword.find('='), kLongestKeyword - 1);
+  return directive.keyword.substr(0, equals + 1);
+}
+
 }  // namespace
 
 Place Conversion::whole_file(const Source& source) {
@@ -60,7 +66,7 @@ void Conversion::fail(Place place, std::string_view message) {
 
 void Conversion::expected(const Directive& directive, std::string_view what,
                           std::string_view found) {
-  fail(directive.place, cat(directive.keyword.substr(0, kLongestKeyword), ": expected ", what,
+  fail(directive.place, cat(shown_keyword(directive), ": expected ", what,
                             found.empty() ? "" : cat(", not ", excerpt(found))));
 }
 
@@ -70,8 +76,8 @@ void Conversion::fail_usage(std::string message) {
 
 void Conversion::refuse_unless_lenient(const Directive& directive, std::string_view problem) {
   if (options_.lenient) return note_block(directive, Outcome::kDropped, problem);
-  fail(directive.place,
-       cat(excerpt(directive.keyword), ": ", problem, "; correct it, or drop it with --lenient"));
+  fail(directive.place, cat(excerpt(shown_keyword(directive)), ": ", problem,
+                            "; correct it, or drop it with --lenient"));
 }
 
 void Conversion::require_text(Place place, std::string_view text) {
@@ -86,7 +92,7 @@ bool Conversion::spend(Place place, std::size_t bytes) {
 }
 
 void Conversion::note(const Directive& directive, Outcome outcome, std::string_view reason) {
-  const std::string keyword = directive.keyword.substr(0, kLongestKeyword);
+  const std::string keyword = shown_keyword(directive);
   const auto [found, is_new] =
       entries_.try_emplace({directive.place.file, directive.place.line, keyword});
   ReportEntry& entry = found->second;

@@ -109,6 +109,17 @@ void describe_fencing(Conversion& conversion, Place place) {
           "recovered until you power it off and run 'stonith_admin --confirm NODE'."));
 }
 
+/// A plan cannot know the attributes that the checks will set.
+void describe_plan(Conversion& conversion) {
+  for (const Location& location : conversion.cluster().locations) {
+    if (location.score != kNever || location.conditions.empty()) continue;
+    if (location.conditions.front().attribute == "#uname") continue;
+    return conversion.leave_work(
+        "A group starts only after its checks have passed. The first 'systole plan' can therefore "
+        "list it under 'Down afterwards', and 'systole apply' then calls its start not predicted.");
+  }
+}
+
 }  // namespace
 
 std::optional<Format> format_named(std::string_view name) {
@@ -136,6 +147,7 @@ base::Result<Converted> convert(Format format, const std::vector<Source>& source
   }
   describe_fencing(conversion, first);
   describe_nodes(conversion);
+  describe_plan(conversion);
   conversion.leave_work(cat("Stop and disable ", row.daemon,
                             " on every node before you apply the configuration. Nothing but the "
                             "cluster may start its addresses, file systems and services."));

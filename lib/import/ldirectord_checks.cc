@@ -152,7 +152,11 @@ LdirectordChecks read_ldirectord_checks(Conversion& conversion, Block& block, co
   checks.virtual_host = block.take("virtualhost", "parameter check_host");
   if (checks.type != "negotiate" || checks.service == "none") {
     for (const Directive* unused : block.take_all("request receive virtualhost httpmethod")) {
-      conversion.note(*unused, Outcome::kDropped, "only a negotiating check uses it");
+      conversion.note(*unused, Outcome::kDropped,
+                      checks.type == "negotiate"
+                          ? "no server is checked, as in ldirectord, because the service is none "
+                            "or unknown for this port; add a line such as service=http"
+                          : "only a negotiating check uses it");
     }
   }
   return checks;

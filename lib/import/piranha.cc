@@ -53,6 +53,11 @@ void remove_equals_signs(Conversion& conversion, std::vector<Directive>& directi
       remove_equals_signs(conversion, directive.children);
     } else if (directive.value() == "=") {
       directive.values.erase(directive.values.begin());
+      if (directive.values.size() > 1 && std::find(directive.values.begin(), directive.values.end(),
+                                                   "=") != directive.values.end()) {
+        conversion.expected(directive,
+                            "one NAME = VALUE on a line; quote a value that contains =", "");
+      }
     } else {
       conversion.fail(directive.place, "expected NAME = VALUE");
     }
@@ -387,7 +392,7 @@ class PiranhaConverter {
          .parameters = {{"command", test}, {"timeout", duration_text(nanny.timeout)}},
          .meta = {{"migration-threshold", "1"}},
          .monitor_interval = nanny.timeout,
-         .timeout = nanny.timeout * 2 + std::chrono::seconds(20)});
+         .timeout = nanny.timeout * 2 + std::chrono::seconds(60)});
   }
 
   void add_hooks(Group& group) {
@@ -412,7 +417,8 @@ class PiranhaConverter {
                 {.id = id,
                  .agent = "ocf:systole:check",
                  .parameters = {{"command", link_test(nic)}, {"attribute", id}},
-                 .monitor_interval = std::chrono::seconds(2)});
+                 .monitor_interval = std::chrono::seconds(2),
+                 .timeout = std::chrono::seconds(60)});
       add_location(conversion_, file_, "needs-" + id,
                    {.resource = group.id, .score = kNever, .conditions = {{id, "ne", "1"}}});
     }

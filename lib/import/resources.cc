@@ -1,5 +1,7 @@
 #include "lib/import/resources.h"
 
+#include <algorithm>
+
 #include "lib/base/strings.h"
 #include "lib/import/block.h"
 #include "lib/import/pool.h"
@@ -87,15 +89,25 @@ Primitive script_resource(Conversion& conversion, Place place, std::string_view 
 
 Primitive hook_resource(Conversion& conversion, Place place, std::string_view name,
                         const std::vector<Words>& on_start, const std::vector<Words>& on_stop) {
+  static constexpr std::chrono::seconds kHookLimit(60);
+  static constexpr std::chrono::seconds kHookGrace(5);
   const auto line = [](const std::vector<Words>& commands) {
     std::string text;
-    // The subshell and exec keep a word such as "exit" or "if" from meaning anything to the shell.
-    for (const Words& command : commands) text += cat("(exec ", command_line(command), "); ");
-    // A hook that fails must not fail the stop, which would get the node fenced.
+    // A process that a hook leaves behind would die when it writes to the agent's closed pipe.
+    for (const Words& command : commands) {
+      text += cat("timeout -k ", kHookGrace.count(), " ", kHookLimit.count(), " ",
+                  command_line(command), " >/dev/null 2>&1; ");
+    }
+    // A hook that fails or hangs must not fail the stop, which would get the node fenced.
     return text + "true";
   };
-  return script_resource(conversion, place, name,
-                         {{"start_cmd", line(on_start)}, {"stop_cmd", line(on_stop)}});
+  Primitive hooks = script_resource(conversion, place, name,
+                                    {{"start_cmd", line(on_start)}, {"stop_cmd", line(on_stop)}});
+  const auto count = static_cast<int>(std::max(on_start.size(), on_stop.size()));
+  hooks.timeout = (kHookLimit + kHookGrace) * count + kHookLimit;
+  conversion.leave_work(cat("A command of ", hooks.id, " is killed after ", kHookLimit.count(),
+                            " s. Make sure that each one returns sooner."));
+  return hooks;
 }
 
 std::string link_test(const std::string& nic) {

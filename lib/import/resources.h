@@ -31,7 +31,8 @@ Primitive address_resource(Conversion& conversion, const FloatingAddress& addres
 /// A resource ocf:systole:script.
 Primitive script_resource(Conversion& conversion, Place place, std::string_view name,
                           Parameters parameters);
-/// A resource that runs the `on_start` and `on_stop` commands and ignores their exit codes.
+/// A resource that runs the `on_start` and `on_stop` commands for a limited time, and ignores their
+/// exit codes and output.
 Primitive hook_resource(Conversion& conversion, Place place, std::string_view name,
                         const std::vector<Words>& on_start, const std::vector<Words>& on_stop);
 

@@ -78,6 +78,15 @@ class Commands(ImportCase):
         self.assertEqual(self.call_agent(self.primitive("app"), "monitor").returncode, 0)
         self.assertEqual((self.folder / "app.arguments").read_text().splitlines(), [*arguments, "status"])
 
+    def test_a_hook_that_hangs_does_not_fail_the_start_or_the_stop(self):
+        hook = self.write("hook", '#!/bin/sh\necho "$3" >>"$0.trace"\nexec sleep 1000\n')
+        hook.chmod(0o755)
+        self.convert("keepalived", self.write("keepalived.conf", f"vrrp_instance V {{\nnotify {hook}\n}}\n"))
+        self.cib.write_text(self.cib.read_text().replace("-k 5 60 ", "-k 5 2 "))
+        for action in ("start", "stop"):
+            self.assertEqual(self.call_agent(self.primitive("V-notify"), action).returncode, 0)
+        self.assertEqual((self.folder / "hook.trace").read_text().split(), ["MASTER", "BACKUP"])
+
     def test_a_failover_service_is_checked_by_its_answer(self):
         with socket.create_server(("127.0.0.1", 0)) as server:
             self.convert("lvs.cf", self.write("lvs.cf", f"""primary = a\nservice = fos\nfailover ftp {{

@@ -10,6 +10,8 @@ REFUSED = {
     "doc/heartbeat/haresources": "there is nothing to convert",
     "etc/ha.d/ldirectord.cf": "there is nothing to convert",
     "keepalived.conf.conditional_conf": "another network namespace",
+    # Its checks are redirections of bash, from the time when keepalived ran scripts with a shell.
+    "keepalived.conf.vrrp.localcheck": "not shell syntax",
     # Its sync group has a syntax that keepalived itself no longer reads.
     "keepalived.conf.vrrp.lvs_syncd": "unknown directive in this place",
 }
@@ -30,7 +32,7 @@ class Samples(ImportCase):
         return found
 
     def check_sample(self, kind, path, *words):
-        """Returns the report. A sample that must be refused is then imported with --lenient, unless it is empty."""
+        """Returns the report. A sample that must be refused is then imported with --lenient, if that can help."""
         reason = next((reason for name, reason in REFUSED.items() if str(path).removesuffix(".gz").endswith(name)), None)
         if reason is None:
             return self.convert(kind, path, *words)
@@ -38,7 +40,7 @@ class Samples(ImportCase):
         self.assertEqual(done.returncode, 65, done.stderr)
         self.assertIn(reason, done.stderr)
         self.assertIn(reason, (ROOT / "doc/admin/import.md").read_text())
-        return None if "nothing" in reason else self.convert(kind, path, *words, "--lenient")
+        return self.convert(kind, path, *words, "--lenient") if "--lenient" in done.stderr else None
 
     def assert_reports_every_line(self, report, path, comments):
         """Each line with more than a comment or a brace has an entry."""

@@ -1,6 +1,7 @@
 #include "lib/import/heartbeat/haresources.h"
 
 #include <array>
+#include <map>
 #include <utility>
 
 #include "lib/base/strings.h"
@@ -76,7 +77,9 @@ Primitive heartbeat_script(Conversion& conversion, const Directive& resource) {
                   cat("resource ", primitive.id, " runs the script"));
   conversion.leave_work(
       "Keep the scripts in /etc/ha.d/resource.d and /etc/init.d on every node. Unlike Heartbeat, "
-      "the cluster monitors them, so make sure that each one answers 'status' correctly.");
+      "the cluster monitors them, so make sure that each one answers 'status' correctly. "
+      "A start or stop may take 120 s, and a slower stop gets the node fenced; raise the timeouts "
+      "of slow services.");
   if (script == "drbddisk") {
     conversion.leave_work(
         "drbddisk only promotes a device. Keep starting DRBD at boot, or change to "
@@ -167,6 +170,24 @@ void add_heartbeat_group(Conversion& conversion, const Directive& line,
   conversion.cluster().groups.push_back(std::move(group));
 }
 
+/// Heartbeat did not notice that two groups share a service. The cluster's probes do.
+void report_shared_resources(Conversion& conversion, const std::vector<Directive>& lines) {
+  std::map<std::pair<std::string, Words>, Place> seen;
+  for (const Directive& line : lines) {
+    for (const Directive& resource : line.children) {
+      const auto first = seen.find({resource.keyword, resource.values});
+      if (first == seen.end()) continue;
+      conversion.note(resource, Outcome::kApproximated,
+                      cat("line ", first->second.line,
+                          " has the same resource, so each group can stop the other's service; "
+                          "keep it in one group, or make it a clone"));
+    }
+    for (const Directive& resource : line.children) {
+      seen.try_emplace({resource.keyword, resource.values}, resource.place);
+    }
+  }
+}
+
 bool is_named_ha_cf(const Source& source) {
   return source.path.find("ha.cf", folder_of(source.path).size()) != std::string::npos;
 }
@@ -192,6 +213,7 @@ void convert_heartbeat(Conversion& conversion, const std::vector<Source>& source
   for (const Directive& line : lines) {
     if (!conversion.failed()) add_heartbeat_group(conversion, line, policy);
   }
+  report_shared_resources(conversion, lines);
 }
 
 }  // namespace systole::importer

@@ -26,7 +26,8 @@ Primitive probe_of(std::string name, std::string command, Duration interval) {
   return {.id = std::move(name),
           .agent = "ocf:systole:check",
           .parameters = {{"command", std::move(command)}},
-          .monitor_interval = interval};
+          .monitor_interval = interval,
+          .timeout = std::chrono::seconds(60)};
 }
 
 /// Reads `weight NUMBER [reverse|noreverse]` from the values of `line`, beginning at `first`.
@@ -56,6 +57,9 @@ Primitive script_probe(Conversion& conversion, const Directive& section, Block& 
   for (const Directive* fall : block.take_all("fall")) {
     conversion.note(*fall, Outcome::kApproximated, "the attempts are half a second apart");
   }
+  conversion.leave_work(
+      "Read the tracked scripts. One that stops keepalived to force a failover no longer has that "
+      "effect; make it exit with 1 instead.");
   Primitive probe =
       probe_of(cat(section.value()), "exec " + command_line(script.command), interval);
   probe.parameters.emplace_back("timeout", duration_text(timeout));

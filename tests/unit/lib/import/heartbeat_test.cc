@@ -80,5 +80,11 @@ TEST(ImportHeartbeat, NamesTheLineAndTheExpectation_ForBadInput) {
   EXPECT_THAT(heartbeat(kTwoLines, "ping `reboot`\n").error(), HasSubstr("expected an address"));
 }
 
+TEST(ImportHeartbeat, WarnsOfAResourceInTwoGroups) {
+  const Imported result = heartbeat("one 192.0.2.1 apache app::a\ntwo 192.0.2.2 apache app::b\n");
+  EXPECT_THAT(result.report(), HasSubstr("haresources:2: approximated: apache: line 1 has"));
+  EXPECT_THAT(result.report(), HasSubstr("haresources:2: converted: app"));
+}
+
 }  // namespace
 }  // namespace systole::importer

@@ -74,14 +74,15 @@ TEST(ImportKeepalived, MakesOneGroupOfASyncGroup) {
       vrrp_instance(
           "virtual_routes {\n10.0.0.0/8 via 192.0.2.9\n}\nauthentication {\nauth_pass hunter2\n}") +
       "vrrp_instance W {\nvirtual_ipaddress {\n10.1.0.1 dev eth1 label eth1:x\n}\n}\n"
-      "vrrp_sync_group G {\ngroup {\nV\nW\n}\nnotify \"/bin/n '$(a b)';x\" nobody\n}\n");
+      "vrrp_sync_group G {\ngroup {\nV\nW\n}\nnotify \"/bin/n '$(a b);x'\" nobody\n}\n");
   EXPECT_THAT(result.members("G"),
               ElementsAre("ip-192-0-2-1", "ip-10-1-0-1", "route-10-0-0-0-8-via", "G-notify"));
   EXPECT_EQ(result.value("ip-10-1-0-1", "cidr_netmask"), "32");
   EXPECT_EQ(result.value("ip-10-1-0-1", "iflabel"), "x");
   EXPECT_EQ(result.value("route-10-0-0-0-8-via", "gateway"), "192.0.2.9");
   EXPECT_EQ(result.value("G-notify", "start_cmd"),
-            "(exec /sbin/runuser -u nobody -- /bin/n '$(a b);x' GROUP G MASTER 100); true");
+            "timeout -k 5 60 /sbin/runuser -u nobody -- /bin/n '$(a b);x' GROUP G MASTER 100 "
+            ">/dev/null 2>&1; true");
   EXPECT_THAT(result.report() + result.cib(), Not(HasSubstr("hunter2")));
 }
 
@@ -134,6 +135,51 @@ TEST(ImportKeepalived, NamesTheLineAndTheExpectation_ForBadInput) {
                  {"priorty 1", "k/main:6: 'priorty': unknown directive"}}) {
     EXPECT_THAT(keepalived(vrrp_instance(line)).error(), HasSubstr(message));
   }
+}
+
+Imported tracking(const std::string& command) {
+  return keepalived("vrrp_script c {\nscript \"" + command + "\"\n}\n" +
+                    vrrp_instance("track_script {\nc\n}"));
+}
+
+TEST(ImportKeepalived, RefusesShellSyntax_ThatWouldBecomeArguments) {
+  for (const std::string command :
+       {"[ -f /down ] && exit 1 || exit 0", "</dev/tcp/127.0.0.1/80", "ps ax|grep x", "a; b", "a &",
+        "a 2>&1", "kill -0 `cat p`", "kill -0 $(cat p)", "a&&b"}) {
+    EXPECT_THAT(tracking(command).error(), HasSubstr("k/main:2: script: expected a program"))
+        << command;
+  }
+  EXPECT_EQ(tracking("/bin/sh -c 'a && b'").value("c", "command"), "exec /bin/sh -c 'a && b'");
+  EXPECT_EQ(tracking("curl h/?a&b").value("c", "command"), "exec curl 'h/?a&b'");
+}
+
+TEST(ImportKeepalived, WarnsOfScriptsThatStopKeepalived_AndOfThePlan) {
+  EXPECT_THAT(tracking("/bin/c").report(), HasSubstr("stops keepalived"));
+  EXPECT_THAT(tracking("/bin/c").report(), HasSubstr("'Down afterwards'"));
+}
+
+TEST(ImportKeepalived, GivesAllHooksTimeToEnd_BeforeTheStopTimesOut) {
+  const Imported result = keepalived(vrrp_instance("notify_backup /bin/a\nnotify /bin/b"));
+  EXPECT_THAT(result.cib(),
+              HasSubstr(R"(id="V-notify.stop" name="stop" interval="0s" timeout="190s")"));
+}
+
+TEST(ImportKeepalived, ReportsFurtherWordsAfterAValue) {
+  for (const std::string line : {"priority 100 nopreempt", "state BACKUP priority 5",
+                                 "advert_int 1 priority 5", "dont_track_primary on priority 5"}) {
+    EXPECT_THAT(keepalived(vrrp_instance(line)).report(), HasSubstr("k/main:6: approximated"))
+        << line;
+  }
+}
+
+TEST(ImportKeepalived, KeepsOddPasswordsOutOfTheReport) {
+  for (const std::string line :
+       {"auth_pass a{hunter2}", "auth_pass a}hunter2", "auth_pass=hunter2", "auth_pass {hunter2"}) {
+    const Imported result = keepalived(vrrp_instance("authentication {\n" + line + "\n}"));
+    EXPECT_EQ(result.error(), "") << line;
+    EXPECT_THAT(result.report(), Not(HasSubstr("hunter2")));
+  }
+  EXPECT_THAT(keepalived(vrrp_instance("auth_pass=hunter2")).error(), Not(HasSubstr("hunter2")));
 }
 
 }  // namespace

@@ -92,5 +92,11 @@ TEST(ImportLdirectord, NamesTheLineAndTheExpectation_ForBadInput) {
   }
 }
 
+TEST(ImportLdirectord, SaysThatNothingIsChecked_OnAnUnknownPort) {
+  const Imported result =
+      ldirectord("virtual=192.0.2.1:8080\n\treal=192.0.2.11 gate\n\trequest=\"a\"\n");
+  EXPECT_THAT(result.report(), HasSubstr("l.cf:3: dropped: request: no server is checked"));
+}
+
 }  // namespace
 }  // namespace systole::importer

@@ -96,5 +96,12 @@ TEST(ImportPiranha, NamesTheLineAndTheExpectation_ForBadInput) {
   }
 }
 
+TEST(ImportPiranha, RefusesWhatItWouldMisread) {
+  EXPECT_THAT(piranha(kDirectors + "deadtime = 9 network = direct").error(),
+              HasSubstr("lvs.cf:37: deadtime: expected one NAME = VALUE"));
+  EXPECT_THAT(piranha(kDirectors + "inactive_cmd = \"/bin/a stop; /bin/b\"").error(),
+              HasSubstr("lvs.cf:37: inactive_cmd: expected a program"));
+}
+
 }  // namespace
 }  // namespace systole::importer
