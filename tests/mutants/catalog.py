@@ -56,8 +56,8 @@ MUTANTS = [
          "for (const event::OperationFinished& held : event.held) on_operation_finished(state, held);"),
     skip("migration-target-is-not-probed", "crmd/core/node_events.cc",
          "reprobe_migration_targets(state.operation_context(), node_id(*node));", *MANY_RESOURCES),
-    Mutant("reload-forgets-the-promotion", OPERATIONS + "history.cc", "if (!reloads || state.agreement.level < 2)",
-           "if (BUG || !reloads || state.agreement.level < 2)"),
+    Mutant("reload-forgets-the-promotion", OPERATIONS + "history.cc", "if (!reloads || state.agreement.level < 3)",
+           "if (BUG || !reloads || state.agreement.level < 3)"),
     # Membership.
     Mutant("lost-node-counts-as-shut-down", MEMBERSHIP + "membership.cc", "peer.leaving || peer.state == State::kLeft",
            "BUG || peer.leaving || peer.state == State::kLeft"),

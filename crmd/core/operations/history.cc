@@ -50,7 +50,7 @@ void forget_entry(const OperationContext& state, const std::string& node,
 /// demotion.
 Operation as_recorded(const OperationContext& state, Operation operation) {
   const bool reloads = operation.task == "reload" || operation.task == "reload-agent";
-  if (!reloads || state.agreement.level < 2) return operation;
+  if (!reloads || state.agreement.level < 3) return operation;
   const xml::Element record =
       recorded_resource(state.replica, operation.node_id, operation.resource);
   const xml::Element last =
@@ -311,8 +311,8 @@ void forget_resource(const OperationContext& state, const std::string& node,
 
 void reprobe_migration_targets(const OperationContext& state, const std::string& node) {
   const xml::Element resources = recorded_resources(state.replica, node);
-  // Members of release 1 would keep the record, and the replicas would differ.
-  if (!resources || state.agreement.level < 2) return;
+  // Members of earlier releases would keep the record, and the replicas would differ.
+  if (!resources || state.agreement.level < 3) return;
   std::vector<std::pair<std::string, std::string>> arrivals;
   for (const xml::Element resource : resources.children("lrm_resource")) {
     for (const xml::Element entry : resource.children("lrm_rsc_op")) {
