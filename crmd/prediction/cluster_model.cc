@@ -125,7 +125,8 @@ model::HistoryResource& ClusterModel::history_of(std::string_view node, std::str
 /// reading such a record, so the results must go there.
 Text ClusterModel::recorded_name(const GraphAction& action) {
   const Text id = action.resource->id;
-  if (action.resource->long_id.empty()) return id;
+  // A surplus instance is addressed by its recorded name; its long id may name another record.
+  if (action.resource->long_id.empty() || id.find(':') != Text::npos) return id;
   const Text from_key = action.key.substr(0, action.key.find('_', id.size()));
   for (const Text name : {from_key, action.resource->long_id}) {
     if (name != id && find_history(action.node, name) != nullptr) return name;

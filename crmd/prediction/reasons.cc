@@ -1,5 +1,6 @@
 #include "crmd/prediction/reasons.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 #include <vector>
@@ -108,10 +109,40 @@ std::string ban_clause(const Plan& plan, RscId rsc, const policy::ScoreEntry& en
 std::optional<std::string> departure(const Plan& plan, RscId rsc, std::string_view node_name) {
   const auto node = policy::node_named(*plan.status, node_name);
   if (!node) return std::nullopt;
-  if (plan.status->resource(rsc).removed) return "it is no longer configured";
+  if (const policy::Resource& resource = plan.status->resource(rsc); resource.removed) {
+    const bool surplus = resource.parent && !plan.status->resource(*resource.parent).removed &&
+                         resource.config != nullptr && resource.id != resource.base_id;
+    return surplus ? "its clone has too many instances" : "it is no longer configured";
+  }
   if (auto state = unavailability(plan, *node)) return state;
   if (auto excluded = exclusion(plan, rsc, *node)) return std::move(excluded->clause);
   return std::nullopt;
+}
+
+/// The location constraint, if that is what speaks most for the node to which a resource moves.
+std::optional<std::string> attraction(const Plan& plan, RscId rsc, std::string_view node_name) {
+  const auto node = policy::node_named(*plan.status, node_name);
+  if (!node || !plan.placement->ledger.kept()) return std::nullopt;
+  const auto contributions = policy::explain::contributions_to(plan, rsc, *node);
+  const auto largest = std::max_element(
+      contributions.begin(), contributions.end(),
+      [](const auto& a, const auto& b) { return a.entry.amount < b.entry.amount; });
+  if (largest == contributions.end() || largest->entry.amount.value() <= 0 ||
+      largest->entry.why.cause != ScoreCause::kLocation) {
+    return std::nullopt;
+  }
+  return base::cat("constraint ", largest->entry.why.detail, " prefers ", node_name);
+}
+
+/// Whether the history of the node has the resource with another agent than the configuration.
+bool has_new_agent(const Plan& plan, RscId rsc, std::string_view node) {
+  const policy::Resource& resource = plan.status->resource(rsc);
+  const auto differs = [&](const model::HistoryResource& entry) {
+    return entry.id == resource.history_name() && entry.agent != resource.agent;
+  };
+  return std::ranges::any_of(plan.status->snapshot->states, [&](const model::NodeState& state) {
+    return state.name == node && std::ranges::any_of(state.history, differs);
+  });
 }
 
 std::string usual_reason(const Plan& plan, const policy::view::PlannedAction& action) {
@@ -132,7 +163,7 @@ std::string usual_reason(const Plan& plan, const policy::view::PlannedAction& ac
       return "it failed";
     case ActionKind::kMove:
     case ActionKind::kMigrate:
-      return base::cat("the placement prefers ", action.node);
+      return base::cat("the scores favor ", action.node, "; see systole explain");
     case ActionKind::kReload:
       return "its definition changed";
     case ActionKind::kPromote:
@@ -210,6 +241,12 @@ std::string step_reason(const Plan& plan, const policy::view::PlannedAction& act
                      action.reason->starts_with("unmigrateable");
   if (rsc && leaves && vague) {
     if (auto why = departure(plan, *rsc, action.from_node.value_or(action.node))) return *why;
+    if (auto why = action.from_node ? attraction(plan, *rsc, action.node) : std::nullopt) {
+      return *why;
+    }
+  }
+  if (rsc && action.kind == ActionKind::kRestart && has_new_agent(plan, *rsc, action.node)) {
+    return "its agent changed";
   }
   return action.reason ? planner_reason(*action.reason) : usual_reason(plan, action);
 }

@@ -109,6 +109,32 @@ TEST(Prediction, StartsOnce_WhenAParameterHasAnOddName) {
   EXPECT_EQ(predicted(cluster).steps.size(), 1U);
 }
 
+TEST(Prediction, StopsASurplusInstanceOnce_WhenTheCloneWasGloballyUnique) {
+  Cluster cluster;
+  cluster.resources = "<clone id='c'>" + meta("clone-max", "1") + primitive("db") + "</clone>";
+  cluster.history_a = history("db:0", done("db:0", "start", 1));
+  cluster.history_b =
+      history("db:1", done("db:1", "monitor", 1, 7, 7)) + history("db:2", done("db:2", "start", 2));
+  const Prediction prediction = predicted(cluster);
+  EXPECT_TRUE(prediction.settled);
+  EXPECT_THAT(steps_of(prediction),
+              ElementsAre("! Stop db:1 on b: its clone has too many instances"));
+}
+
+TEST(Prediction, NamesTheConstraintBehindAMove) {
+  Cluster cluster = running_group();
+  cluster.constraints = "<rsc_location id='likes-b' rsc='g' node='b' score='INFINITY'/>";
+  EXPECT_EQ(predicted(cluster).steps.at(0).reason, "constraint likes-b prefers b");
+}
+
+TEST(Prediction, NamesANewAgentAsTheReasonOfARestart) {
+  Cluster cluster;
+  cluster.resources = "<primitive id='web' class='ocf' provider='test' type='Other'/>";
+  cluster.history_a = history("web", done("web", "start", 1));
+  cluster.constraints = "<rsc_location id='l' rsc='web' node='a' score='10'/>";
+  EXPECT_THAT(steps_of(predicted(cluster)), ElementsAre("! Restart web on a: its agent changed"));
+}
+
 Assumptions start_fails_on_a() {
   return {.failure_of = [](const model::GraphAction& action) {
     return action.operation == "start" && action.node == "a" ? std::optional(1) : std::nullopt;
