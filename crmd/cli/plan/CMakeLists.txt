@@ -10,6 +10,7 @@ systole_library(crmd_cli_plan
     operations.cc
     options.cc
     patch_file.cc
+    pitfalls.cc
     placement.cc
     plan.cc
     preview.cc
@@ -18,7 +19,7 @@ systole_library(crmd_cli_plan
     revert.cc
     undo.cc
   DEPS crmd_cli_input crmd_prediction policy_core policy_render_view policy_verify policy_view
-       lib_cib_store lib_history lib_process_child
+       lib_cib_store lib_history lib_ocf lib_process_child
 )
 
 install(FILES ${CMAKE_SOURCE_DIR}/schemas/api/plan-1.schema.json DESTINATION share/systole/schemas)

@@ -21,7 +21,10 @@ base::Result<ChangeRequest> read_change(const cli::CommandLine& line) {
   // An option has only one value, so the node of each --move arrives as an argument.
   if (const std::vector<std::string> moved = values_of(line, kMove); !moved.empty()) {
     if (files.size() != moved.size()) {
-      return {Errc::kUsage, "--move takes a resource and a node, and cannot be combined with FILE"};
+      return {Errc::kUsage,
+              files.size() < moved.size()
+                  ? "--move takes a resource and a node"
+                  : "--move takes a resource and a node, and cannot be combined with FILE"};
     }
     for (std::size_t i = 0; i < moved.size(); ++i) change.moves.emplace_back(moved[i], files[i]);
     files.clear();

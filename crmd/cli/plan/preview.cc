@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "crmd/cli/plan/pitfalls.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/cib/access.h"
@@ -172,7 +173,9 @@ Result<Preview> make_preview(const Invocation& invocation) {
   }
   auto cib = target ? read_whole_cib(*target) : read_cib_file(invocation.target.file);
   if (!cib) return cib.error();
-  auto proposal = propose(cib->root(), invocation.change);
+  const bool filtered = target && !cib::is_exempt(acting_user(*target));
+  auto proposal = propose(cib->root(), invocation.change,
+                          filtered ? Visibility::kFiltered : Visibility::kWhole);
   if (!proposal) return proposal.error();
   Preview preview{.cib = *std::move(cib),
                   .configuration = std::move(proposal->configuration),
@@ -188,6 +191,8 @@ Result<Preview> make_preview(const Invocation& invocation) {
   if (target) check_access(*target, preview);
   const auto added = add_prediction(preview, place, invocation.reading);
   if (!added) return added.error();
+  const Warnings pitfalls = find_pitfalls(preview, invocation.change);
+  preview.warnings.insert(preview.warnings.end(), pitfalls.begin(), pitfalls.end());
   return preview;
 }
 

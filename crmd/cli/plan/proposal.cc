@@ -48,6 +48,18 @@ bool has_statements(std::string_view text) {
   return std::any_of(lines.begin(), lines.end(), is_statement);
 }
 
+/// The cluster's CIB is valid, so a reference that is broken in the user's view of it (`known`)
+/// leads to a hidden element. The cluster validates the whole CIB again when it is changed.
+void drop_references_to_hidden_elements(std::vector<xml::Violation>& violations,
+                                        const std::vector<xml::Violation>& known) {
+  std::erase_if(violations, [&](const xml::Violation& violation) {
+    return violation.is_reference &&
+           std::any_of(known.begin(), known.end(), [&](const xml::Violation& other) {
+             return other.message == violation.message;
+           });
+  });
+}
+
 /// Builds the new configuration inside a CIB of its own.
 class Draft {
  public:
@@ -104,11 +116,16 @@ class Draft {
     return kept ? restore_masked_values(configuration(), current, warnings_) : kept;
   }
 
-  Result<void> validate() const {
+  Result<void> validate(Visibility visibility) const {
     const auto schema = root().attribute("validate-with");
     if (!schema) return {};
-    const auto violations = cib::Schemas(cib::Schemas::default_directory()).validate(draft_);
+    cib::Schemas schemas(cib::Schemas::default_directory());
+    auto violations = schemas.validate(draft_);
     if (!violations) return violations.error();
+    if (visibility == Visibility::kFiltered && !violations->empty()) {
+      const auto known = schemas.validate(current_);
+      if (known) drop_references_to_hidden_elements(*violations, *known);
+    }
     if (violations->empty()) return {};
     std::string message = cat("the configuration does not fit the schema ", *schema, ":");
     for (std::size_t i = 0; i < std::min(violations->size(), kViolationsShown); ++i) {
@@ -193,7 +210,7 @@ base::Error about(const ChangeRequest& change, const base::Error& error) {
 
 }  // namespace
 
-Result<Proposal> propose(xml::Element cib, const ChangeRequest& change) {
+Result<Proposal> propose(xml::Element cib, const ChangeRequest& change, Visibility visibility) {
   Draft draft(cib);
   Result<void> done;
   if (!change.file.empty()) {
@@ -206,7 +223,7 @@ Result<Proposal> propose(xml::Element cib, const ChangeRequest& change) {
   if (done) done = draft.complete();
   if (!done) return about(change, done.error());
   if (done = apply_operations(draft.configuration(), change); !done) return done.error();
-  if (done = draft.validate(); !done) return about(change, done.error());
+  if (done = draft.validate(visibility); !done) return about(change, done.error());
   Proposal proposal = std::move(draft).finish();
   if (change.file.starts_with(cat(client::kCibDirectory, "/conflict-"))) {
     proposal.warnings.emplace_back(

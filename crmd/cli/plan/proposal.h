@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstdint>
+
 #include "crmd/cli/plan/cluster_parts.h"
 #include "crmd/cli/plan/options.h"
 #include "lib/base/result.h"
@@ -14,9 +16,13 @@ struct Proposal {
   Warnings warnings;
 };
 
+/// Whether access control may have removed elements from a CIB.
+enum class Visibility : std::uint8_t { kWhole, kFiltered };
+
 /// Works out what `change` makes of the configuration of `cib`; nothing is changed. An error about
 /// a file names the file, the line and the element.
-base::Result<Proposal> propose(xml::Element cib, const ChangeRequest& change);
+base::Result<Proposal> propose(xml::Element cib, const ChangeRequest& change,
+                               Visibility visibility);
 
 /// The patch from the configuration of `cib` to `configuration`. It applies only to exactly
 /// `version` of the CIB.

@@ -12,6 +12,7 @@ import shutil
 import subprocess
 import tempfile
 import unittest
+import unittest.mock
 
 import jsonschema
 
@@ -21,6 +22,10 @@ OPTIONS = '<nvpair id="no-fencing" name="stonith-enabled" value="false"/>'
 VERSION = '<nvpair id="version" name="dc-version" value="2.1.5"/>'
 NODES = '<node id="1" uname="n1"/><node id="2" uname="n2"/>'
 DB = '<primitive id="db" class="ocf" provider="heartbeat" type="Dummy"/>'
+MAINTENANCE = '<nvpair id="paused" name="maintenance-mode" value="true"/>'
+ACLS = """<acls><acl_target id="ben"><role id="most"/></acl_target><acl_role id="most">
+<acl_permission id="all" kind="write" xpath="/cib"/><acl_permission id="not-db" kind="deny" reference="db"/>
+</acl_role></acls></configuration>"""
 RESOURCES = "/cib/configuration/resources"
 
 
@@ -66,7 +71,7 @@ def strict_schema(command):
     return json.loads((SCHEMAS / f"{command}-1.schema.json").read_text(), object_hook=close)
 
 
-class Files(unittest.TestCase):
+class FileTest(unittest.TestCase):
     """Each test has a CIB of two nodes in a folder of its own."""
 
     maxDiff = None
@@ -115,6 +120,10 @@ class Files(unittest.TestCase):
             self.assertRegex(done.stderr, message)
             self.assertEqual((done.stdout, self.cib.read_text()), ("", CIB))
         self.assertLessEqual({file.name for file in self.folder.iterdir()}, {"saved.xml", "new.xml"})
+
+
+class Files(FileTest):
+    """The input, the diff and the commit."""
 
     def test_the_exit_status_tells_changes_from_interruptions(self):
         """Interruptions come first in the text."""
@@ -243,6 +252,22 @@ class Files(unittest.TestCase):
         """It is what crm_verify would report."""
         self.assertIn("STONITH", " ".join(self.plan(2, configuration(options=""))["warnings"]))
 
+    def test_a_user_can_change_a_cib_with_references_to_hidden_resources(self):
+        """The hidden resource stays, and a reference that the user breaks is still an error."""
+        order = '<rsc_order id="order" first="db" then="web" kind="Optional"/>'
+        options = OPTIONS + '<nvpair id="acl" name="enable-acl" value="true"/>'
+
+        def with_acls(resources, constraints=order):
+            return configuration(resources, options=options, constraints=constraints).replace("</configuration>", ACLS)
+
+        self.apply(with_acls(web() + DB))
+        with unittest.mock.patch.dict(os.environ, CIB_user="ben"):
+            self.assertIn("may hide parts", self.systole(3, "plan", None, "--standby", "n1").stdout)
+            self.assertIn('unknown ID "wbe"',
+                          self.systole(1, "plan", with_acls(web(), order.replace('"web"', '"wbe"'))).stderr)
+            self.apply(with_acls(web(port=80)))
+        self.assertRegex(self.cib.read_text(), r'(?s)name="port".*<primitive id="db"')
+
     def test_apply_replaces_the_file_and_keeps_its_mode(self):
         """A link stays a link."""
         real = self.cib.rename(self.folder / "real.xml")
@@ -267,6 +292,44 @@ class Files(unittest.TestCase):
         self.assertEqual(sorted((call.wait(), b"changed the configuration" in call.stderr.read()) for call in calls),
                          [(0, False)] + [(1, True)] * 3)
         self.plan(0, configuration(web(port=[call.returncode for call in calls].index(0))))
+
+
+class Pitfalls(FileTest):
+    """Valid changes that will probably not do what their author expects."""
+
+    def warnings(self, status, content, *words):
+        """The warnings of a plan, one on each line."""
+        return "\n".join(self.plan(status, content, *words)["warnings"])
+
+    def test_a_new_agent_that_is_not_installed_is_a_warning(self):
+        """The start and the stop would fail, and the node would be fenced."""
+        misspelled = configuration(web().replace("Dummy", "Dumy"))
+        self.assertRegex(self.warnings(3, misspelled), "agent ocf:heartbeat:Dumy of web is not installed.*fenced")
+        self.assertEqual(self.warnings(2, configuration(web() + DB)), "")
+        bundle = f'<bundle id="b"><podman image="i"/><network control-port="3121"/>{DB.replace("Dummy", "Inside")}</bundle>'
+        self.assertNotIn("Inside", self.warnings(2, configuration(web() + bundle)))
+        self.apply(misspelled)
+        self.assertEqual(self.warnings(3, misspelled.replace("</resources>", DB + "</resources>")), "")
+
+    def test_a_constraint_for_an_unknown_node_is_a_warning(self):
+        """The cluster ignores such a constraint silently."""
+        ban = '<rsc_location id="ban" rsc="web" node="{}" score="-INFINITY"/>'
+        self.assertIn("names the unknown node m2", self.warnings(2, configuration(constraints=ban.format("m2"))))
+        self.assertEqual(self.warnings(2, configuration(constraints=ban.format("N2"))), "")
+
+    def test_an_operation_that_misses_its_aim_is_a_warning(self):
+        """Nobody should switch off a node that still runs a resource."""
+        self.assertIn("web would not run on n2", self.warnings(2, None, "--move", "web", "n2", "--standby", "n2"))
+        self.assertEqual(self.warnings(3, None, "--move", "web", "n2", "--standby", "n1"), "")
+        self.apply(configuration(options=OPTIONS + MAINTENANCE))
+        self.assertIn("web would stay on n1", self.warnings(2, None, "--standby", "n1"))
+
+    def test_a_change_of_an_unmanaged_resource_is_a_warning(self):
+        """The restart or stop comes later, when no plan announces it."""
+        paused = OPTIONS + MAINTENANCE
+        self.assertEqual(self.warnings(2, configuration(options=paused)), "")
+        for resources in (web(port=80), DB):
+            self.assertIn("web is not managed", self.warnings(2, configuration(resources, options=paused)))
 
 
 if __name__ == "__main__":
