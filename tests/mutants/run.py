@@ -48,7 +48,7 @@ def first_failure(simulator: Path, name: str, options: tuple[str, ...], seeds: i
         return None
     found = re.search(r"^FAILED seed (\d+).*?: (.*)", done.stdout, re.M)
     if not found:
-        sys.exit(f"{done.stdout}{done.stderr}\nsystole-sim ended with {done.returncode} and named no seed ({name or 'no mutant'}).")
+        sys.exit(f"{done.stdout}{done.stderr}\nsystole-sim failed without naming a seed (mutant: {name or None}).")
     return Failure(int(found[1]), f"{found[2]} {done.stderr}".strip())
 
 
