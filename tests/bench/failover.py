@@ -287,7 +287,7 @@ def agent_actions(args):
     with labs.Lab(args.lab, args.stage, count=1, manager="none") as lab:
         lab.start()
         node = lab.nodes[0]
-        labs.wait_until(lambda: node.pids("corosync"), 30, "the node is up")
+        node.wait_for_output("/run/power/socket", "ls", "/run/power/socket")  # The node has mounted its own file systems.
         for _ in range(args.runs):
             for agent, values in parameters.items():
                 runs[agent].append(time_actions(node, agent, values))

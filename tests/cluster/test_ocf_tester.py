@@ -22,7 +22,7 @@ class OcfTester(unittest.TestCase):
         with labs.Lab(os.environ.get("LAB_NAME", "test"), os.environ["LAB_STAGE"], count=1, manager="none") as lab:
             lab.start()
             node = lab.nodes[0]
-            labs.wait_until(lambda: node.pids("corosync"), 30, "the node is up")
+            node.wait_for_output("/run/power/socket", "ls", "/run/power/socket")  # The node has mounted its own file systems.
             node.run("mkdir", "/run/data")
             for agent, parameters in PARAMETERS.items():
                 with self.subTest(agent):
