@@ -1,6 +1,7 @@
 """The recipes of the manual that need no kernel of their own. tests/lab has the others."""
 
 import os
+import unittest
 
 from tests.cluster import recipe
 from tests.cluster.test_first_cluster import CRMSH, BareLab, BareNode
@@ -52,6 +53,7 @@ class RecipeTest(recipe.RecipeMixin, ClusterTest):
         self.follow("README.md")
 
 
+@unittest.skipUnless(os.environ.get("LAB_LONG"), "takes minutes: ./dev test --long")
 class Haproxy(RecipeTest):
     """doc/admin/recipes/haproxy.md"""
 
@@ -79,6 +81,7 @@ class Haproxy(RecipeTest):
         recipe.wait_for_answers(self.lab, ["web2"], SETTLE_SECONDS)
 
 
+@unittest.skipUnless(os.environ.get("LAB_LONG"), "takes minutes: ./dev test --long")
 class QuorumDevice(RecipeTest):
     """doc/admin/recipes/quorum-device.md, with TLS. ssh and scp are replaced by the lab's remote shell."""
 
