@@ -37,7 +37,9 @@ std::vector<std::string> proc_names(const std::string& folder) {
 
 /// proc(5): "pid (name) state ppid pgrp session ...". The name may contain any character.
 std::optional<ProcessEntry> read_process(pid_t pid) {
+  constexpr std::size_t kFlagsField = 6;
   constexpr std::size_t kThreadsField = 17;
+  constexpr unsigned kExitingFlag = 0x4;  // the kernel's PF_EXITING
   std::ifstream file(base::cat("/proc/", pid, "/stat"));
   std::string text;
   std::getline(file, text, '\0');
@@ -47,9 +49,12 @@ std::optional<ProcessEntry> read_process(pid_t pid) {
   const auto fields = base::split(std::string_view(text).substr(close + 1), " \n");
   if (fields.size() <= kThreadsField) return std::nullopt;
   // A process whose main thread has exited is shown as a zombie while its other threads run.
-  const bool ended = (fields[0] == "Z" || fields[0] == "X") &&
-                     base::parse_integer<int>(fields[kThreadsField]).value_or(0) <= 1;
-  return ProcessEntry{.process = {.pid = pid, .name = text.substr(open + 1, close - open - 1)},
+  const bool last_thread = base::parse_integer<int>(fields[kThreadsField]).value_or(0) <= 1;
+  const bool ended = last_thread && (fields[0] == "Z" || fields[0] == "X");
+  const unsigned flags = base::parse_integer<unsigned>(fields[kFlagsField]).value_or(0);
+  return ProcessEntry{.process = {.pid = pid,
+                                  .name = text.substr(open + 1, close - open - 1),
+                                  .exiting = last_thread && (flags & kExitingFlag) != 0},
                       .parent = base::parse_integer<pid_t>(fields[1]).value_or(0),
                       .session = base::parse_integer<pid_t>(fields[3]).value_or(0),
                       .alive = !ended};

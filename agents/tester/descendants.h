@@ -11,6 +11,8 @@ namespace systole::tester {
 struct Descendant {
   pid_t pid = 0;
   std::string name{};
+  /// It runs no more code of its own, but the kernel is still closing its files.
+  bool exiting = false;
 };
 
 /// Tracks the processes that agents start.

@@ -138,9 +138,11 @@ bool Session::change_role(Rule rule, const std::string& step, const Transition& 
 
 bool Session::expect_no_processes(Rule rule, const std::string& step) {
   if (!wants(Rule::kLeftoverProcesses) || driver_.interrupted()) return true;
-  const std::vector<Descendant> at_first = driver_.descendants().list();
+  std::vector<Descendant> at_first = driver_.descendants().list();
   const std::vector<Descendant> left =
       at_first.empty() ? at_first : driver_.wait_for_processes(settings_.settle_time);
+  // A process that was already exiting matters only if it is stuck there.
+  std::erase_if(at_first, [](const Descendant& each) { return each.exiting; });
   Check check{.rule = rule, .step = step};
   if (!left.empty()) {
     check.verdict = Verdict::kFailed;
