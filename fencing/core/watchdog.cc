@@ -90,12 +90,11 @@ std::string obstacle(const State& state, const Run& run, const WatchdogWait& wai
   }
   if (!quorum.quorate) return "this part of the cluster has no quorum";
   if (quorum.split_possible || state.watchdogs.peer_left_under_two_node) {
-    return cat(
-        run.target, " may still have quorum because ",
-        quorum.split_possible
-            ? "the expected votes were lowered, or last_man_standing is set without wait_for_all"
-            : "it left while two_node was set",
-        ". If it is down, run 'stonith_admin --confirm ", run.target, "'");
+    return cat(run.target, " may still have quorum because ",
+               quorum.split_possible
+                   ? "the expected votes were lowered, or last_man_standing may have lowered them"
+                   : "it left while two_node was set",
+               ". If it is down, run 'stonith_admin --confirm ", run.target, "'");
   }
   return cat("nothing is known to reset ", run.target);
 }

@@ -5,14 +5,17 @@
 namespace systole::cluster {
 
 bool expected_votes_allow_split(const Quorum& quorum, const std::vector<ConfiguredNode>& nodes) {
-  // With wait_for_all, the nodes that left cannot regain quorum before they have seen all nodes.
-  // Without it, the absent nodes may have lowered their expected votes, which is invisible here.
-  if (quorum.last_man_standing) return !quorum.wait_for_all;
   std::uint64_t total = quorum.device_votes;
   std::uint64_t present = 0;
   for (const ConfiguredNode& node : nodes) {
     total += node.votes;
     if (std::ranges::binary_search(quorum.members, node.number)) present += node.votes;
+  }
+  if (quorum.last_man_standing) {
+    // The absent nodes may have lowered their expected votes, which is invisible here. Even with
+    // wait_for_all, a node can leave their quorate partition and bring its quorum to this one.
+    const std::uint64_t smallest_quorum = quorum.auto_tie_breaker ? 1 : 2;
+    return !quorum.wait_for_all || total - present >= smallest_quorum;
   }
   return quorum.expected_votes < total && 2 * present <= total;
 }

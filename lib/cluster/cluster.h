@@ -48,6 +48,7 @@ struct Quorum {
   bool two_node = false;
   bool wait_for_all = false;       ///< the option of that name, see votequorum(5)
   bool last_man_standing = false;  ///< the option of that name
+  bool auto_tie_breaker = false;   ///< the option of that name
   std::uint32_t device_votes = 0;  ///< votes of the quorum device; 0 if none is registered
   /// quorum.device.sync_timeout: a node whose device does not answer learns of the loss of its
   /// quorum only after this time. Zero if no device is configured.
@@ -58,7 +59,7 @@ struct Quorum {
 
 /// Whether the expected votes are so far below the votes in `nodes` that the nodes outside this
 /// partition could have quorum as well. This happens after `corosync-quorumtool -e`, with a low
-/// `expected_votes`, and with `last_man_standing` without `wait_for_all`.
+/// `expected_votes`, and with `last_man_standing`.
 bool expected_votes_allow_split(const Quorum& quorum, const std::vector<ConfiguredNode>& nodes);
 
 /// One process in a group.

@@ -319,6 +319,7 @@ void CorosyncCluster::store_settings(CorosyncSettings settings) {
   quorum_.two_node = (settings.flags & VOTEQUORUM_INFO_TWONODE) != 0;
   quorum_.wait_for_all = (settings.flags & VOTEQUORUM_INFO_WAIT_FOR_ALL) != 0;
   quorum_.last_man_standing = (settings.flags & VOTEQUORUM_INFO_LAST_MAN_STANDING) != 0;
+  quorum_.auto_tie_breaker = (settings.flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER) != 0;
 }
 
 void CorosyncCluster::schedule_refresh() {

@@ -46,11 +46,10 @@ void draw_cluster(const Options& options, Random& random, Blueprint& out) {
   out.quorum = options.quorum.value_or(draw_quorum(options, out.nodes, random));
   out.protocol =
       options.protocol.value_or(random.chance(8) ? Protocol::kMixed : Protocol::kCurrent);
-  // A watchdog proves nothing where both sides of a split may have quorum. With last_man_standing
-  // they may if nodes return at the moment of the split.
-  const bool one_quorum =
-      out.quorum != QuorumMode::kTwoNode && out.quorum != QuorumMode::kTwoNodeNoWait &&
-      out.quorum != QuorumMode::kLoweredVotes && out.quorum != QuorumMode::kLastManStanding;
+  // A watchdog proves nothing where both sides of a split may have quorum.
+  const bool one_quorum = out.quorum != QuorumMode::kTwoNode &&
+                          out.quorum != QuorumMode::kTwoNodeNoWait &&
+                          out.quorum != QuorumMode::kLoweredVotes;
   out.watchdogs = options.watchdogs || (one_quorum && random.chance(20));
   out.devices = random.chance(30) ? Blueprint::Devices::kTopology : Blueprint::Devices::kShared;
   const bool needs_device = options.remotes.value_or(0) > 0;

@@ -136,9 +136,12 @@ Quorum Quorum::after(const NodeNames& survivors) const {
   return later;
 }
 
-bool Quorum::is_exclusive() const {
-  return !settings_.two_node && !lowered_ &&
-         (!settings_.last_man_standing || settings_.wait_for_all);
+bool Quorum::is_exclusive(const NodeNames& side) const {
+  if (settings_.two_node || lowered_) return false;
+  if (!settings_.last_man_standing) return true;
+  // As the fencer decides, in cluster::expected_votes_allow_split().
+  const std::size_t absent = std::max(settings_.nodes.size(), voters_.size()) - side.size();
+  return settings_.wait_for_all && absent < (settings_.auto_tie_breaker ? 1U : 2U);
 }
 
 std::string Quorum::describe() const {

@@ -43,7 +43,7 @@ class Quorum {
   bool waits_for_all() const { return settings_.wait_for_all; }
   /// Whether a partition with quorum can be sure that no other one has it. Watchdog fencing needs
   /// that.
-  bool is_exclusive() const;
+  bool is_exclusive(const NodeNames& side) const;
 
   /// "2 of 3 votes, quorum device (ffsplit)".
   std::string describe() const;

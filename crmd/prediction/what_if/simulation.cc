@@ -120,7 +120,7 @@ class Simulation {
         {.target = target,
          .executors = side.nodes,
          .broken_device = broken ? std::string_view(failure.resource) : std::string_view(),
-         .watchdog_proves = side.quorate && baseline_.quorum.is_exclusive()});
+         .watchdog_proves = side.quorate && baseline_.quorum.is_exclusive(side.nodes)});
   }
 
   prediction::Assumptions assumptions(const Side& side) const {

@@ -28,13 +28,16 @@ TEST(ExpectedVotes, AllowASplit_WhenLoweredForAMinority) {
   EXPECT_FALSE(allows_split({.members = {}, .expected_votes = 3}, 3, 5)) << "a true majority";
 }
 
-TEST(ExpectedVotes, OfLastManStanding_AllowASplitOnlyWithoutWaitForAll) {
+TEST(ExpectedVotes, OfLastManStanding_AllowASplitIfTheAbsentNodesCanBeAQuorum) {
   Quorum quorum{.members = {}, .expected_votes = 3, .last_man_standing = true};
   EXPECT_TRUE(allows_split(quorum, 2, 8));
   quorum.expected_votes = 5;
   EXPECT_TRUE(allows_split(quorum, 3, 5)) << "the other two may expect only two votes";
   quorum.wait_for_all = true;
-  EXPECT_FALSE(allows_split(quorum, 2, 8));
+  EXPECT_TRUE(allows_split(quorum, 3, 5)) << "one of the three may have come from the other two";
+  EXPECT_FALSE(allows_split(quorum, 4, 5));
+  quorum.auto_tie_breaker = true;
+  EXPECT_TRUE(allows_split(quorum, 4, 5));
 }
 
 }  // namespace
