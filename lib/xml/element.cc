@@ -25,6 +25,8 @@ std::string_view value_of(const xmlAttr* attribute) {
 
 bool equals(const xmlChar* name, std::string_view wanted) {
   const char* text = reinterpret_cast<const char*>(name);
+  // Most names differ in their first letter, which is much cheaper to find out than with a call.
+  if (!wanted.empty() && text[0] != wanted.front()) return false;
   return std::strncmp(text, wanted.data(), wanted.size()) == 0 && text[wanted.size()] == '\0';
 }
 

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "lib/base/strings.h"
+#include "lib/base/xml_escape.h"
 #include "lib/cib/attribute_sets.h"
 #include "lib/cib/sections.h"
 #include "lib/model/scalars.h"
@@ -29,11 +30,13 @@ cib::LocalTime local_time(const Now& now) {
 }
 
 std::string generation_tuple(xml::Element root) {
-  xml::Document tuple = xml::Document::create("generation_tuple");
+  std::string tuple = "<generation_tuple";
   for (const xml::Attribute attribute : root.attributes()) {
-    tuple.root().set_attribute(attribute.name, attribute.value);
+    tuple.append(" ").append(attribute.name).append("=\"");
+    base::escape_xml(attribute.value, tuple, xml::WriteOptions().escapes);
+    tuple.push_back('"');
   }
-  return tuple.compact();
+  return tuple.append("/>");
 }
 
 void notify(const ReplicaContext& state, const cib::Request& request, const cib::Outcome& outcome) {
