@@ -93,7 +93,7 @@ void answer_waiting(const StorageContext& state) {
                       "the change is in effect, but too few nodes could write it to disk: it is "
                       "lost if they lose power"};
     }
-    pending.answer.provisional = !state.replica.quorate;
+    pending.answer.provisional = pending.answer.provisional || !state.replica.quorate;
     state.out.push_back(effect::ReplyCib{CallToken(call->first), std::move(pending.answer)});
     call = state.storage.calls.erase(call);
   }
@@ -208,6 +208,9 @@ void answer_when_durable(const StorageContext& state, CallToken token, CibAnswer
   pending.version = stored_part(version);
   pending.change = state.storage.disk.change;
   pending.answer = std::move(answer);
+  // The lineage records that the change was made without quorum, whatever happens before the
+  // answer.
+  pending.answer.provisional = state.agreement.level > 1 && !state.replica.quorate;
   answer_waiting(state);
 }
 

@@ -162,6 +162,20 @@ TEST(Durability, QuorumThatComesLater_FindsMembersThatPromisedDifferently) {
   EXPECT_FALSE(replies.back().answer.provisional);
 }
 
+TEST(Durability, ChangeWithoutQuorum_IsProvisional_EvenIfQuorumComesBeforeTheAnswer) {
+  Group group(3);
+  group.form({1, 2}, false);
+  for (const std::uint32_t node : {1U, 2U}) group.hold_disk(node);
+  group.ask(1, Group::option("a", "1"));
+  for (const std::uint32_t node : {1U, 2U}) {
+    group.handle(node, event::QuorumChanged{true, {NodeNumber(1), NodeNumber(2)}, 3});
+  }
+  for (const std::uint32_t node : {1U, 2U}) group.release_disk(node);
+  const auto replies = group.effects<effect::ReplyCib>(1);
+  ASSERT_EQ(replies.size(), 1U);
+  EXPECT_TRUE(replies[0].answer.provisional);
+}
+
 TEST(Durability, LoweredVersion_DoesNotMakeLaterChangesSafe) {
   Group group(3);
   group.form({1, 2, 3});
