@@ -5,12 +5,34 @@
 
 namespace systole::policy {
 
+namespace {
+
+/// An order can rule out the second half of a migration that has begun. The resource then has to
+/// stop on the target as well, which takes another plan. Returns whether there was such a case.
+bool give_up_blocked_migrations(const ActionPlan& actions, Status& status) {
+  bool found = false;
+  for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
+    Resource& resource = status.resources[i];
+    if (!resource.partial_target || !resource.allow_migrate) continue;
+    const auto arrival = actions.find_key(RscId(i), {.task = Task::kMigrateFrom}, std::nullopt);
+    if (!arrival || actions.action(*arrival).runnable) continue;
+    resource.allow_migrate = false;
+    found = true;
+  }
+  return found;
+}
+
+}  // namespace
+
 Plan plan(const model::Snapshot& snapshot, std::uint32_t transition_id, Reasons reasons) {
   Plan out;
   out.status = std::make_unique<Status>(read_status(snapshot, reasons));
-  out.placement = std::make_unique<Placement>(place(*out.status));
-  out.actions = std::make_unique<ActionPlan>(decide_actions(*out.status, *out.placement));
-  order_actions(*out.actions);
+  do {
+    out.actions.reset();
+    out.placement = std::make_unique<Placement>(place(*out.status));
+    out.actions = std::make_unique<ActionPlan>(decide_actions(*out.status, *out.placement));
+    order_actions(*out.actions);
+  } while (give_up_blocked_migrations(*out.actions, *out.status));
   out.summary = summarize(*out.actions);
   out.graph = build_graph(*out.actions, transition_id);
   return out;

@@ -32,8 +32,9 @@ struct OwedAction {
 struct Obligations {
   struct Entry {
     OwedAction action;
-    std::uint32_t done_by = 0;  ///< the entry is erased when this action has succeeded
-    bool recorded = false;      ///< the status section had it when the plan was made
+    /// The entry is erased when this action has succeeded. Zero leaves it to a later plan.
+    std::uint32_t done_by = 0;
+    bool recorded = false;  ///< the status section had it when the plan was made
   };
   /// Before any of `actions` starts, those of `entries` that are not done yet are recorded.
   struct Trigger {

@@ -22,6 +22,7 @@ class ObligationFinder {
     const bool per_host = is_per_host(order);
     std::map<std::optional<NodeId>, std::vector<ActionId>> forced;
     for (const ActionId action : forced_actions(order.then)) {
+      if (!per_host && follow_migration(order.first, plan_.action(action))) continue;
       const NodeId node = *plan_.action(action).node;
       forced[per_host ? std::optional(host_of(node)) : std::nullopt].push_back(action);
     }
@@ -95,6 +96,28 @@ class ObligationFinder {
   };
 
   static std::uint32_t graph_id(ActionId id) { return id.value() + 1; }
+
+  /// A live migration is no restart, so the restart stays owed on the target, for the next plan.
+  /// Returns whether `stop` is part of a migration.
+  bool follow_migration(const ResourceTask& first, const Action& stop) {
+    const std::optional<ActionId> arrival = arrival_of(plan_, *stop.resource);
+    if (!arrival) return false;
+    model::Obligations::Trigger trigger;
+    for_each_primitive(status_, first.resource, [&](RscId id) {
+      if (arrival_of(plan_, id)) return;
+      for (const ActionId action : executed_anywhere(id, first.task)) {
+        trigger.actions.push_back(graph_id(performed_by(plan_.action(action))));
+      }
+    });
+    if (trigger.actions.empty()) return true;
+    const Cause cause{status_.resource(first.resource).base_id, first.task};
+    trigger.entries = {add_entry(stop, Task::kStart, cause, stop.id),
+                       add_entry(plan_.action(*arrival), Task::kStart, cause, std::nullopt)};
+    out_.replan_after.insert(out_.replan_after.end(), trigger.actions.begin(),
+                             trigger.actions.end());
+    out_.triggers.push_back(std::move(trigger));
+    return true;
+  }
 
   std::optional<ActionId> executed(RscId id, const OpKey& key, std::optional<NodeId> node) const {
     const auto action = plan_.find_key(id, key, node);
@@ -170,17 +193,15 @@ class ObligationFinder {
   }
 
   /// `subject` gives the resource and the node of the entry.
-  std::size_t add_entry(const Action& subject, Task owed, const Cause& cause, ActionId done_by) {
-    const Node& node = status_.node(*subject.node);
+  std::size_t add_entry(const Action& subject, Task owed, const Cause& cause,
+                        std::optional<ActionId> done_by) {
     model::OwedAction entry;
     entry.operation = to_string(owed);
     entry.resource = status_.resource(*subject.resource).executor_name();
-    entry.node = node.name;
     entry.cause_resource = cause.resource;
     entry.cause_operation = to_string(cause.task);
-    entry.id = base::cat(entry.resource, "_", entry.operation, "@", node.id, "@",
-                         entry.cause_resource, "_", entry.cause_operation);
-    out_.entries.push_back({.action = std::move(entry), .done_by = graph_id(done_by)});
+    out_.entries.push_back({.action = owed_on(status_.node(*subject.node), std::move(entry)),
+                            .done_by = done_by ? graph_id(*done_by) : 0});
     return out_.entries.size() - 1;
   }
 
@@ -204,6 +225,18 @@ std::optional<ForcingOrder> as_forcing_order(const Status& status, const StoredR
     return std::nullopt;
   }
   return ForcingOrder{{first->resource, base_of(first->task)}, *then};
+}
+
+std::optional<ActionId> arrival_of(const ActionPlan& plan, RscId id) {
+  const auto action = plan.find_key(id, {.task = Task::kMigrateFrom}, std::nullopt);
+  return action && is_executed(plan, plan.action(*action)) ? action : std::nullopt;
+}
+
+model::OwedAction owed_on(const Node& node, model::OwedAction entry) {
+  entry.node = node.name;
+  entry.id = base::cat(entry.resource, "_", entry.operation, "@", node.id, "@",
+                       entry.cause_resource, "_", entry.cause_operation);
+  return entry;
 }
 
 model::Obligations find_obligations(const ActionPlan& plan,

@@ -16,6 +16,12 @@ struct ForcingOrder {
 };
 std::optional<ForcingOrder> as_forcing_order(const Status& status, const StoredRelation& relation);
 
+/// The migrate_from that the plan runs for the primitive.
+std::optional<ActionId> arrival_of(const ActionPlan& plan, RscId id);
+
+/// The same work, owed on another node.
+model::OwedAction owed_on(const Node& node, model::OwedAction entry);
+
 /// The work that becomes owed while the final `plan` is executed (decision 0018). `orders` are the
 /// relations of constraints and structure.
 model::Obligations find_obligations(const ActionPlan& plan,

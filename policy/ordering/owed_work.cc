@@ -153,9 +153,22 @@ std::optional<ActionId> OwedWork::completing_action(const Item& item) const {
   return plan_.find_key(item.resource, OpKey{.task = task}, item.node);
 }
 
+/// A live migration is no restart. The instances of a clone matter only to their own nodes, though.
+void OwedWork::follow_migration(const Item& item, model::Obligations& out) const {
+  const std::optional<ActionId> arrival = arrival_of(plan_, item.resource);
+  if (item.task != Task::kStart || item.probe || !arrival) return;
+  const std::optional<RscId> cause = find_resource(status_, item.entry->cause_resource);
+  if (!cause || status_.resource(*cause).is_clone() || status_.resource(*cause).is_bundle()) return;
+  const Node& target = status_.node(*plan_.action(*arrival).node);
+  out.triggers.push_back({.actions = {arrival->value() + 1}, .entries = {out.entries.size()}});
+  out.entries.push_back({.action = owed_on(target, *item.entry)});
+  out.replan_after.push_back(arrival->value() + 1);
+}
+
 void OwedWork::describe(model::Obligations& out) const {
   for (const model::OwedAction* entry : obsolete_) out.obsolete.push_back(entry->id);
   for (const Item& item : items_) {
+    follow_migration(item, out);
     const std::optional<ActionId> id = completing_action(item);
     if (id && is_executed(plan_, plan_.action(*id))) {
       out.entries.push_back({.action = *item.entry, .done_by = id->value() + 1, .recorded = true});

@@ -50,6 +50,7 @@ class OwedWork {
   bool is_still_ordered(const Item& item) const;
   bool has_run(const Item& item) const;
   std::optional<ActionId> completing_action(const Item& item) const;
+  void follow_migration(const Item& item, model::Obligations& out) const;
 
   ActionPlan& plan_;
   const Status& status_;
