@@ -1,7 +1,9 @@
 #include "lib/model/holds.h"
 
+#include <algorithm>
 #include <array>
 #include <deque>
+#include <iterator>
 #include <map>
 #include <unordered_map>
 #include <utility>
@@ -27,6 +29,20 @@ bool only_observes(std::string_view task) {
 bool is_probe(const GraphAction& action) {
   return action.resource && action.operation == "monitor" &&
          attribute_of(action, "CRM_meta_interval", "0") == "0";
+}
+
+/// Whether the action does harm if a resource is active where the plan does not expect it. Starts
+/// would too, but the graph always orders them after the probes.
+bool needs_probes(const GraphAction& action) {
+  return action.kind == GraphActionKind::kResource &&
+         (action.operation == "stop" || action.operation == "demote" ||
+          action.operation == "promote");
+}
+
+bool is_connecting(const GraphAction& action) {
+  return action.kind == GraphActionKind::kResource && action.operation == "start" &&
+         action.resource && action.resource->provider == "pacemaker" &&
+         action.resource->type == "remote";
 }
 
 /// Whether the action changes a resource, or depends on a correct idea of its state.
@@ -66,8 +82,12 @@ class HoldFinder {
     hold_fencings();
     hold_arrivals();
     spread();
+    hold_for_own_probes();
+    spread();
     hold_shutdowns();
     spread();
+    hold_for_missing_promotions();
+    hold_for_reconnections();
     for (const auto& [name, id] : unit_by_name_) {
       const Unit& unit = units_[id];
       if (unit.reached[kUp] || unit.reached[kDown]) holds_.uncertain.emplace(name);
@@ -87,6 +107,7 @@ class HoldFinder {
     std::vector<std::size_t> actions;
     bool uses_capacity = false;
     bool has_effect = false;
+    bool needs_probes = false;
     bool unsettled = false;
     std::array<bool, 2> reached = {};  ///< by direction
   };
@@ -128,6 +149,7 @@ class HoldFinder {
       units_[*unit].actions.push_back(place);
       if (!has_effect(action)) continue;
       units_[*unit].has_effect = true;
+      if (needs_probes(action)) units_[*unit].needs_probes = true;
       tie_to_node(*unit, action.node);
     }
     dependents_.resize(graph_.synapses.size());
@@ -186,7 +208,7 @@ class HoldFinder {
   }
 
   void hold(std::size_t place, Cause cause) {
-    if (holds_.waits_for[place]) return;
+    if (holds_.waits_for[place] || awaited_probes_.contains(place)) return;
     holds_.waits_for[place] = cause;
     newly_held_.emplace_back(place, cause);
   }
@@ -272,6 +294,88 @@ class HoldFinder {
     }
   }
 
+  /// The units in `open`, and all that ties lead to from them.
+  std::vector<UnitId> closure(std::vector<UnitId> open, Direction direction) const {
+    std::vector<bool> seen(units_.size());
+    std::vector<UnitId> found;
+    while (!open.empty()) {
+      const UnitId id = open.back();
+      open.pop_back();
+      if (seen[id]) continue;
+      seen[id] = true;
+      found.push_back(id);
+      const std::vector<UnitId>& next = units_[id].ties[direction];
+      open.insert(open.end(), next.begin(), next.end());
+    }
+    return found;
+  }
+
+  /// The plan takes a resource that it is about to probe for stopped. The graph does not always
+  /// order that probe before the promotion of another instance, or before the stop of what the
+  /// resource needs. Only probes without inputs count: the others may wait for those very stops.
+  void hold_for_own_probes() {
+    std::vector<UnitId> probed;
+    for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
+      if (!is_probe(action_at(place)) || holds_.waits_for[place]) continue;
+      if (!graph_.synapses[place].inputs.empty()) continue;
+      awaited_probes_.insert(place);
+      probed.push_back(unit_named(action_at(place).resource->id));
+    }
+    for (const UnitId id : closure(std::move(probed), kUp)) {
+      if (!units_[id].needs_probes || units_[id].unsettled) continue;
+      holds_.awaits_own_probes = true;
+      unsettle(id, work_.size());
+    }
+  }
+
+  /// When an order restarts a promoted instance, only the next plan promotes it again (decision
+  /// 0018). What depends on it does not start in this one. Its stops still precede the demotion.
+  void hold_for_missing_promotions() {
+    const std::vector<std::uint32_t>& ids = graph_.obligations.replan_after;
+    for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
+      const GraphAction& action = action_at(place);
+      if (action.operation != "demote" || !action.resource || holds_.waits_for[place]) continue;
+      if (std::find(ids.begin(), ids.end(), action.id) == ids.end()) continue;
+      hold_starts(units_[unit_named(action.resource->id)].ties[kDown], place);
+    }
+  }
+
+  /// The plan takes the resources on a remote node for running while it connects the node again.
+  /// Only the next plan knows whether they are, so nothing that needs them starts in this one.
+  void hold_for_reconnections() {
+    for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
+      if (!is_connecting(action_at(place)) || holds_.waits_for[place]) continue;
+      std::vector<UnitId> dependents;
+      for (const UnitId id : units_[unit_named(action_at(place).resource->id)].ties[kDown]) {
+        const std::vector<UnitId>& next = units_[id].ties[kDown];
+        if (!units_[id].has_effect) dependents.insert(dependents.end(), next.begin(), next.end());
+      }
+      if (hold_starts(std::move(dependents), place)) holds_.awaits_own_probes = true;
+    }
+  }
+
+  /// Leaves the starts of `units` and of their dependents to the plan that follows the action at
+  /// `awaited`. Returns whether there are any.
+  bool hold_starts(std::vector<UnitId> units, std::size_t awaited) {
+    std::vector<std::size_t> open;
+    for (const UnitId id : closure(std::move(units), kDown)) {
+      if (id == unit_of_action_[awaited]) continue;
+      std::copy_if(units_[id].actions.begin(), units_[id].actions.end(), std::back_inserter(open),
+                   [&](std::size_t place) { return action_at(place).operation == "start"; });
+    }
+    std::set<std::size_t> waiting;
+    while (!open.empty()) {
+      const std::size_t place = open.back();
+      open.pop_back();
+      if (!waiting.insert(place).second) continue;
+      open.insert(open.end(), dependents_[place].begin(), dependents_[place].end());
+    }
+    // Without that action there would be no next plan.
+    if (waiting.contains(awaited)) return false;
+    for (const std::size_t place : waiting) hold(place, work_.size());
+    return !waiting.empty();
+  }
+
   /// A node leaves only when nothing is left to do on it or through it.
   void hold_shutdowns() {
     std::map<std::string_view, Cause> nodes;
@@ -300,7 +404,8 @@ class HoldFinder {
   std::vector<std::optional<UnitId>> unit_of_action_;         ///< by place
   std::vector<std::vector<std::size_t>> dependents_;          ///< by place
   std::set<std::pair<std::string_view, std::string_view>> starting_;
-  std::set<std::size_t> dispensable_;  ///< places
+  std::set<std::size_t> dispensable_;     ///< places
+  std::set<std::size_t> awaited_probes_;  ///< places
   bool all_unsettled_ = false;
   std::deque<Visit> visits_;
   std::deque<std::pair<std::size_t, Cause>> newly_held_;
@@ -325,7 +430,14 @@ bool Holds::is_uncertain(std::string_view resource) const {
 }
 
 Holds find_holds(const TransitionGraph& graph, const std::vector<UnfinishedWork>& work) {
-  if (!work.empty()) return HoldFinder(graph, work).find();
+  const auto has = [&](bool (*test)(const GraphAction&)) {
+    return std::any_of(graph.synapses.begin(), graph.synapses.end(),
+                       [&](const Synapse& synapse) { return test(synapse.action); });
+  };
+  if (!work.empty() || (has(is_probe) && has(needs_probes)) || has(is_connecting) ||
+      !graph.obligations.replan_after.empty()) {
+    return HoldFinder(graph, work).find();
+  }
   Holds none;
   none.waits_for.resize(graph.synapses.size());
   return none;

@@ -34,7 +34,7 @@ Waiting::Waiting(const Status& status, const model::TransitionGraph& graph)
   for (std::size_t place = 0; place < graph.synapses.size(); ++place) {
     const model::GraphAction& action = graph.synapses[place].action;
     const std::optional<std::size_t> cause = holds.waits_for[place];
-    if (!cause) continue;
+    if (!cause || *cause == pending_.size()) continue;
     if (!action.resource) {
       by_node_.emplace(std::pair(action.node, action.operation), *cause);
     } else if (action.operation != "monitor" && action.operation != "cancel") {

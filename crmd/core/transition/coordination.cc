@@ -26,7 +26,7 @@ constexpr Milliseconds kCollect = Milliseconds(100);
 /// A plan that is not urgent begins at least so many planning times after the last one began.
 constexpr int kPlanningPause = 2;
 constexpr Milliseconds kLongestPause = std::chrono::seconds(5);
-/// What a remote node without a connection refused is not ordered more often than this.
+/// An operation on a node that cannot be reached is not ordered more often than this.
 constexpr Milliseconds kUnreachableRetry = std::chrono::seconds(10);
 constexpr Milliseconds kDefaultStartupWait = std::chrono::seconds(20);
 constexpr Milliseconds kDefaultRecheck = std::chrono::minutes(15);
@@ -194,6 +194,7 @@ void accept_plan(const TransitionContext& state, const model::TransitionGraph& g
   }
   for (const std::size_t place : holds.skipped) transition.skip(graph.synapses[place].action.id);
   held += holds.skipped.size();
+  if (holds.awaits_own_probes) coordination.plan_again = true;
   coordination.running.emplace(
       number,
       RunningTransition{std::move(transition), track_owed_work(state, graph.obligations, holds)});

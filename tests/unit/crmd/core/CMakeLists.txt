@@ -44,5 +44,6 @@ systole_test(crmd_transitions_test
     transition/interrupted_migration_test.cc
     transition/owed_work_test.cc
     transition/renamed_instances_test.cc
+    transition/unknown_state_test.cc
   DEPS crmd_core lib_cib_model policy_core policy_view
 )

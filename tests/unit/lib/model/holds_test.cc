@@ -94,6 +94,17 @@ TEST_F(HoldsTest, SkipsTheProbeOfARunningResource_OnANodeThatIsBeingConnected) {
   EXPECT_EQ(find_holds(graph_, work).skipped, std::vector<std::size_t>{skipped - 1});
 }
 
+TEST_F(HoldsTest, HoldsTheStartOfADependent_OfWhatRunsOnANodeThatIsConnectedAgain) {
+  graph_.ties.units[0].depends_on = {1};
+  graph_.ties.units[1].depends_on = {2};
+  operation("start", "remote1", "node1");
+  auto connection =
+      std::make_shared<GraphResource>(GraphResource{"remote1", "", "ocf", "pacemaker", "remote"});
+  graph_.synapses.back().action.resource = std::move(connection);
+  const auto start = operation("start", "app", "node2");
+  EXPECT_EQ(held({}), Ids{start});
+}
+
 TEST_F(HoldsTest, LetsATiedResourceBeMonitored_ButNotChanged) {
   graph_.ties.units[0].depends_on = {1};
   const auto monitor = operation("monitor", "web", "node1");

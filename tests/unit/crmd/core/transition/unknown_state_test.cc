@@ -1,0 +1,70 @@
+// A plan does not act on what it only assumes about a resource.
+#include "tests/unit/crmd/core/running_cluster.h"
+
+namespace systole::crmd {
+namespace {
+
+class UnknownState : public RunningCluster {
+ protected:
+  /// The next plan sees this together with the next change, and its probe stays in flight.
+  void erase_history(const std::string& resource, const std::string& node) {
+    event::ResourceCall call;
+    call.request.resource = resource;
+    call.request.node = node;
+    group_.handle(1, call);
+    hold(base::cat("monitor ", resource, " ", node));
+    finished_.clear();
+  }
+};
+
+TEST_F(UnknownState, OfThePromotedInstance_DelaysAnotherPromotion) {
+  const std::string clone = "<clone id='all'>" + meta("promotable") + primitive("db") + "</clone>";
+  configure(clone, "");
+  set_attribute("node2", "master-db", "10");
+  set_attribute("node3", "master-db", "5");
+  erase_history("db", "node2");
+  configure(clone, prefer("all", 2, -1000000));
+  EXPECT_EQ(finished_, Names{});
+  release("monitor db node2");
+  EXPECT_EQ(finished("mote"), (Names{"demote db node2", "promote db node3"}));
+  expect_settled();
+}
+
+TEST_F(UnknownState, OfADependent_DelaysTheStopOfWhatItNeeds) {
+  const std::string group = "<group id='all'>" + primitive("app") + "</group>";
+  const std::string constraints = order("disk", "all") + prefer("all", 2) + prefer("disk", 3);
+  configure(primitive("disk") + group, constraints);
+  erase_history("app", "node2");
+  configure(primitive("disk", meta("target-role", "Stopped")) + group, constraints);
+  EXPECT_EQ(finished_, Names{});
+  release("monitor app node2");
+  EXPECT_EQ(finished_, (Names{"stop app node2", "stop disk node3"}));
+  expect_settled();
+}
+
+TEST_F(UnknownState, OfOneResource_DoesNotDelayAnUnrelatedStop) {
+  const std::string constraints = prefer("app", 2) + prefer("web", 3);
+  configure(primitive("web") + primitive("app"), constraints);
+  erase_history("app", "node2");
+  configure(primitive("web", meta("target-role", "Stopped")) + primitive("app"), constraints);
+  EXPECT_EQ(finished_, Names{"stop web node3"});
+}
+
+TEST_F(UnknownState, DependentOfAPromotion_WaitsForTheOneThatFollowsARestart) {
+  const std::string clone =
+      base::cat("<clone id='all'>", meta("promotable"), primitive("db"), "</clone>");
+  const std::string constraints =
+      order("network", "all") + prefer("files", 2) +
+      order("all", "files", "first-action='promote' then-action='start'");
+  configure(primitive("network") + clone + primitive("files", meta("target-role", "Stopped")),
+            constraints + prefer("network", 1));
+  set_attribute("node2", "master-db", "10");
+  finished_.clear();
+  configure(primitive("network") + clone + primitive("files"), constraints + prefer("network", 3));
+  ASSERT_EQ(finished("mote"), (Names{"demote db node2", "promote db node2"}));
+  EXPECT_EQ(finished("files"), Names{"start files node2"});
+  EXPECT_EQ(finished_.back(), "start files node2");
+}
+
+}  // namespace
+}  // namespace systole::crmd
