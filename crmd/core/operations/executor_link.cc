@@ -78,7 +78,6 @@ void reconcile_recurring(const OperationContext& state, const ExecutorLink& link
   for (const ExecutorLink::Recurring& recurring : recorded) {
     if (link.recurring.contains(recurring)) continue;
     tell_ended(state, link, recurring, {});
-    state.report(report::PlanNeeded{Urgency::kHard});
   }
 }
 
@@ -196,6 +195,13 @@ void cancel_recurring_of(const OperationContext& state, const Operation& operati
   }
 }
 
+void renew_remote_monitors(const OperationContext& state, const std::string& remote) {
+  const ExecutorLink& link = *link_to(state, remote);
+  for (const ExecutorLink::Recurring& recurring : link.recurring) {
+    cancel_recurring(state, link, recurring);
+  }
+}
+
 void on_executor_connected(const OperationContext& state, const event::ExecutorConnected& event) {
   if (!event.remote.empty()) {
     state.executors.remote[event.remote] = {};
@@ -211,6 +217,7 @@ void on_executor_connected(const OperationContext& state, const event::ExecutorC
   }
   std::vector<Effect> waiting;
   waiting.swap(link.waiting);
+  if (!event.remote.empty()) renew_remote_monitors(state, event.remote);
   for (Effect& order : waiting) to_executor(state, std::move(order));
   for (const event::OperationFinished& held : event.held) on_operation_finished(state, held);
   reconcile_operations(state);

@@ -19,6 +19,11 @@ void to_executor(const OperationContext& state, Effect order);
 /// Ends what the executor repeats of the operation's resource.
 void cancel_recurring_of(const OperationContext& state, const Operation& operation);
 
+/// Cancels the recurring operations on a remote node whose connection this node holds, so that the
+/// next plan starts them again. They report only changes, and a change may have been missed while
+/// nobody was connected or while the cluster was split.
+void renew_remote_monitors(const OperationContext& state, const std::string& remote);
+
 /// An executor of this node's has told this result.
 void operation_left_executor(const OperationContext& state, const OperationResult& result);
 

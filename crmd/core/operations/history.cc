@@ -1,5 +1,8 @@
 #include "crmd/core/operations/history.h"
 
+#include <algorithm>
+#include <vector>
+
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/shutdown.h"
@@ -63,12 +66,54 @@ Operation as_recorded(const OperationContext& state, Operation operation) {
   return operation;
 }
 
+/// The entries of other nodes that the operation follows, and that plans compare it with.
+std::vector<xml::Element> earlier_migration_entries(const Replica& replica,
+                                                    const Operation& operation) {
+  const std::string_view task = operation.task;
+  std::vector<xml::Element> entries;
+  if (task == "migrate_to") {
+    for (const auto& [name, target] : operation.parameters) {
+      if (name != "CRM_meta_migrate_target") continue;
+      const xml::Element record =
+          recorded_resource(replica, attribute_node_id(replica, target), operation.resource);
+      if (!record) continue;
+      for (const xml::Element entry : record.children("lrm_rsc_op")) entries.push_back(entry);
+    }
+  } else if (task == "start" || task == "stop" || task == "migrate_from") {
+    const std::string id = operation_key(operation.resource, "migrate_to", Milliseconds::zero());
+    const xml::Element status = replica.document.root().first_child("status");
+    if (!status) return entries;
+    for (const xml::Element node : status.children("node_state")) {
+      const xml::Element record =
+          recorded_resource(replica, std::string(node.id()), operation.resource);
+      const xml::Element entry = record ? record.first_child("lrm_rsc_op", id) : record;
+      if (entry && entry.attribute("migrate_target") == operation.node) entries.push_back(entry);
+    }
+  }
+  return entries;
+}
+
+/// Plans order the two ends of a migration by their times, unless the transition numbers of one DC
+/// tell the order. A wrong clock must not hide that the resource has arrived on the target.
+std::int64_t ordered_time(const OperationContext& state, const Operation& operation,
+                          std::int64_t time) {
+  if (state.agreement.level < 3 || time == 0) return time;
+  const std::optional<TransitionKey> own = parse_transition_key(operation.transition_key);
+  for (const xml::Element entry : earlier_migration_entries(state.replica, operation)) {
+    const auto other = parse_transition_key(entry.attribute_or("transition-key", ""));
+    const bool same_dc = own && other && own->uuid == other->uuid;
+    const auto then = base::parse_integer<std::uint32_t>(entry.attribute_or("last-rc-change", ""));
+    if (then) time = std::max(time, std::int64_t{*then} + (same_dc ? 0 : 1));
+  }
+  return time;
+}
+
 void record_pending(const OperationContext& state, const Operation& operation, const Now& now) {
   const xml::Document status = xml::Document::create("status");
   const xml::Element resources =
       append_resources(state.replica, status.root(), operation.node_id, operation.node);
   append_pending(append_lrm_resource(resources, operation), as_recorded(state, operation),
-                 wall_seconds(now));
+                 ordered_time(state, operation, wall_seconds(now)));
   modify_status(state, status, Cause::kExpected);
 }
 
@@ -95,6 +140,7 @@ void record_result(const OperationContext& state, const OperationResult& result,
                                    key->target_rc != result.rc;
   const xml::Element resource = append_lrm_resource(resources, result.operation);
   OperationResult recorded = with_recorded_time(state.agreement, result);
+  recorded.last_rc_change = ordered_time(state, result.operation, recorded.last_rc_change);
   recorded.operation = as_recorded(state, std::move(recorded.operation));
   append_result(resource, recorded, is_failure(result) || unexpectedly_active);
   record_lock(state.replica, result, shutdown_lock, resource);
@@ -168,6 +214,9 @@ void recurring_ended(const OperationContext& state, const Operation& operation) 
                           (key && key->transition < 0);
   if (by_the_way && was_overtaken(resource, entry)) return;
   forget_operation(state, operation);
+  // No transition is going to start a monitor again that an executor has lost or has to renew.
+  const bool remote = !remote_node_of(state.replica, operation.node).empty();
+  if (!key || remote) state.report(report::PlanNeeded{Urgency::kAfterwards});
 }
 
 /// What changes the state of a resource makes the old answers of its monitors worthless.
@@ -190,7 +239,7 @@ void on_execute(const OperationContext& state, NodeNumber sender, const message:
                         peer->second.state == Peer::State::kMember &&
                         in_view(state.agreement, message.target);
   if (!possible) {
-    state.report(report::OperationRefused{operation.transition_key});
+    state.report(report::OperationUnreachable{operation.transition_key});
     return;
   }
   if (operation.task == "delete") {
@@ -224,7 +273,7 @@ void on_cancel(const OperationContext& state, NodeNumber sender, const message::
     return;
   const auto peer = state.members.peers.find(message.target);
   if (peer == state.members.peers.end() || peer->second.state != Peer::State::kMember) {
-    state.report(report::OperationRefused{message.transition_key});
+    state.report(report::OperationUnreachable{message.transition_key});
     return;
   }
   if (message.target != state.self()) return;

@@ -5,6 +5,7 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
+#include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shutdown_locks.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
@@ -87,6 +88,7 @@ void apply_report(const OperationContext& state, NodeNumber sender, const messag
   }
   if (message.replaces_history) {
     replace_history(state, sender, message.history);
+    show_connections_of(state, sender);
     state.operations.running[node_id(sender)] = message.running;
     std::erase_if(state.operations.in_flight,
                   [&](const auto& entry) { return entry.second.target == sender; });
@@ -109,6 +111,7 @@ void finish_own_report(const OperationContext& state) {
       state.multicast(result);
     }
     state.operations.report.reset();
+    for (const auto& [name, link] : state.executors.remote) renew_remote_monitors(state, name);
   }
   reconcile_operations(state);
 }

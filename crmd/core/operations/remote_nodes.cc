@@ -65,9 +65,8 @@ bool has_doubts(const Replica& replica, const std::string& name) {
   return false;
 }
 
-void write_node_state(const OperationContext& state, const std::string& name, const char* in_ccm,
-                      const char* fenced, Cause cause) {
-  const xml::Document status = xml::Document::create("status");
+xml::Document node_state_update(const std::string& name, const char* in_ccm, const char* fenced) {
+  xml::Document status = xml::Document::create("status");
   xml::Element entry = status.root().append("node_state");
   entry.set_attribute("id", name);
   entry.set_attribute("uname", name);
@@ -75,7 +74,24 @@ void write_node_state(const OperationContext& state, const std::string& name, co
   if (in_ccm != nullptr) entry.set_attribute("in_ccm", in_ccm);
   if (fenced != nullptr) entry.set_attribute("node_fenced", fenced);
   entry.set_attribute("crm-debug-origin", "remote_nodes");
-  modify_status(state, status, cause);
+  return status;
+}
+
+void write_node_state(const OperationContext& state, const std::string& name, const char* in_ccm,
+                      const char* fenced, Cause cause) {
+  modify_status(state, node_state_update(name, in_ccm, fenced), cause);
+}
+
+/// Members of earlier releases do not create the record, but they apply an ordinary change.
+void request_record_of_fencing(const OperationContext& state, const std::string& name) {
+  message::CibChange change;
+  change.now = state.now;
+  change.request.operation = "cib_modify";
+  change.request.section = "status";
+  change.request.options = (cib::CallOption::kQuorumOverride | cib::CallOption::kCanCreate).bits();
+  change.request.input = node_state_update(name, "false", "1").compact();
+  change.request.client = "crmd";
+  state.multicast(change);
 }
 
 }  // namespace
@@ -84,12 +100,16 @@ bool remote_node_fenced(const OperationContext& state, const message::Fenced& me
                         bool awaited) {
   const std::string& name = message.target;
   if (remote_incarnation(state.operations, name) != message.incarnation) return false;
-  // Without a record of the node there is nothing to erase.
-  if (!quotable(name) || !node_state(state.replica, name)) return true;
+  if (!quotable(name)) return true;
   const std::string path = node_state_path(name);
   const xml::Element resources =
       cib::find_section(state.replica.document.root(), *cib::section_named("resources"));
   const bool connected = resources && has_connection_resource(resources, name);
+  // Without a record the node counts as never seen, and every plan would fence it again.
+  if (!node_state(state.replica, name) && (!connected || state.agreement.level < 3)) {
+    if (connected && awaited) request_record_of_fencing(state, name);
+    return true;
+  }
   // A guest is fenced by the plan alone.
   const bool expected = !connected || awaited;
   const Cause cause = expected ? Cause::kExpected : Cause::kOutside;
@@ -149,6 +169,21 @@ void connection_changed(const OperationContext& state, const Operation& operatio
     delete_path(state, base::cat(node_state_path(name), "/transient_attributes"), Cause::kExpected);
     state.attributes.table.erase_node(name);
     write_node_state(state, name, "false", nullptr, Cause::kExpected);
+  }
+}
+
+void show_connections_of(const OperationContext& state, NodeNumber holder) {
+  const xml::Element resources = recorded_resources(state.replica, node_id(holder));
+  if (!resources || state.agreement.level < 3) return;
+  std::vector<std::string> names;
+  for (const xml::Element record : resources.children("lrm_resource")) {
+    if (is_connection(record) && is_recorded_as_active(record)) names.emplace_back(record.id());
+  }
+  for (const std::string& name : names) {
+    // A fencing may have come after that connection, whose monitor then fails.
+    const xml::Element known = node_state(state.replica, name);
+    if (known && known.attribute_or("node_fenced", "0") != "0") continue;
+    write_node_state(state, name, "true", "0", Cause::kOutside);
   }
 }
 

@@ -37,6 +37,10 @@ bool is_connection(const model::GraphResource& resource);
 /// An operation of a connection ended well: the node is there, or is not any more.
 void connection_changed(const OperationContext& state, const Operation& operation);
 
+/// The node has brought its history from another partition. The remote nodes that it has connected
+/// there are shown as connected here, too.
+void show_connections_of(const OperationContext& state, NodeNumber holder);
+
 /// The result as it counts. A connection that is lost while its node is in maintenance has stopped,
 /// not failed: that is when its daemon is upgraded, and a failure would have it fenced. What runs
 /// there stays on record, so the node is fenced after all if it cannot be connected again.

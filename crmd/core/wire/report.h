@@ -65,7 +65,7 @@ struct OperationRefused {
   std::string transition_key;
 };
 
-/// There was no connection to the operation's remote node.
+/// The operation's node is no member, or there was no connection to its remote node.
 struct OperationUnreachable {
   std::string transition_key;
 };

@@ -135,8 +135,9 @@ class RunningCluster : public testing::Test {
 
   Group group_{3};
   std::vector<std::uint32_t> members_{1, 2, 3};
-  Names finished_;                           ///< without probes and fence devices
-  std::map<std::string, Operation> latest_;  ///< by name
+  Names finished_;                                ///< without probes and fence devices
+  std::map<std::string, Operation> latest_;       ///< by name
+  std::map<std::uint32_t, std::int64_t> clocks_;  ///< the time of each node's results, if any
   std::size_t plans_ = 0;
   bool interrupts_always_ = false;  ///< during every operation except notifications
 
@@ -190,6 +191,7 @@ class RunningCluster : public testing::Test {
     event::OperationFinished done;
     done.receipt = ++calls_;
     done.result.operation = operation;
+    done.result.last_rc_change = clocks_[node];
     // Call ids of different nodes say nothing about the order of operations.
     done.result.call_id = static_cast<int>(calls_ + 10000 / node);
     const std::pair<std::string, std::uint32_t> key(operation.resource, node);

@@ -443,6 +443,55 @@ TEST_F(RemoteNodes, RecurringOperationsThatEndedThere_AreForgotten) {
   EXPECT_FALSE(find(far(), "lrm_rsc_op", "d1_monitor_10000"));
 }
 
+TEST_F(RemoteNodes, RecurringOperations_AreRenewed_WithEachConnection) {
+  GraphAction monitor = on_far("monitor", holder_);
+  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
+  plan({monitor});
+  finish(holder_, 0);
+  const Operation running = group_.effects<effect::Execute>(holder_).back().operation;
+  group_.handle(holder_, event::ExecutorLost{kFar});
+  plan({});
+  event::ExecutorConnected connected;
+  connected.remote = kFar;
+  connected.resources = {"d1"};
+  connected.running = {{running.transition_key, "d1", "monitor", running.interval}};
+  group_.handle(holder_, connected);
+  ASSERT_EQ(group_.effects<effect::CancelOperation>(holder_).size(), 1U)
+      << "it may have failed while nobody was listening";
+  event::OperationFinished cancelled;
+  cancelled.result.operation = running;
+  cancelled.result.status = OpStatus::kCancelled;
+  group_.handle(holder_, cancelled);
+  EXPECT_FALSE(find(far(), "lrm_rsc_op", "d1_monitor_10000"));
+  EXPECT_FALSE(group_.effects<effect::Plan>(coordinator_).empty());
+}
+
+TEST_F(RemoteNodes, ThatWereNeverSeen_AreRecordedAsFenced) {
+  CibRequest request;
+  request.operation = "cib_create";
+  request.section = "resources";
+  request.input = R"(<primitive id="new" class="ocf" provider="pacemaker" type="remote"/>)";
+  group_.ask(coordinator_, request);
+  plan({});
+  GraphAction fencing = fence_far();
+  fencing.node = fencing.node_uuid = "new";
+  plan({fencing});
+  const auto fences = group_.effects<effect::Fence>(coordinator_);
+  ASSERT_EQ(fences.size(), 1U);
+  group_.handle(coordinator_, event::FenceFinished{fences[0].token, true, ""});
+  const xml::Element state = find(group_[other_].document().root(), "node_state", "new");
+  ASSERT_TRUE(state) << "the next plan would fence it again";
+  EXPECT_EQ(state.attribute("node_fenced"), "1");
+}
+
+TEST_F(RemoteNodes, OrdersThroughALostNode_AreNotRepeatedWithoutEnd) {
+  group_.stop(holder_);
+  group_.view({coordinator_, other_}, {}, {{NodeNumber(holder_), LeaveReason::kNodeDown}}, true);
+  plan({on_far("notify", holder_)});
+  plan({on_far("notify", holder_)});
+  EXPECT_TRUE(group_.effects<effect::Plan>(coordinator_).empty());
+}
+
 TEST_F(RemoteNodes, CancellationThatIsNotAnswered_EndsWithTheConnection) {
   GraphAction monitor = on_far("monitor", holder_);
   monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});

@@ -1,5 +1,7 @@
 // A live migration that is called off after migrate_to. The results here carry no times, like
 // those of operations that all begin within one second.
+#include <gmock/gmock.h>
+
 #include "tests/unit/crmd/core/running_cluster.h"
 
 namespace systole::crmd {
@@ -33,6 +35,48 @@ TEST_F(InterruptedMigration, IsNotMistakenForAnEarlierOneThatSucceeded) {
   for (const int node : {1, 2, 1}) place_on(node);
   expect_settled();
   call_off_migration();
+}
+
+TEST_F(InterruptedMigration, IsFoundOnItsTarget_WhenTheClockOfItsSourceIsBehind) {
+  clocks_ = {{1, 1000}, {2, 5000}, {3, 5000}};
+  for (const int node : {2, 1}) place_on(node);
+  // The transition numbers of another DC do not tell the order.
+  restart_controller(1);
+  call_off_migration();
+}
+
+/// `guest` is ordered after `network`, which runs on node3.
+class MigratingDependent : public RunningCluster {
+ protected:
+  void place(int guest, int network = 3, const std::string& network_meta = "") {
+    configure(primitive("guest", meta("allow-migrate")) + primitive("network", network_meta),
+              order("network", "guest") + prefer("guest", guest) + prefer("network", network));
+  }
+};
+
+TEST_F(MigratingDependent, StopsOnBothNodes_WhenAnOrderRulesOutTheRestOfItsMigration) {
+  place(1);
+  hold("migrate_to guest node1");
+  place(2);
+  place(2, 1);
+  finished_.clear();
+  release("migrate_to guest node1");
+  EXPECT_THAT(finished("stop guest"),
+              testing::UnorderedElementsAre("stop guest node1", "stop guest node2"));
+  EXPECT_EQ(finished_.back(), "start guest node2");
+  expect_settled();
+}
+
+TEST_F(MigratingDependent, IsRestartedOnItsTarget_WhenWhatItNeedsWasStartedAgain) {
+  place(1);
+  hold("migrate_to guest node1");
+  place(2);
+  lose_node(3);
+  release("migrate_to guest node1");
+  const Names last(finished_.end() - 2, finished_.end());
+  EXPECT_EQ(last, (Names{"stop guest node2", "start guest node2"}));
+  EXPECT_EQ(finished("start network").size(), 2U);
+  expect_settled();
 }
 
 /// The simulation found a second start (seed 39 with seven resources).
