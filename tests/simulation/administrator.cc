@@ -129,7 +129,6 @@ void Administrator::refresh(const std::string& primitive, const std::string& hos
   Machine& machine = at_.any_machine();
   if (!machine.has_controller()) return;
   world_.count(Fault::kRefresh);
-  at_.host(host).services().at(primitive).was_refreshed = true;
   world_.trace(machine.name(), " is asked to refresh ", primitive, " on ", host);
   crmd::ResourceRequest request;
   request.node = host;

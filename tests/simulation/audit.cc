@@ -82,12 +82,14 @@ std::string Audit::judge_start(const Order& order) const {
   if (self != members.begin()) {
     // The order of a group implies the others for its later members.
     if (order.host->at(*std::prev(self)).counts_as_started) return {};
+    if (stopped_unseen_.contains(*std::prev(self))) return {};
     return base::cat("before ", *std::prev(self), ", which precedes it in its group");
   }
   for (const Blueprint::Constraint& constraint : blueprint_.constraints) {
     if (!constraint.is_order() || !always_holds(constraint)) continue;
     if (&blueprint_.resources[constraint.dependent] != order.resource) continue;
     const std::string& first = blueprint_.resources[constraint.primary].primitives.back();
+    if (stopped_unseen_.contains(first)) continue;
     const Test started = [](const Instance& instance) { return instance.counts_as_started; };
     const Test promoted = [](const Instance& instance) { return instance.counts_as_promoted; };
     if (hosts_where(first, constraint.tie == Blueprint::Tie::kAfter ? started : promoted).empty()) {
@@ -118,9 +120,9 @@ std::string Audit::judge_stop(const Order& order) const {
     if (&blueprint_.resources[constraint.primary] != order.resource) continue;
     const std::string& then = blueprint_.resources[constraint.dependent].primitives.front();
     for (Services* host : hosts_where(then, [](const Instance& it) { return it.active; })) {
-      // As in Pacemaker, a stop does not wait for the probe of a dependent whose history was
-      // erased.
-      if (!is_responsible(order, *host) || host->at(then).was_refreshed) continue;
+      if (!is_responsible(order, *host)) continue;
+      // As in Pacemaker, the restart of a clone's instance affects only its own node.
+      if (!demotes && order.resource->is_clone() && host != order.host) continue;
       return base::cat("while ", then, " runs on ", host->host(), ", against order ",
                        constraint.id);
     }
@@ -147,6 +149,10 @@ void Audit::operation_sent(NodeNumber coordinator, bool quorate, const crmd::Ope
                     .primitive = operation.resource,
                     .task = operation.task};
   if (order.resource == nullptr) return;
+  if (order.task == "start") stopped_unseen_.erase(order.primitive);
+  if (order.task == "stop" && !quorate && number_of(*order.host) == NodeNumber()) {
+    stopped_unseen_.insert(order.primitive);
+  }
   std::string objection;
   if (order.task == "start" || order.task == "promote") objection = judge_takeover(order);
   if (order.task == "start" && objection.empty()) objection = judge_start(order);

@@ -78,6 +78,9 @@ class Audit {
   const Network& network_;
   std::vector<Services*> hosts_;
   std::set<std::string> released_;
+  /// The primitives that a DC without quorum has stopped on a remote node since their last start.
+  /// The other partition cannot know of that before its next monitor.
+  std::set<std::string> stopped_unseen_;
   std::map<std::string, std::string> objections_;  ///< by transition key
 };
 

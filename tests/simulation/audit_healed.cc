@@ -114,6 +114,8 @@ void Audit::check_notified(const Blueprint::Resource& resource) {
         // When partitions merge, the status of one side is lost, with the work that it owes.
         const NodeNumber node = number_of(*host) == NodeNumber() ? NodeNumber(1) : number_of(*host);
         if (network_.merged_at(node) > instance.announced.at(task)) continue;
+        // A recovery does not wait for a remote node whose connection is being replaced.
+        if (host->connected_at() > instance.announced.at(task)) continue;
         world_.violate(primitive, " on ", host->host(), " never got the post-notification of a ",
                        task);
       }

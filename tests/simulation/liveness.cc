@@ -79,7 +79,8 @@ bool check_recovery_does_not_wait(Installation& at) {
   const bool loses_node = victim.host != busy && at.remotes.empty() && at.world.chance(50);
   at.world.trace("liveness: ", victim.primitive, " must not wait for ", slow.primitive);
   if (loses_node) {
-    victim.host->crash(at.world.between(5s, 90s));
+    // A node that boots and starts only Corosync cannot be fenced by its watchdog.
+    victim.host->crash(at.world.between(at.blueprint.watchdogs ? kSlowOperation : 5s, 90s));
     at.run_for(1500ms);
     const NodeNumber survivor = dynamic_cast<const Machine&>(*busy).number();
     if (!at.network.quorum(survivor).quorate) return false;

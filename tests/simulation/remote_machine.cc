@@ -32,6 +32,7 @@ void RemoteMachine::drop_clients() {
 
 std::optional<RemoteMachine::Session> RemoteMachine::connect(Client client) {
   if (!powered() || world().now() < cut_until_) return std::nullopt;
+  services().note_connected();
   clients_.emplace(next_session_, std::move(client));
   return next_session_++;
 }

@@ -33,8 +33,7 @@ struct Instance {
   bool awaits_fencing = false;
   /// A probe has found it running, so the manager had lost the record of its start.
   bool rediscovered = false;
-  bool was_refreshed = false;  ///< somebody has asked to erase its history since its start
-  bool was_demoted = false;    ///< since its start
+  bool was_demoted = false;  ///< since its start
 
   // Notifications, by the names of operations.
   /// When it got the pre-notifications for which it has had no post-notification yet.
@@ -68,6 +67,9 @@ class Services {
   void note_fenced();
   /// A person or a device has falsely said so. The other nodes may rely on it once this boot ends.
   void note_reported_dead() { reported_dead_ = true; }
+  /// A controller has connected to this remote node.
+  void note_connected() { connected_at_ = world_.now(); }
+  Microseconds connected_at() const { return connected_at_; }
   void on_score(SetScore set_score) { set_score_ = std::move(set_score); }
 
   Run begin(const executor::Operation& operation);
@@ -97,6 +99,7 @@ class Services {
   bool powered_ = false;
   bool reported_dead_ = false;
   int boots_ = 0;
+  Microseconds connected_at_{};
   std::map<std::string, Instance> instances_;
   SetScore set_score_;
   std::string delayed_action_;
