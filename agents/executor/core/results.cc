@@ -15,10 +15,10 @@ using model::ExecutionStatus;
 using model::ExitCode;
 
 /// Actions that an agent must be able to do again without harm (OCF 1.1: actions are idempotent).
-/// A migration or a notification is not among them.
-constexpr std::array<std::string_view, 9> kRepeatable = {"monitor", "status",       "start",
-                                                         "stop",    "promote",      "demote",
-                                                         "reload",  "reload-agent", "validate-all"};
+/// A migration is not among them. A notification is delivered at least once (decision 0018).
+constexpr std::array<std::string_view, 10> kRepeatable = {
+    "monitor", "status", "start",        "stop",         "promote",
+    "demote",  "reload", "reload-agent", "validate-all", "notify"};
 
 bool repeatable(std::string_view action) {
   for (const std::string_view candidate : kRepeatable) {

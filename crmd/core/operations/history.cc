@@ -316,7 +316,9 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
     if (is_connection(operation)) record_connection(state, message, action);
   }
   if (is_notification(operation)) {
-    state.report(report::OperationEnded{operation.transition_key, true, under_way});
+    // Its result is ignored. If a restart of the executor has swallowed it, it is still owed.
+    const bool lost = message.never_ran && remote_node_of(state.replica, operation.node).empty();
+    state.report(report::OperationEnded{operation.transition_key, !lost, under_way});
     return;
   }
   if (message.never_ran) {

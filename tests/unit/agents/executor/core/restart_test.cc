@@ -153,6 +153,12 @@ TEST_F(Restart, RunsOnceMore_WhenTheResultOfARepeatableActionIsLost) {
   EXPECT_THAT(bench_.started(), ElementsAre("web monitor"));
 }
 
+TEST_F(Restart, RunsOnceMore_WhenTheResultOfANotificationIsLost) {
+  bench_.execute({.resource = "web", .action = "notify"});
+  bench_.feed(RunLost{bench_.only<StartAgent>().run});
+  EXPECT_THAT(bench_.started(), ElementsAre("web notify"));
+}
+
 TEST_F(Restart, IsAnError_WhenTheResultOfAMigrationIsLost) {
   bench_.execute({.resource = "web", .action = "migrate_to"});
   bench_.feed(RunLost{bench_.only<StartAgent>().run});
