@@ -294,9 +294,9 @@ class HoldFinder {
     }
   }
 
-  /// The units in `open`, and all that ties lead to from them.
-  std::vector<UnitId> closure(std::vector<UnitId> open, Direction direction) const {
-    std::vector<bool> seen(units_.size());
+  /// The units in `open` and all that ties lead to from them, except those that were seen before.
+  std::vector<UnitId> closure(std::vector<UnitId> open, Direction direction,
+                              std::vector<bool>& seen) const {
     std::vector<UnitId> found;
     while (!open.empty()) {
       const UnitId id = open.back();
@@ -314,17 +314,20 @@ class HoldFinder {
   /// order that probe before the promotion of another instance, or before the stop of what the
   /// resource needs. Only probes without inputs count: the others may wait for those very stops.
   void hold_for_own_probes() {
-    std::vector<UnitId> probed;
+    std::map<Cause, std::vector<UnitId>> probed;
     for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
-      if (!is_probe(action_at(place)) || holds_.waits_for[place]) continue;
-      if (!graph_.synapses[place].inputs.empty()) continue;
-      awaited_probes_.insert(place);
-      probed.push_back(unit_named(action_at(place).resource->id));
+      if (!is_probe(action_at(place)) || !graph_.synapses[place].inputs.empty()) continue;
+      if (!holds_.waits_for[place]) awaited_probes_.insert(place);
+      probed[holds_.waits_for[place].value_or(work_.size())].push_back(
+          unit_named(action_at(place).resource->id));
     }
-    for (const UnitId id : closure(std::move(probed), kUp)) {
-      if (!units_[id].needs_probes || units_[id].unsettled) continue;
-      holds_.awaits_own_probes = true;
-      unsettle(id, work_.size());
+    std::vector<bool> seen(units_.size());
+    for (auto& [cause, units] : probed) {
+      for (const UnitId id : closure(std::move(units), kUp, seen)) {
+        if (!units_[id].needs_probes || units_[id].unsettled) continue;
+        if (cause == work_.size()) holds_.awaits_own_probes = true;
+        unsettle(id, cause);
+      }
     }
   }
 
@@ -336,7 +339,10 @@ class HoldFinder {
       const GraphAction& action = action_at(place);
       if (action.operation != "demote" || !action.resource || holds_.waits_for[place]) continue;
       if (std::find(ids.begin(), ids.end(), action.id) == ids.end()) continue;
-      hold_starts(units_[unit_named(action.resource->id)].ties[kDown], place);
+      const UnitId demoted = unit_named(action.resource->id);
+      std::vector<std::size_t> starts;
+      add_starts({demoted}, demoted, starts);
+      hold_until(place, std::move(starts));
     }
   }
 
@@ -345,24 +351,46 @@ class HoldFinder {
   void hold_for_reconnections() {
     for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
       if (!is_connecting(action_at(place)) || holds_.waits_for[place]) continue;
+      const std::string_view node = action_at(place).resource->id;
+      const UnitId connection = unit_named(node);
       std::vector<UnitId> dependents;
-      for (const UnitId id : units_[unit_named(action_at(place).resource->id)].ties[kDown]) {
+      std::vector<std::size_t> starts;
+      for (const UnitId id : units_[connection].ties[kDown]) {
         const std::vector<UnitId>& next = units_[id].ties[kDown];
         if (!units_[id].has_effect) dependents.insert(dependents.end(), next.begin(), next.end());
+        if (!was_tied(id, connection)) continue;
+        // The later members of a group need the earlier ones.
+        for (const std::size_t own : units_[id].actions) {
+          if (action_at(own).operation == "start" && action_at(own).node == node)
+            starts.push_back(own);
+        }
       }
-      if (hold_starts(std::move(dependents), place)) holds_.awaits_own_probes = true;
+      add_starts(std::move(dependents), connection, starts);
+      if (hold_until(place, std::move(starts))) holds_.awaits_own_probes = true;
     }
   }
 
-  /// Leaves the starts of `units` and of their dependents to the plan that follows the action at
-  /// `awaited`. Returns whether there are any.
-  bool hold_starts(std::vector<UnitId> units, std::size_t awaited) {
-    std::vector<std::size_t> open;
-    for (const UnitId id : closure(std::move(units), kDown)) {
-      if (id == unit_of_action_[awaited]) continue;
-      std::copy_if(units_[id].actions.begin(), units_[id].actions.end(), std::back_inserter(open),
+  /// Whether the tie comes from the status or the configuration, and not only from an action.
+  bool was_tied(UnitId dependent, UnitId other) const {
+    if (dependent >= graph_.ties.units.size()) return false;
+    const std::vector<UnitId>& ties = graph_.ties.units[dependent].depends_on;
+    return std::find(ties.begin(), ties.end(), other) != ties.end();
+  }
+
+  /// Appends the starts of `units` and of all their dependents.
+  void add_starts(std::vector<UnitId> units, UnitId except,
+                  std::vector<std::size_t>& places) const {
+    std::vector<bool> seen(units_.size());
+    for (const UnitId id : closure(std::move(units), kDown, seen)) {
+      if (id == except) continue;
+      std::copy_if(units_[id].actions.begin(), units_[id].actions.end(), std::back_inserter(places),
                    [&](std::size_t place) { return action_at(place).operation == "start"; });
     }
+  }
+
+  /// Leaves the actions in `open` to the plan that follows the action at `awaited`. Their units may
+  /// still stop. Returns whether anything is held.
+  bool hold_until(std::size_t awaited, std::vector<std::size_t> open) {
     std::set<std::size_t> waiting;
     while (!open.empty()) {
       const std::size_t place = open.back();
