@@ -334,63 +334,76 @@ class HoldFinder {
   /// When an order restarts a promoted instance, only the next plan promotes it again (decision
   /// 0018). What depends on it does not start in this one. Its stops still precede the demotion.
   void hold_for_missing_promotions() {
-    const std::vector<std::uint32_t>& ids = graph_.obligations.replan_after;
+    const std::set<std::uint32_t> ids(graph_.obligations.replan_after.begin(),
+                                      graph_.obligations.replan_after.end());
+    std::vector<std::size_t> demotions;
+    std::vector<UnitId> dependents;
     for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
       const GraphAction& action = action_at(place);
       if (action.operation != "demote" || !action.resource || holds_.waits_for[place]) continue;
-      if (std::find(ids.begin(), ids.end(), action.id) == ids.end()) continue;
-      const UnitId demoted = unit_named(action.resource->id);
-      std::vector<std::size_t> starts;
-      add_starts({demoted}, demoted, starts);
-      hold_until(place, std::move(starts));
+      if (!ids.contains(action.id)) continue;
+      demotions.push_back(place);
+      const std::vector<UnitId>& next = units_[unit_named(action.resource->id)].ties[kDown];
+      dependents.insert(dependents.end(), next.begin(), next.end());
     }
+    hold_until(demotions, starts_from(std::move(dependents), demotions));
   }
 
   /// The plan takes the resources on a remote node for running while it connects the node again.
   /// Only the next plan knows whether they are, so nothing that needs them starts in this one.
   void hold_for_reconnections() {
+    std::vector<std::size_t> connections;
+    std::vector<bool> connecting(units_.size());
     for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
       if (!is_connecting(action_at(place)) || holds_.waits_for[place]) continue;
-      const std::string_view node = action_at(place).resource->id;
-      const UnitId connection = unit_named(node);
-      std::vector<UnitId> dependents;
-      std::vector<std::size_t> starts;
-      for (const UnitId id : units_[connection].ties[kDown]) {
-        const std::vector<UnitId>& next = units_[id].ties[kDown];
-        if (!units_[id].has_effect) dependents.insert(dependents.end(), next.begin(), next.end());
-        if (!was_tied(id, connection)) continue;
-        // The later members of a group need the earlier ones.
-        for (const std::size_t own : units_[id].actions) {
-          if (action_at(own).operation == "start" && action_at(own).node == node)
-            starts.push_back(own);
-        }
-      }
-      add_starts(std::move(dependents), connection, starts);
-      if (hold_until(place, std::move(starts))) holds_.awaits_own_probes = true;
+      connections.push_back(place);
+      connecting[unit_named(action_at(place).resource->id)] = true;
     }
+    if (connections.empty()) return;
+    std::vector<UnitId> dependents;
+    std::vector<std::size_t> starts;
+    for (UnitId id = 0; id < graph_.ties.units.size(); ++id) {
+      std::set<UnitId> used;
+      for (const UnitId other : graph_.ties.units[id].depends_on) {
+        if (connecting[other]) used.insert(other);
+      }
+      if (used.empty()) continue;
+      const std::vector<UnitId>& next = units_[id].ties[kDown];
+      if (!units_[id].has_effect) dependents.insert(dependents.end(), next.begin(), next.end());
+      // The later members of a group need the earlier ones.
+      for (const std::size_t own : units_[id].actions) {
+        const auto node = connections_.find(action_at(own).node);
+        const bool there = node != connections_.end() && used.contains(node->second);
+        if (there && action_at(own).operation == "start") starts.push_back(own);
+      }
+    }
+    const std::vector<std::size_t> further = starts_from(std::move(dependents), connections);
+    starts.insert(starts.end(), further.begin(), further.end());
+    if (hold_until(connections, std::move(starts))) holds_.awaits_own_probes = true;
   }
 
-  /// Whether the tie comes from the status or the configuration, and not only from an action.
-  bool was_tied(UnitId dependent, UnitId other) const {
-    if (dependent >= graph_.ties.units.size()) return false;
-    const std::vector<UnitId>& ties = graph_.ties.units[dependent].depends_on;
-    return std::find(ties.begin(), ties.end(), other) != ties.end();
-  }
-
-  /// Appends the starts of `units` and of all their dependents.
-  void add_starts(std::vector<UnitId> units, UnitId except,
-                  std::vector<std::size_t>& places) const {
+  /// The starts and promotions of `units` and of all their dependents. A unit is left out if one of
+  /// the `awaited` actions is its own.
+  std::vector<std::size_t> starts_from(std::vector<UnitId> units,
+                                       const std::vector<std::size_t>& awaited) const {
+    std::set<std::optional<UnitId>> own;
+    for (const std::size_t place : awaited) own.insert(unit_of_action_[place]);
+    std::vector<std::size_t> places;
     std::vector<bool> seen(units_.size());
     for (const UnitId id : closure(std::move(units), kDown, seen)) {
-      if (id == except) continue;
+      if (own.contains(id)) continue;
       std::copy_if(units_[id].actions.begin(), units_[id].actions.end(), std::back_inserter(places),
-                   [&](std::size_t place) { return action_at(place).operation == "start"; });
+                   [&](std::size_t place) {
+                     const Text task = action_at(place).operation;
+                     return task == "start" || task == "promote";
+                   });
     }
+    return places;
   }
 
-  /// Leaves the actions in `open` to the plan that follows the action at `awaited`. Their units may
-  /// still stop. Returns whether anything is held.
-  bool hold_until(std::size_t awaited, std::vector<std::size_t> open) {
+  /// Leaves the actions in `open` to the plan that follows one of the `awaited` ones. Their units
+  /// may still stop. Returns whether anything is held.
+  bool hold_until(const std::vector<std::size_t>& awaited, std::vector<std::size_t> open) {
     std::set<std::size_t> waiting;
     while (!open.empty()) {
       const std::size_t place = open.back();
@@ -398,8 +411,9 @@ class HoldFinder {
       if (!waiting.insert(place).second) continue;
       open.insert(open.end(), dependents_[place].begin(), dependents_[place].end());
     }
-    // Without that action there would be no next plan.
-    if (waiting.contains(awaited)) return false;
+    // Unless one of them runs, there is no next plan.
+    const auto waits = [&](std::size_t place) { return waiting.contains(place); };
+    if (std::all_of(awaited.begin(), awaited.end(), waits)) return false;
     for (const std::size_t place : waiting) hold(place, work_.size());
     return !waiting.empty();
   }

@@ -4,6 +4,7 @@
 #include <csignal>
 #include <cstdio>
 #include <ctime>
+#include <filesystem>
 #include <string>
 #include <string_view>
 
@@ -30,7 +31,7 @@ Runs one simulated cluster for each seed, and ends with 1 if one of them breaks 
   --plan-inputs DIR    keep the input of each plan in this folder
   --no-liveness        do not check that recoveries overtake unrelated operations
 Each seed draws its own cluster. These options fix parts of it:
-  --nodes N  --remotes N  --resources N  --seconds N (of faults)  --watchdogs
+  --nodes N  --remotes N (each up to 32)  --resources N  --seconds N (of faults)  --watchdogs
   --protocol 1|mixed|current
   --quorum majority|two-node|two-node-no-wait|device|tie-breaker|last-man-standing|weighted|lowered-votes
 )";
@@ -42,6 +43,7 @@ struct Arguments {
   Options options;
   std::uint64_t seeds = 10;
   std::uint64_t cpu_seconds = 0;  ///< 0: no limit
+  bool help = false;
   bool quiet = false;
   bool stop_at_failure = false;
 };
@@ -53,6 +55,8 @@ bool parse_flag(std::string_view word, Arguments& out) {
     out.options.watchdogs = true;
   } else if (word == "--liveness" || word == "--no-liveness") {
     out.options.liveness = word == "--liveness";
+  } else if (word == "--help") {
+    out.help = true;
   } else if (word == "--quiet") {
     out.quiet = true;
   } else if (word == "--stop-at-failure") {
@@ -111,13 +115,23 @@ bool parse_value(std::string_view option, std::string_view value, Arguments& out
   return number && parse_number(option, *number, out);
 }
 
-bool parse(int argc, char** argv, Arguments& out) {
+/// Returns what is wrong with the arguments, or nothing.
+std::string parse(int argc, char** argv, Arguments& out) {
+  using systole::simulation::QuorumMode;
   for (int i = 1; i < argc; ++i) {
     if (parse_flag(argv[i], out)) continue;
-    if (i + 1 >= argc || !parse_value(argv[i], argv[i + 1], out)) return false;
+    if (i + 1 >= argc || !parse_value(argv[i], argv[i + 1], out)) {
+      return cat("option ", argv[i], " is unknown, or its value is missing or invalid");
+    }
     ++i;
   }
-  return true;
+  const Options& options = out.options;
+  if (!options.plan_inputs.empty() && !std::filesystem::is_directory(options.plan_inputs)) {
+    return cat(options.plan_inputs, " is not a folder");
+  }
+  const bool two_node =
+      options.quorum == QuorumMode::kTwoNode || options.quorum == QuorumMode::kTwoNodeNoWait;
+  return options.watchdogs && two_node ? "watchdogs cannot fence with two_node" : "";
 }
 
 /// What to print if the current seed crashes. A signal handler cannot format it.
@@ -190,9 +204,13 @@ bool summarize(const Totals& totals, const Options& options) {
 
 int main(int argc, char** argv) {
   Arguments arguments;
-  if (!parse(argc, argv, arguments)) {
-    std::fputs(kUsage, stderr);
+  if (const std::string problem = parse(argc, argv, arguments); !problem.empty()) {
+    std::fputs(cat("systole-sim: ", problem, "\n", kUsage).c_str(), stderr);
     return 2;
+  }
+  if (arguments.help) {
+    std::fputs(kUsage, stdout);
+    return 0;
   }
   std::signal(SIGABRT, tell_crash);
   Totals totals;

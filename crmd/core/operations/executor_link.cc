@@ -117,6 +117,33 @@ void reconcile_pending(const OperationContext& state) {
   }
 }
 
+void request_probe(const OperationContext& state, const ExecutorLink& link,
+                   const std::string& resource) {
+  message::Resource order;
+  order.now = state.now;
+  order.request.task =
+      link.remote.empty() ? ResourceRequest::Task::kForget : ResourceRequest::Task::kDoubt;
+  order.request.node = name_of(state, link);
+  order.request.resource = resource;
+  order.request.cib_only = true;
+  state.multicast(order);
+}
+
+/// Somebody has started it by hand, or it has come back by itself after a failure.
+bool only_monitor_shows_it_running(xml::Element record) {
+  if (!is_recorded_as_active(record)) return false;
+  const xml::Document without = xml::Document::copy_of(record);
+  std::vector<xml::Element> monitors;
+  for (const xml::Element entry : without.root().children("lrm_rsc_op")) {
+    if (is_pending(entry) && entry.attribute("interval") == "0") return false;
+    if (entry.id() == entry.attribute("operation_key") && entry.attribute("interval") != "0") {
+      monitors.push_back(entry);
+    }
+  }
+  for (xml::Element entry : monitors) entry.remove();
+  return !is_recorded_as_active(without.root());
+}
+
 /// What is on record of resources that whoever did their operations does not know any more is from
 /// before it was started anew: it has to be found out again.
 void forget_unknown(const OperationContext& state, const ExecutorLink& link) {
@@ -127,15 +154,7 @@ void forget_unknown(const OperationContext& state, const ExecutorLink& link) {
     const bool known = link.remote.empty()
                            ? !is_connection(resource) || state.executors.connections.contains(id)
                            : link.resources.contains(id);
-    if (known) continue;
-    message::Resource forget;
-    forget.now = state.now;
-    forget.request.task =
-        link.remote.empty() ? ResourceRequest::Task::kForget : ResourceRequest::Task::kDoubt;
-    forget.request.node = name_of(state, link);
-    forget.request.resource = id;
-    forget.request.cib_only = true;
-    state.multicast(forget);
+    if (!known) request_probe(state, link, id);
   }
 }
 
@@ -198,6 +217,9 @@ void cancel_recurring_of(const OperationContext& state, const Operation& operati
 void renew_remote_monitors(const OperationContext& state, const std::string& remote) {
   const ExecutorLink& link = *link_to(state, remote);
   for (const ExecutorLink::Recurring& recurring : link.recurring) {
+    const xml::Element record = recorded_resource(state.replica, remote, recurring.resource);
+    if (record && only_monitor_shows_it_running(record))
+      request_probe(state, link, recurring.resource);
     cancel_recurring(state, link, recurring);
   }
 }

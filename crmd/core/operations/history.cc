@@ -66,30 +66,36 @@ Operation as_recorded(const OperationContext& state, Operation operation) {
   return operation;
 }
 
+/// On the record of a migration's target: the id of the node that it came from.
+constexpr std::string_view kMigrationSource = "migration-source";
+
+/// The record of the resource on the node to which a migrate_to moves it.
+xml::Element record_on_target(const Replica& replica, const Operation& operation, std::string& id) {
+  for (const auto& [name, target] : operation.parameters) {
+    if (operation.task != "migrate_to" || name != "CRM_meta_migrate_target") continue;
+    id = attribute_node_id(replica, target);
+    return recorded_resource(replica, id, operation.resource);
+  }
+  return {};
+}
+
 /// The entries of other nodes that the operation follows, and that plans compare it with.
 std::vector<xml::Element> earlier_migration_entries(const Replica& replica,
                                                     const Operation& operation) {
-  const std::string_view task = operation.task;
   std::vector<xml::Element> entries;
-  if (task == "migrate_to") {
-    for (const auto& [name, target] : operation.parameters) {
-      if (name != "CRM_meta_migrate_target") continue;
-      const xml::Element record =
-          recorded_resource(replica, attribute_node_id(replica, target), operation.resource);
-      if (!record) continue;
-      for (const xml::Element entry : record.children("lrm_rsc_op")) entries.push_back(entry);
-    }
-  } else if (task == "start" || task == "stop" || task == "migrate_from") {
-    const std::string id = operation_key(operation.resource, "migrate_to", Milliseconds::zero());
-    const xml::Element status = replica.document.root().first_child("status");
-    if (!status) return entries;
-    for (const xml::Element node : status.children("node_state")) {
-      const xml::Element record =
-          recorded_resource(replica, std::string(node.id()), operation.resource);
-      const xml::Element entry = record ? record.first_child("lrm_rsc_op", id) : record;
-      if (entry && entry.attribute("migrate_target") == operation.node) entries.push_back(entry);
-    }
+  std::string target;
+  if (const xml::Element record = record_on_target(replica, operation, target)) {
+    for (const xml::Element entry : record.children("lrm_rsc_op")) entries.push_back(entry);
   }
+  const std::string_view task = operation.task;
+  if (task != "start" && task != "stop" && task != "migrate_from") return entries;
+  const xml::Element own = recorded_resource(replica, operation.node_id, operation.resource);
+  const auto source = own ? own.attribute(kMigrationSource) : std::nullopt;
+  if (!source) return entries;
+  const xml::Element record = recorded_resource(replica, std::string(*source), operation.resource);
+  const std::string id = operation_key(operation.resource, "migrate_to", Milliseconds::zero());
+  const xml::Element entry = record ? record.first_child("lrm_rsc_op", id) : record;
+  if (entry && entry.attribute("migrate_target") == operation.node) entries.push_back(entry);
   return entries;
 }
 
@@ -114,6 +120,13 @@ void record_pending(const OperationContext& state, const Operation& operation, c
       append_resources(state.replica, status.root(), operation.node_id, operation.node);
   append_pending(append_lrm_resource(resources, operation), as_recorded(state, operation),
                  ordered_time(state, operation, wall_seconds(now)));
+  std::string target;
+  if (state.agreement.level >= 3 && record_on_target(state.replica, operation, target)) {
+    xml::Element record =
+        append_resources(state.replica, status.root(), target, target).append("lrm_resource");
+    record.set_attribute("id", operation.resource);
+    record.set_attribute(kMigrationSource, operation.node_id);
+  }
   modify_status(state, status, Cause::kExpected);
 }
 
@@ -334,6 +347,7 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
   }
   if (result.status == OpStatus::kCancelled) {
     if (is_recurring(operation)) recurring_ended(state, operation);
+    if (sender == state.self()) request_plan_for_monitors(state, operation);
     state.report(report::OperationEnded{operation.transition_key, true, under_way});
     return;
   }

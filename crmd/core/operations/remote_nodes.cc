@@ -82,14 +82,14 @@ void write_node_state(const OperationContext& state, const std::string& name, co
   modify_status(state, node_state_update(name, in_ccm, fenced), cause);
 }
 
-/// Members of earlier releases do not create the record, but they apply an ordinary change.
-void request_record_of_fencing(const OperationContext& state, const std::string& name) {
+/// Members of every release apply such a change, and their DC plans after it.
+void request_status_change(const OperationContext& state, const xml::Document& status) {
   message::CibChange change;
   change.now = state.now;
   change.request.operation = "cib_modify";
   change.request.section = "status";
   change.request.options = (cib::CallOption::kQuorumOverride | cib::CallOption::kCanCreate).bits();
-  change.request.input = node_state_update(name, "false", "1").compact();
+  change.request.input = status.compact();
   change.request.client = "crmd";
   state.multicast(change);
 }
@@ -107,7 +107,7 @@ bool remote_node_fenced(const OperationContext& state, const message::Fenced& me
   const bool connected = resources && has_connection_resource(resources, name);
   // Without a record the node counts as never seen, and every plan would fence it again.
   if (!node_state(state.replica, name) && (!connected || state.agreement.level < 3)) {
-    if (connected && awaited) request_record_of_fencing(state, name);
+    if (connected && awaited) request_status_change(state, node_state_update(name, "false", "1"));
     return true;
   }
   // A guest is fenced by the plan alone.
@@ -170,6 +170,15 @@ void connection_changed(const OperationContext& state, const Operation& operatio
     state.attributes.table.erase_node(name);
     write_node_state(state, name, "false", nullptr, Cause::kExpected);
   }
+}
+
+void request_plan_for_monitors(const OperationContext& state, const Operation& cancelled) {
+  const std::string name = remote_node_of(state.replica, cancelled.node);
+  if (state.agreement.level >= 3 || name.empty() || !node_state(state.replica, name)) return;
+  const xml::Document status = node_state_update(name, nullptr, nullptr);
+  status.root().first_child().set_attribute(
+      "crm-debug-origin", base::cat("cancelled ", cancelled.key, " at ", state.now.wall.count()));
+  request_status_change(state, status);
 }
 
 void show_connections_of(const OperationContext& state, NodeNumber holder) {

@@ -444,6 +444,8 @@ TEST_F(RemoteNodes, RecurringOperationsThatEndedThere_AreForgotten) {
 }
 
 TEST_F(RemoteNodes, RecurringOperations_AreRenewed_WithEachConnection) {
+  plan({on_far("start", holder_)});
+  finish(holder_, 0);
   GraphAction monitor = on_far("monitor", holder_);
   monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
   plan({monitor});
@@ -464,6 +466,22 @@ TEST_F(RemoteNodes, RecurringOperations_AreRenewed_WithEachConnection) {
   group_.handle(holder_, cancelled);
   EXPECT_FALSE(find(far(), "lrm_rsc_op", "d1_monitor_10000"));
   EXPECT_FALSE(group_.effects<effect::Plan>(coordinator_).empty());
+  EXPECT_EQ(service(), "start 0");
+}
+
+TEST_F(RemoteNodes, ServiceThatOnlyItsMonitorShows_IsProbed_WhenThatIsRenewed) {
+  plan({on_far("stop", holder_)});
+  finish(holder_, 0);
+  GraphAction monitor = on_far("monitor", holder_);
+  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
+  plan({monitor});
+  finish(holder_, 0);
+  event::ExecutorConnected connected;
+  connected.remote = kFar;
+  connected.resources = {"d1"};
+  connected.running = {{"", "d1", "monitor", std::chrono::seconds(10)}};
+  group_.handle(holder_, connected);
+  EXPECT_EQ(find(far(), "lrm_resource", "d1").attribute("was-active"), "true");
 }
 
 TEST_F(RemoteNodes, ThatWereNeverSeen_AreRecordedAsFenced) {
