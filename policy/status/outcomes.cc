@@ -136,6 +136,11 @@ void apply_pending(HistoryEntry& entry, const Outcome& outcome) {
     rsc.start_pending = true;
   } else if (op.operation == "promote") {
     rsc.role = Role::kPromoted;
+  } else if ((op.operation == "stop" || op.operation == "demote") && entry.at().unclean) {
+    // The entry has replaced that of the start or promotion, and no result is going to follow it.
+    if (rsc.role == Role::kUnknown) {
+      rsc.role = op.operation == "stop" ? active_role(entry.status, entry.id) : Role::kPromoted;
+    }
   } else if (op.operation == "migrate_to" && entry.at().unclean) {
     const auto target = entry.status.node_by_name.find(op.migrate_target);
     if (target != entry.status.node_by_name.end()) {

@@ -94,6 +94,23 @@ void request_status_change(const OperationContext& state, const xml::Document& s
   state.multicast(change);
 }
 
+void fail_lost_migration(const OperationContext& state, const message::OperationLost& message) {
+  OperationResult failed;
+  failed.operation = message.operation;
+  const xml::Element record =
+      recorded_resource(state.replica, failed.operation.node_id, failed.operation.resource);
+  const xml::Element entry = record.first_child("lrm_rsc_op", history_id(failed.operation));
+  if (!entry) return;
+  for (const char* side : {"migrate_source", "migrate_target"}) {
+    failed.operation.parameters.emplace_back(base::cat("CRM_meta_", side),
+                                             entry.attribute_or(side, ""));
+  }
+  failed.rc = 1;
+  failed.reason = "the connection was lost during migrate_to";
+  failed.last_rc_change = wall_seconds(message.now);
+  record_result(state, failed, Cause::kOutside);
+}
+
 }  // namespace
 
 bool remote_node_fenced(const OperationContext& state, const message::Fenced& message,
@@ -242,7 +259,12 @@ void on_operation_lost(const OperationContext& state, const message::OperationLo
   const Operation& operation = message.operation;
   if (!state.operations.in_flight.contains(operation.transition_key) &&
       is_recorded_as_pending(state.replica, operation)) {
-    forget_operation(state, operation);
+    // The resource may have arrived on the target, and only this entry names that.
+    if (operation.task == "migrate_to" && state.agreement.level >= 3) {
+      fail_lost_migration(state, message);
+    } else {
+      forget_operation(state, operation);
+    }
     if (operation.task != "monitor") {
       OperationResult unknown;
       unknown.operation = operation;

@@ -139,6 +139,7 @@ class RunningCluster : public testing::Test {
   std::map<std::string, Operation> latest_;       ///< by name
   std::map<std::uint32_t, std::int64_t> clocks_;  ///< the time of each node's results, if any
   std::size_t plans_ = 0;
+  bool holds_fencing_ = false;      ///< no fencing ends
   bool interrupts_always_ = false;  ///< during every operation except notifications
 
  private:
@@ -160,6 +161,7 @@ class RunningCluster : public testing::Test {
         ++plans_;
       }
       for (const effect::Fence& request : group_.effects<effect::Fence>(node)) {
+        if (holds_fencing_) continue;
         event::FenceFinished fenced;
         fenced.token = request.token;
         fenced.succeeded = true;

@@ -343,6 +343,18 @@ TEST_F(RemoteNodes, ServiceThatWasToStop_IsTakenForRunning_WhenTheHolderIsLost) 
   ASSERT_FALSE(plans.empty());
 }
 
+TEST_F(RemoteNodes, MigrationWhoseAnswerIsLost_KeepsItsTargetOnRecord) {
+  GraphAction migration = on_far("migrate_to", holder_);
+  migration.attributes = model::make_attributes(
+      {{"CRM_meta_migrate_source", kFar}, {"CRM_meta_migrate_target", "node1"}});
+  plan({migration});
+  group_.handle(holder_, event::ExecutorLost{kFar});
+  const xml::Element entry = find(far(), "lrm_rsc_op", "d1_migrate_to_0");
+  ASSERT_TRUE(entry);
+  EXPECT_EQ(entry.attribute("migrate_target"), "node1");
+  EXPECT_EQ(entry.attribute("rc-code"), "1");
+}
+
 TEST_F(RemoteNodes, ProbeWhoseAnswerIsLost_LeavesNothingOnRecord) {
   plan({on_far("monitor", holder_)});
   group_.handle(holder_, event::ExecutorLost{kFar});

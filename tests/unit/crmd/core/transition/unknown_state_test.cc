@@ -42,6 +42,17 @@ TEST_F(UnknownState, OfADependent_DelaysTheStopOfWhatItNeeds) {
   expect_settled();
 }
 
+TEST_F(UnknownState, OfADependentThatWasStoppingOnALostNode_DelaysTheStopUntilTheFencing) {
+  const std::string constraints = order("disk", "app") + prefer("app", 3) + prefer("disk", 2);
+  configure(primitive("disk") + primitive("app"), constraints);
+  hold("stop app node3");
+  configure(primitive("disk", meta("target-role", "Stopped")) + primitive("app"), constraints);
+  finished_.clear();
+  holds_fencing_ = true;
+  lose_node(3);
+  EXPECT_EQ(finished_, Names{});
+}
+
 TEST_F(UnknownState, OfOneResource_DoesNotDelayAnUnrelatedStop) {
   const std::string constraints = prefer("app", 2) + prefer("web", 3);
   configure(primitive("web") + primitive("app"), constraints);
