@@ -1,5 +1,7 @@
 #include "policy/plan.h"
 
+#include <utility>
+
 #include "policy/graph/graph_builder.h"
 #include "policy/ordering/orderer.h"
 
@@ -7,10 +9,16 @@ namespace systole::policy {
 
 namespace {
 
-/// An order can rule out the second half of a migration that has begun. The resource then has to
-/// stop on the target as well, which takes another plan. Returns whether there was such a case.
+/// Orders can rule a migration out: it is part of a loop, or its second half cannot follow the
+/// first one. The resource then has to stop and start, which takes another plan. Returns whether
+/// there was such a case.
 bool give_up_blocked_migrations(const ActionPlan& actions, Status& status) {
   bool found = false;
+  for (const ActionId id : actions.looped) {
+    const Action& action = actions.action(id);
+    if (action.task != Task::kMigrateTo && action.task != Task::kMigrateFrom) continue;
+    found = std::exchange(status.resource(*action.resource).allow_migrate, false) || found;
+  }
   for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
     Resource& resource = status.resources[i];
     if (!resource.partial_target || !resource.allow_migrate) continue;

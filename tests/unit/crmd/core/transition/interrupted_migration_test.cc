@@ -67,6 +67,18 @@ TEST_F(MigratingDependent, StopsOnBothNodes_WhenAnOrderRulesOutTheRestOfItsMigra
   expect_settled();
 }
 
+TEST_F(MigratingDependent, IsStoppedAndStarted_WhenItsMigrationWouldBePartOfALoop) {
+  const std::string resources =
+      base::cat(primitive("disk"), "<group id='all'>", primitive("a"), primitive("b"), "</group>",
+                primitive("guest", meta("allow-migrate")));
+  const std::string orders = order("disk", "all") + order("all", "guest") + prefer("all", 3);
+  configure(resources, orders + prefer("disk", 1) + prefer("guest", 1));
+  finished_.clear();
+  configure(resources, orders + prefer("disk", 2) + prefer("guest", 2));
+  EXPECT_EQ(finished("guest"), (Names{"stop guest node1", "start guest node2"}));
+  expect_settled();
+}
+
 TEST_F(MigratingDependent, IsRestartedOnItsTarget_WhenWhatItNeedsWasStartedAgain) {
   place(1);
   hold("migrate_to guest node1");
