@@ -325,7 +325,7 @@ class HoldFinder {
     for (auto& [cause, units] : probed) {
       for (const UnitId id : closure(std::move(units), kUp, seen)) {
         if (!units_[id].needs_probes || units_[id].unsettled) continue;
-        if (cause == work_.size()) holds_.awaits_own_probes = true;
+        if (cause == work_.size()) holds_.awaits_own_actions = true;
         unsettle(id, cause);
       }
     }
@@ -379,7 +379,7 @@ class HoldFinder {
     }
     const std::vector<std::size_t> further = starts_from(std::move(dependents), connections);
     starts.insert(starts.end(), further.begin(), further.end());
-    if (hold_until(connections, std::move(starts))) holds_.awaits_own_probes = true;
+    if (hold_until(connections, std::move(starts))) holds_.awaits_own_actions = true;
   }
 
   /// The starts and promotions of `units` and of all their dependents. A unit is left out if one of

@@ -28,10 +28,10 @@ UnfinishedWork work_of(const GraphAction& action);
 
 struct Holds {
   /// For each synapse: the index of the unfinished work that it waits for. The index after the last
-  /// one stands for the probes of the plan itself.
+  /// one stands for actions of the plan itself.
   std::vector<std::optional<std::size_t>> waits_for;
-  /// Some actions wait for the probes of the plan itself, so another plan must follow.
-  bool awaits_own_probes = false;
+  /// Some actions wait for probes or connections of the plan itself, so another plan must follow.
+  bool awaits_own_actions = false;
   /// The synapses that count as done although they do not run. They are probes on a remote node
   /// that is still being connected, of resources that are already running elsewhere.
   std::vector<std::size_t> skipped;

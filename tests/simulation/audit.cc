@@ -70,10 +70,18 @@ bool Audit::follows_promotion(const Blueprint::Constraint& order) const {
   return colocated;
 }
 
-/// A DC without quorum can neither stop nor fence what runs outside its partition.
-bool Audit::is_responsible(const Order& order, const Services& host) const {
+/// A DC without quorum can neither stop nor fence what runs outside its partition. A DC with quorum
+/// does not know what runs there if the history was erased and the node left before its probe.
+bool Audit::is_responsible(const Order& order, const Services& host,
+                           const std::string& primitive) const {
   const std::vector<NodeNumber>& members = network_.quorum(order.coordinator).members;
-  return order.quorate || std::count(members.begin(), members.end(), number_of(host)) != 0;
+  const NodeNumber node = number_of(host);
+  if (std::count(members.begin(), members.end(), node) != 0) return true;
+  if (!order.quorate || node == NodeNumber()) return order.quorate;
+  const xml::Element state =
+      order.cib.first_child("status").first_child("node_state", std::to_string(node.value()));
+  const xml::Element last = state ? xml::find(state, "lrm_rsc_op", primitive + "_last_0") : state;
+  return last && (last.attribute("operation") != "monitor" || last.attribute("op-status") != "-1");
 }
 
 std::string Audit::judge_start(const Order& order) const {
@@ -120,7 +128,7 @@ std::string Audit::judge_stop(const Order& order) const {
     if (&blueprint_.resources[constraint.primary] != order.resource) continue;
     const std::string& then = blueprint_.resources[constraint.dependent].primitives.front();
     for (Services* host : hosts_where(then, [](const Instance& it) { return it.active; })) {
-      if (!is_responsible(order, *host)) continue;
+      if (!is_responsible(order, *host, then)) continue;
       // As in Pacemaker, the restart of a clone's instance affects only its own node.
       if (!demotes && order.resource->is_clone() && host != order.host) continue;
       return base::cat("while ", then, " runs on ", host->host(), ", against order ",
@@ -141,9 +149,11 @@ std::string Audit::judge_takeover(const Order& order) const {
   return {};
 }
 
-void Audit::operation_sent(NodeNumber coordinator, bool quorate, const crmd::Operation& operation) {
+void Audit::operation_sent(NodeNumber coordinator, bool quorate, xml::Element cib,
+                           const crmd::Operation& operation) {
   const Order order{.coordinator = coordinator,
                     .quorate = quorate,
+                    .cib = cib,
                     .host = &host(operation.node),
                     .resource = blueprint_.owner_of(operation.resource),
                     .primitive = operation.resource,

@@ -34,7 +34,8 @@ class Audit {
 
   /// The DC sends an operation. It is judged now, because it may run much later, and the verdict
   /// counts only if its agent runs: the group refuses what a deposed DC sends.
-  void operation_sent(NodeNumber coordinator, bool quorate, const crmd::Operation& operation);
+  void operation_sent(NodeNumber coordinator, bool quorate, xml::Element cib,
+                      const crmd::Operation& operation);
   void agent_begins(Services& host, const executor::Operation& operation);
   void agent_ended(Services& host, const executor::Operation& operation,
                    const executor::AgentResult& result);
@@ -50,6 +51,7 @@ class Audit {
   struct Order {
     NodeNumber coordinator;
     bool quorate = false;
+    xml::Element cib;  ///< the DC's
     Services* host = nullptr;
     const Blueprint::Resource* resource = nullptr;
     std::string primitive;
@@ -61,7 +63,7 @@ class Audit {
   std::vector<Services*> hosts_where(const std::string& primitive, Test test) const;
   bool always_holds(const Blueprint::Constraint& constraint) const;
   bool follows_promotion(const Blueprint::Constraint& order) const;
-  bool is_responsible(const Order& order, const Services& host) const;
+  bool is_responsible(const Order& order, const Services& host, const std::string& primitive) const;
   std::string judge_start(const Order& order) const;
   std::string judge_stop(const Order& order) const;
   std::string judge_takeover(const Order& order) const;

@@ -142,7 +142,7 @@ void ControllerDaemon::multicast(std::string bytes) {
     const base::Result<crmd::Message> message = crmd::decode(bytes);
     if (const auto* order = message ? std::get_if<crmd::message::Execute>(&*message) : nullptr) {
       machine_.site().audit.operation_sent(machine_.number(), controller_->quorate(),
-                                           order->operation);
+                                           controller_->document().root(), order->operation);
     }
   }
   link_.multicast(std::move(bytes));

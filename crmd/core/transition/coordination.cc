@@ -194,7 +194,7 @@ void accept_plan(const TransitionContext& state, const model::TransitionGraph& g
   }
   for (const std::size_t place : holds.skipped) transition.skip(graph.synapses[place].action.id);
   held += holds.skipped.size();
-  if (holds.awaits_own_probes) coordination.plan_again = true;
+  if (holds.awaits_own_actions) coordination.plan_again = true;
   coordination.running.emplace(
       number,
       RunningTransition{std::move(transition), track_owed_work(state, graph.obligations, holds)});

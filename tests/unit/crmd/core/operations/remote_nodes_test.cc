@@ -1,151 +1,9 @@
 // Nodes that a connection resource reaches: who does their operations, and what is known when the
 // connection or the node that held it is gone.
-#include <gtest/gtest.h>
+#include "tests/unit/crmd/core/operations/remote_group.h"
 
-#include "tests/unit/crmd/core/group.h"
-
-namespace systole::crmd {
+namespace systole::crmd::remote_test {
 namespace {
-
-using event::LeaveReason;
-using model::GraphAction;
-
-constexpr const char* kFar = "far";
-
-GraphAction action(const std::string& task, const model::GraphResource& resource) {
-  GraphAction out;
-  out.kind = model::GraphActionKind::kResource;
-  out.operation = keep(task);
-  out.key = keep(base::cat(resource.id, "_", task, "_0"));
-  out.resource = std::make_shared<model::GraphResource>(resource);
-  out.attributes = model::make_attributes({});
-  return out;
-}
-
-/// An operation of the connection, on the cluster node that holds it.
-GraphAction on_connection(const std::string& task, std::uint32_t node) {
-  GraphAction out = action(task, {kFar, "", "ocf", "pacemaker", "remote"});
-  out.node = keep(base::cat("node", node));
-  out.node_uuid = keep(std::to_string(node));
-  return out;
-}
-
-/// An operation of a service on the remote node.
-GraphAction on_far(const std::string& task, std::uint32_t router) {
-  GraphAction out = action(task, {"d1", "", "ocf", "pacemaker", "Dummy"});
-  out.node = kFar;
-  out.node_uuid = kFar;
-  out.router_node = keep(base::cat("node", router));
-  return out;
-}
-
-GraphAction fence_far() {
-  GraphAction out;
-  out.kind = model::GraphActionKind::kFence;
-  out.operation = "stonith";
-  out.node = kFar;
-  out.node_uuid = kFar;
-  out.attributes = model::make_attributes({{"CRM_meta_stonith_action", "reboot"}});
-  return out;
-}
-
-/// A group in which one node holds the connection to the remote node "far".
-class RemoteNodes : public testing::Test {
- protected:
-  RemoteNodes() {
-    group_.form({1, 2, 3});
-    coordinator_ = group_[1].coordinator()->value();
-    holder_ = coordinator_ == 2 ? 3 : 2;
-    other_ = 6 - coordinator_ - holder_;
-    plan({});
-    connect(holder_, "start");
-  }
-
-  /// The plan alone knows of guests; other remote nodes have a connection that is configured.
-  void configure_connection() {
-    plan({});
-    CibRequest request;
-    request.operation = "cib_create";
-    request.section = "resources";
-    request.input = R"(<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>)";
-    group_.ask(coordinator_, request);
-    plan({});
-  }
-
-  void plan(const std::vector<GraphAction>& actions) {
-    std::vector<model::Synapse> synapses;
-    for (const GraphAction& each : actions) synapses.push_back({0, each, {}});
-    plan_in_order(std::move(synapses));
-  }
-
-  /// Actions wait for others, which are known by their places in the list.
-  void plan_in_order(std::vector<model::Synapse> synapses) {
-    for (std::uint32_t place = 0; place < synapses.size(); ++place) {
-      synapses[place].action.id = place;
-    }
-    if (group_.effects<effect::Plan>(coordinator_).empty()) {
-      group_.ask(coordinator_, Group::option("reason-to-plan", std::to_string(++reasons_)));
-    }
-    const auto requests = group_.effects<effect::Plan>(coordinator_);
-    ASSERT_FALSE(requests.empty());
-    model::TransitionGraph graph;
-    graph.synapses = std::move(synapses);
-    if (due_in_) graph.recheck_by = requests.back().now + due_in_->count();
-    group_.clear();
-    group_.handle(coordinator_, event::PlanReady{requests.back().id, std::move(graph)});
-  }
-
-  void finish(std::uint32_t node, int rc) {
-    const auto orders = group_.effects<effect::Execute>(node);
-    ASSERT_FALSE(orders.empty());
-    event::OperationFinished finished;
-    finished.result.operation = orders.back().operation;
-    finished.result.call_id = ++calls_;
-    finished.result.rc = rc;
-    group_.handle(node, finished);
-  }
-
-  /// The shell tells of the executor before the operation that connected to it has ended.
-  void connect(std::uint32_t node, const std::string& task,
-               std::vector<std::string> known_there = {}) {
-    plan({on_connection(task, node)});
-    event::ExecutorConnected connected;
-    connected.remote = kFar;
-    connected.resources = std::move(known_there);
-    group_.handle(node, connected);
-    const auto early = group_.effects<effect::Plan>(coordinator_);
-    finish(node, 0);
-    // A plan that was requested during the operation would hold whatever uses the connection.
-    if (early.empty()) return;
-    group_.handle(coordinator_, event::PlanReady{early.back().id, model::TransitionGraph{}});
-  }
-
-  xml::Element far() {
-    return group_[coordinator_].document().root().first_child("status").first_child("node_state",
-                                                                                    kFar);
-  }
-
-  /// The newest that is on record of the service there.
-  std::string service() {
-    const xml::Element entry = find(far(), "lrm_rsc_op", "d1_last_0");
-    if (!entry) return "nothing";
-    return base::cat(entry.attribute_or("operation", "-"), " ", entry.attribute_or("rc-code", "-"));
-  }
-
-  std::string connection_on(std::uint32_t node) {
-    const xml::Element entry =
-        find(group_.node_state(coordinator_, node), "lrm_rsc_op", base::cat(kFar, "_last_0"));
-    return std::string(entry ? entry.attribute_or("operation", "-") : "nothing");
-  }
-
-  Group group_{3};
-  std::uint32_t coordinator_ = 0;
-  std::uint32_t holder_ = 0;
-  std::uint32_t other_ = 0;
-  int calls_ = 0;
-  std::optional<std::chrono::seconds> due_in_;  ///< when time alone changes the next plans
-  int reasons_ = 0;
-};
 
 TEST_F(RemoteNodes, AreThere_OnceConnected) {
   ASSERT_TRUE(far());
@@ -444,58 +302,6 @@ TEST_F(RemoteNodes, Record_IsForgotten_WhenTheyComeWhileTheGroupAgrees) {
   EXPECT_EQ(service(), "nothing");
 }
 
-TEST_F(RemoteNodes, RecurringOperationsThatEndedThere_AreForgotten) {
-  GraphAction monitor = on_far("monitor", holder_);
-  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
-  plan({monitor});
-  finish(holder_, 0);
-  ASSERT_TRUE(find(far(), "lrm_rsc_op", "d1_monitor_10000"));
-  group_.handle(holder_, event::ExecutorLost{kFar});
-  connect(holder_, "start", {"d1"});
-  EXPECT_FALSE(find(far(), "lrm_rsc_op", "d1_monitor_10000"));
-}
-
-TEST_F(RemoteNodes, RecurringOperations_AreRenewed_WithEachConnection) {
-  plan({on_far("start", holder_)});
-  finish(holder_, 0);
-  GraphAction monitor = on_far("monitor", holder_);
-  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
-  plan({monitor});
-  finish(holder_, 0);
-  const Operation running = group_.effects<effect::Execute>(holder_).back().operation;
-  group_.handle(holder_, event::ExecutorLost{kFar});
-  plan({});
-  event::ExecutorConnected connected;
-  connected.remote = kFar;
-  connected.resources = {"d1"};
-  connected.running = {{running.transition_key, "d1", "monitor", running.interval}};
-  group_.handle(holder_, connected);
-  ASSERT_EQ(group_.effects<effect::CancelOperation>(holder_).size(), 1U)
-      << "it may have failed while nobody was listening";
-  event::OperationFinished cancelled;
-  cancelled.result.operation = running;
-  cancelled.result.status = OpStatus::kCancelled;
-  group_.handle(holder_, cancelled);
-  EXPECT_FALSE(find(far(), "lrm_rsc_op", "d1_monitor_10000"));
-  EXPECT_FALSE(group_.effects<effect::Plan>(coordinator_).empty());
-  EXPECT_EQ(service(), "start 0");
-}
-
-TEST_F(RemoteNodes, ServiceThatOnlyItsMonitorShows_IsProbed_WhenThatIsRenewed) {
-  plan({on_far("stop", holder_)});
-  finish(holder_, 0);
-  GraphAction monitor = on_far("monitor", holder_);
-  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
-  plan({monitor});
-  finish(holder_, 0);
-  event::ExecutorConnected connected;
-  connected.remote = kFar;
-  connected.resources = {"d1"};
-  connected.running = {{"", "d1", "monitor", std::chrono::seconds(10)}};
-  group_.handle(holder_, connected);
-  EXPECT_EQ(find(far(), "lrm_resource", "d1").attribute("was-active"), "true");
-}
-
 TEST_F(RemoteNodes, ThatWereNeverSeen_AreRecordedAsFenced) {
   CibRequest request;
   request.operation = "cib_create";
@@ -520,36 +326,6 @@ TEST_F(RemoteNodes, OrdersThroughALostNode_AreNotRepeatedWithoutEnd) {
   plan({on_far("notify", holder_)});
   plan({on_far("notify", holder_)});
   EXPECT_TRUE(group_.effects<effect::Plan>(coordinator_).empty());
-}
-
-TEST_F(RemoteNodes, CancellationThatIsNotAnswered_EndsWithTheConnection) {
-  GraphAction monitor = on_far("monitor", holder_);
-  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
-  plan({monitor});
-  finish(holder_, 0);
-  GraphAction cancel = on_far("cancel", holder_);
-  cancel.attributes =
-      model::make_attributes({{"CRM_meta_interval", "10000"}, {"CRM_meta_operation", "monitor"}});
-  plan({cancel});
-  ASSERT_EQ(group_.effects<effect::CancelOperation>(holder_).size(), 1U);
-  group_.clear();
-  group_.handle(holder_, event::ExecutorLost{kFar});
-  group_.ask(coordinator_, Group::option("reason-to-plan", "lost"));
-  EXPECT_FALSE(group_.effects<effect::Plan>(coordinator_).empty());
-}
-
-TEST_F(RemoteNodes, CancellationThatNobodyAnswers_IsGivenUp) {
-  GraphAction cancel = on_far("cancel", holder_);
-  cancel.attributes =
-      model::make_attributes({{"CRM_meta_interval", "10000"}, {"CRM_meta_operation", "monitor"}});
-  plan({cancel});
-  const auto timers = group_.effects<effect::ArmTimer>(coordinator_);
-  const auto patience = std::find_if(timers.begin(), timers.end(), [](const auto& armed) {
-    return armed.timer.kind == TimerId::Kind::kAction;
-  });
-  ASSERT_NE(patience, timers.end());
-  group_.handle(coordinator_, event::TimerFired{patience->timer});
-  EXPECT_FALSE(group_.effects<effect::Plan>(coordinator_).empty());
 }
 
 TEST_F(RemoteNodes, ControllerThatWasStartedAnew_HoldsNoConnection) {
@@ -632,4 +408,4 @@ TEST_F(RemoteNodes, ServiceWithTheNameOfAFormerConnection_IsTheExecutorsBusiness
 }
 
 }  // namespace
-}  // namespace systole::crmd
+}  // namespace systole::crmd::remote_test

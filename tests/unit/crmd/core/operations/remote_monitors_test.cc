@@ -1,0 +1,90 @@
+// The recurring operations on a remote node, when its connection ends or is made again.
+#include "tests/unit/crmd/core/operations/remote_group.h"
+
+namespace systole::crmd::remote_test {
+namespace {
+
+TEST_F(RemoteNodes, RecurringOperationsThatEndedThere_AreForgotten) {
+  GraphAction monitor = on_far("monitor", holder_);
+  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
+  plan({monitor});
+  finish(holder_, 0);
+  ASSERT_TRUE(find(far(), "lrm_rsc_op", "d1_monitor_10000"));
+  group_.handle(holder_, event::ExecutorLost{kFar});
+  connect(holder_, "start", {"d1"});
+  EXPECT_FALSE(find(far(), "lrm_rsc_op", "d1_monitor_10000"));
+}
+
+TEST_F(RemoteNodes, RecurringOperations_AreRenewed_WithEachConnection) {
+  plan({on_far("start", holder_)});
+  finish(holder_, 0);
+  GraphAction monitor = on_far("monitor", holder_);
+  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
+  plan({monitor});
+  finish(holder_, 0);
+  const Operation running = group_.effects<effect::Execute>(holder_).back().operation;
+  group_.handle(holder_, event::ExecutorLost{kFar});
+  plan({});
+  event::ExecutorConnected connected;
+  connected.remote = kFar;
+  connected.resources = {"d1"};
+  connected.running = {{running.transition_key, "d1", "monitor", running.interval}};
+  group_.handle(holder_, connected);
+  ASSERT_EQ(group_.effects<effect::CancelOperation>(holder_).size(), 1U)
+      << "it may have failed while nobody was listening";
+  event::OperationFinished cancelled;
+  cancelled.result.operation = running;
+  cancelled.result.status = OpStatus::kCancelled;
+  group_.handle(holder_, cancelled);
+  EXPECT_FALSE(find(far(), "lrm_rsc_op", "d1_monitor_10000"));
+  EXPECT_FALSE(group_.effects<effect::Plan>(coordinator_).empty());
+  EXPECT_EQ(service(), "start 0");
+}
+
+TEST_F(RemoteNodes, ServiceThatOnlyItsMonitorShows_IsProbed_WhenThatIsRenewed) {
+  plan({on_far("stop", holder_)});
+  finish(holder_, 0);
+  GraphAction monitor = on_far("monitor", holder_);
+  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
+  plan({monitor});
+  finish(holder_, 0);
+  event::ExecutorConnected connected;
+  connected.remote = kFar;
+  connected.resources = {"d1"};
+  connected.running = {{"", "d1", "monitor", std::chrono::seconds(10)}};
+  group_.handle(holder_, connected);
+  EXPECT_EQ(find(far(), "lrm_resource", "d1").attribute("was-active"), "true");
+}
+
+TEST_F(RemoteNodes, CancellationThatIsNotAnswered_EndsWithTheConnection) {
+  GraphAction monitor = on_far("monitor", holder_);
+  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
+  plan({monitor});
+  finish(holder_, 0);
+  GraphAction cancel = on_far("cancel", holder_);
+  cancel.attributes =
+      model::make_attributes({{"CRM_meta_interval", "10000"}, {"CRM_meta_operation", "monitor"}});
+  plan({cancel});
+  ASSERT_EQ(group_.effects<effect::CancelOperation>(holder_).size(), 1U);
+  group_.clear();
+  group_.handle(holder_, event::ExecutorLost{kFar});
+  group_.ask(coordinator_, Group::option("reason-to-plan", "lost"));
+  EXPECT_FALSE(group_.effects<effect::Plan>(coordinator_).empty());
+}
+
+TEST_F(RemoteNodes, CancellationThatNobodyAnswers_IsGivenUp) {
+  GraphAction cancel = on_far("cancel", holder_);
+  cancel.attributes =
+      model::make_attributes({{"CRM_meta_interval", "10000"}, {"CRM_meta_operation", "monitor"}});
+  plan({cancel});
+  const auto timers = group_.effects<effect::ArmTimer>(coordinator_);
+  const auto patience = std::find_if(timers.begin(), timers.end(), [](const auto& armed) {
+    return armed.timer.kind == TimerId::Kind::kAction;
+  });
+  ASSERT_NE(patience, timers.end());
+  group_.handle(coordinator_, event::TimerFired{patience->timer});
+  EXPECT_FALSE(group_.effects<effect::Plan>(coordinator_).empty());
+}
+
+}  // namespace
+}  // namespace systole::crmd::remote_test
