@@ -91,6 +91,11 @@ void fail_migration(Resource& rsc) {
   rsc.allow_migrate = false;
 }
 
+/// Until it is fenced, such a node may run whatever was on its way there.
+bool is_lost(const Node& node) {
+  return !node.is_remote_kind() && !node.online && node.unclean;
+}
+
 /// The two ends of a migration, as the entry of the source sees them.
 struct Ends {
   NodeId target;
@@ -111,6 +116,10 @@ void apply_unfinished(HistoryEntry& entry, const HistoryOperation& op,
       rsc.partial_source = entry.node;
       rsc.partial_target = ends.target;
     }
+  } else if (is_lost(target) &&
+             !has_newer_state(ends.target_record, reference, &reference != &op)) {
+    add_active_node(entry.status, entry.id, ends.target);
+    fail_migration(rsc);
   } else if (!has_newer_move(ends.source_record, op, true)) {
     fail_migration(rsc);
   }
@@ -193,7 +202,8 @@ void apply_failed_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
   const HistoryOperation* from = find_migrate_from(record, op);
   const HistoryOperation& reference = from != nullptr ? *from : op;
   if (has_completed_operation(record) && !has_newer_state(record, reference, from != nullptr)) {
-    if (entry.status.node(*target).online) add_active_node(entry.status, entry.id, *target);
+    const Node& node = entry.status.node(*target);
+    if (node.online || is_lost(node)) add_active_node(entry.status, entry.id, *target);
   } else if (!has_newer_move(&entry.record, op, true)) {
     rsc.dangling_sources.insert(rsc.dangling_sources.begin(), entry.node);
   }

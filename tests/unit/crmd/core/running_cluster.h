@@ -66,12 +66,12 @@ class RunningCluster : public testing::Test {
     run();
   }
 
-  void lose_node(std::uint32_t node) {
+  void lose_node(std::uint32_t node, bool quorate = true) {
     std::erase(members_, node);
     std::erase_if(waiting_, [&](const auto& entry) { return entry.first == node; });
     std::erase_if(active_, [&](const auto& entry) { return entry.first.second == node; });
     group_.stop(node);
-    group_.view(members_, {}, {{NodeNumber(node), event::LeaveReason::kNodeDown}}, true);
+    group_.view(members_, {}, {{NodeNumber(node), event::LeaveReason::kNodeDown}}, quorate);
     run();
   }
 

@@ -45,6 +45,17 @@ TEST_F(InterruptedMigration, IsFoundOnItsTarget_WhenTheClockOfItsSourceIsBehind)
   call_off_migration();
 }
 
+TEST_F(InterruptedMigration, IsNotRecovered_BeforeItsLostTargetIsFenced) {
+  place_on(2);
+  hold("migrate_from guest node3");
+  place_on(3);
+  finished_.clear();
+  holds_fencing_ = true;
+  group_.ask(1, Group::option("no-quorum-policy", "freeze"));
+  lose_node(3, false);
+  EXPECT_EQ(finished("start"), Names{});
+}
+
 /// `guest` is ordered after `network`, which runs on node3.
 class MigratingDependent : public RunningCluster {
  protected:
