@@ -62,7 +62,9 @@ if(SYSTOLE_MIMALLOC AND NOT SYSTOLE_SANITIZE)
   target_link_libraries(systole_sim PRIVATE -Wl,--no-as-needed ${SYSTOLE_MIMALLOC})
 endif()
 systole_test(simulation_test
-  SOURCES simulation_test.cc
+  SOURCES regression_test.cc simulation_test.cc
   DEPS simulation
 )
 set_tests_properties(simulation_test PROPERTIES LABELS "simulation" TIMEOUT 600)
+add_test(NAME simulation_regressions COMMAND simulation_test --gtest_filter=-Simulation.*)
+set_tests_properties(simulation_regressions PROPERTIES LABELS "long" TIMEOUT 600 ENVIRONMENT SYSTOLE_ALL_SEEDS=1)

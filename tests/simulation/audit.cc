@@ -76,10 +76,12 @@ bool Audit::is_responsible(const Order& order, const Services& host,
                            const std::string& primitive) const {
   const std::vector<NodeNumber>& members = network_.quorum(order.coordinator).members;
   const NodeNumber node = number_of(host);
-  if (std::count(members.begin(), members.end(), node) != 0) return true;
-  if (!order.quorate || node == NodeNumber()) return order.quorate;
-  const xml::Element state =
-      order.cib.first_child("status").first_child("node_state", std::to_string(node.value()));
+  if (!order.quorate && std::count(members.begin(), members.end(), node) == 0) return false;
+  const bool remote = node == NodeNumber();
+  const xml::Element state = order.cib.first_child("status").first_child(
+      "node_state", remote ? host.host() : std::to_string(node.value()));
+  if (state && (remote ? state.attribute("in_ccm") == "true" : state.attribute("crmd") == "online"))
+    return true;
   const xml::Element last = state ? xml::find(state, "lrm_rsc_op", primitive + "_last_0") : state;
   return last && (last.attribute("operation") != "monitor" || last.attribute("op-status") != "-1");
 }
@@ -213,7 +215,7 @@ void Audit::notified(Instance& instance, const executor::Operation& operation) {
   if (parameter_of(operation, "CRM_meta_notify_type") == "post") {
     instance.announced.erase(task);
     instance.owed.erase(task);
-  } else if (instance.healthy) {
+  } else if (instance.healthy && !instance.owed.contains(task)) {
     instance.announced[task] = world_.now();
   }
 }

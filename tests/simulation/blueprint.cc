@@ -65,7 +65,8 @@ Blueprint::Resource draw_resource(const Blueprint& blueprint, Kind kind, Random&
   Blueprint::Resource out{.id = cat("r", number), .kind = kind};
   if (kind == Kind::kPrimitive) {
     out.primitives = {out.id};
-    out.migrates = random.chance(25);
+    // Below protocol level 3, a migration whose source is lost can start a resource twice.
+    out.migrates = random.chance(25) && blueprint.protocol == Protocol::kCurrent;
     return out;
   }
   int members = kind == Kind::kGroup ? pick(random, {2, 2, 3}) : 1;

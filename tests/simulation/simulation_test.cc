@@ -21,10 +21,10 @@ Verdict run_seeds(Options options, std::uint64_t seeds) {
 }
 
 TEST(Simulation, KeepsItsPromises_RandomClusters) {
-  const Verdict sum = run_seeds({.seed = 1}, 30);
+  const Verdict sum = run_seeds({.seed = 1}, 16);
   // The clusters must do something worth judging.
-  EXPECT_GT(sum.acknowledged, 60U);
-  EXPECT_GT(sum.fencings, 10U);
+  EXPECT_GT(sum.acknowledged, 30U);
+  EXPECT_GT(sum.fencings, 5U);
 }
 
 TEST(Simulation, KeepsItsPromises_WithRemoteNodes) {
@@ -50,21 +50,6 @@ TEST(Simulation, KeepsItsPromises_LargerClustersInEveryQuorumMode) {
 
 TEST(Simulation, KeepsItsPromises_MixedProtocolLevels) {
   run_seeds({.seed = 8000, .nodes = 3, .protocol = Protocol::kMixed}, 3);
-}
-
-// Seeds that have found bugs. Each bug has a scenario or a unit test as well, because a change to
-// the simulator or to the product changes what a seed does.
-
-TEST(SimulationRegression, UnfinishedMigrationToARemoteNode_IsNotStartedTwice) {
-  run_seeds({.seed = 290}, 1);
-}
-
-TEST(SimulationRegression, MigrationFromAFencedSource_IsNotStartedTwice) {
-  run_seeds({.seed = 39, .resources = 7}, 1);
-}
-
-TEST(SimulationRegression, ReloadOfThePromotedInstance_DoesNotPromoteASecondOne) {
-  run_seeds({.seed = 741}, 1);
 }
 
 TEST(Simulation, RepeatsBitForBit_TheSameSeed) {

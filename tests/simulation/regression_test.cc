@@ -1,0 +1,142 @@
+// The seeds that have ever failed. A change to the simulator or to the product changes what a seed
+// does, so most of these bugs have a unit test as well.
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+#include <initializer_list>
+
+#include "tests/simulation/cluster.h"
+
+namespace systole::simulation {
+namespace {
+
+void expect_no_violation(const Options& options) {
+  const Verdict verdict = simulate(options);
+  EXPECT_EQ(verdict.violation.value_or(""), "");
+  EXPECT_GT(verdict.plans, 0U);
+}
+
+/// Only the long tests run more than the first seed.
+void replay(std::initializer_list<std::uint64_t> seeds) {
+  for (const std::uint64_t seed : seeds) {
+    expect_no_violation({.seed = seed});
+    if (std::getenv("SYSTOLE_ALL_SEEDS") == nullptr) return;
+  }
+}
+
+TEST(SimulationRegression, MigrationFromAFencedSource_IsNotStartedTwice) {
+  expect_no_violation({.seed = 39, .resources = 7});
+}
+
+TEST(SimulationRegression, UnfinishedMigrationToARemoteNode_IsNotStartedTwice) {
+  replay({290});
+}
+
+TEST(SimulationRegression, ReloadOfThePromotedInstance_DoesNotPromoteASecondOne) {
+  replay({741});
+}
+
+TEST(SimulationRegression, WatchdogsWithLastManStanding_DoNotStartAResourceTwice) {
+  replay({796});
+}
+
+TEST(SimulationRegression, Stop_WaitsForTheProbeOfADependent) {
+  replay({1594, 3324, 5732, 7393, 8605, 8934, 52353});
+}
+
+TEST(SimulationRegression, Stop_WaitsForAProbeThatIsHeldItself) {
+  replay({20083, 66340});
+}
+
+TEST(SimulationRegression, Stop_WaitsForTheFencingOfANodeThatWasDemotingADependent) {
+  replay({69639});
+}
+
+TEST(SimulationRegression, Promotion_WaitsForTheProbeOfAnotherInstance) {
+  replay({7706, 52174, 52433});
+}
+
+TEST(SimulationRegression, Start_WaitsForThePromotionThatFollowsARestart) {
+  replay({5063, 7477, 54248});
+}
+
+TEST(SimulationRegression, Start_WaitsForTheStateOfAReconnectedRemoteNode) {
+  replay({60306, 15184, 15563, 18103, 62787, 64153});
+}
+
+TEST(SimulationRegression, Migration_DoesNotReplaceARequiredRestart) {
+  replay({1204, 50300});
+}
+
+TEST(SimulationRegression, MigrationThatAnOrderRulesOut_StopsOnItsTarget) {
+  replay({59117});
+}
+
+TEST(SimulationRegression, MigrationInALoop_DoesNotBlockThePlan) {
+  replay({80893, 81400});
+}
+
+TEST(SimulationRegression, MigrationFromANodeWithAWrongClock_IsNotStartedTwice) {
+  replay({51889});
+}
+
+TEST(SimulationRegression, MigrationFromALostRemoteNode_IsFoundOnItsTarget) {
+  replay({28512});
+}
+
+TEST(SimulationRegression, FailureOnARemoteNodeWithoutConnection_IsNoticed) {
+  replay({11231, 10645, 13076, 53234, 53723});
+}
+
+TEST(SimulationRegression, RemoteNodeThatAnotherPartitionConnected_IsShownAsConnected) {
+  replay({54716, 57344});
+}
+
+TEST(SimulationRegression, RemoteNodeThatWasNeverSeen_IsFencedOnce) {
+  replay({56075});
+}
+
+TEST(SimulationRegression, OperationThroughALostNode_IsNotPlannedWithoutEnd) {
+  replay({50311});
+}
+
+TEST(SimulationRegression, Notification_SurvivesARestartOfTheExecutor) {
+  replay({19120, 8003, 19113, 63921, 66192});
+}
+
+TEST(SimulationRegression, ChangeWithoutQuorum_IsNotAcknowledgedForGood) {
+  replay({10317});
+}
+
+TEST(SimulationRegression, MigrationToALostNode_IsNotStartedTwice) {
+  replay({83778, 40296, 92049});
+}
+
+// In these, a check expected more than the cluster promises.
+
+TEST(SimulationCheck, Liveness_DoesNotExpectAWatchdogToFenceABootedNode) {
+  replay({1190});
+}
+
+TEST(SimulationCheck, Orders_AllowTheRestartOfACloneOnAnotherNode) {
+  replay({56734});
+}
+
+TEST(SimulationCheck, Orders_AllowWhatTheDcCannotKnow) {
+  replay({11376, 32034, 37202, 92885});
+}
+
+TEST(SimulationCheck, Notifications_AllowARemoteNodeToBeReconnected) {
+  replay({53726});
+}
+
+TEST(SimulationCheck, Notifications_AllowARepeatedOneAfterAMerge) {
+  replay({46089});
+}
+
+TEST(SimulationCheck, Migration_IsNotDrawnWithMixedLevels) {
+  replay({92794});
+}
+
+}  // namespace
+}  // namespace systole::simulation
