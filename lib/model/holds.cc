@@ -316,7 +316,8 @@ class HoldFinder {
   void hold_for_own_probes() {
     std::map<Cause, std::vector<UnitId>> probed;
     for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
-      if (!is_probe(action_at(place)) || !graph_.synapses[place].inputs.empty()) continue;
+      if (!is_probe(action_at(place))) continue;
+      if (!graph_.synapses[place].inputs.empty() && !is_held_on_a_used_remote_node(place)) continue;
       if (!holds_.waits_for[place]) awaited_probes_.insert(place);
       probed[holds_.waits_for[place].value_or(work_.size())].push_back(
           unit_named(action_at(place).resource->id));
@@ -329,6 +330,17 @@ class HoldFinder {
         unsettle(id, cause);
       }
     }
+  }
+
+  /// Whether the probe waits for unfinished work, on a remote node where its unit may be active.
+  bool is_held_on_a_used_remote_node(std::size_t place) const {
+    const auto connection = connections_.find(action_at(place).node);
+    const UnitId unit = unit_of_action_[place].value_or(graph_.ties.units.size());
+    if (!holds_.waits_for[place] || connection == connections_.end() ||
+        unit >= graph_.ties.units.size())
+      return false;
+    const std::vector<UnitId>& ties = graph_.ties.units[unit].depends_on;
+    return std::find(ties.begin(), ties.end(), connection->second) != ties.end();
   }
 
   /// When an order restarts a promoted instance, only the next plan promotes it again (decision

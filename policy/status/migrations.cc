@@ -63,6 +63,15 @@ bool has_completed_operation(const model::HistoryResource* record) {
   });
 }
 
+/// Such a record tells that the resource is active there, whatever the clocks say of a migration.
+bool was_started_last(const model::HistoryResource* record) {
+  if (record == nullptr) return false;
+  return std::any_of(record->operations.begin(), record->operations.end(), [&](const auto& op) {
+    return op.operation == "start" && op.status == op_status::kDone && op.rc == rc::kOk &&
+           !has_newer_state(record, op, true);
+  });
+}
+
 /// The migrate_from that belongs to `to`. That of an earlier migration between the same nodes stays
 /// on record. Taking it for this one's would hide that the resource may be active on the target,
 /// and the resource would be started a second time.
@@ -165,7 +174,7 @@ void apply_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
   const Ends ends{*target, &entry.record, record_on(entry, *target)};
   const HistoryOperation* from = find_migrate_from(ends.target_record, op);
   const bool source_moved_on = has_newer_move(ends.source_record, op, true);
-  if (source_moved_on && from != nullptr) return;
+  if (source_moved_on && (from != nullptr || was_started_last(ends.target_record))) return;
   const HistoryOperation& reference = from != nullptr ? *from : op;
   if (source_moved_on && has_newer_state(ends.target_record, reference, from != nullptr)) return;
 

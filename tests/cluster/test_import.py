@@ -106,7 +106,7 @@ class ImportedHeartbeat(cluster.ClusterTest):
         self.settle()
         for node in self.lab.nodes:
             self.assertFalse((node.directory / "srv/trace-b").exists(), "the other line was not touched")
-        self.assertEqual(self.monitor().findall("failures/failure"), [])
+        self.assertEqual([failure.attrib for failure in self.monitor().findall("failures/failure")], [])
 
 
 class ImportedHeartbeatWithAllScripts(ImportedHeartbeat):

@@ -45,7 +45,7 @@ TEST(SimulationRegression, Stop_WaitsForTheProbeOfADependent) {
 }
 
 TEST(SimulationRegression, Stop_WaitsForAProbeThatIsHeldItself) {
-  replay({20083, 66340});
+  replay({20083, 66340, 4022});
 }
 
 TEST(SimulationRegression, Stop_WaitsForTheFencingOfANodeThatWasDemotingADependent) {
@@ -110,6 +110,10 @@ TEST(SimulationRegression, ChangeWithoutQuorum_IsNotAcknowledgedForGood) {
 
 TEST(SimulationRegression, MigrationToALostNode_IsNotStartedTwice) {
   replay({83778, 40296, 92049});
+}
+
+TEST(SimulationRegression, MigrationFromAClockThatWasAhead_DoesNotRestartWithoutEnd) {
+  replay({3709});
 }
 
 // In these, a check expected more than the cluster promises.
