@@ -9,9 +9,10 @@ from tests.harness import lab as labs
 
 HEARTBEAT = pathlib.Path(__file__).resolve().parents[2] / "build" / "heartbeat"
 
+# SendArp has an address of its own, because it takes the pid file of IPaddr2's announcements for its own.
 HARESOURCES = """\
 node1 step::a::first IPaddr2::10.99.0.100/24/eth0 step::a::second Filesystem::none::/srv/a::tmpfs \\
-      SendArp::10.99.0.100/eth0 step::a::third
+      SendArp::10.99.0.110/eth0 step::a::third
 node2 step::b::first IPaddr2::10.99.0.101/24/eth0 step::b::second Filesystem::none::/srv/b::tmpfs step::b::third
 """
 HA_CF = "node node1 node2\nbcast eth0\nauto_failback on\n"
