@@ -73,6 +73,7 @@ class RemoteNodes : public testing::Test {
 
   void plan(const std::vector<GraphAction>& actions) {
     std::vector<model::Synapse> synapses;
+    synapses.reserve(actions.size());
     for (const GraphAction& each : actions) synapses.push_back({0, each, {}});
     plan_in_order(std::move(synapses));
   }
