@@ -39,14 +39,30 @@ std::vector<Services*> Audit::hosts_where(const std::string& primitive, Test tes
   return found;
 }
 
+/// An operator has given quorum to a minority while other nodes were running. Each side may have
+/// seen the other one's nodes fenced, and cannot know that they have booted since.
+bool Audit::has_second_quorum(const std::vector<Services*>& hosts) const {
+  if (blueprint_.quorum != QuorumMode::kLoweredVotes) return false;
+  const auto is_quorate = [&](const Services* host) {
+    return number_of(*host) != NodeNumber() && network_.quorum(number_of(*host)).quorate;
+  };
+  return std::all_of(hosts.begin(), hosts.end(), is_quorate) &&
+         std::any_of(hosts.begin(), hosts.end(),
+                     [&](const Services* host) { return !can_talk(*host, *hosts.front()); });
+}
+
 void Audit::check_limits(const std::string& primitive) {
   // A fence device may be in use from several nodes, and has to be before any fencing.
   const Blueprint::Resource* const resource = blueprint_.owner_of(primitive);
   if (resource == nullptr) return;
   const auto check = [&](Test test, int limit, std::string_view state) {
     std::vector<std::string> names;
-    for (const Services* host : hosts_where(primitive, test)) names.push_back(host->host());
-    if (static_cast<int>(names.size()) <= limit) return;
+    const std::vector<Services*> hosts = hosts_where(primitive, test);
+    if (static_cast<int>(hosts.size()) <= limit) return;
+    two_quorums_ = two_quorums_ || has_second_quorum(hosts);
+    if (two_quorums_) return;
+    names.reserve(hosts.size());
+    for (const Services* host : hosts) names.push_back(host->host());
     world_.violate(primitive, " is ", state, " on ", base::join(names, " and "));
   };
   check([](const Instance& instance) { return instance.active; }, resource->copies, "active");
@@ -184,7 +200,7 @@ void Audit::agent_begins(Services& host, const executor::Operation& operation) {
                parameter_of(operation, "CRM_meta_notify_type"), " ",
                parameter_of(operation, "CRM_meta_notify_operation"));
   const auto objection = objections_.find(operation.user_data);
-  if (objection != objections_.end()) world_.violate(objection->second);
+  if (objection != objections_.end() && !two_quorums_) world_.violate(objection->second);
 }
 
 void Audit::agent_ended(Services& host, const executor::Operation& operation,

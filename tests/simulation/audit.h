@@ -61,6 +61,7 @@ class Audit {
 
   NodeNumber number_of(const Services& host) const;
   std::vector<Services*> hosts_where(const std::string& primitive, Test test) const;
+  bool has_second_quorum(const std::vector<Services*>& hosts) const;
   bool always_holds(const Blueprint::Constraint& constraint) const;
   bool follows_promotion(const Blueprint::Constraint& order) const;
   bool is_responsible(const Order& order, const Services& host, const std::string& primitive) const;
@@ -79,6 +80,9 @@ class Audit {
   const Blueprint& blueprint_;
   const Network& network_;
   std::vector<Services*> hosts_;
+  /// A resource has run in two partitions because of has_second_quorum(). From then on, limits and
+  /// orders are checked only after healing.
+  bool two_quorums_ = false;
   std::set<std::string> released_;
   /// The primitives that a DC without quorum has stopped on a remote node since their last start.
   /// The other partition cannot know of that before its next monitor.

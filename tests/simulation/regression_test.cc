@@ -142,5 +142,9 @@ TEST(SimulationCheck, Migration_IsNotDrawnWithMixedLevels) {
   replay({92794});
 }
 
+TEST(SimulationCheck, Limits_AllowTwoQuorumsThatAnOperatorHasMade) {
+  replay({51118});
+}
+
 }  // namespace
 }  // namespace systole::simulation
