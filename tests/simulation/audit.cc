@@ -182,6 +182,10 @@ void Audit::operation_sent(NodeNumber coordinator, bool quorate, xml::Element ci
     stopped_unseen_.insert(order.primitive);
   }
   std::string objection;
+  if (order.task == "migrate_to") migrated_.insert(order.primitive);
+  if (order.task == "migrate_from" && !migrated_.contains(order.primitive)) {
+    objection = "before any migrate_to";
+  }
   if (order.task == "start" || order.task == "promote") objection = judge_takeover(order);
   if (order.task == "start" && objection.empty()) objection = judge_start(order);
   if (order.task == "stop" || order.task == "demote") objection = judge_stop(order);

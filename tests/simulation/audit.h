@@ -84,6 +84,7 @@ class Audit {
   /// orders are checked only after healing.
   bool two_quorums_ = false;
   std::set<std::string> released_;
+  std::set<std::string> migrated_;  ///< the primitives for which a migrate_to was ever sent
   /// The primitives that a DC without quorum has stopped on a remote node since their last start.
   /// The other partition cannot know of that before its next monitor.
   std::set<std::string> stopped_unseen_;
