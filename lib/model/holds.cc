@@ -312,7 +312,8 @@ class HoldFinder {
 
   /// The plan takes a resource that it is about to probe for stopped. The graph does not always
   /// order that probe before the promotion of another instance, or before the stop of what the
-  /// resource needs. Only probes without inputs count: the others may wait for those very stops.
+  /// resource needs. A probe with inputs may be waiting for those very stops, so it counts only if
+  /// other work holds it on a remote node.
   void hold_for_own_probes() {
     std::map<Cause, std::vector<UnitId>> probed;
     for (std::size_t place = 0; place < graph_.synapses.size(); ++place) {
