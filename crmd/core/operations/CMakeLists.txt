@@ -4,6 +4,7 @@ systole_core_library(crmd_core_operations
     executor_link.cc
     history.cc
     history_entry.cc
+    migration_times.cc
     node_reports.cc
     operation_state.cc
     remote_nodes.cc

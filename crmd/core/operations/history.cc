@@ -8,6 +8,7 @@
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/migration_times.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shutdown_locks.h"
 #include "crmd/core/replication/alerts.h"
@@ -66,64 +67,15 @@ Operation as_recorded(const OperationContext& state, Operation operation) {
   return operation;
 }
 
-/// On the record of a migration's target: the id of the node that it came from.
-constexpr std::string_view kMigrationSource = "migration-source";
-
-/// The record of the resource on the node to which a migrate_to moves it.
-xml::Element record_on_target(const Replica& replica, const Operation& operation, std::string& id) {
-  for (const auto& [name, target] : operation.parameters) {
-    if (operation.task != "migrate_to" || name != "CRM_meta_migrate_target") continue;
-    id = attribute_node_id(replica, target);
-    return recorded_resource(replica, id, operation.resource);
-  }
-  return {};
-}
-
-/// The entries of other nodes that the operation follows, and that plans compare it with.
-std::vector<xml::Element> earlier_migration_entries(const Replica& replica,
-                                                    const Operation& operation) {
-  std::vector<xml::Element> entries;
-  std::string target;
-  if (const xml::Element record = record_on_target(replica, operation, target)) {
-    for (const xml::Element entry : record.children("lrm_rsc_op")) entries.push_back(entry);
-  }
-  const std::string_view task = operation.task;
-  if (task != "start" && task != "stop" && task != "migrate_from") return entries;
-  const xml::Element own = recorded_resource(replica, operation.node_id, operation.resource);
-  const auto source = own ? own.attribute(kMigrationSource) : std::nullopt;
-  if (!source) return entries;
-  const xml::Element record = recorded_resource(replica, std::string(*source), operation.resource);
-  const std::string id = operation_key(operation.resource, "migrate_to", Milliseconds::zero());
-  const xml::Element entry = record ? record.first_child("lrm_rsc_op", id) : record;
-  if (entry && entry.attribute("migrate_target") == operation.node) entries.push_back(entry);
-  return entries;
-}
-
-/// Plans order the two ends of a migration by their times, unless the transition numbers of one DC
-/// tell the order. A wrong clock must not hide that the resource has arrived on the target.
-std::int64_t ordered_time(const OperationContext& state, const Operation& operation,
-                          std::int64_t time) {
-  if (state.agreement.level < 3 || time == 0) return time;
-  const std::optional<TransitionKey> own = parse_transition_key(operation.transition_key);
-  for (const xml::Element entry : earlier_migration_entries(state.replica, operation)) {
-    const auto other = parse_transition_key(entry.attribute_or("transition-key", ""));
-    const bool same_dc = own && other && own->uuid == other->uuid;
-    const auto then = base::parse_integer<std::uint32_t>(entry.attribute_or("last-rc-change", ""));
-    if (then) time = std::max(time, std::int64_t{*then} + (same_dc ? 0 : 1));
-  }
-  return time;
-}
-
 void record_pending(const OperationContext& state, const Operation& operation, const Now& now) {
   const xml::Document status = xml::Document::create("status");
   const xml::Element resources =
       append_resources(state.replica, status.root(), operation.node_id, operation.node);
   append_pending(append_lrm_resource(resources, operation), as_recorded(state, operation),
                  ordered_time(state, operation, wall_seconds(now)));
-  std::string target;
-  if (state.agreement.level >= 3 && record_on_target(state.replica, operation, target)) {
+  if (const std::optional<std::string> target = migration_target_to_mark(state, operation)) {
     xml::Element record =
-        append_resources(state.replica, status.root(), target, target).append("lrm_resource");
+        append_resources(state.replica, status.root(), *target, *target).append("lrm_resource");
     record.set_attribute("id", operation.resource);
     record.set_attribute(kMigrationSource, operation.node_id);
   }

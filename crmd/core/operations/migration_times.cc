@@ -1,0 +1,82 @@
+#include "crmd/core/operations/migration_times.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "crmd/core/operations/history_entry.h"
+#include "crmd/core/replication/node_names.h"
+#include "crmd/core/replication/node_state.h"
+#include "crmd/core/wire/transition_key.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd {
+namespace {
+
+/// The id of the node to which a migrate_to moves the resource, if it has a record of it.
+std::optional<std::string> recorded_target(const Replica& replica, const Operation& operation) {
+  if (operation.task != "migrate_to") return std::nullopt;
+  for (const auto& [name, target] : operation.parameters) {
+    if (name != "CRM_meta_migrate_target") continue;
+    std::string id = attribute_node_id(replica, target);
+    if (!recorded_resource(replica, id, operation.resource)) break;
+    return id;
+  }
+  return std::nullopt;
+}
+
+/// The migrate_to with which the node `source` has sent the resource to the operation's node.
+xml::Element migration_from(const Replica& replica, std::string_view source,
+                            const Operation& operation) {
+  const xml::Element record = recorded_resource(replica, source, operation.resource);
+  if (!record) return {};
+  const xml::Element entry = record.first_child(
+      "lrm_rsc_op", operation_key(operation.resource, "migrate_to", Milliseconds::zero()));
+  return entry && entry.attribute("migrate_target") == operation.node ? entry : xml::Element();
+}
+
+/// The entries of other nodes that the operation follows, and that plans compare it with.
+std::vector<xml::Element> earlier_entries(const Replica& replica, const Operation& operation) {
+  std::vector<xml::Element> entries;
+  if (const std::optional<std::string> target = recorded_target(replica, operation)) {
+    const xml::Element record = recorded_resource(replica, *target, operation.resource);
+    for (const xml::Element entry : record.children("lrm_rsc_op")) entries.push_back(entry);
+  }
+  const std::string_view task = operation.task;
+  if (task != "start" && task != "stop" && task != "migrate_from") return entries;
+  const xml::Element own = recorded_resource(replica, operation.node_id, operation.resource);
+  const auto source = own ? own.attribute(kMigrationSource) : std::nullopt;
+  if (!source) return entries;
+  if (const xml::Element entry = migration_from(replica, *source, operation)) {
+    entries.push_back(entry);
+  }
+  return entries;
+}
+
+/// The earliest time from `time` on at which plans see that `operation` came after `entry`.
+std::int64_t time_after(xml::Element entry, const Operation& operation, std::int64_t time) {
+  const auto then = base::parse_integer<std::uint32_t>(entry.attribute_or("last-rc-change", ""));
+  if (!then || time == 0) return time;
+  const std::optional<TransitionKey> own = parse_transition_key(operation.transition_key);
+  const auto other = parse_transition_key(entry.attribute_or("transition-key", ""));
+  const bool same_dc = own && other && own->uuid == other->uuid;
+  return std::max(time, std::int64_t{*then} + (same_dc ? 0 : 1));
+}
+
+}  // namespace
+
+std::optional<std::string> migration_target_to_mark(const OperationContext& state,
+                                                    const Operation& operation) {
+  if (state.agreement.level < 3) return std::nullopt;
+  return recorded_target(state.replica, operation);
+}
+
+std::int64_t ordered_time(const OperationContext& state, const Operation& operation,
+                          std::int64_t time) {
+  if (state.agreement.level < 3) return time;
+  for (const xml::Element entry : earlier_entries(state.replica, operation)) {
+    time = time_after(entry, operation, time);
+  }
+  return time;
+}
+
+}  // namespace systole::crmd

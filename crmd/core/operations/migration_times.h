@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "crmd/core/operations/operation_state.h"
+#include "crmd/core/replication/replica.h"
+#include "crmd/core/wire/operation.h"
+
+/// Plans order the two ends of a live migration by their recorded times, unless the transition
+/// numbers of one DC tell the order. These functions keep the times in the true order when the
+/// clocks of the nodes differ.
+namespace systole::crmd {
+
+/// On the record of a migration's target: the id of the node that the resource came from.
+inline constexpr std::string_view kMigrationSource = "migration-source";
+
+/// The id of the node whose record is to get kMigrationSource when `operation` begins.
+std::optional<std::string> migration_target_to_mark(const OperationContext& state,
+                                                    const Operation& operation);
+
+/// The time to record for the operation: `time`, or later if it follows entries of other nodes
+/// that are not older.
+std::int64_t ordered_time(const OperationContext& state, const Operation& operation,
+                          std::int64_t time);
+
+}  // namespace systole::crmd
