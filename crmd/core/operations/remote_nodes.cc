@@ -82,18 +82,6 @@ void write_node_state(const OperationContext& state, const std::string& name, co
   modify_status(state, node_state_update(name, in_ccm, fenced), cause);
 }
 
-/// Members of every release apply such a change, and their DC plans after it.
-void request_status_change(const OperationContext& state, const xml::Document& status) {
-  message::CibChange change;
-  change.now = state.now;
-  change.request.operation = "cib_modify";
-  change.request.section = "status";
-  change.request.options = (cib::CallOption::kQuorumOverride | cib::CallOption::kCanCreate).bits();
-  change.request.input = status.compact();
-  change.request.client = "crmd";
-  state.multicast(change);
-}
-
 void fail_lost_migration(const OperationContext& state, const message::OperationLost& message) {
   OperationResult failed;
   failed.operation = message.operation;

@@ -116,6 +116,17 @@ void modify_configuration(const ReplicaContext& state, std::string_view section,
   }
 }
 
+void request_status_change(const Step& state, const xml::Document& status) {
+  message::CibChange change;
+  change.now = state.now;
+  change.request.operation = "cib_modify";
+  change.request.section = "status";
+  change.request.options = (cib::CallOption::kQuorumOverride | cib::CallOption::kCanCreate).bits();
+  change.request.input = status.compact();
+  change.request.client = "crmd";
+  state.multicast(change);
+}
+
 void delete_path(const ReplicaContext& state, const std::string& path, Cause cause) {
   if (!xml::at_path(state.replica.document.root(), path)) return;
   cib::Request request = own_request(cib::Operation::kDelete);

@@ -22,6 +22,10 @@ void modify_status(const ReplicaContext& state, const xml::Document& status, Cau
 void modify_configuration(const ReplicaContext& state, std::string_view section,
                           const xml::Document& input, const std::string& node, const Now& now);
 
+/// Asks the group to merge `status` into the status section. Members of every protocol level apply
+/// such a change, and their DC plans after it.
+void request_status_change(const Step& state, const xml::Document& status);
+
 /// Removes what the path names ("/cib/status/..."); nothing there is no error.
 void delete_path(const ReplicaContext& state, const std::string& path, Cause cause);
 

@@ -46,15 +46,7 @@ void show_notices(const StorageContext& state) {
   sent = wanted;
   const xml::Document status = xml::Document::create("status");
   cib::write_storage_notices(append_node_state(state.replica, status.root(), state.self()), wanted);
-  // An ordinary change of the status, which members of every protocol level apply.
-  message::CibChange change;
-  change.now = state.now;
-  change.request.operation = "cib_modify";
-  change.request.section = "status";
-  change.request.options = (cib::CallOption::kQuorumOverride | cib::CallOption::kCanCreate).bits();
-  change.request.input = status.compact();
-  change.request.client = "crmd";
-  state.multicast(change);
+  request_status_change(state, status);
 }
 
 }  // namespace

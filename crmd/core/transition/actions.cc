@@ -4,6 +4,7 @@
 
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/remote_nodes.h"
+#include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/transition/action_limits.h"
@@ -185,14 +186,7 @@ void record_maintenance(const TransitionContext& state, const GraphAction& actio
     entry.set_attribute("id", id);
     entry.set_attribute("node_in_maintenance", on ? "1" : "0");
   }
-  message::CibChange change;
-  change.now = state.now;
-  change.request.operation = "cib_modify";
-  change.request.section = "status";
-  change.request.options = (cib::CallOption::kQuorumOverride | cib::CallOption::kCanCreate).bits();
-  change.request.input = status.compact();
-  change.request.client = "crmd";
-  state.multicast(change);
+  request_status_change(state, status);
 }
 
 Started start_action(const TransitionContext& state, const Transition& transition,
