@@ -113,7 +113,7 @@ TEST(SimulationRegression, MigrationToALostNode_IsNotStartedTwice) {
 }
 
 TEST(SimulationRegression, MigrationFromAClockThatWasAhead_DoesNotRestartWithoutEnd) {
-  replay({3709});
+  replay({3709, 24068});
 }
 
 // In these, a check expected more than the cluster promises.

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/migration_times.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -271,6 +272,7 @@ void on_operation_finished(const OperationContext& state, const event::Operation
     result.result.operation.node = node_name(state.replica, state.self());
     result.result.operation.node_id = node_id(state.self());
   }
+  result.result = with_stop_after_migrations(state, std::move(result.result));
   if (state.agreement.phase == Agreement::Phase::kAlone) {
     state.executors.local.unsent.push_back(std::move(result));
   } else {

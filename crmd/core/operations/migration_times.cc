@@ -24,10 +24,8 @@ std::optional<std::string> recorded_target(const Replica& replica, const Operati
   return std::nullopt;
 }
 
-/// The migrate_to with which the node `source` has sent the resource to the operation's node.
-xml::Element migration_from(const Replica& replica, std::string_view source,
-                            const Operation& operation) {
-  const xml::Element record = recorded_resource(replica, source, operation.resource);
+/// The migrate_to in another node's `record` that has sent the resource to the operation's node.
+xml::Element migration_in(xml::Element record, const Operation& operation) {
   if (!record) return {};
   const xml::Element entry = record.first_child(
       "lrm_rsc_op", operation_key(operation.resource, "migrate_to", Milliseconds::zero()));
@@ -46,9 +44,8 @@ std::vector<xml::Element> earlier_entries(const Replica& replica, const Operatio
   const xml::Element own = recorded_resource(replica, operation.node_id, operation.resource);
   const auto source = own ? own.attribute(kMigrationSource) : std::nullopt;
   if (!source) return entries;
-  if (const xml::Element entry = migration_from(replica, *source, operation)) {
-    entries.push_back(entry);
-  }
+  const xml::Element record = recorded_resource(replica, *source, operation.resource);
+  if (const xml::Element entry = migration_in(record, operation)) entries.push_back(entry);
   return entries;
 }
 
@@ -77,6 +74,25 @@ std::int64_t ordered_time(const OperationContext& state, const Operation& operat
     time = time_after(entry, operation, time);
   }
   return time;
+}
+
+OperationResult with_stop_after_migrations(const OperationContext& state, OperationResult result) {
+  const Operation& operation = result.operation;
+  // A result that an executor repeats may really be older than the migration.
+  if (operation.task != "stop" || is_failure(result) ||
+      !state.operations.in_flight.contains(operation.transition_key)) {
+    return result;
+  }
+  const xml::Element status = state.replica.document.root().first_child("status");
+  if (!status) return result;
+  for (const xml::Element node : status.children("node_state")) {
+    const xml::Element entry =
+        migration_in(recorded_resource(state.replica, node.id(), operation.resource), operation);
+    if (!entry || is_pending(entry)) continue;
+    result.last_run = time_after(entry, operation, result.last_run);
+    result.last_rc_change = time_after(entry, operation, result.last_rc_change);
+  }
+  return result;
 }
 
 }  // namespace systole::crmd

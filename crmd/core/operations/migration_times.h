@@ -26,4 +26,9 @@ std::optional<std::string> migration_target_to_mark(const OperationContext& stat
 std::int64_t ordered_time(const OperationContext& state, const Operation& operation,
                           std::int64_t time);
 
+/// For a result that this node is about to send. A refresh or a reboot erases kMigrationSource, and
+/// ordered_time() then misses the migration. Plans would take every stop on the target for older
+/// than the migration and repeat it without end, so the sender looks at the records of all nodes.
+OperationResult with_stop_after_migrations(const OperationContext& state, OperationResult result);
+
 }  // namespace systole::crmd

@@ -56,6 +56,23 @@ TEST_F(InterruptedMigration, IsNotRecovered_BeforeItsLostTargetIsFenced) {
   EXPECT_EQ(finished("start"), Names{});
 }
 
+TEST_F(InterruptedMigration, StaysStopped_WhenItsSourceWasAheadAndItsTargetIsRefreshed) {
+  clocks_ = {{1, 5000}, {2, 1000}, {3, 1000}};
+  for (const int node : {1, 2}) place_on(node);
+  // The transition numbers of another DC do not tell the order.
+  restart_controller(1);
+  event::ResourceCall refresh;
+  refresh.request.task = ResourceRequest::Task::kForget;
+  refresh.request.resource = "guest";
+  refresh.request.node = "node2";
+  group_.handle(2, refresh);
+  run();
+  finished_.clear();
+  configure(primitive("guest", meta("target-role", "Stopped")), "");
+  EXPECT_EQ(finished_, Names{"stop guest node2"});
+  expect_settled();
+}
+
 /// `guest` is ordered after `network`, which runs on node3.
 class MigratingDependent : public RunningCluster {
  protected:
