@@ -51,7 +51,8 @@ inline GraphAction fence_far() {
 /// A group in which one node holds the connection to the remote node "far".
 class RemoteNodes : public testing::Test {
  protected:
-  RemoteNodes() {
+  explicit RemoteNodes(base::ProtocolRange protocol = base::kSupportedProtocol) {
+    for (const std::uint32_t node : {1, 2, 3}) group_.protocols[node] = protocol;
     group_.form({1, 2, 3});
     coordinator_ = group_[1].coordinator()->value();
     holder_ = coordinator_ == 2 ? 3 : 2;
@@ -118,6 +119,38 @@ class RemoteNodes : public testing::Test {
     // A plan that was requested during the operation would hold whatever uses the connection.
     if (early.empty()) return;
     group_.handle(coordinator_, event::PlanReady{early.back().id, model::TransitionGraph{}});
+  }
+
+  /// Configures the remote node "new" and plans its fencing. Returns the answer of the fencer.
+  event::FenceFinished begin_to_fence_a_new_node() {
+    CibRequest request;
+    request.operation = "cib_create";
+    request.section = "resources";
+    request.input = R"(<primitive id="new" class="ocf" provider="pacemaker" type="remote"/>)";
+    group_.ask(coordinator_, request);
+    plan({});
+    GraphAction fencing = fence_far();
+    fencing.node = fencing.node_uuid = "new";
+    plan({fencing});
+    const auto fences = group_.effects<effect::Fence>(coordinator_);
+    EXPECT_EQ(fences.size(), 1U);
+    return {fences.at(0).token, true, ""};
+  }
+
+  /// Cuts the holder off, changes the `node_state` of "far" in the majority, and merges the two.
+  void merge_after_far_was_shown_as(const std::string& attributes) {
+    group_.view({holder_}, {},
+                {{NodeNumber(coordinator_), LeaveReason::kNodeDown},
+                 {NodeNumber(other_), LeaveReason::kNodeDown}},
+                false);
+    group_.view({coordinator_, other_}, {}, {{NodeNumber(holder_), LeaveReason::kNodeDown}}, true);
+    CibRequest request;
+    request.operation = "cib_modify";
+    request.section = "status";
+    request.input = base::cat(R"(<node_state id="far" )", attributes, "/>");
+    group_.ask(coordinator_, request);
+    group_.view({1, 2, 3}, {holder_}, {}, true);
+    EXPECT_TRUE(group_.same_everywhere());
   }
 
   xml::Element far() {

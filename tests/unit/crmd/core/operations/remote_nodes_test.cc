@@ -303,21 +303,21 @@ TEST_F(RemoteNodes, Record_IsForgotten_WhenTheyComeWhileTheGroupAgrees) {
 }
 
 TEST_F(RemoteNodes, ThatWereNeverSeen_AreRecordedAsFenced) {
-  CibRequest request;
-  request.operation = "cib_create";
-  request.section = "resources";
-  request.input = R"(<primitive id="new" class="ocf" provider="pacemaker" type="remote"/>)";
-  group_.ask(coordinator_, request);
-  plan({});
-  GraphAction fencing = fence_far();
-  fencing.node = fencing.node_uuid = "new";
-  plan({fencing});
-  const auto fences = group_.effects<effect::Fence>(coordinator_);
-  ASSERT_EQ(fences.size(), 1U);
-  group_.handle(coordinator_, event::FenceFinished{fences[0].token, true, ""});
+  group_.handle(coordinator_, begin_to_fence_a_new_node());
   const xml::Element state = find(group_[other_].document().root(), "node_state", "new");
   ASSERT_TRUE(state) << "the next plan would fence it again";
   EXPECT_EQ(state.attribute("node_fenced"), "1");
+}
+
+TEST_F(RemoteNodes, ThatAnotherPartitionConnected_AreShownAsConnected) {
+  merge_after_far_was_shown_as(R"(in_ccm="false")");
+  EXPECT_EQ(far().attribute("in_ccm"), "true");
+}
+
+TEST_F(RemoteNodes, ThatAnotherPartitionConnected_StayFenced) {
+  merge_after_far_was_shown_as(R"(in_ccm="false" node_fenced="1")");
+  EXPECT_EQ(connection_on(holder_), "start");
+  EXPECT_EQ(far().attribute("in_ccm"), "false");
 }
 
 TEST_F(RemoteNodes, OrdersThroughALostNode_AreNotRepeatedWithoutEnd) {
