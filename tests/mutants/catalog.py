@@ -54,6 +54,7 @@ MUTANTS = [
            "key && (BUG || result.rc == key->target_rc);"),
     skip("held-results-are-dropped", OPERATIONS + "executor_link.cc",
          "for (const event::OperationFinished& held : event.held) on_operation_finished(state, held);"),
+    skip("lost-monitors-are-not-noticed", OPERATIONS + "executor_link.cc", "reconcile_recurring(state, state.executors.local);"),
     skip("migration-target-is-not-probed", "crmd/core/node_events.cc",
          "reprobe_migration_targets(state.operation_context(), node_id(*node));", *MANY_RESOURCES),
     Mutant("reload-forgets-the-promotion", OPERATIONS + "history.cc", "if (!reloads || state.agreement.level < 3)",
@@ -102,6 +103,8 @@ MUTANTS = [
            "} else if (BUG || past_required_steps(operation)) {"),
     Mutant("watchdog-is-not-awaited", "fencing/core/watchdog.cc", ".after = lost ? wait.time : left",
            ".after = lost ? (BUG ? milliseconds(1000) : wait.time) : left", ("--watchdogs",)),
+    Mutant("watchdog-wait-ignores-membership", "fencing/core/watchdog.cc", "&& !is_there(state, node);",
+           "&& (BUG || !is_there(state, node));", ("--watchdogs",)),
     # The planner.
     skip("start-does-not-wait-for-stop", "policy/ordering/implied.cc",
          "store(id, Task::kStop, id, Task::kStart, kOrder | kFirstImpliesThen | kRestart);"),

@@ -51,6 +51,15 @@ bool Audit::has_second_quorum(const std::vector<Services*>& hosts) const {
                      [&](const Services* host) { return !can_talk(*host, *hosts.front()); });
 }
 
+/// Only the first boot is judged, because a late report may be about an earlier one.
+void Audit::fencing_succeeded(const std::string& id, std::string_view target) {
+  fencings_.insert(id);
+  const Services& services = host(target);
+  if (services.powered() && services.boots() == 1 && !services.is_reported_dead()) {
+    world_.violate(target, " is reported as fenced, and has never been reset");
+  }
+}
+
 void Audit::check_limits(const std::string& primitive) {
   // A fence device may be in use from several nodes, and has to be before any fencing.
   const Blueprint::Resource* const resource = blueprint_.owner_of(primitive);

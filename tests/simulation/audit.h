@@ -40,6 +40,9 @@ class Audit {
   void agent_ended(Services& host, const executor::Operation& operation,
                    const executor::AgentResult& result);
   void notified(Instance& instance, const executor::Operation& operation);
+  /// A fencer tells its clients that the machine has been fenced.
+  void fencing_succeeded(const std::string& id, std::string_view target);
+  std::size_t fencings() const { return fencings_.size(); }
   /// The primitive has become active or promoted somewhere.
   void check_limits(const std::string& primitive);
 
@@ -72,6 +75,7 @@ class Audit {
   // audit_healed.cc
   std::vector<bool> find_runnable(xml::Element configuration) const;
   void check_running(const Blueprint::Resource& resource, xml::Element configuration);
+  void check_monitors(const std::string& primitive);
   void check_colocation(const Blueprint::Constraint& constraint);
   void check_restart(const Blueprint::Constraint& constraint);
   void check_notified(const Blueprint::Resource& resource);
@@ -84,6 +88,7 @@ class Audit {
   /// orders are checked only after healing.
   bool two_quorums_ = false;
   std::set<std::string> released_;
+  std::set<std::string> fencings_;  ///< the ids of those that have succeeded
   std::set<std::string> migrated_;  ///< the primitives for which a migrate_to was ever sent
   /// The primitives that a DC without quorum has stopped on a remote node since their last start.
   /// The other partition cannot know of that before its next monitor.

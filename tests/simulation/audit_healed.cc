@@ -70,6 +70,25 @@ void Audit::check_running(const Blueprint::Resource& resource, xml::Element conf
   }
 }
 
+/// An active instance has the monitor of its role and no other. A stopped one has none.
+void Audit::check_monitors(const std::string& primitive) {
+  for (Services* host : hosts_) {
+    const Instance& instance = host->at(primitive);
+    std::set<Microseconds> expected;
+    if (instance.active) {
+      expected.insert(instance.promoted ? kPromotedMonitorInterval : kMonitorInterval);
+    }
+    std::set<Microseconds> running;
+    for (const auto& [interval, began] : instance.monitored_at) {
+      if (world_.now() - began < 2 * interval) running.insert(interval);
+    }
+    if (running == expected) continue;
+    world_.violate(primitive,
+                   running.empty() ? " is not monitored on " : " has a stray monitor on ",
+                   host->host());
+  }
+}
+
 void Audit::check_colocation(const Blueprint::Constraint& constraint) {
   const std::string& dependent = blueprint_.resources[constraint.dependent].primitives.front();
   const std::string& primary = blueprint_.resources[constraint.primary].primitives.front();
@@ -129,6 +148,7 @@ void Audit::check_healed(xml::Element configuration) {
   const std::vector<bool> runnable = find_runnable(configuration);
   for (std::size_t i = 0; i < runnable.size(); ++i) {
     const Blueprint::Resource& resource = blueprint_.resources[i];
+    for (const std::string& primitive : resource.primitives) check_monitors(primitive);
     if (runnable[i]) {
       check_running(resource, configuration);
       if (keeps_owed_work) check_notified(resource);

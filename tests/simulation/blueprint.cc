@@ -135,7 +135,7 @@ std::string primitive_xml(const Blueprint::Resource& resource, const std::string
   }
   out += cat("<operations>", monitor_xml(id, "", kMonitorInterval));
   if (resource.kind == Kind::kPromotable) {
-    out += monitor_xml(id, "Promoted", kMonitorInterval - std::chrono::seconds(1));
+    out += monitor_xml(id, "Promoted", kPromotedMonitorInterval);
   }
   return out + "</operations></primitive>";
 }

@@ -69,6 +69,7 @@ inline constexpr std::chrono::seconds kWatchdogTime{5};
 /// Of start, stop, promote, demote and migrations.
 inline constexpr std::chrono::seconds kOperationTimeout{70};
 inline constexpr std::chrono::seconds kMonitorInterval{10};
+inline constexpr std::chrono::seconds kPromotedMonitorInterval{9};
 /// The devices of the two power supplies of each machine.
 inline constexpr std::string_view kFirstSupply = "supply-a";
 inline constexpr std::string_view kSecondSupply = "supply-b";

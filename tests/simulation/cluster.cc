@@ -149,7 +149,7 @@ void Cluster::report() {
   const World& world = at_.world;
   verdict_.events = at_.events;
   verdict_.acknowledged = administrator_.acknowledged();
-  verdict_.fencings = saboteur_.fencings();
+  verdict_.fencings = at_.audit.fencings();
   verdict_.faults = world.counts();
   verdict_.fingerprint = base::cat(world.trace_hash(), "-", at_.events);
   const std::optional<std::string>& violation = world.violation();

@@ -146,7 +146,9 @@ void FencerDaemon::carry_out(const fencing::Effect& effect) {
   } else if (const auto* reply = std::get_if<fencing::FenceReply>(&effect)) {
     if (const auto answer = answers_.extract(reply->token)) answer.mapped()(reply->entry);
   } else if (const auto* notice = std::get_if<fencing::FenceNotice>(&effect)) {
-    machine_.daemon().observe_fencing(notice->entry);
+    const fencing::HistoryEntry& entry = notice->entry;
+    if (entry.result.ok()) machine_.site().audit.fencing_succeeded(entry.id, entry.target);
+    machine_.daemon().observe_fencing(entry);
   } else if (const auto* line = std::get_if<fencing::LogLine>(&effect)) {
     world_.trace(machine_.name(), " fencer: ", line->text);
   } else if (std::holds_alternative<fencing::ResetNode>(effect)) {

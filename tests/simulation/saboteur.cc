@@ -314,7 +314,6 @@ void Saboteur::run_fence_agent(const fencing::RunAgent& order, std::function<boo
                    return done(true);
                  }
                  world_.trace("a device cuts the power of ", target->name());
-                 ++fencings_;
                  target->crash(world_.between(2s, 15s));
                  target->services().note_fenced();
                  const bool slow = world_.strikes(Fault::kDeviceSlow);

@@ -22,8 +22,6 @@ class Saboteur {
   /// The fence devices; see Surroundings.
   void run_fence_agent(const fencing::RunAgent& order, std::function<bool()> runs,
                        std::function<void(bool)> done);
-  /// How often a device has cut the power of a machine.
-  std::uint64_t fencings() const { return fencings_; }
 
  private:
   using Deed = void (Saboteur::*)();
@@ -62,7 +60,6 @@ class Saboteur {
   std::vector<Fault> background_;  ///< faults of this run that strike at a rate
   Microseconds whole_until_{};     ///< no partition and no hang before
   Microseconds quiet_until_{};     ///< no fault before
-  std::uint64_t fencings_ = 0;
 };
 
 }  // namespace systole::simulation

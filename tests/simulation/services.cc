@@ -93,6 +93,7 @@ Services::Run Services::begin(const executor::Operation& operation) {
   audit_.agent_begins(*this, operation);
   Instance& instance = at(operation.resource);
   instance.busy = true;
+  if (operation.recurring()) instance.monitored_at[operation.interval] = world_.now();
   const std::string& action = operation.action;
   if (action == "start" && !instance.healthy) {
     instance.active = true;

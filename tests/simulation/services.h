@@ -25,6 +25,8 @@ struct Instance {
   std::string parameter;  ///< the value of `p` with which it was started
   Microseconds started_at{};  ///< a migration keeps it
   Microseconds promoted_at{};
+  /// When each recurring monitor last began, by its interval.
+  std::map<Microseconds, Microseconds> monitored_at;
 
   // What the manager may believe. A failure changes none of these, because nobody knows it at once.
   bool counts_as_started = false;
@@ -67,6 +69,7 @@ class Services {
   void note_fenced();
   /// A person or a device has falsely said so. The other nodes may rely on it once this boot ends.
   void note_reported_dead() { reported_dead_ = true; }
+  bool is_reported_dead() const { return reported_dead_; }
   /// A controller has connected to this remote node.
   void note_connected() { connected_at_ = world_.now(); }
   Microseconds connected_at() const { return connected_at_; }
