@@ -48,7 +48,8 @@ MUTANTS = [
     skip("operations-in-flight-hold-nothing", TRANSITION + "unfinished_work.cc",
          "work.push_back(work_in_flight(state.replica, flight));"),
     skip("dependents-are-not-held", "lib/model/holds.cc", "visits_.push_back({id, kDown, cause});", *MANY_RESOURCES),
-    skip("dependencies-are-not-held", "lib/model/plan_units.cc", "units_[dependent].ties[kUp].push_back(other);", *MANY_RESOURCES),
+    skip("dependencies-are-not-held", "lib/model/plan_units.cc", "units_[dependent].ties[kUp].push_back(other);",
+         *MANY_RESOURCES),
     # Operations and their results.
     Mutant("failure-is-taken-for-success", OPERATIONS + "history.cc", "key && result.rc == key->target_rc;",
            "key && (BUG || result.rc == key->target_rc);"),

@@ -6,6 +6,7 @@
 #include "fencing/core/watchdog.h"
 #include "fencing/shell/cib_reader.h"
 #include "fencing/shell/codec.h"
+#include "tests/simulation/audit.h"
 #include "tests/simulation/machine.h"
 
 namespace systole::simulation {
