@@ -1,5 +1,6 @@
 #include "agents/executor/core/requests.h"
 
+#include <utility>
 #include <vector>
 
 #include "agents/executor/core/results.h"
@@ -143,7 +144,8 @@ void on_register(Step& step, const RegisterResource& event) {
     return;
   }
   ResourceState& resource = step.state.resources[name];
-  resource.removed = false;
+  // The monitor of a removed resource must not live on because the name is registered again.
+  if (std::exchange(resource.removed, false)) cancel_recurring(step, name);
   if (resource.resource != event.resource) {
     // Another agent under the same name: what was asked of the old one makes no sense any more.
     if (!resource.resource.id.empty()) {

@@ -61,6 +61,17 @@ TEST_F(Resources, AreRemovedWithWhatWaits) {
   EXPECT_THAT(bench_.all<Announce>(), IsEmpty());
 }
 
+TEST_F(Resources, LoseTheirRunningMonitor_WhenTheyAreRemovedAndAddedAgainBeforeItEnds) {
+  bench_.add_resource("web");
+  bench_.execute({.resource = "web", .action = "monitor", .interval = 10s});
+  const RunId run = bench_.only<StartAgent>().run;
+  remove("web");
+  bench_.add_resource("web");
+  bench_.finish(run);
+  EXPECT_EQ(bench_.only<Deliver>().result.result.status, model::ExecutionStatus::kCancelled);
+  EXPECT_EQ(next_deadline(bench_.state), std::nullopt);
+}
+
 TEST_F(Resources, AreRemovedLater_WhenAnOperationRuns) {
   bench_.add_resource("web");
   bench_.execute({.resource = "web", .action = "stop"});
