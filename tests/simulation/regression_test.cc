@@ -116,6 +116,14 @@ TEST(SimulationRegression, MigrationFromAClockThatWasAhead_DoesNotRestartWithout
   replay({3709, 24068});
 }
 
+TEST(SimulationRegression, Refresh_EndsAMonitorThatIsRunning) {
+  replay({15179});
+}
+
+TEST(SimulationRegression, Refresh_EndsTheMonitorsOnARemoteNode) {
+  replay({10066, 15668, 20424});
+}
+
 // In these, a check expected more than the cluster promises.
 
 TEST(SimulationCheck, Liveness_DoesNotExpectAWatchdogToFenceABootedNode) {

@@ -124,8 +124,9 @@ std::optional<NodeNumber> on_resource(const OperationContext& state, NodeNumber 
       if (message.token != 0) {
         note_refresh(state, node_name(state.replica, nobody ? sender : *who), message.now);
       }
-      if (request.cib_only || nobody) break;
-      if (carries_out) {
+      if (request.cib_only) break;
+      // The connection may have moved since the tool chose the router.
+      if ((carries_out && !nobody) || state.executors.remote.contains(request.node)) {
         to_executor(state, effect::ForgetResource{resource_name(request),
                                                   remote_node_of(state.replica, request.node)});
       }

@@ -56,6 +56,21 @@ TEST_F(RemoteNodes, ServiceThatOnlyItsMonitorShows_IsProbed_WhenThatIsRenewed) {
   EXPECT_EQ(find(far(), "lrm_resource", "d1").attribute("was-active"), "true");
 }
 
+TEST_F(RemoteNodes, Refresh_ReachesTheirExecutor_WhicheverRouterItNames) {
+  for (const std::uint32_t router : {0U, other_, holder_}) {
+    group_.clear();
+    event::ResourceCall call;
+    call.request.task = ResourceRequest::Task::kForget;
+    call.request.resource = "d1";
+    call.request.node = kFar;
+    if (router != 0) call.request.router = base::cat("node", router);
+    group_.handle(coordinator_, call);
+    const auto orders = group_.effects<effect::ForgetResource>(holder_);
+    ASSERT_EQ(orders.size(), 1U) << "its monitors would go on; router " << router;
+    EXPECT_EQ(orders[0].remote, kFar);
+  }
+}
+
 TEST_F(RemoteNodes, CancellationThatIsNotAnswered_EndsWithTheConnection) {
   GraphAction monitor = on_far("monitor", holder_);
   monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
