@@ -272,7 +272,7 @@ void on_operation_finished(const OperationContext& state, const event::Operation
     result.result.operation.node = node_name(state.replica, state.self());
     result.result.operation.node_id = node_id(state.self());
   }
-  result.result = with_stop_after_migrations(state, std::move(result.result));
+  result.result = dated_after_migrations(state, std::move(result.result));
   if (state.agreement.phase == Agreement::Phase::kAlone) {
     state.executors.local.unsent.push_back(std::move(result));
   } else {

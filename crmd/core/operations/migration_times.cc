@@ -4,10 +4,12 @@
 #include <vector>
 
 #include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
+#include "lib/model/execution.h"
 
 namespace systole::crmd {
 namespace {
@@ -24,12 +26,19 @@ std::optional<std::string> recorded_target(const Replica& replica, const Operati
   return std::nullopt;
 }
 
-/// The migrate_to in another node's `record` that has sent the resource to the operation's node.
-xml::Element migration_in(xml::Element record, const Operation& operation) {
-  if (!record) return {};
-  const xml::Element entry = record.first_child(
-      "lrm_rsc_op", operation_key(operation.resource, "migrate_to", Milliseconds::zero()));
-  return entry && entry.attribute("migrate_target") == operation.node ? entry : xml::Element();
+/// Whether a plan may conclude from the entry of another node that the resource is on `node`.
+bool points_to(xml::Element entry, const std::string& node) {
+  const std::string_view task = entry.attribute_or("operation", "");
+  if (task == "migrate_to") return entry.attribute("migrate_target") == node;
+  return task == "migrate_from" && entry.attribute("rc-code") != "0" &&
+         entry.attribute("migrate_source") == node;
+}
+
+bool shows_absence(const OperationResult& result) {
+  if (result.status != OpStatus::kDone) return false;
+  const auto code = static_cast<model::ExitCode>(result.rc);
+  if (is_probe(result.operation)) return code == model::ExitCode::kNotRunning;
+  return result.operation.task == "stop" && code == model::ExitCode::kOk;
 }
 
 /// The entries of other nodes that the operation follows, and that plans compare it with.
@@ -45,7 +54,9 @@ std::vector<xml::Element> earlier_entries(const Replica& replica, const Operatio
   const auto source = own ? own.attribute(kMigrationSource) : std::nullopt;
   if (!source) return entries;
   const xml::Element record = recorded_resource(replica, *source, operation.resource);
-  if (const xml::Element entry = migration_in(record, operation)) entries.push_back(entry);
+  const std::string id = operation_key(operation.resource, "migrate_to", Milliseconds::zero());
+  const xml::Element entry = record ? record.first_child("lrm_rsc_op", id) : record;
+  if (entry && entry.attribute("migrate_target") == operation.node) entries.push_back(entry);
   return entries;
 }
 
@@ -76,21 +87,24 @@ std::int64_t ordered_time(const OperationContext& state, const Operation& operat
   return time;
 }
 
-OperationResult with_stop_after_migrations(const OperationContext& state, OperationResult result) {
+OperationResult dated_after_migrations(const OperationContext& state, OperationResult result) {
   const Operation& operation = result.operation;
+  if (!shows_absence(result)) return result;
+  // Below level 3, nothing dates the next migrate_to after a time in the future, which could hide
+  // that a resource has arrived. The migrate_to of a connection moves nothing.
+  if (state.agreement.level < 3 && !is_connection(operation)) return result;
   // A result that an executor repeats may really be older than the migration.
-  if (operation.task != "stop" || is_failure(result) ||
-      !state.operations.in_flight.contains(operation.transition_key)) {
-    return result;
-  }
+  if (!state.operations.in_flight.contains(operation.transition_key)) return result;
   const xml::Element status = state.replica.document.root().first_child("status");
   if (!status) return result;
   for (const xml::Element node : status.children("node_state")) {
-    const xml::Element entry =
-        migration_in(recorded_resource(state.replica, node.id(), operation.resource), operation);
-    if (!entry || is_pending(entry)) continue;
-    result.last_run = time_after(entry, operation, result.last_run);
-    result.last_rc_change = time_after(entry, operation, result.last_rc_change);
+    const xml::Element record = recorded_resource(state.replica, node.id(), operation.resource);
+    if (!record) continue;
+    for (const xml::Element entry : record.children("lrm_rsc_op")) {
+      if (!points_to(entry, operation.node) || is_pending(entry)) continue;
+      result.last_run = time_after(entry, operation, result.last_run);
+      result.last_rc_change = time_after(entry, operation, result.last_rc_change);
+    }
   }
   return result;
 }

@@ -26,9 +26,9 @@ std::optional<std::string> migration_target_to_mark(const OperationContext& stat
 std::int64_t ordered_time(const OperationContext& state, const Operation& operation,
                           std::int64_t time);
 
-/// For a result that this node is about to send. A refresh or a reboot erases kMigrationSource, and
-/// ordered_time() then misses the migration. Plans would take every stop on the target for older
-/// than the migration and repeat it without end, so the sender looks at the records of all nodes.
-OperationResult with_stop_after_migrations(const OperationContext& state, OperationResult result);
+/// For a result that this node is about to send. A stop, or a probe that finds nothing, is dated
+/// after every migration to or from its node; otherwise each plan would stop the resource there
+/// again. ordered_time() knows only the latest migration to the node, and none after a refresh.
+OperationResult dated_after_migrations(const OperationContext& state, OperationResult result);
 
 }  // namespace systole::crmd

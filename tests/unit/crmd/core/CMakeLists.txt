@@ -44,8 +44,11 @@ systole_test(crmd_transitions_test
   SOURCES
     transition/in_flight_test.cc
     transition/interrupted_migration_test.cc
+    transition/migration_sequences_test.cc
     transition/owed_work_test.cc
     transition/renamed_instances_test.cc
     transition/unknown_state_test.cc
   DEPS crmd_core lib_cib_model policy_core policy_view
 )
+add_test(NAME crmd_migration_sequences COMMAND crmd_transitions_test --gtest_filter=Seeds/MigrationSequence.*)
+set_tests_properties(crmd_migration_sequences PROPERTIES LABELS "long" TIMEOUT 1800 ENVIRONMENT SYSTOLE_ALL_SEEDS=1)

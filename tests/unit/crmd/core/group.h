@@ -43,7 +43,8 @@ class Group {
     started.self = NodeNumber(node);
     started.incarnation = std::move(incarnation);
     started.process = ++processes_;
-    started.transition_uuid = base::cat("uuid-", node);
+    // Each process counts its transitions from the beginning, so it needs a name of its own.
+    started.transition_uuid = base::cat("uuid-", node, std::string(starts_[node]++, '+'));
     started.nodes = nodes_known_to(node);
     started.watchdog = watchdogs[node];
     started.capacity = capacities[node];
@@ -261,6 +262,7 @@ class Group {
   std::map<std::uint32_t, std::vector<Event>> hanging_;
   bool messages_held_ = false;
   std::deque<std::pair<std::uint32_t, std::string>> queue_;
+  std::map<std::uint32_t, std::size_t> starts_;
   std::uint64_t tokens_ = 0;
   std::uint64_t processes_ = 0;
   Now now_{Milliseconds(1000), Milliseconds(1795200000000), 0};

@@ -22,7 +22,10 @@ class RunningCluster : public testing::Test {
  protected:
   using Names = std::vector<std::string>;
 
-  RunningCluster() { group_.form({1, 2, 3}); }
+  explicit RunningCluster(base::ProtocolRange protocol = base::kSupportedProtocol) {
+    for (const std::uint32_t node : members_) group_.protocols[node] = protocol;
+    group_.form(members_);
+  }
 
   static std::string primitive(const std::string& id, const std::string& inner = "") {
     return base::cat("<primitive id='", id, "' class='ocf' provider='test' type='Agent'>", inner,
@@ -83,6 +86,24 @@ class RunningCluster : public testing::Test {
     members_.insert(std::ranges::lower_bound(members_, node), node);
     group_.view(members_, {node}, {}, true);
     run();
+  }
+
+  void refresh(const std::string& resource, std::uint32_t node) {
+    event::ResourceCall call;
+    call.request.task = ResourceRequest::Task::kForget;
+    call.request.resource = resource;
+    call.request.node = base::cat("node", node);
+    group_.handle(node, call);
+    run();
+  }
+
+  /// Where the resource really runs.
+  std::vector<std::uint32_t> nodes_of(const std::string& resource) const {
+    std::vector<std::uint32_t> nodes;
+    for (const auto& [key, role] : active_) {
+      if (key.first == resource) nodes.push_back(key.second);
+    }
+    return nodes;
   }
 
   /// The resource begins to run on the node without an operation there, as a migrated guest does.
@@ -193,6 +214,7 @@ class RunningCluster : public testing::Test {
     event::OperationFinished done;
     done.receipt = ++calls_;
     done.result.operation = operation;
+    done.result.last_run = clocks_[node];
     done.result.last_rc_change = clocks_[node];
     // Call ids of different nodes say nothing about the order of operations.
     done.result.call_id = static_cast<int>(calls_ + 10000 / node);
@@ -207,8 +229,11 @@ class RunningCluster : public testing::Test {
     latest_[name] = operation;
     if (failing_.erase(name) != 0) {
       done.result.rc = 1;
-    } else if (task == "stop" || task == "migrate_to") {
+    } else if (task == "stop") {
       active_.erase(key);
+    } else if (task == "migrate_to") {
+      active_.erase(key);
+      appear(operation.resource, std::stoul(parameter(operation, "migrate_target").substr(4)));
     } else if (task != "notify") {
       active_[key] = task == "promote" ? kPromoted : 0;
     }

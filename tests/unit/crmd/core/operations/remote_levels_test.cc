@@ -53,5 +53,45 @@ TEST_F(RemoteNodesAtLevelTwo, ThatAnotherPartitionConnected_AreRecordedAsInEarli
   EXPECT_EQ(far().attribute("in_ccm"), "false");
 }
 
+class ConnectionFromAClockThatIsAhead : public RemoteNodesAtLevelTwo {
+ protected:
+  /// Returns the result, after it has been delivered with that time.
+  event::OperationFinished run_at(const GraphAction& action, std::uint32_t node, int time) {
+    plan({action});
+    event::OperationFinished finished;
+    finished.result.operation = group_.effects<effect::Execute>(node).at(0).operation;
+    finished.result.call_id = ++calls_;
+    finished.result.last_rc_change = time;
+    group_.handle(node, finished);
+    return finished;
+  }
+
+  void migrate_to_other() {
+    GraphAction migration = on_connection("migrate_to", holder_);
+    migration.attributes =
+        model::make_attributes({{"CRM_meta_migrate_source", migration.node},
+                                {"CRM_meta_migrate_target", keep(base::cat("node", other_))}});
+    run_at(migration, holder_, 5000);
+  }
+
+  std::string_view time_on_other() {
+    return find(group_.node_state(coordinator_, other_), "lrm_rsc_op", "far_last_0")
+        .attribute_or("last-rc-change", "");
+  }
+};
+
+TEST_F(ConnectionFromAClockThatIsAhead, HasItsStopOnTheTargetDatedAfterItsMigration) {
+  migrate_to_other();
+  run_at(on_connection("stop", other_), other_, 1000);
+  EXPECT_EQ(time_on_other(), "5000");
+}
+
+TEST_F(ConnectionFromAClockThatIsAhead, KeepsTheTimeOfAnEarlierStopThatIsRepeated) {
+  const event::OperationFinished stop = run_at(on_connection("stop", other_), other_, 1000);
+  migrate_to_other();
+  group_.handle(other_, stop);
+  EXPECT_EQ(time_on_other(), "1000");
+}
+
 }  // namespace
 }  // namespace systole::crmd::remote_test

@@ -9,6 +9,8 @@ namespace {
 
 class InterruptedMigration : public RunningCluster {
  protected:
+  using RunningCluster::RunningCluster;
+
   void place_on(int node) {
     configure(primitive("guest", meta("allow-migrate")), prefer("guest", node));
   }
@@ -61,16 +63,51 @@ TEST_F(InterruptedMigration, StaysStopped_WhenItsSourceWasAheadAndItsTargetIsRef
   for (const int node : {1, 2}) place_on(node);
   // The transition numbers of another DC do not tell the order.
   restart_controller(1);
-  event::ResourceCall refresh;
-  refresh.request.task = ResourceRequest::Task::kForget;
-  refresh.request.resource = "guest";
-  refresh.request.node = "node2";
-  group_.handle(2, refresh);
-  run();
+  refresh("guest", 2);
   finished_.clear();
   configure(primitive("guest", meta("target-role", "Stopped")), "");
   EXPECT_EQ(finished_, Names{"stop guest node2"});
   expect_settled();
+}
+
+TEST_F(InterruptedMigration, Settles_WhenAFailedMigrateToFromAClockThatWasAheadStaysOnRecord) {
+  clocks_ = {{1, 5000}, {2, 1000}, {3, 1000}};
+  place_on(1);
+  hold("migrate_to guest node1");
+  fail_once("migrate_to guest node1");
+  for (const int node : {2, 1}) place_on(node);
+  release("migrate_to guest node1");
+  // This replaces the entry of the migration, but not the copy that records its failure.
+  place_on(3);
+  restart_controller(1);
+  refresh("guest", 2);
+  expect_settled();
+}
+
+TEST_F(InterruptedMigration, Settles_WhenAFailedTargetWasAheadAndItsSourceIsRefreshed) {
+  clocks_ = {{1, 1000}, {2, 5000}, {3, 1000}};
+  place_on(1);
+  fail_once("migrate_from guest node2");
+  place_on(2);
+  restart_controller(1);
+  refresh("guest", 1);
+  expect_settled();
+}
+
+class InterruptedMigrationAtLevelTwo : public InterruptedMigration {
+ protected:
+  InterruptedMigrationAtLevelTwo() : InterruptedMigration(base::ProtocolRange{1, 2}) {}
+};
+
+/// At this level nothing dates a migration after a stop, so a stop must keep its true time.
+TEST_F(InterruptedMigrationAtLevelTwo, IsFoundOnItsTarget_AfterTheClocksWereCorrected) {
+  clocks_ = {{1, 5000}, {2, 1000}, {3, 1000}};
+  for (const int node : {1, 2}) place_on(node);
+  clocks_ = {{1, 1010}, {2, 1010}, {3, 1010}};
+  place_on(1);
+  restart_controller(1);
+  clocks_ = {{1, 1100}, {2, 1100}, {3, 1100}};
+  call_off_migration();
 }
 
 /// `guest` is ordered after `network`, which runs on node3.
