@@ -9,9 +9,20 @@ namespace systole::policy {
 
 namespace {
 
-/// Orders can rule a migration out: it is part of a loop, or its second half cannot follow the
-/// first one. The resource then has to stop and start, which takes another plan. Returns whether
-/// there was such a case.
+/// Whether the second half of the resource's migration cannot follow a first half that is over, or
+/// would run although the first half cannot.
+bool is_half_blocked(const ActionPlan& actions, RscId id, const Resource& resource) {
+  const auto arrival = actions.find_key(id, {.task = Task::kMigrateFrom}, std::nullopt);
+  if (!arrival) return false;
+  const bool arrives = actions.action(*arrival).runnable;
+  if (resource.partial_target && !arrives) return true;
+  const auto departure = actions.find_key(id, {.task = Task::kMigrateTo}, std::nullopt);
+  return arrives && departure && !actions.action(*departure).runnable;
+}
+
+/// Orders can rule a migration out: it is part of a loop, or only one of its halves can run. The
+/// resource then has to stop and start, which takes another plan. Returns whether there was such a
+/// case.
 bool give_up_blocked_migrations(const ActionPlan& actions, Status& status) {
   bool found = false;
   for (const ActionId id : actions.looped) {
@@ -21,9 +32,7 @@ bool give_up_blocked_migrations(const ActionPlan& actions, Status& status) {
   }
   for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
     Resource& resource = status.resources[i];
-    if (!resource.partial_target || !resource.allow_migrate) continue;
-    const auto arrival = actions.find_key(RscId(i), {.task = Task::kMigrateFrom}, std::nullopt);
-    if (!arrival || actions.action(*arrival).runnable) continue;
+    if (!resource.allow_migrate || !is_half_blocked(actions, RscId(i), resource)) continue;
     resource.allow_migrate = false;
     found = true;
   }

@@ -116,6 +116,10 @@ TEST(SimulationRegression, MigrationFromAClockThatWasAhead_DoesNotRestartWithout
   replay({3709, 24068});
 }
 
+TEST(SimulationRegression, MigrateFrom_DoesNotRunWithoutItsMigrateTo) {
+  replay({56648});
+}
+
 TEST(SimulationRegression, Refresh_EndsAMonitorThatIsRunning) {
   replay({15179});
 }
