@@ -5,6 +5,7 @@ import pathlib
 import shutil
 import socket
 import subprocess
+import time
 import xml.etree.ElementTree as ET
 from collections.abc import Callable, Collection, Iterator
 
@@ -152,6 +153,13 @@ class Cluster:
         return [f"{node.name} lacks the vote of the quorum device" for node in self.nodes if self.lab.quorum and
                 "Total votes:      3" not in (self.ask(node, "corosync-quorumtool", "-s") or "")]
 
+    def undelivered(self, message: str) -> list[str]:
+        """Sends a message through the ring. After a short fault, the nodes look healthy until Corosync has formed a new one."""
+        sender = self.nodes[0]
+        self.ask(sender, "attrd_updater", "--name", "soak-ring", "--update", message, "--private")
+        query = ("attrd_updater", "--name", "soak-ring", "--query", "--node", sender.name)
+        return [f"messages do not reach {node.name}" for node in self.nodes if message not in (self.ask(node, *query) or "")]
+
     def busy(self) -> list[str]:
         """Whether the cluster still plans to do something, such as to fence a node that has returned."""
         idle = self.ask(self.nodes[0], "crm_resource", "--wait", "--timeout", "5s") is not None
@@ -159,8 +167,9 @@ class Cluster:
 
     def settle(self) -> None:
         """Waits until all nodes are members with one configuration and every service runs once, in its place."""
-        self.wait(lambda: self.booting() or self.misplaced() or self.without_device_vote() or self.disagreements() or
-                  self.busy() or self.booting() or self.misplaced())
+        message = str(time.monotonic_ns())
+        self.wait(lambda: self.booting() or self.misplaced() or self.undelivered(message) or self.without_device_vote() or
+                  self.disagreements() or self.busy() or self.booting() or self.misplaced())
 
     def save_logs(self, folder: pathlib.Path) -> None:
         """Copies the logs, configurations, plans and core dumps, and adds each node's current CIB."""

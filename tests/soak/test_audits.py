@@ -99,6 +99,11 @@ class OnTwoNodes(unittest.TestCase):
         if observe.read("/proc/sys/kernel/core_pattern").startswith("core"):
             self.assert_found("node2 has the core dump")
 
+    def test_a_broken_ring_keeps_the_cluster_from_settling(self):
+        cluster = self.cluster
+        labs.run("ip", "-n", cluster.lab.switch, "link", "set", "p2", "master", "br1")
+        self.assertIn("messages do not reach node2", cluster.undelivered("lost"))
+
     def test_side_effects_of_a_harmless_step(self):
         for instead, text in (("kill_service", "services were restarted"), ("kill_node", "node2 went down without a reason")):
             action = faults.Action(self.cluster, steps.Step(1, "kill-daemon", ("node2",), "server"))
