@@ -6,12 +6,12 @@
 #include <string_view>
 
 #include "crmd/core/operations/operation_state.h"
-#include "crmd/core/replication/replica.h"
 #include "crmd/core/wire/operation.h"
 
 /// Plans order the two ends of a live migration by their recorded times, unless the transition
 /// numbers of one DC tell the order. These functions keep the times in the true order when the
-/// clocks of the nodes differ.
+/// clocks of the nodes differ. Below protocol level 3 they change nothing, except that
+/// dated_after_migrations() still applies to the connections of remote nodes.
 namespace systole::crmd {
 
 /// On the record of a migration's target: the id of the node that the resource came from.
