@@ -19,7 +19,7 @@ find_program(SYSTOLE_CCACHE ccache)
 if(SYSTOLE_CCACHE)
   # Paths relative to the checkout, so that several checkouts share one cache.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}
-                                  CCACHE_NOHASHDIR=1 ${SYSTOLE_CCACHE})
+                                  CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros ${SYSTOLE_CCACHE})
 endif()
 find_program(SYSTOLE_MOLD mold)
 if(SYSTOLE_MOLD)
@@ -65,6 +65,8 @@ pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 find_package(GTest REQUIRED)
 find_package(Threads REQUIRED)
 
+include(cmake/precompiled_headers.cmake)
+
 # Everything that `cmake --install` copies, without the tests.
 add_custom_target(product)
 
@@ -73,6 +75,7 @@ function(systole_library name)
   add_library(${name} STATIC ${ARG_SOURCES})
   target_include_directories(${name} PUBLIC ${CMAKE_SOURCE_DIR})
   target_link_libraries(${name} PUBLIC ${ARG_DEPS} ${ARG_SYSTEM})
+  systole_use_headers(${name} standard_headers)
 endfunction()
 
 # The link test takes every object of the core and resolves it against the declared
@@ -93,6 +96,7 @@ function(systole_executable name)
   add_executable(${name} ${ARG_SOURCES})
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} ${ARG_SYSTEM})
+  systole_use_headers(${name} standard_headers)
   set_target_properties(${name} PROPERTIES OUTPUT_NAME ${ARG_OUTPUT}
                                            RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   if(ARG_INSTALL)
@@ -118,6 +122,7 @@ function(systole_test name)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   # Tests are compiled often and run once: with sanitizers this halves the time they take to build.
   target_compile_options(${name} PRIVATE -O0)
+  systole_use_headers(${name} test_headers)
   add_test(NAME ${name} COMMAND ${name} WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
   set_tests_properties(${name} PROPERTIES LABELS "unit" TIMEOUT 300)
 endfunction()
