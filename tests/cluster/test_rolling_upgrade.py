@@ -37,7 +37,7 @@ class ThreeNodes(OperatedTest):
         for node in self.lab.nodes:
             self.assertEqual(self.fence_events(node.name), [])
             levels = [line for line in node.log().splitlines() if "the controllers use peer protocol level" in line]
-            self.assertTrue(levels[-1].endswith("level 3"), levels)
+            self.assertTrue(levels[-1].endswith("level 4"), levels)
             self.assertNotIn("unknown kind of message", node.log())
 
     def test_services_keep_running_and_nothing_is_lost(self):
