@@ -25,7 +25,9 @@ struct HistoryOperation {
   std::optional<int> rc;
   std::optional<int> status;
   std::optional<std::int64_t> last_change;  ///< seconds since the epoch
-  Text feature_set;                         ///< of the release that recorded it
+  /// Where the controllers' common message stream has the operation; see stream_position.h.
+  std::optional<std::uint64_t> position;
+  Text feature_set;  ///< of the release that recorded it
   Text transition_key;
   Text transition_magic;
   Text digest;
@@ -91,6 +93,9 @@ struct Snapshot {
   /// The status is a record from a file: changes of parameters that only a live cluster knows in
   /// clear text (secure digests) are tolerated.
   bool from_file = false;
+  /// The controllers use a peer protocol below level 3. Their status can lose an unfinished live
+  /// migration, and the role of an instance that is reloaded, so the plan restarts instead.
+  bool limited_status = false;
 
   AttributeSets cluster_properties;
   std::vector<NodeConfig> nodes;

@@ -154,12 +154,13 @@ void ControllerDaemon::plan(const effect::Plan& order) {
   reading.now = order.now;
   reading.utc_offset = order.utc_offset;
   reading.explicit_now = true;
-  const base::Result<model::Snapshot> snapshot =
+  base::Result<model::Snapshot> snapshot =
       cib_model::read_snapshot(controller_->document().root(), reading);
   if (!snapshot) {
     world_.violate(machine_.name(), " cannot plan: ", snapshot.error().message);
     return;
   }
+  snapshot->limited_status = order.limited_status;
   model::TransitionGraph graph = policy::plan(*snapshot).graph;
   if (world_.verbose()) {
     std::string text = base::cat(machine_.name(), " plans ", order.id.value(), ":");

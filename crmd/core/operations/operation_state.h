@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "crmd/core/attributes/attribute_state.h"
@@ -48,6 +49,12 @@ struct ExecutorLink {
   std::vector<message::Result> unsent;
 };
 
+/// The highest stream position that was given out or found in the status.
+struct LastPosition {
+  message::RoundId round;              ///< in which `value` was read from the status
+  std::optional<std::uint64_t> value;  ///< absent: it has to be read again
+};
+
 /// What the group knows of operations beyond their history in the CIB.
 struct Operations {
   // The same on all members of a synchronised group.
@@ -58,7 +65,12 @@ struct Operations {
   /// A coordinator has given orders: nodes that nobody has seen are not waited for any longer.
   bool under_way = false;
 
+  /// See stream_positions.h. Derived from the status, and so the same on all members.
+  LastPosition last_position;
+
   // Known to this process only.
+  /// Node ids and resources whose records this DC has asked to erase. It does not plan meanwhile.
+  std::set<std::pair<std::string, std::string>> requested_probes;
   std::optional<Milliseconds> last_operation_end;    ///< on any node (steady)
   std::map<std::string, Milliseconds> remote_boots;  ///< when remote nodes were connected (steady)
   std::optional<OwnReport> report;

@@ -92,6 +92,7 @@ bool may_plan(const TransitionContext& state) {
   // A plan would have the same node fenced again.
   if (!coordination.telling.empty()) return false;
   if (coordination.undelivered_owed_work != 0) return false;
+  if (!state.operations.requested_probes.empty()) return false;
   if (!is_membership_recorded(state.replica, state.agreement, state.quorum, state.members))
     return false;
   return coordination.startup_over || !has_unseen_nodes(state.replica, state.members);
@@ -137,8 +138,8 @@ void request_plan(const TransitionContext& state) {
   coordination.unfinished = list_unfinished_work(state);
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kReplan, 0}});
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kUnreachable, 0}});
-  state.out.push_back(
-      effect::Plan{*coordination.planning, wall_seconds(state.now), state.now.utc_offset});
+  state.out.push_back(effect::Plan{*coordination.planning, wall_seconds(state.now),
+                                   state.now.utc_offset, state.agreement.level < 3});
 }
 
 /// Starts what the transition may start now. Returns whether it has ended.

@@ -135,6 +135,7 @@ struct Plan {
   PlanId id;
   std::int64_t now = 0;  ///< seconds since the epoch
   std::int32_t utc_offset = 0;
+  bool limited_status = false;  ///< for model::Snapshot::limited_status
 };
 
 /// Tell the alert agents that `Controller::document()` configures, as it is when the effect is

@@ -54,8 +54,7 @@ void Planner::plan_pending() {
     const std::lock_guard lock(mutex_);
     job = std::exchange(pending_, std::nullopt);
   }
-  event::PlanReady ready{job->request.id,
-                         calculate(job->cib.root(), job->request.now, job->request.utc_offset)};
+  event::PlanReady ready{job->request.id, calculate(job->cib.root(), job->request)};
   const InputSeries series = ready.graph ? InputSeries::kInput : InputSeries::kError;
   loop_.post([done = std::weak_ptr(done_), ready = std::move(ready)] {
     if (const auto call = done.lock()) (*call)(ready);
@@ -65,14 +64,14 @@ void Planner::plan_pending() {
   save(series, std::move(job->cib), job->request.now);
 }
 
-Result<model::TransitionGraph> Planner::calculate(xml::Element cib, std::int64_t now,
-                                                  std::int32_t utc_offset) {
+Result<model::TransitionGraph> Planner::calculate(xml::Element cib, const effect::Plan& request) {
   cib_model::ReadOptions options;
-  options.now = now;
-  options.utc_offset = utc_offset;
+  options.now = request.now;
+  options.utc_offset = request.utc_offset;
   options.explicit_now = true;
   auto snapshot = cib_model::read_snapshot(cib, options);
   if (!snapshot) return snapshot.error();
+  snapshot->limited_status = request.limited_status;
   return calculate_(*snapshot);
 }
 
@@ -106,7 +105,7 @@ void Planner::calculate_for_client(std::string cib, std::int64_t now,
     if (!document) {
       log(LogLevel::kError,
           "A client asked for a plan of what is no CIB: ", document.error().message);
-    } else if (auto graph = calculate(document->root(), now, 0); !graph) {
+    } else if (auto graph = calculate(document->root(), {PlanId(), now}); !graph) {
       log(LogLevel::kError, "A client's CIB cannot be planned: ", graph.error().message);
     } else {
       answer.graph = cib_model::graph_text(*graph, xml::Layout::kCompact);

@@ -52,8 +52,7 @@ class Planner {
   };
 
   void plan_pending();
-  base::Result<model::TransitionGraph> calculate(xml::Element cib, std::int64_t now,
-                                                 std::int32_t utc_offset);
+  base::Result<model::TransitionGraph> calculate(xml::Element cib, const effect::Plan& request);
   void save(InputSeries series, xml::Document cib, std::int64_t now);
 
   daemon::EventLoop& loop_;
