@@ -1,6 +1,6 @@
 # The standard headers and GoogleTest are parsed once for a build instead of once for each unit.
 #
-#   systole_use_headers(TARGET standard_headers|test_headers)
+#   systole_use_headers(TARGET standard_headers|less_optimized_headers|test_headers)
 #
 # Like the unity build, this can hide a missing #include, so both are on or off together. The lint uses neither.
 
@@ -26,8 +26,10 @@ add_compile_options(-pthread)
 set(standard algorithm array chrono cstdint cstring deque filesystem fstream functional map memory optional set span
              sstream string string_view tuple unordered_map utility variant vector)
 systole_precompile(standard_headers ${standard})
+systole_precompile(less_optimized_headers ${standard})
 systole_precompile(test_headers ${standard} gmock/gmock.h gtest/gtest.h)
 if(TARGET test_headers)
+  target_compile_options(less_optimized_headers PRIVATE -O1)
   target_compile_options(test_headers PRIVATE -O0)
   target_link_libraries(test_headers PRIVATE GTest::gtest GTest::gmock)
 endif()

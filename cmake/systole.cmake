@@ -4,6 +4,7 @@
 #   systole_core_library(NAME SOURCES ... [DEPS ...])               pure core: link-tested against DEPS alone
 #   systole_executable(NAME OUTPUT FILE SOURCES ... [DEPS ...] [INSTALL DIR])
 #   systole_test(NAME SOURCES ... [DEPS ...])                       GoogleTest program, registered with CTest
+#   systole_test_program(NAME SOURCES ... [DEPS ...])               the same, for another test to run
 #
 # Target names are the folder's path with underscores (lib_base, crmd_core).
 
@@ -12,8 +13,12 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
-set(CMAKE_CXX_FLAGS_DEBUG "-Og -g1 -fno-omit-frame-pointer")
-set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1")
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # By default the compiler collects its garbage from 128 MiB on, which every unit reaches.
+  set(compiler_heap "--param=ggc-min-heapsize=786432")
+endif()
+set(CMAKE_CXX_FLAGS_DEBUG "-Og -g1 -fno-omit-frame-pointer ${compiler_heap}")
+set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 ${compiler_heap}")
 
 find_program(SYSTOLE_CCACHE ccache)
 if(SYSTOLE_CCACHE)
@@ -70,12 +75,25 @@ include(cmake/precompiled_headers.cmake)
 # Everything that `cmake --install` copies, without the tests.
 add_custom_target(product)
 
+# These folders spend their time in other libraries or wait for other processes. With -O1 they compile in two thirds of the
+# time. The Debian packages do not use the type Release, and are optimized throughout.
+function(systole_optimize name)
+  file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  if(CMAKE_BUILD_TYPE STREQUAL Release AND folder MATCHES
+     "^(agents/tester|crmd/(cli|supervisor|tools)|fencing/(shell|tools)|lib/(client|import))(/|$)")
+    target_compile_options(${name} PRIVATE -O1)
+    systole_use_headers(${name} less_optimized_headers)
+  else()
+    systole_use_headers(${name} standard_headers)
+  endif()
+endfunction()
+
 function(systole_library name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS;SYSTEM" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   target_include_directories(${name} PUBLIC ${CMAKE_SOURCE_DIR})
   target_link_libraries(${name} PUBLIC ${ARG_DEPS} ${ARG_SYSTEM})
-  systole_use_headers(${name} standard_headers)
+  systole_optimize(${name})
 endfunction()
 
 # The link test takes every object of the core and resolves it against the declared
@@ -96,7 +114,7 @@ function(systole_executable name)
   add_executable(${name} ${ARG_SOURCES})
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} ${ARG_SYSTEM})
-  systole_use_headers(${name} standard_headers)
+  systole_optimize(${name})
   set_target_properties(${name} PROPERTIES OUTPUT_NAME ${ARG_OUTPUT}
                                            RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   if(ARG_INSTALL)
@@ -111,7 +129,7 @@ function(systole_executable name)
   endif()
 endfunction()
 
-function(systole_test name)
+function(systole_test_program name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS;SYSTEM" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR})
@@ -123,6 +141,10 @@ function(systole_test name)
   # Tests are compiled often and run once: with sanitizers this halves the time they take to build.
   target_compile_options(${name} PRIVATE -O0)
   systole_use_headers(${name} test_headers)
+endfunction()
+
+function(systole_test name)
+  systole_test_program(${name} ${ARGN})
   add_test(NAME ${name} COMMAND ${name} WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
   set_tests_properties(${name} PROPERTIES LABELS "unit" TIMEOUT 300)
 endfunction()

@@ -17,6 +17,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--stage", default="build/stage", help="installed tree of this project")
     parser.add_argument("--lab", default="test", help="name of the lab: two runs at a time need two")
+    parser.add_argument("--jobs", type=int, default=1, help="how many labs run at a time")
     parser.add_argument("names", nargs="*")
     args = parser.parse_args()
     if os.geteuid() != 0:
@@ -26,7 +27,7 @@ def main():
         sys.exit(f"run.py: nothing is installed in {stage}: ./dev test does that, or name another one with --stage")
     os.environ["LAB_NAME"] = args.lab
     os.environ["LAB_STAGE"] = str(stage)
-    return suite.run(HERE, args.names)
+    return suite.run(HERE, args.names, args.jobs)
 
 
 if __name__ == "__main__":

@@ -28,6 +28,8 @@ def read_log(path):
 
 class Groups(unittest.TestCase):
 
+    runs_alone = True  # The token timeout is too short for a busy machine.
+
     def setUp(self):
         if PROBE is None:
             self.skipTest("cluster_group_probe is not built")

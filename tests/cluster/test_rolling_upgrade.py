@@ -1,16 +1,21 @@
-"""A cluster of release 1 is upgraded node by node. LAB_RELEASE_1 names its installed tree; `./dev upgrade` builds it."""
+"""Clusters of earlier releases are upgraded. LAB_RELEASE_1 and LAB_RELEASE_2 name their trees; `./dev upgrade` builds them."""
 
 import os
+import shutil
 import unittest
 
 from tests.harness.operated import OperatedTest
 
 RELEASE_1 = os.environ.get("LAB_RELEASE_1")
+RELEASE_2 = os.environ.get("LAB_RELEASE_2")
 
 
-@unittest.skipUnless(RELEASE_1, "needs a build of release 1: ./dev upgrade")
+@unittest.skipUnless(RELEASE_1 and RELEASE_2, "needs builds of the earlier releases: ./dev upgrade")
 class ThreeNodes(OperatedTest):
     """The configuration is changed at each step, on an old and on a new node where there are both."""
+
+    release = RELEASE_1
+    level = 1  # the highest peer protocol level of that release
 
     def change(self, resources):
         """Adds a resource through each running node."""
@@ -22,12 +27,12 @@ class ThreeNodes(OperatedTest):
         for name in resources:
             self.assertEqual(len(self.where(name)), 1, f"{name} runs once")
 
-    def set_up_release_1(self):
+    def set_up_release(self):
         """Forms the cluster and returns its resources."""
         for node in self.lab.nodes:
-            node.stage = RELEASE_1
+            node.stage = self.release
         self.form()
-        self.assertNotIn("peer protocol", self.lab.nodes[0].log())
+        self.assertNotIn(f"peer protocol level {self.level + 1}", self.lab.nodes[0].log())
         return {"service"}
 
     def assert_upgraded(self, resources):
@@ -42,7 +47,7 @@ class ThreeNodes(OperatedTest):
 
     def test_services_keep_running_and_nothing_is_lost(self):
         """Each node is stopped, gets the new release, and is started."""
-        resources = self.set_up_release_1()
+        resources = self.set_up_release()
         for node in self.lab.nodes:
             node.shut_down()
             self.change(resources)
@@ -52,15 +57,31 @@ class ThreeNodes(OperatedTest):
             self.change(resources)
         self.assert_upgraded(resources)
 
-    def test_a_node_that_needs_level_2_stays_out_of_release_1(self):
-        """Release 1 cannot negotiate, so the new node must leave before it is taken for a member."""
-        resources = self.set_up_release_1()
+    def test_the_files_of_a_stopped_cluster_open(self):
+        """No old node is left from which the new daemons could get the configuration or the history."""
+        resources = self.set_up_release()
+        self.change(resources)
+        for node in self.lab.nodes:
+            node.shut_down()
+        for node in self.lab.nodes:
+            node.stage = None
+            node.boot()
+        self.wait_for_coordinator()
+        self.change(resources)
+        self.assert_upgraded(resources)
+        if self.release != RELEASE_1:
+            events = self.lab.nodes[0].run("systole", "history", "events", "--limit=0", "--resource", "service").stdout
+            self.assertRegex(events, r"(?s)start.*stop.*start")
+
+    def test_a_node_that_needs_a_higher_level_stays_out(self):
+        """The new node must leave before it is taken for a member, also by release 1, which cannot negotiate."""
+        resources = self.set_up_release()
         node1, node2 = self.lab.nodes[:2]
         node2.shut_down()
         node2.stage = None
-        node2.install("before-manager", "export SYSTOLE_PEER_PROTOCOL=2\n")
+        node2.install("before-manager", f"export SYSTOLE_PEER_PROTOCOL={self.level + 1}\n")
         node2.boot()
-        self.until(lambda: "but the cluster needs level 1" in node2.log(), "node2 says why it stays out")
+        self.until(lambda: f"but the cluster needs level {self.level}" in node2.log(), "node2 says why it stays out")
         self.until(lambda: not node2.pids("pacemakerd"), "the manager of node2 has exited")
         node1.add("added")
         node1.run("crm_resource", "--wait")
@@ -73,3 +94,53 @@ class TwoNodes(ThreeNodes):
     """The same with Corosync's defaults for two nodes."""
 
     lab_options = {"count": 2, "quorum": "    two_node: 1\n"}
+
+
+class ThreeNodesOfRelease2(ThreeNodes):
+    """The same from release 2."""
+
+    release = RELEASE_2
+    level = 3
+
+
+class TwoNodesOfRelease2(ThreeNodesOfRelease2):
+    """The same with Corosync's defaults for two nodes."""
+
+    lab_options = TwoNodes.lab_options
+
+
+@unittest.skipUnless(RELEASE_1 and RELEASE_2, "needs builds of the earlier releases: ./dev upgrade")
+class RunningNode(OperatedTest):
+    """The packages are installed on a running node, and its daemons die. Their successors read the files below /run."""
+
+    lab_options = {"count": 1}
+
+    def replace_daemons(self, release):
+        """Returns the node, on which the service must not have been restarted."""
+        node = self.lab.nodes[0]
+        node.stage = release
+        self.form()
+        node.run("attrd_updater", "--name", "note", "--update", "kept")
+        self.settle()
+        started = node.run("sh", "-c", "stat --format=%i,%y /run/resource-agents/Dummy-service.state").stdout
+        shutil.copytree(self.lab.stage / "usr", node.directory / "srv/new", symlinks=True)
+        node.run("mount", "-t", "overlay", "-o", "ro,lowerdir=/srv/new:/usr", "overlay", "/usr")
+        for program in ("pacemaker-execd", "pacemaker-fenced"):
+            old = node.pids(program)
+            node.run("sh", "-c", f"kill -9 {old[0]}")
+            self.until(lambda name=program, gone=old: node.pids(name) not in ([], gone), f"{program} is back")
+        node.kill_controller()
+        self.settle()
+        self.assertIn("the controllers use peer protocol level 4", node.log())
+        self.assertEqual(self.where("service"), [node.name])
+        self.assertEqual(node.run("sh", "-c", "stat --format=%i,%y /run/resource-agents/Dummy-service.state").stdout, started)
+        return node
+
+    def test_release_1(self):
+        """The executor's journal opens."""
+        self.replace_daemons(RELEASE_1)
+
+    def test_release_2(self):
+        """The controller's checkpoint opens too."""
+        node = self.replace_daemons(RELEASE_2)
+        self.assertIn('value="kept"', node.run("attrd_updater", "--name", "note", "--query").stdout)

@@ -5,6 +5,7 @@ import time
 import unittest
 
 from tests.harness import lab as labs
+from tests.harness import parallel
 
 
 class Result(unittest.TextTestResult):
@@ -33,12 +34,19 @@ def flatten(suite):
             yield item
 
 
-def run(folder, names):
-    """Runs the tests whose names contain one of `names`, or all; returns the exit code."""
+def run_here(tests):
+    result = unittest.TextTestRunner(sys.stdout, verbosity=2, resultclass=Result).run(unittest.TestSuite(tests))
+    return parallel.Outcome(result.passed, len(result.failures) + len(result.errors), len(result.skipped))
+
+
+def run(folder, names, jobs=1):
+    """Runs the tests whose names contain one of `names`, or all, in `jobs` labs at a time; returns the exit code."""
     package = f"tests.{folder.name}."
     found = flatten(unittest.defaultTestLoader.discover(str(folder), "test_*.py", str(labs.SOURCE)))
-    chosen = unittest.TestSuite(t for t in found if not names or any(name in t.id().removeprefix(package) for name in names))
-    result = unittest.TextTestRunner(sys.stdout, verbosity=2, resultclass=Result).run(chosen)
-    failed = len(result.failures) + len(result.errors)
-    print(f"{result.passed} passed, {failed} failed, {len(result.skipped)} skipped")
-    return 1 if failed or not result.passed else 0
+    chosen = [t for t in found if not names or any(name in t.id().removeprefix(package) for name in names)]
+    passed = failed = skipped = 0
+    for outcome in parallel.run_classes(chosen, run_here, jobs) if jobs > 1 else [run_here(chosen)]:
+        print(outcome.output, end="", flush=True)
+        passed, failed, skipped = passed + outcome.passed, failed + outcome.failed, skipped + outcome.skipped
+    print(f"{passed} passed, {failed} failed, {skipped} skipped")
+    return 1 if failed or not passed else 0

@@ -8,6 +8,7 @@ import pathlib
 import re
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 
@@ -216,8 +217,9 @@ def main():
         if path.suffix in FORMATTED:
             check_file(path, problems)
     check_docs(files, problems)
-    check_format(files, problems)
-    check_python(files, problems)
+    with ThreadPoolExecutor() as pool:
+        for check in [pool.submit(check, files, problems) for check in (check_format, check_python)]:
+            check.result()
     print("\n".join(problems) if problems else f"lint: {len(files)} files, nothing found")
     return 1 if problems else 0
 

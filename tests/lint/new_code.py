@@ -1,18 +1,22 @@
 """Runs pylint, mypy, shellcheck and clang-tidy on the files that were added since release 1.
 
-    python3 -m tests.lint.new_code [--list] [--tool TOOL] [PATH...]
+    python3 -m tests.lint.new_code [--list] [--all] [--record] [--tool TOOL] [PATH...]
 
 Uncommitted files count. A file that was moved is not new. mypy leaves out tests: everything below tests/, except the files
-in tests/harness and tests/lint that are not named test_*. Without the git history of release 1 (in a shallow clone or a
-source archive), the checks are skipped with a message. The exit status is 1 if a tool found something.
+in tests/harness and tests/lint that are not named test_*. clang-tidy checks a file only if it, or a header that it includes,
+has changed since the commit in tests/lint/tidy_baseline.
+
+Without the git history of release 1 (in a shallow clone or a source archive), the checks are skipped with a message. That is
+an error if the variable CI is set. The exit status is 1 if a tool found something.
 """
 
 import argparse
+import os
 import re
 import sys
 from pathlib import Path
 
-from tests.lint import history, scripts, tidy
+from tests.lint import changes, history, scripts, tidy
 
 ROOT = Path(__file__).resolve().parents[2]
 RELEASE_1 = "c2cad39"
@@ -31,12 +35,16 @@ def parse_arguments() -> argparse.Namespace:
     """Parses the command line, and exits if a path does not exist."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--list", action="store_true", help="print the new files instead of checking them")
+    parser.add_argument("--all", action="store_true", help="run clang-tidy on the unchanged files too")
+    parser.add_argument("--record", action="store_true", help="if nothing is found, make HEAD the baseline of clang-tidy")
     parser.add_argument("--tool", action="append", choices=TOOLS, help="run only this tool; may be repeated")
     parser.add_argument("paths", nargs="*", type=Path, metavar="PATH", help="check only the new files at or below these paths")
     arguments = parser.parse_args()
     for path in arguments.paths:
         if not path.exists():
             parser.error(f"{path} does not exist")
+    if arguments.record and (arguments.paths or "clang-tidy" not in (arguments.tool or TOOLS) or not changes.is_committed(ROOT)):
+        parser.error("--record needs a run of clang-tidy on the whole project, and no uncommitted changes")
     return arguments
 
 
@@ -48,7 +56,7 @@ def main() -> int:
         new = history.new_files(ROOT, RELEASE_1)
     except history.MissingHistory as error:
         print(f"lint: SKIPPED {', '.join(tools)}: cannot tell which files are new, because {error}")
-        return 0
+        return 1 if os.environ.get("CI") else 0
     scope = [path.resolve() for path in arguments.paths] or [ROOT]
     paths = [path for path in new if any((ROOT / path).is_relative_to(folder) for folder in scope)]
     if arguments.list:
@@ -59,12 +67,15 @@ def main() -> int:
         if tool in SCRIPT_CHECKS:
             reports = SCRIPT_CHECKS[tool](ROOT, paths)
         else:
-            reports = tidy.check_clang_tidy(ROOT, without_included_headers(ROOT, paths), new)
+            changed = paths if arguments.all else changes.to_check(ROOT, paths)
+            reports = tidy.check_clang_tidy(ROOT, without_included_headers(ROOT, changed), new)
         if reports:
             print(*reports, sep="\n", flush=True)
             failed.append(tool)
     outcome = f"findings from {', '.join(failed)}" if failed else f"no findings from {', '.join(tools)}"
     print(f"lint: {len(paths)} files are new since {RELEASE_1}; {outcome}")
+    if arguments.record and not failed:
+        changes.record(ROOT)
     return 1 if failed else 0
 
 

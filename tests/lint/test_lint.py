@@ -6,7 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from tests.lint import history, lint, new_code, scripts, tidy
+from tests.lint import changes, history, lint, new_code, scripts, tidy
 
 
 class FolderTest(unittest.TestCase):
@@ -96,6 +96,51 @@ class NewFiles(FolderTest):
         self.assertRaisesRegex(history.MissingHistory, "unshallow", history.new_files, clone, self.base)
         shutil.rmtree(clone / ".git")
         self.assertRaisesRegex(history.MissingHistory, "not a git checkout", history.new_files, clone, self.base)
+
+
+class Changes(FolderTest):
+    """Which files clang-tidy checks again."""
+
+    FILES = ["lib/a.h", "lib/b.h", "lib/b.cc", "lib/c.cc"]
+
+    def setUp(self):
+        super().setUp()
+        for path, text in zip(self.FILES, ["", '#include "lib/a.h"\n', '#include "lib/b.h"\n', ""]):
+            self.write(path, text)
+        self.write(changes.BASELINE, "")
+        history.git(self.root, "init", "--quiet")
+        self.commit()
+        changes.record(self.root)
+        self.commit()
+
+    def commit(self):
+        """Commits the working tree."""
+        history.git(self.root, "add", "--all")
+        history.git(self.root, "-c", "user.name=test", "-c", "user.email=test@example.org", "commit", "--quiet", "-m", "test")
+
+    def test_a_changed_header_selects_its_includers_in_a_fresh_clone(self):
+        self.assertEqual(changes.to_check(self.root, self.FILES), [])
+        self.write("lib/a.h", "// changed\n")
+        self.commit()
+        self.write("lib/unrelated.txt", "")
+        self.commit()
+        history.git(self.folder, "clone", "--quiet", str(self.root), "clone")
+        self.assertEqual(changes.to_check(self.folder / "clone", self.FILES), ["lib/a.h", "lib/b.h", "lib/b.cc"])
+
+    def test_uncommitted_files_are_selected_and_prevent_a_new_baseline(self):
+        self.assertTrue(changes.is_committed(self.root))
+        self.write("lib/c.cc", "// changed\n")
+        self.write("lib/d.cc", "")
+        self.assertEqual(changes.to_check(self.root, [*self.FILES, "lib/d.cc"]), ["lib/c.cc", "lib/d.cc"])
+        self.assertFalse(changes.is_committed(self.root))
+
+    def test_other_settings_select_everything(self):
+        self.write(".clang-tidy", "Checks: '*'\n")
+        self.assertEqual(changes.to_check(self.root, self.FILES), self.FILES)
+
+    def test_an_unknown_baseline_selects_everything(self):
+        self.write(changes.BASELINE, "0" * 40)
+        self.assertEqual(changes.to_check(self.root, self.FILES), self.FILES)
 
 
 class Scripts(FolderTest):

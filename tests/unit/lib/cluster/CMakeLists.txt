@@ -13,9 +13,10 @@ systole_test(lib_cluster_settings_test
   DEPS lib_cluster
 )
 
-# Skips itself where no Corosync runs.
-systole_test(lib_cluster_corosync_test
+# Needs Corosync, so the cluster tests run it.
+systole_test_program(lib_cluster_corosync_test
   SOURCES
     corosync_test.cc
   DEPS lib_cluster
 )
+set_target_properties(lib_cluster_corosync_test PROPERTIES EXCLUDE_FROM_ALL ON)

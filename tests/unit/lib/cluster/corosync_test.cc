@@ -1,4 +1,4 @@
-// Against a running Corosync; skipped where there is none.
+// Against a running Corosync. tests/cluster/test_corosync_adapter.py runs this program in a lab.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <signal.h>
@@ -25,7 +25,7 @@ class Corosync : public testing::Test {
  protected:
   void SetUp() override {
     auto connected = connect_corosync(loop_, milliseconds(0));
-    if (!connected) GTEST_SKIP() << connected.error().message;
+    ASSERT_TRUE(connected.ok()) << connected.error().message;
     cluster_ = std::move(*connected);
   }
 
