@@ -113,9 +113,11 @@ void report(Step& step, Action& action, const AgentResult& result, bool resource
 }
 
 void cancel_idle(Step& step, CallId call, bool resource_removed) {
-  Action& action = step.state.actions.at(call);
-  report(step, action, cancelled_result(action), resource_removed);
+  // The journal loses the operation before it gets the result. If this process died between the two
+  // records in the other order, its successor would repeat a monitor that it reports as cancelled.
+  Action action = step.state.actions.at(call);
   remove_action(step, call);
+  report(step, action, cancelled_result(action), resource_removed);
 }
 
 void on_run_ended(Step& step, RunId run, const AgentResult& result) {
@@ -128,8 +130,7 @@ void on_run_ended(Step& step, RunId run, const AgentResult& result) {
   release(step, action);
   action.lost_before = false;
   if (action.cancelled || (removed && action.operation.recurring())) {
-    report(step, action, cancelled_result(action), removed);
-    remove_action(step, call);
+    cancel_idle(step, call, removed);
   } else if (action.stale_run) {
     enqueue(step.state, action, step.now.steady);
     step.effects.push_back(Persist{record_of(action)});

@@ -113,6 +113,28 @@ TEST_F(Restart, BringsBackResourcesOperationsAndResults) {
   EXPECT_EQ(bench_.state.held.rbegin()->second.call, monitor);
 }
 
+TEST_F(Restart, NeverFindsAMonitorBesideItsCancellation_WhereverTheJournalEnds) {
+  const CallId call = bench_.execute({.resource = "web", .action = "monitor", .interval = 10s});
+  bench_.finish(bench_.only<StartAgent>().run);
+  const Cancel cancel{.client = kController,
+                      .call = CallId(900),
+                      .resource = "web",
+                      .action = "monitor",
+                      .interval = 10s};
+  bool monitor_is_journaled = true;
+  bool result_is_journaled = false;
+  for (const Effect& effect : step(bench_.state, cancel, bench_.now)) {
+    const auto* forget = std::get_if<Forget>(&effect);
+    if (forget != nullptr && forget->key == RecordKey(call)) monitor_is_journaled = false;
+    const auto* persist = std::get_if<Persist>(&effect);
+    if (persist != nullptr && std::holds_alternative<ResultRecord>(persist->record)) {
+      result_is_journaled = true;
+    }
+    EXPECT_FALSE(monitor_is_journaled && result_is_journaled);
+  }
+  EXPECT_TRUE(result_is_journaled);
+}
+
 TEST_F(Restart, NeverGivesANumberTwice) {
   const CallId before = bench_.execute({.resource = "web", .action = "start"});
   const RunId run = bench_.only<StartAgent>().run;
