@@ -16,6 +16,16 @@ void Propagation::block_followers() {
   for (std::size_t i = 0; i < blocked_.size(); ++i) run(Succession{.first = blocked_[i]});
 }
 
+/// The members of a group become unrunnable one by one, and the group only with the last of them.
+void Propagation::block_remaining_colocated() {
+  for (;;) {
+    const std::size_t known = blocked_.size();
+    block_colocated();
+    if (blocked_.size() == known) return;
+    block_followers();
+  }
+}
+
 bool Propagation::any_runnable(RscId collective, Task task) const {
   for (const RscId child : status_.resource(collective).children) {
     const auto part = plan_.find_key(child, OpKey{.task = task}, std::nullopt);

@@ -28,8 +28,29 @@ Propagation::Flags Propagation::flags_of(ActionId id, std::optional<NodeId> node
   }
   Flags flags = flags_anywhere(id);
   const bool group = status_.resource(*action.resource).is_group();
-  if (node && !group) flags.optional = !is_required_on(id, *node);
+  if (node && !group) {
+    const bool gap = !flags.optional && leaves_with_a_gap(action, *node);
+    flags.optional = !is_required_on(id, *node) && !gap;
+  }
   return flags;
+}
+
+/// Whether `action` starts a clone that stops on `node` and keeps no instance running meanwhile.
+/// What needs the clone on that node has to restart, although no instance starts there.
+bool Propagation::leaves_with_a_gap(const Action& action, NodeId node) const {
+  const Resource& clone = status_.resource(*action.resource);
+  if (!clone.is_clone() || base_of(action.key.task) != Task::kStart) return false;
+  bool leaves = false;
+  for (const RscId instance : clone.children) {
+    const std::vector<RscId>& members = status_.resource(instance).children;
+    const RscId last = members.empty() ? instance : members.back();
+    for (const NodeId active : status_.resource(last).active_on) {
+      const auto stop = plan_.find_key(last, OpKey{.task = Task::kStop}, active);
+      if (!stop || plan_.action(*stop).optional) return false;
+      leaves = leaves || active == node;
+    }
+  }
+  return leaves;
 }
 
 /// The flags of a collective's action, which has them from now on as far as they are for good.

@@ -54,6 +54,7 @@ void Orderer::run() {
   Propagation propagation(plan_);
   propagation.settle();
   propagation.block_followers();
+  propagation.block_remaining_colocated();
   complete_demotions();
   void_invalid_guest_orders();
   void_capacity_loops();

@@ -28,6 +28,8 @@ class Propagation {
   /// Blocks what waits for the actions that were blocked so and may have been looked at before.
   /// Later than the rest: the reasons that relations give come first.
   void block_followers();
+  /// Applies the colocations to the starts that orders have blocked, until nothing changes.
+  void block_remaining_colocated();
 
  private:
   using Bits = effect::Bits;
@@ -166,6 +168,7 @@ class Propagation {
   Flags instance_flags(ActionId id);
   const Parts& parts_of(ActionId id);
   bool is_required_on(ActionId id, NodeId node);
+  bool leaves_with_a_gap(const Action& action, NodeId node) const;
   void collect_flags(ActionId id, std::optional<NodeId> node);
   void make_required(Action& action);
   void make_unrunnable(Action& action);

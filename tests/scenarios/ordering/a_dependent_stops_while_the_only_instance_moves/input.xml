@@ -1,0 +1,51 @@
+<!-- No instance runs between the stop on alpha and the start on beta, so app must not run then. -->
+<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="alpha">
+  <configuration>
+    <crm_config>
+      <cluster_property_set id="cib-bootstrap-options">
+        <nvpair id="o-stonith_enabled" name="stonith-enabled" value="false"/>
+      </cluster_property_set>
+    </crm_config>
+    <nodes>
+      <node id="alpha" uname="alpha"/>
+      <node id="beta" uname="beta"/>
+    </nodes>
+    <resources>
+      <clone id="disks">
+        <primitive id="disk" class="ocf" provider="test" type="Agent"/>
+      </clone>
+      <primitive id="app" class="ocf" provider="test" type="Agent"/>
+    </resources>
+    <constraints>
+      <rsc_order id="o" first="disks" then="app"/>
+      <rsc_location id="ban" rsc="disks" node="alpha" score="-INFINITY"/>
+      <rsc_location id="stay" rsc="app" node="alpha" score="100"/>
+    </constraints>
+  </configuration>
+  <status>
+    <node_state id="alpha" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="alpha">
+        <lrm_resources>
+          <lrm_resource id="disk" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="disk_last_0" operation_key="disk_start_0" operation="start" transition-key="1:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" transition-magic="0:0;1:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" call-id="1" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="app" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="app_last_0" operation_key="app_start_0" operation="start" transition-key="2:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" transition-magic="0:0;2:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" call-id="2" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <node_state id="beta" uname="beta" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="beta">
+        <lrm_resources>
+          <lrm_resource id="disk" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="disk_last_0" operation_key="disk_monitor_0" operation="monitor" transition-key="3:1:7:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" transition-magic="0:7;3:1:7:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" call-id="3" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="app" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="app_last_0" operation_key="app_monitor_0" operation="monitor" transition-key="4:1:7:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" transition-magic="0:7;4:1:7:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" call-id="4" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+  </status>
+</cib>
