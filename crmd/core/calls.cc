@@ -9,6 +9,7 @@
 #include "crmd/core/membership/node_removal.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/operations/resource_requests.h"
+#include "crmd/core/operations/stream_positions.h"
 #include "crmd/core/replication/ancestry.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/durability.h"
@@ -190,6 +191,7 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   const Cause cause = note_cib_change(state.transition_context(), sender, message);
   const auto first_effect = static_cast<std::ptrdiff_t>(state.out.size());
   const cib::Outcome outcome = apply_change(state.replica_context(), parsed->request, cause);
+  if (outcome.changed && cause != Cause::kExpected) note_foreign_entries(state.operations);
   if (changed_stored(outcome)) {
     // It goes before the notification, so that the recorder still has the old values for its diff.
     state.out.insert(state.out.begin() + first_effect,

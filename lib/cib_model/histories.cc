@@ -7,6 +7,7 @@
 
 #include "lib/cib/upgrade/upgrade.h"
 #include "lib/model/scalars.h"
+#include "lib/model/stream_position.h"
 
 namespace systole::cib_model {
 
@@ -67,8 +68,10 @@ bool read_number(const xml::Attribute& attribute, HistoryOperation& out) {
 HistoryOperation read_operation(model::TextPool& pool, Attributes attributes,
                                 const HistoryOperation& last) {
   HistoryOperation out;
+  std::string_view position;
   for (const xml::Attribute& attribute : attributes) {
     if (read_number(attribute, out)) continue;
+    if (attribute.name == model::kStreamPosition) position = attribute.value;
     if (attribute.name == "op-force-restart") out.has_force_restart = true;
     if (attribute.name == "exit-reason") out.has_exit_reason = true;
     for (const auto& [name, member] : kTexts) {
@@ -78,6 +81,7 @@ HistoryOperation read_operation(model::TextPool& pool, Attributes attributes,
       }
     }
   }
+  out.position = model::parse_stream_position(position, out.transition_key);
   return out;
 }
 

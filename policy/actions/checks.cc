@@ -135,11 +135,12 @@ void Planner::apply_verdict(RscId id, NodeId node, const model::HistoryOperation
   if (verdict == DigestVerdict::kMatch) return;
   if (status_.expired.count(&op) == 0 && differs_in_secrets_alone(status_, id, node, op)) return;
   const bool uncertain = verdict == DigestVerdict::kMismatch || verdict == DigestVerdict::kUnknown;
+  const bool reload_loses_role = status_.snapshot->limited_status && in_promotable(status_, id);
   if (uncertain && op.interval_ms > 0) {
     const ActionId action = request({id, recorded_key(op), node, true});
     plan_.action(action).reschedule = true;
     unfence_after_change(id, node, "Device parameters changed (reschedule)");
-  } else if (uncertain && !op.restart_digest.empty()) {
+  } else if (uncertain && !op.restart_digest.empty() && !reload_loses_role) {
     reload(id, node);
     unfence_after_change(id, node, "Device parameters changed (reload)");
   } else {
@@ -148,6 +149,7 @@ void Planner::apply_verdict(RscId id, NodeId node, const model::HistoryOperation
     // Without a node: the start that is required is the one on the node that placement chose.
     const ActionId action = request({id, key, std::nullopt, false});
     plan_.action(action).reason = "resource definition change";
+    if (key.interval_ms == 0 && verdict != DigestVerdict::kUnknown) redefined_.emplace(id, node);
     unfence_after_change(id, node, "Device parameters changed");
   }
   clear_failures_of_change(id, node);

@@ -5,6 +5,12 @@
 
 namespace systole::policy {
 
+/// A live migration keeps the service as it runs, so it cannot stand in for the restart that a
+/// changed parameter needs. A connection is made anew on the target, with the new parameters.
+bool Planner::is_redefined(RscId id, NodeId source) const {
+  return !rsc(id).is_remote_connection && redefined_.contains({id, source});
+}
+
 bool Planner::may_migrate(RscId id, const Course& course) const {
   const Resource& resource = rsc(id);
   const PlacedResource& at = plan_.resource(id);
@@ -13,7 +19,8 @@ bool Planner::may_migrate(RscId id, const Course& course) const {
   }
   const bool partial = course.partial_source && course.partial_target;
   if (!course.may_migrate || (!course.moving && !partial)) return false;
-  if (!course.current || !course.target) return false;
+  if (!course.current || !course.target || is_redefined(id, *course.current)) return false;
+  if (status_.snapshot->limited_status && !partial && !resource.is_remote_connection) return false;
   return !plan_.node(*course.current).unclean && !plan_.node(*course.target).unclean;
 }
 

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string_view>
+#include <utility>
 
 #include "policy/actions/action_plan.h"
 
@@ -93,6 +95,7 @@ class Planner {
 
   // migration.cc
   bool may_migrate(RscId rsc, const Course& course) const;
+  bool is_redefined(RscId rsc, NodeId source) const;
   void create_migration(RscId rsc, const Course& course);
 
   // collective.cc
@@ -133,6 +136,8 @@ class Planner {
   const Placement& placement_;
   ActionPlan plan_;
   std::vector<bool> probed_;  ///< by resource: it is asked about somewhere
+  /// Resources whose parameters have changed so that they must restart, and the nodes they run on.
+  std::set<std::pair<RscId, NodeId>> redefined_;
 };
 
 }  // namespace systole::policy

@@ -73,6 +73,7 @@ Text base_name(Text id) {
 }
 
 std::optional<bool> began_earlier(const HistoryOperation& a, const HistoryOperation& b) {
+  if (a.position && b.position) return *a.position < *b.position;
   const auto left = parse_transition_key(a.transition_key);
   const auto right = parse_transition_key(b.transition_key);
   // A recurring operation keeps the key of the transition that started it.
@@ -86,6 +87,7 @@ std::optional<bool> began_earlier(const HistoryOperation& a, const HistoryOperat
 }
 
 bool is_older(const HistoryOperation& a, const HistoryOperation& b, bool same_node) {
+  if (!same_node && a.position && b.position) return *a.position < *b.position;
   if (same_node || is_pending(a) || is_pending(b)) return compare_age(a, b) < 0;
   return began_earlier(a, b).value_or(compare_age(a, b) < 0);
 }

@@ -22,9 +22,9 @@ int expected_rc(const model::HistoryOperation& op);
 /// `id` without the number of an instance at its end.
 model::Text base_name(model::Text id);
 
-/// Whether `a` began before `b`, for operations of different nodes; nothing if that is unknown. The
-/// transition numbers of one coordinator decide where they can: times have a resolution of one
-/// second and come from different clocks.
+/// Whether `a` began before `b`, for operations of different nodes; nothing if that is unknown.
+/// Stream positions decide. For entries without one, the transition numbers of one coordinator do
+/// where they can: times have a resolution of one second and come from different clocks.
 std::optional<bool> began_earlier(const model::HistoryOperation& a,
                                   const model::HistoryOperation& b);
 

@@ -15,6 +15,12 @@ bool same_key(const HistoryOperation& a, const HistoryOperation& b) {
   return a.operation == b.operation && a.interval_ms == b.interval_ms;
 }
 
+/// The time of a pending entry is from the DC's clock, and that of a result from the node's.
+bool was_ordered_after(const HistoryOperation& pending, const HistoryOperation& failure) {
+  if (pending.position && failure.position) return *pending.position > *failure.position;
+  return pending.last_change.value_or(0) > failure.last_change.value_or(0);
+}
+
 void forget_failure(HistoryEntry& entry) {
   switch (entry.on_fail) {
     case OnFail::kStop:
@@ -127,7 +133,7 @@ void apply_failure(HistoryEntry& entry, const Outcome& outcome, OnFail on_fail) 
 void apply_pending(HistoryEntry& entry, const Outcome& outcome) {
   const HistoryOperation& op = outcome.op;
   if (entry.last_failure != nullptr && same_key(*entry.last_failure, op) &&
-      entry.last_failure->last_change.value_or(0) >= op.last_change.value_or(0)) {
+      !was_ordered_after(op, *entry.last_failure)) {
     return;
   }
   Resource& rsc = entry.resource();

@@ -4,11 +4,14 @@ systole_core_library(crmd_core_operations
     executor_link.cc
     history.cc
     history_entry.cc
+    migration_targets.cc
     migration_times.cc
     node_reports.cc
     operation_state.cc
+    probe_parameters.cc
     remote_nodes.cc
     resource_requests.cc
     shutdown_locks.cc
+    stream_positions.cc
   DEPS crmd_core_attributes
 )

@@ -215,6 +215,19 @@ void cancel_recurring_of(const OperationContext& state, const Operation& operati
   }
 }
 
+void cancel_unrecorded_recurring_of(const OperationContext& state, const Operation& operation) {
+  const ExecutorLink* link = link_to(state, remote_node_of(state.replica, operation.node));
+  if (link == nullptr) return;
+  for (const ExecutorLink::Recurring& recurring : link->recurring) {
+    if (recurring.resource != operation.resource) continue;
+    const xml::Element record =
+        recorded_resource(state.replica, operation.node_id, operation.resource);
+    const std::string key = operation_key(recurring.resource, recurring.task, recurring.interval);
+    if (!record || !record.first_child("lrm_rsc_op", key))
+      cancel_recurring(state, *link, recurring);
+  }
+}
+
 void renew_remote_monitors(const OperationContext& state, const std::string& remote) {
   const ExecutorLink& link = *link_to(state, remote);
   for (const ExecutorLink::Recurring& recurring : link.recurring) {

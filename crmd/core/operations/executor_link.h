@@ -19,6 +19,10 @@ void to_executor(const OperationContext& state, Effect order);
 /// Ends what the executor repeats of the operation's resource.
 void cancel_recurring_of(const OperationContext& state, const Operation& operation);
 
+/// The same for those that are not on record, which no plan would ever cancel. A probe follows
+/// every erasure of a record, so a call before each probe covers all the ways to erase one.
+void cancel_unrecorded_recurring_of(const OperationContext& state, const Operation& operation);
+
 /// Cancels the recurring operations on a remote node whose connection this node holds, so that the
 /// next plan starts them again. They report only changes, and a change may have been missed while
 /// nobody was connected or while the cluster was split.

@@ -8,9 +8,12 @@
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/migration_times.h"
+#include "crmd/core/operations/probe_parameters.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shutdown_locks.h"
+#include "crmd/core/operations/stream_positions.h"
 #include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
@@ -71,8 +74,10 @@ void record_pending(const OperationContext& state, const Operation& operation, c
   const xml::Document status = xml::Document::create("status");
   const xml::Element resources =
       append_resources(state.replica, status.root(), operation.node_id, operation.node);
-  append_pending(append_lrm_resource(resources, operation), as_recorded(state, operation),
+  const xml::Element resource = append_lrm_resource(resources, operation);
+  append_pending(resource, as_recorded(state, operation),
                  ordered_time(state, operation, wall_seconds(now)));
+  write_position(resource, position_of_order(state, operation));
   if (const std::optional<std::string> target = migration_target_to_mark(state, operation)) {
     xml::Element record =
         append_resources(state.replica, status.root(), *target, *target).append("lrm_resource");
@@ -95,7 +100,7 @@ OperationResult with_recorded_time(const Agreement& agreement, OperationResult r
 }  // namespace
 
 void record_result(const OperationContext& state, const OperationResult& result, Cause cause,
-                   std::int64_t shutdown_lock) {
+                   const Operation* order) {
   const xml::Document status = xml::Document::create("status");
   const xml::Element resources = append_resources(state.replica, status.root(),
                                                   result.operation.node_id, result.operation.node);
@@ -108,7 +113,8 @@ void record_result(const OperationContext& state, const OperationResult& result,
   recorded.last_rc_change = ordered_time(state, result.operation, recorded.last_rc_change);
   recorded.operation = as_recorded(state, std::move(recorded.operation));
   append_result(resource, recorded, is_failure(result) || unexpectedly_active);
-  record_lock(state.replica, result, shutdown_lock, resource);
+  write_position(resource, position_of_result(state, result.operation, order != nullptr));
+  record_lock(state.replica, result, order != nullptr ? order->shutdown_lock : 0, resource);
   modify_status(state, status, cause);
 }
 
@@ -190,6 +196,34 @@ bool ends_monitoring(const Operation& operation) {
          operation.task != "reload" && operation.task != "reload-agent";
 }
 
+/// Records what an agent has answered, and reports the end of the operation. `order` is null if the
+/// operation was not in flight.
+void apply_answer(const OperationContext& state, const message::Result& message,
+                  const Operation* order, bool awaited) {
+  const OperationResult& result = message.result;
+  const Operation& operation = result.operation;
+  const std::optional<TransitionKey> key = parse_transition_key(operation.transition_key);
+  const bool as_expected = result.status == OpStatus::kDone && key && result.rc == key->target_rc;
+  record_result(state, result, as_expected && awaited ? Cause::kExpected : Cause::kOutside, order);
+  if (as_expected && is_connection(operation)) connection_changed(state, operation);
+  if (is_failure(result) && !message.repeated) count_failure(state, message);
+  state.report(report::OperationEnded{operation.transition_key, as_expected, order != nullptr});
+}
+
+/// See probe_parameters.h.
+void apply_probe_as_started(const OperationContext& state, message::Result message,
+                            const Operation& order, bool awaited) {
+  if (finds_resource(message.result)) {
+    // The digest is that of the current parameters, so that a refresh does not cause a restart.
+    message.result.operation.parameters = order.parameters;
+    apply_answer(state, message, &order, awaited);
+    return;
+  }
+  state.operations.running[order.node_id].erase(order.resource);
+  forget_operation(state, order);
+  state.report(report::OperationEnded{order.transition_key, false, true});
+}
+
 }  // namespace
 
 void on_execute(const OperationContext& state, NodeNumber sender, const message::Execute& message) {
@@ -229,7 +263,9 @@ void on_execute(const OperationContext& state, NodeNumber sender, const message:
   if (!is_notification(operation)) record_pending(state, operation, message.now);
   if (message.target != state.self()) return;
   if (ends_monitoring(operation)) cancel_recurring_of(state, operation);
-  to_executor(state, effect::Execute{operation, remote});
+  if (is_probe(operation)) cancel_unrecorded_recurring_of(state, operation);
+  to_executor(state,
+              effect::Execute{probe_as_started(state, operation).value_or(operation), remote});
 }
 
 void on_cancel(const OperationContext& state, NodeNumber sender, const message::Cancel& message) {
@@ -269,10 +305,14 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
   if (sender == state.self() || (under_way && flight->second.target == state.self())) {
     operation_left_executor(state, result);
   }
-  const std::int64_t shutdown_lock = under_way ? flight->second.operation.shutdown_lock : 0;
+  std::optional<Operation> order;
+  bool as_started = false;
   if (under_way) {
-    const Operation& order = flight->second.operation;
-    if (!message.never_ran) note_result(state.operations.running[order.node_id], order, result);
+    order = std::move(flight->second.operation);
+    as_started = probe_as_started(state, *order).has_value();
+    if (!message.never_ran && !as_started) {
+      note_result(state.operations.running[order->node_id], *order, result);
+    }
     state.operations.in_flight.erase(flight);
     state.operations.last_operation_end = state.now.steady;
   }
@@ -304,14 +344,11 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
     return;
   }
   if (under_way && !message.concluded) remote_node_answered(state, operation);
-  const bool failed = is_failure(result);
-  const std::optional<TransitionKey> key = parse_transition_key(operation.transition_key);
-  const bool as_expected = result.status == OpStatus::kDone && key && result.rc == key->target_rc;
-  record_result(state, result, as_expected && awaited ? Cause::kExpected : Cause::kOutside,
-                shutdown_lock);
-  if (as_expected && is_connection(operation)) connection_changed(state, operation);
-  if (failed && !message.repeated) count_failure(state, message);
-  state.report(report::OperationEnded{operation.transition_key, as_expected, under_way});
+  if (as_started) {
+    apply_probe_as_started(state, message, *order, awaited);
+  } else {
+    apply_answer(state, message, order ? &*order : nullptr, awaited);
+  }
 }
 
 bool may_forget_resource(Replica& replica, const Actor& actor, const std::string& node,
@@ -324,25 +361,6 @@ void forget_resource(const OperationContext& state, const std::string& node,
                      const std::string& resource, Cause cause) {
   if (!quotable(node) || !quotable(resource)) return;
   delete_path(state, resource_path(node, resource), cause);
-}
-
-void reprobe_migration_targets(const OperationContext& state, const std::string& node) {
-  const xml::Element resources = recorded_resources(state.replica, node);
-  // Members of earlier releases would keep the record, and the replicas would differ.
-  if (!resources || state.agreement.level < 3) return;
-  std::vector<std::pair<std::string, std::string>> arrivals;
-  for (const xml::Element resource : resources.children("lrm_resource")) {
-    for (const xml::Element entry : resource.children("lrm_rsc_op")) {
-      if (entry.attribute("operation") != "migrate_to") continue;
-      const std::string target(entry.attribute_or("migrate_target", ""));
-      arrivals.emplace_back(attribute_node_id(state.replica, target), resource.id());
-    }
-  }
-  for (const auto& [target, resource] : arrivals) {
-    const xml::Element record = recorded_resource(state.replica, target, resource);
-    if (record && !may_be_running(record))
-      forget_resource(state, target, resource, Cause::kOutside);
-  }
 }
 
 void doubt_resource(const OperationContext& state, const std::string& remote,

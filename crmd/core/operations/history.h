@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/operation_state.h"
 #include "crmd/core/replication/permission.h"
 #include "crmd/core/replication/replica.h"
@@ -17,9 +18,9 @@ void on_cancel(const OperationContext& state, NodeNumber sender, const message::
 void on_result(const OperationContext& state, NodeNumber sender, const message::Result& message,
                bool awaited);
 
-/// Writes a result into the record. `shutdown_lock` is that with which the operation was ordered.
+/// Writes a result into the record. `order` is the operation as it was in flight, or null.
 void record_result(const OperationContext& state, const OperationResult& result, Cause cause,
-                   std::int64_t shutdown_lock = 0);
+                   const Operation* order = nullptr);
 
 /// Whether the operation is on record as begun.
 bool is_recorded_as_pending(const Replica& replica, const Operation& operation);
@@ -47,10 +48,5 @@ void forget_failures(const OperationContext& state, const std::string& node,
 /// Whether operations are in flight or have ended a moment ago. A database that is given an hour to
 /// stop is not to be fenced in the middle of that.
 bool operations_go_on(const Replica& replica, const Operations& operations, const Now& now);
-
-/// To be called before the history of a lost node is erased. Its `migrate_to` may be the only
-/// record that a resource runs on the target of the migration, so the resource is probed there
-/// again.
-void reprobe_migration_targets(const OperationContext& state, const std::string& node);
 
 }  // namespace systole::crmd

@@ -4,8 +4,9 @@
 #include <vector>
 
 #include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/remote_nodes.h"
-#include "crmd/core/replication/node_names.h"
+#include "crmd/core/operations/stream_positions.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
@@ -13,18 +14,6 @@
 
 namespace systole::crmd {
 namespace {
-
-/// The id of the node to which a migrate_to moves the resource, if it has a record of it.
-std::optional<std::string> recorded_target(const Replica& replica, const Operation& operation) {
-  if (operation.task != "migrate_to") return std::nullopt;
-  for (const auto& [name, target] : operation.parameters) {
-    if (name != "CRM_meta_migrate_target") continue;
-    std::string id = attribute_node_id(replica, target);
-    if (!recorded_resource(replica, id, operation.resource)) break;
-    return id;
-  }
-  return std::nullopt;
-}
 
 /// Whether a plan may conclude from the entry of another node that the resource is on `node`.
 bool points_to(xml::Element entry, const std::string& node) {
@@ -50,13 +39,7 @@ std::vector<xml::Element> earlier_entries(const Replica& replica, const Operatio
   }
   const std::string_view task = operation.task;
   if (task != "start" && task != "stop" && task != "migrate_from") return entries;
-  const xml::Element own = recorded_resource(replica, operation.node_id, operation.resource);
-  const auto source = own ? own.attribute(kMigrationSource) : std::nullopt;
-  if (!source) return entries;
-  const xml::Element record = recorded_resource(replica, *source, operation.resource);
-  const std::string id = operation_key(operation.resource, "migrate_to", Milliseconds::zero());
-  const xml::Element entry = record ? record.first_child("lrm_rsc_op", id) : record;
-  if (entry && entry.attribute("migrate_target") == operation.node) entries.push_back(entry);
+  if (const xml::Element entry = latest_migration_to(replica, operation)) entries.push_back(entry);
   return entries;
 }
 
@@ -70,19 +53,17 @@ std::int64_t time_after(xml::Element entry, const Operation& operation, std::int
   return std::max(time, std::int64_t{*then} + (same_dc ? 0 : 1));
 }
 
-}  // namespace
-
-std::optional<std::string> migration_target_to_mark(const OperationContext& state,
-                                                    const Operation& operation) {
-  if (state.agreement.level < 3) return std::nullopt;
-  return recorded_target(state.replica, operation);
+bool is_ordered_by_time(const Agreement& agreement, xml::Element entry) {
+  return agreement.level < 4 || !recorded_position(entry);
 }
+
+}  // namespace
 
 std::int64_t ordered_time(const OperationContext& state, const Operation& operation,
                           std::int64_t time) {
   if (state.agreement.level < 3) return time;
   for (const xml::Element entry : earlier_entries(state.replica, operation)) {
-    time = time_after(entry, operation, time);
+    if (is_ordered_by_time(state.agreement, entry)) time = time_after(entry, operation, time);
   }
   return time;
 }
@@ -102,6 +83,7 @@ OperationResult dated_after_migrations(const OperationContext& state, OperationR
     if (!record) continue;
     for (const xml::Element entry : record.children("lrm_rsc_op")) {
       if (!points_to(entry, operation.node) || is_pending(entry)) continue;
+      if (!is_ordered_by_time(state.agreement, entry)) continue;
       result.last_run = time_after(entry, operation, result.last_run);
       result.last_rc_change = time_after(entry, operation, result.last_rc_change);
     }

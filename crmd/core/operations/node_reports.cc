@@ -5,8 +5,10 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
+#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shutdown_locks.h"
+#include "crmd/core/operations/stream_positions.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -33,6 +35,7 @@ void replace_history(const OperationContext& state, NodeNumber node, const std::
   }
   const xml::Document status = xml::Document::create("status");
   append_node_state(state.replica, status.root(), node).append_copy(history->root());
+  note_foreign_entries(state.operations);
   modify_status(state, status, Cause::kOutside);
 }
 
@@ -64,6 +67,8 @@ OwnReport own_report(const Replica& replica, const Operations& operations, NodeN
 }
 
 void send_report(const OperationContext& state) {
+  // What this node sent before its summary has been delivered, or never will be.
+  state.operations.requested_probes.clear();
   const auto self = state.members.peers.find(state.self());
   if (self == state.members.peers.end() || self->second.state != Peer::State::kReporting) return;
   message::Report report;

@@ -69,7 +69,7 @@ struct Operations {
   LastPosition last_position;
 
   // Known to this process only.
-  /// Node ids and resources whose records this DC has asked to erase. It does not plan meanwhile.
+  /// Nodes and resources whose records this node has asked to erase. A DC does not plan meanwhile.
   std::set<std::pair<std::string, std::string>> requested_probes;
   std::optional<Milliseconds> last_operation_end;    ///< on any node (steady)
   std::map<std::string, Milliseconds> remote_boots;  ///< when remote nodes were connected (steady)

@@ -2,6 +2,7 @@
 
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"

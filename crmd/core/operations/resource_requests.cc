@@ -6,6 +6,7 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
+#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/replication/bootstrap.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
@@ -72,7 +73,15 @@ void forget_all(const OperationContext& state, const std::string& node, const Ac
   if (node == node_name(state.replica, state.self()) || state.executors.remote.contains(node)) {
     forget_at_executor(state, node, id);
   }
+  reprobe_targets_of_refreshed(state, id, {});
   delete_path(state, path, Cause::kOutside);
+}
+
+void forget_one(const OperationContext& state, const ResourceRequest& request) {
+  const std::string id = attribute_node_id(state.replica, request.node);
+  state.operations.requested_probes.erase({request.node, request.resource});
+  if (!request.resource.empty()) reprobe_targets_of_refreshed(state, id, request.resource);
+  forget_resource(state, id, request.resource, Cause::kOutside);
 }
 
 void reprobe(const OperationContext& state, const ResourceRequest& request) {
@@ -118,8 +127,7 @@ std::optional<NodeNumber> on_resource(const OperationContext& state, NodeNumber 
                             request.resource, " on ", request.node)};
         break;
       }
-      forget_resource(state, attribute_node_id(state.replica, request.node), resource_name(request),
-                      Cause::kOutside);
+      forget_one(state, request);
       // The coordinator's own orders have no token.
       if (message.token != 0) {
         note_refresh(state, node_name(state.replica, nobody ? sender : *who), message.now);

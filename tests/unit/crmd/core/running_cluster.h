@@ -160,6 +160,7 @@ class RunningCluster : public testing::Test {
   std::map<std::string, Operation> latest_;       ///< by name
   std::map<std::uint32_t, std::int64_t> clocks_;  ///< the time of each node's results, if any
   std::size_t plans_ = 0;
+  bool reloads_ = false;            ///< the agent can reload every parameter
   bool holds_fencing_ = false;      ///< no fencing ends
   bool interrupts_always_ = false;  ///< during every operation except notifications
 
@@ -176,8 +177,9 @@ class RunningCluster : public testing::Test {
     std::vector<std::pair<std::uint32_t, Event>> answers;
     for (const std::uint32_t node : members_) {
       for (const effect::Plan& request : group_.effects<effect::Plan>(node)) {
-        const auto snapshot =
+        auto snapshot =
             cib_model::read_snapshot(group_[node].document().root(), {.now = request.now});
+        snapshot->limited_status = request.limited_status;
         answers.emplace_back(node, event::PlanReady{request.id, policy::plan(*snapshot).graph});
         ++plans_;
       }
@@ -216,6 +218,7 @@ class RunningCluster : public testing::Test {
     done.result.operation = operation;
     done.result.last_run = clocks_[node];
     done.result.last_rc_change = clocks_[node];
+    if (reloads_) done.result.traits = AgentTraits{.reloads = true, .restart = {}, .secrets = {}};
     // Call ids of different nodes say nothing about the order of operations.
     done.result.call_id = static_cast<int>(calls_ + 10000 / node);
     const std::pair<std::string, std::uint32_t> key(operation.resource, node);

@@ -2,6 +2,7 @@
 // those of operations that all begin within one second.
 #include <gmock/gmock.h>
 
+#include "lib/model/stream_position.h"
 #include "tests/unit/crmd/core/running_cluster.h"
 
 namespace systole::crmd {
@@ -94,20 +95,126 @@ TEST_F(InterruptedMigration, Settles_WhenAFailedTargetWasAheadAndItsSourceIsRefr
   expect_settled();
 }
 
-class InterruptedMigrationAtLevelTwo : public InterruptedMigration {
+TEST_F(InterruptedMigration, KeepsTheTrueTimes_WhenTheClockOfItsSourceIsBehind) {
+  clocks_ = {{1, 1000}, {2, 5000}, {3, 5000}};
+  for (const int node : {2, 1}) place_on(node);
+  restart_controller(1);
+  call_off_migration();
+  const xml::Element entry = xml::find(group_.node_state(1, 1), "lrm_rsc_op", "guest_migrate_to_0");
+  EXPECT_EQ(entry.attribute("last-rc-change"), "1000");
+}
+
+TEST_F(InterruptedMigration, IsFoundOnItsTarget_WhenItsSourceIsRefreshed) {
+  place_on(1);
+  hold("migrate_to guest node1");
+  place_on(2);
+  // In maintenance mode, no plan finishes the migration.
+  group_.ask(1, Group::option("maintenance-mode", "true"));
+  release("migrate_to guest node1");
+  refresh("guest", 1);
+  place_on(3);
+  EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{3});
+}
+
+TEST_F(InterruptedMigration, IsFoundOnItsTarget_WhenAClientHasWrittenAHighPosition) {
+  place_on(1);
+  CibRequest request;
+  request.operation = "cib_modify";
+  request.section = "status";
+  const xml::Element probe = xml::find(group_.node_state(1, 2), "lrm_rsc_op", "guest_last_0");
+  request.input =
+      base::cat("<node_state id='2'><lrm id='2'><lrm_resources><lrm_resource id='guest'>",
+                "<lrm_rsc_op id='guest_last_0' stream-position='",
+                model::format_stream_position(1000000, probe.attribute_or("transition-key", "")),
+                "'/></lrm_resource></lrm_resources></lrm></node_state>");
+  group_.ask(1, request);
+  ASSERT_THAT(group_.cib(1), testing::HasSubstr("1000000;"));
+  call_off_migration();
+}
+
+class MigrationWithChangedParameter : public RunningCluster {
  protected:
-  InterruptedMigrationAtLevelTwo() : InterruptedMigration(base::ProtocolRange{1, 2}) {}
+  void place(int node, const std::string& disk) {
+    const std::string parameters =
+        base::cat("<instance_attributes id='values'><nvpair id='disk' name='disk' value='", disk,
+                  "'/></instance_attributes>");
+    configure(primitive("guest", meta("allow-migrate") + parameters), prefer("guest", node));
+  }
 };
 
-/// At this level nothing dates a migration after a stop, so a stop must keep its true time.
-TEST_F(InterruptedMigrationAtLevelTwo, IsFoundOnItsTarget_AfterTheClocksWereCorrected) {
-  clocks_ = {{1, 5000}, {2, 1000}, {3, 1000}};
-  for (const int node : {1, 2}) place_on(node);
-  clocks_ = {{1, 1010}, {2, 1010}, {3, 1010}};
+TEST_F(MigrationWithChangedParameter, BecomesARestart_WhenItIsChangedBetweenTheHalves) {
+  place(1, "old");
+  hold("migrate_to guest node1");
+  place(2, "old");
+  place(2, "new");
+  release("migrate_to guest node1");
+  EXPECT_EQ(finished("migrate_from"), Names{});
+  EXPECT_EQ(finished_.back(), "start guest node2");
+  EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{2});
+  expect_settled();
+}
+
+TEST_F(MigrationWithChangedParameter, BecomesARestart_WhenTheSameEditMovesTheResource) {
+  place(1, "old");
+  finished_.clear();
+  place(2, "new");
+  EXPECT_EQ(finished_, (Names{"stop guest node1", "start guest node2"}));
+  finished_.clear();
+  place(3, "new");
+  EXPECT_EQ(finished_.front(), "migrate_to guest node2");
+}
+
+class BelowLevelThree : public InterruptedMigration {
+ protected:
+  void lower_level() {
+    group_.protocols[3] = {1, 2};
+    restart_controller(3);
+  }
+
+  void configure_database(const std::string& value) {
+    const std::string parameters =
+        base::cat("<instance_attributes id='values'><nvpair id='log' name='log' value='", value,
+                  "'/></instance_attributes>");
+    configure(
+        base::cat("<clone id='all'>", meta("promotable"), primitive("db", parameters), "</clone>"),
+        "");
+  }
+};
+
+TEST_F(BelowLevelThree, AMigrationBecomesAStopAndAStart) {
+  lower_level();
   place_on(1);
-  restart_controller(1);
-  clocks_ = {{1, 1100}, {2, 1100}, {3, 1100}};
-  call_off_migration();
+  finished_.clear();
+  place_on(2);
+  EXPECT_EQ(finished_, (Names{"stop guest node1", "start guest node2"}));
+}
+
+TEST_F(BelowLevelThree, APromotableResourceIsRestartedInsteadOfReloaded) {
+  reloads_ = true;
+  configure_database("a");
+  set_attribute("node1", "master-db", "5");
+  configure_database("b");
+  ASSERT_EQ(finished("reload-agent db node1").size(), 1U);
+  lower_level();
+  finished_.clear();
+  configure_database("c");
+  EXPECT_EQ(finished("db node1"),
+            (Names{"demote db node1", "stop db node1", "start db node1", "promote db node1"}));
+}
+
+TEST_F(BelowLevelThree, AMigrationFromAHigherLevelIsFoundOnItsTarget_WhenItsSourceIsFenced) {
+  place_on(2);
+  hold("migrate_to guest node2");
+  place_on(1);
+  appear("guest", 1);
+  place_on(3);
+  lower_level();
+  // A fencing right after a boot would not count.
+  group_.pass(std::chrono::seconds(120));
+  finished_.clear();
+  group_.handle(1, event::FenceObserved{"node2", "reboot", true, "node3"});
+  lose_node(2);
+  EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{3});
 }
 
 /// `guest` is ordered after `network`, which runs on node3.

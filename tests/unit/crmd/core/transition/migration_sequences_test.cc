@@ -32,7 +32,7 @@ class MigrationSequence : public RunningCluster, public testing::WithParamInterf
   }
 
   void take_a_step() {
-    const std::uint32_t kind = draw(6);
+    const std::uint32_t kind = draw(7);
     const std::uint32_t node = draw(3);
     if (kind <= 2) {
       if (node != home_) migrate(node);
@@ -45,6 +45,11 @@ class MigrationSequence : public RunningCluster, public testing::WithParamInterf
     } else if (kind == 5) {
       steps_ += base::cat(" refresh:", node);
       refresh("guest", node);
+    } else if (kind == 6) {
+      // Positions order the operations at level 4, and times at level 3.
+      group_.protocols[node] = {1, 2 + draw(2)};
+      steps_ += base::cat(" level:", node, "=", group_.protocols[node].highest);
+      restart_controller(node);
     } else {
       steps_ += " restart";
       configure(primitive("guest", meta("target-role", "Stopped")), "");

@@ -41,6 +41,22 @@ TEST_F(Stop, ClearsUpAfterAFailedStart_AndAfterItself) {
   EXPECT_EQ(run("stop", {{"ip", "mended"}}), "ip=mended;") << "a clean-up is the way out";
 }
 
+TEST_F(Stop, KeepsThoseOfTheStart_WhenARefreshFindsTheResourceWithThem) {
+  run("start", {{"ip", "old"}});
+  EXPECT_EQ(run("monitor", {{"ip", "new"}}), "ip=old;");
+  EXPECT_EQ(run("stop", {{"ip", "new"}}), "ip=old;");
+}
+
+TEST_F(Stop, HasTheCurrentOnes_WhenSomebodyHasRestartedTheServiceWithThem) {
+  constexpr int kNotRunning = 7;
+  run("start", {{"ip", "old"}});
+  EXPECT_EQ(run("monitor", {{"ip", "new"}}, kNotRunning), "ip=old;");
+  EXPECT_FALSE(xml::find(group_.node_state(1, 2), "lrm_rsc_op", "r0_last_0"))
+      << "the resource must not count as stopped before a probe with the current parameters";
+  EXPECT_EQ(run("monitor", {{"ip", "new"}}), "ip=new;");
+  EXPECT_EQ(run("stop", {{"ip", "newer"}}), "ip=new;");
+}
+
 TEST_F(Stop, FollowsReloadsThatSucceed_AndNoDemotion) {
   run("start", {{"ip", "old"}});
   run("reload-agent", {{"ip", "reloaded"}});
@@ -66,6 +82,24 @@ TEST_F(Stop, IsDoneByTheOldAgent_AndTheNewOneIsPlannedForAnew) {
   finish(2, 0);
   EXPECT_EQ(orders(2), 1U);
   EXPECT_EQ(group_.effects<effect::Plan>(1).size(), 2U);
+}
+
+class Probe : public Stop {};
+
+TEST_F(Probe, CancelsAMonitorWhoseRecordWasErasedBehindTheExecutorsBack) {
+  run("start", {});
+  run("monitor", {{"CRM_meta_interval", "10000"}});
+  run("monitor", {});
+  EXPECT_TRUE(group_.effects<effect::CancelOperation>(2).empty()) << "the monitor is on record";
+  CibRequest erase;
+  erase.operation = "cib_delete";
+  erase.section = "status";
+  erase.input = "<lrm id='2'/>";
+  group_.ask(1, erase);
+  run("monitor", {});
+  const auto cancelled = group_.effects<effect::CancelOperation>(2);
+  ASSERT_EQ(cancelled.size(), 1U);
+  EXPECT_EQ(cancelled.front().key, "r0_monitor_10000");
 }
 
 TEST_F(Stop, KnowsThem_AfterTheRestartOfAController_AndAPartition) {

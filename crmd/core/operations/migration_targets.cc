@@ -1,0 +1,126 @@
+#include "crmd/core/operations/migration_targets.h"
+
+#include <cstdint>
+#include <set>
+#include <utility>
+
+#include "crmd/core/membership/membership.h"
+#include "crmd/core/operations/history.h"
+#include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/remote_nodes.h"
+#include "crmd/core/operations/stream_positions.h"
+#include "crmd/core/replication/node_names.h"
+#include "crmd/core/replication/node_state.h"
+
+namespace systole::crmd {
+namespace {
+
+/// The name of a node, and a resource that may have arrived there.
+using Arrival = std::pair<std::string, std::string>;
+
+/// Whether an operation on the target was ordered after the migrate_to, and has ended.
+bool is_followed(xml::Element migrate_to, xml::Element target_record) {
+  const std::optional<std::uint64_t> position = recorded_position(migrate_to);
+  if (!position || is_pending(migrate_to)) return false;
+  for (const xml::Element entry : target_record.children("lrm_rsc_op")) {
+    if (!is_pending(entry) && recorded_position(entry) > position) return true;
+  }
+  return false;
+}
+
+/// Adds the targets of the record's migrations whose own records deny that the resource is there.
+void add_arrivals(const OperationContext& state, xml::Element record, std::set<Arrival>& arrivals) {
+  for (const xml::Element entry : record.children("lrm_rsc_op")) {
+    if (entry.attribute("operation") != "migrate_to") continue;
+    const std::string target(entry.attribute_or("migrate_target", ""));
+    const xml::Element there =
+        recorded_resource(state.replica, attribute_node_id(state.replica, target), record.id());
+    if (!there || may_be_running(there)) continue;
+    if (state.agreement.level >= 4 && is_followed(entry, there)) continue;
+    arrivals.emplace(target, record.id());
+  }
+}
+
+/// Members of every level erase a record on this request. The target's controller sends it too,
+/// because the DC may be of a release that does not.
+void request_erasure(const OperationContext& state, const Arrival& arrival) {
+  const auto& [target, resource] = arrival;
+  const bool is_dc = coordinator_of(state.agreement, state.members) == state.self();
+  if (!is_dc && target != node_name(state.replica, state.self())) return;
+  message::Resource order;
+  order.now = state.now;
+  order.request.task = ResourceRequest::Task::kForget;
+  order.request.node = target;
+  order.request.resource = resource;
+  order.request.cib_only = true;
+  state.multicast(order);
+  state.operations.requested_probes.insert(arrival);
+  state.report(report::PlanNeeded{Urgency::kHard});
+}
+
+/// From `level` on, all members erase the records by themselves.
+void reprobe(const OperationContext& state, const std::set<Arrival>& arrivals,
+             base::ProtocolLevel level) {
+  for (const Arrival& arrival : arrivals) {
+    if (state.agreement.level < level) {
+      request_erasure(state, arrival);
+    } else {
+      forget_resource(state, attribute_node_id(state.replica, arrival.first), arrival.second,
+                      Cause::kOutside);
+    }
+  }
+}
+
+}  // namespace
+
+std::optional<std::string> recorded_target(const Replica& replica, const Operation& operation) {
+  if (operation.task != "migrate_to") return std::nullopt;
+  for (const auto& [name, target] : operation.parameters) {
+    if (name != "CRM_meta_migrate_target") continue;
+    std::string id = attribute_node_id(replica, target);
+    if (!recorded_resource(replica, id, operation.resource)) break;
+    return id;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> migration_target_to_mark(const OperationContext& state,
+                                                    const Operation& operation) {
+  if (state.agreement.level < 3) return std::nullopt;
+  return recorded_target(state.replica, operation);
+}
+
+xml::Element latest_migration_to(const Replica& replica, const Operation& operation) {
+  const xml::Element own = recorded_resource(replica, operation.node_id, operation.resource);
+  const auto source = own ? own.attribute(kMigrationSource) : std::nullopt;
+  if (!source) return {};
+  const xml::Element record = recorded_resource(replica, *source, operation.resource);
+  const std::string id = operation_key(operation.resource, "migrate_to", Milliseconds::zero());
+  const xml::Element entry = record ? record.first_child("lrm_rsc_op", id) : record;
+  return entry && entry.attribute("migrate_target") == operation.node ? entry : xml::Element();
+}
+
+void reprobe_migration_targets(const OperationContext& state, const std::string& node) {
+  const xml::Element resources = recorded_resources(state.replica, node);
+  if (!resources) return;
+  std::set<Arrival> arrivals;
+  for (const xml::Element record : resources.children("lrm_resource")) {
+    add_arrivals(state, record, arrivals);
+  }
+  reprobe(state, arrivals, 3);
+}
+
+void reprobe_targets_of_refreshed(const OperationContext& state, const std::string& node,
+                                  const std::string& resource) {
+  const xml::Element resources = recorded_resources(state.replica, node);
+  if (!resources) return;
+  std::set<Arrival> arrivals;
+  for (const xml::Element record : resources.children("lrm_resource")) {
+    // The migrate_to of a connection moves nothing.
+    if (is_connection(record) || (!resource.empty() && record.id() != resource)) continue;
+    add_arrivals(state, record, arrivals);
+  }
+  reprobe(state, arrivals, 4);
+}
+
+}  // namespace systole::crmd

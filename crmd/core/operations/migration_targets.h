@@ -1,0 +1,39 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "crmd/core/operations/operation_state.h"
+#include "crmd/core/wire/operation.h"
+#include "lib/xml/element.h"
+
+/// Between the two halves of a live migration, only the source's `migrate_to` entry says that the
+/// resource may be running on the target. These functions find the one end from the other, and
+/// have the target probed when that entry is erased.
+namespace systole::crmd {
+
+/// On the record of a migration's target: the id of the node that the resource came from.
+inline constexpr std::string_view kMigrationSource = "migration-source";
+
+/// The id of the node to which a migrate_to moves the resource, if that node has a record of it.
+std::optional<std::string> recorded_target(const Replica& replica, const Operation& operation);
+
+/// The id of the node whose record is to get kMigrationSource when `operation` begins.
+std::optional<std::string> migration_target_to_mark(const OperationContext& state,
+                                                    const Operation& operation);
+
+/// The migrate_to entry that last moved the operation's resource to its node. Null if there is
+/// none, or if the node's record was erased since.
+xml::Element latest_migration_to(const Replica& replica, const Operation& operation);
+
+/// To be called before the history of a lost node is erased. `node` is its id.
+void reprobe_migration_targets(const OperationContext& state, const std::string& node);
+
+/// To be called before a refresh erases the record of `resource` on the node with that id, or all
+/// of its records if `resource` is empty. Migrations that are known to be over are left alone.
+void reprobe_targets_of_refreshed(const OperationContext& state, const std::string& node,
+                                  const std::string& resource);
+
+}  // namespace systole::crmd
