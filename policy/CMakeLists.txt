@@ -66,6 +66,7 @@ systole_core_library(policy_core
     status/history_keys.cc
     status/history_mapping.cc
     status/migrations.cc
+    status/node_identity.cc
     status/node_states.cc
     status/nodes.cc
     status/operation_meta.cc

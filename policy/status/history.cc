@@ -5,6 +5,7 @@
 #include "policy/status/history_entry.h"
 #include "policy/status/history_keys.h"
 #include "policy/status/history_mapping.h"
+#include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
 #include "policy/status/traits.h"
 
@@ -92,19 +93,10 @@ bool is_readable(const Status& status, NodeId id) {
   return status.options.fencing_enabled || status.options.shutdown_lock || node.online;
 }
 
-std::optional<NodeId> node_of(const Status& status, const model::NodeState& state) {
-  if (const auto found = status.node_by_id.find(state.id); found != status.node_by_id.end()) {
-    return found->second;
-  }
-  const auto found = status.node_by_name.find(state.name);
-  if (found == status.node_by_name.end() || state.name.empty()) return std::nullopt;
-  return found->second;
-}
-
 bool read_node_histories(Status& status, bool all) {
   bool any = false;
   for (const model::NodeState& state : status.snapshot->states) {
-    const auto id = node_of(status, state);
+    const auto id = node_of_state(status, state);
     if (!id || status.node(*id).history_read) continue;
     if (!all && !is_readable(status, *id)) continue;
     status.node(*id).history_read = true;
@@ -139,7 +131,7 @@ RscId add_removed_resource(Status& status, const model::HistoryResource& record)
   rsc.removed = true;
   status.top_level.push_back(id);
   read_needs(status, id);
-  if (rsc.is_remote_connection) {
+  if (rsc.is_remote_connection && !is_seen_cluster_node(status, rsc.id)) {
     const auto known = status.node_by_name.find(rsc.id);
     const NodeId node = known != status.node_by_name.end()
                             ? known->second

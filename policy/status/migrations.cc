@@ -12,7 +12,7 @@ namespace {
 using model::HistoryOperation;
 using model::Text;
 
-std::optional<NodeId> node_named(const Status& status, Text name) {
+std::optional<NodeId> recorded_node(const Status& status, Text name) {
   const auto found = status.node_by_name.find(name);
   if (found == status.node_by_name.end()) return std::nullopt;
   return found->second;
@@ -138,8 +138,8 @@ void apply_unfinished(HistoryEntry& entry, const HistoryOperation& op,
 std::optional<NodeId> unconfirmed_remote_target(const Status& status, const HistoryLink& source,
                                                 const HistoryOperation& op) {
   if (op.operation != "migrate_to" || op.status == op_status::kPending) return std::nullopt;
-  const auto target = node_named(status, op.migrate_target);
-  if (!target || node_named(status, op.migrate_source) != source.node) return std::nullopt;
+  const auto target = recorded_node(status, op.migrate_target);
+  if (!target || recorded_node(status, op.migrate_source) != source.node) return std::nullopt;
   const Node& node = status.node(*target);
   if (!node.is_remote_kind() || !node.online) return std::nullopt;
   const model::HistoryResource* record = record_on(node, source.entry->id);
@@ -168,8 +168,8 @@ void apply_migrations_to_remote_nodes(Status& status) {
 }
 
 void apply_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
-  const auto source = node_named(entry.status, op.migrate_source);
-  const auto target = node_named(entry.status, op.migrate_target);
+  const auto source = recorded_node(entry.status, op.migrate_source);
+  const auto target = recorded_node(entry.status, op.migrate_target);
   if (!source || !target || *source != entry.node) return;
   const Ends ends{*target, &entry.record, record_on(entry, *target)};
   const HistoryOperation* from = find_migrate_from(ends.target_record, op);
@@ -202,8 +202,8 @@ void apply_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
 }
 
 void apply_failed_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
-  const auto source = node_named(entry.status, op.migrate_source);
-  const auto target = node_named(entry.status, op.migrate_target);
+  const auto source = recorded_node(entry.status, op.migrate_source);
+  const auto target = recorded_node(entry.status, op.migrate_target);
   Resource& rsc = entry.resource();
   rsc.role = Role::kStarted;
   if (!source || !target || *source != entry.node) return;
@@ -219,8 +219,8 @@ void apply_failed_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
 }
 
 void apply_failed_migrate_from(HistoryEntry& entry, const HistoryOperation& op) {
-  const auto source = node_named(entry.status, op.migrate_source);
-  const auto target = node_named(entry.status, op.migrate_target);
+  const auto source = recorded_node(entry.status, op.migrate_source);
+  const auto target = recorded_node(entry.status, op.migrate_target);
   entry.resource().role = Role::kStarted;
   if (!source || !target || *target != entry.node) return;
   if (entry.resource().is_remote_connection) entry.resource().failed_targets.push_back(entry.node);

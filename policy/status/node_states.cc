@@ -2,6 +2,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/status/build.h"
+#include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -11,31 +12,6 @@ namespace {
 using model::Text;
 
 constexpr std::int64_t kUnknownTime = -1;
-
-/// Since when a node is in the membership (or a process in its group): 0 for not, -1 for unknown.
-/// Older records hold a boolean in place of the time.
-std::int64_t membership_time(Text text, std::int64_t now) {
-  if (text.empty()) return kUnknownTime;
-  if (const auto flag = base::parse_bool(text); flag && text != "1" && text != "0") {
-    return *flag ? now : 0;
-  }
-  return model::leading_time(text).value_or(kUnknownTime);
-}
-
-std::int64_t process_time(Text text) {
-  if (text == "online") return 1;
-  if (text.empty() || text == "offline") return 0;
-  return model::leading_integer(text).value_or(0);
-}
-
-std::optional<NodeId> match(const Status& status, const model::NodeState& state) {
-  if (const auto found = status.node_by_id.find(state.id); found != status.node_by_id.end()) {
-    return found->second;
-  }
-  const auto found = status.node_by_name.find(state.name);
-  if (found != status.node_by_name.end() && !state.name.empty()) return found->second;
-  return std::nullopt;
-}
 
 bool is_termination_requested(const Node& node) {
   const auto value = node.attributes.find("terminate");
@@ -160,7 +136,7 @@ void read_remote_state(Status& status, NodeId id) {
 
 void read_node_states(Status& status) {
   for (const model::NodeState& state : status.snapshot->states) {
-    const auto id = match(status, state);
+    const auto id = node_of_state(status, state);
     const bool is_nameless = state.name.empty() && !state.remote;
     if (!id || state.id.empty() || is_nameless) status.remarks.add(remark::StateIgnored{&state});
     if (!id) continue;

@@ -2,6 +2,7 @@
 
 #include "lib/base/natural_order.h"
 #include "policy/status/build.h"
+#include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -81,12 +82,10 @@ NodeId add_node(Status& status, Text name, Text id, NodeKind kind) {
 
 void read_nodes(Status& status) {
   const RuleContext context = time_context(status);
-  for (const model::NodeConfig& config : status.snapshot->nodes) {
-    const bool remote = config.type == "remote";
-    if (!remote && !config.type.empty() && config.type != "member") break;
-    const NodeId id =
-        add_node(status, config.name, config.id, remote ? NodeKind::kRemote : NodeKind::kCluster);
-    Node& node = status.node(id);
+  for (const NodeIdentity& identity : identify_nodes(*status.snapshot)) {
+    const model::NodeConfig& config = *identity.config;
+    Node& node = status.node(add_node(status, identity.name, identity.id, identity.kind));
+    node.state = identity.state;
     node.base_score =
         model::read_score(config.score, status.options.health).value_or(base::Score());
     collect(config.attributes, context, node.attributes);

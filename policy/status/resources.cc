@@ -4,6 +4,7 @@
 #include "lib/base/strings.h"
 #include "policy/status/build.h"
 #include "policy/status/copies.h"
+#include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
 #include "policy/status/traits.h"
 
@@ -175,7 +176,7 @@ bool is_configured(const Status& status, Text id) {
 void read_guest_node(Status& status, const model::ResourceConfig& config) {
   const Text* name = own_meta(config, "remote-node");
   if (config.kind != ResourceKind::kPrimitive || name == nullptr) return;
-  if (is_configured(status, *name)) return;
+  if (is_configured(status, *name) || is_seen_cluster_node(status, *name)) return;
   if (status.node_by_name.find(*name) == status.node_by_name.end()) {
     add_node(status, *name, *name, NodeKind::kGuest);
   } else {
@@ -191,7 +192,8 @@ void read_implied_nodes(Status& status) {
     const model::ResourceConfig& config = snapshot.resource(id);
     const bool connection = config.kind == ResourceKind::kPrimitive &&
                             config.agent == model::Agent{"ocf", "pacemaker", "remote"};
-    if (connection && status.node_by_name.find(config.id) == status.node_by_name.end()) {
+    if (connection && status.node_by_name.find(config.id) == status.node_by_name.end() &&
+        !is_seen_cluster_node(status, config.id)) {
       add_node(status, config.id, config.id, NodeKind::kRemote);
     }
     read_guest_node(status, config);

@@ -11,6 +11,7 @@ systole_test(policy_test
     status/launchers_test.cc
     status/replicas_test.cc
     status/history_keys_test.cc
+    status/node_identity_test.cc
     status/operations_test.cc
     status/options_test.cc
     status/score_tables_test.cc
