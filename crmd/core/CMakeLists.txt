@@ -13,8 +13,11 @@ systole_core_library(crmd_core
     checkpoint.cc
     controller.cc
     dispatch.cc
+    handover.cc
     image.cc
+    node_changes.cc
     node_events.cc
+    renumbering.cc
     reports.cc
     rounds.cc
   DEPS crmd_core_transition

@@ -8,6 +8,7 @@
 #include "crmd/core/membership/naming.h"
 #include "crmd/core/membership/node_removal.h"
 #include "crmd/core/membership/pending_nodes.h"
+#include "crmd/core/node_changes.h"
 #include "crmd/core/operations/resource_requests.h"
 #include "crmd/core/operations/stream_positions.h"
 #include "crmd/core/replication/ancestry.h"
@@ -189,6 +190,7 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   if (replaces_all(parsed->request)) present.emplace(state);
   const bool by_controller = message.token == 0 && message.request.client.starts_with("crmd");
   const Cause cause = note_cib_change(state.transition_context(), sender, message);
+  const NodeChanges node_changes(state, sender, message, parsed->request);
   const auto first_effect = static_cast<std::ptrdiff_t>(state.out.size());
   const cib::Outcome outcome = apply_change(state.replica_context(), parsed->request, cause);
   if (outcome.changed && cause != Cause::kExpected) note_foreign_entries(state.operations);
@@ -205,6 +207,7 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   pass_reports_on(state);
   CibAnswer answer = answer_of(outcome);
   if (present && outcome.verdict && outcome.changed) present->restore(state);
+  node_changes.finish(state, outcome);
   if (outcome.changed) complete(state, outcome, parsed->request, message.now);
   // A node that Corosync knows only by its address may have been given a name.
   if (outcome.configuration_changed) tell_node_names(state.membership_context());

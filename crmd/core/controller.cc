@@ -10,10 +10,12 @@
 #include "crmd/core/calls.h"
 #include "crmd/core/checkpoint.h"
 #include "crmd/core/dispatch.h"
+#include "crmd/core/handover.h"
 #include "crmd/core/membership/condemnation.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/naming.h"
 #include "crmd/core/membership/pending_nodes.h"
+#include "crmd/core/membership/roster.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/membership/watchdog.h"
 #include "crmd/core/operations/executor_link.h"
@@ -67,6 +69,8 @@ void on_started(ControllerState& state, const event::Started& event) {
   state.boot.checkpoint.clear();
   start_lineage(state.storage_context(), event.stored && event.stored->edited_offline);
   restore_checkpoint(state, event.checkpoint);
+  load_handover(state, std::exchange(state.boot.handover, {}));
+  start_roster(state.membership_context());
 }
 
 void on_delivered(ControllerState& state, const event::Delivered& event) {
@@ -130,7 +134,7 @@ struct Handler {
 
   void operator()(const event::Started& e) const { on_started(state, e); }
   void operator()(const event::NodesConfigured& e) const {
-    state.replica.nodelist = e.nodes;
+    change_nodelist(state.membership_context(), e.nodes);
     tell_node_names(state.membership_context());
     tell_quorum(state.membership_context(), state.storage.durability.needed);
     state.coordination.described = false;
@@ -230,6 +234,7 @@ Effects Controller::step(const Event& event, const Now& now) {
   const auto* delivered = std::get_if<event::Delivered>(&event);
   const bool applied = delivered != nullptr && delivered->sender == state.self();
   update_checkpoint(state, applied ? std::string_view(delivered->bytes) : std::string_view());
+  update_handover(state);
   Effects effects;
   effects.swap(state.out);
   return effects;

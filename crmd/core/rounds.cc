@@ -6,12 +6,15 @@
 #include "crmd/core/attributes/node_lifecycle.h"
 #include "crmd/core/calls.h"
 #include "crmd/core/dispatch.h"
+#include "crmd/core/handover.h"
 #include "crmd/core/image.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/naming.h"
 #include "crmd/core/membership/pending_nodes.h"
+#include "crmd/core/membership/roster.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/node_reports.h"
+#include "crmd/core/renumbering.h"
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/ancestry.h"
 #include "crmd/core/replication/disk.h"
@@ -49,6 +52,8 @@ void send_summary(ControllerState& state) {
   summary.protocol = state.boot.protocol;
   summary.user_digest = user_digest(state.replica.document);
   summary.working = is_working_partition(state.replica, state.members, state.operations.under_way);
+  summary.roster = state.members.roster;
+  offer_handover(state, summary);
   state.step().multicast(summary);
 }
 
@@ -82,7 +87,10 @@ base::Result<void> take_over_replica(ControllerState& state) {
 
 /// Applies what the summaries say of members and their attributes, and what waited.
 void complete_round(ControllerState& state) {
+  follow_renumbered_nodes(state);
   finish_round(state.agreement_context());
+  if (merge_rosters(state.membership_context())) state.coordination.described = false;
+  accept_handovers(state);
   adopt_own_values(state.attribute_context());
   settle_members(state.membership_context());
   pass_reports_on(state);

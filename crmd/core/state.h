@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
+#include <string>
 #include <variant>
 #include <vector>
 
@@ -24,6 +26,14 @@ struct CheckpointState {
   std::uint64_t disk_requests = 0;  ///< Disk::requests when the image was written
   std::size_t image_bytes = 0;
   std::size_t journal_bytes = 0;
+};
+
+/// See handover.h.
+struct HandoverState {
+  message::Handover inherited;          ///< what of the previous controller's record is still open
+  std::uint64_t inherited_ring = 0;     ///< Corosync's ring when that controller stopped
+  std::set<NodeNumber> ticket_holders;  ///< as in message::Handover, for this node's own record
+  std::string written;                  ///< the record that the shell has
 };
 
 /// A question of a client of this node that another one is to answer.
@@ -57,6 +67,7 @@ struct ControllerState {
   Observations observations;
 
   CheckpointState checkpoint;
+  HandoverState handover;
   std::map<std::uint64_t, Question> questions;  ///< by CallToken
 
   NodeNumber self() const { return boot.self; }

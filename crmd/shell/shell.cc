@@ -93,6 +93,7 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
       persistence_(loop, settings_.cib,
                    [this](event::Persisted done) { deliver(std::move(done)); }),
       checkpoint_(settings_.run + "/systole-checkpoint"),
+      handover_(settings_.run + "/systole-handover"),
       planner_(
           loop, settings_.plan_inputs,
           [this](const model::Snapshot& snapshot) { return calculate(snapshot); },
@@ -135,6 +136,10 @@ Result<event::Started> Shell::make_started() {
   auto records = checkpoint_.take();
   if (!records) log(LogLevel::kWarning, records.error().message, ", ignoring");
   if (records && settings_.respawned) started.checkpoint = std::move(*records);
+  auto handover = handover_.take();
+  if (!handover) log(LogLevel::kWarning, handover.error().message, ", ignoring");
+  if (handover && !handover->empty()) started.handover = std::move(handover->front());
+  started.respawned = settings_.respawned;
   return started;
 }
 
@@ -336,6 +341,16 @@ void Shell::carry_out(effect::KeepConflict effect) {
 void Shell::carry_out(const effect::Checkpoint& effect) {
   if (auto written = checkpoint_.apply(effect); !written) {
     log(LogLevel::kWarning, "The cluster status would not survive a restart of the controller: ",
+        written.error().message);
+  }
+}
+
+void Shell::carry_out(const effect::Handover& effect) {
+  using Action = effect::Checkpoint::Action;
+  const Action action = effect.record.empty() ? Action::kDiscard : Action::kReplace;
+  if (auto written = handover_.apply({action, effect.record}); !written) {
+    log(LogLevel::kWarning,
+        "Tickets and cleanly stopped nodes would be forgotten if all controllers restarted: ",
         written.error().message);
   }
 }

@@ -86,6 +86,7 @@ class Shell {
   void carry_out(effect::Persist effect);
   void carry_out(effect::KeepConflict effect);
   void carry_out(const effect::Checkpoint& effect);
+  void carry_out(const effect::Handover& effect);
   void carry_out(const effect::Plan& effect);
   void carry_out(const effect::Alert& effect);
   void carry_out(const effect::Exit& effect);
@@ -110,6 +111,7 @@ class Shell {
   Timers timers_;
   Persistence persistence_;
   CheckpointFile checkpoint_;
+  CheckpointFile handover_;  ///< has one record
   Planner planner_;
   AgentCatalogue agents_;
   ExecutorAdapter executor_;

@@ -53,6 +53,8 @@ struct Quorum {
   /// quorum.device.sync_timeout: a node whose device does not answer learns of the loss of its
   /// quorum only after this time. Zero if no device is configured.
   std::chrono::milliseconds device_sync_timeout{};
+  /// The sequence number of Corosync's ring. It grows whenever the membership is formed anew.
+  std::uint64_t ring = 0;
 
   bool operator==(const Quorum&) const = default;
 };

@@ -225,13 +225,15 @@ void CorosyncCluster::dispatched(cs_error_t code, std::string_view what) {
   }
 }
 
-void CorosyncCluster::quorum_notified(quorum_handle_t handle, std::uint32_t quorate, std::uint64_t,
-                                      std::uint32_t count, std::uint32_t* members) {
+void CorosyncCluster::quorum_notified(quorum_handle_t handle, std::uint32_t quorate,
+                                      std::uint64_t ring, std::uint32_t count,
+                                      std::uint32_t* members) {
   const void* context = nullptr;
   if (quorum_context_get(handle, &context) != CS_OK || context == nullptr) return;
   auto* self = static_cast<CorosyncCluster*>(const_cast<void*>(context));
   Quorum& quorum = self->quorum_;
   quorum.quorate = quorate != 0;
+  quorum.ring = ring;
   quorum.members.clear();
   for (std::uint32_t i = 0; i < count; ++i) quorum.members.push_back(NodeNumber(members[i]));
   std::sort(quorum.members.begin(), quorum.members.end());

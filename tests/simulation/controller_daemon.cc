@@ -17,21 +17,21 @@ ControllerDaemon::ControllerDaemon(Machine& machine)
     : machine_(machine),
       world_(machine.site().world),
       process_(world_),
-      link_(
-          world_, machine.site().network, process_,
-          {.on_view =
-               [this](const cluster::View& view) {
-                 for (event::ViewChanged& change : views_.change(view)) step(std::move(change));
-               },
-           .on_message =
-               [this](const cluster::Member& sender, std::string bytes) {
-                 if (views_.is_current(sender))
-                   step(event::Delivered{sender.node, std::move(bytes)});
-               },
-           .on_quorum =
-               [this](const cluster::Quorum& quorum) {
-                 step(event::QuorumChanged{quorum.quorate, quorum.members, quorum.expected_votes});
-               }}),
+      link_(world_, machine.site().network, process_,
+            {.on_view =
+                 [this](const cluster::View& view) {
+                   for (event::ViewChanged& change : views_.change(view)) step(std::move(change));
+                 },
+             .on_message =
+                 [this](const cluster::Member& sender, std::string bytes) {
+                   if (views_.is_current(sender))
+                     step(event::Delivered{sender.node, std::move(bytes)});
+                 },
+             .on_quorum =
+                 [this](const cluster::Quorum& quorum) {
+                   step(event::QuorumChanged{quorum.quorate, quorum.members, quorum.expected_votes,
+                                             quorum.ring});
+                 }}),
       // The controller can die between a write and the news of it.
       disk_(world_, [this](crmd::Event event) { post(std::move(event), 200us); }) {}
 
@@ -53,6 +53,8 @@ void ControllerDaemon::start() {
   started.stored = disk_.load();
   started.protocol = machine_.site().surroundings.protocol();
   started.checkpoint = std::exchange(checkpoint_, {});
+  started.handover = std::exchange(handover_, {});
+  started.respawned = std::exchange(respawned_, true);
   link_.join(machine_.number(), GroupName::kControllers);
   step(std::move(started));
   disk_.list_conflicts(true);
@@ -132,6 +134,8 @@ void ControllerDaemon::carry_out(crmd::Effect& effect) {
     disk_.keep_conflict(std::move(conflict->text));
   } else if (const auto* checkpoint = std::get_if<effect::Checkpoint>(&effect)) {
     change_checkpoint(*checkpoint);
+  } else if (auto* handover = std::get_if<effect::Handover>(&effect)) {
+    handover_ = std::move(handover->record);
   } else if (const auto* exit = std::get_if<effect::Exit>(&effect)) {
     machine_.controller_exits(*exit);
   }

@@ -37,7 +37,10 @@ class ControllerDaemon {
   void start();
   void end(cluster::LeaveReason reason);
   /// Only a controller that replaces one that has just died gets the checkpoint.
-  void discard_checkpoint() { checkpoint_.clear(); }
+  void discard_checkpoint() {
+    checkpoint_.clear();
+    respawned_ = false;
+  }
 
   /// Delivers an event after those that are on their way.
   void post(crmd::Event event, Microseconds delay = {});
@@ -76,6 +79,8 @@ class ControllerDaemon {
   GroupLink link_;
   Disk disk_;
   std::vector<std::string> checkpoint_;
+  std::string handover_;
+  bool respawned_ = false;  ///< the next start replaces a controller that has just died
   std::unique_ptr<crmd::Controller> controller_;
   crmd::GroupViews views_;
   std::uint64_t generation_brought_ = 0;

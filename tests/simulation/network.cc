@@ -255,7 +255,8 @@ void Network::update_quorum(Node& node, const std::vector<NodeNumber>& members) 
       .two_node = mode_ == QuorumMode::kTwoNode || mode_ == QuorumMode::kTwoNodeNoWait,
       .wait_for_all = mode_ == QuorumMode::kTwoNode || mode_ == QuorumMode::kLastManStanding,
       .last_man_standing = mode_ == QuorumMode::kLastManStanding,
-      .device_votes = mode_ == QuorumMode::kDevice ? 1U : 0U};
+      .device_votes = mode_ == QuorumMode::kDevice ? 1U : 0U,
+      .ring = node.ring ? node.ring->id.sequence : 0};
   if (quorum == node.quorum) return;
   if (members != node.quorum.members) node.stable_since = world_.now();
   node.quorum = quorum;

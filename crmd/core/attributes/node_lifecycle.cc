@@ -1,18 +1,22 @@
 #include "crmd/core/attributes/node_lifecycle.h"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
+#include "lib/model/scalars.h"
 
 namespace systole::crmd {
 namespace {
 
 constexpr std::string_view kShutdown = "shutdown";
+constexpr std::string_view kMaintenance = "maintenance";
 
 bool is_shutting_down(const AttributeTable& table, const std::string& node) {
   const auto& attributes = table.attributes();
@@ -33,6 +37,20 @@ void adopt_early_attributes(const AttributeContext& state, NodeNumber node, Caus
   write_attributes_of(state, name);
 }
 
+/// What a node that left set for this time does not hold for the next one. Its maintenance mode
+/// lasts while it is away: its resources still run there, for which it would otherwise be fenced.
+void end_attributes(const AttributeContext& state, NodeNumber node) {
+  const std::string name = node_name(state.replica, node);
+  const std::vector<message::AttributeValue> values = state.attributes.table.values_of(name);
+  const bool in_maintenance =
+      state.agreement.level >= 4 && std::ranges::any_of(values, [](const auto& one) {
+        return one.name == kMaintenance && !one.is_private && model::is_true(one.value);
+      });
+  if (in_maintenance && values.size() == 1) return;
+  clear_attributes(state, node, Cause::kOutside);
+  if (in_maintenance) set_attribute(state, name, std::string(kMaintenance), "true");
+}
+
 }  // namespace
 
 void adopt_own_values(const AttributeContext& state) {
@@ -43,6 +61,10 @@ void adopt_own_values(const AttributeContext& state) {
     // comes holds.
     if (known != state.members.peers.end() && has_booted(known->second, summary)) {
       clear_attributes(state, node, Cause::kOutside);
+    }
+    if (state.agreement.level >= 4 && known != state.members.peers.end() &&
+        known->second.state == Peer::State::kLeft) {
+      delete_attribute(state, node_name(state.replica, node), std::string(kMaintenance));
     }
     if (summary.valid)
       state.attributes.table.replace_node(node_name(state.replica, node), summary.attributes);
@@ -59,9 +81,7 @@ void follow_members(const AttributeContext& state, Cause cause) {
     adopt_early_attributes(state, node, cause);
     switch (peer.state) {
       case Peer::State::kLeft:
-        // What a node that left set for this time does not hold for the next one.
-        delete_path(state, node_state_path(node) + "/transient_attributes", Cause::kOutside);
-        state.attributes.table.erase_node(node_name(state.replica, node));
+        end_attributes(state, node);
         break;
       case Peer::State::kOverdue:
       case Peer::State::kLost:

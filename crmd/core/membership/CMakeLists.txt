@@ -6,8 +6,10 @@ systole_core_library(crmd_core_membership
     membership.cc
     membership_state.cc
     naming.cc
+    node_entries.cc
     node_removal.cc
     pending_nodes.cc
+    roster.cc
     shutdown.cc
     watchdog.cc
   DEPS crmd_core_replication

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "crmd/core/replication/agreement_state.h"
@@ -50,7 +51,10 @@ struct Members {
   };
   std::map<NodeNumber, SeenBoot> boots;  ///< since when this process knows the nodes' boots
   std::map<NodeNumber, Milliseconds> dead_since;  ///< controllers that are given a grace (steady)
-  bool pending_told = false;  ///< this node's news of pending nodes is on its way
+  bool pending_told = false;    ///< this node's news of pending nodes is on its way
+  std::set<NodeNumber> roster;  ///< the nodes that may run services; see roster.h
+  /// Nodes that came into the nodelist, or whose entries were deleted, while this process ran.
+  std::set<NodeNumber> added;
 };
 
 /// Why and when this node leaves the cluster.

@@ -32,6 +32,8 @@ std::set<NodeNumber> known_as_pending(const Replica& replica, const Agreement& a
     // A controller that has started and hangs is a failure, for which its node is fenced.
     if (agreement.silent.contains(node) && !agreement.incompatible.contains(node)) continue;
     const auto peer = members.peers.find(node);
+    // A node that has never joined runs nothing.
+    if (peer == members.peers.end() && !members.roster.contains(node)) continue;
     const bool pending =
         peer == members.peers.end() ||
         (peer->second.state == Peer::State::kGrace && agreement.incompatible.contains(node));

@@ -313,6 +313,7 @@ void on_quorum_changed(const AgreementContext& state, const event::QuorumChanged
   quorum.members = std::move(members);
   quorum.quorate = event.quorate;
   quorum.expected_votes = event.expected_votes;
+  quorum.ring = event.ring;
   std::erase_if(quorum.stale, [&](NodeNumber node) { return !quorum.members.contains(node); });
   std::erase_if(state.agreement.incompatible,
                 [&](NodeNumber node) { return !quorum.members.contains(node); });

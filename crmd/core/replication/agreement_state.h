@@ -56,6 +56,7 @@ struct LocalQuorum {
   bool quorate = false;
   std::set<NodeNumber> members;
   std::uint32_t expected_votes = 0;
+  std::uint64_t ring = 0;  ///< as in event::QuorumChanged
   /// Counted as members although CPG says that they went down: news is on its way.
   std::set<NodeNumber> stale;
 };

@@ -5,6 +5,7 @@
 
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/membership/membership.h"
+#include "crmd/core/membership/roster.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/change.h"
@@ -34,13 +35,6 @@ constexpr Milliseconds kDefaultRecheck = std::chrono::minutes(15);
 bool is_coordinator(const TransitionContext& state) {
   return state.agreement.synchronized() && !state.exiting &&
          coordinator_of(state.agreement, state.members) == state.self();
-}
-
-/// Nodes of the nodelist of which nobody has heard anything.
-bool has_unseen_nodes(const Replica& replica, const Members& members) {
-  return std::any_of(
-      replica.nodelist.begin(), replica.nodelist.end(),
-      [&](const ConfiguredNode& node) { return !members.peers.contains(node.number); });
 }
 
 void become_coordinator(const TransitionContext& state) {
@@ -95,7 +89,7 @@ bool may_plan(const TransitionContext& state) {
   if (!state.operations.requested_probes.empty()) return false;
   if (!is_membership_recorded(state.replica, state.agreement, state.quorum, state.members))
     return false;
-  return coordination.startup_over || !has_unseen_nodes(state.replica, state.members);
+  return coordination.startup_over || unseen_nodes(state.replica, state.members).empty();
 }
 
 bool has_unfinished_work(const TransitionContext& state) {

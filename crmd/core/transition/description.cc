@@ -1,19 +1,27 @@
 #include "crmd/core/transition/description.h"
 
+#include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "crmd/core/membership/node_entries.h"
+#include "crmd/core/membership/roster.h"
 #include "crmd/core/replication/bootstrap.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
-#include "lib/cib/sections.h"
+#include "lib/base/strings.h"
 
 namespace systole::crmd {
 namespace {
 
 /// The release whose behaviour this one reproduces; tools compare it.
 constexpr std::string_view kVersion = "2.1.5-a3f44794f94";
+/// Stands in Coordination::sent until the description is delivered. A plan that is made before
+/// that could overlook a node that has to be fenced.
+constexpr const char* kDescriptionKey = "description";
 
 void merge_configuration(const TransitionContext& state, const xml::Document& configuration) {
   message::CibChange change;
@@ -24,32 +32,84 @@ void merge_configuration(const TransitionContext& state, const xml::Document& co
   change.request.input = configuration.compact();
   change.request.user = "hacluster";
   change.request.client = "crmd";
+  state.coordination.sent.insert(kDescriptionKey);
   state.multicast(change);
 }
 
-xml::Element known_nodes(const Replica& replica) {
-  return cib::find_section(replica.document.root(), *cib::section_named("nodes"));
+/// Whether the nodes that are not on the roster may have joined a partition without a member of
+/// this group knowing it.
+bool may_have_missed_joins(const TransitionContext& state) {
+  const Members& members = state.members;
+  if (!state.operations.under_way) {
+    // The nodes off the roster could have had quorum among themselves.
+    if (2 * members.roster.size() <= state.replica.nodelist.size()) return true;
+    const bool fenced_unseen = std::ranges::any_of(members.peers, [](const auto& entry) {
+      return entry.second.state == Peer::State::kFenced && entry.second.incarnation.empty();
+    });
+    if (fenced_unseen) return true;
+  }
+  if (!state.coordination.startup_over) return false;
+  // Nothing is started until a pending node has joined and has brought its roster.
+  const bool waits =
+      property_duration(state.replica, "node-pending-timeout", {}) == Milliseconds::zero();
+  return std::ranges::any_of(unseen_nodes(state.replica, members), [&](NodeNumber node) {
+    return !waits || !state.quorum.members.contains(node) || state.agreement.silent.contains(node);
+  });
 }
 
-/// Adds entries for the nodes that lack one: for all of the nodelist, or those that came since.
-bool add_nodes(const Replica& replica, const Coordination& coordination, bool all,
-               xml::Element configuration) {
-  const xml::Element known = known_nodes(replica);
-  xml::Element nodes = configuration.append("nodes");
-  for (const ConfiguredNode& node : replica.nodelist) {
-    // A node that was removed while it was away stays removed until it comes back.
-    if (!all && !coordination.arrived.contains(node.number)) continue;
-    const xml::Element entry =
-        known ? known.first_child("node", node_id(node.number)) : xml::Element();
-    // Its name is on its way when the coordinator has just heard of it.
-    const std::string name =
-        replica.names.contains(node.number) ? node_name(replica, node.number) : node.name;
-    if (name.empty() || (entry && entry.attribute_or("uname", "") == name)) continue;
+/// The nodes without an entry that need startup fencing all the same.
+std::set<NodeNumber> doubted_nodes(const TransitionContext& state) {
+  std::set<NodeNumber> nodes = presumably_new_nodes(state.replica, state.members);
+  if (!nodes.empty() && !may_have_missed_joins(state)) nodes.clear();
+  return nodes;
+}
+
+/// The name for the entry of a node; empty if it is not to have one under this id.
+std::string entry_name(const TransitionContext& state, const ConfiguredNode& node) {
+  const bool named = state.replica.names.contains(node.number);
+  const bool seen = state.members.peers.contains(node.number);
+  if (named && seen) return node_name(state.replica, node.number);
+  if (is_known_by_another_id(state.replica, state.members, node)) return {};
+  // The group's name for it may be outdated; the nodelist's is then on its way.
+  return named && node.name.empty() ? node_name(state.replica, node.number) : node.name;
+}
+
+/// Appends an entry for each of `wanted` that lacks one, or whose name another entry has too.
+/// Returns those other entries.
+std::vector<xml::Element> add_nodes(const TransitionContext& state,
+                                    const std::set<NodeNumber>& wanted, xml::Element nodes) {
+  const std::vector<xml::Element> entries = node_entries(state.replica);
+  std::vector<xml::Element> namesakes;
+  for (const ConfiguredNode& node : state.replica.nodelist) {
+    const std::string name = wanted.contains(node.number) ? entry_name(state, node) : std::string();
+    if (name.empty()) continue;
+    const std::size_t earlier = namesakes.size();
+    bool found = false;
+    for (const xml::Element entry : entries) {
+      const std::string_view uname = entry.attribute_or("uname", "");
+      if (entry.id() == node_id(node.number)) {
+        found = found || uname == name;
+      } else if (base::equal_ignoring_case(uname, name)) {
+        namesakes.push_back(entry);
+      }
+    }
+    if (found && namesakes.size() == earlier) continue;
     xml::Element added = nodes.append("node");
     added.set_attribute("id", node_id(node.number));
     added.set_attribute("uname", name);
   }
-  return static_cast<bool>(nodes.first_child());
+  return namesakes;
+}
+
+/// Below level 4 the group does not correct the entries. The DC can delete those without
+/// attributes; the policy engine merges the others.
+void delete_namesakes(const TransitionContext& state, const std::vector<xml::Element>& entries) {
+  for (const xml::Element entry : entries) {
+    const std::string_view name = entry.attribute_or("uname", "");
+    if (is_remote_entry(entry) || !quotable(entry.id()) || !quotable(name)) continue;
+    request_deletion(state, base::cat("/cib/configuration/nodes/node[@id='", entry.id(),
+                                      "'][@uname='", name, "'][not(*)]"));
+  }
 }
 
 bool add_options(const TransitionContext& state, xml::Element configuration) {
@@ -74,17 +134,36 @@ bool add_options(const TransitionContext& state, xml::Element configuration) {
 void describe_cluster(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   // Without quorum only what no replica has yet: a node that was removed may be unknown here.
-  if (!state.replica.quorate && known_nodes(state.replica) &&
-      known_nodes(state.replica).first_child())
-    return;
-  if (coordination.described && coordination.arrived.empty()) return;
+  if (!state.replica.quorate && !node_entries(state.replica).empty()) return;
+  if (coordination.sent.contains(kDescriptionKey)) return;
+  std::set<NodeNumber> wanted = doubted_nodes(state);
+  for (const NodeNumber node : std::exchange(coordination.arrived, {})) {
+    // It may have been removed since.
+    if (state.members.peers.contains(node)) wanted.insert(node);
+  }
+  if (coordination.described && wanted.empty()) return;
   const bool all = !std::exchange(coordination.described, true);
+  // A node that has joined may take over the id, and with it the entry, of one on the roster.
+  wanted.insert(state.members.roster.begin(), state.members.roster.end());
+  if (all) {
+    for (const auto& [node, peer] : state.members.peers) wanted.insert(node);
+  }
   const xml::Document configuration = xml::Document::create("configuration");
   const bool options = all && add_options(state, configuration.root());
   if (!options) configuration.root().remove_children();
-  const bool nodes = add_nodes(state.replica, state.coordination, all, configuration.root());
-  coordination.arrived.clear();
-  if (options || nodes) merge_configuration(state, configuration);
+  const xml::Element nodes = configuration.root().append("nodes");
+  const std::vector<xml::Element> namesakes = add_nodes(state, wanted, nodes);
+  if (options || nodes.first_child()) merge_configuration(state, configuration);
+  if (state.agreement.level < 4) delete_namesakes(state, namesakes);
+}
+
+bool is_description(const message::CibChange& change) {
+  return change.token == 0 && change.request.client == "crmd" &&
+         change.request.section == "configuration";
+}
+
+void description_delivered(const TransitionContext& state) {
+  state.coordination.sent.erase(kDescriptionKey);
 }
 
 }  // namespace systole::crmd

@@ -128,6 +128,13 @@ struct Checkpoint {
   std::string record;
 };
 
+/// Replace the record for the next controller of this node (handover.h) before the next effect is
+/// carried out. It has to survive this process, but not a reboot. If it is empty or cannot be
+/// written, delete the old one.
+struct Handover {
+  std::string record;
+};
+
 /// Calculate. The document to use is `Controller::document()` as it is when the effect is handled:
 /// the shell takes its snapshot before it delivers the next event. Answered by event PlanReady; a
 /// new Plan makes an unanswered one worthless.
@@ -180,7 +187,7 @@ using Effect =
                  effect::CancelTimer, effect::Execute, effect::CancelOperation,
                  effect::ForgetResource, effect::ReleaseResult, effect::Fence, effect::Persist,
                  effect::KeepConflict, effect::Checkpoint, effect::Plan, effect::Alert,
-                 effect::Exit, effect::Log, effect::Record>;
+                 effect::Exit, effect::Log, effect::Record, effect::Handover>;
 
 using Effects = std::vector<Effect>;
 

@@ -43,6 +43,8 @@ struct Started {
   /// The records of the previous controller's checkpoint. Empty unless this process replaces one
   /// that has just died.
   std::vector<std::string> checkpoint;
+  std::string handover;    ///< the last effect::Handover of the previous controller, if any
+  bool respawned = false;  ///< this process replaces one that has just died
 };
 
 /// The nodelist of Corosync was changed while running.
@@ -74,6 +76,7 @@ struct QuorumChanged {
   bool quorate = false;
   std::vector<NodeNumber> members;  ///< the nodes that are members of Corosync
   std::uint32_t expected_votes = 0;
+  std::uint64_t ring = 0;  ///< as in cluster::Quorum; 0: not known
 };
 
 /// CPG delivered a message of the group, our own ones included, in the one total order. Messages of

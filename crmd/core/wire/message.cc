@@ -29,6 +29,10 @@ void fields(Codec& codec, AttributeValue& v) {
 template <typename Codec>
 void extension_fields(Codec& codec, Summary& v) {
   codec(v.protocol.lowest, v.protocol.highest, v.stamp.lineage, v.user_digest, v.working);
+  if constexpr (std::is_same_v<Codec, Decoder>) {
+    if (codec.at_end()) return;
+  }
+  codec(v.roster, v.handover.tickets, v.handover.ticket_holders, v.handover.stopped);
 }
 
 template <typename Codec>

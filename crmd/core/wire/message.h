@@ -51,6 +51,13 @@ struct AttributeValue {
   bool is_private = false;
 };
 
+/// What a controller has inherited from the previous one on its node; see handover.h.
+struct Handover {
+  std::string tickets;                        ///< the `tickets` element; empty: none
+  std::set<NodeNumber> ticket_holders;        ///< the nodes that may have seen a later change
+  std::map<NodeNumber, std::string> stopped;  ///< the cleanly stopped nodes, with their names
+};
+
 /// What a member's replica is. `valid` is false for a process that has none yet.
 struct Summary {
   RoundId round;
@@ -72,6 +79,9 @@ struct Summary {
   base::ProtocolRange protocol = base::kReleaseOneProtocol;
   std::string user_digest;  ///< see ancestry.h
   bool working = false;     ///< is_working_partition() before this round
+  // Releases without level 4 send none of the following.
+  std::set<NodeNumber> roster;  ///< see roster.h
+  Handover handover;
 };
 
 /// The authoritative replica, for those whose digests differ.

@@ -23,7 +23,8 @@ std::vector<ConfiguredNode> ClusterAdapter::nodes() const {
 base::Result<void> ClusterAdapter::start() {
   cluster::Cluster::Handlers handlers;
   handlers.on_quorum = [this](const cluster::Quorum& quorum) {
-    deliver_(event::QuorumChanged{quorum.quorate, quorum.members, quorum.expected_votes});
+    deliver_(
+        event::QuorumChanged{quorum.quorate, quorum.members, quorum.expected_votes, quorum.ring});
   };
   handlers.on_nodes = [this](const std::vector<cluster::ConfiguredNode>& nodes) {
     deliver_(event::NodesConfigured{translate(nodes)});

@@ -52,3 +52,13 @@ systole_test(crmd_transitions_test
 )
 add_test(NAME crmd_migration_sequences COMMAND crmd_transitions_test --gtest_filter=Seeds/MigrationSequence.*)
 set_tests_properties(crmd_migration_sequences PROPERTIES LABELS "long" TIMEOUT 1800 ENVIRONMENT SYSTOLE_ALL_SEEDS=1)
+
+# Nodes that are added, renumbered, stopped and restarted, with the real policy engine.
+systole_test(crmd_nodes_test
+  SOURCES
+    handover_test.cc
+    membership/node_entries_test.cc
+    membership/roster_test.cc
+    renumbering_test.cc
+  DEPS crmd_core lib_cib_model policy_core
+)

@@ -53,6 +53,8 @@ class Group {
     if (protocols.contains(node)) started.protocol = protocols[node];
     started.checkpoint = std::exchange(respawned_with_, {});
     checkpoints.erase(node);
+    started.handover = std::exchange(handovers[node], {});
+    started.respawned = std::exchange(respawned_, false);
     step(node, started);
     step(node, event::ExecutorConnected{});
   }
@@ -60,7 +62,14 @@ class Group {
   /// Replaces the controller as the supervisor does after its death.
   void respawn(std::uint32_t node, std::string incarnation = "first") {
     respawned_with_ = checkpoints[node];
+    respawned_ = true;
     start(node, std::move(incarnation));
+  }
+
+  /// Replaces Corosync's nodelist for the controllers that start later.
+  void list(const std::map<std::uint32_t, std::string>& nodes) {
+    configured_.clear();
+    for (const auto& [node, name] : nodes) configured_.push_back({NodeNumber(node), name, 1});
   }
 
   /// Corosync's configuration on `node` calls another one so.
@@ -212,6 +221,7 @@ class Group {
   std::map<std::uint32_t, Capacity> capacities;     ///< of controllers started later
   std::map<std::uint32_t, base::ProtocolRange> protocols;  ///< of controllers started later
   std::map<std::uint32_t, std::vector<std::string>> checkpoints;
+  std::map<std::uint32_t, std::string> handovers;
   void pass(Milliseconds time) { now_.steady += time, now_.wall += time; }
 
  private:
@@ -235,6 +245,8 @@ class Group {
         using Action = effect::Checkpoint::Action;
         if (checkpoint->action != Action::kAppend) checkpoints[node].clear();
         if (checkpoint->action != Action::kDiscard) checkpoints[node].push_back(checkpoint->record);
+      } else if (const auto* handover = std::get_if<effect::Handover>(&effect)) {
+        handovers[node] = handover->record;
       }
     }
   }
@@ -255,6 +267,7 @@ class Group {
   std::map<std::uint32_t, std::vector<Effect>> effects_;
   std::map<std::uint32_t, event::StoredCib> disks_;
   std::vector<std::string> respawned_with_;
+  bool respawned_ = false;
   std::set<std::uint32_t> broken_;
   std::set<std::uint32_t> held_disks_;
   std::map<std::uint32_t, std::vector<effect::Persist>> held_writes_;

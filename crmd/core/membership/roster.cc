@@ -1,0 +1,129 @@
+#include "crmd/core/membership/roster.h"
+
+#include <algorithm>
+
+#include "crmd/core/membership/node_entries.h"
+#include "crmd/core/replication/node_state.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd {
+namespace {
+
+bool is_listed(const std::vector<ConfiguredNode>& nodelist, NodeNumber number) {
+  return std::ranges::find(nodelist, number, &ConfiguredNode::number) != nodelist.end();
+}
+
+bool has_entry_by_id_or_name(const Replica& replica, const ConfiguredNode& node) {
+  return std::ranges::any_of(node_entries(replica), [&](xml::Element entry) {
+    const bool named =
+        !node.name.empty() && base::equal_ignoring_case(entry.attribute_or("uname", ""), node.name);
+    return !is_remote_entry(entry) && (named || entry.id() == node_id(node.number));
+  });
+}
+
+bool is_unseen(const Replica& replica, const Members& members, const ConfiguredNode& node) {
+  return !members.peers.contains(node.number) && !is_known_by_another_id(replica, members, node);
+}
+
+/// A member that was away at that time still has the node on its roster.
+bool was_removed_while_down(const Members& members, NodeNumber node) {
+  const auto peer = members.peers.find(node);
+  return members.added.contains(node) && peer != members.peers.end() &&
+         (peer->second.state == Peer::State::kLeft || peer->second.state == Peer::State::kFenced);
+}
+
+}  // namespace
+
+void start_roster(const MembershipContext& state) {
+  state.members.roster = nodes_with_entry(state.replica);
+  if (!state.members.roster.empty() && !state.replica.stamp.from_outside) return;
+  for (const ConfiguredNode& node : state.replica.nodelist) {
+    state.members.roster.insert(node.number);
+  }
+}
+
+void update_roster(const MembershipContext& state) {
+  state.members.roster.merge(nodes_with_entry(state.replica));
+}
+
+void add_described_nodes(const MembershipContext& state, xml::Element configuration) {
+  const xml::Element nodes = configuration ? configuration.first_child("nodes") : xml::Element();
+  if (!nodes) return;
+  for (const ConfiguredNode& node : state.replica.nodelist) {
+    if (nodes.first_child("node", node_id(node.number))) state.members.roster.insert(node.number);
+  }
+}
+
+bool merge_rosters(const MembershipContext& state) {
+  const auto& summaries = state.agreement.summaries;
+  std::set<NodeNumber>& roster = state.members.roster;
+  const std::set<NodeNumber> before = roster;
+  // A blank node has put the whole nodelist on its roster, which is right only for a new cluster.
+  const bool is_configured = std::ranges::any_of(
+      summaries, [](const auto& entry) { return entry.second.stamp.configured; });
+  if (is_configured && !summaries.at(state.self()).stamp.configured) roster.clear();
+  for (const auto& [node, summary] : summaries) {
+    if (is_configured && !summary.stamp.configured) continue;
+    for (const NodeNumber other : summary.roster) {
+      if (!was_removed_while_down(state.members, other)) roster.insert(other);
+    }
+  }
+  std::erase_if(roster, [&](NodeNumber node) { return !is_listed(state.replica.nodelist, node); });
+  update_roster(state);
+  return !std::ranges::includes(before, roster);
+}
+
+void change_nodelist(const MembershipContext& state, const std::vector<ConfiguredNode>& nodes) {
+  for (const ConfiguredNode& node : nodes) {
+    if (!is_listed(state.replica.nodelist, node.number)) state.members.added.insert(node.number);
+  }
+  std::erase_if(state.members.roster, [&](NodeNumber node) { return !is_listed(nodes, node); });
+  state.replica.nodelist = nodes;
+  update_roster(state);
+}
+
+std::set<NodeNumber> nodes_with_entry(const Replica& replica) {
+  std::set<NodeNumber> nodes;
+  for (const ConfiguredNode& node : replica.nodelist) {
+    if (has_entry_by_id_or_name(replica, node)) nodes.insert(node.number);
+  }
+  return nodes;
+}
+
+void note_deleted_entries(const MembershipContext& state, const std::set<NodeNumber>& before) {
+  const std::set<NodeNumber> after = nodes_with_entry(state.replica);
+  for (const NodeNumber node : before) {
+    if (after.contains(node)) continue;
+    state.members.roster.erase(node);
+    state.members.added.insert(node);
+  }
+}
+
+bool is_known_by_another_id(const Replica& replica, const Members& members,
+                            const ConfiguredNode& node) {
+  return std::ranges::any_of(replica.names, [&](const auto& entry) {
+    return entry.first != node.number && members.peers.contains(entry.first) &&
+           base::equal_ignoring_case(entry.second, node.name);
+  });
+}
+
+std::set<NodeNumber> unseen_nodes(const Replica& replica, const Members& members) {
+  std::set<NodeNumber> nodes;
+  for (const ConfiguredNode& node : replica.nodelist) {
+    if (members.roster.contains(node.number) && is_unseen(replica, members, node)) {
+      nodes.insert(node.number);
+    }
+  }
+  return nodes;
+}
+
+std::set<NodeNumber> presumably_new_nodes(const Replica& replica, const Members& members) {
+  std::set<NodeNumber> nodes;
+  for (const ConfiguredNode& node : replica.nodelist) {
+    if (members.roster.contains(node.number) || members.added.contains(node.number)) continue;
+    if (is_unseen(replica, members, node)) nodes.insert(node.number);
+  }
+  return nodes;
+}
+
+}  // namespace systole::crmd

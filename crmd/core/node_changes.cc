@@ -1,0 +1,29 @@
+#include "crmd/core/node_changes.h"
+
+#include "crmd/core/membership/node_entries.h"
+#include "crmd/core/membership/roster.h"
+#include "crmd/core/transition/description.h"
+
+namespace systole::crmd {
+
+NodeChanges::NodeChanges(ControllerState& state, NodeNumber sender,
+                         const message::CibChange& message, const cib::Request& request)
+    : message_(message), request_(request) {
+  const bool deletes = request.operation == cib::Operation::kDelete ||
+                       request.operation == cib::Operation::kDeleteAlt;
+  if (deletes && message.token != 0) with_entry_ = nodes_with_entry(state.replica);
+  if (!is_description(message)) return;
+  // The description goes by id, and would give the attributes of one node to another.
+  correct_node_entries(state.membership_context(), request.origin.node, message.now);
+  add_described_nodes(state.membership_context(), request.input);
+  if (sender == state.self()) description_delivered(state.transition_context());
+}
+
+void NodeChanges::finish(ControllerState& state, const cib::Outcome& outcome) const {
+  if (!outcome.changed || !outcome.configuration_changed) return;
+  correct_node_entries(state.membership_context(), request_.origin.node, message_.now);
+  note_deleted_entries(state.membership_context(), with_entry_);
+  update_roster(state.membership_context());
+}
+
+}  // namespace systole::crmd

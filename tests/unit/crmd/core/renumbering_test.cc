@@ -1,0 +1,84 @@
+#include "crmd/core/renumbering.h"
+
+#include <gtest/gtest.h>
+
+#include <set>
+#include <string>
+
+#include "tests/unit/crmd/core/changing_cluster.h"
+
+namespace systole::crmd {
+namespace {
+
+class RenumberedNode : public ChangingClusterAtLevel {
+ protected:
+  RenumberedNode() { create(3, "node3"); }
+  void renumber() { relist({{1, "node1"}, {2, "node2"}, {7, "node3"}}); }
+};
+INSTANTIATE_TEST_SUITE_P(Levels, RenumberedNode, testing::Values(3U, 4U));
+
+TEST_P(RenumberedNode, IsNotFenced_ItWasStoppedCleanly) {
+  stop_manager(3);
+  power_off({3});
+  renumber();
+  boot({7});
+  EXPECT_EQ(web_, Ids{7});
+  EXPECT_EQ(entries(), (std::multiset<std::string>{"1=node1", "2=node2", "7=node3"}));
+  EXPECT_FALSE(group_.node_state(1, 3));
+  EXPECT_EQ(fenced_, Names{});
+  power_off({7});
+  EXPECT_EQ(fenced_, Names{"node3"});
+  EXPECT_EQ(web_, Ids{});
+}
+
+TEST_P(RenumberedNode, IsNoLongerLost_ItJoinsBeforeItIsFenced) {
+  power_off({3});
+  renumber();
+  EXPECT_EQ(web_, Ids{});
+  boot({7});
+  EXPECT_EQ(web_, Ids{7});
+  stop_manager(7);
+  EXPECT_EQ(web_.size(), 1U);
+}
+
+/// node2 and node3 swap their ids while they are down, and node2 returns first.
+class SwappedNodes : public ChangingClusterAtLevel {
+ protected:
+  SwappedNodes() {
+    create(3, "node3");
+    stop_manager(2);
+    power_off({2});
+  }
+  void swap() {
+    power_off({3});
+    relist({{1, "node1"}, {2, "node3"}, {3, "node2"}});
+    boot({3});
+  }
+};
+INSTANTIATE_TEST_SUITE_P(Levels, SwappedNodes, testing::Values(4U));
+
+TEST_P(SwappedNodes, AbsentOneStaysStopped) {
+  stop_manager(3);
+  swap();
+  boot({2});
+  EXPECT_EQ(fenced_, Names{});
+  EXPECT_EQ(web_, Ids{2});
+}
+
+TEST_P(SwappedNodes, AbsentOneStaysLost) {
+  swap();
+  EXPECT_EQ(fenced_, Names{"node3"});
+  EXPECT_EQ(web_, Ids{});
+}
+
+class SwappedNodesAtLevelThree : public SwappedNodes {};
+INSTANTIATE_TEST_SUITE_P(Levels, SwappedNodesAtLevelThree, testing::Values(3U));
+
+TEST_P(SwappedNodesAtLevelThree, AbsentOneDoesNotInheritACleanStop) {
+  swap();
+  EXPECT_EQ(fenced_, Names{"node3"});
+  EXPECT_EQ(web_, Ids{});
+}
+
+}  // namespace
+}  // namespace systole::crmd
