@@ -8,6 +8,7 @@
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/node_names.h"
+#include "lib/base/check.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -24,7 +25,15 @@ void watch_grace(const MembershipContext& state, NodeNumber node) {
       std::max(since + kControllerGrace - state.now.steady, Milliseconds::zero())});
 }
 
+/// Whether the group's history of the node is complete: it cannot have acted in another partition.
+bool is_in_sight(const Peer& peer) {
+  return peer.state != State::kLost && peer.state != State::kLeft && peer.state != State::kFenced;
+}
+
 void depart(const MembershipContext& state, Peer& peer, const event::Departure& departure) {
+  // After a partition has healed, CPG can report the end of a controller that ran in the other
+  // partition. That says nothing of what it did there.
+  if (peer.state == State::kLost) return;
   switch (departure.reason) {
     case event::LeaveReason::kNodeDown:
       peer.in_cluster = false;
@@ -38,7 +47,7 @@ void depart(const MembershipContext& state, Peer& peer, const event::Departure& 
     case event::LeaveReason::kProcessDown:
       if (peer.leaving) {
         peer.state = State::kLeft;
-      } else if (peer.state != State::kFenced) {
+      } else if (is_in_sight(peer)) {
         peer.state = State::kGrace;
       }
       break;
@@ -93,7 +102,9 @@ void note_departures(const MembershipContext& state, const event::ViewChanged& e
     // The end of a controller that had hung is no news; its time runs already.
     const bool was_silent = state.agreement.silent.contains(departure.node);
     if (was_silent && departure.reason != event::LeaveReason::kNodeDown) continue;
+    const bool was_in_sight = is_in_sight(peer->second);
     depart(state, peer->second, departure);
+    CHECK(was_in_sight || !is_in_sight(peer->second));
   }
 }
 
@@ -117,7 +128,9 @@ void settle_members(const MembershipContext& state) {
     // One that died before it could report leaves the doubt.
     const bool was_away = known != members.peers.end() && peer.state != State::kGrace &&
                           peer.state != State::kOverdue;
-    peer.doubtful = !summary.valid && (was_away || peer.doubtful);
+    // A member with a replica replaces its history by its report, but may die before that.
+    const bool unconfirmed = !summary.valid || (outdated && state.agreement.level >= 4);
+    peer.doubtful = unconfirmed && (was_away || peer.doubtful);
     peer.state = outdated ? State::kReporting : State::kMember;
     peer.in_cluster = true;
     peer.leaving = false;
