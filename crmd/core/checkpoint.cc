@@ -61,7 +61,7 @@ base::Result<void> replay(ControllerState& copy, const std::vector<std::string>&
   copy.agreement.phase = Agreement::Phase::kDone;
   copy.agreement.group = copy.agreement.view = {copy.self()};
   copy.agreement.round = base.round;
-  copy.agreement.level = base.level;
+  copy.agreement.level = copy.replica.level = base.level;
   for (auto record = records.begin() + 1; record != records.end(); ++record) {
     base::Result<Message> message = decode(*record);
     if (!message) return message.error();

@@ -29,6 +29,7 @@
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/silence.h"
 #include "crmd/core/replication/storage_notices.h"
+#include "crmd/core/replication/usable_cib.h"
 #include "crmd/core/reports.h"
 #include "crmd/core/rounds.h"
 #include "crmd/core/state.h"
@@ -65,6 +66,7 @@ void on_started(ControllerState& state, const event::Started& event) {
   state.boot = event;
   state.replica.nodelist = std::exchange(state.boot.nodes, {});
   if (event.stored) load_stored(state, *event.stored);
+  if (!require_usable_cib(state.replica_context(), event.protocol.highest)) return;
   state.boot.stored.reset();
   state.boot.checkpoint.clear();
   start_lineage(state.storage_context(), event.stored && event.stored->edited_offline);

@@ -23,6 +23,7 @@
 #include "crmd/core/replication/redundancy.h"
 #include "crmd/core/replication/silence.h"
 #include "crmd/core/replication/takeover.h"
+#include "crmd/core/replication/usable_cib.h"
 #include "crmd/core/reports.h"
 #include "crmd/core/transition/coordination.h"
 #include "lib/base/strings.h"
@@ -49,7 +50,7 @@ void send_summary(ControllerState& state) {
   summary.capacity = state.boot.capacity;
   summary.has_watchdog = state.boot.watchdog > Milliseconds::zero();
   summary.attributes = state.attributes.table.values_of(node_name(state.replica, state.self()));
-  summary.protocol = state.boot.protocol;
+  summary.protocol = offered_levels(state.replica, state.boot.protocol);
   summary.user_digest = user_digest(state.replica.document);
   summary.working = is_working_partition(state.replica, state.members, state.operations.under_way);
   summary.roster = state.members.roster;
@@ -80,6 +81,7 @@ base::Result<void> take_over_replica(ControllerState& state) {
     // The other configuration may lack nodes and properties that the coordinator has added here.
     state.coordination.described = false;
   }
+  if (!require_usable_cib(state.replica_context(), agreement.level)) return {};
   adopt_lineage(state.storage_context());
   finish_takeover(state.storage_context(), old);
   return {};
@@ -164,7 +166,7 @@ void complete_when_transferred(ControllerState& state) {
                                                ": ", done.error().message)});
     return;
   }
-  complete_round(state);
+  if (!state.exiting) complete_round(state);
 }
 
 }  // namespace systole::crmd

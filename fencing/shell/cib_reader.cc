@@ -10,6 +10,7 @@
 #include "lib/base/score.h"
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
+#include "lib/cib/properties.h"
 
 namespace systole::fencing {
 namespace {
@@ -46,9 +47,6 @@ class Reader {
   std::vector<std::string> names_of(Element primitive, const std::vector<std::string>& ids) const;
   bool concerns(Element constraint, const std::vector<std::string>& ids) const;
   std::optional<Score> score_here(Element constraint) const;
-  std::string_view property(std::string_view name) const {
-    return cib::cluster_property(cib_, name).value_or("");
-  }
   bool is_symmetric() const;
 
   Element cib_;
@@ -147,7 +145,7 @@ std::optional<Score> Reader::score_here(Element constraint) const {
 }
 
 bool Reader::is_symmetric() const {
-  return base::parse_bool(property("symmetric-cluster")).value_or(true);
+  return cib::property_is_true(cib_, "symmetric-cluster");
 }
 
 bool Reader::allowed_here(const std::vector<std::string>& ids) const {
@@ -245,7 +243,8 @@ Configuration Reader::read() {
   read_nodes();
   if (const Element resources = section("resources")) read_devices(resources, {}, false);
   read_levels();
-  result_.watchdog_timeout = base::parse_watchdog_timeout(property("stonith-watchdog-timeout"));
+  result_.watchdog_timeout =
+      base::parse_watchdog_timeout(cib::property_text(cib_, "stonith-watchdog-timeout"));
   // One of a template says no type of its own.
   const Element watchdog = xml::find(configuration_, "primitive", kWatchdogDevice);
   result_.watchdog_configured =

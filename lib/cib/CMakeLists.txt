@@ -29,7 +29,9 @@ systole_library(lib_cib
     version.cc
     upgrade/shared_parts.cc
     value_types.cc
-  DEPS lib_base lib_xml
+    properties.cc
+    usability.cc
+  DEPS lib_base lib_model lib_xml
 )
 target_compile_definitions(lib_cib PRIVATE
   SYSTOLE_SCHEMA_DIRECTORY="${SYSTOLE_SCHEMA_DIRECTORY}")

@@ -5,6 +5,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
+#include "lib/cib/properties.h"
 #include "lib/xml/xpath.h"
 
 namespace systole::cib {
@@ -247,7 +248,7 @@ class Check {
 }  // namespace
 
 bool access_control_enabled(xml::Element root) {
-  return base::parse_bool(cluster_property(root, "enable-acl").value_or("false")).value_or(false);
+  return property_is_true(root, "enable-acl");
 }
 
 bool is_exempt(std::string_view user) {

@@ -9,6 +9,7 @@
 #include "lib/cib/patchset.h"
 #include "lib/cib/schemas.h"
 #include "lib/cib/upgrade/upgrade.h"
+#include "lib/cib/usability.h"
 
 namespace systole::cib {
 namespace {
@@ -79,13 +80,6 @@ base::Result<void> run(Editor& editor, const Request& request,
       break;
   }
   return Error{Errc::kInternal, "not a modification"};
-}
-
-base::Result<void> check_feature_set(xml::Element root) {
-  const std::string_view wanted = root.attribute_or("crm_feature_set", "0");
-  if (std::is_lteq(compare_dotted(wanted, kFeatureSet))) return {};
-  return Error{Errc::kVersion,
-               base::cat("the CIB needs feature set ", wanted, ", this version has ", kFeatureSet)};
 }
 
 base::Result<void> check_depth(const Editor& editor) {

@@ -1,9 +1,13 @@
 #include "lib/cib/value_types.h"
 
 #include <algorithm>
+#include <optional>
 #include <span>
+#include <utility>
+#include <vector>
 
 #include "lib/base/strings.h"
+#include "lib/model/properties.h"
 
 namespace systole::cib {
 namespace {
@@ -16,49 +20,7 @@ constexpr std::string_view kAsFalse = "is read as false";
 constexpr std::string_view kAsZero = "is read as 0";
 constexpr std::string_view kAsOne = "is read as 1";
 constexpr std::string_view kAsDefault = "the default is used";
-constexpr std::string_view kAsNoLimit = "no limit applies";
-constexpr std::string_view kAsMinute = "the default of 60s is used";
 constexpr std::string_view kAsNeverMatching = "the expression never matches";
-
-constexpr ValueSpec kPropertySpecs[] = {
-    {"enable-acl", Type::kReplicatedBoolean, kAsFalse},
-    {"start-failure-is-fatal", Type::kReplicatedBoolean, kAsTrue},
-    {"stonith-enabled", Type::kReplicatedBoolean, kAsTrue},
-    {"fencing-enabled", Type::kReplicatedBoolean, kAsTrue},
-    {"cancel-removed-actions", Type::kBoolean, kAsTrue},
-    {"concurrent-fencing", Type::kBoolean, kAsTrue},
-    {"enable-startup-probes", Type::kBoolean, kAsTrue},
-    {"fence-remote-without-quorum", Type::kBoolean, kAsFalse},
-    {"have-watchdog", Type::kBoolean, kAsFalse},
-    {"maintenance-mode", Type::kBoolean, kAsFalse},
-    {"shutdown-lock", Type::kBoolean, kAsFalse},
-    {"startup-fencing", Type::kBoolean, kAsTrue},
-    {"stop-after-migration", Type::kBoolean, kAsFalse},
-    {"stop-all-resources", Type::kBoolean, kAsFalse},
-    {"stop-orphan-actions", Type::kBoolean, kAsTrue},
-    {"stop-orphan-resources", Type::kBoolean, kAsTrue},
-    {"stop-removed-resources", Type::kBoolean, kAsTrue},
-    {"symmetric-cluster", Type::kBoolean, kAsTrue},
-    {"cluster-delay", Type::kDuration, kAsMinute},
-    {"cluster-recheck-interval", Type::kDuration, kAsDefault},
-    {"dc-deadtime", Type::kDuration, kAsDefault},
-    {"fencing-timeout", Type::kDuration, kAsMinute},
-    {"node-pending-timeout", Type::kDuration, kAsZero},
-    {"priority-fencing-delay", Type::kDuration, kAsZero},
-    {"shutdown-escalation", Type::kDuration, kAsDefault},
-    {"shutdown-lock-limit", Type::kDuration, kAsZero},
-    {"stonith-timeout", Type::kDuration, kAsMinute},
-    {"transition-delay", Type::kDuration, kAsZero},
-    {"stonith-watchdog-timeout", Type::kWatchdogTimeout, "watchdog fencing is disabled"},
-    {"batch-limit", Type::kLimit, kAsNoLimit},
-    {"migration-limit", Type::kLimit, kAsNoLimit},
-    {"node-action-limit", Type::kLimit, kAsDefault},
-    {"pe-*-series-max", Type::kLimit, kAsDefault},
-    {"node-health-base", Type::kScore, kAsZero},
-    {"node-health-green", Type::kScore, kAsZero},
-    {"node-health-yellow", Type::kScore, kAsZero},
-    {"node-health-red", Type::kScore, "is read as -INFINITY"},
-};
 
 constexpr ValueSpec kResourceMetaSpecs[] = {
     {"is-managed", Type::kBoolean, kAsFalse, true},
@@ -157,6 +119,61 @@ const ValueSpec* find_spec(Specs specs, std::string_view name) {
   return found == specs.end() ? nullptr : &*found;
 }
 
+std::optional<Type> value_type_of(model::PropertyType type) {
+  switch (type) {
+    case model::PropertyType::kBoolean:
+      return Type::kBoolean;
+    case model::PropertyType::kReplicatedBoolean:
+      return Type::kReplicatedBoolean;
+    case model::PropertyType::kDuration:
+      return Type::kDuration;
+    case model::PropertyType::kWatchdogTimeout:
+      return Type::kWatchdogTimeout;
+    case model::PropertyType::kLimit:
+      return Type::kLimit;
+    case model::PropertyType::kScore:
+      return Type::kScore;
+    case model::PropertyType::kText:
+    case model::PropertyType::kChoice:
+    case model::PropertyType::kPercentage:
+      break;
+  }
+  return std::nullopt;
+}
+
+std::string_view fallback_of(const model::Property& property) {
+  constexpr std::pair<std::string_view, std::string_view> kByDefault[] = {
+      {"true", kAsTrue},
+      {"false", kAsFalse},
+      {"0", kAsZero},
+      {"0s", kAsZero},
+      {"60s", "the default of 60s is used"},
+      {"-INFINITY", "is read as -INFINITY"},
+  };
+  if (!property.when_invalid.empty()) return property.when_invalid;
+  if (property.type == model::PropertyType::kLimit) return kAsDefault;
+  for (const auto& [value, fallback] : kByDefault) {
+    if (property.default_value == value) return fallback;
+  }
+  return kAsDefault;
+}
+
+/// One spec for each spelling of each property whose value the cluster interprets.
+Specs property_specs() {
+  static const std::vector<ValueSpec> kSpecs = [] {
+    std::vector<ValueSpec> specs;
+    for (const model::Property& property : model::properties()) {
+      const std::optional<Type> type = value_type_of(property.type);
+      if (!type || !property.has_effect) continue;
+      for (const std::string_view spelling : property.spellings()) {
+        specs.push_back({spelling, *type, fallback_of(property)});
+      }
+    }
+    return specs;
+  }();
+  return kSpecs;
+}
+
 bool belongs_to_node(xml::Element set) {
   const xml::Element owner = set.parent();
   return owner && (owner.is("node") || owner.is("transient_attributes"));
@@ -185,7 +202,7 @@ const ValueSpec* operand_spec(xml::Element expression) {
 }  // namespace
 
 const ValueSpec* pair_spec(xml::Element set, std::string_view name) {
-  if (set.is("cluster_property_set")) return find_spec(kPropertySpecs, name);
+  if (set.is("cluster_property_set")) return find_spec(property_specs(), name);
   if (set.is("utilization")) return &kUtilizationSpec;
   const xml::Element owner = set.parent();
   if (!owner) return nullptr;

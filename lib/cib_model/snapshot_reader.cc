@@ -4,6 +4,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/cib/upgrade/upgrade.h"
+#include "lib/cib/usability.h"
 #include "lib/cib/version.h"
 #include "lib/cib_model/histories.h"
 #include "lib/cib_model/reader.h"
@@ -13,9 +14,6 @@
 namespace systole::cib_model {
 
 namespace {
-
-/// The newest feature set whose configurations and status this program understands.
-constexpr std::string_view kNewestFeatureSet = "3.20.5";
 
 void read_nodes(Reader& reader, xml::Element nodes, model::Snapshot& snapshot) {
   for (const xml::Element element : nodes.children("node")) {
@@ -102,12 +100,7 @@ base::Result<model::Snapshot> read_snapshot(xml::Element cib, const ReadOptions&
   if (!configuration) {
     return {base::Errc::kInvalidArgument, "the CIB has no configuration section"};
   }
-  const std::string_view feature_set = cib.attribute_or("crm_feature_set", {});
-  if (model::compare_versions(feature_set, kNewestFeatureSet) > 0) {
-    return {base::Errc::kVersion,
-            base::cat("the CIB's feature set ", feature_set, " is newer than ", kNewestFeatureSet,
-                      ", the newest that this program understands")};
-  }
+  if (auto known = cib::check_feature_set(cib); !known) return known.error();
   model::Snapshot snapshot;
   if (options.histories != nullptr) snapshot.pool = options.histories->pool();
   References references(configuration);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "lib/base/strings.h"
+#include "lib/model/properties.h"
 
 namespace systole::policy {
 
@@ -16,27 +17,24 @@ using model::Text;
 
 struct BoolOption {
   Text name;
-  Text legacy;
   bool ClusterOptions::*member;
 };
 
-constexpr std::array<BoolOption, 16> kBools = {{
-    {"symmetric-cluster", "symmetric_cluster", &ClusterOptions::symmetric},
-    {"maintenance-mode", "maintenance_mode", &ClusterOptions::maintenance_mode},
-    {"fencing-enabled", "stonith-enabled", &ClusterOptions::fencing_enabled},
-    {"fencing-enabled", "stonith_enabled", &ClusterOptions::fencing_enabled},
-    {"have-watchdog", "", &ClusterOptions::have_watchdog},
-    {"concurrent-fencing", "", &ClusterOptions::concurrent_fencing},
-    {"startup-fencing", "startup_fencing", &ClusterOptions::startup_fencing},
-    {"fence-remote-without-quorum", "", &ClusterOptions::fence_remote_without_quorum},
-    {"start-failure-is-fatal", "start_failure_is_fatal", &ClusterOptions::start_failure_is_fatal},
-    {"stop-all-resources", "stop_all_resources", &ClusterOptions::stop_all_resources},
-    {"stop-removed-resources", "stop-orphan-resources", &ClusterOptions::stop_removed_resources},
-    {"stop-removed-resources", "stop_orphan_resources", &ClusterOptions::stop_removed_resources},
-    {"cancel-removed-actions", "stop-orphan-actions", &ClusterOptions::cancel_removed_actions},
-    {"enable-startup-probes", "enable_startup_probes", &ClusterOptions::enable_startup_probes},
-    {"shutdown-lock", "", &ClusterOptions::shutdown_lock},
-    {"stop-after-migration", "", &ClusterOptions::stop_after_migration},
+constexpr std::array<BoolOption, 14> kBools = {{
+    {"symmetric-cluster", &ClusterOptions::symmetric},
+    {"maintenance-mode", &ClusterOptions::maintenance_mode},
+    {"stonith-enabled", &ClusterOptions::fencing_enabled},
+    {"have-watchdog", &ClusterOptions::have_watchdog},
+    {"concurrent-fencing", &ClusterOptions::concurrent_fencing},
+    {"startup-fencing", &ClusterOptions::startup_fencing},
+    {"fence-remote-without-quorum", &ClusterOptions::fence_remote_without_quorum},
+    {"start-failure-is-fatal", &ClusterOptions::start_failure_is_fatal},
+    {"stop-all-resources", &ClusterOptions::stop_all_resources},
+    {"stop-orphan-resources", &ClusterOptions::stop_removed_resources},
+    {"stop-orphan-actions", &ClusterOptions::cancel_removed_actions},
+    {"enable-startup-probes", &ClusterOptions::enable_startup_probes},
+    {"shutdown-lock", &ClusterOptions::shutdown_lock},
+    {"stop-after-migration", &ClusterOptions::stop_after_migration},
 }};
 
 struct IntervalOption {
@@ -86,16 +84,18 @@ class OptionReader {
  public:
   explicit OptionReader(const AttributeTable& values) : values_(values) {}
 
-  /// The value under the present name or the older one.
-  std::optional<Text> find(Text name, Text legacy = {}) const {
-    if (const auto value = values_.find(name)) return value;
-    return legacy.empty() ? std::nullopt : values_.find(legacy);
+  /// The value under any spelling, or else the default, or else an empty text.
+  Text text(Text name) const {
+    const model::Property& property = model::property_named(name);
+    const auto setting =
+        model::find_setting(property, [this](Text spelling) { return values_.find(spelling); });
+    return setting ? setting->value : property.default_value.value_or("");
   }
 
-  base::Score score(Text name, base::Score fallback) const {
-    const auto value = find(name);
-    if (!value) return fallback;
-    return model::read_score(*value, {}).value_or(fallback);
+  base::Score score(Text name) const {
+    if (const auto score = model::read_score(text(name), {})) return *score;
+    return model::read_score(model::property_named(name).default_value.value_or(""), {})
+        .value_or(base::Score());
   }
 
  private:
@@ -103,10 +103,8 @@ class OptionReader {
 };
 
 void read_health(const OptionReader& reader, ClusterOptions& options) {
-  const auto strategy = reader.find("node-health-strategy");
-  if (strategy) {
-    options.health_strategy = named(kHealthStrategies, *strategy).value_or(HealthStrategy::kNone);
-  }
+  options.health_strategy =
+      named(kHealthStrategies, reader.text("node-health-strategy")).value_or(HealthStrategy::kNone);
   const base::Score never = base::Score::minus_infinity();
   switch (options.health_strategy) {
     case HealthStrategy::kNone:
@@ -119,13 +117,13 @@ void read_health(const OptionReader& reader, ClusterOptions& options) {
       break;
     case HealthStrategy::kProgressive:
     case HealthStrategy::kCustom:
-      options.health.red = reader.score("node-health-red", never);
-      options.health.yellow = reader.score("node-health-yellow", {});
-      options.health.green = reader.score("node-health-green", {});
+      options.health.red = reader.score("node-health-red");
+      options.health.yellow = reader.score("node-health-yellow");
+      options.health.green = reader.score("node-health-green");
       break;
   }
   if (options.health_strategy == HealthStrategy::kProgressive) {
-    options.health_base = reader.score("node-health-base", {});
+    options.health_base = reader.score("node-health-base");
   }
 }
 
@@ -153,30 +151,26 @@ ClusterOptions read_options(const model::Snapshot& snapshot, const RuleContext& 
   const OptionReader reader(values);
   ClusterOptions options;
   for (const BoolOption& option : kBools) {
-    const auto value = reader.find(option.name, option.legacy);
-    if (!value) continue;
-    if (const auto parsed = base::parse_bool(*value)) options.*option.member = *parsed;
+    options.*option.member =
+        model::boolean_value(model::property_named(option.name), reader.text(option.name));
   }
   for (const IntervalOption& option : kIntervals) {
-    const auto value = reader.find(option.name);
-    if (value) options.*option.member = model::read_interval_ms(*value).value_or(0);
+    options.*option.member =
+        model::duration_value_ms(model::property_named(option.name), reader.text(option.name));
   }
-  if (const auto policy = reader.find("no-quorum-policy", "no_quorum_policy")) {
-    options.no_quorum_policy = named(kNoQuorumPolicies, *policy).value_or(NoQuorumPolicy::kStop);
-  }
-  if (const auto strategy = reader.find("placement-strategy")) {
-    options.placement_strategy =
-        named(kStrategies, *strategy).value_or(PlacementStrategy::kDefault);
-  }
-  const auto action = reader.find("fencing-action", "stonith-action");
-  options.fence_with_off = action && (*action == "off" || *action == "poweroff");
+  options.no_quorum_policy =
+      named(kNoQuorumPolicies, reader.text("no-quorum-policy")).value_or(NoQuorumPolicy::kStop);
+  options.placement_strategy =
+      named(kStrategies, reader.text("placement-strategy")).value_or(PlacementStrategy::kDefault);
+  const Text action = reader.text("stonith-action");
+  options.fence_with_off = action == "off" || action == "poweroff";
   if (!options.fencing_enabled) options.startup_fencing = false;
   if (!options.shutdown_lock) options.shutdown_lock_limit_ms = 0;
-  options.cluster_name = reader.find("cluster-name").value_or(Text());
-  options.cluster_delay = reader.find("cluster-delay").value_or("60s");
-  options.fencing_timeout = reader.find("fencing-timeout", "stonith-timeout").value_or("60s");
-  options.batch_limit = reader.find("batch-limit").value_or("0");
-  const Text limit = reader.find("migration-limit").value_or(Text());
+  options.cluster_name = reader.text("cluster-name");
+  options.cluster_delay = reader.text("cluster-delay");
+  options.fencing_timeout = reader.text("stonith-timeout");
+  options.batch_limit = reader.text("batch-limit");
+  const Text limit = reader.text("migration-limit");
   if (model::leading_integer(limit).value_or(-1) > 0) options.migration_limit = limit;
   read_health(reader, options);
   restrict_fence_policy(snapshot, options);

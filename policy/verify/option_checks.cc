@@ -1,77 +1,34 @@
-#include <algorithm>
-#include <array>
+#include <set>
+#include <string_view>
 
 #include "lib/cib/value_types.h"
+#include "lib/model/properties.h"
 #include "lib/model/scalars.h"
 #include "policy/verify/checks.h"
 
 namespace systole::policy::verify {
 namespace {
 
-enum class Kind { kBool, kTime, kInteger, kScore, kChoice };
-
-struct Option {
-  std::string_view name;
-  Kind kind = Kind::kBool;
-  std::string_view choices = {};  ///< separated by blanks
-};
-
-constexpr std::array kOptions = {
-    Option{"no-quorum-policy", Kind::kChoice, "stop freeze ignore demote fence suicide"},
-    Option{"symmetric-cluster", Kind::kBool},
-    Option{"maintenance-mode", Kind::kBool},
-    Option{"start-failure-is-fatal", Kind::kBool},
-    Option{"enable-startup-probes", Kind::kBool},
-    Option{"shutdown-lock", Kind::kBool},
-    Option{"shutdown-lock-limit", Kind::kTime},
-    Option{"stonith-enabled", Kind::kBool},
-    Option{"fencing-enabled", Kind::kBool},
-    Option{"stonith-action", Kind::kChoice, "reboot off poweroff"},
-    Option{"fencing-action", Kind::kChoice, "reboot off poweroff"},
-    Option{"stonith-timeout", Kind::kTime},
-    Option{"fencing-timeout", Kind::kTime},
-    Option{"have-watchdog", Kind::kBool},
-    Option{"concurrent-fencing", Kind::kBool},
-    Option{"startup-fencing", Kind::kBool},
-    Option{"fence-remote-without-quorum", Kind::kBool},
-    Option{"priority-fencing-delay", Kind::kTime},
-    Option{"node-pending-timeout", Kind::kTime},
-    Option{"cluster-delay", Kind::kTime},
-    Option{"batch-limit", Kind::kInteger},
-    Option{"migration-limit", Kind::kInteger},
-    Option{"stop-all-resources", Kind::kBool},
-    Option{"stop-orphan-resources", Kind::kBool},
-    Option{"stop-removed-resources", Kind::kBool},
-    Option{"stop-orphan-actions", Kind::kBool},
-    Option{"cancel-removed-actions", Kind::kBool},
-    Option{"stop-after-migration", Kind::kBool},
-    Option{"remove-after-stop", Kind::kBool},
-    Option{"pe-error-series-max", Kind::kInteger},
-    Option{"pe-warn-series-max", Kind::kInteger},
-    Option{"pe-input-series-max", Kind::kInteger},
-    Option{"node-health-strategy", Kind::kChoice,
-           "none migrate-on-red only-green progressive custom"},
-    Option{"node-health-base", Kind::kScore},
-    Option{"node-health-green", Kind::kScore},
-    Option{"node-health-yellow", Kind::kScore},
-    Option{"node-health-red", Kind::kScore},
-    Option{"placement-strategy", Kind::kChoice, "default utilization minimal balanced"},
-};
-
-bool is_valid(const Subject& subject, const Option& option, std::string_view value) {
-  switch (option.kind) {
-    case Kind::kBool:
+bool is_valid(const Subject& subject, const model::Property& property, std::string_view value) {
+  using Type = model::PropertyType;
+  switch (property.type) {
+    case Type::kBoolean:
+    case Type::kReplicatedBoolean:
       return base::parse_bool(value).has_value();
-    case Kind::kTime:
+    case Type::kDuration:
       check_interval(subject, value);
       return model::read_interval_ms(value).has_value();
-    case Kind::kInteger:
-    case Kind::kScore:
+    case Type::kLimit:
+    case Type::kScore:
       check_score(subject, value);
       return model::leading_integer(value).has_value() ||
              model::read_score(value, subject.status.options.health).has_value();
-    case Kind::kChoice:
-      return is_one_of(base::split(option.choices, " "), value);
+    case Type::kChoice:
+      return is_one_of(base::split(property.choices, " "), value);
+    case Type::kText:
+    case Type::kWatchdogTimeout:
+    case Type::kPercentage:
+      break;
   }
   return true;
 }
@@ -79,12 +36,15 @@ bool is_valid(const Subject& subject, const Option& option, std::string_view val
 void check_option(const Subject& subject, xml::Element pair) {
   const std::string_view name = pair.attribute_or("name", {});
   const std::string_view value = pair.attribute_or("value", {});
+  const model::Property* property = model::find_property(name);
+  // As in Pacemaker, only the scheduler's properties can make a configuration invalid.
+  if (property == nullptr || !property->is_listed_by(model::ListedBy::kScheduler) ||
+      name == property->underscore_name || !pair.attribute("value")) {
+    return;
+  }
   const cib::ValueSpec* spec = cib::pair_spec(pair.parent(), name);
-  const auto option = std::find_if(kOptions.begin(), kOptions.end(),
-                                   [name](const Option& known) { return known.name == name; });
-  if (option == kOptions.end() || !pair.attribute("value")) return;
-  if (!is_valid(subject, *option,
-                option->kind == Kind::kInteger ? value : cib::usable_value(spec, value))) {
+  const bool as_written = property->type == model::PropertyType::kLimit;
+  if (!is_valid(subject, *property, as_written ? value : cib::usable_value(spec, value))) {
     subject.problems.error("Using default value for cluster option '", name, "' because '", value,
                            "' is invalid");
   }
@@ -94,7 +54,8 @@ void check_option(const Subject& subject, xml::Element pair) {
 void check_outdated(const Subject& subject, xml::Element pair) {
   const std::string_view name = pair.attribute_or("name", {});
   const std::string_view value = pair.attribute_or("value", {});
-  if ((name == "stonith-action" || name == "fencing-action") && value == "poweroff") {
+  if (model::find_property(name) == &model::property_named("stonith-action") &&
+      value == "poweroff") {
     subject.problems.warning("Support for ", name,
                              " of 'poweroff' is deprecated and will be removed in a future release "
                              "(use 'off' instead)");

@@ -27,7 +27,7 @@ LAYERS = {
     "lib/ipc": ["lib/base", "lib/daemon", "lib/xml"],
     "lib/cluster": ["lib/base", "lib/daemon"],
     "lib/corosync_conf": ["lib/base", "lib/cluster", "lib/process"],
-    "lib/cib": ["lib/base", "lib/xml"],
+    "lib/cib": ["lib/base", "lib/model", "lib/xml"],
     "lib/cib/store": ["lib/base", "lib/xml", "lib/cib", "lib/process"],
     "lib/cib_model": ["lib/base", "lib/model", "lib/xml", "lib/cib"],
     "lib/ocf": ["lib/base", "lib/model", "lib/xml", "lib/process"],

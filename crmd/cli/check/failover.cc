@@ -5,6 +5,7 @@
 
 #include "crmd/cli/check/dependencies.h"
 #include "crmd/cli/check/fence_paths.h"
+#include "crmd/cli/check/fixes.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/strings.h"
 #include "policy/digest/digest.h"
@@ -55,7 +56,8 @@ Phase fencing_phase(const Facts& facts, const std::string& target, const FenceRo
     const Milliseconds wait = watchdog_wait(facts);
     const bool by_property = wait == watchdog_property(facts).fixed;
     return {"fencing", wait, wait,
-            by_property ? "stonith-watchdog-timeout" : "SBD_WATCHDOG_TIMEOUT"};
+            std::string(by_property ? property_spelling(facts, "stonith-watchdog-timeout")
+                                    : "SBD_WATCHDOG_TIMEOUT")};
   }
   Milliseconds limit{};
   for (const fencing::Device* each : route) limit += fence_timeout(facts, *each);

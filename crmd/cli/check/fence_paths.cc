@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/cli/check/fixes.h"
 #include "fencing/core/plan.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/strings.h"
@@ -86,7 +87,8 @@ std::vector<std::string> fence_targets(const Facts& facts) {
 }
 
 base::WatchdogTimeout watchdog_property(const Facts& facts) {
-  return base::parse_watchdog_timeout(facts.properties.value_or("stonith-watchdog-timeout", ""));
+  return base::parse_watchdog_timeout(
+      facts.properties.value_or(property_spelling(facts, "stonith-watchdog-timeout"), ""));
 }
 
 bool wants_watchdog(const Facts& facts) {

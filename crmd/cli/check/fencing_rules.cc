@@ -115,14 +115,15 @@ std::optional<Finding> judge_fence_timeout(const Facts& facts, const fencing::De
   const bool has_own = device.has_own_timeout(action);
   return Finding{
       .subject = device.id,
-      .problem = cat(has_own ? own : "stonith-timeout", " is ", cib_duration(timeout), ", but ",
-                     device.id, " needs more than ", cib_duration(waits + msgwait), " for ",
+      .problem = cat(has_own ? std::string_view(own) : property_spelling(facts, "stonith-timeout"),
+                     " is ", cib_duration(timeout), ", but ", device.id, " needs more than ",
+                     cib_duration(waits + msgwait), " for ",
                      msgwait > Milliseconds::zero() ? "sbd's msgwait and its own waits."
                                                     : "its parameters delay and power_wait."),
       .consequence = "Fencing times out, so the resources of a failed node are not recovered.",
       .fix = "Raise the timeout.",
       .commands = {has_own ? set_parameter(device.id, own, value)
-                           : set_property(facts, "stonith-timeout", value, "fencing-timeout")}};
+                           : set_property(facts, "stonith-timeout", value)}};
 }
 
 }  // namespace
@@ -134,7 +135,7 @@ Findings find_disabled_fencing(const Facts& facts) {
            .consequence = "The cluster starts the resources of a node that stops responding, "
                           "although they may still run there. That can corrupt shared data.",
            .fix = "Configure a fence device for each node, and then enable fencing.",
-           .commands = {set_property(facts, "stonith-enabled", "true", "fencing-enabled")}}};
+           .commands = {set_property(facts, "stonith-enabled", "true")}}};
 }
 
 Findings find_nodes_without_fencing(const Facts& facts) {

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "lib/base/strings.h"
+#include "lib/model/properties.h"
 
 namespace systole::crmd::check_command {
 namespace {
@@ -44,10 +45,16 @@ std::string cib_duration(Milliseconds length) {
   return length.count() % 1000 == 0 ? cat(length.count() / 1000, "s") : cat(length.count(), "ms");
 }
 
-std::string set_property(const Facts& facts, std::string_view name, std::string_view value,
-                         std::string_view newer_name) {
-  return cat("crm_attribute --name ", facts.properties.contains(newer_name) ? newer_name : name,
-             " --update ", shell_word(value));
+std::string_view property_spelling(const Facts& facts, std::string_view name) {
+  const auto setting = model::find_setting(
+      model::property_named(name),
+      [&](std::string_view spelling) { return facts.properties.find(spelling); });
+  return setting ? setting->spelling : name;
+}
+
+std::string set_property(const Facts& facts, std::string_view name, std::string_view value) {
+  return cat("crm_attribute --name ", property_spelling(facts, name), " --update ",
+             shell_word(value));
 }
 
 std::string set_parameter(std::string_view resource, std::string_view name,

@@ -18,9 +18,11 @@ std::string shell_word(std::string_view text);
 /// A duration as the CIB spells it: "20s" or "500ms".
 std::string cib_duration(Milliseconds length);
 
-/// Sets a cluster property. `newer_name` is used instead where the CIB has it, because it wins.
-std::string set_property(const Facts& facts, std::string_view name, std::string_view value,
-                         std::string_view newer_name = {});
+/// The spelling of the property `name` that is in force in the CIB; `name` if it is not set.
+std::string_view property_spelling(const Facts& facts, std::string_view name);
+
+/// Sets a cluster property, under the spelling that is in force.
+std::string set_property(const Facts& facts, std::string_view name, std::string_view value);
 std::string set_parameter(std::string_view resource, std::string_view name, std::string_view value);
 
 std::string xml_element(std::string_view name, const XmlAttributes& attributes,

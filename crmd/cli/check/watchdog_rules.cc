@@ -24,7 +24,7 @@ std::string set_sbd_setting(std::string_view name, std::string_view value) {
 Findings find_unusable_watchdog(const Facts& facts) {
   if (!wants_watchdog(facts)) return {};
   Finding finding{.subject = "",
-                  .problem = cat(kWatchdogProperty, " is set, but "),
+                  .problem = cat(property_spelling(facts, kWatchdogProperty), " is set, but "),
                   .consequence =
                       "The watchdog cannot fence a failed node. Without another fence "
                       "device, its resources are not recovered.",
@@ -65,7 +65,7 @@ Findings find_short_watchdog_timeout(const Facts& facts) {
   if (configured >= 2 * watchdog) return {};
   return {{.subject = "",
            .problem =
-               cat(kWatchdogProperty, " is ", cib_duration(configured),
+               cat(property_spelling(facts, kWatchdogProperty), " is ", cib_duration(configured),
                    ", less than twice the SBD_WATCHDOG_TIMEOUT of ", cib_duration(watchdog), "."),
            .consequence = cat("The cluster counts a lost node as reset after ",
                               cib_duration(watchdog_wait(facts)),

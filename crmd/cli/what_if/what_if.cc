@@ -15,7 +15,7 @@
 #include "crmd/prediction/what_if/analysis.h"
 #include "crmd/prediction/what_if/report_json.h"
 #include "lib/base/strings.h"
-#include "lib/cib/attribute_sets.h"
+#include "lib/cib/properties.h"
 #include "lib/client/cib_client.h"
 #include "lib/corosync_conf/source.h"
 
@@ -209,8 +209,7 @@ base::Result<what_if::Report> make_report(const cli::CommandLine& line) {
   if (nodes.empty()) {
     return {Errc::kInvalidArgument, "the CIB has no nodes; add them, or give --corosync-conf FILE"};
   }
-  const bool has_acls =
-      base::parse_bool(cib::cluster_property(cib, "enable-acl").value_or("")).value_or(false);
+  const bool has_acls = cib::property_is_true(cib, "enable-acl");
   if (has_acls && reads_cluster(line) && geteuid() != 0) {
     notes.emplace_back("Access control is enabled; the prediction uses only what you may read.");
   }

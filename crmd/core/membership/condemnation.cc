@@ -1,8 +1,8 @@
 #include "crmd/core/membership/condemnation.h"
 
-#include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "lib/base/strings.h"
+#include "lib/cib/properties.h"
 
 namespace systole::crmd {
 namespace {
@@ -51,7 +51,7 @@ void watch_own_condemnation(const MembershipContext& state) {
     state.shutdown.time_to_leave.reset();
     return;
   }
-  if (base::equal_ignoring_case(cluster_property(state.replica, "fence-reaction", "stop"),
+  if (base::equal_ignoring_case(cib::property_text(state.replica.document.root(), "fence-reaction"),
                                 "panic")) {
     reset(state, "this node was reported as fenced, and fence-reaction is set to panic");
     return;

@@ -56,7 +56,7 @@ void show_as_pending(const MembershipContext& state, NodeNumber node, const Now&
   const xml::Document status = xml::Document::create("status");
   xml::Element entry = append_pending_entry(state.replica, status.root(), node);
   // The policy engine needs the time for this timeout. Pacemaker 2.1.5's tools expect a boolean.
-  if (property_duration(state.replica, "node-pending-timeout", {}) > Milliseconds::zero()) {
+  if (property_duration(state.replica, "node-pending-timeout") > Milliseconds::zero()) {
     entry.set_attribute("in_ccm", wall_seconds(now));
   }
   modify_status(state, status, Cause::kOutside);

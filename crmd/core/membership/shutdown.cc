@@ -6,7 +6,6 @@ namespace systole::crmd {
 namespace {
 
 constexpr TimerId kShutdownTimer{TimerId::Kind::kShutdown, 0};
-constexpr Milliseconds kDefaultEscalation = std::chrono::minutes(20);
 
 }  // namespace
 
@@ -24,8 +23,7 @@ void on_shutdown_request(const MembershipContext& state, const event::ShutdownRe
     return;
   }
   state.multicast(message::ShutdownWish{state.now, {}});
-  const Milliseconds time =
-      property_duration(state.replica, "shutdown-escalation", kDefaultEscalation);
+  const Milliseconds time = property_duration(state.replica, "shutdown-escalation");
   if (time > Milliseconds::zero()) state.out.push_back(effect::ArmTimer{kShutdownTimer, time});
 }
 

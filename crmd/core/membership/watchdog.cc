@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "crmd/core/membership/shutdown.h"
-#include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "lib/base/strings.h"
 #include "lib/base/watchdog_timeout.h"
+#include "lib/cib/properties.h"
 
 namespace systole::crmd {
 namespace {
@@ -55,13 +55,17 @@ void check_own_watchdog(const MembershipContext& state) {
   version.num_updates = 0;
   if (state.shutdown.watchdog_checked == version) return;
   state.shutdown.watchdog_checked = version;
-  const std::string property = cluster_property(state.replica, "stonith-watchdog-timeout", "");
-  const Milliseconds time = base::parse_watchdog_timeout(property).wait(Milliseconds::zero());
-  if (time == Milliseconds::zero() || !fencing_enabled(state.replica) ||
+  // The fencers read every spelling at every protocol level.
+  const xml::Element root = state.replica.document.root();
+  const auto setting =
+      cib::property_setting(root, model::property_named("stonith-watchdog-timeout"));
+  if (!setting) return;
+  const Milliseconds time = base::parse_watchdog_timeout(setting->value).wait(Milliseconds::zero());
+  if (time == Milliseconds::zero() || !cib::property_is_true(root, "stonith-enabled") ||
       !is_counted_on(state.replica, state.self()))
     return;
   const std::string reason =
-      base::cat("stonith-watchdog-timeout is ", property, ", but sbd does not guard this node");
+      base::cat(setting->spelling, " is ", setting->value, ", but sbd does not guard this node");
   state.shutdown.stays_down = true;
   if (others_have_one(state.agreement, state.self())) {
     // They could not fence this node, and would wait for that before they start anything.

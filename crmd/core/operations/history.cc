@@ -144,9 +144,7 @@ bool counts_as_failure(const Operation& operation) {
 void count_failure(const OperationContext& state, const message::Result& message) {
   const Operation& operation = message.result.operation;
   if (!counts_as_failure(operation) || is_degradation(message.result)) return;
-  const bool fatal_start =
-      base::parse_bool(cluster_property(state.replica, "start-failure-is-fatal", "true"))
-          .value_or(true);
+  const bool fatal_start = property_is_true(state.replica, "start-failure-is-fatal");
   const bool fatal = operation.task == "stop" || (operation.task == "start" && fatal_start);
   const std::string subject =
       base::cat(operation.resource, "#", operation.task, "_", operation.interval.count());
@@ -382,7 +380,7 @@ void doubt_resource(const OperationContext& state, const std::string& remote,
 
 bool operations_go_on(const Replica& replica, const Operations& operations, const Now& now) {
   if (!operations.in_flight.empty()) return true;
-  const Milliseconds pause = kStandstill + property_duration(replica, "transition-delay", {});
+  const Milliseconds pause = kStandstill + property_duration(replica, "transition-delay");
   return operations.last_operation_end && now.steady - *operations.last_operation_end < pause;
 }
 

@@ -20,5 +20,6 @@ systole_core_library(crmd_core_replication
     storage_notices.cc
     storage_state.cc
     takeover.cc
+    usable_cib.cc
   DEPS crmd_core_wire
 )

@@ -2,10 +2,13 @@
 
 #include <chrono>
 
+#include "crmd/core/replication/usable_cib.h"
 #include "lib/base/strings.h"
 #include "lib/base/xml_escape.h"
 #include "lib/cib/attribute_sets.h"
+#include "lib/cib/properties.h"
 #include "lib/cib/sections.h"
+#include "lib/model/properties.h"
 #include "lib/model/scalars.h"
 #include "lib/xml/write.h"
 #include "lib/xml/xpath.h"
@@ -69,7 +72,10 @@ cib::Request own_request(cib::Operation operation) {
 }  // namespace
 
 cib::Outcome apply_change(const ReplicaContext& state, const cib::Request& request, Cause cause) {
-  cib::Outcome outcome = state.replica.document.apply(request);
+  cib::Outcome outcome;
+  outcome.verdict = check_stays_usable(state.replica, request);
+  if (!outcome.verdict) return outcome;
+  outcome = state.replica.document.apply(request);
   notify(state, request, outcome);
   if (!outcome.changed) return outcome;
   if (changed_stored(outcome)) state.report(report::ConfigurationChanged{outcome.before});
@@ -159,7 +165,16 @@ cib::Origin origin_of(const std::string& node, const CibRequest& request, const 
 
 std::string cluster_property(const Replica& replica, std::string_view name,
                              std::string_view fallback) {
-  return std::string(cib::cluster_property(replica.document.root(), name).value_or(fallback));
+  const xml::Element root = replica.document.root();
+  if (replica.level < 4) return std::string(cib::cluster_property(root, name).value_or(fallback));
+  const auto setting = cib::property_setting(root, model::property_named(name));
+  return std::string(setting ? setting->value : fallback);
+}
+
+Milliseconds property_duration(const Replica& replica, std::string_view name) {
+  const Milliseconds length(
+      model::duration_value_ms(model::property_named(name), cluster_property(replica, name, "")));
+  return std::min(length, kLongest);
 }
 
 Milliseconds property_duration(const Replica& replica, std::string_view name,
@@ -168,13 +183,17 @@ Milliseconds property_duration(const Replica& replica, std::string_view name,
   return length ? std::min(Milliseconds(*length), kLongest) : fallback;
 }
 
+bool property_is_true(const Replica& replica, std::string_view name) {
+  return model::boolean_value(model::property_named(name), cluster_property(replica, name, ""));
+}
+
 xml::Element node_state(const Replica& replica, std::string_view id) {
   const xml::Element status = replica.document.root().first_child("status");
   return status ? status.first_child("node_state", id) : xml::Element();
 }
 
 bool fencing_enabled(const Replica& replica) {
-  return base::parse_bool(cluster_property(replica, "stonith-enabled", "true")).value_or(true);
+  return property_is_true(replica, "stonith-enabled");
 }
 
 }  // namespace systole::crmd

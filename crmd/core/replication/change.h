@@ -35,12 +35,16 @@ void set_root_attribute(const ReplicaContext& state, std::string_view name, std:
 /// Who asked and when, for the stamps of the CIB.
 cib::Origin origin_of(const std::string& node, const CibRequest& request, const Now& now);
 
-/// The value of a property of the cluster (lib/cib/attribute_sets.h), else `fallback`.
+/// The value of a cluster property (lib/model/properties.h), else `fallback`. Below protocol level
+/// 4 only the spelling `name` is read, because older members apply the same messages by it.
 std::string cluster_property(const Replica& replica, std::string_view name,
                              std::string_view fallback);
-/// The same as a length of time, `kLongest` at most; `fallback` also for what is none.
+/// The same as a length of time, `kLongest` at most; the default if it is missing or invalid.
+Milliseconds property_duration(const Replica& replica, std::string_view name);
 Milliseconds property_duration(const Replica& replica, std::string_view name,
                                Milliseconds fallback);
+/// The same as a boolean.
+bool property_is_true(const Replica& replica, std::string_view name);
 
 /// The `node_state` of that id; null when there is none.
 xml::Element node_state(const Replica& replica, std::string_view id);

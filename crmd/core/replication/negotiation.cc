@@ -6,12 +6,14 @@
 
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/silence.h"
+#include "crmd/core/replication/usable_cib.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
 namespace {
 
 void stay_out(const AgreementContext& state, base::ProtocolLevel level) {
+  if (state.boot.protocol.contains(level) && !require_usable_cib(state, level)) return;
   state.exiting = true;
   state.out.push_back(
       effect::Exit{effect::After::kStayDown,
@@ -57,7 +59,7 @@ bool negotiate_level(const AgreementContext& state) {
     state.log(base::LogLevel::kNotice,
               base::cat("the controllers use peer protocol level ", choice.level));
   }
-  agreement.level = choice.level;
+  agreement.level = state.replica.level = choice.level;
   if (!choice.incompatible.empty()) {
     continue_without(state, choice.incompatible);
     return false;

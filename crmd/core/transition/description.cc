@@ -51,7 +51,7 @@ bool may_have_missed_joins(const TransitionContext& state) {
   if (!state.coordination.startup_over) return false;
   // Nothing is started until a pending node has joined and has brought its roster.
   const bool waits =
-      property_duration(state.replica, "node-pending-timeout", {}) == Milliseconds::zero();
+      property_duration(state.replica, "node-pending-timeout") == Milliseconds::zero();
   return std::ranges::any_of(unseen_nodes(state.replica, members), [&](NodeNumber node) {
     return !waits || !state.quorum.members.contains(node) || state.agreement.silent.contains(node);
   });

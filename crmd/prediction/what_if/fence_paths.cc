@@ -9,7 +9,7 @@
 #include "fencing/shell/cib_reader.h"
 #include "lib/base/duration.h"
 #include "lib/base/strings.h"
-#include "lib/cib/attribute_sets.h"
+#include "lib/cib/properties.h"
 
 namespace systole::crmd::what_if {
 
@@ -92,8 +92,7 @@ struct FencePaths::Data {
 
 FencePaths::FencePaths(xml::Element cib, const NodeNames& nodes) {
   auto data = std::make_shared<Data>();
-  const bool watchdog =
-      base::parse_bool(cib::cluster_property(cib, "have-watchdog").value_or("")).value_or(false);
+  const bool watchdog = cib::property_is_true(cib, "have-watchdog");
   for (const std::string& node : nodes) {
     fencing::Configuration configuration = fencing::read_configuration(cib, node);
     fencing::configure_watchdog(configuration, watchdog ? kWatchdogTimeout : milliseconds(0));

@@ -10,8 +10,8 @@
 #include <sstream>
 
 #include "lib/base/strings.h"
-#include "lib/cib/attribute_sets.h"
 #include "lib/cib/digest.h"
+#include "lib/cib/properties.h"
 #include "lib/ipc/compression.h"
 
 namespace systole::crmd {
@@ -23,22 +23,25 @@ using base::Result;
 struct SeriesInfo {
   std::string_view name;
   std::string_view option;
-  long limit;  ///< when the CIB does not say; negative: none
 };
 
 constexpr std::array<SeriesInfo, 3> kSeries = {{
-    {"pe-input", "pe-input-series-max", 4000},
-    {"pe-warn", "pe-warn-series-max", 5000},
-    {"pe-error", "pe-error-series-max", -1},
+    {"pe-input", "pe-input-series-max"},
+    {"pe-warn", "pe-warn-series-max"},
+    {"pe-error", "pe-error-series-max"},
 }};
 
 const SeriesInfo& info(InputSeries series) {
   return kSeries[static_cast<std::size_t>(series)];
 }
 
+/// Negative: no limit.
 long limit_of(InputSeries series, const xml::Document& cib) {
-  const auto property = cib::cluster_property(cib.root(), info(series).option);
-  return base::parse_integer<long>(property.value_or("")).value_or(info(series).limit);
+  const std::string_view option = info(series).option;
+  if (const auto limit = base::parse_integer<long>(cib::property_text(cib.root(), option)))
+    return *limit;
+  return base::parse_integer<long>(model::property_named(option).default_value.value_or(""))
+      .value_or(-1);
 }
 
 Result<void> write_file(const std::string& path, std::string_view bytes) {

@@ -47,5 +47,17 @@ TEST(DaemonMetadata, StrangersHaveNone) {
   EXPECT_EQ(find_daemon("pacemaker-remoted"), nullptr);
 }
 
+TEST(DaemonMetadata, ListsBothSpellingsOfRenamedProperties) {
+  const auto controller = defaults("pacemaker-controld");
+  EXPECT_EQ(controller.at("fence-reaction"), "stop");
+  EXPECT_EQ(controller.at("fencing-reaction"), "stop");
+  EXPECT_EQ(controller.at("no-quorum-policy"), "stop");
+  const auto scheduler = defaults("pacemaker-schedulerd");
+  EXPECT_EQ(scheduler.at("fencing-enabled"), "true");
+  EXPECT_EQ(scheduler.at("node-pending-timeout"), "0");
+  EXPECT_FALSE(scheduler.contains("stonith_enabled"));
+  EXPECT_TRUE(defaults("pacemaker-attrd").empty());
+}
+
 }  // namespace
 }  // namespace systole::crmd

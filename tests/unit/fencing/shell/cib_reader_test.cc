@@ -33,6 +33,13 @@ constexpr const char* kNodes =
 const std::string kDevice =
     "<resources><primitive id='f' class='stonith' type='fence_x'/></resources>";
 
+TEST(CibReader, PrefersTheNewerSpellingOfTheWatchdogTimeout) {
+  const Configuration configuration = read(
+      "<crm_config><cluster_property_set id='s'><nvpair name='stonith-watchdog-timeout' value='5'/>"
+      "<nvpair name='fencing-watchdog-timeout' value='10'/></cluster_property_set></crm_config>");
+  EXPECT_EQ(configuration.watchdog_timeout.fixed, milliseconds(10000));
+}
+
 TEST(CibReader, TakesPrimitivesOfClassStonith_WithTheirParameters) {
   const Configuration configuration = read(
       "<resources><primitive id='web' class='ocf' provider='x' type='y'/>"

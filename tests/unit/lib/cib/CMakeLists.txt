@@ -9,5 +9,6 @@ systole_test(lib_cib_test
     request_test.cc
     store_test.cc
     version_test.cc
+    properties_test.cc
   DEPS lib_cib lib_cib_store
 )

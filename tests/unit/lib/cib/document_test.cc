@@ -273,6 +273,12 @@ TEST_F(DocumentTest, DryRunAnswersAndKeepsNothing) {
   EXPECT_EQ(outcome.after, outcome.before);
 }
 
+TEST_F(DocumentTest, ChangesAndKeepsTheFeatureSetOfPacemaker3) {
+  EXPECT_TRUE(apply({Operation::kModify, "", "<cib crm_feature_set='3.20.5'/>"}).changed);
+  EXPECT_TRUE(apply({Operation::kBump, "", ""}).changed);
+  EXPECT_EQ(document_.root().attribute("crm_feature_set"), "3.20.5");
+}
+
 TEST_F(DocumentTest, RefusesChangesBeyondItsFeatureSet) {
   const std::string before = document_.xml().compact();
   EXPECT_EQ(code(apply({Operation::kModify, "", "<cib crm_feature_set='99.0'/>"})), Errc::kVersion);

@@ -55,6 +55,15 @@ TEST_F(Watchdog, IsNoReasonToLeave_HoweverSlowItIs) {
   for (const std::uint32_t node : {1U, 2U, 3U}) EXPECT_THAT(ends(node), IsEmpty());
 }
 
+TEST_F(Watchdog, IsRequiredUnderTheNewerSpellingToo_UnlessFencingIsDisabled) {
+  form({});
+  set("fencing-enabled", "false");
+  set("fencing-watchdog-timeout", "10");
+  EXPECT_THAT(ends(1), IsEmpty());
+  set("fencing-enabled", "true");
+  EXPECT_THAT(ends(1), testing::ElementsAre(effect::After::kStayDown));
+}
+
 TEST_F(Watchdog, ThatOnlyTheCoordinatorLacks_HasItLeaveInGoodOrder) {
   form({2, 3});
   ASSERT_EQ(group_[1].coordinator(), NodeNumber(1));

@@ -1,0 +1,350 @@
+#include "lib/model/properties.h"
+
+#include "lib/base/check.h"
+#include "lib/base/strings.h"
+#include "lib/model/scalars.h"
+
+namespace systole::model {
+namespace {
+
+using Type = PropertyType;
+using By = ListedBy;
+
+constexpr std::string_view kNoJoinTimeout =
+    "Has no effect: a member that says nothing for 30 seconds is left out";
+
+constexpr Property kProperties[] = {
+    {.name = "dc-version",
+     .type = Type::kText,
+     .default_value = "none",
+     .listed_by = By::kController,
+     .summary = "Version of the software on the coordinator",
+     .detail = "Set by the cluster itself, for diagnosis"},
+    {.name = "cluster-infrastructure",
+     .type = Type::kText,
+     .default_value = "corosync",
+     .listed_by = By::kController,
+     .summary = "The messaging layer below the cluster manager",
+     .detail = "Set by the cluster itself, for diagnosis"},
+    {.name = "cluster-name",
+     .type = Type::kText,
+     .listed_by = By::kController,
+     .summary = "A name for the cluster",
+     .detail = "For people, and for rules through the node attribute #cluster-name"},
+    {.name = "dc-deadtime",
+     .type = Type::kDuration,
+     .default_value = "20s",
+     .listed_by = By::kController,
+     .summary = "How long to wait for other nodes at start-up",
+     .detail = "Depends on the speed of the network and its switches"},
+    {.name = "cluster-recheck-interval",
+     .type = Type::kDuration,
+     .default_value = "15min",
+     .listed_by = By::kController,
+     .summary = "How often rules that depend on the time are evaluated at the latest",
+     .detail = "Zero switches the interval off. The next instant at which a rule can change is "
+               "planned exactly in any case"},
+    {.name = "load-threshold",
+     .type = Type::kPercentage,
+     .default_value = "80%",
+     .listed_by = By::kController,
+     .has_effect = false,
+     .summary = "Has no effect",
+     .detail = "Recovery is not slowed down by the load of nodes; node-action-limit bounds it"},
+    {.name = "node-action-limit",
+     .type = Type::kLimit,
+     .default_value = "0",
+     .listed_by = By::kController,
+     .summary = "Most jobs that run on one node at a time (0: twice its cores)",
+     .detail = "PCMK_node_action_limit in the settings of a node goes before it"},
+    {.name = "fence-reaction",
+     .newer_name = "fencing-reaction",
+     .type = Type::kText,
+     .default_value = "stop",
+     .listed_by = By::kController,
+     .summary = "What a node does that learns of its own fencing",
+     .detail = "stop shuts the node down and keeps it down, and resets it where its resources "
+               "cannot be stopped within 10 seconds (a minute after a confirmation by hand); panic "
+               "resets it at once"},
+    {.name = "election-timeout",
+     .type = Type::kDuration,
+     .default_value = "2min",
+     .listed_by = By::kController,
+     .advanced = true,
+     .has_effect = false,
+     .detail = "Has no effect: the most senior member is the coordinator, without an election"},
+    {.name = "shutdown-escalation",
+     .type = Type::kDuration,
+     .default_value = "20min",
+     .listed_by = By::kController,
+     .advanced = true,
+     .detail = "A node that has not finished its shutdown after this time gives up once no "
+               "operation is under way, and is fenced. Never with zero, or without fencing"},
+    {.name = "join-integration-timeout",
+     .type = Type::kDuration,
+     .default_value = "3min",
+     .listed_by = By::kController,
+     .advanced = true,
+     .has_effect = false,
+     .detail = kNoJoinTimeout},
+    {.name = "join-finalization-timeout",
+     .type = Type::kDuration,
+     .default_value = "30min",
+     .listed_by = By::kController,
+     .advanced = true,
+     .has_effect = false,
+     .detail = kNoJoinTimeout},
+    {.name = "transition-delay",
+     .type = Type::kDuration,
+     .default_value = "0s",
+     .listed_by = By::kController,
+     .advanced = true,
+     .summary = "Slows down every recovery",
+     .detail = "Waits this long for more news before anything is planned"},
+    {.name = "stonith-watchdog-timeout",
+     .newer_name = "fencing-watchdog-timeout",
+     .type = Type::kWatchdogTimeout,
+     .default_value = "0",
+     .when_invalid = "watchdog fencing is disabled",
+     .listed_by = By::kController,
+     .summary = "When a node with a hardware watchdog may be taken for dead",
+     .detail = "Zero: watchdogs are not used for fencing. Negative: twice the time of sbd's "
+               "watchdog. Must be longer than the time of the watchdogs of all nodes"},
+    {.name = "stonith-max-attempts",
+     .newer_name = "fencing-max-attempts",
+     .type = Type::kLimit,
+     .default_value = "10",
+     .listed_by = By::kController,
+     .has_effect = false,
+     .summary = "Has no effect",
+     .detail = "A fencing that failed is tried again after 1 to 32 seconds, until it succeeds"},
+    {.name = "no-quorum-policy",
+     .underscore_name = "no_quorum_policy",
+     .type = Type::kChoice,
+     .default_value = "stop",
+     .choices = "stop freeze ignore demote fence suicide",
+     .listed_by = By::kControllerAndScheduler,
+     .summary = "What a partition without quorum does with its resources",
+     .detail = "stop ends them, freeze keeps what runs, ignore goes on as if there were quorum, "
+               "demote only demotes, fence or suicide fences every node of the partition"},
+    {.name = "symmetric-cluster",
+     .underscore_name = "symmetric_cluster",
+     .type = Type::kBoolean,
+     .default_value = "true",
+     .summary = "Whether resources may run on any node that no constraint excludes"},
+    {.name = "maintenance-mode",
+     .underscore_name = "maintenance_mode",
+     .type = Type::kBoolean,
+     .default_value = "false",
+     .summary = "Leave all resources alone: no starts, stops or monitors"},
+    {.name = "start-failure-is-fatal",
+     .underscore_name = "start_failure_is_fatal",
+     .type = Type::kReplicatedBoolean,
+     .default_value = "true",
+     .summary = "Whether one failed start bans a resource from the node",
+     .detail = "When false, the resource's migration-threshold counts failed starts too"},
+    {.name = "enable-startup-probes",
+     .underscore_name = "enable_startup_probes",
+     .type = Type::kBoolean,
+     .default_value = "true",
+     .summary = "Look for active resources when a node joins"},
+    {.name = "shutdown-lock",
+     .type = Type::kBoolean,
+     .default_value = "false",
+     .listed_by = By::kControllerAndScheduler,
+     .summary = "Keep the resources of a node that is shut down for its return",
+     .detail = "They stay stopped while the node is away instead of being recovered elsewhere"},
+    {.name = "shutdown-lock-limit",
+     .type = Type::kDuration,
+     .default_value = "0",
+     .summary = "Give a lock of shutdown-lock up after this time (0: never)"},
+    {.name = "stonith-enabled",
+     .newer_name = "fencing-enabled",
+     .underscore_name = "stonith_enabled",
+     .type = Type::kReplicatedBoolean,
+     .default_value = "true",
+     .advanced = true,
+     .summary = "Whether lost nodes are fenced",
+     .detail = "Without fencing, services with shared data can run twice and destroy the data"},
+    {.name = "stonith-action",
+     .newer_name = "fencing-action",
+     .type = Type::kChoice,
+     .default_value = "reboot",
+     .choices = "reboot off poweroff",
+     .summary = "What is asked of a fence device (poweroff is an old word for off)"},
+    {.name = "stonith-timeout",
+     .newer_name = "fencing-timeout",
+     .type = Type::kDuration,
+     .default_value = "60s",
+     .advanced = true,
+     .summary = "Not used for decisions",
+     .detail = "How long a fence action may take unless its device says otherwise"},
+    {.name = "have-watchdog",
+     .type = Type::kBoolean,
+     .default_value = "false",
+     .summary = "Whether sbd runs with a watchdog",
+     .detail = "Set by the cluster itself"},
+    {.name = "concurrent-fencing",
+     .type = Type::kBoolean,
+     .default_value = "true",
+     .summary = "Fence several nodes at the same time"},
+    {.name = "startup-fencing",
+     .underscore_name = "startup_fencing",
+     .type = Type::kBoolean,
+     .default_value = "true",
+     .advanced = true,
+     .summary = "Fence nodes that were never seen",
+     .detail = "Without it, a node of which nothing is known is taken for dead, which is not safe"},
+    {.name = "fence-remote-without-quorum",
+     .type = Type::kBoolean,
+     .default_value = "false",
+     .advanced = true,
+     .summary = "Whether a partition without quorum fences the remote nodes that it manages"},
+    {.name = "priority-fencing-delay",
+     .type = Type::kDuration,
+     .default_value = "0",
+     .summary = "Delay the fencing of the partition with the more important resources",
+     .detail = "Added to delays that devices have; two nodes that lost each other do not kill each "
+               "other when one is slower by at least this time"},
+    {.name = "node-pending-timeout",
+     .type = Type::kDuration,
+     .default_value = "0",
+     .summary =
+         "Fence a Corosync member whose controller has not joined after this time (0: never)"},
+    {.name = "cluster-delay",
+     .type = Type::kDuration,
+     .default_value = "60s",
+     .summary = "Longest round trip between nodes that is still normal"},
+    {.name = "batch-limit",
+     .type = Type::kLimit,
+     .default_value = "0",
+     .when_invalid = "no limit applies",
+     .summary = "Most jobs that run in the cluster at a time (0: no limit)"},
+    {.name = "migration-limit",
+     .type = Type::kLimit,
+     .default_value = "-1",
+     .when_invalid = "no limit applies",
+     .summary = "Most live migrations from or to one node at a time (-1: no limit)"},
+    {.name = "stop-all-resources",
+     .underscore_name = "stop_all_resources",
+     .type = Type::kBoolean,
+     .default_value = "false",
+     .summary = "Stop everything"},
+    {.name = "stop-orphan-resources",
+     .newer_name = "stop-removed-resources",
+     .underscore_name = "stop_orphan_resources",
+     .type = Type::kBoolean,
+     .default_value = "true",
+     .summary = "Stop resources that are no longer configured"},
+    {.name = "stop-orphan-actions",
+     .newer_name = "cancel-removed-actions",
+     .type = Type::kBoolean,
+     .default_value = "true",
+     .summary = "Cancel recurring operations that are no longer configured"},
+    {.name = "stop-after-migration",
+     .type = Type::kBoolean,
+     .default_value = "false",
+     .summary =
+         "Apply optional orders to live migrations: a stop waits until dependents have left"},
+    {.name = "remove-after-stop",
+     .type = Type::kBoolean,
+     .default_value = "false",
+     .has_effect = false,
+     .summary = "*** Deprecated *** Has no effect"},
+    {.name = "pe-error-series-max",
+     .type = Type::kLimit,
+     .default_value = "-1",
+     .summary = "How many inputs of plans with errors are kept (-1: all, 0: none)"},
+    {.name = "pe-warn-series-max",
+     .type = Type::kLimit,
+     .default_value = "5000",
+     .summary = "How many inputs of plans with warnings are kept (-1: all, 0: none)"},
+    {.name = "pe-input-series-max",
+     .type = Type::kLimit,
+     .default_value = "4000",
+     .summary = "How many other inputs of plans are kept (-1: all, 0: none)"},
+    {.name = "node-health-strategy",
+     .type = Type::kChoice,
+     .default_value = "none",
+     .choices = "none migrate-on-red only-green progressive custom",
+     .summary = "What the cluster does with #health attributes of nodes"},
+    {.name = "node-health-base",
+     .type = Type::kScore,
+     .default_value = "0",
+     .summary = "Health score that every node begins with (progressive only)"},
+    {.name = "node-health-green",
+     .type = Type::kScore,
+     .default_value = "0",
+     .summary = "Score of a health attribute that is green"},
+    {.name = "node-health-yellow",
+     .type = Type::kScore,
+     .default_value = "0",
+     .summary = "Score of a health attribute that is yellow"},
+    {.name = "node-health-red",
+     .type = Type::kScore,
+     .default_value = "-INFINITY",
+     .summary = "Score of a health attribute that is red"},
+    {.name = "placement-strategy",
+     .type = Type::kChoice,
+     .default_value = "default",
+     .choices = "default utilization minimal balanced",
+     .summary = "How resources are spread over nodes"},
+    {.name = "check-ignore",
+     .type = Type::kText,
+     .summary = "The findings that systole check suppresses"},
+    {.name = "enable-acl",
+     .type = Type::kReplicatedBoolean,
+     .default_value = "false",
+     .listed_by = By::kCib,
+     .summary = "Apply access control lists to the CIB"},
+    {.name = "cluster-ipc-limit",
+     .type = Type::kLimit,
+     .default_value = "500",
+     .listed_by = By::kCib,
+     .has_effect = false,
+     .summary = "Has no effect",
+     .detail = "A slow client is disconnected when 32 MiB wait for it, in however many messages"},
+};
+
+}  // namespace
+
+std::vector<std::string_view> Property::spellings() const {
+  std::vector<std::string_view> all = {newer_name, name, underscore_name};
+  std::erase(all, std::string_view());
+  return all;
+}
+
+std::span<const Property> properties() {
+  return kProperties;
+}
+
+const Property* find_property(std::string_view spelling) {
+  if (spelling.empty()) return nullptr;
+  for (const Property& property : kProperties) {
+    if (spelling == property.name || spelling == property.newer_name ||
+        spelling == property.underscore_name) {
+      return &property;
+    }
+  }
+  return nullptr;
+}
+
+const Property& property_named(std::string_view spelling) {
+  const Property* property = find_property(spelling);
+  CHECK(property != nullptr);
+  return *property;
+}
+
+bool boolean_value(const Property& property, std::optional<std::string_view> text) {
+  const std::optional<bool> fallback = base::parse_bool(property.default_value.value_or(""));
+  CHECK(fallback.has_value());
+  return base::parse_bool(text.value_or("")).value_or(*fallback);
+}
+
+std::int64_t duration_value_ms(const Property& property, std::optional<std::string_view> text) {
+  const auto fallback = read_interval_ms(property.default_value.value_or(""));
+  CHECK(fallback.has_value());
+  return text ? read_interval_ms(*text).value_or(*fallback) : *fallback;
+}
+
+}  // namespace systole::model
