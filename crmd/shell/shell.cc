@@ -149,8 +149,11 @@ Result<void> Shell::start() {
   if (!started) return started.error();
   if (settings_.records_history) history_.start(settings_.run);
   deliver(std::move(*started));
+  if (end_code_ != EndCode::kOk) {
+    return {base::Errc::kUnsupported, base::cat("it cannot use the CIB in ", settings_.cib)};
+  }
   persistence_.watch_conflicts([this](event::ConflictsListed list) { deliver(std::move(list)); });
-  auto cib = CibEndpoint::start(context_);
+  auto cib = CibEndpoint::start(context_, [this](bool follows) { fencer_.report_sbd(follows); });
   if (!cib) return cib.error();
   cib_endpoint_ = std::move(*cib);
   cib_endpoint_->follow_ports();
@@ -327,7 +330,7 @@ void Shell::carry_out(const effect::ReleaseResult& effect) {
 }
 
 void Shell::carry_out(const effect::Fence& effect) {
-  fencer_.fence(effect);
+  fencer_.fence(effect, controller_.document().version());
 }
 
 void Shell::carry_out(effect::Persist effect) {

@@ -15,6 +15,7 @@ systole_core_library(fencing_core
     step.cc
     sync.cc
     topology.cc
+    unfencing.cc
     watchdog.cc
   DEPS lib_base
 )

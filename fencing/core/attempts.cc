@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "fencing/core/runs.h"
+#include "fencing/core/unfencing.h"
 #include "lib/base/strings.h"
 
 namespace systole::fencing {
@@ -47,18 +48,30 @@ milliseconds delay_here(const Context& context, const Operation& operation, cons
   return client_delay(operation) + device.delay_for(operation.entry.target, context.input.random);
 }
 
+void fail_here(Context& context, const Operation& operation, ExecutionStatus status,
+               std::string reason) {
+  context.emit(Multicast{ResultMessage{.operation = operation.entry.id,
+                                       .attempt = operation.attempt,
+                                       .result = failure(status, std::move(reason)),
+                                       .date = context.input.wall}});
+}
+
 void run_here(Context& context, const Operation& operation) {
   const Step& step = operation.step();
   const auto found = context.state.devices.find(step.device);
   if (found == context.state.devices.end()) {
-    context.emit(Multicast{ResultMessage{
-        .operation = operation.entry.id,
-        .attempt = operation.attempt,
-        .result = failure(
-            ExecutionStatus::kNoFenceDevice,
-            cat("fence device '", step.device, "' is not configured on ", context.state.self.name)),
-        .date = context.input.wall}});
-    return;
+    return fail_here(
+        context, operation, ExecutionStatus::kNoFenceDevice,
+        cat("fence device '", step.device, "' is not configured on ", context.state.self.name));
+  }
+  std::optional<Device> definition;
+  if (operation.order.configuration) {
+    definition = device_for(context.state, found->second, operation.order);
+    if (!definition) {
+      return fail_here(context, operation, ExecutionStatus::kCancelled,
+                       cat("fence device '", step.device, "' on ", context.state.self.name,
+                           " has other parameters than the request was made for"));
+    }
   }
   start_run(context, {.purpose = RunForAttempt{.operation = operation.entry.id,
                                                .attempt = operation.attempt},
@@ -66,7 +79,8 @@ void run_here(Context& context, const Operation& operation) {
                       .action = step.action,
                       .target = operation.entry.target,
                       .timeout = step.timeout,
-                      .delay = delay_here(context, operation, found->second.device)});
+                      .delay = delay_here(context, operation, found->second.device),
+                      .definition = std::move(definition)});
 }
 
 milliseconds attempt_time(const Operation& operation) {

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "fencing/core/attempts.h"
 #include "fencing/core/runs.h"
+#include "fencing/core/unfencing.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/strings.h"
 
@@ -115,6 +117,9 @@ void consider(Context& context, std::uint64_t id, const std::string& device) {
   const auto local = context.state.devices.find(device);
   if (found == context.state.checks.end() || local == context.state.devices.end()) return;
   Check& check = found->second;
+  if (is_watchdog(local->second.device) && std::holds_alternative<std::string>(check.asker)) {
+    explain_missing_watchdog(context, check.target, check.action);
+  }
   switch (const Verdict verdict = judge(context, local->second, check.target, check.action)) {
     case Verdict::kYes:
       check.capable.push_back(device);
@@ -132,6 +137,15 @@ bool knows_devices(const State& state) {
   return state.configuration.read &&
          std::all_of(state.devices.begin(), state.devices.end(),
                      [](const auto& item) { return item.second.device.capabilities.known; });
+}
+
+/// Others may offer a device that does nothing for a running node, and its success would count. So
+/// a fencer does not answer for an unfencing until it knows the devices that the request means.
+bool must_wait(State& state, const Check& check) {
+  const auto* id = std::get_if<std::string>(&check.asker);
+  if (check.action != Action::kOn || id == nullptr) return false;
+  const Operation* operation = find_operation(state, *id);
+  return !knows_devices(state) || (operation != nullptr && lags_behind(state, operation->order));
 }
 
 void consider_all(Context& context, std::uint64_t id) {
@@ -160,24 +174,23 @@ DeviceOffer make_offer(const LocalDevice& local, const std::string& target, Acti
 void start_check(Context& context, std::variant<std::string, Token> asker,
                  const std::string& target, Action action) {
   const std::uint64_t id = ++context.state.last_check;
-  // Others may offer a device that does nothing for a running node, and its success would count.
-  const bool postponed = action == Action::kOn && std::holds_alternative<std::string>(asker) &&
-                         !knows_devices(context.state);
-  context.state.checks.emplace(id, Check{.id = id,
-                                         .target = target,
-                                         .action = action,
-                                         .asker = std::move(asker),
-                                         .postponed = postponed,
-                                         .waiting_for = {},
-                                         .capable = {}});
-  if (!postponed) consider_all(context, id);
+  Check& check = context.state.checks[id];
+  check = {.id = id,
+           .target = target,
+           .action = action,
+           .asker = std::move(asker),
+           .waiting_for = {},
+           .capable = {}};
+  check.postponed = must_wait(context.state, check);
+  if (!check.postponed) consider_all(context, id);
 }
 
 void devices_known(Context& context) {
-  if (!knows_devices(context.state)) return;
   std::vector<std::uint64_t> ready;
   for (auto& [id, check] : context.state.checks) {
-    if (std::exchange(check.postponed, false)) ready.push_back(id);
+    if (!check.postponed || must_wait(context.state, check)) continue;
+    check.postponed = false;
+    ready.push_back(id);
   }
   for (const std::uint64_t id : ready) consider_all(context, id);
 }

@@ -45,6 +45,14 @@ struct Configuration {
 struct ConfigurationChanged {
   Configuration configuration;
 };
+/// Follows ConfigurationChanged, and also comes alone when a change does not concern fencing.
+struct VersionRead {
+  ConfigurationVersion version;
+};
+/// sbd on this node has begun or ceased to follow the CIB.
+struct SbdChanged {
+  bool follows = false;
+};
 /// The members of the fencers' group. `joined` holds those that are new, also when an earlier
 /// process of the same node left at the same moment.
 struct ViewChanged {
@@ -127,7 +135,8 @@ struct TimerFired {
 using Event =
     std::variant<ConfigurationChanged, ViewChanged, Delivered, FenceRequested, ConfirmRequested,
                  CleanupRequested, ExecRequested, QueryRequested, AgentDescribed, DeviceRegistered,
-                 DeviceRemoved, LevelAdded, LevelRemoved, AgentFinished, TimerFired, QuorumChanged>;
+                 DeviceRemoved, LevelAdded, LevelRemoved, AgentFinished, TimerFired, QuorumChanged,
+                 VersionRead, SbdChanged>;
 
 /// An event with what the world adds to it.
 struct Input {

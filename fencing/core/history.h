@@ -26,6 +26,7 @@ struct HistoryEntry {
   WallTime date;  ///< when it ended, or when it was asked for
   OperationState state = OperationState::kQuerying;
   ActionResult result;
+  bool target_returned = false;  ///< of an ended fencing: see Operation::target_returned
   bool operator==(const HistoryEntry&) const = default;
 };
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -20,6 +21,14 @@ struct Requester {
   bool operator==(const Requester&) const = default;
 };
 
+/// The counters of the CIB that change with its configuration.
+struct ConfigurationVersion {
+  int admin_epoch = 0;
+  int epoch = 0;
+  auto operator<=>(const ConfigurationVersion&) const =
+      default;  // NOLINT(modernize-use-nullptr): no pointer
+};
+
 /// What a client asks for.
 struct FenceOrder {
   std::chrono::milliseconds timeout{60000};  ///< for each device without a timeout of its own
@@ -27,6 +36,8 @@ struct FenceOrder {
   /// Added to the first device's own delays; nothing switches all delays off.
   std::optional<std::chrono::milliseconds> delay = std::chrono::milliseconds(0);
   bool allow_self = true;
+  /// Of the DC's unfencing: the version whose device parameters the agent must get (unfencing.h).
+  std::optional<ConfigurationVersion> configuration{};
   bool operator==(const FenceOrder&) const = default;
 };
 

@@ -82,11 +82,21 @@ bool suffices(const HistoryEntry& running, const HistoryEntry& wanted) {
          wanted.client.starts_with(kController);
 }
 
+/// An unfencing stands for another only if both name the same configuration. Below level 4 the
+/// requests are merged regardless, as older fencers do.
+bool has_other_configuration(const State& state, const Operation& running,
+                             const FenceOrder& wanted) {
+  const auto& choice = state.negotiation.choice;
+  return choice && choice->level >= 4 && wanted.configuration &&
+         wanted.configuration != running.order.configuration;
+}
+
 bool merge(Context& context, const RequestMessage& message, const Requester& requester) {
   for (Operation& operation : context.state.operations) {
     const bool same =
         operation.entry.target == message.entry.target && suffices(operation.entry, message.entry);
     if (!same || operation.target_returned) continue;
+    if (has_other_configuration(context.state, operation, message.order)) continue;
     const bool known = std::find(operation.requesters.begin(), operation.requesters.end(),
                                  requester) != operation.requesters.end();
     if (known) return true;
@@ -192,6 +202,7 @@ void finish(Context& context, std::string id, FinishedAs how) {
   HistoryEntry& entry = operation.entry;
   entry.result = std::move(how.result);
   entry.date = how.date;
+  entry.target_returned = operation.target_returned;
   entry.state = entry.result.ok() ? OperationState::kDone : OperationState::kFailed;
   cancel_timers(context, operation);
   drop_runs_of(context, id);

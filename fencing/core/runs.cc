@@ -91,7 +91,7 @@ void pump(Context& context, const std::string& id) {
       if (!changes_power(next->action) || !preempt(context, id)) return;
       continue;
     }
-    launch(context, *next, device);
+    launch(context, *next, next->definition ? *next->definition : device);
   }
 }
 
@@ -174,7 +174,8 @@ void start_run(Context& context, RunOrder order) {
                                      .timeout = order.timeout,
                                      .phase = delayed ? Run::Phase::kDelayed : Run::Phase::kQueued,
                                      .tries = 0,
-                                     .first_start = std::nullopt});
+                                     .first_start = std::nullopt,
+                                     .definition = std::move(order.definition)});
   if (delayed) {
     context.log(base::LogLevel::kNotice,
                 cat("waiting ", order.delay.count(), " ms before fencing with device '",

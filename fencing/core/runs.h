@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "fencing/core/state.h"
@@ -14,6 +15,7 @@ struct RunOrder {
   std::string target;
   milliseconds timeout{0};
   milliseconds delay{0};
+  std::optional<Device> definition{};  ///< as in Run
 };
 
 /// Takes a run: waits for its delay and for a free place at the device (pcmk_action_limit), tries

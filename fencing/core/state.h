@@ -49,6 +49,7 @@ struct Run {
   enum class Phase { kDelayed, kQueued, kRunning } phase = Phase::kQueued;
   int tries = 0;
   std::optional<SteadyTime> first_start;
+  std::optional<Device> definition{};  ///< used instead of the device's current one, if set
 };
 
 /// Finding out which devices of this node can do `action` on `target`.
@@ -69,6 +70,18 @@ struct Self {
   base::ProtocolRange protocol = base::kSupportedProtocol;  ///< the levels that this fencer offers
 };
 
+/// A device as the CIB defines it.
+struct VersionedDevice {
+  Device device;
+  ConfigurationVersion since;  ///< the first version in which this fencer has seen it so
+};
+
+/// See unfencing.h.
+struct ReadVersion {
+  std::optional<ConfigurationVersion> version;  ///< unset for a fencer that reads no CIB
+  std::map<std::string, VersionedDevice> devices;
+};
+
 /// A run of the device "watchdog": waiting for the end of its target.
 struct WatchdogWait {
   NodeNumber target;
@@ -83,6 +96,8 @@ struct Watchdogs {
   /// The other node left while two_node was set and has not been a member since. It still has that
   /// setting, and with it quorum, even if a reload has turned two_node off here.
   bool peer_left_under_two_node = false;
+  /// sbd on this node follows the CIB. The shell clears it until the controller has confirmed that.
+  bool sbd_follows = true;
   std::map<NodeNumber, Incarnation> incarnations;  ///< of nodes, as they told last
   std::map<RunId, WatchdogWait> waits;
 };
@@ -111,6 +126,7 @@ struct Negotiation {
 struct State {
   Self self;
   Configuration configuration;
+  ReadVersion read_version;
   Topology topology;
   std::vector<Level> api_levels;
   std::map<std::string, LocalDevice> devices;

@@ -8,6 +8,7 @@
 #include "fencing/core/requests.h"
 #include "fencing/core/runs.h"
 #include "fencing/core/sync.h"
+#include "fencing/core/unfencing.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/strings.h"
 
@@ -31,6 +32,8 @@ struct Dispatcher {
   Context& context;
 
   void operator()(const ConfigurationChanged& event) { configure(context, event.configuration); }
+  void operator()(const VersionRead& event) { on_version_read(context, event.version); }
+  void operator()(const SbdChanged& event) { on_sbd_changed(context, event.follows); }
   void operator()(const AgentDescribed& event) { describe_agent(context, event); }
   void operator()(const DeviceRegistered& event) { register_device(context, event.device); }
   void operator()(const DeviceRemoved& event) { remove_device(context, event.id); }

@@ -111,7 +111,7 @@ void send_state(Context& context, std::uint64_t exchange) {
   State& state = context.state;
   SyncMessage message{.exchange = exchange,
                       .name = state.self.name,
-                      .incarnation = state.self.incarnation,
+                      .incarnation = announced_incarnation(state),
                       .absent = state.watchdogs.incarnations,
                       .state = {},
                       .left_out = state.sync.left_out,
@@ -191,7 +191,9 @@ void settle_ended(Context& context) {
       state.history.remove(id);
       continue;
     }
-    find_operation(state, id)->entry.delegate = ended->delegate;
+    Operation& operation = *find_operation(state, id);
+    operation.entry.delegate = ended->delegate;
+    operation.target_returned = operation.target_returned || ended->target_returned;
     finish(context, id, {.result = ended->result, .date = ended->date});
   }
 }
@@ -269,8 +271,7 @@ void on_sync(Context& context, NodeNumber sender, const SyncMessage& message) {
   SyncProgress& sync = context.state.sync;
   context.state.names[sender] = message.name;
   on_incarnation(context, sender, message.incarnation);
-  // What this fencer has seen itself is at least as new.
-  context.state.watchdogs.incarnations.insert(message.absent.begin(), message.absent.end());
+  on_absent_incarnations(context, message.absent);
   if (sync.complete || sync.exchange != message.exchange) return;
   sync.received[sender] = message;
   on_offer(context, sender,

@@ -1,6 +1,8 @@
 #include "fencing/core/watchdog.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <limits>
 #include <utility>
 #include <vector>
 
@@ -19,13 +21,22 @@ constexpr milliseconds kTimeToLeave{30000};
 /// watchdogs that are fast, twice their time would be too short.
 constexpr milliseconds kSbdNotices{8000};
 
+/// No exchange has this number, so fencers of all releases take only the incarnation from a
+/// SyncMessage that carries it.
+constexpr std::uint64_t kOutsideExchange = std::numeric_limits<std::uint64_t>::max();
+
+/// The watchdog time that a node has announced last. A node that no fencer has seen is taken to be
+/// like this one: otherwise a cluster could not start while one of its nodes is off.
+milliseconds watchdog_of(const State& state, NodeNumber node) {
+  const auto known = state.watchdogs.incarnations.find(node);
+  return known == state.watchdogs.incarnations.end() ? announced_incarnation(state).watchdog
+                                                     : known->second.watchdog;
+}
+
 /// After what time a node that is lost has been reset; zero when nothing resets it.
 milliseconds reset_time(const State& state, const std::string& target) {
-  const auto known = state.watchdogs.incarnations.find(node_number(state, target));
-  const milliseconds watchdog = known == state.watchdogs.incarnations.end()
-                                    ? state.self.incarnation.watchdog
-                                    : known->second.watchdog;
-  return time_until_reset(state.configuration.watchdog_timeout, watchdog,
+  return time_until_reset(state.configuration.watchdog_timeout,
+                          watchdog_of(state, node_number(state, target)),
                           state.watchdogs.quorum.device_sync_timeout);
 }
 
@@ -33,12 +44,13 @@ bool is_there(const State& state, NodeNumber node) {
   return state.watchdogs.quorum.members.count(node) > 0 || state.sync.members.count(node) > 0;
 }
 
-/// The target is where no quorum can be, as far as is known here.
+/// The target is where no quorum can be, and its sbd sees that, as far as is known here.
 bool is_lost(const State& state, NodeNumber node) {
   const QuorumChanged& quorum = state.watchdogs.quorum;
   const bool others_may_have_quorum =
       quorum.two_node || quorum.split_possible || state.watchdogs.peer_left_under_two_node;
-  return quorum.quorate && !others_may_have_quorum && !is_there(state, node);
+  return quorum.quorate && !others_may_have_quorum && !is_there(state, node) &&
+         watchdog_of(state, node) > milliseconds(0);
 }
 
 TimerKey timer_of(RunId run) {
@@ -78,6 +90,11 @@ void end_run(Context& context, RunId id, ActionResult result) {
   agent_finished(context, {.run = id, .result = std::move(result)});
 }
 
+std::string unguarded(const std::string& target) {
+  return cat("the watchdog cannot fence ", target,
+             " because no diskless sbd is known to follow the cluster state there");
+}
+
 /// Why a run that waits for its target's end will not see it.
 std::string obstacle(const State& state, const Run& run, const WatchdogWait& wait) {
   const QuorumChanged& quorum = state.watchdogs.quorum;
@@ -96,6 +113,7 @@ std::string obstacle(const State& state, const Run& run, const WatchdogWait& wai
                    : "it left while two_node was set",
                ". If it is down, run 'stonith_admin --confirm ", run.target, "'");
   }
+  if (watchdog_of(state, wait.target) == milliseconds(0)) return unguarded(run.target);
   return cat("nothing is known to reset ", run.target);
 }
 
@@ -246,6 +264,49 @@ void on_incarnation(Context& context, NodeNumber node, const Incarnation& incarn
     send_end_order(context, id, wait, 0);
   }
   for (const RunId id : ended) end_run(context, id, success());
+  review(context, Clock::kGoesOn);
+}
+
+void on_absent_incarnations(Context& context, const std::map<NodeNumber, Incarnation>& absent) {
+  State& state = context.state;
+  for (const auto& [node, incarnation] : absent) {
+    Incarnation& known = state.watchdogs.incarnations.emplace(node, incarnation).first->second;
+    // Nothing tells which of the two is newer, and the sender may have heard that sbd stopped
+    // following while this fencer was away.
+    if (incarnation.watchdog == milliseconds(0) && !state.sync.members.contains(node)) {
+      known.watchdog = milliseconds(0);
+    }
+  }
+  review(context, Clock::kGoesOn);
+}
+
+Incarnation announced_incarnation(const State& state) {
+  Incarnation incarnation = state.self.incarnation;
+  if (!state.watchdogs.sbd_follows) incarnation.watchdog = milliseconds(0);
+  return incarnation;
+}
+
+void on_sbd_changed(Context& context, bool follows) {
+  State& state = context.state;
+  const Incarnation before = announced_incarnation(state);
+  state.watchdogs.sbd_follows = follows;
+  if (announced_incarnation(state) == before) return;
+  review(context, Clock::kGoesOn);
+  // Before this fencer has joined, the first exchange tells the others.
+  if (state.sync.members.empty()) return;
+  context.emit(Multicast{SyncMessage{.exchange = kOutsideExchange,
+                                     .name = state.self.name,
+                                     .incarnation = announced_incarnation(state),
+                                     .state = {},
+                                     .protocol = state.self.protocol,
+                                     .incumbent = state.negotiation.incumbent}});
+}
+
+void explain_missing_watchdog(Context& context, const std::string& target, Action action) {
+  const NodeNumber node = node_number(context.state, target);
+  if (action == Action::kOn || node == NodeNumber() || node == context.state.self.number) return;
+  if (watchdog_of(context.state, node) > milliseconds(0)) return;
+  context.log(base::LogLevel::kWarning, unguarded(target));
 }
 
 }  // namespace systole::fencing

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 
@@ -16,6 +17,9 @@ namespace systole::fencing {
 // `stonith-watchdog-timeout`, during all of which this partition had quorum: the target was in none
 // that has, and sbd has reset it. As long as Corosync counts it as a member nothing is proven, and
 // neither is its absence where both sides may have quorum (two_node, lowered expected votes).
+//
+// sbd learns of a loss of quorum from the CIB. While its watcher does not follow the CIB, the
+// node's fencer therefore announces a watchdog time of zero, as for a node without sbd.
 //
 // That time is measured by each executor anew. A node that was stopped and goes on would find its
 // time to be over before it hears that it was thought lost itself; so the end of the time is sent
@@ -48,5 +52,15 @@ void on_quorum(Context& context, const QuorumChanged& event);
 void on_fencers_changed(Context& context, const std::set<NodeNumber>& lost);
 /// A fencer says in which incarnation its node is.
 void on_incarnation(Context& context, NodeNumber node, const Incarnation& incarnation);
+/// A fencer passes on what nodes that are away have announced to it.
+void on_absent_incarnations(Context& context, const std::map<NodeNumber, Incarnation>& absent);
+
+/// This node's incarnation as the other fencers are to know it.
+Incarnation announced_incarnation(const State& state);
+/// Tells the other fencers if that changes what they may count on.
+void on_sbd_changed(Context& context, bool follows);
+
+/// Logs it if `target` cannot be fenced by watchdog because of its sbd.
+void explain_missing_watchdog(Context& context, const std::string& target, Action action);
 
 }  // namespace systole::fencing

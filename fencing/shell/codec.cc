@@ -50,6 +50,7 @@ void put(Element element, const HistoryEntry& entry) {
   element.set_attribute("client", entry.client.substr(0, kNameMax));
   element.set_attribute("client-id", entry.client_id);
   element.set_attribute("state", static_cast<int>(entry.state));
+  if (entry.target_returned) element.set_attribute("target-returned", 1);
   put(element, entry.date);
   put(element, entry.result);
 }
@@ -59,6 +60,9 @@ void put(Element element, const FenceOrder& order) {
   element.set_attribute("tolerance", order.tolerance.count());
   if (order.delay) element.set_attribute("delay", order.delay->count());
   element.set_attribute("self", order.allow_self ? 1 : 0);
+  if (!order.configuration) return;
+  element.set_attribute("admin-epoch", order.configuration->admin_epoch);
+  element.set_attribute("epoch", order.configuration->epoch);
 }
 
 void put(Element parent, const std::vector<DeviceOffer>& offers) {
@@ -273,6 +277,7 @@ HistoryEntry entry(Element element) {
   read.state = static_cast<OperationState>(number<int>(element, "state"));
   read.date = date(element);
   read.result = result(element);
+  read.target_returned = number<int>(element, "target-returned") != 0;
   return read;
 }
 
@@ -285,6 +290,9 @@ FenceOrder order(Element parent) {
   read.delay.reset();
   if (element.attribute("delay")) read.delay = duration(element, "delay");
   read.allow_self = number<int>(element, "self") != 0;
+  if (element.attribute("epoch")) {
+    read.configuration = {number<int>(element, "admin-epoch"), number<int>(element, "epoch")};
+  }
   return read;
 }
 

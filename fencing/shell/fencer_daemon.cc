@@ -11,6 +11,7 @@
 #include "fencing/shell/permission.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/cib/version.h"
 #include "lib/daemon/own_node.h"
 #include "lib/daemon/reset_demand.h"
 
@@ -20,6 +21,9 @@ namespace {
 /// How long a fencer without a common protocol level stays out before it tries again. Each attempt
 /// costs the others an exchange.
 constexpr milliseconds kStayOutTime{30000};
+
+/// sbd tries to connect to the CIB every second.
+constexpr milliseconds kSbdConnects{10000};
 
 WallTime wall_now() {
   timespec now{};
@@ -107,6 +111,8 @@ base::Result<void> FencerDaemon::start() {
   quorum_changed(cluster_.quorum());
   from_cib_.read = !options_.watch_cib;
   configure(from_cib_);
+  if (options_.watch_cib) feed(VersionRead{});
+  on_client(SbdChanged{.follows = false});
   // First, so that no peer sees this fencer without it and takes it for one of an earlier release.
   if (const auto joined = tests_.join(cluster_); !joined) {
     base::log(base::LogLevel::kWarning,
@@ -141,6 +147,7 @@ void FencerDaemon::feed(Event event) {
 }
 
 void FencerDaemon::on_client(Event event) {
+  if (const auto* sbd = std::get_if<SbdChanged>(&event)) watch_sbd(sbd->follows);
   auto* const registered = std::get_if<DeviceRegistered>(&event);
   if (registered == nullptr) return feed(std::move(event));
   registered->device.capabilities = runner_.capabilities(registered->device.agent);
@@ -230,9 +237,28 @@ void FencerDaemon::serve_when_ready() {
 }
 
 void FencerDaemon::on_cib(const xml::Document& cib, xml::Element patch) {
-  if (!concerns_configuration(patch)) return;
-  from_cib_ = read_configuration(cib.root(), state_.self.name);
-  configure(from_cib_);
+  const bool concerned = concerns_configuration(patch);
+  if (concerned) {
+    from_cib_ = read_configuration(cib.root(), state_.self.name);
+    configure(from_cib_);
+  }
+  const cib::Version read = cib::read_version(cib.root());
+  const ConfigurationVersion version{read.admin_epoch, read.epoch};
+  if (concerned || version != state_.read_version.version) feed(VersionRead{version});
+}
+
+void FencerDaemon::watch_sbd(bool follows) {
+  if (state_.self.incarnation.watchdog == milliseconds(0)) return;
+  if (follows) {
+    sbd_overdue_.cancel();
+    base::log(base::LogLevel::kNotice, "sbd follows the cluster state");
+    return;
+  }
+  sbd_overdue_ = loop_.call_after(kSbdConnects, [] {
+    base::log(base::LogLevel::kError,
+              "sbd does not follow the cluster state, so the other nodes cannot fence this node by "
+              "watchdog; check the log of sbd");
+  });
 }
 
 void FencerDaemon::nodes_changed() {

@@ -56,6 +56,7 @@ class FencerDaemon {
   void on_message(const cluster::Member& sender, const std::string& bytes);
   void on_cib(const xml::Document& cib, xml::Element patch);
   void configure(Configuration configuration);
+  void watch_sbd(bool follows);
   void describe_agents();
   void serve_when_ready();
 
@@ -87,7 +88,8 @@ class FencerDaemon {
   FenceTestService tests_;
   std::unique_ptr<client::CibWatcher> watcher_;
   std::unique_ptr<cluster::Group> group_;
-  daemon::Timer restart_;  ///< runs while this fencer stays out
+  daemon::Timer restart_;      ///< runs while this fencer stays out
+  daemon::Timer sbd_overdue_;  ///< runs while sbd does not follow the CIB
   bool serving_ = false;
 };
 

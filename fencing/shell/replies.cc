@@ -172,7 +172,9 @@ Document make_notification(const std::string& kind, const ActionResult& result) 
 
 Document fence_notification(const HistoryEntry& entry) {
   Document document = make_notification(wire::kNotifyFence, entry.result);
-  fill_fence(document.root().append(wire::kCallData).append(wire::kNotifyFence), entry);
+  Element fence = document.root().append(wire::kCallData).append(wire::kNotifyFence);
+  fill_fence(fence, entry);
+  if (entry.target_returned) fence.set_attribute(wire::kTargetReturned, 1);
   return document;
 }
 

@@ -51,6 +51,7 @@ const std::vector<StonithService::Operation>& StonithService::operations() {
       {"st_fence", false, &StonithService::fence},
       {"st_fence_history", false, &StonithService::history},
       {wire::kFenceTest, false, &StonithService::test},
+      {wire::kSbdState, true, &StonithService::report_sbd},
   };
   return kOperations;
 }
@@ -67,6 +68,9 @@ base::Result<void> StonithService::start(daemon::EventLoop& loop) {
              std::erase_if(pending_, [&peer](const auto& item) {
                return item.second.connection == peer.connection;
              });
+             if (sbd_reporter_ != peer.connection) return;
+             sbd_reporter_.reset();
+             feed_(SbdChanged{.follows = false});
            }});
   if (!server) return server.error();
   server_ = std::move(*server);
@@ -243,6 +247,13 @@ void StonithService::remove_level(Pending&& pending, Element request) {
   if (!level) return refuse(pending, level.error().message, kRcInvalidParameter);
   feed_(LevelRemoved{.target = level->target, .index = level->index});
   reply(pending, last_notice_);
+}
+
+void StonithService::report_sbd(Pending&& pending, Element request) {
+  const Element input = request_input(request, wire::kSbdState);
+  sbd_reporter_ = pending.connection;
+  feed_(SbdChanged{.follows = input && input.attribute(wire::kSbdFollows) == "1"});
+  reply(pending, success());
 }
 
 void StonithService::query(Pending&& pending, Element request) {

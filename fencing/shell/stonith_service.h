@@ -3,6 +3,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -96,6 +97,7 @@ class StonithService {
   void fence(Pending&& pending, xml::Element request);
   void history(Pending&& pending, xml::Element request);
   void test(Pending&& pending, xml::Element request);
+  void report_sbd(Pending&& pending, xml::Element request);
 
   Token keep(Pending pending);
   /// Whether who asks may do this to `target`; if not, it has been answered.
@@ -113,6 +115,8 @@ class StonithService {
   std::map<std::string, Token> tests_;  ///< the request of each running fence test, by its id
   std::unique_ptr<ipc::Server> server_;
   std::map<ipc::ConnectionId, Client> clients_;
+  /// The controller that has reported on sbd. Its end also ends sbd's connection to the CIB.
+  std::optional<ipc::ConnectionId> sbd_reporter_;
   std::map<Token, Pending> pending_;
   std::uint64_t last_token_ = 0;
   ActionResult last_notice_;  ///< of the device or level that is just being changed

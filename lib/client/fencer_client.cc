@@ -150,6 +150,12 @@ void FencerClient::fence(const FenceRequest& request, Answer done) {
               fence_input(request), std::move(done));
 }
 
+void FencerClient::report_sbd(bool follows, Answer done) {
+  const xml::Document input = xml::Document::create(fencer_wire::kSbdState);
+  input.root().set_attribute(fencer_wire::kSbdFollows, follows ? 1 : 0);
+  simple_call({.op = fencer_wire::kSbdState}, input, std::move(done));
+}
+
 void FencerClient::register_device(const FencerDevice& device, Answer done) {
   simple_call({.op = "st_device_register"}, device_input(device), std::move(done));
 }

@@ -51,6 +51,9 @@ class FencerClient {
   /// Fences. Success means that a device or a person has confirmed it.
   void fence(const FenceRequest& request, Answer done);
 
+  /// Says whether sbd on this node follows the CIB. It holds until this connection ends.
+  void report_sbd(bool follows, Answer done);
+
   /// Makes a device known to the fencer of this node (the start of a stonith resource) and takes
   /// that back (its stop). Devices of the CIB are known without.
   void register_device(const FencerDevice& device, Answer done);

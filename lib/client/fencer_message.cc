@@ -115,6 +115,10 @@ Document fence_input(const FenceRequest& request) {
   root.set_attribute("st_timeout", request.timeout.count());
   root.set_attribute("st_tolerance", request.tolerance.count());
   root.set_attribute("st_delay", request.delay.count());
+  if (request.configuration) {
+    root.set_attribute(fencer_wire::kAdminEpoch, request.configuration->admin_epoch);
+    root.set_attribute(fencer_wire::kEpoch, request.configuration->epoch);
+  }
   return input;
 }
 
@@ -211,6 +215,7 @@ FenceEvent read_fence_event(Element element) {
   event.date = number_or(element, "st_date", 0);
   event.date_nanoseconds = number_or(element, "st_date_nsec", 0);
   event.result = read_fencer_result(element);
+  event.target_returned = element.attribute(fencer_wire::kTargetReturned) == "1";
   return event;
 }
 

@@ -10,6 +10,7 @@
 
 #include "lib/base/duration.h"
 #include "lib/base/result.h"
+#include "lib/cib/version.h"
 #include "lib/xml/document.h"
 
 namespace systole::client {
@@ -24,6 +25,12 @@ inline constexpr const char* kAsyncTimeout = "st-async-timeout-value";
 inline constexpr const char* kNotifyFence = "st_notify_fence";
 inline constexpr const char* kNotifyHistory = "st_notify_history";
 inline constexpr const char* kNotifyHistorySynced = "st_notify_history_synced";
+// Systole's own: the controller's report on sbd, and attributes of a request and a notification.
+inline constexpr const char* kSbdState = "systole_sbd_state";
+inline constexpr const char* kSbdFollows = "follows";
+inline constexpr const char* kAdminEpoch = "systole_admin_epoch";
+inline constexpr const char* kEpoch = "systole_epoch";
+inline constexpr const char* kTargetReturned = "systole_target_returned";
 
 inline constexpr int kVerbose = 0x1;
 inline constexpr int kAllowSelf = 0x2;
@@ -56,6 +63,8 @@ struct FenceRequest {
   std::chrono::seconds tolerance{0};  ///< a success as recent as this counts
   /// Added to the device's own delays; negative switches all delays off.
   std::chrono::seconds delay{0};
+  /// Of an unfencing: the version of the CIB whose device parameters the agent must get.
+  std::optional<cib::Version> configuration{};
 };
 
 /// One fencing, running or ended.
@@ -71,6 +80,9 @@ struct FenceEvent {
   std::int64_t date = 0;  ///< seconds since the epoch; 0 where the message has none
   std::int64_t date_nanoseconds = 0;
   FencerResult result{};
+  /// The target joined the cluster while the device was at work, which may have hit an earlier
+  /// boot.
+  bool target_returned = false;
   bool pending() const { return state < 2; }
 };
 

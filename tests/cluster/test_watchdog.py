@@ -60,6 +60,32 @@ class Watchdog(ClusterTest):
         options = [("stonith-watchdog-timeout", "10"), ("no-quorum-policy", "freeze")]
         self.load(configuration(dummy("service"), LOCATION, options).replace(FENCING, ""))
         self.wait_where("service", ["node2"])
+        self.wait_until_watchdog_counts(True)
+
+    def wait_until_watchdog_counts(self, counts):
+        def listed():
+            return "watchdog" in self.lab.node("node1").run("stonith_admin", "--list", "node2").stdout
+        labs.wait_until(lambda: listed() == counts, 30, f"the watchdog {'counts' if counts else 'does not count'} for node2")
+
+    def test_the_watchdog_does_not_count_while_sbd_is_disconnected(self):
+        node = self.lab.node("node2")
+        # While the supervisor is paused, nothing replaces the controller.
+        supervisor = node.pids("pacemakerd")[0]
+        node.run("kill", "-STOP", supervisor)
+        node.run("kill", "-KILL", node.pids("pacemaker-controld")[0])
+        self.wait_until_watchdog_counts(False)
+        node.run("kill", "-CONT", supervisor)
+        self.wait_until_watchdog_counts(True)
+
+    def test_the_watchdog_does_not_count_if_sbd_has_never_read_the_cib(self):
+        node = self.lab.node("node2")
+        self.addCleanup(node.kill)
+        node.kill()
+        node.install("manager", MANAGER.replace(" -P ", " -P -P ").replace("export ", "export SBD_SYNC_RESOURCE_STARTUP=no "))
+        labs.Node.start(node)
+        labs.wait_until(lambda: "watchdog" in node.run("stonith_admin", "--list-registered", check=False).stdout, 30,
+                        "node2 has found its sbd")
+        self.wait_until_watchdog_counts(False)
 
     def test_the_cluster_knows_that_sbd_is_there(self):
         node = self.lab.node("node1")

@@ -117,6 +117,10 @@ void ControllerDaemon::ask_fencer(const effect::Fence& order) {
   if (fencer_ == 0 || fencer_ != machine_.fencer().process().id()) return;
   fencing::FenceOrder wanted{.timeout = order.timeout};
   wanted.delay = order.delay < 0ms ? std::nullopt : std::optional(order.delay);
+  if (order.action == "on") {
+    const cib::Version version = machine_.controller().document().version();
+    wanted.configuration = {version.admin_epoch, version.epoch};
+  }
   const auto answer = [this, self = process_.id(),
                        token = order.token](const fencing::HistoryEntry& entry) {
     if (self != process_.id() || fencings_.erase(token) == 0) return;
@@ -138,7 +142,8 @@ void ControllerDaemon::observe_fencing(const fencing::HistoryEntry& entry) {
                             .succeeded = entry.result.ok(),
                             .origin = entry.origin,
                             .by_hand = entry.delegate == fencing::kHumanDelegate,
-                            .id = entry.id},
+                            .id = entry.id,
+                            .target_returned = entry.target_returned},
        kLocalDelay);
 }
 

@@ -36,6 +36,7 @@ void FencerDaemon::start() {
   fencing::Configuration unread;
   unread.read = false;
   configure(std::move(unread));
+  feed(fencing::VersionRead{});
   read_configuration();
 }
 
@@ -50,6 +51,8 @@ void FencerDaemon::read_configuration() {
     if (!machine_.has_controller()) return;
     configure(
         fencing::read_configuration(machine_.controller().document().root(), machine_.name()));
+    const cib::Version version = machine_.controller().document().version();
+    feed(fencing::VersionRead{{version.admin_epoch, version.epoch}});
   });
 }
 

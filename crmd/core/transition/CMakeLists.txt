@@ -9,6 +9,7 @@ systole_core_library(crmd_core_transition
     description.cc
     fences.cc
     owed_work.cc
+    repeated_fencings.cc
     transition.cc
     unfinished_work.cc
   DEPS crmd_core_operations

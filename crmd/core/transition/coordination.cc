@@ -15,6 +15,7 @@
 #include "crmd/core/transition/description.h"
 #include "crmd/core/transition/fences.h"
 #include "crmd/core/transition/owed_work.h"
+#include "crmd/core/transition/repeated_fencings.h"
 #include "crmd/core/transition/transition.h"
 #include "crmd/core/transition/unfinished_work.h"
 #include "crmd/core/wire/transition_key.h"
@@ -29,8 +30,6 @@ constexpr int kPlanningPause = 2;
 constexpr Milliseconds kLongestPause = std::chrono::seconds(5);
 /// An operation on a node that cannot be reached is not ordered more often than this.
 constexpr Milliseconds kUnreachableRetry = std::chrono::seconds(10);
-constexpr Milliseconds kDefaultStartupWait = std::chrono::seconds(20);
-constexpr Milliseconds kDefaultRecheck = std::chrono::minutes(15);
 
 bool is_coordinator(const TransitionContext& state) {
   return state.agreement.synchronized() && !state.exiting &&
@@ -46,11 +45,11 @@ void become_coordinator(const TransitionContext& state) {
   coordination.dirty = true;
   coordination.failed_fencings.clear();
   coordination.postponed_fencings.clear();
+  coordination.unconfirmed_fencings.clear();
   state.log(base::LogLevel::kNotice, "this node is the coordinator");
   if (coordination.startup_over) return;
-  state.out.push_back(
-      effect::ArmTimer{{TimerId::Kind::kStartup, 0},
-                       property_duration(state.replica, "dc-deadtime", kDefaultStartupWait)});
+  state.out.push_back(effect::ArmTimer{{TimerId::Kind::kStartup, 0},
+                                       property_duration(state.replica, "dc-deadtime")});
 }
 
 void drop_plans(Coordination& coordination) {
@@ -226,8 +225,7 @@ std::uint64_t overdue_timer(std::string_view key) {
 /// Every order ends: one that nobody answers for much longer than it may take failed.
 void watch_order(const TransitionContext& state, std::string_view transition_key,
                  Milliseconds time) {
-  const Milliseconds margin =
-      property_duration(state.replica, "cluster-delay", std::chrono::seconds(60));
+  const Milliseconds margin = property_duration(state.replica, "cluster-delay");
   state.out.push_back(effect::ArmTimer{{TimerId::Kind::kAction, overdue_timer(transition_key)},
                                        std::min(time + margin, kLongest)});
 }
@@ -250,7 +248,7 @@ void stop_watching(const TransitionContext& state, const std::string& transition
 /// Time alone changes what a plan says. When that is known exactly is told with the plan, by a
 /// clock that may yet be set: the interval is the bound.
 void watch_time(const TransitionContext& state, const model::TransitionGraph& graph) {
-  Milliseconds wait = property_duration(state.replica, "cluster-recheck-interval", kDefaultRecheck);
+  Milliseconds wait = property_duration(state.replica, "cluster-recheck-interval");
   if (wait == Milliseconds::zero()) wait = kLongest;
   if (graph.recheck_by) {
     const std::chrono::seconds exactly(*graph.recheck_by - wall_seconds(state.now));
@@ -419,6 +417,7 @@ void on_plan_ready(const TransitionContext& state, const event::PlanReady& event
     return;
   }
   watch_time(state, *event.graph);
+  note_planned_fencings(state, *event.graph);
   if (!coordination.telling.empty()) coordination.dirty = true;
   if (coordination.dirty) return;
   accept_plan(state, *event.graph, unfinished);

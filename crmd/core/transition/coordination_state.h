@@ -42,6 +42,17 @@ struct FailedFencings {
   Milliseconds next_try{};  ///< steady
 };
 
+/// Successful fencings of a node after which no plan has found it clean; see repeated_fencings.h.
+struct UnconfirmedFencing {
+  int count = 0;
+  // Of the latest one.
+  std::uint64_t last_plan = 0;  ///< Coordination::plans
+  Milliseconds next_try{};      ///< steady
+  std::string remote_incarnation;
+  cib::Version version;
+  bool reported = false;  ///< the log says that another fencing is withheld
+};
+
 /// A fencing of a transition that waits for the time at which it may be tried again.
 struct PostponedFencing {
   std::uint32_t transition = 0;
@@ -110,6 +121,7 @@ struct Coordination {
   /// By target and action: that a node is not let in says nothing of how to get rid of it.
   std::map<std::pair<std::string, std::string>, FailedFencings> failed_fencings;
   std::vector<PostponedFencing> postponed_fencings;
+  std::map<std::string, UnconfirmedFencing> unconfirmed_fencings;  ///< by target
   /// Targets of whose fencing by others the group was told, until it has heard of it.
   std::set<std::string> telling;
 };

@@ -6,6 +6,7 @@
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/transition/coordination.h"
+#include "crmd/core/transition/repeated_fencings.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -81,19 +82,21 @@ bool is_fresh(const Now& now, const SeenFencing& seen) {
   return seen.awaits_ring || now.steady - seen.at < kFencingShows;
 }
 
-/// Keeps a fencing for later if the last ones like it failed a moment ago.
-bool postpone(const TransitionContext& state, std::uint32_t transition,
-              const model::GraphAction& action, const std::string& kind) {
-  Coordination& coordination = state.coordination;
-  const auto failed = coordination.failed_fencings.find({std::string(action.node), kind});
-  if (failed == coordination.failed_fencings.end() || failed->second.next_try <= state.now.steady) {
-    return false;
-  }
+/// Whether the last fencings like this one failed a moment ago, or succeeded without an effect.
+bool is_too_early(const TransitionContext& state, const std::string& target,
+                  const std::string& kind) {
+  const auto& failures = state.coordination.failed_fencings;
+  const auto failed = failures.find({target, kind});
+  if (failed != failures.end() && failed->second.next_try > state.now.steady) return true;
+  return kind != "on" && withholds_fencing(state, target);
+}
+
+void postpone(Coordination& coordination, std::uint32_t transition,
+              const model::GraphAction& action) {
   std::erase_if(coordination.postponed_fencings, [&](const PostponedFencing& postponed) {
     return !awaits_action(coordination, postponed.transition, postponed.action.id);
   });
   coordination.postponed_fencings.push_back({transition, action});
-  return true;
 }
 
 }  // namespace
@@ -104,11 +107,17 @@ void request_fencing(const TransitionContext& state, const Transition& transitio
   const std::string kind(attribute_of(action, "CRM_meta_stonith_action"));
   for (auto& [token, pending] : coordination.fencing) {
     if (pending.target != action.node || pending.action != kind) continue;
+    // An unfencing with other parameters does not stand for this one. It has to end first, because
+    // the fencers would merge the two requests.
+    if (kind == "on" && pending.device_digests != attribute_of(action, "CRM_meta_digests_all")) {
+      return postpone(coordination, transition.number(), action);
+    }
     pending.action_id = action.id;
     pending.transition = transition.number();
     return;
   }
-  if (postpone(state, transition.number(), action, kind)) return;
+  if (is_too_early(state, std::string(action.node), kind))
+    return postpone(coordination, transition.number(), action);
   const FenceToken token(coordination.next_fence++);
   PendingFence pending;
   pending.target = action.node;
@@ -181,9 +190,15 @@ void fencing_succeeded(const TransitionContext& state, const event::FenceFinishe
   coordination.failed_fencings.erase({pending.target, pending.action});
   const message::Fenced fenced = success_of(state.now, pending);
   const bool kills = pending.action != "on";
+  if (kills) note_fencing_succeeded(state, pending.target);
   const bool doubtful =
       kills && whereabouts(state, pending.target, pending.incarnation) != Whereabouts::kGone;
-  if (!state.agreement.synchronized() || (doubtful && event.by_hand)) {
+  if (!kills && (!state.agreement.synchronized() ||
+                 incarnation_of(state, pending.target) != pending.incarnation)) {
+    // The target may have been fenced since the agent ran, so the next plan unfences it again.
+    coordination.fencing.erase(found);
+    need_plan(state, Urgency::kHard);
+  } else if (!state.agreement.synchronized() || (doubtful && event.by_hand)) {
     // The members are changing, or a person said so of a node that is alive: the group is told once
     // that is over. Nobody may wait for this request any more.
     state.observations.fenced[pending.target] = {fenced, state.now.steady, event.by_hand};
@@ -286,6 +301,8 @@ void on_fence_finished(const TransitionContext& state, const event::FenceFinishe
 void on_fence_observed(const TransitionContext& state, const event::FenceObserved& event) {
   if (!event.succeeded || event.action == "on") return;
   if (is_being_fenced(state.coordination, event.target)) return;
+  // The device may have hit an earlier boot. If the node is lost again, the DC fences it itself.
+  if (event.target_returned && !event.by_hand) return;
   // It may have been the boot before that was hit. A person's word is told at once.
   if (!event.by_hand && booted_lately(state, event.target)) return;
   const auto known = state.observations.fenced.find(event.target);
@@ -329,6 +346,7 @@ bool awaits_fencing(const Coordination& coordination, const message::Fenced& mes
 void fencing_told(const TransitionContext& state, const message::Fenced& message, bool counts) {
   Coordination& coordination = state.coordination;
   coordination.telling.erase(message.target);
+  if (counts && message.action != "on") note_fencing_accepted(state, message.target);
   for (auto fence = coordination.fencing.begin(); fence != coordination.fencing.end();) {
     const PendingFence& pending = fence->second;
     if (pending.target != message.target || pending.action != message.action) {
@@ -340,9 +358,13 @@ void fencing_told(const TransitionContext& state, const message::Fenced& message
     } else if (awaits_action(coordination, pending.transition, pending.action_id)) {
       coordination.running.at(pending.transition).transition.confirm(pending.action_id);
       note_progress(coordination, pending.transition);
+    } else if (message.action == "on" && coordination.planning) {
+      // That plan has not seen this unfencing, and would repeat it.
+      need_plan(state, Urgency::kHard);
     }
     fence = coordination.fencing.erase(fence);
   }
+  if (message.action == "on") request_postponed_fencings(state);
 }
 
 void forget_seen_fencing(Observations& observations, const std::string& target) {

@@ -183,6 +183,9 @@ struct FenceObserved {
   std::string executor{};  ///< the node that used the device; may be empty
   std::string client{};
   std::string reason{};  ///< of a failure
+  /// The target joined the cluster while the device was at work, which may have hit an earlier
+  /// boot.
+  bool target_returned = false;
 };
 
 /// Answer to effect Persist, in the order of the effects. A failed write leaves the previous

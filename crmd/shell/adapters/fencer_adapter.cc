@@ -49,33 +49,40 @@ FencerAdapter::FencerAdapter(daemon::EventLoop& loop, Deliver deliver, OnFenceTe
                .on_fence = [this](const client::FenceEvent& fencing) { on_fence(fencing); },
                .on_fence_test = std::move(on_fence_test)}) {}
 
-void FencerAdapter::fence(const effect::Fence& request) {
-  requests_[request.token] = request;
-  if (client_.connected()) ask(request);
-}
-
-void FencerAdapter::ask(const effect::Fence& request) {
+void FencerAdapter::fence(const effect::Fence& request, const cib::Version& configuration) {
   client::FenceRequest wanted;
   wanted.target = request.target;
   wanted.action = request.action;
   wanted.timeout = whole_seconds(request.timeout);
   wanted.delay =
       request.delay.count() < 0 ? std::chrono::seconds(-1) : whole_seconds(request.delay);
-  client_.fence(wanted,
-                [this, token = request.token](const base::Result<client::FencerResult>& answer) {
-                  if (!answer && answer.error().code == Errc::kNotConnected) return;
-                  if (requests_.erase(token) == 0) return;
-                  event::FenceFinished finished{token, answer && answer->ok(), ""};
-                  finished.by_hand = answer && answer->delegate == client::kHumanDelegate;
-                  if (!finished.succeeded)
-                    finished.reason = answer ? reason_of(*answer) : answer.error().message;
-                  deliver_(std::move(finished));
-                });
+  if (request.action == "on") wanted.configuration = configuration;
+  requests_[request.token] = wanted;
+  if (client_.connected()) ask(request.token, wanted);
+}
+
+void FencerAdapter::report_sbd(bool follows) {
+  sbd_follows_ = follows;
+  if (!client_.connected()) return;
+  // A fencer that misses this has lost the connection, and counts sbd as not following.
+  client_.report_sbd(follows, [](const base::Result<client::FencerResult>&) {});
+}
+
+void FencerAdapter::ask(FenceToken token, const client::FenceRequest& request) {
+  client_.fence(request, [this, token](const base::Result<client::FencerResult>& answer) {
+    if (!answer && answer.error().code == Errc::kNotConnected) return;
+    if (requests_.erase(token) == 0) return;
+    event::FenceFinished finished{token, answer && answer->ok(), ""};
+    finished.by_hand = answer && answer->delegate == client::kHumanDelegate;
+    if (!finished.succeeded) finished.reason = answer ? reason_of(*answer) : answer.error().message;
+    deliver_(std::move(finished));
+  });
 }
 
 void FencerAdapter::on_connected() {
-  const std::map<FenceToken, effect::Fence> again = requests_;
-  for (const auto& [token, request] : again) ask(request);
+  if (sbd_follows_) report_sbd(true);
+  const std::map<FenceToken, client::FenceRequest> again = requests_;
+  for (const auto& [token, request] : again) ask(token, request);
 }
 
 void FencerAdapter::on_fence(const client::FenceEvent& fencing) {
@@ -90,7 +97,8 @@ void FencerAdapter::on_fence(const client::FenceEvent& fencing) {
                                 .id = fencing.id,
                                 .executor = fencing.delegate,
                                 .client = fencing.client,
-                                .reason = fencing.result.ok() ? "" : reason_of(fencing.result)});
+                                .reason = fencing.result.ok() ? "" : reason_of(fencing.result),
+                                .target_returned = fencing.target_returned});
 }
 
 }  // namespace systole::crmd

@@ -26,16 +26,21 @@ class FencerAdapter {
 
   void start() { client_.start(); }
 
-  void fence(const effect::Fence& request);
+  /// `configuration` is the version of the CIB that the request was planned with.
+  void fence(const effect::Fence& request, const cib::Version& configuration);
+
+  /// Tells the fencer, now and after each reconnection, whether sbd follows the CIB.
+  void report_sbd(bool follows);
 
  private:
-  void ask(const effect::Fence& request);
+  void ask(FenceToken token, const client::FenceRequest& request);
   void on_connected();
   void on_fence(const client::FenceEvent& fencing);
 
   Deliver deliver_;
-  std::map<FenceToken, effect::Fence> requests_;  ///< unanswered
-  client::FencerClient client_;                   ///< last: its callbacks use the others
+  bool sbd_follows_ = false;
+  std::map<FenceToken, client::FenceRequest> requests_;  ///< unanswered
+  client::FencerClient client_;                          ///< last: its callbacks use the others
 };
 
 }  // namespace systole::crmd

@@ -48,6 +48,18 @@ std::string ping_answer(const cib::Document& document, std::string_view ping_id)
       .text();
 }
 
+/// The sbd of a remote node has the same name, but its requests come from a proxy that is not root.
+bool is_sbd_watcher(const ipc::Peer& peer, std::string_view client_name) {
+  return peer.pid != 0 && peer.uid == 0 && client_name == "sbd:pcmk";
+}
+
+bool reads_whole_cib(const CibRequest& request) {
+  const cib::CallOptions options(request.options);
+  return cib::operation_named(request.operation) == cib::Operation::kQuery &&
+         request.section.empty() && !options.has(cib::CallOption::kXpath) &&
+         !options.has(cib::CallOption::kNoChildren);
+}
+
 CibAnswer failure(Errc code, std::string message) {
   CibAnswer answer;
   answer.error = base::Error{code, std::move(message)};
@@ -77,8 +89,9 @@ void CibEndpoint::follow_ports() {
                      root.attribute_or("remote-clear-port", {}));
 }
 
-Result<std::unique_ptr<CibEndpoint>> CibEndpoint::start(EndpointContext& context) {
+Result<std::unique_ptr<CibEndpoint>> CibEndpoint::start(EndpointContext& context, OnSbd on_sbd) {
   std::unique_ptr<CibEndpoint> endpoint(new CibEndpoint(context));
+  endpoint->on_sbd_ = std::move(on_sbd);
   constexpr std::array<const char*, 3> kNames = {
       ipc::endpoint::kCibReadOnly, ipc::endpoint::kCibReadWrite, ipc::endpoint::kCibDaemon};
   for (std::size_t i = 0; i < kNames.size(); ++i) {
@@ -116,6 +129,7 @@ void CibEndpoint::on_request(Service& service, const ipc::Peer& peer, const ipc:
   }
   if (auto* registration = std::get_if<CibRegistration>(&*decoded)) {
     service.clients[peer.connection].name = registration->client_name;
+    service.clients[peer.connection].is_sbd = is_sbd_watcher(peer, registration->client_name);
     // A client on another machine was told its number when it was let in.
     if (service.server.get() == remote_) return;
     const std::string text = encode_cib_registration(peer.uuid);
@@ -134,6 +148,17 @@ void CibEndpoint::on_disconnect(Service& service, const ipc::Peer& peer) {
   std::erase_if(calls_, [&](const auto& call) {
     return call.second.service == &service && call.second.connection == peer.connection;
   });
+  review_sbd();
+}
+
+void CibEndpoint::review_sbd() {
+  bool follows = false;
+  for (const Service& service : services_) {
+    for (const auto& [connection, client] : service.clients) {
+      follows = follows || (client.is_sbd && client.has_read_all && client.wants_diffs);
+    }
+  }
+  if (std::exchange(sbd_follows_, follows) != follows && on_sbd_) on_sbd_(follows);
 }
 
 void CibEndpoint::on_subscription(Service& service, const ipc::Peer& peer,
@@ -143,6 +168,7 @@ void CibEndpoint::on_subscription(Service& service, const ipc::Peer& peer,
   client.user = acting_user(peer, subscription.user);
   if (subscription.notice == CibNotice::kDiff) client.wants_diffs = subscription.active;
   if (subscription.notice == CibNotice::kRefresh) client.wants_refreshes = subscription.active;
+  review_sbd();
   if (!message.expects_response()) return;
   const AckStatus status = subscription.notice ? AckStatus::kOk : AckStatus::kInvalid;
   (void)service.server->respond(peer.connection, message.id, acknowledgement(status)).ok();
@@ -162,7 +188,8 @@ void CibEndpoint::on_operation(Service& service, const ipc::Peer& peer, const ip
             .request = message.id,
             .as_response = message.expects_response(),
             .discarded = (request.options & kCibDiscardReply) != 0,
-            .head = {request.operation, operation.call_id, peer.uuid, request.options}};
+            .head = {request.operation, operation.call_id, peer.uuid, request.options},
+            .reads_all = reads_whole_cib(request)};
   if (auto answer = answer_here(service, operation)) {
     if (answer->error) {
       log(LogLevel::kInfo, "Refused ", request.operation, " of ", describe(peer, request.client),
@@ -227,31 +254,36 @@ void CibEndpoint::reply(const effect::ReplyCib& reply) {
     log(nothing ? LogLevel::kDebug : LogLevel::kInfo, to.head.operation,
         " was refused: ", reply.answer.error->message);
   }
-  send(to, reply.answer);
+  if (!send(to, reply.answer) || !to.reads_all || reply.answer.error) return;
+  const auto client = to.service->clients.find(to.connection);
+  if (client != to.service->clients.end()) client->second.has_read_all = true;
+  review_sbd();
 }
 
-void CibEndpoint::send(const Return& to, const CibAnswer& answer) {
-  if (to.discarded && !to.as_response) return;
-  send_text(to, encode_cib_reply(to.head, answer));
+bool CibEndpoint::send(const Return& to, const CibAnswer& answer) {
+  if (to.discarded && !to.as_response) return false;
+  const bool sent = send_text(to, encode_cib_reply(to.head, answer));
   if (answer.error && answer.error->code == Errc::kSchemaUnchanged) {
     const std::string text =
         encode_cib_upgrade_notice(to.head, -base::legacy_number(answer.error->code));
     (void)to.service->server->send_event(to.connection, text).ok();
   }
+  return sent;
 }
 
-void CibEndpoint::send_text(const Return& to, const std::string& text) {
+bool CibEndpoint::send_text(const Return& to, const std::string& text) {
   CibTransport& server = *to.service->server;
   const auto sent = to.as_response ? server.respond(to.connection, to.request, text)
                                    : server.send_event(to.connection, text);
-  if (sent || sent.error().code == Errc::kNotConnected) return;
+  if (sent || sent.error().code == Errc::kNotConnected) return sent.ok();
   log(LogLevel::kError, "The answer to ", to.head.operation,
       " cannot be sent: ", sent.error().message);
-  if (sent.error().code != Errc::kTooLarge) return;
+  if (sent.error().code != Errc::kTooLarge) return false;
   const std::string apology = encode_cib_reply(to.head, failure(Errc::kTooLarge, ""));
   (void)(to.as_response ? server.respond(to.connection, to.request, apology)
                         : server.send_event(to.connection, apology))
       .ok();
+  return false;
 }
 
 void CibEndpoint::notify(const effect::NotifyCib& change) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -20,7 +21,12 @@ namespace systole::crmd {
 /// changes; and to clients on other machines, when the CIB names ports for them.
 class CibEndpoint {
  public:
-  static base::Result<std::unique_ptr<CibEndpoint>> start(EndpointContext& context);
+  /// Called when sbd begins or ceases to follow the CIB. It follows while its Pacemaker watcher is
+  /// connected, has been sent the whole CIB, and is subscribed to the changes.
+  using OnSbd = std::function<void(bool follows)>;
+
+  static base::Result<std::unique_ptr<CibEndpoint>> start(EndpointContext& context,
+                                                          OnSbd on_sbd = {});
 
   void reply(const effect::ReplyCib& reply);
   void notify(const effect::NotifyCib& change);
@@ -34,6 +40,8 @@ class CibEndpoint {
     std::string user;
     bool wants_diffs = false;
     bool wants_refreshes = false;
+    bool is_sbd = false;
+    bool has_read_all = false;
   };
   struct Service {
     bool read_only = false;
@@ -48,6 +56,7 @@ class CibEndpoint {
     bool as_response = false;
     bool discarded = false;
     CibCallHead head;
+    bool reads_all = false;  ///< the call is a query of the whole CIB
   };
 
   explicit CibEndpoint(EndpointContext& context);
@@ -63,10 +72,14 @@ class CibEndpoint {
   std::optional<CibAnswer> answer_here(const Service& service, const CibOperation& operation) const;
   /// Whether the node `host` has the replica.
   bool can_answer(const std::string& host) const;
-  void send(const Return& to, const CibAnswer& answer);
-  static void send_text(const Return& to, const std::string& text);
+  /// Both return whether the client was sent the answer.
+  bool send(const Return& to, const CibAnswer& answer);
+  static bool send_text(const Return& to, const std::string& text);
+  void review_sbd();
 
   EndpointContext& context_;
+  OnSbd on_sbd_;
+  bool sbd_follows_ = false;
   /// The three names, and the clients on other machines.
   std::array<Service, 4> services_;
   RemoteServer* remote_ = nullptr;  ///< of the last of them

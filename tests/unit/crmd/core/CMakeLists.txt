@@ -36,6 +36,8 @@ systole_test(crmd_core_test
     membership/watchdog_test.cc
     replication/whole_replacement_test.cc
     transition/winding_down_test.cc
+    transition/repeated_fencings_test.cc
+    replication/usable_cib_test.cc
   DEPS crmd_core
 )
 

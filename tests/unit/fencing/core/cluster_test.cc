@@ -544,5 +544,23 @@ TEST(Chaos, NeverInventsASuccess_AndAgrees_WhateverHangs) {
   }
 }
 
+TEST(FenceNotice, SaysWhetherTheTargetReturnedBeforeTheDeviceAnswered) {
+  for (const bool returns : {false, true}) {
+    FakeCluster cluster(1);
+    const Configuration configuration = make_configuration(3, {make_device("power", "n1 n2 n3")});
+    for (unsigned node : {1U, 2U, 3U}) cluster.start(node, configuration);
+    cluster.run();
+    cluster.behave = [](unsigned, const RunAgent&) {
+      return AgentBehaviour{.duration = milliseconds(20000)};
+    };
+    cluster.fence(1, "n3", Action::kReboot);
+    cluster.later(1, milliseconds(1000), [&] { cluster.crash(3); });
+    if (returns) cluster.later(1, milliseconds(2000), [&] { cluster.start(3, configuration); });
+    cluster.run();
+    ASSERT_FALSE(cluster.notices.empty());
+    for (const HistoryEntry& notice : cluster.notices) EXPECT_EQ(notice.target_returned, returns);
+  }
+}
+
 }  // namespace
 }  // namespace systole::fencing::test

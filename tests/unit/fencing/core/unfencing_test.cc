@@ -158,5 +158,98 @@ TEST(Unfencing, WaitsForNoDelayOfTheDevice) {
   EXPECT_EQ(cluster.now, milliseconds(2200)) << "who asks may want one";
 }
 
+/// Two fencers whose fabric device has a list of disks, and the lists that its agent has got.
+class UnfencingVersions : public testing::Test {
+ protected:
+  UnfencingVersions() {
+    cluster_.behave = [this](unsigned, const RunAgent& run) {
+      disks_.push_back(run.input.at("devices"));
+      return AgentBehaviour{};
+    };
+    for (unsigned node : {1U, 2U}) {
+      cluster_.start(node, with_disks("sda"));
+      read(node, 1, "sda");
+    }
+    cluster_.run();
+  }
+
+  static Configuration with_disks(const std::string& disks) {
+    Device device = fabric("n1 n2");
+    device.parameters["devices"] = disks;
+    return make_configuration(2, {device});
+  }
+
+  void read(unsigned node, int epoch, const std::string& disks) {
+    cluster_.give(node, ConfigurationChanged{with_disks(disks)});
+    cluster_.give(node, VersionRead{{0, epoch}});
+  }
+
+  void unfence(int epoch) {
+    cluster_.fence(1, "n2", Action::kOn, {.configuration = ConfigurationVersion{0, epoch}});
+  }
+
+  bool succeeded() {
+    cluster_.run();
+    return !cluster_.replies.empty() && cluster_.replies.back().entry.result.ok();
+  }
+
+  FakeCluster cluster_{1};
+  std::vector<std::string> disks_;
+};
+
+TEST_F(UnfencingVersions, TargetWaitsForTheConfigurationOfTheRequest) {
+  read(1, 2, "sda,sdb");
+  unfence(2);
+  cluster_.later(2, milliseconds(10000), [this] { read(2, 2, "sda,sdb"); });
+  EXPECT_TRUE(succeeded());
+  EXPECT_THAT(disks_, ElementsAre("sda,sdb"));
+}
+
+TEST_F(UnfencingVersions, Fails_WhenTheTargetNeverGetsThatConfiguration) {
+  read(1, 2, "sda,sdb");
+  unfence(2);
+  EXPECT_FALSE(succeeded());
+  EXPECT_THAT(disks_, IsEmpty());
+}
+
+TEST_F(UnfencingVersions, Fails_WhenTheDeviceHasChangedSince) {
+  read(2, 2, "sdb");
+  unfence(1);
+  EXPECT_FALSE(succeeded());
+  EXPECT_THAT(disks_, IsEmpty());
+}
+
+TEST_F(UnfencingVersions, IgnoresLaterChangesOfOtherThings) {
+  read(2, 5, "sda");
+  unfence(1);
+  EXPECT_TRUE(succeeded());
+}
+
+TEST_F(UnfencingVersions, Succeeds_AfterALowerVersionHasWon) {
+  read(2, 9, "sdb");
+  for (unsigned node : {1U, 2U}) read(node, 3, "sdb");
+  unfence(3);
+  EXPECT_TRUE(succeeded());
+}
+
+TEST_F(UnfencingVersions, IgnoresALateRegistrationWithTheOldParameters) {
+  for (unsigned node : {1U, 2U}) read(node, 2, "sda,sdb");
+  Device old = started("n1 n2");
+  old.parameters["devices"] = "sda";
+  cluster_.give(2, DeviceRegistered{old});
+  unfence(2);
+  EXPECT_TRUE(succeeded());
+  EXPECT_THAT(disks_, ElementsAre("sda,sdb"));
+}
+
+TEST_F(UnfencingVersions, IsNotMergedWithARunForAnOlderConfiguration) {
+  unfence(1);
+  while (disks_.empty()) ASSERT_TRUE(cluster_.step_once());
+  for (unsigned node : {1U, 2U}) read(node, 2, "sda,sdb");
+  unfence(2);
+  EXPECT_TRUE(succeeded());
+  EXPECT_THAT(disks_, ElementsAre("sda", "sda,sdb"));
+}
+
 }  // namespace
 }  // namespace systole::fencing::test

@@ -268,6 +268,47 @@ TEST(Watchdog, ProvesNothing_WhileCorosyncCountsTheNode) {
   EXPECT_FALSE(world.only_reply().result.ok()) << "only its fencer has ended";
 }
 
+TEST(Watchdog, CountsOnlyWhileSbdFollowsTheCib) {
+  for (const bool follows_again : {false, true}) {
+    World world(1, 3);
+    world.start_all();
+    world.cluster.give(3, SbdChanged{.follows = false});
+    world.cluster.give(3, SbdChanged{.follows = follows_again});
+    world.cluster.run(milliseconds(1000));
+    world.crash(3);
+    world.cluster.fence(1, "n3", Action::kReboot);
+    world.cluster.run();
+    EXPECT_EQ(world.only_reply().result.ok(), follows_again);
+  }
+}
+
+TEST(Watchdog, ProvesNothing_WhenSbdStopsFollowingDuringTheFencing) {
+  World world(1, 3);
+  world.start_all();
+  // The node does not carry out the order to reset itself.
+  world.cluster.on_power_off = [](unsigned) {};
+  world.cluster.fence(1, "n3", Action::kReboot);
+  world.cluster.later(1, milliseconds(1000),
+                      [&] { world.cluster.give(3, SbdChanged{.follows = false}); });
+  world.cluster.later(1, milliseconds(2000), [&] { world.crash(3); });
+  world.cluster.run();
+  EXPECT_THAT(world.only_reply().result.reason, HasSubstr("no diskless sbd is known to follow"));
+}
+
+TEST(Watchdog, OfAnSbdThatStoppedFollowing_IsNone_ForAFencerThatWasAwayThen) {
+  World world(1, 3);
+  world.start_all();
+  world.cluster.partition({{1}, {2, 3}});
+  world.cluster.give(3, SbdChanged{.follows = false});
+  world.cluster.run(milliseconds(1000));
+  world.crash(3);
+  world.cluster.partition({{1, 2}});
+  world.cluster.run(milliseconds(1000));
+  world.cluster.fence(1, "n3", Action::kReboot);
+  world.cluster.run();
+  EXPECT_EQ(world.only_reply().result.status, ExecutionStatus::kNoFenceDevice);
+}
+
 TEST(Watchdog, OfANodeWithoutSbd_IsNone) {
   World world(1, 3);
   world.start(1);

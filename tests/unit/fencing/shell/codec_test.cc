@@ -16,6 +16,7 @@ HistoryEntry entry() {
   made.client_id = "c";
   made.date = {.seconds = 1234567890, .nanoseconds = 5};
   made.state = OperationState::kFailed;
+  made.target_returned = true;
   made.result = failure(ExecutionStatus::kTimeout, "no answer\nat all");
   return made;
 }
@@ -24,6 +25,7 @@ Operation operation() {
   Operation made;
   made.entry = entry();
   made.order.delay.reset();
+  made.order.configuration = {1, 7};
   made.order.tolerance = milliseconds(7);
   made.requesters = {{.node = NodeNumber(2), .token = Token(99)}};
   DeviceOffer offer;

@@ -32,6 +32,13 @@ TEST(RequestReader, UnderstandsWhatTheClientWrites) {
   EXPECT_TRUE(fence->order.allow_self);
 }
 
+TEST(RequestReader, ReadsTheVersionOfAnUnfencing) {
+  const xml::Document input =
+      client::fence_input({.target = "n1", .action = "on", .configuration = cib::Version{1, 7, 3}});
+  const xml::Document request = parse(client::fencer_call_message({.op = "st_fence"}, &input));
+  EXPECT_EQ(read_fence(request.root())->order.configuration, (ConfigurationVersion{1, 7}));
+}
+
 TEST(RequestReader, ReadsDevicesWithOddParameterNames) {
   const xml::Document input = client::device_input(
       {.id = "f", .agent = "fence_x", .parameters = {{"9lives", "cat"}, {"ip", "a<b"}}});

@@ -68,6 +68,21 @@ class Fencing : public testing::Test {
   Group group_{3};
 };
 
+TEST_F(Fencing, ByAnotherClient_IsIgnored_WhenTheTargetReturnedBeforeItEnded) {
+  group_.pass(std::chrono::minutes(5));
+  lose();
+  event::FenceObserved observed{.target = "node3",
+                                .action = "reboot",
+                                .succeeded = true,
+                                .origin = "node2",
+                                .target_returned = true};
+  group_.handle(1, observed);
+  EXPECT_EQ(expected_of_lost_node(), "member");
+  observed.target_returned = false;
+  group_.handle(1, observed);
+  EXPECT_EQ(expected_of_lost_node(), "down");
+}
+
 TEST_F(Fencing, OfAnEarlierBoot_StartsNothing_AndIsAskedForAgain) {
   lose();
   plan_recovery();

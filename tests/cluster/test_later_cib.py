@@ -1,0 +1,59 @@
+"""Nodes start on a cib.xml that a later Pacemaker has written, or on one that they cannot use."""
+
+import pathlib
+import shutil
+
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest, configuration, dummy
+
+
+def write_cib(node: labs.Node, feature_set: str, schema: str) -> pathlib.Path:
+    """Replaces the stored configuration of a node that is off."""
+    node.make_disk()
+    folder = node.directory / "var-lib-pacemaker" / "cib"
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir()
+    path = folder / "cib.xml"
+    path.write_text(f'<cib crm_feature_set="{feature_set}" validate-with="{schema}" admin_epoch="0" epoch="9" num_updates="0">'
+                    f'{configuration(dummy("service"), options=[("fencing-enabled", "true")])}</cib>')
+    # The controller keeps the file as a backup by a hard link, which needs write access.
+    path.chmod(0o666)
+    return path
+
+
+class LaterCib(ClusterTest):
+    """All nodes start with the same file of Pacemaker 3.0.0."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.lab = cls.make_lab()
+        cls.addClassCleanup(cls.lab.destroy)
+        cls.lab.create()
+        for node in cls.lab.nodes:
+            write_cib(node, "3.20.0", "pacemaker-4.0")
+            node.start()
+        cls.wait_for_coordinator()
+
+    def test_a_cib_of_pacemaker_3_runs_and_keeps_its_versions(self) -> None:
+        labs.wait_until(lambda: self.where("service"), 30, "the service runs")
+        node = self.lab.node("node1")
+        node.run("crm_attribute", "--name", "batch-limit", "--update", "7")
+        for unusable in ('<cib crm_feature_set="3.21.0"/>', '<cib validate-with="pacemaker-9.0"/>'):
+            self.assertNotEqual(node.run("cibadmin", "--modify", "--xml-text", unusable, check=False).returncode, 0)
+        text = node.run("cibadmin", "--query").stdout
+        for expected in ('crm_feature_set="3.20.0"', 'validate-with="pacemaker-4.0"', 'name="batch-limit"'):
+            self.assertIn(expected, text)
+        self.assertNotIn("status could not be updated", node.log())
+
+    def test_an_unknown_schema_keeps_the_node_out_and_its_file_unchanged(self) -> None:
+        node = self.lab.node("node3")
+        node.run("pacemakerd", "--shutdown")
+        labs.wait_until(lambda: not node.pids("pacemakerd"), 60, "the supervisor of node3 has exited")
+        node.kill()
+        path = write_cib(node, "3.20.0", "pacemaker-9.0")
+        text = path.read_text()
+        node.start()
+        labs.wait_until(lambda: "'pacemaker-9.0' is no known schema" in node.log(), 30, "node3 says why it stays out")
+        labs.wait_until(lambda: not node.pids("pacemakerd"), 30, "the supervisor of node3 has exited")
+        self.assertEqual(list(path.parent.iterdir()), [path])
+        self.assertEqual(path.read_text(), text)
