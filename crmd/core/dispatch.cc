@@ -52,9 +52,7 @@ struct Applier {
   void operator()(const message::Cancel& m) const {
     on_cancel(state.operation_context(), sender, m);
   }
-  void operator()(const message::Leave& m) const {
-    on_leave_order(state.membership_context(), sender, m);
-  }
+  void operator()(const message::Leave& m) const { handle_leave(state, sender, m); }
   void operator()(const message::GivenUp& m) const {
     on_given_up(state.membership_context(), sender, m);
   }

@@ -9,7 +9,7 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/roster.h"
 #include "crmd/core/membership/shutdown.h"
-#include "crmd/core/operations/history_entry.h"
+#include "crmd/core/node_events.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -119,15 +119,6 @@ void restore_stopped_node(ControllerState& state, NodeNumber node, const std::st
   peer.leaving = true;
 }
 
-bool may_run_resources(const Replica& replica, NodeNumber node) {
-  const xml::Element resources = recorded_resources(replica, node_id(node));
-  if (!resources) return false;
-  for (const xml::Element resource : resources.children("lrm_resource")) {
-    if (may_be_running(resource)) return true;
-  }
-  return false;
-}
-
 /// Whether a fencing of this node ends its boot, and with it the record. Fabric fencing does not,
 /// and sbd does not reset a node whose cluster manager was stopped.
 bool fencing_erases_record(const ControllerState& state) {
@@ -154,7 +145,7 @@ std::map<NodeNumber, std::string> nodes_that_stay_stopped(const ControllerState&
     // A member of Corosync would see this node as pending; any other node would fence it.
     if (!erased && !state.quorum.members.contains(node)) continue;
     // The history of a node that was stopped in maintenance mode is not in the record.
-    if (may_run_resources(state.replica, node) || !state.replica.names.contains(node)) continue;
+    if (may_run_services(state.replica, node) || !state.replica.names.contains(node)) continue;
     nodes[node] = node_name(state.replica, node);
   }
   return nodes;

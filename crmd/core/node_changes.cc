@@ -11,7 +11,7 @@ NodeChanges::NodeChanges(ControllerState& state, NodeNumber sender,
     : message_(message), request_(request) {
   const bool deletes = request.operation == cib::Operation::kDelete ||
                        request.operation == cib::Operation::kDeleteAlt;
-  if (deletes && message.token != 0) with_entry_ = nodes_with_entry(state.replica);
+  if (deletes && message.request.client != "crmd") with_entry_ = nodes_with_entry(state.replica);
   if (!is_description(message)) return;
   // The description goes by id, and would give the attributes of one node to another.
   correct_node_entries(state.membership_context(), request.origin.node, message.now);

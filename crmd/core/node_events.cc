@@ -8,6 +8,7 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/operations/history.h"
+#include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/ancestry.h"
@@ -68,6 +69,36 @@ void handle_fenced(ControllerState& state, const message::Fenced& message) {
   }
   pass_reports_on(state);
   fencing_told(state.transition_context(), message, counts);
+}
+
+void handle_leave(ControllerState& state, NodeNumber sender, const message::Leave& message) {
+  const auto peer = state.members.peers.find(message.target);
+  const bool is_valid = message.round == state.agreement.round &&
+                        coordinator_of(state.agreement, state.members) == sender &&
+                        peer != state.members.peers.end();
+  // A shutdown does not stop unmanaged resources, and they are started elsewhere once the node is
+  // gone and its fencing counts.
+  if (is_valid && peer->second.condemned && may_run_services(state.replica, message.target)) {
+    if (message.target == state.self()) {
+      state.exiting = true;
+      state.out.push_back(effect::Exit{
+          effect::After::kReset,
+          "this node was reported as fenced and still runs resources that are not managed"});
+      return;
+    }
+    // The group waits until the node has left Corosync, not only until its controller has ended.
+    if (state.agreement.level >= 4) return;
+  }
+  on_leave_order(state.membership_context(), sender, message);
+}
+
+bool may_run_services(const Replica& replica, NodeNumber node) {
+  const xml::Element resources = recorded_resources(replica, node_id(node));
+  if (!resources) return false;
+  for (const xml::Element resource : resources.children("lrm_resource")) {
+    if (resource.attribute("class") != "stonith" && may_be_running(resource)) return true;
+  }
+  return false;
 }
 
 void handle_quorum(ControllerState& state, NodeNumber sender, const message::Quorum& message) {

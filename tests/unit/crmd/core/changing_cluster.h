@@ -144,11 +144,11 @@ class ChangingCluster : public testing::Test {
   Group group_{0};
   Ids web_;       ///< where the service really runs
   Names fenced_;  ///< the targets of all fencings so far
-  bool quorate_ = true;
+  Ids reset_;     ///< the nodes that have asked for their own reset
 
  private:
   void tell_quorum() {
-    event::QuorumChanged quorum{.quorate = quorate_, .members = {}, .ring = ring_};
+    event::QuorumChanged quorum{.quorate = true, .members = {}, .ring = ring_};
     for (const std::uint32_t node : corosync_) quorum.members.emplace_back(node);
     for (const std::uint32_t node : running_) group_.handle(node, quorum);
   }
@@ -201,7 +201,10 @@ class ChangingCluster : public testing::Test {
       for (const effect::Execute& request : group_.effects<effect::Execute>(node)) {
         answers.emplace_back(node, perform(node, request.operation));
       }
-      if (!group_.effects<effect::Exit>(node).empty()) exited.insert(node);
+      for (const effect::Exit& exit : group_.effects<effect::Exit>(node)) {
+        exited.insert(node);
+        if (exit.after == effect::After::kReset) reset_.insert(node);
+      }
     }
     group_.clear();
     for (const auto& [node, answer] : answers) group_.handle(node, answer);

@@ -105,6 +105,17 @@ TEST_F(StoppedInMaintenance, IsPending_TheOtherManagerRestarts) {
   EXPECT_EQ(web_, Ids{2});
 }
 
+TEST_F(StoppedInMaintenance, ResetsItselfBeforeItsServiceMoves_ItIsFalselyConfirmedAsFenced) {
+  create(2, "node2");
+  set_attribute(2, "maintenance", "true");
+  group_.handle(1, event::FenceObserved{"node2", "off", true, "node1", true});
+  run();
+  EXPECT_EQ(reset_, Ids{2});
+  EXPECT_EQ(web_, Ids{2});
+  power_off({2});
+  EXPECT_EQ(web_, Ids{1});
+}
+
 /// The service runs on node1 of three, and needs a ticket.
 class GrantedTicket : public ChangingCluster {
  protected:
