@@ -23,6 +23,7 @@ systole_core_library(policy_core
     ordering/barriers.cc
     ordering/bind.cc
     ordering/blocked_colocations.cc
+    ordering/blocked_instances.cc
     ordering/collective_effects.cc
     ordering/collective_flags.cc
     ordering/collectives.cc

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "policy/graph/graph_builder.h"
+#include "policy/ordering/blocked_instances.h"
 #include "policy/ordering/orderer.h"
 
 namespace systole::policy {
@@ -39,6 +40,29 @@ bool give_up_blocked_migrations(const ActionPlan& actions, Status& status) {
   return found;
 }
 
+/// Returns whether the resource, or a part of it, was allowed on the node before.
+bool ban_for_order(Status& status, RscId id, NodeId node, RscId clone) {
+  TableCell& cell = status.tables.at(id, node);
+  bool changed = !cell.present || cell.score != base::Score::minus_infinity();
+  cell.present = true;
+  cell.score = base::Score::minus_infinity();
+  status.ledger.add(id, node, cell.score, {ScoreCause::kOrder, {}, clone});
+  for (const RscId child : status.resource(id).children) {
+    changed = ban_for_order(status, child, node, clone) || changed;
+  }
+  return changed;
+}
+
+/// Bans clones from the nodes where their instances cannot start, which takes another plan. What is
+/// colocated with them then goes elsewhere too. Returns whether there was such a case.
+bool give_up_blocked_instances(const ActionPlan& actions, Status& status) {
+  bool found = false;
+  for (const auto& [clone, node] : find_blocked_instances(actions)) {
+    found = ban_for_order(status, clone, node, clone) || found;
+  }
+  return found;
+}
+
 }  // namespace
 
 Plan plan(const model::Snapshot& snapshot, std::uint32_t transition_id, Reasons reasons) {
@@ -49,7 +73,8 @@ Plan plan(const model::Snapshot& snapshot, std::uint32_t transition_id, Reasons 
     out.placement = std::make_unique<Placement>(place(*out.status));
     out.actions = std::make_unique<ActionPlan>(decide_actions(*out.status, *out.placement));
     order_actions(*out.actions);
-  } while (give_up_blocked_migrations(*out.actions, *out.status));
+  } while (give_up_blocked_instances(*out.actions, *out.status) ||
+           give_up_blocked_migrations(*out.actions, *out.status));
   out.summary = summarize(*out.actions);
   out.graph = build_graph(*out.actions, transition_id);
   return out;

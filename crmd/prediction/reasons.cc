@@ -100,6 +100,8 @@ std::string ban_clause(const Plan& plan, RscId rsc, const policy::ScoreEntry& en
       return base::cat(node, " has an instance already");
     case ScoreCause::kCloneFull:
       return base::cat(other, " has enough instances");
+    case ScoreCause::kOrder:
+      return base::cat(other, " is ordered after a clone that does not run on ", node);
     default:
       return base::cat("it is not allowed on ", node);
   }

@@ -47,6 +47,7 @@ constexpr Name<ScoreCause> kCauses[] = {
     {ScoreCause::kNodeState, "node-state"},
     {ScoreCause::kNodeFull, "node-full"},
     {ScoreCause::kCloneFull, "clone-full"},
+    {ScoreCause::kOrder, "order"},
 };
 
 constexpr Name<NodeState> kStates[] = {

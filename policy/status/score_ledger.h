@@ -47,6 +47,7 @@ enum class ScoreCause : std::uint8_t {
   kNodeState,           ///< the node cannot take an instance now
   kNodeFull,            ///< the node has as many instances as it may have
   kCloneFull,           ///< the clone has as many instances as it may have
+  kOrder,               ///< the clone is ordered after an interleaved one that does not run there
 };
 
 /// What is behind one change of a score.

@@ -108,6 +108,9 @@ std::string ban_change(const Plan& plan, RscId rsc, const Contribution& contribu
       return base::cat("the other instance of ", other(plan, entry), " must leave ", node);
     case ScoreCause::kCloneFull:
       return base::cat(other(plan, entry), " must be allowed more instances");
+    case ScoreCause::kOrder:
+      return base::cat("the clone that ", other(plan, entry), " is ordered after must run on ",
+                       node);
     case ScoreCause::kDefault:
       return base::cat("the score of node ", node, " must be raised");
     case ScoreCause::kNodeState:
