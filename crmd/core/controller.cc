@@ -35,6 +35,7 @@
 #include "crmd/core/state.h"
 #include "crmd/core/transition/coordination.h"
 #include "crmd/core/transition/coordinator_watch.h"
+#include "crmd/core/transition/fence_targets.h"
 #include "lib/base/check.h"
 #include "lib/base/strings.h"
 
@@ -192,6 +193,10 @@ struct Handler {
     respell(e.target);
     alert_of_fencing(state.replica_context(), e);
     on_fence_observed(state.transition_context(), e);
+  }
+  void operator()(event::FencingsInFlight e) const {
+    for (std::string& target : e.targets) respell(target);
+    on_fencings_in_flight(state.transition_context(), e.targets);
   }
   void operator()(const event::Persisted& e) const { on_persisted(state.storage_context(), e); }
   void operator()(const event::PlanReady& e) const { on_plan_ready(state.transition_context(), e); }

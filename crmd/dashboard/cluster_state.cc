@@ -2,6 +2,7 @@
 
 #include "lib/cib/storage_notices.h"
 #include "lib/cib_model/snapshot_reader.h"
+#include "lib/cib_model/waits_reader.h"
 #include "lib/cli/local_time.h"
 #include "policy/render/view_json.h"
 #include "policy/view/build_view.h"
@@ -23,7 +24,8 @@ SharedState evaluate(xml::Element cib, Origin origin, const ViewObserver& observ
   }
   auto state = std::make_shared<ClusterState>(ClusterState{*std::move(snapshot)});
   const policy::Plan plan = policy::plan(state->snapshot);
-  const policy::view::View view = policy::view::build_view(plan, storage);
+  const policy::view::View view =
+      policy::view::build_view(plan, storage, cib_model::read_waits(cib));
   state->status_json = policy::render::view_json(view);
   state->recheck_by = plan.graph.recheck_by;
   observer(cib, plan, view);

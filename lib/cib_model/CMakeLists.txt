@@ -9,6 +9,7 @@ systole_library(lib_cib_model
     resources.cc
     snapshot_reader.cc
     status.cc
+    waits_reader.cc
     misread_values.cc
   DEPS lib_cib lib_xml lib_model lib_base
 )

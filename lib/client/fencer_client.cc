@@ -52,6 +52,9 @@ void FencerClient::connect() {
   if (handlers_.on_fence_test) {
     messages.push_back(fencer_subscribe_message(fencer_wire::kNotifyFenceTest, true));
   }
+  if (handlers_.on_history_changed) {
+    messages.push_back(fencer_subscribe_message(fencer_wire::kNotifyHistory, true));
+  }
   for (const std::string& message : messages) {
     if (const auto sent = connection_->send(message); !sent) return lose(sent.error());
   }
@@ -92,6 +95,8 @@ void FencerClient::on_event(const std::string& text) {
     handlers_.on_fence(read);
   } else if (root.attribute_or("subt", "") == fencer_wire::kNotifyFenceTest) {
     if (handlers_.on_fence_test) handlers_.on_fence_test(read_fence_test(root));
+  } else if (root.attribute_or("subt", "") == fencer_wire::kNotifyHistory) {
+    if (handlers_.on_history_changed) handlers_.on_history_changed();
   }
 }
 

@@ -33,6 +33,8 @@ class FencerClient {
     std::function<void(const FenceEvent&)> on_fence{};
     /// A fence test has ended, on any node.
     std::function<void(const model::FenceTest&)> on_fence_test{};
+    /// A fencing has begun or ended, or the fencers have merged their histories.
+    std::function<void()> on_history_changed{};
   };
   /// An error means that there is no answer (kNotConnected, kTimeout, kProtocol); what failed is in
   /// the result.

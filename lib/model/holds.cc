@@ -1,19 +1,28 @@
 #include "lib/model/holds.h"
 
+#include <algorithm>
 #include <array>
 #include <deque>
 #include <map>
 #include <utility>
 
 #include "lib/model/assumptions.h"
+#include "lib/model/kept_ties.h"
 #include "lib/model/plan_units.h"
 
 namespace systole::model {
 namespace {
 
 using UnitId = PlanUnits::UnitId;
-/// An index into the unfinished work.
-using Cause = std::size_t;
+
+struct Cause {
+  std::size_t work = 0;  ///< an index into the unfinished work
+  WaitReason reason = WaitReason::kOperation;
+};
+
+bool is_arrival(const GraphAction& action) {
+  return action.operation == "start" || action.operation == "migrate_from";
+}
 
 std::vector<std::string_view> resources_of(const std::vector<UnfinishedWork>& all_work) {
   std::vector<std::string_view> resources;
@@ -28,15 +37,21 @@ class HoldFinder {
   HoldFinder(const TransitionGraph& graph, const std::vector<UnfinishedWork>& work)
       : plan_(graph, resources_of(work)), work_(work), marks_(plan_.size()) {
     holds_.waits_for.resize(plan_.places());
+    holds_.reasons.resize(plan_.places());
     starting_.insert(graph.ties.starting.begin(), graph.ties.starting.end());
+    displaced_.insert(graph.ties.displaced.begin(), graph.ties.displaced.end());
   }
 
   Holds find() && {
     find_dispensable_probes();
-    for (Cause cause = 0; cause < work_.size(); ++cause) {
-      if (!work_[cause].resource.empty()) begin_with(cause);
+    for (std::size_t i = 0; i < work_.size(); ++i) {
+      if (!work_[i].resource.empty()) begin_with({i});
     }
     hold_fencings();
+    // An action gets the first reason that is found, so the most direct ones come first.
+    spread();
+    for (std::size_t i = 0; i < work_.size(); ++i) keep_ties({i, WaitReason::kEdit});
+    hold_for_fence_targets();
     hold_arrivals();
     spread();
     hold_for_own_probes();
@@ -65,11 +80,16 @@ class HoldFinder {
   struct Visit {
     UnitId unit = 0;
     PlanUnits::Direction direction = kUp;
-    Cause cause = 0;
+    Cause cause;
   };
 
   /// The cause that stands for actions of the plan itself.
-  Cause own_plan() const { return work_.size(); }
+  Cause own_plan() const { return {work_.size(), WaitReason::kNextPlan}; }
+
+  std::optional<Cause> cause_at(std::size_t place) const {
+    if (!holds_.waits_for[place]) return std::nullopt;
+    return Cause{*holds_.waits_for[place], holds_.reasons[place]};
+  }
 
   /// A connection may take a minute to fail, and then there is no such probe either.
   void find_dispensable_probes() {
@@ -91,7 +111,7 @@ class HoldFinder {
   }
 
   void begin_with(Cause cause) {
-    const UnfinishedWork& work = work_[cause];
+    const UnfinishedWork& work = work_[cause.work];
     const UnitId unit = plan_.unit_named(work.resource);
     unsettle(unit, cause);
     // If the plan knows the resource's state, it has ordered the resource's stop before whatever
@@ -103,7 +123,33 @@ class HoldFinder {
     if (const auto connection = plan_.connection_of(work.node)) {
       visits_.push_back({*connection, kUp, cause});
     }
-    if (!plan_.is_configured(unit) && !only_observes(work.task)) unsettle_all(cause);
+    if (!plan_.is_configured(unit) && !only_observes(work.task)) {
+      unsettle_all({cause.work, WaitReason::kEdit});
+    }
+  }
+
+  /// After an edit the plan need not order anything around the operation, not even around a start.
+  void keep_ties(Cause cause) {
+    const UnfinishedWork& work = work_[cause.work];
+    if (work.kept_ties.empty()) return;
+    if (!tie_writer_) tie_writer_.emplace(plan_.graph().ties);
+    if (tie_writer_->text_for(work.resource) == work.kept_ties) return;
+    const std::optional<KeptTies> kept = read_kept_ties(work.kept_ties);
+    if (!kept) return unsettle_all(cause);
+    for (const std::string_view name : kept->dependencies) keep_tie(name, kUp, cause);
+    for (const std::string_view name : kept->dependents) keep_tie(name, kDown, cause);
+  }
+
+  void keep_tie(std::string_view resource, PlanUnits::Direction direction, Cause cause) {
+    const auto found = plan_.names().find(resource);
+    if (found == plan_.names().end()) return;
+    visits_.push_back({found->second, direction, cause});
+    if (plan_.is_configured(found->second)) return;
+    // The stop of a deleted resource is held, so it must not start under a new name meanwhile.
+    const auto stops = [&](std::size_t place) {
+      return plan_.action_at(place).operation == "stop";
+    };
+    if (std::ranges::any_of(plan_.unit(found->second).actions, stops)) unsettle_all(cause);
   }
 
   /// The ties of a deleted resource are gone with it, and it may live on under a new name.
@@ -121,7 +167,8 @@ class HoldFinder {
 
   void hold(std::size_t place, Cause cause) {
     if (holds_.waits_for[place] || awaited_probes_.contains(place)) return;
-    holds_.waits_for[place] = cause;
+    holds_.waits_for[place] = cause.work;
+    holds_.reasons[place] = cause.reason;
     newly_held_.emplace_back(place, cause);
   }
 
@@ -141,10 +188,25 @@ class HoldFinder {
       const GraphAction& action = plan_.action_at(place);
       const std::optional<UnitId> unit = plan_.unit_at(place);
       if (unit && has_effect(action)) unsettle(*unit, cause);
+      if (unit && is_arrival(action) && plan_.unit(*unit).uses_capacity) {
+        hold_evictions(action.node, cause);
+      }
       // A connection stays as it is until its node is fenced.
       const std::optional<UnitId> connection = plan_.connection_of(action.node);
       if (action.kind == GraphActionKind::kFence && connection) unsettle(*connection, cause);
     }
+  }
+
+  /// No room is made for a start that is held: the next plan may put the resource elsewhere.
+  void hold_evictions(std::string_view node, Cause cause) {
+    if (cause.reason == WaitReason::kOperation) cause.reason = WaitReason::kCapacity;
+    const auto [begin, end] = displaced_.equal_range(node);
+    for (auto entry = begin; entry != end; ++entry) {
+      unsettle(entry->second, cause);
+      // What it is colocated with may be leaving only for its sake.
+      visits_.push_back({entry->second, kUp, cause});
+    }
+    displaced_.erase(begin, end);
   }
 
   /// A unit that has nothing to do passes the wait on in one direction only. Two services on one
@@ -161,15 +223,37 @@ class HoldFinder {
   /// A node is not fenced twice, and the state of a remote node is that of its connection.
   void hold_fencings() {
     std::map<std::string_view, Cause> causes;
-    for (Cause cause = 0; cause < work_.size(); ++cause) {
-      const UnfinishedWork& work = work_[cause];
-      if (work.task == kFenceTask) causes.emplace(work.node, cause);
-      if (plan_.connection_of(work.resource)) causes.emplace(work.resource, cause);
+    for (std::size_t i = 0; i < work_.size(); ++i) {
+      const UnfinishedWork& work = work_[i];
+      if (work.task == kFenceTask) causes.emplace(work.node, Cause{i, WaitReason::kFencing});
+      if (plan_.connection_of(work.resource)) causes.emplace(work.resource, Cause{i});
     }
     for (std::size_t place = 0; place < plan_.places(); ++place) {
       if (plan_.action_at(place).kind != GraphActionKind::kFence) continue;
       const auto found = causes.find(plan_.action_at(place).node);
       if (found != causes.end()) hold(place, found->second);
+    }
+  }
+
+  /// A plan that fences the node itself takes the fencing over, and orders its starts after it.
+  void hold_for_fence_targets() {
+    std::map<std::string_view, Cause> targets;
+    for (std::size_t i = 0; i < work_.size(); ++i) {
+      if (work_[i].task == kFencingInFlight) {
+        targets.emplace(work_[i].node, Cause{i, WaitReason::kFencing});
+      }
+    }
+    for (std::size_t place = 0; place < plan_.places(); ++place) {
+      const GraphAction& action = plan_.action_at(place);
+      if (action.kind == GraphActionKind::kFence &&
+          attribute_of(action, "CRM_meta_stonith_action") != "on") {
+        targets.erase(action.node);
+      }
+    }
+    for (const auto& [node, cause] : targets) {
+      for (std::size_t place = 0; place < plan_.places(); ++place) {
+        if (brings_service_to(plan_.action_at(place), node)) hold(place, cause);
+      }
     }
   }
 
@@ -183,8 +267,9 @@ class HoldFinder {
       }
     }
     std::map<std::string_view, Cause> nodes;
-    for (Cause cause = 0; cause < work_.size(); ++cause) {
-      const UnfinishedWork& work = work_[cause];
+    for (std::size_t i = 0; i < work_.size(); ++i) {
+      const UnfinishedWork& work = work_[i];
+      const Cause cause{i, WaitReason::kCapacity};
       if (work.resource.empty() || only_observes(work.task) || work.task == "notify") continue;
       if (!plan_.unit(plan_.unit_named(work.resource)).uses_capacity) continue;
       if (work.task == "start" && planned_starts.contains({work.resource, work.node})) continue;
@@ -199,7 +284,7 @@ class HoldFinder {
     for (std::size_t place = 0; place < plan_.places(); ++place) {
       const GraphAction& action = plan_.action_at(place);
       const std::optional<UnitId> unit = plan_.unit_at(place);
-      if (action.operation != "start" && action.operation != "migrate_from") continue;
+      if (!is_arrival(action)) continue;
       const auto found = nodes.find(action.node);
       if (found != nodes.end() && unit && plan_.unit(*unit).uses_capacity) {
         hold(place, found->second);
@@ -210,13 +295,17 @@ class HoldFinder {
   /// A node leaves only when nothing is left to do on it or through it.
   void hold_shutdowns() {
     std::map<std::string_view, Cause> nodes;
-    for (Cause cause = 0; cause < work_.size(); ++cause) {
-      nodes.emplace(work_[cause].node, cause);
-      for (const std::string& node : work_[cause].other_nodes) nodes.emplace(node, cause);
+    for (std::size_t i = 0; i < work_.size(); ++i) {
+      const UnfinishedWork& work = work_[i];
+      // A fencing that has missed its target is not over until the node has shut down.
+      if (work.task == kFencingInFlight) continue;
+      const Cause cause{i, work.resource.empty() ? WaitReason::kFencing : WaitReason::kOperation};
+      nodes.emplace(work.node, cause);
+      for (const std::string& node : work.other_nodes) nodes.emplace(node, cause);
     }
     for (std::size_t place = 0; place < plan_.places(); ++place) {
       const GraphAction& action = plan_.action_at(place);
-      const std::optional<Cause> cause = holds_.waits_for[place];
+      const std::optional<Cause> cause = cause_at(place);
       if (!cause || action.kind != GraphActionKind::kResource) continue;
       nodes.emplace(action.node, *cause);
       nodes.emplace(action.router_node, *cause);
@@ -229,12 +318,17 @@ class HoldFinder {
   }
 
   void hold_for_own_probes() {
-    ProbeWaits waits = waits_for_probes(plan_, holds_.waits_for, own_plan());
+    ProbeWaits waits = waits_for_probes(plan_, holds_.waits_for, own_plan().work);
     awaited_probes_ = std::move(waits.probes);
-    for (const auto& [id, cause] : waits.units) {
+    for (const auto& [id, work] : waits.units) {
       if (marks_[id].unsettled) continue;
-      if (cause == own_plan()) holds_.awaits_own_actions = true;
-      unsettle(id, cause);
+      if (work == own_plan().work) {
+        holds_.awaits_own_actions = true;
+        unsettle(id, own_plan());
+      } else {
+        unsettle(id, {work, work_[work].resource.empty() ? WaitReason::kFencing
+                                                         : WaitReason::kOperation});
+      }
     }
   }
 
@@ -256,6 +350,8 @@ class HoldFinder {
   const std::vector<UnfinishedWork>& work_;
   std::vector<Marks> marks_;  ///< by unit
   std::set<std::pair<std::string_view, std::string_view>> starting_;
+  std::multimap<std::string_view, UnitId> displaced_;  ///< by node; those that are not held yet
+  std::optional<TieWriter> tie_writer_;
   std::set<std::size_t> dispensable_;     ///< places
   std::set<std::size_t> awaited_probes_;  ///< places
   bool all_unsettled_ = false;
@@ -277,6 +373,19 @@ UnfinishedWork work_of(const GraphAction& action) {
   return work;
 }
 
+Wait wait_for(const UnfinishedWork& work, WaitReason reason) {
+  if (reason == WaitReason::kFencing) return {.reason = reason, .node = work.node};
+  return {.reason = reason, .resource = work.resource, .operation = work.task, .node = work.node};
+}
+
+std::optional<Wait> Holds::wait_at(std::size_t place,
+                                   const std::vector<UnfinishedWork>& work) const {
+  const std::optional<std::size_t> cause = waits_for[place];
+  if (!cause) return std::nullopt;
+  if (*cause == work.size()) return Wait{.reason = WaitReason::kNextPlan};
+  return wait_for(work[*cause], reasons[place]);
+}
+
 bool Holds::is_uncertain(std::string_view resource) const {
   return uncertain.contains(without_instance(resource));
 }
@@ -286,6 +395,28 @@ Holds find_holds(const TransitionGraph& graph, const std::vector<UnfinishedWork>
   Holds none;
   none.waits_for.resize(graph.synapses.size());
   return none;
+}
+
+bool acts_on_tied_units(const TransitionGraph& graph, const Holds& holds,
+                        const std::vector<UnfinishedWork>& work) {
+  if (work.empty()) return false;
+  const PlanUnits plan(graph, resources_of(work));
+  const auto starts_a_change = [&](std::size_t place) {
+    return !holds.waits_for[place] && has_effect(plan.action_at(place));
+  };
+  for (const PlanUnits::Direction direction : {PlanUnits::kUp, PlanUnits::kDown}) {
+    std::vector<UnitId> busy;
+    for (const UnfinishedWork& each : work) {
+      const bool is_ordered = each.task == "start" || each.task == "notify";
+      if (each.resource.empty() || (direction == PlanUnits::kUp && is_ordered)) continue;
+      busy.push_back(plan.unit_named(each.resource));
+    }
+    std::vector<bool> seen(plan.size());
+    for (const UnitId id : plan.closure(std::move(busy), direction, seen)) {
+      if (std::ranges::any_of(plan.unit(id).actions, starts_a_change)) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace systole::model

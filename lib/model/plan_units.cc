@@ -23,6 +23,15 @@ bool has_effect(const GraphAction& action) {
   return !only_observes(action.operation);
 }
 
+bool brings_service_to(const GraphAction& action, std::string_view node) {
+  if (action.kind != GraphActionKind::kResource || !action.resource) return false;
+  const Text task = action.operation;
+  if (task == "migrate_to") return attribute_of(action, "CRM_meta_migrate_target") == node;
+  if (task != "start" && task != "promote" && task != "migrate_from") return false;
+  return action.node == node || action.router_node == node ||
+         (action.resource->type == "remote" && action.resource->id == node);
+}
+
 PlanUnits::PlanUnits(const TransitionGraph& graph,
                      const std::vector<std::string_view>& other_resources)
     : graph_(graph), units_(graph.ties.units.size()) {

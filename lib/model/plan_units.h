@@ -25,6 +25,10 @@ bool is_probe(const GraphAction& action);
 /// Whether the action changes a resource, or depends on a correct idea of its state.
 bool has_effect(const GraphAction& action);
 
+/// Whether the action starts, promotes or migrates a resource on or to `node`, or does so on a
+/// remote node that is reached through it, or connects to it.
+bool brings_service_to(const GraphAction& action, std::string_view node);
+
 /// An index of a plan by units: the top-level resources, with their actions and their ties.
 /// A *place* is the index of a synapse in the graph.
 class PlanUnits {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <utility>
 #include <vector>
@@ -19,6 +20,10 @@ struct Ties {
   struct Unit {
     /// By an order or a colocation, or because it runs in a container or on a remote node.
     std::vector<UnitId> depends_on;
+    /// So many of them, at the end, are only the connections of remote nodes on which it runs.
+    std::size_t remote_ties = 0;
+    /// Changes with the order constraints that the unit follows.
+    std::uint64_t orders_digest = 0;
     bool uses_capacity = false;  ///< the placement strategy counts its utilization
   };
 
@@ -27,6 +32,9 @@ struct Ties {
   Names primitives;
   Names remote_nodes;        ///< by node name: the unit of the node's connection
   std::vector<Text> active;  ///< the primitives that run somewhere, by configured id
+  /// By node name: the healthy units that the plan takes off a node which has no room left for
+  /// them.
+  Names displaced;
   /// The starts that the plan knows to be in flight, as the executor's name of the resource and the
   /// node. It treats such a resource as running.
   std::vector<std::pair<Text, Text>> starting;

@@ -1,11 +1,15 @@
 #include "policy/graph/ties.h"
 
 #include <algorithm>
+#include <limits>
+#include <map>
+#include <string>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
 #include <variant>
 
+#include "lib/base/fnv.h"
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
 #include "policy/placement/references.h"
@@ -31,6 +35,47 @@ bool may_be_active(const model::HistoryResource& record) {
   if (newest->operation == "stop") return newest->rc != rc::kOk;
   const bool probed = newest->operation == "monitor" && newest->interval_ms == 0;
   return !probed || (newest->rc != rc::kNotRunning && newest->rc != rc::kNotInstalled);
+}
+
+/// Covers all that decides which actions the constraint orders, and not its id.
+std::uint64_t digest_of(const model::OrderConstraint& order) {
+  std::string text =
+      base::cat(order.first, " ", order.first_action, " ", order.then, " ", order.then_action, " ",
+                order.kind, " ", order.score, " ", order.symmetrical, " ", order.require_all);
+  for (const model::ResourceSet& set : order.sets) {
+    text += base::cat("/", set.action, " ", set.sequential, " ", set.require_all, " ", set.kind,
+                      " ", set.score, " ", set.symmetrical);
+    for (const model::Text resource : set.resources) text.append(" ").append(resource);
+  }
+  return base::fnv1a(text);
+}
+
+/// The node that a healthy resource leaves although it is enabled and the node is available.
+std::optional<NodeId> node_left_by(const Status& status, const Placement& placement, RscId id) {
+  const Resource& resource = status.resource(id);
+  if (resource.active_on.size() != 1 || resource.failed || resource.removed) return std::nullopt;
+  if (parse_role(resource.meta.value_or("target-role", "")) == Role::kStopped) return std::nullopt;
+  const NodeId node = resource.active_on.front();
+  if (placement.resource(id).node == node || !placement.node(node).available()) return std::nullopt;
+  return node;
+}
+
+/// Whether the resources would still fit on the node, beside all that the plan puts there.
+bool has_room_for(const Status& status, const PlacedNode& node, const std::vector<RscId>& ids) {
+  std::map<model::Text, std::int64_t> demands;
+  for (const RscId id : ids) {
+    for (const model::NameValue& entry : status.resource(id).utilization) {
+      demands[entry.name] += std::clamp<std::int64_t>(
+          model::leading_integer(entry.value).value_or(0), 0, std::numeric_limits<int>::max());
+    }
+  }
+  std::erase_if(demands, [](const auto& demand) { return demand.second == 0; });
+  for (const auto& [name, left] : node.capacity) {
+    if (const auto demand = demands.find(name); demand != demands.end() && demand->second <= left) {
+      demands.erase(demand);
+    }
+  }
+  return demands.empty();
 }
 
 class TieFinder {
@@ -62,13 +107,31 @@ class TieFinder {
     }
   }
 
+  void add_displaced(const Placement& placement) {
+    if (status_.options.placement_strategy == PlacementStrategy::kDefault) return;
+    std::map<NodeId, std::vector<RscId>> leaving;
+    for (std::uint32_t i = 0; i < status_.resources.size(); ++i) {
+      const Resource& resource = status_.resources[i];
+      if (!resource.is_primitive() || resource.utilization.empty()) continue;
+      if (const auto node = node_left_by(status_, placement, RscId(i))) {
+        leaving[*node].emplace_back(i);
+      }
+    }
+    for (const auto& [node, ids] : leaving) {
+      if (has_room_for(status_, placement.node(node), ids)) continue;
+      for (const RscId id : ids)
+        out_.ties.displaced.emplace_back(status_.node(node).name, unit(id));
+    }
+  }
+
+  /// To be called after all other ties are added.
   void add_remote_node(const Node& node, RscId connection) {
     out_.ties.remote_nodes.emplace_back(node.name, unit(connection));
     if (node.state == nullptr) return;
     for (const model::HistoryResource& record : node.state->history) {
       const auto known = units_by_name_.find(without_instance(record.id));
       if (known != units_by_name_.end() && may_be_active(record)) {
-        tie(known->second, unit(connection));
+        if (tie(known->second, unit(connection))) ++out_.ties.units[known->second].remote_ties;
       }
     }
   }
@@ -82,10 +145,15 @@ class TieFinder {
   }
 
   void add_order(const model::OrderConstraint& order) {
+    const std::uint64_t digest = digest_of(order);
+    const auto note_order = [&](const std::vector<RscId>& followers) {
+      for (const RscId id : followers) out_.ties.units[unit(id)].orders_digest += digest;
+    };
     if (order.sets.empty()) {
       const auto first = resolve_reference(status_, order.first);
       const auto then = resolve_reference(status_, order.then);
       if (!first || !then) return;
+      note_order(then->resources);
       tie_sets(then->resources, first->resources);
       if (is_serial(order.kind)) tie_sets(first->resources, then->resources);
       return;
@@ -94,6 +162,7 @@ class TieFinder {
     for (const model::ResourceSet& set : order.sets) {
       std::vector<RscId> members = resolve_set(status_, set).resources;
       const bool sequential = set.sequential.empty() || model::is_true(set.sequential);
+      note_order(members);
       if (sequential) add_chain(members);
       tie_sets(members, previous);
       // Of serialized resources, each waits for any other.
@@ -110,9 +179,12 @@ class TieFinder {
 
   UnitId unit(RscId id) const { return out_.unit_by_resource[id.value()]; }
 
-  void tie(UnitId dependent, UnitId other) {
+  /// Returns whether a tie was added.
+  bool tie(UnitId dependent, UnitId other) {
     std::vector<UnitId>& ties = out_.ties.units[dependent].depends_on;
-    if (dependent != other && (ties.empty() || ties.back() != other)) ties.push_back(other);
+    if (dependent == other || (!ties.empty() && ties.back() == other)) return false;
+    ties.push_back(other);
+    return true;
   }
 
   void tie_sets(const std::vector<RscId>& dependents, const std::vector<RscId>& others) {
@@ -143,9 +215,6 @@ ResourceTies find_ties(const Status& status, const Placement& placement) {
   for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
     if (status.resources[i].is_primitive()) finder.add_primitive(RscId(i));
   }
-  for (const Node& node : status.nodes) {
-    if (node.connection) finder.add_remote_node(node, *node.connection);
-  }
   for (const Colocation& colocation : placement.colocations) finder.add_colocation(colocation);
   for (const ApartSet& set : placement.apart_sets) finder.add_chain(set.members);
   for (const model::Constraint& constraint : status.snapshot->constraints) {
@@ -153,6 +222,10 @@ ResourceTies find_ties(const Status& status, const Placement& placement) {
       finder.add_order(*order);
     }
   }
+  for (const Node& node : status.nodes) {
+    if (node.connection) finder.add_remote_node(node, *node.connection);
+  }
+  finder.add_displaced(placement);
   return std::move(finder).take();
 }
 

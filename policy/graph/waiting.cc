@@ -1,6 +1,9 @@
 #include "policy/graph/waiting.h"
 
-#include "lib/base/strings.h"
+#include <string>
+#include <vector>
+
+#include "lib/model/holds.h"
 
 namespace systole::policy {
 namespace {
@@ -27,41 +30,50 @@ std::vector<model::UnfinishedWork> list_pending(const Status& status) {
 
 }  // namespace
 
-Waiting::Waiting(const Status& status, const model::TransitionGraph& graph)
-    : status_(status), pending_(list_pending(status)) {
-  if (pending_.empty()) return;
-  const model::Holds holds = model::find_holds(graph, pending_);
+Waiting::Waiting(const Status& status, const model::TransitionGraph& graph, model::Waits shown)
+    : status_(status), shown_(std::move(shown)) {
+  const std::vector<model::UnfinishedWork> pending = list_pending(status);
+  if (pending.empty()) return;
+  const model::Holds holds = model::find_holds(graph, pending);
   for (std::size_t place = 0; place < graph.synapses.size(); ++place) {
     const model::GraphAction& action = graph.synapses[place].action;
-    const std::optional<std::size_t> cause = holds.waits_for[place];
-    if (!cause || *cause == pending_.size()) continue;
+    const std::optional<model::Wait> wait = holds.wait_at(place, pending);
+    if (!wait || wait->reason == model::WaitReason::kNextPlan) continue;
     if (!action.resource) {
-      by_node_.emplace(std::pair(action.node, action.operation), *cause);
+      by_node_.emplace(std::pair(action.node, action.operation), *wait);
     } else if (action.operation != "monitor" && action.operation != "cancel") {
-      by_resource_.emplace(action.resource->id, *cause);
+      by_resource_.emplace(action.resource->id, *wait);
     }
   }
 }
 
-const model::UnfinishedWork* Waiting::of_resource(std::string_view id) const {
-  const auto known = status_.by_id.find(id);
+const model::Wait* Waiting::of_resource(const SummaryLine& line) const {
+  const auto known = status_.by_id.find(line.subject);
   if (known == status_.by_id.end()) return nullptr;
   const Resource& resource = status_.resource(known->second);
-  for (const model::Text name : {resource.executor_name(), resource.history_name()}) {
+  const auto names = {resource.executor_name(), resource.history_name()};
+  for (const model::Text name : names) {
     const auto found = by_resource_.find(name);
-    if (found != by_resource_.end()) return &pending_[found->second];
+    if (found != by_resource_.end()) return &found->second;
   }
-  return nullptr;
+  for (const std::string* node : {&line.origin, &line.destination}) {
+    for (const model::Text name : names) {
+      if (const model::Wait* wait = find_shown(model::wait_subject(name, *node))) return wait;
+    }
+  }
+  return find_shown(model::kEverySubject);
 }
 
-const model::UnfinishedWork* Waiting::of_node(std::string_view node,
-                                              std::string_view operation) const {
+const model::Wait* Waiting::of_node(std::string_view node, std::string_view operation) const {
   const auto found = by_node_.find({node, operation});
-  return found == by_node_.end() ? nullptr : &pending_[found->second];
+  if (found != by_node_.end()) return &found->second;
+  const model::Wait* wait = find_shown(model::wait_subject({}, node));
+  return wait != nullptr ? wait : find_shown(model::kEverySubject);
 }
 
-std::string describe(const model::UnfinishedWork& work) {
-  return base::cat(work.task, " of ", work.resource, " on ", work.node);
+const model::Wait* Waiting::find_shown(std::string_view subject) const {
+  const auto found = shown_.find(subject);
+  return found == shown_.end() ? nullptr : &found->second;
 }
 
 }  // namespace systole::policy

@@ -1,36 +1,35 @@
 #pragma once
 
 #include <map>
-#include <string>
 #include <string_view>
-#include <vector>
+#include <utility>
 
 #include "lib/model/graph.h"
-#include "lib/model/holds.h"
+#include "lib/model/waits.h"
+#include "policy/graph/summary.h"
 #include "policy/status/status.h"
 
 namespace systole::policy {
 
-/// What the actions of a plan wait for, as far as the status shows it. The coordinator applies the
-/// same rules, but it also knows of notifications in flight, which the status does not record.
+/// What the actions of a plan wait for. The pending operations in the status give the first answer,
+/// by the coordinator's own rules. All other waits are known only if the coordinator shows them.
 class Waiting {
  public:
-  Waiting(const Status& status, const model::TransitionGraph& graph);
+  /// `shown` are the waits in the status section.
+  Waiting(const Status& status, const model::TransitionGraph& graph, model::Waits shown = {});
 
-  /// The pending operation that the actions of a primitive or instance wait for, or null.
-  const model::UnfinishedWork* of_resource(std::string_view id) const;
+  /// What the actions of the line's primitive or instance wait for, or null.
+  const model::Wait* of_resource(const SummaryLine& line) const;
   /// The same for the fencing (`stonith`) or the shutdown (`do_shutdown`) of a node.
-  const model::UnfinishedWork* of_node(std::string_view node, std::string_view operation) const;
+  const model::Wait* of_node(std::string_view node, std::string_view operation) const;
 
  private:
-  const Status& status_;
-  std::vector<model::UnfinishedWork> pending_;
-  /// Indexes into `pending_`.
-  std::map<std::string_view, std::size_t> by_resource_;
-  std::map<std::pair<std::string_view, std::string_view>, std::size_t> by_node_;
-};
+  const model::Wait* find_shown(std::string_view subject) const;
 
-/// For example "start of web on node1".
-std::string describe(const model::UnfinishedWork& work);
+  const Status& status_;
+  model::Waits shown_;
+  std::map<std::string_view, model::Wait> by_resource_;
+  std::map<std::pair<std::string_view, std::string_view>, model::Wait> by_node_;
+};
 
 }  // namespace systole::policy

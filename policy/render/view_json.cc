@@ -134,6 +134,17 @@ Json json_object(const view::PendingOperation& pending) {
   return {{"resource", pending.resource}, {"node", pending.node}, {"operation", pending.operation}};
 }
 
+Json json_object(const model::Wait& wait) {
+  const auto unless_empty = [](const std::string& text) {
+    return text.empty() ? Json() : Json(text);
+  };
+  return {{"reason", model::to_string(wait.reason)},
+          {"resource", unless_empty(wait.resource)},
+          {"operation", unless_empty(wait.operation)},
+          {"node", unless_empty(wait.node)},
+          {"limit", wait.limit == 0 ? Json() : Json(wait.limit)}};
+}
+
 Json json_object(const view::PlannedAction& action) {
   return {{"kind", json_value(action.kind)},
           {"resource", json_value(action.resource)},
@@ -144,6 +155,7 @@ Json json_object(const view::PlannedAction& action) {
           {"reason", json_value(action.reason)},
           {"blocked", action.blocked},
           {"waits_for", action.waits_for ? json_object(*action.waits_for) : Json()},
+          {"wait", action.wait ? json_object(*action.wait) : Json()},
           {"message", action_message(action)}};
 }
 

@@ -140,10 +140,7 @@ std::string problem_message(const view::View& view, const view::Problem& problem
 std::string action_message(const view::PlannedAction& action) {
   std::string text = base::cat(action.blocked ? "Blocked: " : "", action_phrase(action),
                                action.reason ? base::cat("; reason: ", *action.reason) : "");
-  if (const auto& pending = action.waits_for) {
-    text += base::cat("; waits for the ", pending->operation, " of ", pending->resource, " on ",
-                      pending->node);
-  }
+  if (action.wait) text += base::cat("; waits for ", model::describe(*action.wait));
   return text;
 }
 

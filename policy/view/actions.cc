@@ -21,9 +21,10 @@ constexpr std::array kSummaryVerbs = {
     SummaryVerb{"Demote", ActionKind::kDemote},   SummaryVerb{"Re-promote", ActionKind::kRepromote},
 };
 
-std::optional<PendingOperation> as_pending(const model::UnfinishedWork* work) {
-  if (work == nullptr) return std::nullopt;
-  return PendingOperation{work->resource, work->node, work->task};
+void set_wait(PlannedAction& action, const model::Wait* wait) {
+  if (wait == nullptr || action.blocked) return;
+  action.wait = *wait;
+  if (!wait->resource.empty()) action.waits_for = {wait->resource, wait->node, wait->operation};
 }
 
 /// Reads the actions, because the summary omits shutdowns and fencing that cannot be executed.
@@ -39,7 +40,7 @@ void add_node_actions(const Plan& plan, const Waiting& waiting, ActionKind kind,
     action.fence_action = unless_empty(source.fence_operation);
     action.reason = unless_empty(source.reason);
     action.blocked = !source.runnable;
-    action.waits_for = as_pending(waiting.of_node(action.node, to_string(task)));
+    set_wait(action, waiting.of_node(action.node, to_string(task)));
   }
 }
 
@@ -72,14 +73,14 @@ std::vector<PendingOperation> list_pending_operations(const Status& status) {
   return operations;
 }
 
-std::vector<PlannedAction> list_planned_actions(const Plan& plan) {
+std::vector<PlannedAction> list_planned_actions(const Plan& plan, const model::Waits& waits) {
   std::vector<PlannedAction> actions;
-  const Waiting waiting(*plan.status, plan.graph);
+  const Waiting waiting(*plan.status, plan.graph, waits);
   add_node_actions(plan, waiting, ActionKind::kFence, actions);
   for (const SummaryLine& line : plan.summary) {
     if (line.verb.starts_with("Fence")) continue;
     actions.push_back(resource_action(line));
-    if (!line.blocked) actions.back().waits_for = as_pending(waiting.of_resource(line.subject));
+    set_wait(actions.back(), waiting.of_resource(line));
   }
   add_node_actions(plan, waiting, ActionKind::kShutdown, actions);
   return actions;

@@ -78,7 +78,8 @@ void add_storage(const policy::Node& source, const std::vector<NodeStorage>& sto
 
 }  // namespace
 
-View build_view(const Plan& plan, const std::vector<NodeStorage>& storage) {
+View build_view(const Plan& plan, const std::vector<NodeStorage>& storage,
+                const model::Waits& waits) {
   const Status& status = *plan.status;
   const std::vector<Intent> intents = read_intents(plan);
   View view;
@@ -98,7 +99,7 @@ View build_view(const Plan& plan, const std::vector<NodeStorage>& storage) {
   view.failures = list_failures(status);
   view.fail_counts = list_fail_counts(status);
   view.pending_operations = list_pending_operations(status);
-  view.planned_actions = list_planned_actions(plan);
+  view.planned_actions = list_planned_actions(plan, waits);
   view.tickets = list_tickets(status);
   view.problems = find_problems(view);
   if (!view.problems.empty()) view.health = view.problems.front().severity;

@@ -16,7 +16,9 @@ struct NodeStorage {
   std::string disk_error;  ///< empty while the node can write
 };
 
-/// The state that `plan` starts from, and the changes that it contains.
-View build_view(const Plan& plan, const std::vector<NodeStorage>& storage = {});
+/// The state that `plan` starts from, and the changes that it contains. `waits` are those that the
+/// DC shows in the status section.
+View build_view(const Plan& plan, const std::vector<NodeStorage>& storage = {},
+                const model::Waits& waits = {});
 
 }  // namespace systole::policy::view

@@ -34,7 +34,7 @@ std::vector<FailCount> list_fail_counts(const Status& status);
 std::optional<Time> state_since(const Status& status, RscId id, ResourceState state);
 
 std::vector<PendingOperation> list_pending_operations(const Status& status);
-std::vector<PlannedAction> list_planned_actions(const Plan& plan);
+std::vector<PlannedAction> list_planned_actions(const Plan& plan, const model::Waits& waits);
 
 /// The problems of a view whose other lists are complete, the most severe first.
 std::vector<Problem> find_problems(const View& view);

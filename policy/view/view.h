@@ -11,6 +11,7 @@
 #include "lib/base/score.h"
 #include "lib/model/configuration.h"
 #include "lib/model/execution.h"
+#include "lib/model/waits.h"
 #include "policy/status/options.h"
 #include "policy/status/types.h"
 
@@ -187,6 +188,7 @@ struct PlannedAction {
   std::optional<std::string> reason;
   bool blocked = false;                       ///< it is needed, but cannot be executed
   std::optional<PendingOperation> waits_for;  ///< it starts only after the end of this operation
+  std::optional<model::Wait> wait;            ///< why it does not start yet, whatever the reason
 };
 
 struct Ticket {

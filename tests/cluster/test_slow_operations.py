@@ -72,3 +72,29 @@ class SlowStart(cluster.ClusterTest):
         self.settle()
         self.assertEqual(self.where("index"), [spare.name])
         self.assertEqual(slow.run("grep", "-c", "", "/run/starts").stdout, "1\n", "archive was started once")
+
+
+class SlowFencing(cluster.ClusterTest):
+    """A fencing that a person has requested stays in flight until the test confirms it."""
+
+    def test_nothing_starts_on_the_target(self) -> None:
+        """The controllers learn of the fencing from their fencers, and the status shows the wait."""
+        coordinator = self.lab.node(self.coordinator())
+        target, spare = (node for node in self.lab.nodes if node is not coordinator)
+        self.load(cluster.configuration(""))
+        self.settle()
+        spare.run(f"stonith_admin --fence {target.name} --delay 600 >/dev/null 2>&1 &")
+        labs.wait_until(lambda: "pending" in coordinator.run("stonith_admin", "--history", target.name, "--verbose").stdout,
+                        cluster.SETTLE_SECONDS, "the fencing is in flight")
+        self.load(cluster.configuration(cluster.dummy("web"), prefer("web", target.name) + prefer("web", spare.name, 50)))
+
+        def waits() -> list[dict[str, object]]:
+            planned = json.loads(spare.run("systole", "status", "--output-as=json", check=False).stdout)["planned_actions"]
+            return [action["wait"] for action in planned if action["resource"] == "web" and action["wait"]]
+        fencing = {"reason": "fencing", "resource": None, "operation": None, "node": target.name, "limit": None}
+        labs.wait_until(lambda: waits() == [fencing], cluster.SETTLE_SECONDS, "the start waits for the fencing")
+        self.assertEqual(self.where("web"), [])
+
+        target.kill()
+        spare.run("stonith_admin", "--confirm", target.name)
+        self.wait_for_move("web", [spare.name])

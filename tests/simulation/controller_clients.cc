@@ -110,7 +110,13 @@ void ControllerDaemon::connect_fencer() {
     if (!fencer.serves() || fencer_ == fencer.process().id()) return;
     fencer_ = fencer.process().id();
     for (const auto& [token, order] : fencings_) ask_fencer(order);
+    list_fencings_in_flight();
   });
+}
+
+void ControllerDaemon::list_fencings_in_flight() {
+  if (fencer_ != machine_.fencer().process().id()) return;
+  post(event::FencingsInFlight{machine_.fencer().fence_targets()}, kLocalDelay);
 }
 
 void ControllerDaemon::ask_fencer(const effect::Fence& order) {

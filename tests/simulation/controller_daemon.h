@@ -50,6 +50,7 @@ class ControllerDaemon {
   void executor_lost();
   void connect_fencer();
   void observe_fencing(const fencing::HistoryEntry& entry);
+  void list_fencings_in_flight();
 
   /// What an agent's call of crm_attribute does.
   void set_score(const std::string& primitive, std::optional<int> score);

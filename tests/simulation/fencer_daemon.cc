@@ -46,6 +46,14 @@ void FencerDaemon::end(cluster::LeaveReason reason) {
   link_.leave(reason);
 }
 
+std::vector<std::string> FencerDaemon::fence_targets() const {
+  std::vector<std::string> targets;
+  for (const fencing::Operation& operation : state_.operations) {
+    if (operation.entry.action != fencing::Action::kOn) targets.push_back(operation.entry.target);
+  }
+  return targets;
+}
+
 void FencerDaemon::read_configuration() {
   process_.later(world_.between(100us, 5ms), [this] {
     if (!machine_.has_controller()) return;
@@ -153,6 +161,8 @@ void FencerDaemon::carry_out(const fencing::Effect& effect) {
     const fencing::HistoryEntry& entry = notice->entry;
     if (entry.result.ok()) machine_.site().audit.fencing_succeeded(entry.id, entry.target);
     machine_.daemon().observe_fencing(entry);
+  } else if (std::holds_alternative<fencing::HistoryNotice>(effect)) {
+    machine_.daemon().list_fencings_in_flight();
   } else if (const auto* line = std::get_if<fencing::LogLine>(&effect)) {
     world_.trace(machine_.name(), " fencer: ", line->text);
   } else if (std::holds_alternative<fencing::ResetNode>(effect)) {

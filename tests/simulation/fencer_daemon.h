@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "fencing/core/state.h"
 #include "lib/xml/element.h"
@@ -28,6 +29,8 @@ class FencerDaemon {
   /// It has joined the other fencers and takes requests.
   bool serves() const { return process_.alive() && serving_; }
   bool has_operations() const { return !state_.operations.empty(); }
+  /// The nodes whose fencings are in flight, without unfencings.
+  std::vector<std::string> fence_targets() const;
 
   /// Reads the configuration from the local controller, if that runs.
   void read_configuration();

@@ -5,6 +5,7 @@
 #include "crmd/cli/timed_input.h"
 #include "lib/base/strings.h"
 #include "lib/cib/storage_notices.h"
+#include "lib/cib_model/waits_reader.h"
 #include "policy/render/view_json.h"
 #include "policy/render/view_text.h"
 #include "policy/view/build_view.h"
@@ -90,7 +91,8 @@ cli::ExitCode run(const cli::CommandLine& line, cli::Output& output) {
   const auto input = policy::read_timed_cib(line, kProgram.name);
   if (!input) return report_error(output, input.error());
   const view::View state =
-      view::build_view(policy::plan(*input->snapshot), read_storage(input->document.root()));
+      view::build_view(policy::plan(*input->snapshot), read_storage(input->document.root()),
+                       cib_model::read_waits(input->document.root()));
   if (format == cli::OutputFormat::kJson) output.raw(policy::render::view_json(state));
   if (format == cli::OutputFormat::kText) {
     output.raw(policy::past_heading(line, *input) + policy::render::view_text(state));

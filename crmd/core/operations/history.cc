@@ -1,6 +1,7 @@
 #include "crmd/core/operations/history.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "crmd/core/attributes/attributes.h"
@@ -22,6 +23,7 @@
 #include "crmd/core/replication/recording.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
+#include "lib/model/kept_ties.h"
 
 namespace systole::crmd {
 namespace {
@@ -262,8 +264,10 @@ void on_execute(const OperationContext& state, NodeNumber sender, const message:
   if (message.target != state.self()) return;
   if (ends_monitoring(operation)) cancel_recurring_of(state, operation);
   if (is_probe(operation)) cancel_unrecorded_recurring_of(state, operation);
-  to_executor(state,
-              effect::Execute{probe_as_started(state, operation).value_or(operation), remote});
+  effect::Execute order{probe_as_started(state, operation).value_or(operation), remote};
+  std::erase_if(order.operation.parameters,
+                [](const auto& each) { return each.first == model::kKeptTiesParameter; });
+  to_executor(state, std::move(order));
 }
 
 void on_cancel(const OperationContext& state, NodeNumber sender, const message::Cancel& message) {

@@ -7,9 +7,11 @@ systole_core_library(crmd_core_transition
     coordination_state.cc
     coordinator_watch.cc
     description.cc
+    fence_targets.cc
     fences.cc
     owed_work.cc
     repeated_fencings.cc
+    shown_waits.cc
     transition.cc
     unfinished_work.cc
   DEPS crmd_core_operations

@@ -60,11 +60,32 @@ bool ActionLimits::has_room(std::string_view node) const {
   return !is_reached(limit_of_node(node), operations_, node);
 }
 
+std::optional<model::Text> ActionLimits::full_end_of(const model::GraphAction& action) const {
+  if (!is_migration(action.operation)) return std::nullopt;
+  for (const std::string_view end : kEndsOfMigration) {
+    const model::Text node = attribute_of(action, end);
+    if (is_reached(migration_limit_, migrations_, node)) return node;
+  }
+  return std::nullopt;
+}
+
 bool ActionLimits::holds_back_migration(const model::GraphAction& action) const {
-  return is_migration(action.operation) &&
-         std::any_of(kEndsOfMigration.begin(), kEndsOfMigration.end(), [&](std::string_view end) {
-           return is_reached(migration_limit_, migrations_, attribute_of(action, end));
-         });
+  return full_end_of(action).has_value();
+}
+
+std::optional<model::Wait> ActionLimits::reached_by(const model::GraphAction& action) const {
+  using enum model::WaitReason;
+  if (action.kind != model::GraphActionKind::kResource) return std::nullopt;
+  if (const std::optional<model::Text> end = full_end_of(action)) {
+    return model::Wait{
+        .reason = kMigrationLimit, .node = std::string(*end), .limit = migration_limit_};
+  }
+  const model::Text node = executing_node(action);
+  if (has_room(node)) return std::nullopt;
+  const std::size_t limit = limit_of_node(node);
+  if (!is_reached(limit, operations_, node))
+    return model::Wait{.reason = kBatchLimit, .limit = batch_limit_};
+  return model::Wait{.reason = kNodeActionLimit, .node = std::string(node), .limit = limit};
 }
 
 void ActionLimits::add(const model::GraphAction& action) {

@@ -3,11 +3,13 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "crmd/core/transition/coordination_state.h"
 #include "lib/model/graph.h"
+#include "lib/model/waits.h"
 
 namespace systole::crmd {
 
@@ -31,6 +33,8 @@ class ActionLimits {
   bool has_room(std::string_view node) const;
   /// Whether the action is a migration too many for one of its two nodes.
   bool holds_back_migration(const model::GraphAction& action) const;
+  /// The limit that keeps the action from being ordered now, if any.
+  std::optional<model::Wait> reached_by(const model::GraphAction& action) const;
   /// The action is ordered.
   void add(const model::GraphAction& action);
 
@@ -38,6 +42,8 @@ class ActionLimits {
   using Counts = std::map<std::string, std::size_t, std::less<>>;
 
   std::size_t limit_of_node(std::string_view node) const;
+  /// The end of the migration that is at its limit.
+  std::optional<model::Text> full_end_of(const model::GraphAction& action) const;
   void add_in_flight(const InFlight& flight);
 
   const TransitionContext& state_;

@@ -9,11 +9,14 @@
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/transition/action_limits.h"
 #include "crmd/core/transition/coordination.h"
+#include "crmd/core/transition/fence_targets.h"
 #include "crmd/core/transition/fences.h"
 #include "crmd/core/transition/owed_work.h"
 #include "crmd/core/transition/transition.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
+#include "lib/model/kept_ties.h"
+#include "lib/model/plan_units.h"
 
 namespace systole::crmd {
 namespace {
@@ -107,6 +110,23 @@ Operation operation_of(const TransitionContext& state, const Transition& transit
   return out;
 }
 
+/// The operation is replicated with its parameters, so every later coordinator finds its ties
+/// there.
+void add_kept_ties(RunningTransition& running, Operation& operation) {
+  auto& parameters = operation.parameters;
+  // A meta-attribute of the configuration could have the same name.
+  std::erase_if(parameters,
+                [](const auto& each) { return each.first == model::kKeptTiesParameter; });
+  if (model::only_observes(operation.task)) return;
+  if (!running.ties) running.ties.emplace(running.transition.graph().ties);
+  std::pair<std::string, std::string> ties(model::kKeptTiesParameter,
+                                           running.ties->text_for(operation.resource));
+  if (ties.second.empty()) return;
+  const auto place =
+      std::ranges::find_if(parameters, [&](const auto& each) { return each > ties; });
+  parameters.insert(place, std::move(ties));
+}
+
 /// The outcome of trying to start an action.
 enum class Started : std::uint8_t {
   kOutstanding,
@@ -131,13 +151,15 @@ Started start_cancel(const TransitionContext& state, const Transition& transitio
   return Started::kOutstanding;
 }
 
-Started start_resource_action(const TransitionContext& state, const Transition& transition,
+Started start_resource_action(const TransitionContext& state, RunningTransition& running,
                               const GraphAction& action) {
+  const Transition& transition = running.transition;
   const std::optional<NodeNumber> target = target_of(state.replica, action);
   if (!target || !action.resource) return Started::kImpossible;
   if (action.operation == "cancel") return start_cancel(state, transition, action, *target);
   message::Execute execute{state.agreement.round, state.now, *target,
                            operation_of(state, transition, action)};
+  add_kept_ties(running, execute.operation);
   state.coordination.sent.insert(execute.operation.transition_key);
   state.multicast(execute);
   return Started::kOutstanding;
@@ -189,8 +211,9 @@ void record_maintenance(const TransitionContext& state, const GraphAction& actio
   request_status_change(state, status);
 }
 
-Started start_action(const TransitionContext& state, const Transition& transition,
+Started start_action(const TransitionContext& state, RunningTransition& running,
                      const GraphAction& action) {
+  const Transition& transition = running.transition;
   switch (action.kind) {
     case GraphActionKind::kPseudo:
       if (!action.maintenance.empty()) record_maintenance(state, action);
@@ -202,7 +225,7 @@ Started start_action(const TransitionContext& state, const Transition& transitio
     case GraphActionKind::kCluster:
       return start_cluster_action(state, action);
     case GraphActionKind::kResource:
-      return start_resource_action(state, transition, action);
+      return start_resource_action(state, running, action);
   }
   return Started::kImpossible;
 }
@@ -226,21 +249,33 @@ bool awaits_end_of_its_node(const Coordination& coordination, const Transition& 
   return is_being_fenced(coordination, node) || transition.has_fencing_left(node);
 }
 
-bool has_to_wait(const TransitionContext& state, const Transition& transition,
-                 const GraphAction& action) {
-  if (action.kind == GraphActionKind::kFence) return false;
+}  // namespace
+
+std::optional<model::Wait> obstacle_to(const TransitionContext& state, const Transition& transition,
+                                       const GraphAction& action) {
+  using enum model::WaitReason;
+  if (action.kind == GraphActionKind::kFence) return std::nullopt;
   const std::optional<NodeNumber> target = target_of(state.replica, action);
-  if (target && awaits_controller(state.members, *target)) return true;
+  if (target && awaits_controller(state.members, *target)) {
+    return model::Wait{.reason = kController, .node = std::string(executing_node(action))};
+  }
   // What a probe may still find on the node has to be stopped before the node leaves.
   if (action.operation == "do_shutdown") {
     const auto runs_there = [&](const auto& entry) { return entry.second.target == target; };
-    return transition.has_operations_left(action.node) ||
-           std::ranges::any_of(state.operations.in_flight, runs_there);
+    const bool busy = transition.has_operations_left(action.node) ||
+                      std::ranges::any_of(state.operations.in_flight, runs_there);
+    if (busy) return model::Wait{.reason = kOperation, .node = std::string(action.node)};
   }
-  return awaits_end_of_its_node(state.coordination, transition, action);
+  if (awaits_end_of_its_node(state.coordination, transition, action)) {
+    return model::Wait{.reason = kFencing, .node = std::string(action.resource->id)};
+  }
+  // A plan holds these, but the fencing may have begun after the plan.
+  for (const std::string& node : fence_targets(state)) {
+    if (model::brings_service_to(action, node))
+      return model::Wait{.reason = kFencing, .node = node};
+  }
+  return std::nullopt;
 }
-
-}  // namespace
 
 void start_ready_actions(const TransitionContext& state, RunningTransition& running) {
   Transition& transition = running.transition;
@@ -250,13 +285,13 @@ void start_ready_actions(const TransitionContext& state, RunningTransition& runn
   std::vector<std::uint32_t> postponed;
   std::vector<std::uint32_t> left_out;
   while (const GraphAction* action = transition.take_ready(has_room)) {
-    if (has_to_wait(state, transition, *action) || limits.holds_back_migration(*action)) {
+    if (obstacle_to(state, transition, *action) || limits.holds_back_migration(*action)) {
       postponed.push_back(action->id);
       continue;
     }
     running.owed_work.action_starts(action->id);
     write_owed_work(state, running.owed_work);
-    switch (start_action(state, transition, *action)) {
+    switch (start_action(state, running, *action)) {
       case Started::kOutstanding:
         limits.add(*action);
         break;

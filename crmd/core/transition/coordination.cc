@@ -13,12 +13,16 @@
 #include "crmd/core/transition/actions.h"
 #include "crmd/core/transition/coordinator_watch.h"
 #include "crmd/core/transition/description.h"
+#include "crmd/core/transition/fence_targets.h"
 #include "crmd/core/transition/fences.h"
 #include "crmd/core/transition/owed_work.h"
 #include "crmd/core/transition/repeated_fencings.h"
+#include "crmd/core/transition/shown_waits.h"
 #include "crmd/core/transition/transition.h"
 #include "crmd/core/transition/unfinished_work.h"
 #include "crmd/core/wire/transition_key.h"
+#include "lib/base/check.h"
+#include "lib/base/fnv.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -42,7 +46,7 @@ void become_coordinator(const TransitionContext& state) {
   coordination.since = state.now.steady;
   coordination.startup_over = state.operations.under_way;
   coordination.described = false;
-  coordination.dirty = true;
+  raise_need(coordination, PlanNeed::kOutdated);
   coordination.failed_fencings.clear();
   coordination.postponed_fencings.clear();
   coordination.unconfirmed_fencings.clear();
@@ -55,7 +59,8 @@ void become_coordinator(const TransitionContext& state) {
 void drop_plans(Coordination& coordination) {
   coordination.running.clear();
   coordination.planning.reset();
-  coordination.unfinished.clear();
+  coordination.held = {};
+  coordination.shown = {};
   coordination.sent.clear();
   coordination.cancelling.clear();
   coordination.telling.clear();
@@ -79,6 +84,10 @@ bool has_nodes_to_fence(const Replica& replica, const Members& members) {
   return lost && fencing_enabled(replica);
 }
 
+bool awaits_unseen_nodes(const TransitionContext& state) {
+  return !state.coordination.startup_over && !unseen_nodes(state.replica, state.members).empty();
+}
+
 bool may_plan(const TransitionContext& state) {
   const Coordination& coordination = state.coordination;
   if (coordination.planning || !coordination.sent.empty()) return false;
@@ -88,7 +97,7 @@ bool may_plan(const TransitionContext& state) {
   if (!state.operations.requested_probes.empty()) return false;
   if (!is_membership_recorded(state.replica, state.agreement, state.quorum, state.members))
     return false;
-  return coordination.startup_over || unseen_nodes(state.replica, state.members).empty();
+  return !awaits_unseen_nodes(state);
 }
 
 bool has_unfinished_work(const TransitionContext& state) {
@@ -103,8 +112,8 @@ bool collects_news(const TransitionContext& state) {
   if (!coordination.collecting_since) coordination.collecting_since = state.now.steady;
   Milliseconds due =
       *coordination.collecting_since + property_duration(state.replica, "transition-delay", {});
-  const bool urgent =
-      coordination.dirty || (coordination.plan_again && !has_unfinished_work(state));
+  const bool urgent = coordination.need == PlanNeed::kOutdated ||
+                      (coordination.need == PlanNeed::kFollowUp && !has_unfinished_work(state));
   if (!urgent && coordination.plans > 0) {
     // Operations may end faster than a large cluster is planned.
     const Milliseconds pause =
@@ -121,17 +130,14 @@ bool collects_news(const TransitionContext& state) {
 void request_plan(const TransitionContext& state) {
   if (collects_news(state)) return;
   Coordination& coordination = state.coordination;
+  CHECK(coordination.need >= PlanNeed::kFollowUp && !coordination.planning);
   coordination.collecting_since.reset();
-  coordination.dirty = false;
-  coordination.soft_dirty = false;
-  coordination.plan_again = false;
-  coordination.retry_due = false;
+  coordination.need = PlanNeed::kNone;
   coordination.last_plan_at = state.now.steady;
-  coordination.planning = PlanId(++coordination.plans);
-  coordination.unfinished = list_unfinished_work(state);
+  coordination.planning = PlanRequest{PlanId(++coordination.plans), list_unfinished_work(state)};
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kReplan, 0}});
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kUnreachable, 0}});
-  state.out.push_back(effect::Plan{*coordination.planning, wall_seconds(state.now),
+  state.out.push_back(effect::Plan{coordination.planning->id, wall_seconds(state.now),
                                    state.now.utc_offset, state.agreement.level < 3});
 }
 
@@ -139,9 +145,9 @@ void request_plan(const TransitionContext& state) {
 bool advance(const TransitionContext& state, RunningTransition& running) {
   Transition& transition = running.transition;
   // A promotion that was begun is still told to the other copies: they follow the promoted one.
-  if (state.coordination.dirty) transition.wind_down();
+  if (state.coordination.need == PlanNeed::kOutdated) transition.wind_down();
   start_ready_actions(state, running);
-  if (state.coordination.soft_dirty && !transition.finished()) {
+  if (state.coordination.need == PlanNeed::kAttributes && !transition.finished()) {
     // Agents set attributes as they start. What a limit holds back would else wait for another
     // plan each time, and copies would not be told of those that have started.
     transition.wind_down_after_ready();
@@ -160,7 +166,8 @@ bool advance(const TransitionContext& state, RunningTransition& running) {
 
 void carry_on(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
-  if (coordination.dirty && has_nodes_to_fence(state.replica, state.members)) {
+  if (coordination.need == PlanNeed::kOutdated &&
+      has_nodes_to_fence(state.replica, state.members)) {
     coordination.running.clear();
   }
   for (auto entry = coordination.running.begin(); entry != coordination.running.end();) {
@@ -173,11 +180,62 @@ void carry_on(const TransitionContext& state) {
   }
 }
 
+HeldWork list_held_work(const model::TransitionGraph& graph, const model::Holds& holds,
+                        const std::vector<model::UnfinishedWork>& unfinished) {
+  HeldWork held;
+  for (std::size_t place = 0; place < graph.synapses.size(); ++place) {
+    const std::optional<model::Wait> wait = holds.wait_at(place, unfinished);
+    if (!wait) continue;
+    add_wait(held.waits, graph.synapses[place].action, *wait);
+    if (wait->reason == model::WaitReason::kFencing &&
+        unfinished[*holds.waits_for[place]].task == model::kFencingInFlight) {
+      held.fence_targets.insert(wait->node);
+    }
+  }
+  return held;
+}
+
+/// A fencing holds nothing once it has ended, whether it has succeeded or failed.
+void follow_fencings(const TransitionContext& state) {
+  std::set<std::string>& awaited = state.coordination.held.fence_targets;
+  if (awaited.empty() || std::ranges::includes(fence_targets(state), awaited)) return;
+  awaited.clear();
+  raise_need(state.coordination, PlanNeed::kFollowUp);
+}
+
+/// Whether something is going to cause the plan that the actions held for unfinished work need.
+bool will_resume_held_work(const TransitionContext& state) {
+  const Coordination& coordination = state.coordination;
+  if (coordination.need != PlanNeed::kNone || coordination.planning) return true;
+  if (has_unfinished_work(state) || !coordination.held.fence_targets.empty()) return true;
+  return std::ranges::all_of(coordination.held.waits, [](const auto& entry) {
+    return entry.second.reason == model::WaitReason::kNextPlan;
+  });
+}
+
+/// Why no plan is requested although one is needed, unless that takes only a moment.
+std::optional<model::WaitReason> wait_before_planning(const TransitionContext& state) {
+  if (awaits_unseen_nodes(state)) return model::WaitReason::kStartup;
+  if (state.coordination.collecting_since &&
+      property_duration(state.replica, "transition-delay") > Milliseconds::zero()) {
+    return model::WaitReason::kTransitionDelay;
+  }
+  return std::nullopt;
+}
+
 /// Makes a transition of a plan. What depends on unfinished work is left to a later plan.
 void accept_plan(const TransitionContext& state, const model::TransitionGraph& graph,
-                 const std::vector<model::UnfinishedWork>& unfinished) {
+                 std::vector<model::UnfinishedWork> unfinished) {
   Coordination& coordination = state.coordination;
+  CHECK(coordination.need != PlanNeed::kOutdated);
+  // A fencing does not show in the status until it ends, so what counts is the present.
+  for (const std::string& target : fence_targets(state)) {
+    unfinished.push_back(
+        {.resource = {}, .task = std::string(model::kFencingInFlight), .node = target});
+  }
   const model::Holds holds = model::find_holds(graph, unfinished);
+  CHECK(!model::acts_on_tied_units(graph, holds, list_remaining_work(coordination)));
+  coordination.held = list_held_work(graph, holds, unfinished);
   const std::uint32_t number = ++coordination.transitions;
   Transition transition(graph, number);
   std::size_t held = 0;
@@ -188,7 +246,7 @@ void accept_plan(const TransitionContext& state, const model::TransitionGraph& g
   }
   for (const std::size_t place : holds.skipped) transition.skip(graph.synapses[place].action.id);
   held += holds.skipped.size();
-  if (holds.awaits_own_actions) coordination.plan_again = true;
+  if (holds.awaits_own_actions) raise_need(coordination, PlanNeed::kFollowUp);
   coordination.running.emplace(
       number,
       RunningTransition{std::move(transition), track_owed_work(state, graph.obligations, holds)});
@@ -211,15 +269,12 @@ bool is_plan_due(const TransitionContext& state) {
   const Coordination& coordination = state.coordination;
   // The coordinator answers its own clients at once, ahead of their attribute changes.
   const AttributeQueue& attributes = state.attributes.queue;
-  return !coordination.active || coordination.planning || coordination.dirty ||
-         coordination.soft_dirty || coordination.plan_again || coordination.retry_due ||
+  return !coordination.active || coordination.planning || coordination.need != PlanNeed::kNone ||
          is_quorum_outdated(state) || attributes.under_way || !attributes.waiting.empty();
 }
 
 std::uint64_t overdue_timer(std::string_view key) {
-  std::uint64_t hash = 0xcbf29ce484222325U;
-  for (const char c : key) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3U;
-  return hash;
+  return base::fnv1a(key);
 }
 
 /// Every order ends: one that nobody answers for much longer than it may take failed.
@@ -305,14 +360,14 @@ bool tell_lost_operations(const TransitionContext& state) {
 void need_plan(const TransitionContext& state, Urgency urgency) {
   Coordination& coordination = state.coordination;
   if (urgency == Urgency::kSoft) {
-    coordination.soft_dirty = true;
+    raise_need(coordination, PlanNeed::kAttributes);
   } else if (urgency == Urgency::kAfterwards && !coordination.running.empty()) {
-    coordination.plan_again = true;
+    raise_need(coordination, PlanNeed::kFollowUp);
   } else if (urgency == Urgency::kInAWhile) {
-    coordination.retry_due = true;
+    raise_need(coordination, PlanNeed::kRetry);
     state.out.push_back(effect::ArmTimer{{TimerId::Kind::kUnreachable, 0}, kUnreachableRetry});
   } else {
-    coordination.dirty = true;
+    raise_need(coordination, PlanNeed::kOutdated);
     await_word(state);
   }
 }
@@ -332,17 +387,20 @@ void coordinate(const TransitionContext& state) {
   describe_cluster(state);
   announce_fencings(state);
   carry_on(state);
-  const bool wanted = coordination.dirty || coordination.soft_dirty || coordination.plan_again;
+  follow_fencings(state);
+  const bool wanted = coordination.need >= PlanNeed::kFollowUp;
   if (wanted && may_plan(state) && !tell_lost_operations(state)) request_plan(state);
+  CHECK(will_resume_held_work(state));
+  show_waits(state, wait_before_planning(state));
 }
 
 void pause_coordination(const TransitionContext& state) {
   drop_plans(state.coordination);
-  state.coordination.dirty = true;
+  raise_need(state.coordination, PlanNeed::kOutdated);
 }
 
 void start_coordination(const TransitionContext& state) {
-  state.coordination.dirty = true;
+  raise_need(state.coordination, PlanNeed::kOutdated);
   if (coordinator_of(state.agreement, state.members) == state.self()) watch_operations(state);
 }
 
@@ -374,7 +432,9 @@ void operation_ended(const TransitionContext& state, const report::OperationEnde
   const bool ours = forget_order(coordination, end.transition_key);
   if (!awaits_operation(state, end.transition_key)) {
     // Its transition is gone, so only a new plan goes on from here.
-    if (ours || (end.was_in_flight && coordination.active)) coordination.plan_again = true;
+    if (ours || (end.was_in_flight && coordination.active)) {
+      raise_need(coordination, PlanNeed::kFollowUp);
+    }
     return;
   }
   const TransitionKey key = *parse_transition_key(end.transition_key);
@@ -407,20 +467,21 @@ void operation_unreachable(const TransitionContext& state, const std::string& tr
 
 void on_plan_ready(const TransitionContext& state, const event::PlanReady& event) {
   Coordination& coordination = state.coordination;
-  if (coordination.planning != event.id) return;
+  if (!coordination.planning || coordination.planning->id != event.id) return;
+  std::vector<model::UnfinishedWork> unfinished = std::move(coordination.planning->unfinished);
   coordination.planning.reset();
   coordination.planning_time = state.now.steady - coordination.last_plan_at;
-  const std::vector<model::UnfinishedWork> unfinished = std::exchange(coordination.unfinished, {});
   if (!event.graph) {
     state.log(base::LogLevel::kError, base::cat("no plan: ", event.graph.error().message));
-    coordination.retry_due = true;
+    raise_need(coordination, PlanNeed::kRetry);
+    coordination.held = {};
     return;
   }
   watch_time(state, *event.graph);
   note_planned_fencings(state, *event.graph);
-  if (!coordination.telling.empty()) coordination.dirty = true;
-  if (coordination.dirty) return;
-  accept_plan(state, *event.graph, unfinished);
+  if (!coordination.telling.empty()) raise_need(coordination, PlanNeed::kOutdated);
+  if (coordination.need == PlanNeed::kOutdated) return;
+  accept_plan(state, *event.graph, std::move(unfinished));
 }
 
 void on_coordination_timer(const TransitionContext& state, const TimerId& timer) {
@@ -435,6 +496,9 @@ void on_coordination_timer(const TransitionContext& state, const TimerId& timer)
       break;
     case TimerId::Kind::kPlan:
       coordination.plan_timer.reset();
+      break;
+    case TimerId::Kind::kWaits:
+      coordination.shown.timer = ShownWaits::Timer::kFired;
       break;
     case TimerId::Kind::kFence:
       request_postponed_fencings(state);
@@ -458,7 +522,8 @@ std::string coordination_state(const TransitionContext& state) {
   if (is_plan_due(state)) return "S_POLICY_ENGINE";
   // Operations outlive their transition when the members change.
   const bool in_flight = !state.operations.in_flight.empty() || !coordination.telling.empty() ||
-                         coordination.undelivered_owed_work != 0;
+                         coordination.undelivered_owed_work != 0 ||
+                         !coordination.held.fence_targets.empty();
   return in_flight ? "S_TRANSITION_ENGINE" : "S_IDLE";
 }
 

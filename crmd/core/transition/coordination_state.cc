@@ -1,5 +1,7 @@
 #include "crmd/core/transition/coordination_state.h"
 
+#include <algorithm>
+
 #include "lib/base/check.h"
 
 namespace systole::crmd {
@@ -10,14 +12,22 @@ bool awaits_action(const Coordination& coordination, std::uint32_t transition,
   return found != coordination.running.end() && found->second.transition.waits_for(action);
 }
 
+void raise_need(Coordination& coordination, PlanNeed need) {
+  coordination.need = std::max(coordination.need, need);
+}
+
 void note_progress(Coordination& coordination, std::uint32_t transition) {
   if (coordination.planning || transition != coordination.transitions)
-    coordination.plan_again = true;
+    raise_need(coordination, PlanNeed::kFollowUp);
 }
 
 void check_invariants(const Coordination& coordination) {
   // Only the coordinator plans.
   CHECK(coordination.active || (!coordination.planning && coordination.running.empty()));
+  CHECK(coordination.active || coordination.held.waits.empty());
+  // A need is not forgotten before its plan is requested.
+  CHECK(!coordination.collecting_since || coordination.need >= PlanNeed::kFollowUp);
+  CHECK(!coordination.planning || coordination.planning->id == PlanId(coordination.plans));
 }
 
 }  // namespace systole::crmd

@@ -18,6 +18,8 @@
 #include "crmd/core/wire/step.h"
 #include "crmd/core/wire/types.h"
 #include "lib/model/holds.h"
+#include "lib/model/kept_ties.h"
+#include "lib/model/waits.h"
 
 namespace systole::crmd {
 
@@ -81,6 +83,43 @@ enum class AwaitedWord : std::uint8_t {
 struct RunningTransition {
   Transition transition;
   OwedWorkTracker owed_work;
+  std::optional<model::TieWriter> ties{};  ///< made when the first operation needs it
+};
+
+/// Why another plan is needed. Each value includes the effects of those before it. The need only
+/// rises (raise_need) until a plan is requested.
+enum class PlanNeed : std::uint8_t {
+  kNone,
+  /// The last plan failed, or a remote node could not be reached. No plan is requested for this
+  /// alone, but the coordinator is not idle.
+  kRetry,
+  /// The running transitions are right, but there may be work that none of them does.
+  kFollowUp,
+  /// Attributes have changed. The running transitions start only the actions that are ready.
+  kAttributes,
+  /// Something else has changed that a plan may depend on. The running transitions wind down, and
+  /// a plan that is being made is dropped.
+  kOutdated,
+};
+
+/// A plan that the planner has not delivered yet.
+struct PlanRequest {
+  PlanId id;
+  std::vector<model::UnfinishedWork> unfinished;  ///< when it was requested
+};
+
+/// The actions that the latest plan has left to a later one.
+struct HeldWork {
+  model::Waits waits;
+  /// The nodes whose fencings hold actions. The end of each one needs another plan.
+  std::set<std::string> fence_targets;
+};
+
+/// See shown_waits.h.
+struct ShownWaits {
+  enum class Timer : std::uint8_t { kOff, kArmed, kFired };
+  Timer timer = Timer::kOff;
+  std::optional<model::Waits> sent;  ///< absent: the status may show those of another coordinator
 };
 
 /// Deciding when to plan, and carrying plans out. Used on the coordinator only.
@@ -90,12 +129,7 @@ struct Coordination {
   bool described = false;        ///< wrote what describes the cluster
   std::set<NodeNumber> arrived;  ///< members whose entry in the configuration may be missing
   bool startup_over = false;     ///< nodes never seen are not waited for any longer
-  bool dirty = false;            ///< something changed that a plan may depend on
-  bool soft_dirty = false;       ///< attributes changed
-  /// The running transitions are right, but there may be work that none of them does.
-  bool plan_again = false;
-  /// Work is left for a later plan: the last one failed, or a remote node could not be reached.
-  bool retry_due = false;
+  PlanNeed need = PlanNeed::kNone;
   std::optional<Milliseconds> collecting_since;  ///< news for the next plan (steady)
   std::optional<Milliseconds> plan_timer;        ///< when that fires (steady)
   Milliseconds last_plan_at{};
@@ -103,14 +137,15 @@ struct Coordination {
   std::uint64_t plans = 0;
   /// When an operation was last refused for want of a connection (steady).
   std::optional<Milliseconds> unreachable_at;
-  std::optional<PlanId> planning;
-  /// What was unfinished when that plan was requested.
-  std::vector<model::UnfinishedWork> unfinished;
+  std::optional<PlanRequest> planning;
+  HeldWork held;
+  ShownWaits shown;
   std::uint32_t transitions = 0;  ///< transitions of this process so far
-  /// By number. No two of them act on resources that are tied to each other.
+  /// By number. No two of them act on resources that are tied to each other, which is checked
+  /// when one is added.
   std::map<std::uint32_t, RunningTransition> running;
-  /// Changes of the owed work that were multicast and not yet delivered. No plan is made meanwhile:
-  /// it would repeat work that is done.
+  /// Changes of the owed work or of the waits that were multicast and not yet delivered. No plan is
+  /// made meanwhile: it would repeat work that is done.
   std::uint32_t undelivered_owed_work = 0;
   /// Transition keys of orders sent and not yet delivered.
   std::set<std::string> sent;
@@ -130,6 +165,8 @@ struct Coordination {
 struct Observations {
   /// Fencings that the fencers announced and the group has not recorded, by target.
   std::map<std::string, SeenFencing> fenced;
+  /// The targets of the fencings that the local fencer knows to be in flight, without unfencings.
+  std::set<std::string> fence_targets;
   AwaitedWord awaited_word = AwaitedWord::kNone;
 };
 
@@ -148,6 +185,8 @@ struct TransitionContext : Step {
 /// Whether that transition is running and waits for the end of that action.
 bool awaits_action(const Coordination& coordination, std::uint32_t transition,
                    std::uint32_t action);
+
+void raise_need(Coordination& coordination, PlanNeed need);
 
 /// An action of the transition has ended, or the transition itself. A plan that was requested after
 /// this transition's may have left actions out because of it, so another plan is needed.

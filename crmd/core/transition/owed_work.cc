@@ -104,6 +104,10 @@ void write_owed_work(const TransitionContext& state, OwedWorkTracker& tracker) {
   const xml::Document status = xml::Document::create("status");
   const xml::Element list = status.root().append(model::kOwedWorkElement);
   for (const auto& [id, action] : changes) append_owed_action(list, id, action);
+  write_own_status(state, status);
+}
+
+void write_own_status(const TransitionContext& state, const xml::Document& status) {
   message::CibChange change;
   change.now = state.now;
   change.request.operation = "cib_modify";

@@ -12,6 +12,7 @@
 #include "crmd/core/wire/types.h"
 #include "lib/model/holds.h"
 #include "lib/model/owed_work.h"
+#include "lib/xml/document.h"
 
 /// The coordinator keeps the work that a transition owes in the status section, where the next plan
 /// and the next coordinator find it (decision 0018).
@@ -51,8 +52,12 @@ OwedWorkTracker track_owed_work(const TransitionContext& state, model::Obligatio
 /// sees an operation which is sent after this call also has the entries that it causes.
 void write_owed_work(const TransitionContext& state, OwedWorkTracker& tracker);
 
+/// Multicasts a change of the status section that interrupts no transition. Elements that have the
+/// attribute `__delete__` are removed.
+void write_own_status(const TransitionContext& state, const xml::Document& status);
+
 /// Notes the delivery of a CIB change and returns what the change means for the current plan: the
-/// coordinator's own record of owed work does not interrupt it.
+/// coordinator's own records of owed work and waits do not interrupt it.
 Cause note_cib_change(const TransitionContext& state, NodeNumber sender,
                       const message::CibChange& change);
 

@@ -56,7 +56,10 @@ const model::GraphAction* Transition::take_ready(
 }
 
 bool Transition::is_duty(std::size_t place) const {
-  return graph_.synapses[place].priority >= base::Score::kInfinity;
+  const model::Synapse& synapse = graph_.synapses[place];
+  // All actions of a resource with priority=INFINITY have that priority too.
+  if (synapse.action.resource && synapse.action.operation != "notify") return false;
+  return synapse.priority >= base::Score::kInfinity;
 }
 
 void Transition::wind_down() {
@@ -135,23 +138,31 @@ std::vector<const model::GraphAction*> Transition::outstanding() const {
 }
 
 std::vector<const model::GraphAction*> Transition::remaining() const {
+  std::vector<const model::GraphAction*> actions;
+  for (const Queued& queued : queue()) actions.push_back(queued.action);
+  return actions;
+}
+
+std::vector<Transition::Queued> Transition::queue() const {
   std::vector<std::size_t> places;
+  std::vector<Queued> queued;  // as `places`
   std::vector<std::size_t> inputs_left;
   for (std::size_t place = 0; place < steps_.size(); ++place) {
-    const State state = steps_[place].state;
-    if (state == State::kReady || state == State::kTaken) places.push_back(place);
     inputs_left.push_back(steps_[place].inputs_left);
+    const State state = steps_[place].state;
+    if (state != State::kReady && state != State::kTaken) continue;
+    places.push_back(place);
+    queued.push_back({&graph_.synapses[place].action, &graph_.synapses[place].action});
   }
-  std::vector<const model::GraphAction*> actions;
   for (std::size_t next = 0; next < places.size(); ++next) {
-    actions.push_back(&graph_.synapses[places[next]].action);
     for (const std::size_t place : steps_[places[next]].dependents) {
       if (--inputs_left[place] == 0 && steps_[place].state == State::kWaiting && may_start(place)) {
         places.push_back(place);
+        queued.push_back({&graph_.synapses[place].action, queued[next].head});
       }
     }
   }
-  return actions;
+  return queued;
 }
 
 bool Transition::waits_for(std::uint32_t action_id) const {

@@ -63,6 +63,13 @@ class Transition {
   std::vector<const model::GraphAction*> outstanding() const;
   /// Those, and all that it will start if everything succeeds.
   std::vector<const model::GraphAction*> remaining() const;
+  struct Queued {
+    const model::GraphAction* action = nullptr;
+    /// An outstanding or ready action that it waits for; itself if it is one.
+    const model::GraphAction* head = nullptr;
+  };
+  /// The same as remaining(). Each action comes after its head.
+  std::vector<Queued> queue() const;
 
   bool has_ready() const { return !ready_.empty(); }
   /// Nothing is outstanding and nothing can start any more.

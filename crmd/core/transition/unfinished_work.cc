@@ -1,6 +1,9 @@
 #include "crmd/core/transition/unfinished_work.h"
 
+#include <utility>
+
 #include "crmd/core/replication/node_names.h"
+#include "lib/model/kept_ties.h"
 
 namespace systole::crmd {
 namespace {
@@ -14,6 +17,8 @@ model::UnfinishedWork work_in_flight(const Replica& replica, const InFlight& fli
   for (const auto& [name, value] : operation.parameters) {
     if (name == "CRM_meta_migrate_source" || name == "CRM_meta_migrate_target") {
       work.other_nodes.push_back(value);
+    } else if (name == model::kKeptTiesParameter) {
+      work.kept_ties = value;
     }
   }
   return work;
@@ -29,7 +34,15 @@ std::vector<model::UnfinishedWork> list_unfinished_work(const TransitionContext&
   for (const auto& [key, cancellation] : state.coordination.cancelling) {
     work.push_back(cancellation);
   }
-  for (const auto& [number, running] : state.coordination.running) {
+  for (model::UnfinishedWork& remaining : list_remaining_work(state.coordination)) {
+    work.push_back(std::move(remaining));
+  }
+  return work;
+}
+
+std::vector<model::UnfinishedWork> list_remaining_work(const Coordination& coordination) {
+  std::vector<model::UnfinishedWork> work;
+  for (const auto& [number, running] : coordination.running) {
     for (const model::GraphAction* action : running.transition.remaining()) {
       if (action->resource || action->kind == model::GraphActionKind::kFence) {
         work.push_back(model::work_of(*action));

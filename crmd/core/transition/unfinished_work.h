@@ -11,4 +11,7 @@ namespace systole::crmd {
 /// ordered them, and what the running transitions are still going to do.
 std::vector<model::UnfinishedWork> list_unfinished_work(const TransitionContext& state);
 
+/// Only what the running transitions have started or are still going to do.
+std::vector<model::UnfinishedWork> list_remaining_work(const Coordination& coordination);
+
 }  // namespace systole::crmd

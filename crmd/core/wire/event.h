@@ -188,6 +188,12 @@ struct FenceObserved {
   bool target_returned = false;
 };
 
+/// The fencings that the local fencer knows to be in flight, whoever asked for them. It is sent
+/// whenever they may have changed, and replaces the previous list. Unfencings are not listed.
+struct FencingsInFlight {
+  std::vector<std::string> targets;  ///< names of nodes
+};
+
 /// Answer to effect Persist, in the order of the effects. A failed write leaves the previous
 /// document on disk.
 struct Persisted {
@@ -217,6 +223,7 @@ using Event =
                  event::ResourceCall, event::PingCall, event::RemoveNodeCall,
                  event::ShutdownRequested, event::TimerFired, event::ExecutorConnected,
                  event::ExecutorLost, event::OperationFinished, event::FenceFinished,
-                 event::FenceObserved, event::Persisted, event::PlanReady, event::ConflictsListed>;
+                 event::FenceObserved, event::Persisted, event::PlanReady, event::ConflictsListed,
+                 event::FencingsInFlight>;
 
 }  // namespace systole::crmd

@@ -24,6 +24,7 @@ struct TimerId {
     kWord,         ///< the coordinator has said nothing since there is something to plan
     kShutdown,     ///< this node was asked to leave, and is still there
     kDiskStalled,  ///< a write to the disk is taking too long
+    kWaits,        ///< the waits in the status section are updated
   };
   Kind kind = Kind::kSync;
   std::uint64_t number = 0;

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
@@ -47,7 +48,8 @@ FencerAdapter::FencerAdapter(daemon::EventLoop& loop, Deliver deliver, OnFenceTe
                .on_disconnected =
                    [] { log(LogLevel::kWarning, "The connection to the fencer is lost"); },
                .on_fence = [this](const client::FenceEvent& fencing) { on_fence(fencing); },
-               .on_fence_test = std::move(on_fence_test)}) {}
+               .on_fence_test = std::move(on_fence_test),
+               .on_history_changed = [this] { list_fencings_in_flight(); }}) {}
 
 void FencerAdapter::fence(const effect::Fence& request, const cib::Version& configuration) {
   client::FenceRequest wanted;
@@ -83,6 +85,23 @@ void FencerAdapter::on_connected() {
   if (sbd_follows_) report_sbd(true);
   const std::map<FenceToken, client::FenceRequest> again = requests_;
   for (const auto& [token, request] : again) ask(token, request);
+  list_fencings_in_flight();
+}
+
+/// While the fencer is away the last list stays valid, because other fencers carry on.
+void FencerAdapter::list_fencings_in_flight() {
+  client_.history("", [this](const base::Result<std::vector<client::FenceEvent>>& history) {
+    if (!history) {
+      // Without a newer list, a node whose fencing has failed would stay unused.
+      if (history.error().code == Errc::kTimeout) list_fencings_in_flight();
+      return;
+    }
+    event::FencingsInFlight in_flight;
+    for (const client::FenceEvent& fencing : *history) {
+      if (fencing.pending() && fencing.action != "on") in_flight.targets.push_back(fencing.target);
+    }
+    deliver_(std::move(in_flight));
+  });
 }
 
 void FencerAdapter::on_fence(const client::FenceEvent& fencing) {

@@ -35,6 +35,7 @@ class FencerAdapter {
  private:
   void ask(FenceToken token, const client::FenceRequest& request);
   void on_connected();
+  void list_fencings_in_flight();
   void on_fence(const client::FenceEvent& fencing);
 
   Deliver deliver_;

@@ -15,12 +15,11 @@ CalculatedPlan calculate_plan(const model::Snapshot& snapshot) {
   const policy::Waiting waiting(*plan.status, plan.graph);
   for (const policy::SummaryLine& line : plan.summary) {
     // The plan that really starts it will record the step.
-    const model::UnfinishedWork* work =
-        line.verb.starts_with("Fence") ? nullptr : waiting.of_resource(line.subject);
-    if (work != nullptr) {
+    const model::Wait* wait = line.verb.starts_with("Fence") ? nullptr : waiting.of_resource(line);
+    if (wait != nullptr) {
       held.push_back(line.subject);
-      base::log(base::LogLevel::kInfo, "Plan: ", line.verb, " ", line.subject, " waits for the ",
-                policy::describe(*work));
+      base::log(base::LogLevel::kInfo, "Plan: ", line.verb, " ", line.subject, " waits for ",
+                model::describe(*wait));
       continue;
     }
     base::log(base::LogLevel::kNotice, "Plan: ", line.verb, " ", line.subject,

@@ -44,11 +44,15 @@ systole_test(crmd_core_test
 # The controller together with the policy engine.
 systole_test(crmd_transitions_test
   SOURCES
+    transition/blocked_instances_test.cc
+    transition/fence_targets_test.cc
     transition/in_flight_test.cc
     transition/interrupted_migration_test.cc
+    transition/kept_ties_test.cc
     transition/migration_sequences_test.cc
     transition/owed_work_test.cc
     transition/renamed_instances_test.cc
+    transition/shown_waits_test.cc
     transition/unknown_state_test.cc
   DEPS crmd_core lib_cib_model policy_core policy_view
 )

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "lib/model/kept_ties.h"
+
 namespace systole::model {
 namespace {
 
@@ -152,6 +154,58 @@ TEST_F(HoldsTest, CountsThePlannedStartsOfOthers_AgainstANodesCapacity) {
   EXPECT_EQ(held({{"app", "start", "node1"}}), (Ids{web, app})) << "this plan has app elsewhere";
   graph_.synapses.back().action.node = "node1";
   EXPECT_EQ(held({{"app", "start", "node1"}}), Ids{app});
+}
+
+TEST_F(HoldsTest, HoldsEverything_ForKeptTiesThatItCannotRead) {
+  const auto start = operation("start", "web", "node1");
+  for (const char* text : {"1 7 *", "2 7 <other", "1", " ", "1 7 other"}) {
+    EXPECT_EQ(held({{"app", "stop", "node2", {}, text}}), Ids{start}) << text;
+  }
+  EXPECT_EQ(held({{"app", "stop", "node2", {}, "1 7 <unknown > <"}}), Ids{});
+}
+
+TEST_F(HoldsTest, KeepsOnlyADigest_OfManyTies) {
+  std::vector<std::string> names;
+  names.reserve(kMaxKeptTiesBytes);
+  while (names.size() < kMaxKeptTiesBytes) {
+    graph_.ties.primitives.emplace_back(names.emplace_back(std::to_string(names.size())), 0);
+  }
+  const std::string text = TieWriter(graph_.ties).text_for("app:1");
+  EXPECT_LT(text.size(), 32U);
+  const auto start = operation("start", "web", "node1");
+  EXPECT_EQ(held({{"app", "stop", "node2", {}, text}}), Ids{});
+  graph_.ties.primitives.pop_back();
+  EXPECT_EQ(held({{"app", "stop", "node2", {}, text}}), Ids{start});
+}
+
+TEST_F(HoldsTest, KeepsNoTie_ToTheRemoteNodeOfTheMoment) {
+  graph_.ties.units[0].depends_on = {1};
+  const std::string text = TieWriter(graph_.ties).text_for("app");
+  EXPECT_TRUE(text.ends_with(" <app <web")) << text;
+  graph_.ties.units[0].depends_on = {1, 2};
+  graph_.ties.units[0].remote_ties = 1;
+  EXPECT_EQ(TieWriter(graph_.ties).text_for("app"), text);
+  EXPECT_EQ(TieWriter(graph_.ties).text_for("remote1"), "");
+}
+
+TEST_F(HoldsTest, HoldsWhatArrivesAtAFenceTarget_ButNotItsStopsOrItsShutdown) {
+  operation("stop", "app", "node3");
+  shut_down("node3");
+  const auto start = operation("start", "web", "remote1");
+  graph_.synapses.back().action.router_node = "node4";
+  const std::string task(kFencingInFlight);
+  EXPECT_EQ(held({{"", task, "node3"}}), Ids{});
+  EXPECT_EQ(held({{"", task, "remote1"}}), Ids{start});
+  EXPECT_EQ(held({{"", task, "node4"}}), Ids{start});
+}
+
+TEST_F(HoldsTest, DetectsAChangeOfATiedUnit_ThatIsNotHeld) {
+  graph_.ties.units[0].depends_on = {1};
+  operation("stop", "web", "node1");
+  const std::vector<UnfinishedWork> work = {{"app", "stop", "node2"}};
+  EXPECT_TRUE(acts_on_tied_units(graph_, find_holds(graph_, {}), work));
+  EXPECT_FALSE(acts_on_tied_units(graph_, find_holds(graph_, work), work));
+  EXPECT_FALSE(acts_on_tied_units(graph_, find_holds(graph_, {}), {{"remote1", "stop", "node2"}}));
 }
 
 }  // namespace

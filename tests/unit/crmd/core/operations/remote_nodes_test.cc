@@ -117,12 +117,12 @@ TEST_F(RemoteNodes, FailedConnection_StaysOnRecord_UntilTheirFencingIsOver) {
 
 TEST_F(RemoteNodes, FencingOfAnEarlierBoot_ErasesNothing_AndLeadsToAPlan) {
   configure_connection();
+  plan({on_far("start", holder_)});
+  finish(holder_, 0);
   plan({on_connection("migrate_from", other_), fence_far()});
   const auto fences = group_.effects<effect::Fence>(coordinator_);
   ASSERT_EQ(fences.size(), 1U);
   finish(other_, 0);
-  plan({on_far("start", holder_)});
-  finish(holder_, 0);
   plan({});
   group_.clear();
   group_.handle(coordinator_, event::FenceFinished{fences[0].token, true, ""});
