@@ -23,6 +23,11 @@ endfunction()
 
 # The compiler accepts precompiled headers only with the options that they were made with, and libqb asks for this one.
 add_compile_options(-pthread)
+if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # With a precompiled <string>, GCC 12 finds overflows in branches of std::string that cannot be reached.
+  add_compile_options(-Wno-error=array-bounds -Wno-error=stringop-overflow -Wno-error=stringop-overread
+                      -Wno-error=restrict)
+endif()
 set(standard algorithm array chrono cstdint cstring deque filesystem fstream functional map memory optional set span
              sstream string string_view tuple unordered_map utility variant vector)
 systole_precompile(standard_headers ${standard})
