@@ -134,7 +134,7 @@ std::map<NodeNumber, std::string> nodes_that_stay_stopped(const ControllerState&
   if (!unseen_nodes(state.replica, state.members).empty()) return {};
   const bool erased = fencing_erases_record(state);
   const bool pending_is_fenced =
-      property_duration(state.replica, "node-pending-timeout", {}) > Milliseconds::zero();
+      property_duration(state.replica, "node-pending-timeout") > Milliseconds::zero();
   if (pending_is_fenced && !erased) return {};
   std::map<NodeNumber, std::string> nodes;
   for (const auto& [node, peer] : state.members.peers) {

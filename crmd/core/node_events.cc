@@ -31,7 +31,6 @@ bool record_fencing(ControllerState& state, const message::Fenced& message) {
   if (!mark_fenced(state.membership_context(), *node, message)) return false;
   if (state.exiting) return true;
   const Cause cause = awaited ? Cause::kExpected : Cause::kOutside;
-  reprobe_migration_targets(state.operation_context(), node_id(*node));
   clear_history(state.operation_context(), *node, cause);
   clear_attributes(state.attribute_context(), *node, cause);
   show_members(state.membership_context(), cause);

@@ -6,7 +6,7 @@
 
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/membership/membership.h"
-#include "crmd/core/operations/history.h"
+#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_state.h"

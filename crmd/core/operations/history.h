@@ -2,7 +2,6 @@
 
 #include <string>
 
-#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/operation_state.h"
 #include "crmd/core/replication/permission.h"
 #include "crmd/core/replication/replica.h"

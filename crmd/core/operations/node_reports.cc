@@ -24,8 +24,14 @@ std::string history_text(const Replica& replica, NodeNumber node) {
   return history ? xml::to_string(history) : std::string();
 }
 
+void erase_history(const OperationContext& state, NodeNumber node, Cause cause) {
+  delete_path(state, node_state_path(node) + "/lrm", cause);
+  state.operations.running.erase(node_id(node));
+}
+
+/// The node's own history has every migrate_to that it has run, so no target needs a probe.
 void replace_history(const OperationContext& state, NodeNumber node, const std::string& text) {
-  clear_history(state, node, Cause::kOutside);
+  erase_history(state, node, Cause::kOutside);
   if (text.empty()) return;
   const base::Result<xml::Document> history = xml::Document::parse(text);
   if (!history || !history->root().is("lrm")) {
@@ -48,8 +54,8 @@ void forget_operations(const OperationContext& state, NodeNumber node) {
 }
 
 void clear_history(const OperationContext& state, NodeNumber node, Cause cause) {
-  delete_path(state, node_state_path(node) + "/lrm", cause);
-  state.operations.running.erase(node_id(node));
+  reprobe_migration_targets(state, node_id(node));
+  erase_history(state, node, cause);
 }
 
 OwnReport own_report(const Replica& replica, const Operations& operations, NodeNumber self) {
@@ -88,7 +94,6 @@ void apply_report(const OperationContext& state, NodeNumber sender, const messag
   if (rejoin.booted) {
     // Whatever ran there in the boot before does not run any more.
     forget_operations(state, sender);
-    reprobe_migration_targets(state, node_id(sender));
     clear_history(state, sender, Cause::kOutside);
   }
   if (message.replaces_history) {
@@ -102,7 +107,6 @@ void apply_report(const OperationContext& state, NodeNumber sender, const messag
       state.report(report::OperationStarted{operation});
     }
   } else if (rejoin.doubtful) {
-    reprobe_migration_targets(state, node_id(sender));
     clear_history(state, sender, Cause::kOutside);
   }
   restore_locks(state, sender, locks);

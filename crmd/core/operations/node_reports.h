@@ -11,7 +11,7 @@ namespace systole::crmd {
 /// What runs on a node that is gone is known to be gone.
 void forget_operations(const OperationContext& state, NodeNumber node);
 
-/// Removes a node's operation history.
+/// Removes a node's operation history, and has the targets of its unfinished migrations probed.
 void clear_history(const OperationContext& state, NodeNumber node, Cause cause);
 
 /// What only this replica knows of this node. Of a replica that was taken over itself and that has

@@ -177,12 +177,6 @@ Milliseconds property_duration(const Replica& replica, std::string_view name) {
   return std::min(length, kLongest);
 }
 
-Milliseconds property_duration(const Replica& replica, std::string_view name,
-                               Milliseconds fallback) {
-  const auto length = model::read_interval_ms(cluster_property(replica, name, ""));
-  return length ? std::min(Milliseconds(*length), kLongest) : fallback;
-}
-
 bool property_is_true(const Replica& replica, std::string_view name) {
   return model::boolean_value(model::property_named(name), cluster_property(replica, name, ""));
 }

@@ -41,8 +41,6 @@ std::string cluster_property(const Replica& replica, std::string_view name,
                              std::string_view fallback);
 /// The same as a length of time, `kLongest` at most; the default if it is missing or invalid.
 Milliseconds property_duration(const Replica& replica, std::string_view name);
-Milliseconds property_duration(const Replica& replica, std::string_view name,
-                               Milliseconds fallback);
 /// The same as a boolean.
 bool property_is_true(const Replica& replica, std::string_view name);
 

@@ -111,7 +111,7 @@ bool collects_news(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   if (!coordination.collecting_since) coordination.collecting_since = state.now.steady;
   Milliseconds due =
-      *coordination.collecting_since + property_duration(state.replica, "transition-delay", {});
+      *coordination.collecting_since + property_duration(state.replica, "transition-delay");
   const bool urgent = coordination.need == PlanNeed::kOutdated ||
                       (coordination.need == PlanNeed::kFollowUp && !has_unfinished_work(state));
   if (!urgent && coordination.plans > 0) {
