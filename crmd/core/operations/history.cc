@@ -210,6 +210,16 @@ void apply_answer(const OperationContext& state, const message::Result& message,
   state.report(report::OperationEnded{operation.transition_key, as_expected, order != nullptr});
 }
 
+/// The pending entry has replaced the one that told the resource's state. No plan probes a deleted
+/// resource, so a record has to stay that says that it may be running.
+void reprobe_after_lost_order(const OperationContext& state, const Operation& operation) {
+  if (state.agreement.level >= 4 && operation.task != "start" && !is_connection(operation)) {
+    doubt_resource(state, operation.node_id, operation.resource);
+  } else {
+    forget_resource(state, operation.node_id, operation.resource, Cause::kOutside);
+  }
+}
+
 /// See probe_parameters.h.
 void apply_probe_as_started(const OperationContext& state, message::Result message,
                             const Operation& order, bool awaited) {
@@ -332,7 +342,7 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
     // Nobody can look at a remote node without its connection: it stays on record as begun until
     // the coordinator finds it.
     if (remote_node_of(state.replica, operation.node).empty()) {
-      forget_resource(state, operation.node_id, operation.resource, Cause::kOutside);
+      reprobe_after_lost_order(state, operation);
       state.report(report::OperationEnded{operation.transition_key, false, under_way});
     } else {
       state.report(report::OperationUnreachable{operation.transition_key});
@@ -365,20 +375,20 @@ void forget_resource(const OperationContext& state, const std::string& node,
   delete_path(state, resource_path(node, resource), cause);
 }
 
-void doubt_resource(const OperationContext& state, const std::string& remote,
+void doubt_resource(const OperationContext& state, const std::string& node,
                     const std::string& resource) {
-  const xml::Element record = recorded_resource(state.replica, remote, resource);
+  const xml::Element record = recorded_resource(state.replica, node, resource);
   if (!record || !may_be_running(record)) {
-    forget_resource(state, remote, resource, Cause::kOutside);
+    forget_resource(state, node, resource, Cause::kOutside);
     return;
   }
   // A plan probes for what is doubted on a connected node. To write the doubt anew would abort
   // every plan that connects again, without end.
-  const bool connected = node_state(state.replica, remote).attribute("in_ccm") == "true";
+  const bool connected = node_state(state.replica, node).attribute("in_ccm") == "true";
   if (connected && !record.first_child("lrm_rsc_op")) return;
   const xml::Document status = xml::Document::create("status");
-  append_doubt(append_resources(state.replica, status.root(), remote, remote), record);
-  forget_resource(state, remote, resource, Cause::kOutside);
+  append_doubt(append_resources(state.replica, status.root(), node, node), record);
+  forget_resource(state, node, resource, Cause::kOutside);
   modify_status(state, status, Cause::kOutside);
 }
 

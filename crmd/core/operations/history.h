@@ -35,9 +35,9 @@ bool may_forget_resource(Replica& replica, const Actor& actor, const std::string
 void forget_resource(const OperationContext& state, const std::string& node,
                      const std::string& resource, Cause cause);
 
-/// Removes the record of a resource on a remote node whose executor does not know it any more. Of
-/// one that may be running that much is kept: else nobody might look for it (decision 0015).
-void doubt_resource(const OperationContext& state, const std::string& remote,
+/// Removes the record of a resource whose executor has lost track of it; `node` is an id. Of one
+/// that may be running that much is kept: else nobody might look for it (decision 0015).
+void doubt_resource(const OperationContext& state, const std::string& node,
                     const std::string& resource);
 
 /// Removes the entries of failures whose count is cleared. `node` is its id.

@@ -30,6 +30,22 @@ TEST_F(UnknownState, OfThePromotedInstance_DelaysAnotherPromotion) {
   expect_settled();
 }
 
+TEST_F(UnknownState, OfADeletedResource_EndsWithAStop_WhenTheExecutorHasLostTheFirstOne) {
+  configure(primitive("db"), prefer("db", 2));
+  hold("stop db node2");
+  configure("", "");
+  const auto pending_key = [&] {
+    const xml::Element entry = xml::find(group_.node_state(1, 2), "lrm_rsc_op", "db_last_0");
+    return entry ? std::string(entry.attribute_or("transition-key", "")) : std::string();
+  };
+  const std::string lost = pending_key();
+  group_.handle(2, event::ExecutorLost{});
+  group_.handle(2, event::ExecutorConnected{});
+  run();
+  EXPECT_NE(pending_key(), "") << "nothing else would ever stop the service";
+  EXPECT_NE(pending_key(), lost);
+}
+
 TEST_F(UnknownState, OfADependent_DelaysTheStopOfWhatItNeeds) {
   const std::string group = "<group id='all'>" + primitive("app") + "</group>";
   const std::string constraints = order("disk", "all") + prefer("all", 2) + prefer("disk", 3);
