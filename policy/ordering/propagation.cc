@@ -28,6 +28,18 @@ constexpr std::array<Bits, 10> kSequence = {kFirstImpliesThen | kFirstImpliesSam
                                             kOrder,
                                             kAsymmetric};
 
+bool has_group_on_guest(const ActionPlan& plan) {
+  const Status& status = plan.status();
+  for (const Resource& resource : status.resources) {
+    if (!resource.is_group()) continue;
+    for (const RscId member : resource.children) {
+      const std::optional<NodeId> node = plan.resource(member).node;
+      if (node && status.node(*node).is_guest()) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 Propagation::Propagation(ActionPlan& plan) : plan_(plan), status_(plan.status()), pending_(plan) {}
@@ -44,6 +56,9 @@ void Propagation::settle() {
     }
   };
   update_all(false);
+  // The restart of a guest's machine reaches the members of a group on the guest only after what
+  // depends on that group has been looked at.
+  if (has_group_on_guest(plan_)) update_all(false);
   update_all(true);
   // What became of parts after their collective was looked at last still counts for it.
   for (std::size_t i = 0; i < plan_.size(); ++i) {
