@@ -24,6 +24,33 @@ bool unit_needs_probes(const PlanUnits& plan, UnitId id) {
                      [&](std::size_t place) { return needs_probes(plan.action_at(place)); });
 }
 
+bool is_unfencing(const GraphAction& action) {
+  return action.kind == GraphActionKind::kFence &&
+         attribute_of(action, "CRM_meta_stonith_action") == "on";
+}
+
+/// The probes that wait for no action of a resource, by their places.
+std::set<std::size_t> independent_probes(const PlanUnits& plan) {
+  const std::vector<Synapse>& synapses = plan.graph().synapses;
+  std::set<std::uint32_t> unfencings;
+  for (const Synapse& synapse : synapses) {
+    if (is_unfencing(synapse.action) && synapse.inputs.empty())
+      unfencings.insert(synapse.action.id);
+  }
+  std::set<std::size_t> places;
+  const auto unfences = [&](std::uint32_t input) { return unfencings.contains(input); };
+  for (std::size_t place = 0; place < synapses.size(); ++place) {
+    if (is_probe(synapses[place].action) && std::ranges::all_of(synapses[place].inputs, unfences)) {
+      places.insert(place);
+    }
+  }
+  return places;
+}
+
+bool is_guest_fencing(const GraphAction& action) {
+  return action.kind == GraphActionKind::kPseudo && action.operation == kFenceTask;
+}
+
 bool is_connecting(const GraphAction& action) {
   return action.kind == GraphActionKind::kResource && action.operation == "start" &&
          action.resource && action.resource->provider == "pacemaker" &&
@@ -84,19 +111,20 @@ bool makes_assumptions(const TransitionGraph& graph) {
     return std::any_of(graph.synapses.begin(), graph.synapses.end(),
                        [&](const Synapse& synapse) { return test(synapse.action); });
   };
-  return (has(is_probe) && has(needs_probes)) || has(is_connecting) ||
+  return (has(is_probe) && (has(needs_probes) || has(is_guest_fencing))) || has(is_connecting) ||
          !graph.obligations.replan_after.empty();
 }
 
 ProbeWaits waits_for_probes(const PlanUnits& plan, const HeldActions& held, std::size_t own_plan) {
   ProbeWaits waits;
   std::map<std::size_t, std::vector<UnitId>> probed;
+  const std::set<std::size_t> independent = independent_probes(plan);
   for (std::size_t place = 0; place < plan.places(); ++place) {
     if (!is_probe(plan.action_at(place))) continue;
-    // A probe with inputs may be waiting for the very stops that it would hold, so it counts only
-    // if other work holds it on a remote node.
-    const bool has_inputs = !plan.graph().synapses[place].inputs.empty();
-    if (has_inputs && !(held[place] && is_on_a_used_remote_node(plan, place))) continue;
+    // Any other probe may be waiting for the very stops that it would hold, so it counts only if
+    // other work holds it on a remote node.
+    if (!independent.contains(place) && !(held[place] && is_on_a_used_remote_node(plan, place)))
+      continue;
     if (!held[place]) waits.probes.insert(place);
     probed[held[place].value_or(own_plan)].push_back(
         plan.unit_named(plan.action_at(place).resource->id));
@@ -105,6 +133,33 @@ ProbeWaits waits_for_probes(const PlanUnits& plan, const HeldActions& held, std:
   for (auto& [cause, units] : probed) {
     for (const UnitId id : plan.closure(std::move(units), PlanUnits::kUp, seen)) {
       if (unit_needs_probes(plan, id)) waits.units.emplace_back(id, cause);
+    }
+  }
+  return waits;
+}
+
+std::vector<std::pair<std::size_t, std::size_t>> waits_for_machines(
+    const PlanUnits& plan, const HeldActions& held, const std::vector<UnfinishedWork>& work) {
+  std::vector<std::pair<std::size_t, std::size_t>> waits;
+  std::optional<std::set<std::size_t>> probes;
+  for (std::size_t place = 0; place < plan.places(); ++place) {
+    const GraphAction& fencing = plan.action_at(place);
+    if (!is_guest_fencing(fencing)) continue;
+    const std::optional<UnitId> connection = plan.connection_of(fencing.node);
+    if (!connection) continue;
+    std::vector<bool> needed(plan.size());
+    plan.closure({*connection}, PlanUnits::kUp, needed);
+    // The connection says nothing about the machine, and may take a minute to fail.
+    const auto matters = [&](std::string_view resource) {
+      return !resource.empty() && resource != fencing.node && needed[plan.unit_named(resource)];
+    };
+    for (std::size_t i = 0; i < work.size(); ++i) {
+      if (work[i].task != "notify" && matters(work[i].resource)) waits.emplace_back(place, i);
+    }
+    if (!probes) probes = independent_probes(plan);
+    for (const std::size_t probe : *probes) {
+      if (matters(plan.action_at(probe).resource->id))
+        waits.emplace_back(place, held[probe].value_or(work.size()));
     }
   }
   return waits;

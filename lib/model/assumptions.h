@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "lib/model/graph.h"
+#include "lib/model/holds.h"
 #include "lib/model/plan_units.h"
 
 /// The actions of a plan that rely on a state which the plan only assumes, and which are therefore
@@ -30,6 +31,12 @@ struct ProbeWaits {
 /// that probe before the promotion of another instance, or before the stop of what the resource
 /// needs. `own_plan` is reported as the cause where a probe is not held.
 ProbeWaits waits_for_probes(const PlanUnits& plan, const HeldActions& held, std::size_t own_plan);
+
+/// A guest counts as fenced once its machine is stopped, which the plan only assumes while that
+/// machine, or something that it needs, has a probe or unfinished work. Returns the places of such
+/// fencings, each with an index into `work`, or with its size for a probe that is not held.
+std::vector<std::pair<std::size_t, std::size_t>> waits_for_machines(
+    const PlanUnits& plan, const HeldActions& held, const std::vector<UnfinishedWork>& work);
 
 /// When an order restarts a promoted instance, only the next plan promotes it again (decision
 /// 0018). What depends on it does not start in this one. Its stops still precede the demotion.

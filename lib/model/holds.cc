@@ -55,6 +55,7 @@ class HoldFinder {
     hold_arrivals();
     spread();
     hold_for_own_probes();
+    hold_guest_fencings();
     spread();
     hold_shutdowns();
     spread();
@@ -329,6 +330,14 @@ class HoldFinder {
         unsettle(id, {work, work_[work].resource.empty() ? WaitReason::kFencing
                                                          : WaitReason::kOperation});
       }
+    }
+  }
+
+  void hold_guest_fencings() {
+    for (const auto& [place, work] : waits_for_machines(plan_, holds_.waits_for, work_)) {
+      if (holds_.waits_for[place]) continue;
+      if (work == own_plan().work) holds_.awaits_own_actions = true;
+      hold(place, work == own_plan().work ? own_plan() : Cause{work});
     }
   }
 

@@ -107,6 +107,36 @@ TEST_F(HoldsTest, HoldsTheStartOfADependent_OfWhatRunsOnANodeThatIsConnectedAgai
   EXPECT_EQ(held({}), Ids{start});
 }
 
+TEST_F(HoldsTest, HoldsTheFencingOfAGuest_UntilItsMachineIsProbed) {
+  graph_.ties.units[2].depends_on = {0};
+  operation("monitor", "app", "node1");
+  const auto fencing = add(GraphActionKind::kPseudo, "stonith", {}, "remote1");
+  const auto start = operation("start", "web", "node2", {fencing});
+  EXPECT_EQ(held({}), (Ids{fencing, start}));
+  EXPECT_TRUE(find_holds(graph_, {}).awaits_own_actions);
+}
+
+TEST_F(HoldsTest, HoldsTheFencingOfAGuest_WhileItsMachineHasUnfinishedWork) {
+  graph_.ties.units[2].depends_on = {0};
+  const auto fencing = add(GraphActionKind::kPseudo, "stonith", {}, "remote1");
+  EXPECT_EQ(held({{"app", "monitor", "node1"}}), Ids{fencing});
+  EXPECT_EQ(held({{"app", "stop", "node1"}}), Ids{fencing});
+  EXPECT_EQ(held({{"web", "stop", "node1"}}), Ids{});
+  EXPECT_EQ(held({{"remote1", "start", "node1"}}), Ids{});
+}
+
+TEST_F(HoldsTest, HoldsAStop_WhileTheProbeOfADependentWaitsForUnfencing) {
+  graph_.ties.units[0].depends_on = {1};
+  const auto unfencing = fence("node2");
+  graph_.synapses.back().action.attributes = make_attributes({{"CRM_meta_stonith_action", "on"}});
+  operation("monitor", "app", "node2", {unfencing});
+  const auto stop = operation("stop", "web", "node1");
+  EXPECT_EQ(held({}), Ids{stop});
+  // This unfencing may be waiting for that stop.
+  graph_.synapses.front().inputs = {stop};
+  EXPECT_EQ(held({}), Ids{});
+}
+
 TEST_F(HoldsTest, LetsATiedResourceBeMonitored_ButNotChanged) {
   graph_.ties.units[0].depends_on = {1};
   const auto monitor = operation("monitor", "web", "node1");
