@@ -269,6 +269,11 @@ void on_offer(Context& context, NodeNumber sender, const OfferMessage& message) 
 
 void on_sync(Context& context, NodeNumber sender, const SyncMessage& message) {
   SyncProgress& sync = context.state.sync;
+  // Under its old id a renumbered node would look lost, and its watchdog would count as a fencing.
+  std::erase_if(context.state.names, [&](const auto& entry) {
+    return !sync.members.contains(entry.first) &&
+           base::equal_ignoring_case(entry.second, message.name);
+  });
   context.state.names[sender] = message.name;
   on_incarnation(context, sender, message.incarnation);
   on_absent_incarnations(context, message.absent);

@@ -47,6 +47,24 @@ TEST(Unfencing, IsDoneByTheTarget_AfterTheDeviceWasStartedElsewhere) {
   EXPECT_EQ(cluster.state(1).devices.at("disk").device.parameter("provides"), "unfencing");
 }
 
+TEST(Unfencing, IsDoneByTheTarget_AfterItHasReturnedWithAnotherId) {
+  FakeCluster cluster(1);
+  Configuration configuration = make_configuration(2, {fabric("n1 n2")});
+  for (const unsigned node : {1U, 2U}) cluster.start(node, configuration);
+  cluster.run();
+  cluster.crash(2);
+  configuration.node_ids["n2"] = 3;
+  cluster.start(3, configuration);
+  cluster.state(3).self.name = "n2";
+  cluster.run();
+  EXPECT_EQ(node_number(cluster.state(1), "n2"), NodeNumber(3));
+  cluster.client = "pacemaker-controld.1";
+  cluster.fence(1, "n2", Action::kOn);
+  cluster.run();
+  ASSERT_THAT(cluster.replies, SizeIs(1));
+  EXPECT_TRUE(cluster.replies.front().entry.result.ok());
+}
+
 TEST(Unfencing, DeviceOfAnotherAgentIsAnother_WhenItIsRegistered) {
   FakeCluster cluster(1);
   cluster.start(1, make_configuration(2, {fabric("n1 n2")}));
