@@ -16,6 +16,9 @@ systole_library(simulation_shell_parts
 systole_library(simulation
   SOURCES
     blueprint.cc
+    blueprint_dimensions.cc
+    blueprint_xml.cc
+    cib_facts.cc
     disk.cc
     file_system.cc
     group_link.cc
@@ -28,6 +31,7 @@ systole_library(simulation
     controller_daemon.cc
     executor_daemon.cc
     fencer_daemon.cc
+    guest.cc
     installation.cc
     machine.cc
     remote_link.cc
@@ -35,11 +39,17 @@ systole_library(simulation
 
     administrator.cc
     administrator_checks.cc
+    administrator_dimensions.cc
     audit.cc
     audit_healed.cc
+    audit_orders.cc
+    audit_permissions.cc
+    fencing_checks.cc
     group_checks.cc
     liveness.cc
+    node_changes.cc
     saboteur.cc
+    saboteur_dimensions.cc
     services.cc
 
     cluster.cc

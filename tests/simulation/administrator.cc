@@ -3,39 +3,28 @@
 
 #include "lib/base/score.h"
 #include "lib/cib/request.h"
+#include "tests/simulation/blueprint_xml.h"
+#include "tests/simulation/cib_facts.h"
 
 namespace systole::simulation {
 namespace {
 
 using base::cat;
 
-std::string_view element_of(const Blueprint::Resource& resource) {
-  if (resource.is_clone()) return "clone";
-  return resource.kind == Blueprint::Kind::kGroup ? "group" : "primitive";
+/// The entry may be gone when a change arrives in a cluster whose node list changes. The merge then
+/// creates it, so it needs its name.
+std::string node_attribute(const Machine& node, std::string_view name, std::string_view value) {
+  const std::string id = cat(node.number().value());
+  const bool named = node.site().blueprint.has(Dimension::kNodeChanges);
+  return in_section("nodes",
+                    cat("<node id=\"", id, named ? cat("\" uname=\"", node.name()) : "", "\">",
+                        setting("instance_attributes", cat("nodes-", id), name, value), "</node>"));
 }
 
-std::string with_id(std::string_view element, std::string_view id, std::string_view content) {
-  return cat("<", element, " id=\"", id, "\">", content, "</", element, ">");
-}
-
-std::string in_section(std::string_view section, std::string_view content) {
-  return cat("<", section, ">", content, "</", section, ">");
-}
-
-std::string deletion(std::string_view element, std::string_view id) {
-  return cat("<", element, " id=\"", id, "\" __delete__=\"1\"/>");
-}
-
-std::string set_standby(NodeNumber node, std::string_view value) {
-  const std::string set = cat("nodes-", node.value());
-  return with_id("node", cat(node.value()),
-                 with_id("instance_attributes", set, nvpair(set, "standby", value)));
-}
-
-std::string set_role(const Blueprint::Resource& resource, std::string_view role) {
-  const std::string set = resource.id + "-meta";
-  return with_id(element_of(resource), resource.id,
-                 with_id("meta_attributes", set, nvpair(set, "target-role", role)));
+/// An entry that a client writes for a node which has not joined yet calls for startup fencing.
+bool is_listed(const Machine& asked, const Machine& node) {
+  return !node.site().blueprint.has(Dimension::kNodeChanges) ||
+         has_node(asked.controller().document().root(), node.number());
 }
 
 std::string set_parameter(const Blueprint::Resource& resource, const std::string& primitive,
@@ -43,46 +32,68 @@ std::string set_parameter(const Blueprint::Resource& resource, const std::string
   const std::string set = primitive + "-values";
   std::string out = with_id("primitive", primitive,
                             with_id("instance_attributes", set, nvpair(set, name, value)));
-  if (resource.primitives.size() > 1) {
+  if (resource.has_group()) {
     out = with_id("group", resource.is_clone() ? resource.id + "-group" : resource.id, out);
   }
   return resource.is_clone() ? with_id("clone", resource.id, out) : out;
 }
 
-std::string location(const std::string& id, const Blueprint::Resource& resource,
-                     const std::string& host, std::string_view score) {
-  return cat("<rsc_location id=\"", id, "\" rsc=\"", resource.id, "\" node=\"", host, "\" score=\"",
-             score, "\"/>");
+}  // namespace
+
+std::string Administrator::set_meta(const Blueprint::Resource& resource, std::string_view name,
+                                    std::string_view value) {
+  return with_id(resource.element(), resource.id,
+                 setting("meta_attributes", resource.id + "-meta", name, value));
 }
 
-}  // namespace
+void Administrator::set_node_attribute(Machine& machine, const Machine& node, std::string_view name,
+                                       std::string_view value) {
+  if (!machine.has_controller() || !is_listed(machine, node)) return;
+  submit(machine, node_attribute(node, name, value), cat(node.name(), " ", name, " ", value));
+}
+
+std::string Administrator::turn_off(xml::Element cib, std::string_view name) {
+  std::string out;
+  for (const xml::Element node : cib.first_child("configuration").first_child("nodes").children()) {
+    for (const xml::Element set : node.children("instance_attributes")) {
+      const xml::Element pair = set.first_child("nvpair", cat(set.id(), "-", name));
+      if (!pair || pair.attribute("value") != "on") continue;
+      out += with_id("node", node.id(), setting("instance_attributes", set.id(), name, "off"));
+    }
+  }
+  return out;
+}
 
 void Administrator::configure() {
   submit(at_.any_machine(), at_.blueprint.configuration, "the first configuration");
 }
 
 /// Returns the change and its description.
-std::pair<std::string, std::string> Administrator::draw_edit() {
+std::pair<std::string, std::string> Administrator::draw_edit(const Machine& machine) {
   const Blueprint::Resource& resource = world_.one_of(at_.blueprint.resources);
   const std::string& host = world_.one_of(at_.hosts)->name();
   const std::int64_t choice = world_.random().between(0, 10);
-  if (choice <= 1) {
+  // There is no schema that would refuse the edit of a resource that another edit has removed.
+  const bool is_safe = resource.keeps_its_id();
+  if (choice <= 1 && is_safe) {
     const std::string_view role = world_.chance(45) ? "Stopped" : "Started";
-    return {in_section("resources", set_role(resource, role)), cat(resource.id, " ", role)};
+    return {in_section("resources", set_meta(resource, "target-role", role)),
+            cat(resource.id, " ", role)};
   }
   if (choice <= 3) {
     const Machine& node = at_.any_machine();
     const std::string_view value = world_.chance(60) ? "on" : "off";
-    return {in_section("nodes", set_standby(node.number(), value)),
-            cat(node.name(), " standby ", value)};
+    if (!is_listed(machine, node)) return {"", "a property"};
+    return {node_attribute(node, "standby", value), cat(node.name(), " standby ", value)};
   }
-  if (choice <= 5) {
+  if (choice <= 5 && is_safe) {
     const bool bans = resource.is_clone() || world_.chance(40);
     const std::string id = cat(resource.id, bans ? "-ban" : "-preference");
-    return {in_section("constraints", location(id, resource, host, bans ? "-INFINITY" : "1000")),
-            cat(id, " ", host)};
+    return {
+        in_section("constraints", location_xml(id, resource, host, bans ? "-INFINITY" : "1000")),
+        cat(id, " ", host)};
   }
-  if (choice <= 7) {
+  if (choice <= 7 && resource.change == Blueprint::Change::kNone) {
     const std::string& primitive = world_.one_of(resource.primitives);
     const std::string_view name = world_.chance(70) ? "p" : "reloadable";
     return {in_section("resources", set_parameter(resource, primitive, name, cat(changes_))),
@@ -90,13 +101,13 @@ std::pair<std::string, std::string> Administrator::draw_edit() {
   }
   if (choice > 8 || at_.blueprint.constraints.empty()) return {"", "a property"};
   const Blueprint::Constraint& constraint = world_.one_of(at_.blueprint.constraints);
+  if (!at_.blueprint.is_editable(constraint)) return {"", "a property"};
   if (!constraint.initial) {
-    return {in_section("constraints", at_.blueprint.to_xml(constraint)),
+    return {in_section("constraints", constraint_xml(at_.blueprint, constraint)),
             cat("add ", constraint.id)};
   }
   at_.audit.release(constraint.id);
-  const std::string_view element = constraint.is_order() ? "rsc_order" : "rsc_colocation";
-  return {in_section("constraints", deletion(element, constraint.id)),
+  return {in_section("constraints", deletion(constraint.element(), constraint.id)),
           cat("delete ", constraint.id)};
 }
 
@@ -104,35 +115,50 @@ void Administrator::edit() {
   Machine& machine = at_.any_machine();
   if (!machine.has_controller()) return;
   world_.count(Fault::kEdit);
-  const auto [content, description] = draw_edit();
+  const auto [content, description] = draw_edit(machine);
   submit(machine, content, description);
 }
 
-/// Each change also adds one property, so that the checks can tell which changes a CIB has.
-void Administrator::submit(Machine& machine, const std::string& content,
-                           const std::string& description) {
+void Administrator::call(Machine& machine, Call call, std::uint64_t token) {
+  crmd::CibRequest request;
+  request.operation = std::move(call.operation);
+  request.section = std::move(call.section);
+  request.options = call.options;
+  request.input = std::move(call.input);
+  request.client = "simulation";
+  world_.note_activity();
+  machine.daemon().post(crmd::event::CibCall{crmd::CallToken(token), std::move(request)});
+}
+
+std::string Administrator::next_mark(const Machine& machine, const std::string& description) {
   const std::string name = cat("change", ++changes_);
   asked_[changes_] = cat("load-", name);
-  crmd::CibRequest request;
-  request.operation = "cib_modify";
-  request.section = "configuration";
-  request.options = (cib::CallOption::kCanCreate | cib::CallOption::kMixedUpdate).bits();
-  const std::string mark = with_id("cluster_property_set", "load", nvpair("load", name, "1"));
-  request.input = in_section("configuration", content + in_section("crm_config", mark));
-  request.client = "simulation";
   world_.trace(machine.name(), " is asked for ", name, ": ", description);
-  world_.note_activity();
-  machine.daemon().post(crmd::event::CibCall{crmd::CallToken(changes_), std::move(request)});
+  return nvpair("load", name, "1");
+}
+
+void Administrator::submit(Machine& machine, const std::string& content,
+                           const std::string& description) {
+  const std::string mark = with_id("cluster_property_set", "load", next_mark(machine, description));
+  call(machine,
+       {.operation = "cib_modify",
+        .section = "configuration",
+        .options = (cib::CallOption::kCanCreate | cib::CallOption::kMixedUpdate).bits(),
+        .input = in_section("configuration", content + in_section("crm_config", mark))},
+       changes_);
 }
 
 void Administrator::refresh(const std::string& primitive, const std::string& host) {
   Machine& machine = at_.any_machine();
   if (!machine.has_controller()) return;
+  const std::string id = configured_id(machine.controller().document().root(), primitive);
+  if (id.empty() && at_.blueprint.has(Dimension::kResourceChanges)) return;
   world_.count(Fault::kRefresh);
+  at_.audit.note_refreshed(primitive);
   world_.trace(machine.name(), " is asked to refresh ", primitive, " on ", host);
   crmd::ResourceRequest request;
   request.node = host;
-  request.resource = primitive;
+  request.resource = id.empty() ? primitive : id;
   machine.daemon().post(crmd::event::ResourceCall{crmd::CallToken(), std::move(request)});
 }
 
@@ -160,18 +186,13 @@ bool Administrator::lift_restrictions() {
   Machine& machine = *at_.machines.front();
   const xml::Element cib = machine.controller().document().root();
   const xml::Element configuration = cib.first_child("configuration");
-  std::string nodes;
-  for (const cluster::ConfiguredNode& node : at_.site.nodes) {
-    const xml::Element pair =
-        xml::find(configuration, "nvpair", cat("nodes-", node.number.value(), "-standby"));
-    if (pair && pair.attribute("value") == "on") nodes += set_standby(node.number, "off");
-  }
+  const std::string nodes = turn_off(cib, "standby");
   std::string bans;
   for (const xml::Element ban : configuration.first_child("constraints").children("rsc_location")) {
     if (ban.id().ends_with("-ban")) bans += deletion("rsc_location", ban.id());
   }
-  const bool restricted = !nodes.empty() || !bans.empty();
-  if (restricted) {
+  const bool restricted = lift_dimensions(machine) || !nodes.empty() || !bans.empty();
+  if (!nodes.empty() || !bans.empty()) {
     submit(machine, in_section("nodes", nodes) + in_section("constraints", bans),
            "no restrictions");
   }

@@ -4,6 +4,7 @@
 #include "lib/base/check.h"
 #include "lib/cib/storage_notices.h"
 #include "tests/simulation/administrator.h"
+#include "tests/simulation/cib_facts.h"
 
 namespace systole::simulation {
 namespace {
@@ -47,9 +48,25 @@ void Administrator::replied(Machine& from, const crmd::effect::ReplyCib& reply) 
   }
 }
 
+/// Tickets are part of the status. They survive the death of all controllers only if these all
+/// return to one group.
+void Administrator::check_ticket(const Machine& from) {
+  if (!ticket_settled_ || is_granted(from.controller().document().root())) return;
+  const bool disturbed = std::ranges::any_of(at_.machines, [&](const auto& machine) {
+    const Process& process = machine->daemon().process();
+    return machine->services().was_down() || !machine->is_working() || process.lives() > 2 ||
+           process.has_hung() || at_.network.stable_since(machine->number()) > *ticket_settled_;
+  });
+  if (!world_.excuses(Exception::kTicketLost, disturbed) &&
+      !world_.excuses(Exception::kOldLevel, at_.audit.has_seen_level_below(4))) {
+    world_.violate(from.name(), " plans without the ticket, which nobody has revoked");
+  }
+}
+
 /// Members of Corosync without a cluster manager can give a single controller quorum. If it then
 /// runs the services, it is the side that worked last, and its configuration may win.
 void Administrator::note_plan(const Machine& from) {
+  check_ticket(from);
   const crmd::Controller& controller = from.controller();
   const std::vector<crmd::NodeView> nodes = controller.nodes();
   const auto controllers = std::count_if(
@@ -62,15 +79,26 @@ void Administrator::note_plan(const Machine& from) {
     if (pending) return;
   }
   const std::set<std::string> has = changes_in(cib);
-  std::erase_if(on_majority_, [&](const std::string& id) { return !has.contains(id); });
+  std::erase_if(on_majority_, [&](const std::string& id) {
+    if (has.contains(id)) return false;
+    overruled_.insert(id);
+    return true;
+  });
 }
 
 void Administrator::check_conflict(const Machine& from, const std::string& overridden) {
   world_.trace(from.name(), " keeps a conflict file");
-  if (at_.blueprint.protocol == Protocol::kMixed) return;
-  const std::set<std::string> loser = changes_in(overridden);
-  const std::set<std::string> winner = changes_in(from.controller().document().root());
-  if (std::includes(loser.begin(), loser.end(), winner.begin(), winner.end())) {
+  const base::Result<xml::Document> old = xml::Document::parse(overridden);
+  CHECK(old.ok());
+  const xml::Element cib = from.controller().document().root();
+  const std::set<std::string> loser = changes_in(old->root());
+  const std::set<std::string> winner = changes_in(cib);
+  // The removal of a node is a change of its own.
+  if (removed_ != NodeNumber() && !has_node(cib, removed_)) return;
+  const bool ranks_by_version =
+      at_.blueprint.protocol == Protocol::kMixed && at_.audit.has_seen_level_below(2);
+  if (std::includes(loser.begin(), loser.end(), winner.begin(), winner.end()) &&
+      !world_.excuses(Exception::kOldLevel, ranks_by_version)) {
     world_.violate("the configuration of ", from.name(), " was replaced by its ancestor");
   }
 }
@@ -80,6 +108,15 @@ void Administrator::check_acknowledged() {
   std::set<std::string> kept = changes_in(cib);
   for (const std::string& id : on_majority_) {
     if (!kept.contains(id)) world_.violate(id, " was on a majority of disks and is overridden");
+  }
+  for (const std::string& id : overruled_)
+    world_.excuses(Exception::kMinorityWorked, !kept.contains(id));
+  // The conflict files of a removed node have left the cluster with it.
+  if (at_.outsider) {
+    const Disk& disk = at_.outsider->daemon().disk();
+    for (const std::string& file : disk.conflict_paths()) {
+      if (xml::Document::parse(disk.conflict(file))) kept.merge(changes_in(disk.conflict(file)));
+    }
   }
   for (const auto& machine : at_.machines) {
     const xml::Element state = cib.first_child("status").first_child(

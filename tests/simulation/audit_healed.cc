@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "tests/simulation/audit.h"
+#include "tests/simulation/cib_facts.h"
 
 namespace systole::simulation {
 namespace {
@@ -14,41 +15,43 @@ bool is_promoted(const Instance& instance) {
   return instance.promoted;
 }
 
-std::string_view value_of(xml::Element configuration, const std::string& id) {
-  const xml::Element pair = xml::find(configuration, "nvpair", id);
-  return pair ? pair.attribute_or("value", "") : std::string_view();
-}
-
-bool is_disabled(xml::Element configuration, const Blueprint::Resource& resource) {
-  return value_of(configuration, resource.id + "-meta-target-role") == "Stopped";
-}
-
-bool is_in_effect(xml::Element configuration, const Blueprint::Constraint& constraint) {
-  const std::string_view element = constraint.is_order() ? "rsc_order" : "rsc_colocation";
-  return static_cast<bool>(xml::find(configuration, element, constraint.id));
+bool may_run(xml::Element cib, const Blueprint::Resource& resource) {
+  return value_of(cib, resource.id + "-meta-target-role") != "Stopped" &&
+         !configured_id(cib, resource.primitives.front()).empty() &&
+         (!resource.needs_ticket || is_granted(cib));
 }
 
 }  // namespace
 
-std::vector<bool> Audit::find_runnable(xml::Element configuration) const {
+std::vector<bool> Audit::find_runnable(xml::Element cib) const {
   std::vector<bool> runnable;
   for (const Blueprint::Resource& resource : blueprint_.resources) {
-    runnable.push_back(!is_disabled(configuration, resource));
-  }
-  // The constraints are sorted by their dependents, which come after their primaries.
-  for (const Blueprint::Constraint& constraint : blueprint_.constraints) {
-    if (constraint.tie == Blueprint::Tie::kApart || runnable[constraint.primary]) continue;
-    if (is_in_effect(configuration, constraint)) runnable[constraint.dependent] = false;
+    bool can = may_run(cib, resource);
+    // A dependent comes after its primaries.
+    for (const Blueprint::Constraint& constraint : blueprint_.constraints) {
+      if (constraint.dependent != runnable.size() || constraint.tie == Blueprint::Tie::kApart)
+        continue;
+      can = can && (runnable[constraint.primary] || !is_in_effect(cib, blueprint_, constraint));
+    }
+    runnable.push_back(can);
   }
   return runnable;
 }
 
-void Audit::check_running(const Blueprint::Resource& resource, xml::Element configuration) {
+/// A clone has fewer instances than clone-max once a node has been removed.
+int Audit::expected_copies(const Blueprint::Resource& resource) const {
+  const auto hosts = std::ranges::count_if(hosts_, [&](const Services* host) {
+    return host->powered() && (!host->is_remote() || resource.kind != Blueprint::Kind::kPromotable);
+  });
+  return std::min(resource.copies, static_cast<int>(hosts));
+}
+
+void Audit::check_running(const Blueprint::Resource& resource, xml::Element cib) {
+  const int copies = expected_copies(resource);
   for (const std::string& primitive : resource.primitives) {
     const std::vector<Services*> hosts = hosts_where(primitive, is_active);
-    if (static_cast<int>(hosts.size()) != resource.copies) {
-      world_.violate(primitive, " runs ", hosts.size(), " times after healing, not ",
-                     resource.copies);
+    if (static_cast<int>(hosts.size()) != copies) {
+      world_.violate(primitive, " runs ", hosts.size(), " times after healing, not ", copies);
     }
     if (hosts != hosts_where(resource.primitives.front(), is_active)) {
       world_.violate("group ", resource.id, " is split after healing");
@@ -58,8 +61,9 @@ void Audit::check_running(const Blueprint::Resource& resource, xml::Element conf
       if (!instance.healthy) world_.violate(primitive, " is not recovered on ", host->host());
       // A probe cannot tell with which parameters a service was started. As in Pacemaker, the
       // parameters are not compared while the last operation is a demotion.
-      const bool outdated = instance.parameter != value_of(configuration, primitive + "-values-p");
-      if (outdated && !instance.rediscovered && !instance.was_demoted) {
+      if (instance.parameter != value_of(cib, primitive + "-values-p") &&
+          !world_.excuses(Exception::kProbedParameter, instance.rediscovered) &&
+          !world_.excuses(Exception::kDemotedParameter, instance.was_demoted)) {
         world_.violate(primitive, " still runs with its old parameter on ", host->host());
       }
     }
@@ -70,12 +74,33 @@ void Audit::check_running(const Blueprint::Resource& resource, xml::Element conf
   }
 }
 
+void Audit::check_stopped(const Blueprint::Resource& resource, xml::Element cib) {
+  for (const std::string& primitive : resource.primitives) {
+    const bool deleted = configured_id(cib, primitive).empty();
+    for (Services* host : hosts_where(primitive, is_active)) {
+      // Only its record tells of a deleted resource. A later DC may have begun without the status.
+      const bool forgotten =
+          refreshed_.contains(primitive) || newest_coordinator_ > host->at(primitive).activated_at;
+      if (world_.excuses(Exception::kNoRecord, deleted && forgotten)) continue;
+      world_.violate(primitive, " runs on ", host->host(), " although it",
+                     deleted ? " is deleted"
+                             : ", or something that it needs, is disabled or lacks its ticket");
+    }
+  }
+}
+
 /// An active instance has the monitor of its role and no other. A stopped one has none.
-void Audit::check_monitors(const std::string& primitive) {
+void Audit::check_monitors(const std::string& primitive, xml::Element cib) {
   for (Services* host : hosts_) {
+    for (const auto& [id, began] : host->monitored_ids()) {
+      if (service_of(id) == primitive && world_.now() - began < 2 * kMonitorInterval &&
+          !is_configured(cib, id)) {
+        world_.violate("deleted ", id, " is still monitored on ", host->host());
+      }
+    }
     const Instance& instance = host->at(primitive);
     std::set<Microseconds> expected;
-    if (instance.active) {
+    if (instance.active && !configured_id(cib, primitive).empty()) {
       expected.insert(instance.promoted ? kPromotedMonitorInterval : kMonitorInterval);
     }
     std::set<Microseconds> running;
@@ -102,12 +127,28 @@ void Audit::check_colocation(const Blueprint::Constraint& constraint) {
   }
 }
 
-/// A resource must have been started after what it is ordered after.
-void Audit::check_restart(const Blueprint::Constraint& constraint) {
+bool Audit::excuses_restart(const Blueprint::Constraint& constraint, const Instance& dependent,
+                            xml::Element cib) {
   const Blueprint::Resource& first = blueprint_.resources[constraint.primary];
   const bool promotion = constraint.tie == Blueprint::Tie::kAfterPromotion;
-  // The instances of a clone come and go without a restart of its dependents.
-  if (promotion ? !follows_promotion(constraint) : first.is_clone()) return;
+  return world_.excuses(Exception::kEditedOrder,
+                        !constraint.initial || released_.contains(constraint.id)) ||
+         // The instances of a clone come and go without a restart of its dependents.
+         world_.excuses(Exception::kCloneInstance, !promotion && first.is_clone()) ||
+         world_.excuses(Exception::kPromotionOrder,
+                        promotion && !follows_promotion(constraint, cib)) ||
+         excuses_renaming(first.primitives.back(),
+                          blueprint_.resources[constraint.dependent].primitives.front()) ||
+         world_.excuses(Exception::kUnmanaged, dependent.was_unmanaged) ||
+         // Owed work is part of the status, and is lost with it. Level 1 records none.
+         world_.excuses(Exception::kOwedWorkLost, dependent.rediscovered) ||
+         world_.excuses(Exception::kOldLevel, has_seen_level_below(2));
+}
+
+/// A resource must have been started after what it is ordered after.
+void Audit::check_restart(const Blueprint::Constraint& constraint, xml::Element cib) {
+  const Blueprint::Resource& first = blueprint_.resources[constraint.primary];
+  const bool promotion = constraint.tie == Blueprint::Tie::kAfterPromotion;
   const std::string& primary = first.primitives.back();
   const std::string& dependent = blueprint_.resources[constraint.dependent].primitives.front();
   for (Services* first_host : hosts_where(primary, promotion ? is_promoted : is_active)) {
@@ -115,8 +156,7 @@ void Audit::check_restart(const Blueprint::Constraint& constraint) {
     for (Services* host : hosts_where(dependent, is_active)) {
       const Instance& instance = host->at(dependent);
       if (instance.started_at > (promotion ? needed.promoted_at : needed.started_at)) continue;
-      // Owed work is part of the status, and is lost with it.
-      if (instance.rediscovered) continue;
+      if (excuses_restart(constraint, instance, cib)) continue;
       world_.violate(dependent, " was not restarted after ", primary, ", against order ",
                      constraint.id);
     }
@@ -128,13 +168,18 @@ void Audit::check_notified(const Blueprint::Resource& resource) {
     for (Services* host : hosts_where(primitive, is_active)) {
       const Instance& instance = host->at(primitive);
       for (const auto& [task, cause] : instance.owed) {
-        // The result of an operation may have been lost with its node, or with the status.
-        if (cause.first->boots() != cause.second || instance.rediscovered) continue;
-        // When partitions merge, the status of one side is lost, with the work that it owes.
-        const NodeNumber node = number_of(*host) == NodeNumber() ? NodeNumber(1) : number_of(*host);
-        if (network_.merged_at(node) > instance.announced.at(task)) continue;
-        // A recovery does not wait for a remote node whose connection is being replaced.
-        if (host->connected_at() > instance.announced.at(task)) continue;
+        const Microseconds announced = instance.announced.at(task);
+        const NodeNumber node = host->is_remote() ? NodeNumber(1) : host->number();
+        // The result of an operation may have been lost with its node, or with the status. When
+        // partitions merge, the status of one side is lost. A recovery does not wait for a remote
+        // node whose connection is being replaced.
+        const bool lost = cause.first->boots() != cause.second || !cause.first->powered() ||
+                          instance.rediscovered || network_.merged_at(node) > announced ||
+                          host->connected_at() > announced;
+        if (world_.excuses(Exception::kOwedWorkLost, lost) ||
+            world_.excuses(Exception::kOldLevel, has_seen_level_below(2))) {
+          continue;
+        }
         world_.violate(primitive, " on ", host->host(), " never got the post-notification of a ",
                        task);
       }
@@ -142,26 +187,24 @@ void Audit::check_notified(const Blueprint::Resource& resource) {
   }
 }
 
-void Audit::check_healed(xml::Element configuration) {
-  // Nothing is recorded as owed while the cluster runs at protocol level 1 (decision 0018).
-  const bool keeps_owed_work = blueprint_.protocol == Protocol::kCurrent;
-  const std::vector<bool> runnable = find_runnable(configuration);
+void Audit::check_healed(xml::Element cib) {
+  const std::vector<bool> runnable = find_runnable(cib);
   for (std::size_t i = 0; i < runnable.size(); ++i) {
     const Blueprint::Resource& resource = blueprint_.resources[i];
-    for (const std::string& primitive : resource.primitives) check_monitors(primitive);
     if (runnable[i]) {
-      check_running(resource, configuration);
-      if (keeps_owed_work) check_notified(resource);
-    } else if (!hosts_where(resource.primitives.front(), is_active).empty()) {
-      world_.violate(resource.id, " runs although it, or something that it needs, is disabled");
+      check_running(resource, cib);
+      check_notified(resource);
+    } else {
+      check_stopped(resource, cib);
     }
+    for (const std::string& primitive : resource.primitives) check_monitors(primitive, cib);
   }
   for (const Blueprint::Constraint& constraint : blueprint_.constraints) {
-    if (!is_in_effect(configuration, constraint)) continue;
-    if (!constraint.is_order()) {
+    if (!is_in_effect(cib, blueprint_, constraint)) continue;
+    if (constraint.is_order()) {
+      check_restart(constraint, cib);
+    } else {
       check_colocation(constraint);
-    } else if (keeps_owed_work && always_holds(constraint)) {
-      check_restart(constraint);
     }
   }
 }

@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <initializer_list>
 #include <set>
-#include <utility>
 
 #include "lib/base/strings.h"
+#include "tests/simulation/blueprint_dimensions.h"
+#include "tests/simulation/blueprint_xml.h"
 
 namespace systole::simulation {
 namespace {
@@ -13,7 +14,6 @@ namespace {
 using base::cat;
 using Kind = Blueprint::Kind;
 using Tie = Blueprint::Tie;
-using Pairs = std::vector<std::pair<std::string, std::string>>;
 
 template <typename T>
 T pick(Random& random, std::initializer_list<T> choices) {
@@ -65,7 +65,7 @@ Blueprint::Resource draw_resource(const Blueprint& blueprint, Kind kind, Random&
   Blueprint::Resource out{.id = cat("r", number), .kind = kind};
   if (kind == Kind::kPrimitive) {
     out.primitives = {out.id};
-    // Below protocol level 3, a migration whose source is lost can start a resource twice.
+    // With old levels, Dimension::kLevels draws the migrations.
     out.migrates = random.chance(25) && blueprint.protocol == Protocol::kCurrent;
     return out;
   }
@@ -114,131 +114,32 @@ void draw_resources(const Options& options, Random& random, Blueprint& out) {
   out.resources.push_back(draw_resource(out, Kind::kPrimitive, random));
 }
 
-std::string set_xml(std::string_view element, const std::string& id, const Pairs& pairs) {
-  if (pairs.empty()) return {};
-  std::string out = cat("<", element, " id=\"", id, "\">");
-  for (const auto& [name, value] : pairs) out += nvpair(id, name, value);
-  return cat(out, "</", element, ">");
-}
-
-std::string monitor_xml(const std::string& id, std::string_view role,
-                        std::chrono::seconds interval) {
-  return cat("<op id=\"", id, "-monitor", role, "\" name=\"monitor\" timeout=\"15s\" interval=\"",
-             interval.count(), "s\"", role.empty() ? "" : cat(" role=\"", role, "\""), "/>");
-}
-
-std::string primitive_xml(const Blueprint::Resource& resource, const std::string& id) {
-  std::string out =
-      cat("<primitive id=\"", id, "\" class=\"ocf\" provider=\"sim\" type=\"Service\">");
-  if (resource.migrates) {
-    out += set_xml("meta_attributes", id + "-meta", {{"allow-migrate", "true"}});
-  }
-  out += cat("<operations>", monitor_xml(id, "", kMonitorInterval));
-  if (resource.kind == Kind::kPromotable) {
-    out += monitor_xml(id, "Promoted", kPromotedMonitorInterval);
-  }
-  return out + "</operations></primitive>";
-}
-
-std::string resource_xml(const Blueprint::Resource& resource) {
-  std::string out;
-  for (const std::string& id : resource.primitives) out += primitive_xml(resource, id);
-  if (resource.primitives.size() > 1) {
-    out = cat("<group id=\"", resource.id, resource.is_clone() ? "-group" : "", "\">", out,
-              "</group>");
-  }
-  if (!resource.is_clone()) return out;
-  Pairs meta{{"clone-max", std::to_string(resource.copies)}};
-  if (resource.kind == Kind::kPromotable) meta.emplace_back("promotable", "true");
-  if (resource.notify) meta.emplace_back("notify", "true");
-  if (resource.interleave) meta.emplace_back("interleave", "true");
-  return cat("<clone id=\"", resource.id, "\">",
-             set_xml("meta_attributes", resource.id + "-meta", meta), out, "</clone>");
-}
-
-std::string device_xml(const Blueprint& blueprint, std::string_view id, Random& random) {
-  Pairs parameters{{"pcmk_host_list", base::join(blueprint.host_names(), " ")}};
-  if (random.chance(25)) parameters.emplace_back("pcmk_delay_max", "3s");
-  if (random.chance(25)) parameters.emplace_back("pcmk_delay_base", "node1:2s");
-  return cat("<primitive id=\"", id, "\" class=\"stonith\" type=\"fence_simulated\">",
-             set_xml("instance_attributes", cat(id, "-parameters"), parameters), "</primitive>");
-}
-
-std::string resources_xml(const Blueprint& blueprint, Random& random) {
-  std::string out;
-  for (const Blueprint::Resource& resource : blueprint.resources) out += resource_xml(resource);
-  for (std::uint32_t i = 1; i <= blueprint.remotes; ++i) {
-    const std::string id = cat("remote", i);
-    out += cat("<primitive id=\"", id, "\" class=\"ocf\" provider=\"pacemaker\" type=\"remote\">",
-               "<operations>", monitor_xml(id, "", kMonitorInterval), "</operations></primitive>");
-  }
-  if (blueprint.devices != Blueprint::Devices::kNone) out += device_xml(blueprint, "fence", random);
-  if (blueprint.devices == Blueprint::Devices::kTopology) {
-    out += device_xml(blueprint, kFirstSupply, random);
-    out += device_xml(blueprint, kSecondSupply, random);
-  }
-  return cat("<resources>", out, "</resources>");
-}
-
-std::string constraints_xml(const Blueprint& blueprint) {
-  std::string out;
-  for (const Blueprint::Constraint& constraint : blueprint.constraints) {
-    if (constraint.initial) out += blueprint.to_xml(constraint);
-  }
-  for (const Blueprint::Resource& resource : blueprint.resources) {
-    // The agents of simulated remote nodes cannot set promotion scores.
-    for (std::uint32_t i = 1; resource.kind == Kind::kPromotable && i <= blueprint.remotes; ++i) {
-      out += cat("<rsc_location id=\"", resource.id, "-not-remote", i, "\" rsc=\"", resource.id,
-                 "\" node=\"remote", i, "\" score=\"-INFINITY\"/>");
-    }
-  }
-  return cat("<constraints>", out, "</constraints>");
-}
-
-std::string properties_xml(const Blueprint& blueprint, Random& random) {
-  Pairs properties;
-  if (blueprint.watchdogs) {
-    properties.emplace_back("stonith-watchdog-timeout", cat(2 * kWatchdogTime.count(), "s"));
-  }
-  if (random.chance(25))
-    properties.emplace_back("no-quorum-policy", pick(random, {"freeze", "demote"}));
-  if (random.chance(15)) properties.emplace_back("stonith-action", "off");
-  if (random.chance(10)) properties.emplace_back("priority-fencing-delay", "3s");
-  if (random.chance(15)) properties.emplace_back("fence-reaction", "panic");
-  if (random.chance(30)) properties.emplace_back("start-failure-is-fatal", "false");
-  return cat("<crm_config>", set_xml("cluster_property_set", "drawn", properties), "</crm_config>");
-}
-
-std::string defaults_xml(Random& random) {
-  Pairs meta{{"resource-stickiness", pick(random, {"0", "1", "100"})}};
-  if (random.chance(30)) meta.emplace_back("migration-threshold", pick(random, {"1", "2"}));
-  if (random.chance(30)) meta.emplace_back("priority", "1");
-  const Pairs timeout{{"timeout", cat(kOperationTimeout.count(), "s")}};
-  return cat("<rsc_defaults>", set_xml("meta_attributes", "resource-defaults", meta),
-             "</rsc_defaults><op_defaults>", set_xml("meta_attributes", "op-defaults", timeout),
-             "</op_defaults>");
-}
-
-std::string topology_xml(const Blueprint& blueprint) {
-  if (blueprint.devices != Blueprint::Devices::kTopology) return {};
-  const auto level = [](int index, std::string_view devices) {
-    return cat("<fencing-level id=\"level", index, "\" target-pattern=\".*\" index=\"", index,
-               "\" devices=\"", devices, "\"/>");
-  };
-  return cat("<fencing-topology>", level(1, "fence"),
-             level(2, cat(kFirstSupply, ",", kSecondSupply)), "</fencing-topology>");
-}
-
 }  // namespace
 
-std::string nvpair(std::string_view set, std::string_view name, std::string_view value) {
-  return cat("<nvpair id=\"", set, "-", name, "\" name=\"", name, "\" value=\"", value, "\"/>");
+std::string service_of(std::string_view id) {
+  if (id.ends_with(kRenamedSuffix)) id.remove_suffix(kRenamedSuffix.size());
+  return std::string(id);
 }
 
-std::vector<std::string> Blueprint::host_names() const {
+std::string_view Blueprint::Resource::element() const {
+  if (is_clone()) return "clone";
+  return kind == Kind::kGroup ? "group" : "primitive";
+}
+
+std::vector<std::string> Blueprint::fenced_hosts() const {
   std::vector<std::string> names;
-  for (std::uint32_t i = 1; i <= nodes; ++i) names.push_back(cat("node", i));
+  const std::uint32_t last = node_change == NodeChange::kAdd ? nodes + 1 : nodes;
+  for (std::uint32_t i = 1; i <= last; ++i) names.push_back(cat("node", i));
   for (std::uint32_t i = 1; i <= remotes; ++i) names.push_back(cat("remote", i));
+  // A guest is fenced by stopping its machine, but it is unfenced like any other node.
+  if (has(Dimension::kGuests) && has(Dimension::kUnfencing)) names.emplace_back(kGuest);
+  return names;
+}
+
+std::vector<std::string> Blueprint::remote_names() const {
+  std::vector<std::string> names;
+  for (std::uint32_t i = 1; i <= remotes; ++i) names.push_back(cat("remote", i));
+  if (has(Dimension::kGuests)) names.emplace_back(kGuest);
   return names;
 }
 
@@ -262,28 +163,17 @@ bool Blueprint::related(std::size_t a, std::size_t b) const {
   return reached.contains(b);
 }
 
-std::string Blueprint::to_xml(const Constraint& constraint) const {
-  const std::string& dependent = resources[constraint.dependent].id;
-  const std::string& primary = resources[constraint.primary].id;
-  if (constraint.is_order()) {
-    return cat("<rsc_order id=\"", constraint.id, "\" first=\"", primary, "\" first-action=\"",
-               constraint.tie == Tie::kAfter ? "start" : "promote", "\" then=\"", dependent,
-               "\" then-action=\"start\"/>");
-  }
-  return cat("<rsc_colocation id=\"", constraint.id, "\" rsc=\"", dependent, "\" with-rsc=\"",
-             primary, "\" score=\"", constraint.tie == Tie::kApart ? "-" : "", "INFINITY\"",
-             constraint.tie == Tie::kWithPromoted ? " with-rsc-role=\"Promoted\"" : "", "/>");
+bool Blueprint::is_editable(const Constraint& constraint) const {
+  return resources[constraint.dependent].keeps_its_id() &&
+         resources[constraint.primary].keeps_its_id();
 }
 
-Blueprint draw_blueprint(const Options& options, Random& random) {
+Blueprint draw_blueprint(const Options& options, Random& random, Random& extra) {
   Blueprint out;
   draw_cluster(options, random, out);
   draw_resources(options, random, out);
-  out.configuration = properties_xml(out, random);
-  out.configuration += resources_xml(out, random);
-  out.configuration += constraints_xml(out);
-  out.configuration += defaults_xml(random);
-  out.configuration += topology_xml(out);
+  add_dimensions(options, extra, out);
+  out.configuration = configuration_xml(out, random);
   return out;
 }
 

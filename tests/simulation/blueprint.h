@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "lib/base/peer_protocol.h"
 #include "tests/simulation/options.h"
 #include "tests/simulation/random.h"
 
@@ -13,21 +14,48 @@ namespace systole::simulation {
 
 /// The cluster that a seed stands for. The checks read this, and never the planner's view of it.
 /// Every blueprint can be satisfied: constraints point from later resources to earlier ones, and a
-/// resource depends on one colocation at most.
+/// resource depends on one colocation at most. Its capacity suffices only after healing.
 struct Blueprint {
   enum class Kind : std::uint8_t { kPrimitive, kGroup, kClone, kPromotable };
+  /// What the edits of Dimension::kResourceChanges do to a resource.
+  enum class Change : std::uint8_t {
+    kNone,
+    kAddedAndDeleted,  ///< with its constraints
+    kRenamed,          ///< one of its primitives gets another id, and stays the same service
+    kRegrouped,        ///< it is put at the end of a group, and taken out
+  };
   struct Resource {
     std::string id;
     Kind kind = Kind::kPrimitive;
-    std::vector<std::string> primitives{};  ///< more than one: a group, or a clone of a group
+    std::vector<std::string> primitives{};  ///< more than one only in a group or its clone
     int copies = 1;                         ///< clone-max
     bool notify = false;
     bool interleave = false;
     bool migrates = false;
+    int load = 0;  ///< the utilization of each primitive
+    bool needs_ticket = false;
+    bool runs_guest = false;  ///< it is the virtual machine of kGuest
+    Change change = Change::kNone;
+    bool initial = true;    ///< false: only an edit adds it
+    std::string renamed{};  ///< the primitive, with Change::kRenamed
 
     bool is_clone() const { return kind == Kind::kClone || kind == Kind::kPromotable; }
+    bool has_group() const { return kind == Kind::kGroup || primitives.size() > 1; }
+    std::string_view element() const;
+    /// Whether an edit may name it without knowing which other edits are in effect.
+    bool keeps_its_id() const {
+      return change == Change::kNone || (change == Change::kRenamed && kind == Kind::kGroup);
+    }
   };
   enum class Tie : std::uint8_t { kAfter, kAfterPromotion, kWith, kWithPromoted, kApart };
+  /// How a constraint is written. The constraints of one element with sets share its id.
+  enum class Form : std::uint8_t {
+    kPlain,
+    kSequence,   ///< one set
+    kManyFirst,  ///< a set of primaries without an order, then the dependent
+    kManyThen,   ///< the primary, then a set of dependents without an order
+    kGroup,      ///< it has no element, and holds while the dependent is a member of the primary
+  };
   /// A mandatory constraint between two resources, which are named by their indexes.
   struct Constraint {
     std::string id;
@@ -35,7 +63,12 @@ struct Blueprint {
     std::size_t dependent = 0;
     std::size_t primary = 0;
     bool initial = true;  ///< false: only an edit adds it
+    Form form = Form::kPlain;
 
+    bool involves(std::size_t resource) const {
+      return dependent == resource || primary == resource;
+    }
+    std::string_view element() const { return is_order() ? "rsc_order" : "rsc_colocation"; }
     bool is_order() const { return tie == Tie::kAfter || tie == Tie::kAfterPromotion; }
   };
   enum class Devices : std::uint8_t {
@@ -43,25 +76,37 @@ struct Blueprint {
     kShared,    ///< one device for all nodes
     kTopology,  ///< the shared device first, then both power supplies
   };
+  /// What happens to the node list, once. An added or renumbered node gets the number `nodes + 1`.
+  enum class NodeChange : std::uint8_t { kNone, kAdd, kRemove, kRenumber };
 
-  std::uint32_t nodes = 3;
+  std::uint32_t nodes = 3;  ///< at the start
   std::uint32_t remotes = 0;
   QuorumMode quorum = QuorumMode::kMajority;
   Protocol protocol = Protocol::kCurrent;
   Devices devices = Devices::kShared;
   bool watchdogs = false;
-  std::vector<Resource> resources;  ///< the last one is a primitive without constraints
+  std::vector<Resource> resources;
   std::vector<Constraint> constraints;
+  Dimensions dimensions;
+  NodeChange node_change = NodeChange::kNone;
+  std::vector<base::ProtocolLevel> old_levels = {1};  ///< the highest that an old daemon may offer
+  int capacity = 0;                                   ///< of each node, until the healing
+  std::string placement;                              ///< placement-strategy
+  std::string ticket_loss;                            ///< loss-policy
   /// The content of the configuration element.
   std::string configuration;
 
-  /// Nodes, then remote nodes.
-  std::vector<std::string> host_names() const;
+  bool has(Dimension dimension) const { return dimensions.contains(dimension); }
+  /// The nodes, with the one that is added later, and the remote nodes.
+  std::vector<std::string> fenced_hosts() const;
+  /// The remote nodes, then the guest.
+  std::vector<std::string> remote_names() const;
   /// Null for a fence device or a connection.
   const Resource* owner_of(std::string_view primitive) const;
   /// Whether a chain of constraints, initial or not, leads from one resource to the other.
   bool related(std::size_t a, std::size_t b) const;
-  std::string to_xml(const Constraint& constraint) const;
+  /// Whether an edit may add or delete the constraint by itself.
+  bool is_editable(const Constraint& constraint) const;
 };
 
 /// The time after which a watchdog resets a node without quorum.
@@ -74,9 +119,17 @@ inline constexpr std::chrono::seconds kPromotedMonitorInterval{9};
 inline constexpr std::string_view kFirstSupply = "supply-a";
 inline constexpr std::string_view kSecondSupply = "supply-b";
 
-Blueprint draw_blueprint(const Options& options, Random& random);
+/// The device for all nodes. With Dimension::kUnfencing, it also gives them access to the disks
+/// that its parameter `devices` names.
+inline constexpr std::string_view kSharedDevice = "fence";
+inline constexpr std::string_view kGuest = "guest1";
+inline constexpr std::string_view kTicket = "ticket";
+inline constexpr std::string_view kRenamedSuffix = "-new";
 
-/// An nvpair element whose id is made of the id of its set and its name.
-std::string nvpair(std::string_view set, std::string_view name, std::string_view value);
+/// The dimensions are drawn from `extra`, and everything else from `random`.
+Blueprint draw_blueprint(const Options& options, Random& random, Random& extra);
+
+/// The primitive of the blueprint that an id stands for. They differ after a renaming.
+std::string service_of(std::string_view id);
 
 }  // namespace systole::simulation

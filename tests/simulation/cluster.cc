@@ -4,7 +4,9 @@
 #include <fstream>
 
 #include "tests/simulation/administrator.h"
+#include "tests/simulation/fencing_checks.h"
 #include "tests/simulation/group_checks.h"
+#include "tests/simulation/guest.h"
 #include "tests/simulation/installation.h"
 #include "tests/simulation/liveness.h"
 #include "tests/simulation/saboteur.h"
@@ -24,8 +26,13 @@ class Cluster : private Surroundings {
         at_(options, *this),
         administrator_(at_),
         saboteur_(at_, administrator_),
-        checks_(at_) {
-    at_.after_event = [this] { checks_.check(); };
+        checks_(at_),
+        fencing_checks_(at_),
+        guest_(at_) {
+    at_.after_event = [this] {
+      guest_.follow_machine();
+      checks_.check();
+    };
   }
 
   Verdict run();
@@ -40,10 +47,12 @@ class Cluster : private Surroundings {
     saboteur_.run_fence_agent(order, std::move(runs), std::move(done));
   }
   void plan_requested(Machine& from, crmd::PlanId plan) override;
-  void fencing_requested(Machine& from, const std::string& target) override {
+  void fencing_requested(Machine& from, const crmd::effect::Fence& order) override {
     at_.world.note_activity();
-    checks_.check_fencing(from, target);
+    fencing_checks_.check(from, order);
   }
+  void manager_stopped(Machine& machine) override { fencing_checks_.manager_stopped(machine); }
+  void node_added() override { fencing_checks_.node_added(); }
   void replied(Machine& from, const crmd::effect::ReplyCib& reply) override {
     administrator_.replied(from, reply);
   }
@@ -63,6 +72,8 @@ class Cluster : private Surroundings {
   Administrator administrator_;
   Saboteur saboteur_;
   GroupChecks checks_;
+  FencingChecks fencing_checks_;
+  Guest guest_;
   Verdict verdict_;
   std::chrono::seconds plan_second_{};  ///< the second in which plans are being counted
   int plans_in_second_ = 0;
@@ -72,8 +83,11 @@ base::ProtocolRange Cluster::protocol() {
   const Protocol offered = at_.blueprint.protocol;
   const bool old =
       offered == Protocol::kLevelOne || (offered == Protocol::kMixed && at_.world.chance(40));
-  if (old) at_.world.count(Fault::kOldProtocol);
-  return old ? base::kReleaseOneProtocol : base::kSupportedProtocol;
+  if (!old) return base::kSupportedProtocol;
+  at_.world.count(Fault::kOldProtocol);
+  const base::ProtocolLevel level = at_.world.extra().one_of(at_.blueprint.old_levels);
+  at_.audit.note_level(level);
+  return {1, level};
 }
 
 void Cluster::plan_requested(Machine& from, crmd::PlanId plan) {
@@ -86,6 +100,7 @@ void Cluster::plan_requested(Machine& from, crmd::PlanId plan) {
   plan_second_ = second;
   if (plans_in_second_ > kMostInASecond) world.violate("plans in a circle");
   administrator_.note_plan(from);
+  at_.audit.note_coordinator(from.daemon().process().began_at());
   if (options_.plan_inputs.empty()) return;
   const std::string path = base::cat(options_.plan_inputs, "/", from.name(), "-", plan.value(), "-",
                                      world.now().count() / 1000, ".xml");
@@ -101,8 +116,10 @@ bool Cluster::all_work() const {
                               !machine->daemon().disk().busy() &&
                               !machine->fencer().has_operations();
                      }) &&
-         std::all_of(at_.remotes.begin(), at_.remotes.end(),
-                     [](const auto& machine) { return machine->powered(); });
+         std::all_of(
+             at_.remotes.begin(), at_.remotes.end(),
+             [](const auto& machine) { return machine->powered() || machine->name() == kGuest; }) &&
+         !saboteur_.changes_nodes();
 }
 
 void Cluster::watch_last_man_standing() {
@@ -122,9 +139,12 @@ bool Cluster::set_up() {
   if (at_.blueprint.quorum == QuorumMode::kLastManStanding) watch_last_man_standing();
   at_.run_for(2500ms);
   if (at_.run_until([this] { return all_work(); }, 10s)) administrator_.configure();
-  if (at_.run_until([this] { return administrator_.acknowledged() == 1; }, 10s)) return true;
-  world.violate("a cluster without faults does not start");
-  return false;
+  if (!at_.run_until([this] { return administrator_.acknowledged() == 1; }, 10s)) {
+    world.violate("a cluster without faults does not start");
+    return false;
+  }
+  administrator_.grant_ticket();
+  return true;
 }
 
 bool Cluster::heal() {
@@ -132,13 +152,17 @@ bool Cluster::heal() {
   const auto is_quiet = [this] {
     return at_.world.now() - at_.world.active_at() > kQuietTime && all_work();
   };
+  // Maintenance can keep the cluster from a repair that it then tries again and again.
+  if (at_.blueprint.has(Dimension::kMaintenance) &&
+      at_.run_until([this] { return all_work(); }, kHealingLimit)) {
+    administrator_.end_maintenance();
+  }
   for (int round = 0; round < kMostRounds; ++round) {
     if (!at_.run_until(is_quiet, kHealingLimit)) break;
     if (administrator_.lift_restrictions()) continue;
     checks_.check_healed();
     administrator_.check_acknowledged();
-    const xml::Element cib = at_.machines.front()->controller().document().root();
-    at_.audit.check_healed(cib.first_child("configuration"));
+    at_.audit.check_healed(at_.machines.front()->controller().document().root());
     return !at_.world.violation();
   }
   at_.world.violate("the cluster does not settle after healing");
@@ -151,12 +175,18 @@ void Cluster::report() {
   verdict_.acknowledged = administrator_.acknowledged();
   verdict_.fencings = at_.audit.fencings();
   verdict_.faults = world.counts();
+  verdict_.dimensions = at_.blueprint.dimensions;
+  verdict_.exceptions = world.exceptions();
   verdict_.fingerprint = base::cat(world.trace_hash(), "-", at_.events);
   const std::optional<std::string>& violation = world.violation();
   if (!violation) return;
-  verdict_.violation =
-      base::cat("seed ", options_.seed, ", ", at_.blueprint.nodes, " nodes, quorum ",
-                to_string(at_.blueprint.quorum), ", at ", world.now().count(), " us: ", *violation);
+  std::string dimensions;
+  for (const Dimension dimension : verdict_.dimensions) {
+    dimensions += base::cat(", ", kDimensionNames.at(static_cast<std::size_t>(dimension)));
+  }
+  verdict_.violation = base::cat("seed ", options_.seed, ", ", at_.blueprint.nodes,
+                                 " nodes, quorum ", to_string(at_.blueprint.quorum), dimensions,
+                                 ", at ", world.now().count(), " us: ", *violation);
   for (const auto& machine : at_.machines) {
     if (!options_.verbose || !machine->has_controller()) continue;
     world.show(

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "tests/simulation/exceptions.h"
 #include "tests/simulation/faults.h"
 #include "tests/simulation/options.h"
 
@@ -19,6 +20,8 @@ struct Verdict {
   std::uint64_t conflicts = 0;
   bool liveness_checked = false;
   PerFault<std::uint64_t> faults;
+  Dimensions dimensions;
+  Exceptions exceptions;    ///< those that the run has used
   std::string fingerprint;  ///< equal for equal runs
 };
 

@@ -35,6 +35,19 @@ ControllerDaemon::ControllerDaemon(Machine& machine)
       // The controller can die between a write and the news of it.
       disk_(world_, [this](crmd::Event event) { post(std::move(event), 200us); }) {}
 
+std::vector<crmd::ConfiguredNode> ControllerDaemon::node_list() const {
+  std::vector<crmd::ConfiguredNode> nodes;
+  nodes.reserve(machine_.site().nodes.size());
+  for (const cluster::ConfiguredNode& node : machine_.site().nodes) {
+    nodes.push_back({node.number, node.name, node.votes});
+  }
+  return nodes;
+}
+
+void ControllerDaemon::nodes_changed() {
+  post(event::NodesConfigured{node_list()}, world_.extra().between(100us, 20ms));
+}
+
 void ControllerDaemon::start() {
   process_.begin();
   controller_ = std::make_unique<crmd::Controller>(nullptr);
@@ -45,9 +58,7 @@ void ControllerDaemon::start() {
   started.incarnation = machine_.incarnation();
   started.process = process_.id();
   started.transition_uuid = base::cat("simulated-", process_.id() % 1000000007);
-  for (const cluster::ConfiguredNode& node : machine_.site().nodes) {
-    started.nodes.push_back({node.number, node.name, node.votes});
-  }
+  started.nodes = node_list();
   started.watchdog = machine_.watchdog();
   started.capacity.processors = machine_.number().value();
   started.stored = disk_.load();
@@ -120,7 +131,7 @@ void ControllerDaemon::carry_out(crmd::Effect& effect) {
   } else if (const auto* disarmed = std::get_if<effect::CancelTimer>(&effect)) {
     timers_.erase(disarmed->timer);
   } else if (const auto* fence = std::get_if<effect::Fence>(&effect)) {
-    surroundings.fencing_requested(machine_, fence->target);
+    surroundings.fencing_requested(machine_, *fence);
     fencings_[fence->token] = *fence;
     ask_fencer(*fence);
   } else if (const auto* wanted = std::get_if<effect::Plan>(&effect)) {
@@ -145,8 +156,14 @@ void ControllerDaemon::multicast(std::string bytes) {
   if (controller_->coordinator() == machine_.number()) {
     const base::Result<crmd::Message> message = crmd::decode(bytes);
     if (const auto* order = message ? std::get_if<crmd::message::Execute>(&*message) : nullptr) {
-      machine_.site().audit.operation_sent(machine_.number(), controller_->quorate(),
-                                           controller_->document().root(), order->operation);
+      Audit::Sender sender{.node = machine_.number(),
+                           .since = process_.began_at(),
+                           .quorate = controller_->quorate(),
+                           .cib = controller_->document().root()};
+      for (const auto& [token, fence] : fencings_) {
+        if (fence.action != "on") sender.fences.insert(fence.target);
+      }
+      machine_.site().audit.operation_sent(sender, order->operation);
     }
   }
   link_.multicast(std::move(bytes));

@@ -45,6 +45,8 @@ class ControllerDaemon {
   /// Delivers an event after those that are on their way.
   void post(crmd::Event event, Microseconds delay = {});
 
+  void nodes_changed();
+
   // The other daemons of the machine have started or died.
   void connect_executor();
   void executor_lost();
@@ -56,6 +58,7 @@ class ControllerDaemon {
   void set_score(const std::string& primitive, std::optional<int> score);
 
  private:
+  std::vector<crmd::ConfiguredNode> node_list() const;
   void step(const crmd::Event& event);
   void carry_out(crmd::Effect& effect);
   void multicast(std::string bytes);

@@ -36,13 +36,13 @@ class Disk {
   /// The text of cib.xml.
   std::string_view configuration() const;
   std::string_view conflict(const std::string& path) const { return files_.content(path); }
+  std::vector<std::string> conflict_paths() const;
 
  private:
   void begin_write();
   void finish_write();
   base::Result<void> write_all();
   base::Result<void> write_configuration(const crmd::effect::Persist& request);
-  std::vector<std::string> conflict_paths() const;
 
   World& world_;
   Deliver deliver_;

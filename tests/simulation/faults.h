@@ -46,10 +46,23 @@ enum class Fault : std::uint8_t {
   kEdit,
   kRefresh,
   kAttributeChange,
+  // Those of the dimensions.
+  kResourceAdded,
+  kResourceDeleted,
+  kResourceRenamed,
+  kResourceRegrouped,
+  kNodeAdded,
+  kNodeRemoved,
+  kNodeRenumbered,
+  kForeignNodeIds,
+  kTicketRevoked,
+  kMaintenance,
+  kDeviceChanged,
+  kOneWayLoss,
 };
 
 /// In the order of the enumerators.
-inline constexpr std::array<std::string_view, 37> kFaultNames = {"power-cut",
+inline constexpr std::array<std::string_view, 49> kFaultNames = {"power-cut",
                                                                  "power-cut-in-step",
                                                                  "cold-start",
                                                                  "partition",
@@ -85,8 +98,20 @@ inline constexpr std::array<std::string_view, 37> kFaultNames = {"power-cut",
                                                                  "shutdown",
                                                                  "edit",
                                                                  "refresh",
-                                                                 "attribute-change"};
-static_assert(static_cast<std::size_t>(Fault::kAttributeChange) + 1 == kFaultNames.size());
+                                                                 "attribute-change",
+                                                                 "resource-added",
+                                                                 "resource-deleted",
+                                                                 "resource-renamed",
+                                                                 "resource-regrouped",
+                                                                 "node-added",
+                                                                 "node-removed",
+                                                                 "node-renumbered",
+                                                                 "foreign-node-ids",
+                                                                 "ticket-revoked",
+                                                                 "maintenance",
+                                                                 "device-changed",
+                                                                 "one-way-loss"};
+static_assert(static_cast<std::size_t>(Fault::kOneWayLoss) + 1 == kFaultNames.size());
 
 /// One number for each kind of fault.
 template <typename Number>

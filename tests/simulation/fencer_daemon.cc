@@ -11,6 +11,11 @@
 
 namespace systole::simulation {
 
+namespace {
+/// Only controllers ask for unfencing here, and the fencer recognizes them by this name.
+constexpr const char* kUnfencingClient = "pacemaker-controld.1";
+}  // namespace
+
 FencerDaemon::FencerDaemon(Machine& machine)
     : machine_(machine),
       world_(machine.site().world),
@@ -64,6 +69,13 @@ void FencerDaemon::read_configuration() {
   });
 }
 
+void FencerDaemon::nodes_changed() {
+  process_.later(world_.extra().between(100us, 20ms), [this] {
+    on_quorum(machine_.site().network.quorum(machine_.number()));
+    if (process_.alive()) read_configuration();
+  });
+}
+
 void FencerDaemon::configure(fencing::Configuration configuration) {
   for (const cluster::ConfiguredNode& node : machine_.site().nodes) {
     configuration.node_ids.emplace(node.name, node.number.value());
@@ -82,13 +94,14 @@ void FencerDaemon::fence(const std::string& target, fencing::Action action,
   const fencing::Token token(++serial_);
   if (answer) answers_[token] = std::move(answer);
   process_.later(100us, [this, token, target, action, order] {
-    feed(fencing::FenceRequested{.token = token,
-                                 .id = base::cat(machine_.name(), "-", token.value()),
-                                 .target = target,
-                                 .action = action,
-                                 .order = order,
-                                 .client = "client",
-                                 .client_id = "1"});
+    feed(fencing::FenceRequested{
+        .token = token,
+        .id = base::cat(machine_.name(), "-", token.value()),
+        .target = target,
+        .action = action,
+        .order = order,
+        .client = action == fencing::Action::kOn ? kUnfencingClient : "client",
+        .client_id = "1"});
   });
 }
 
@@ -159,7 +172,9 @@ void FencerDaemon::carry_out(const fencing::Effect& effect) {
     if (const auto answer = answers_.extract(reply->token)) answer.mapped()(reply->entry);
   } else if (const auto* notice = std::get_if<fencing::FenceNotice>(&effect)) {
     const fencing::HistoryEntry& entry = notice->entry;
-    if (entry.result.ok()) machine_.site().audit.fencing_succeeded(entry.id, entry.target);
+    if (entry.result.ok() && entry.action != fencing::Action::kOn) {
+      machine_.site().audit.fencing_succeeded(entry.id, entry.target);
+    }
     machine_.daemon().observe_fencing(entry);
   } else if (std::holds_alternative<fencing::HistoryNotice>(effect)) {
     machine_.daemon().list_fencings_in_flight();

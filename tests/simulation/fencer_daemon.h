@@ -34,6 +34,7 @@ class FencerDaemon {
 
   /// Reads the configuration from the local controller, if that runs.
   void read_configuration();
+  void nodes_changed();
   /// `answer` may be empty. It is never called if this process ends first.
   void fence(const std::string& target, fencing::Action action, const fencing::FenceOrder& order,
              Answer answer);

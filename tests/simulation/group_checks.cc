@@ -1,6 +1,7 @@
 #include "tests/simulation/group_checks.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace systole::simulation {
@@ -86,17 +87,20 @@ void GroupChecks::check_shown(const Machine& member) {
   }
 }
 
-/// A node that has been a member of Corosync for as long as the other controller has run, and whose
-/// own manager has not started, is pending. In larger clusters a third node may know more.
-void GroupChecks::check_fencing(const Machine& from, const std::string& target_name) {
-  if (at_.blueprint.nodes != 2 || at_.blueprint.protocol != Protocol::kCurrent) return;
-  const Machine& target = *at_.machines[2 - from.number().value()];
-  if (target.name() != target_name || !target.powered() || target.first_start()) return;
-  if (!from.runs_first_controller() || at_.network.quorum(from.number()).members.size() != 2)
-    return;
-  if (at_.network.stable_since(from.number()) < from.first_start()) {
-    world_.violate(target_name, " is fenced although only its manager has not started");
+/// Each node of the node list has one entry, with its number, and there is none for another node.
+void GroupChecks::check_node_entries(xml::Element cib) {
+  std::set<std::string> expected;
+  for (const auto& machine : at_.machines) {
+    expected.insert(base::cat(machine->number().value(), " ", machine->name()));
   }
+  for (const xml::Element node : cib.first_child("configuration").first_child("nodes").children()) {
+    const std::string entry = base::cat(node.id(), " ", node.attribute_or("uname", ""));
+    if (node.attribute("type") != "remote" && expected.erase(entry) == 0 &&
+        !world_.excuses(Exception::kOldLevel, at_.audit.has_seen_level_below(4))) {
+      world_.violate("the CIB has the stray node entry ", entry, " after healing");
+    }
+  }
+  for (const std::string& entry : expected) world_.violate("the CIB lacks the node entry ", entry);
 }
 
 void GroupChecks::check_healed() {
@@ -113,7 +117,10 @@ void GroupChecks::check_healed() {
     }
   }
   check_replicas(members, true);
+  check_node_entries(status.parent());
   for (const auto& machine : at_.remotes) {
+    // The machine of a guest may be disabled.
+    if (!machine->powered()) continue;
     const xml::Element state = status.first_child("node_state", machine->name());
     if (!state || state.attribute("in_ccm") != "true") {
       world_.violate(machine->name(), " is not connected after healing");

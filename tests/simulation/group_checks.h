@@ -17,7 +17,6 @@ class GroupChecks {
 
   /// To be called after each event.
   void check();
-  void check_fencing(const Machine& from, const std::string& target_name);
   /// All controllers must be running.
   void check_healed();
 
@@ -32,6 +31,7 @@ class GroupChecks {
 
   void check_coordinator(std::uint64_t group, const Members& members);
   void check_replicas(const Members& members, bool bytes);
+  void check_node_entries(xml::Element cib);
   void check_shown(const Machine& member);
 
   Installation& at_;

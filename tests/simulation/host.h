@@ -23,20 +23,33 @@ class Host {
 
   const std::string& name() const { return services_.host(); }
   bool powered() const { return services_.powered(); }
+  bool has_booted() const { return services_.boots() > 0; }
   Clock& clock() { return clock_; }
   Services& services() { return services_; }
   ExecutorDaemon& executor() { return executor_; }
 
-  /// Boots after `delay`, unless it runs then.
+  /// A kernel event tells the executor that the service has changed.
+  void notice_change(const std::string& primitive) {
+    const std::string renamed = base::cat(primitive, kRenamedSuffix);
+    executor_.resource_changed(services_.monitored_ids().contains(renamed) ? renamed : primitive);
+  }
+
+  /// Boots now, unless it runs.
+  void boot() {
+    if (powered()) return;
+    world_.trace(name(), " boots");
+    clock_.boot();
+    services_.power_on();
+    on_boot();
+  }
+  /// Boots after `delay`, unless it is kept off then.
   void boot_after(Microseconds delay) {
     world_.after(delay, [this] {
-      if (powered()) return;
-      world_.trace(name(), " boots");
-      clock_.boot();
-      services_.power_on();
-      on_boot();
+      if (!kept_off_) boot();
     });
   }
+  /// While it is kept off, only boot() starts it.
+  void keep_off(bool kept) { kept_off_ = kept; }
 
   /// Loses power now, unless it has none, and boots after `down_for`.
   void crash(Microseconds down_for) {
@@ -58,6 +71,7 @@ class Host {
   Clock clock_;
   Services services_;
   ExecutorDaemon executor_;
+  bool kept_off_ = false;
 };
 
 }  // namespace systole::simulation

@@ -5,37 +5,47 @@
 #include "lib/base/check.h"
 
 namespace systole::simulation {
-namespace {
-
-std::vector<cluster::ConfiguredNode> node_list(const Blueprint& blueprint,
-                                               const Votequorum& votes) {
-  std::vector<cluster::ConfiguredNode> nodes;
-  for (std::uint32_t i = 1; i <= blueprint.nodes; ++i) {
-    nodes.push_back({NodeNumber(i), base::cat("node", i), votes.votes_of(NodeNumber(i))});
-  }
-  return nodes;
-}
-
-}  // namespace
 
 Installation::Installation(const Options& options, Surroundings& surroundings)
     : world(options.seed, options.verbose),
-      blueprint(draw_blueprint(options, world.random())),
+      blueprint(draw_blueprint(options, world.random(), world.extra())),
       network(world, blueprint.quorum, blueprint.nodes),
       audit(world, blueprint, network),
-      site{world, blueprint,    network,
-           audit, surroundings, node_list(blueprint, network.votequorum())} {
-  for (const cluster::ConfiguredNode& node : site.nodes) {
-    hosts.push_back(machines.emplace_back(std::make_unique<Machine>(site, node.number)).get());
+      site{world, blueprint, network, audit, surroundings, {}} {
+  for (std::uint32_t i = 1; i <= blueprint.nodes; ++i) {
+    machines.push_back(std::make_unique<Machine>(site, NodeNumber(i)));
   }
-  for (std::uint32_t i = 1; i <= blueprint.remotes; ++i) {
-    remotes.push_back(std::make_unique<RemoteMachine>(world, audit, base::cat("remote", i)));
-    hosts.push_back(remotes.back().get());
+  for (const std::string& name : blueprint.remote_names()) {
+    remotes.push_back(std::make_unique<RemoteMachine>(world, audit, name));
+    remotes.back()->keep_off(name == kGuest);
   }
+  if (blueprint.node_change == Blueprint::NodeChange::kAdd) {
+    outsider = std::make_unique<Machine>(site, NodeNumber(blueprint.nodes + 1));
+  }
+  list_hosts();
   network.watch_quorum([this](NodeNumber node) { machine(node).quorum_changed(); });
 }
 
+void Installation::list_hosts() {
+  hosts.clear();
+  site.nodes.clear();
+  for (const auto& one : machines) {
+    hosts.push_back(one.get());
+    site.nodes.push_back(
+        {one->number(), one->name(), network.votequorum().votes_of(one->number())});
+  }
+  for (const auto& one : remotes) hosts.push_back(one.get());
+}
+
+Machine& Installation::machine(NodeNumber number) {
+  const auto found =
+      std::ranges::find_if(machines, [&](const auto& one) { return one->number() == number; });
+  CHECK(found != machines.end());
+  return **found;
+}
+
 Host& Installation::host(std::string_view name) {
+  if (outsider && outsider->name() == name) return *outsider;
   const auto found = std::find_if(hosts.begin(), hosts.end(),
                                   [&](const Host* one) { return one->name() == name; });
   CHECK(found != hosts.end());

@@ -13,9 +13,12 @@ namespace systole::simulation {
 struct Installation {
   Installation(const Options& options, Surroundings& surroundings);
 
-  Machine& machine(NodeNumber number) { return *machines[number.value() - 1]; }
+  Machine& machine(NodeNumber number);
   Machine& any_machine() { return *world.one_of(machines); }
+  /// Also finds the machine that is not in the node list.
   Host& host(std::string_view name);
+  /// Lists `machines` and `remotes` in `hosts`, and `machines` in the node list.
+  void list_hosts();
 
   /// Handles events for so long, or until a promise is broken.
   void run_for(Microseconds time);
@@ -26,10 +29,11 @@ struct Installation {
   const Blueprint blueprint;
   Network network;
   Audit audit;
-  const Site site;
+  Site site;
   std::vector<std::unique_ptr<RemoteMachine>> remotes;  ///< before those who connect to them
-  std::vector<std::unique_ptr<Machine>> machines;
-  std::vector<Host*> hosts;  ///< the machines, then the remote ones
+  std::vector<std::unique_ptr<Machine>> machines;  ///< those of the node list; node1 stays first
+  std::unique_ptr<Machine> outsider;  ///< not yet or no longer in the node list; may be null
+  std::vector<Host*> hosts;           ///< the machines, then the remote ones
   Task after_event;
   std::uint64_t events = 0;
 };

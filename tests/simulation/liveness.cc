@@ -37,9 +37,25 @@ bool is_free_to_move(const Blueprint& blueprint, std::size_t resource) {
                       });
 }
 
+bool uses_capacity(const Blueprint& blueprint, std::size_t resource) {
+  for (std::size_t i = 0; i < blueprint.resources.size(); ++i) {
+    if (blueprint.resources[i].load != 0 && blueprint.related(resource, i)) return true;
+  }
+  return false;
+}
+
+/// Resources that use capacity compete for it, and any resource may run on the guest.
+bool are_related(const Blueprint& blueprint, std::size_t a, std::size_t b) {
+  const Blueprint::Resource& one = blueprint.resources[a];
+  const Blueprint::Resource& other = blueprint.resources[b];
+  return blueprint.related(a, b) || one.runs_guest || other.runs_guest ||
+         (blueprint.has(Dimension::kUtilization) && uses_capacity(blueprint, a) &&
+          uses_capacity(blueprint, b));
+}
+
 void fail(const Placed& placed) {
   placed.host->services().kill(placed.primitive);
-  placed.host->executor().resource_changed(placed.primitive);
+  placed.host->notice_change(placed.primitive);
 }
 
 /// Returns where it runs; null if it does not begin, for example because a failure bans the node.
@@ -70,7 +86,7 @@ bool check_recovery_does_not_wait(Installation& at) {
   std::vector<Placed> victims = running_primitives(at);
   std::erase_if(victims, [&](const Placed& placed) {
     return !is_free_to_move(at.blueprint, placed.resource) ||
-           at.blueprint.related(placed.resource, slow.resource);
+           are_related(at.blueprint, placed.resource, slow.resource);
   });
   if (busy == nullptr || victims.empty()) return false;
   const Placed victim = at.world.one_of(victims);

@@ -3,6 +3,8 @@
 #include <array>
 #include <utility>
 
+#include "lib/base/check.h"
+
 namespace systole::simulation {
 namespace {
 
@@ -14,14 +16,26 @@ std::string_view name_of(Daemon daemon) {
 }  // namespace
 
 Machine::Machine(const Site& site, NodeNumber number)
-    : Host(site.world, site.audit, site.nodes[number.value() - 1].name),
+    : Host(site.world, site.audit, base::cat("node", number.value())),
       site_(site),
       number_(number),
       controller_(*this),
       fencer_(*this) {
+  services().set_number(number);
   services().on_score([this](const std::string& primitive, std::optional<int> score) {
     controller_.set_score(primitive, score);
   });
+}
+
+void Machine::renumber(NodeNumber number) {
+  CHECK(!powered());
+  number_ = number;
+  services().set_number(number);
+}
+
+void Machine::nodes_changed() {
+  controller_.nodes_changed();
+  fencer_.nodes_changed();
 }
 
 Process& Machine::process_of(Daemon daemon) {
@@ -41,6 +55,7 @@ void Machine::supervise(Microseconds delay, Task what) {
 }
 
 void Machine::on_boot() {
+  stopped_at_.reset();
   site_.network.start_node(number_);
   // Sometimes only Corosync is enabled, and somebody starts the cluster manager by hand.
   const bool by_hand = services().boots() > 1 && world().chance(15);
@@ -66,6 +81,8 @@ void Machine::on_power_loss() {
 
 void Machine::start_manager() {
   world().trace(name(), " starts the cluster manager");
+  stopped_at_.reset();
+  services().note_manager_started();
   controller_.discard_checkpoint();
   for (const Daemon daemon : {Daemon::kExecutor, Daemon::kFencer, Daemon::kController})
     start(daemon);
@@ -109,6 +126,10 @@ void Machine::controller_exits(const crmd::effect::Exit& exit) {
   if (exit.after == crmd::effect::After::kReset) {
     controller_.end(cluster::LeaveReason::kProcessDown);
     return reset_soon();
+  }
+  if (exit.after == crmd::effect::After::kEnd && controller().synchronized()) {
+    stopped_at_ = world().now();
+    site_.surroundings.manager_stopped(*this);
   }
   controller_.end(cluster::LeaveReason::kLeft);
   fencer_.end(cluster::LeaveReason::kLeft);

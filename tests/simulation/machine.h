@@ -23,7 +23,7 @@ struct Site {
   Network& network;
   Audit& audit;
   Surroundings& surroundings;
-  std::vector<cluster::ConfiguredNode> nodes;
+  std::vector<cluster::ConfiguredNode> nodes;  ///< the node list of corosync.conf
 };
 
 enum class Daemon : std::uint8_t { kController, kExecutor, kFencer };
@@ -35,6 +35,10 @@ class Machine : public Host {
 
   const Site& site() const { return site_; }
   NodeNumber number() const { return number_; }
+  /// The machine must be off.
+  void renumber(NodeNumber number);
+  /// Corosync has reloaded Site::nodes.
+  void nodes_changed();
   std::string incarnation() { return base::cat(name(), "-boot-", services().boots()); }
   /// Zero: it has none.
   std::chrono::seconds watchdog() const { return site_.blueprint.watchdogs ? kWatchdogTime : 0s; }
@@ -49,6 +53,8 @@ class Machine : public Host {
   std::optional<Microseconds> first_start() const { return first_start_; }
   /// No controller of this boot has ended.
   bool runs_first_controller() const { return controller_.process().id() == first_controller_; }
+  /// When the cluster manager stopped in good order; absent if it or the machine has started since.
+  std::optional<Microseconds> stopped_at() const { return stopped_at_; }
   /// Its three daemons run and have joined their groups.
   bool is_working();
 
@@ -73,6 +79,7 @@ class Machine : public Host {
   FencerDaemon fencer_;
   std::uint64_t supervisor_ = 0;  ///< counts its ends
   std::optional<Microseconds> first_start_;
+  std::optional<Microseconds> stopped_at_;
   std::uint64_t first_controller_ = 0;
   bool quorate_ = false;
   Microseconds quorum_changed_at_{};

@@ -1,5 +1,6 @@
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 #include <cstdio>
@@ -14,6 +15,9 @@
 namespace {
 
 using systole::base::cat;
+using systole::simulation::Dimension;
+using systole::simulation::kDimensionNames;
+using systole::simulation::kExceptionNames;
 using systole::simulation::kFaultNames;
 using systole::simulation::Options;
 using systole::simulation::Verdict;
@@ -34,6 +38,10 @@ Each seed draws its own cluster. These options fix parts of it:
   --nodes N  --remotes N (each up to 32)  --resources N  --seconds N (of faults)  --watchdogs
   --protocol 1|mixed|current
   --quorum majority|two-node|two-node-no-wait|device|tie-breaker|last-man-standing|weighted|lowered-votes
+  --basic              draw none of the following dimensions
+  --with DIMENSION     add this one to each run, even with --basic; may be repeated:
+      resource-changes|node-changes|anti-colocation|sets|utilization|tickets|maintenance|unfencing|
+      guests|one-way|levels
 )";
 
 /// From so many seeds on, a run fails if a kind of fault has never struck.
@@ -55,6 +63,8 @@ bool parse_flag(std::string_view word, Arguments& out) {
     out.options.watchdogs = true;
   } else if (word == "--liveness" || word == "--no-liveness") {
     out.options.liveness = word == "--liveness";
+  } else if (word == "--basic") {
+    out.options.basic = true;
   } else if (word == "--help") {
     out.help = true;
   } else if (word == "--quiet") {
@@ -106,6 +116,12 @@ bool parse_value(std::string_view option, std::string_view value, Arguments& out
     if (value == "mixed") out.options.protocol = Protocol::kMixed;
     if (value == "current") out.options.protocol = Protocol::kCurrent;
     return out.options.protocol.has_value();
+  }
+  if (option == "--with") {
+    const auto* const found = std::find(kDimensionNames.begin(), kDimensionNames.end(), value);
+    if (found == kDimensionNames.end()) return false;
+    out.options.with.insert(static_cast<Dimension>(found - kDimensionNames.begin()));
+    return true;
   }
   if (option == "--plan-inputs") {
     out.options.plan_inputs = value;
@@ -161,6 +177,9 @@ struct Totals {
   std::uint64_t seeds = 0;
   std::uint64_t failed = 0;
   std::uint64_t liveness_checks = 0;
+  // Numbers of runs.
+  std::array<std::uint64_t, kDimensionNames.size()> dimensions{};
+  std::array<std::uint64_t, kExceptionNames.size()> exceptions{};
 
   void add(const Verdict& verdict) {
     ++seeds;
@@ -174,25 +193,39 @@ struct Totals {
     for (std::size_t i = 0; i < kFaultNames.size(); ++i) {
       sum.faults.values.at(i) += verdict.faults.values.at(i);
     }
+    for (const Dimension dimension : verdict.dimensions)
+      ++dimensions.at(static_cast<std::size_t>(dimension));
+    for (std::size_t i = 0; i < exceptions.size(); ++i) {
+      if (verdict.exceptions.test(i)) ++exceptions.at(i);
+    }
   }
 };
+
+template <std::size_t Size>
+void print_counts(std::string_view title, const std::array<std::string_view, Size>& names,
+                  const std::array<std::uint64_t, Size>& counts) {
+  std::string line = cat(title, ":");
+  for (std::size_t i = 0; i < Size; ++i) line += cat(" ", names.at(i), "=", counts.at(i));
+  std::puts(line.c_str());
+}
 
 /// Returns whether the run as a whole has passed.
 bool summarize(const Totals& totals, const Options& options) {
   // Options that fix a part of the cluster rule some faults out.
   const bool all_drawn = !options.nodes && !options.quorum && !options.protocol &&
-                         !options.remotes && !options.faulty && !options.watchdogs;
-  std::string counts;
+                         !options.remotes && !options.faulty && !options.watchdogs &&
+                         !options.basic;
   std::string missing;
   for (std::size_t i = 0; i < kFaultNames.size(); ++i) {
-    counts += cat(" ", kFaultNames.at(i), "=", totals.sum.faults.values.at(i));
     if (totals.sum.faults.values.at(i) == 0) missing += cat(" ", kFaultNames.at(i));
   }
   if (options.liveness && totals.liveness_checks == 0) missing += " liveness-check";
-  std::printf("%s seeds in %.1f s of processor time: %s\nfaults:%s\n", cat(totals.seeds).c_str(),
+  std::printf("%s seeds in %.1f s of processor time: %s\n", cat(totals.seeds).c_str(),
               processor_seconds(),
-              cat(counts_of(totals.sum), ", ", totals.liveness_checks, " liveness checks").c_str(),
-              counts.c_str());
+              cat(counts_of(totals.sum), ", ", totals.liveness_checks, " liveness checks").c_str());
+  print_counts("faults", kFaultNames, totals.sum.faults.values);
+  print_counts("runs with a dimension", kDimensionNames, totals.dimensions);
+  print_counts("runs that used an exception", kExceptionNames, totals.exceptions);
   const bool incomplete = all_drawn && totals.seeds >= kLongRun && !missing.empty();
   if (incomplete) std::printf("FAILED: these never happened:%s\n", missing.c_str());
   if (totals.failed != 0)

@@ -15,8 +15,12 @@ bool has_element(const std::vector<T>& list, const T& element) {
 }  // namespace
 
 Network::Network(World& world, QuorumMode mode, std::uint32_t nodes)
-    : world_(world), mode_(mode), votequorum_(mode, nodes), nodes_(nodes), component_of_(nodes) {
-  for (std::uint32_t i = 0; i < nodes; ++i) nodes_[i].number = NodeNumber(i + 1);
+    : world_(world),
+      mode_(mode),
+      votequorum_(mode, nodes),
+      nodes_(nodes + 1),
+      component_of_(nodes + 1) {
+  for (std::uint32_t i = 0; i <= nodes; ++i) nodes_[i].number = NodeNumber(i + 1);
 }
 
 void Network::start_node(NodeNumber node) {
@@ -36,19 +40,43 @@ bool Network::connected(NodeNumber a, NodeNumber b) const {
   return component_of_[a.value() - 1] == component_of_[b.value() - 1];
 }
 
+bool Network::is_member(NodeNumber node, NodeNumber of) const {
+  return has_element(quorum(of).members, node);
+}
+
 bool Network::is_whole() const {
   const bool split = std::any_of(component_of_.begin(), component_of_.end(),
                                  [&](int component) { return component != component_of_[0]; });
-  return !split && world_.now() - partition_changed_ > 5s;
+  return !split && world_.now() - std::max(partition_changed_, stalled_until_) > 5s;
 }
 
 void Network::set_partition(std::vector<int> component_of) {
+  const int first = component_of.front();
+  component_of.resize(nodes_.size(), first);
+  late_until_ = {};
   if (component_of != component_of_) partition_changed_ = world_.now();
   component_of_ = std::move(component_of);
   for (const Node& node : nodes_) {
     if (node.ring && !connected(node.number, node.ring->members.front())) node.ring->broken = true;
   }
   recalculate(world_.between(100ms, 1s));
+}
+
+void Network::isolate(NodeNumber node, NodeNumber late, Microseconds lag) {
+  std::vector<int> component_of(nodes_.size(), 0);
+  component_of[node.value() - 1] = 1;
+  set_partition(std::move(component_of));
+  late_ = late;
+  late_until_ = world_.now() + lag;
+  recalculate(lag);
+}
+
+void Network::stall(Microseconds time) {
+  for (const Node& node : nodes_) {
+    if (node.ring) node.ring->broken = true;
+  }
+  stalled_until_ = std::max(stalled_until_, world_.now() + time);
+  recalculate(time);
 }
 
 cluster::Member Network::join(NodeNumber node, GroupName group, CorosyncClient& client) {
@@ -155,6 +183,7 @@ void Network::recalculate(Microseconds delay) {
 }
 
 void Network::reconfigure() {
+  if (world_.now() < stalled_until_) return;
   std::map<int, std::vector<Node*>> components;
   for (Node& node : nodes_) {
     if (node.running) components[component_of_[node.number.value() - 1]].push_back(&node);
@@ -166,6 +195,7 @@ void Network::reconfigure() {
   }
   votequorum_.recalculate(partitions);
   for (const Votequorum::Partition& partition : partitions) {
+    if (world_.now() < late_until_ && connected(late_, partition.front())) continue;
     const std::shared_ptr<Ring> ring = at(partition.front()).ring;
     const auto tell_quorum = [&] {
       for (const NodeNumber node : partition) update_quorum(at(node), partition);

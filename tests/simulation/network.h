@@ -36,14 +36,20 @@ class CorosyncClient {
 /// nothing until the next one is formed.
 class Network {
  public:
+  /// The nodes have the numbers from 1. One more number is free for a change of the node list.
   Network(World& world, QuorumMode mode, std::uint32_t nodes);
 
   void start_node(NodeNumber node);
   void stop_node(NodeNumber node);
 
-  /// Who can reach whom from now on: nodes with equal numbers. Noticed after a moment.
+  /// Who can reach whom from now on: nodes with equal values, by their numbers from 1. Nodes that
+  /// are left out at the end go with the first. It is noticed after a moment.
   void set_partition(std::vector<int> component_of);
   void heal() { set_partition(std::vector<int>(nodes_.size(), 0)); }
+  /// Cuts `node` off. One side, which has the node `late`, notices that `lag` after the other.
+  void isolate(NodeNumber node, NodeNumber late, Microseconds lag);
+  /// For so long no ring orders a message, and none is formed.
+  void stall(Microseconds time);
   /// Everybody reaches everybody, and has had the time to notice.
   bool is_whole() const;
   bool connected(NodeNumber a, NodeNumber b) const;
@@ -55,6 +61,8 @@ class Network {
 
   /// What votequorum on `node` says. It has no members while Corosync has formed no ring there.
   const cluster::Quorum& quorum(NodeNumber node) const { return at(node).quorum; }
+  /// Whether `node` is among the members of quorum(`of`).
+  bool is_member(NodeNumber node, NodeNumber of) const;
   /// Since when its members have been the same.
   Microseconds stable_since(NodeNumber node) const { return at(node).stable_since; }
   /// When its ring was last formed from several rings.
@@ -64,6 +72,7 @@ class Network {
 
   /// Call recalculate() after a change to it.
   Votequorum& votequorum() { return votequorum_; }
+  const Votequorum& votequorum() const { return votequorum_; }
   void recalculate(Microseconds delay);
 
   /// Controllers that have been given the same messages and views.
@@ -133,6 +142,9 @@ class Network {
   std::vector<Node> nodes_;
   std::vector<int> component_of_;
   Microseconds partition_changed_{};
+  Microseconds stalled_until_{};
+  NodeNumber late_;  ///< its partition forms no ring before `late_until_`
+  Microseconds late_until_{};
   std::function<void(NodeNumber)> watcher_;
   std::vector<std::shared_ptr<Ring>> level_;
   std::uint64_t deliveries_ = 0;

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "tests/simulation/dimensions.h"
 #include "tests/simulation/votequorum.h"
 
 namespace systole::simulation {
@@ -13,7 +14,7 @@ namespace systole::simulation {
 enum class Protocol : std::uint8_t {
   kCurrent,
   kLevelOne,  ///< configurations are ranked as in release 1
-  kMixed,     ///< each daemon that starts offers the one or the other
+  kMixed,     ///< each daemon that starts offers the current levels or older ones
 };
 
 /// One run. What is left out is drawn from the seed.
@@ -31,6 +32,8 @@ struct Options {
   /// Ends with a recovery while an unrelated operation is in flight.
   bool liveness = true;
   std::optional<std::chrono::seconds> faulty{};  ///< how long things go wrong
+  bool basic = false;                            ///< no dimension is drawn
+  Dimensions with{};                             ///< the run has these, even if it is basic
 };
 
 }  // namespace systole::simulation

@@ -4,6 +4,9 @@ namespace systole::simulation {
 
 void Process::begin() {
   id_ = world_.random().next() | 1;
+  began_at_ = world_.now();
+  ++lives_;
+  has_hung_ = false;
   world_.note_activity();
 }
 
@@ -17,6 +20,7 @@ void Process::end() {
 void Process::hang(Microseconds time) {
   if (!alive() || hangs_) return;
   hangs_ = true;
+  has_hung_ = true;
   world_.after(time, [this, id = id_] {
     if (id != id_) return;
     hangs_ = false;

@@ -19,6 +19,10 @@ class Process {
   /// Differs for each process that ever ran; 0 while none runs.
   std::uint64_t id() const { return id_; }
 
+  Microseconds began_at() const { return began_at_; }
+  /// How many processes have begun.
+  int lives() const { return lives_; }
+
   /// Runs `what` now, or when the process stops hanging. Does nothing if the process is dead.
   template <typename What>
   void run(What&& what) {
@@ -39,6 +43,8 @@ class Process {
   /// The process does nothing for so long, and then all that it has missed.
   void hang(Microseconds time);
   bool hangs() const { return hangs_; }
+  /// It hangs, or has hung since it began.
+  bool has_hung() const { return has_hung_; }
 
   /// Calls `blow`, which must end the process, when it has carried out so many more effects.
   void strike_after(int effects, Task blow);
@@ -49,7 +55,10 @@ class Process {
  private:
   World& world_;
   std::uint64_t id_ = 0;
+  Microseconds began_at_{};
+  int lives_ = 0;
   bool hangs_ = false;
+  bool has_hung_ = false;
   std::vector<Task> missed_;
   int effects_left_ = 0;
   Task blow_;

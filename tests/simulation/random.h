@@ -1,6 +1,8 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <vector>
 
 namespace systole::simulation {
 
@@ -18,6 +20,14 @@ class Random {
   /// From `low` to `high`, both included.
   std::int64_t between(std::int64_t low, std::int64_t high) {
     return low + static_cast<std::int64_t>(next() % static_cast<std::uint64_t>(high - low + 1));
+  }
+  std::chrono::microseconds between(std::chrono::microseconds low, std::chrono::microseconds high) {
+    return std::chrono::microseconds(between(low.count(), high.count()));
+  }
+  /// An element of a vector that is not empty.
+  template <typename T>
+  const T& one_of(const std::vector<T>& choices) {
+    return choices[next() % choices.size()];
   }
   /// True in `percent` of 100 cases.
   bool chance(int percent) { return between(0, 99) < percent; }

@@ -10,7 +10,9 @@
 namespace systole::simulation {
 namespace {
 
-void expect_no_violation(const Options& options) {
+/// These seeds failed without any dimension.
+void expect_no_violation(Options options) {
+  options.basic = true;
   const Verdict verdict = simulate(options);
   EXPECT_EQ(verdict.violation.value_or(""), "");
   EXPECT_GT(verdict.plans, 0U);
@@ -116,6 +118,10 @@ TEST(SimulationRegression, MigrationFromAClockThatWasAhead_DoesNotRestartWithout
   replay({3709, 24068});
 }
 
+TEST(SimulationRegression, MigrationWithMixedLevels_IsNotStartedTwice) {
+  expect_no_violation({.seed = 92794, .with = {Dimension::kLevels}});
+}
+
 TEST(SimulationRegression, MigrateFrom_DoesNotRunWithoutItsMigrateTo) {
   replay({56648});
 }
@@ -126,6 +132,10 @@ TEST(SimulationRegression, Refresh_EndsAMonitorThatIsRunning) {
 
 TEST(SimulationRegression, Refresh_EndsTheMonitorsOnARemoteNode) {
   replay({10066, 15668, 20424});
+}
+
+TEST(SimulationRegression, SeedsBeyondTheFirstHundredThousand_KeepThePromises) {
+  replay({7000478, 7005671, 7007553, 7009112, 7017324, 7017930});
 }
 
 // In these, a check expected more than the cluster promises.
@@ -148,10 +158,6 @@ TEST(SimulationCheck, Notifications_AllowARemoteNodeToBeReconnected) {
 
 TEST(SimulationCheck, Notifications_AllowARepeatedOneAfterAMerge) {
   replay({46089});
-}
-
-TEST(SimulationCheck, Migration_IsNotDrawnWithMixedLevels) {
-  replay({92794});
 }
 
 TEST(SimulationCheck, Limits_AllowTwoQuorumsThatAnOperatorHasMade) {

@@ -1,5 +1,6 @@
 #include "tests/simulation/saboteur.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -48,11 +49,13 @@ void Saboteur::begin() {
   }
   active_ = true;
   strike();
+  strike_dimension();
 }
 
 void Saboteur::end() {
   world_.trace("healing begins");
   active_ = false;
+  node_changes_.end();
   world_.set_rates({});
   at_.network.votequorum().set_device_reachable(true);
   at_.network.heal();
@@ -110,9 +113,12 @@ void Saboteur::partition() {
   std::vector<int> component_of;
   std::string text;
   const int last = world_.chance(20) ? 2 : 1;
-  for (std::size_t i = 0; i < at_.machines.size(); ++i) {
-    component_of.push_back(static_cast<int>(world_.random().between(0, last)));
-    text += static_cast<char>('0' + component_of.back());
+  for (const auto& machine : at_.machines) {
+    const auto component = static_cast<int>(world_.random().between(0, last));
+    const std::size_t number = machine->number().value();
+    component_of.resize(std::max(component_of.size(), number), component);
+    component_of[number - 1] = component;
+    text += static_cast<char>('0' + component);
   }
   world_.trace("network splits ", text);
   if (text.find_first_not_of(text.front()) != std::string::npos) world_.count(Fault::kPartition);
@@ -204,12 +210,12 @@ void Saboteur::kill_service() {
   std::erase_if(hosts, [&](Host* host) { return !host->services().at(primitive).healthy; });
   if (hosts.empty()) return;
   Host& host = *world_.one_of(hosts);
-  if (host.services().at(primitive).busy) return;
+  if (host.services().is_busy(primitive)) return;
   host.services().kill(primitive);
   // A kernel event starts the monitor at once. After a refresh, a probe finds the service stopped
   // while its dependents run, so that their restart is owed.
   if (world_.chance(60)) {
-    host.executor().resource_changed(primitive);
+    host.notice_change(primitive);
   } else if (world_.chance(50)) {
     administrator_.refresh(primitive, host.name());
   }
@@ -302,6 +308,17 @@ void Saboteur::run_fence_agent(const fencing::RunAgent& order, std::function<boo
   // A machine runs on its second power supply while only the first is off.
   const bool cuts = ends && order.device != kFirstSupply;
   Host* const target = cuts ? &at_.host(order.input.at("plug")) : nullptr;
+  const auto devices = order.input.find("devices");
+  if (order.action == fencing::Action::kOn && devices != order.input.end()) {
+    done = [this, &host = at_.host(order.input.at("plug")), devices = devices->second,
+            done = std::move(done)](bool succeeded) {
+      if (succeeded) {
+        world_.trace(host.name(), " is unfenced with devices=", devices);
+        host.services().unfence(devices);
+      }
+      done(succeeded);
+    };
+  }
   world_.after(world_.between(50ms, 3s),
                [this, target, runs = std::move(runs), done = std::move(done)] {
                  if (!runs()) return;
@@ -316,6 +333,7 @@ void Saboteur::run_fence_agent(const fencing::RunAgent& order, std::function<boo
                  world_.trace("a device cuts the power of ", target->name());
                  target->crash(world_.between(2s, 15s));
                  target->services().note_fenced();
+                 target->services().revoke_access();
                  const bool slow = world_.strikes(Fault::kDeviceSlow);
                  world_.after(slow ? world_.between(0s, 30s) : 1ms, [done] { done(true); });
                });

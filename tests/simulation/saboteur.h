@@ -5,6 +5,7 @@
 
 #include "tests/simulation/administrator.h"
 #include "tests/simulation/installation.h"
+#include "tests/simulation/node_changes.h"
 
 namespace systole::simulation {
 
@@ -13,11 +14,17 @@ namespace systole::simulation {
 class Saboteur {
  public:
   Saboteur(Installation& installation, Administrator& administrator)
-      : at_(installation), world_(installation.world), administrator_(administrator) {}
+      : at_(installation),
+        world_(installation.world),
+        administrator_(administrator),
+        node_changes_(installation, administrator) {}
 
   void begin();
   /// Repairs the network, and ends all new faults. Machines that are down boot by themselves.
   void end();
+
+  /// A change of the node list has not been completed yet.
+  bool changes_nodes() const { return node_changes_.is_under_way(); }
 
   /// The fence devices; see Surroundings.
   void run_fence_agent(const fencing::RunAgent& order, std::function<bool()> runs,
@@ -52,9 +59,17 @@ class Saboteur {
   void refresh();
   void change_attribute();
 
+  // saboteur_dimensions.cc
+  void strike_dimension();
+  void strike_in(Dimension dimension);
+  void provoke_slow_stop();
+  void lose_one_way();
+  void flap(NodeNumber a, NodeNumber b, int rounds);
+
   Installation& at_;
   World& world_;
   Administrator& administrator_;
+  NodeChanges node_changes_;
   bool active_ = false;
   std::vector<Deed> deeds_;        ///< of this run, as often as their weights say
   std::vector<Fault> background_;  ///< faults of this run that strike at a rate

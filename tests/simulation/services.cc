@@ -1,5 +1,6 @@
 #include "tests/simulation/services.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "tests/simulation/audit.h"
@@ -35,6 +36,7 @@ Services::Services(World& world, Audit& audit, std::string host)
 void Services::power_on() {
   powered_ = true;
   ++boots_;
+  failed_stop_ = false;
   note_fenced();
 }
 
@@ -42,14 +44,25 @@ void Services::power_off() {
   powered_ = false;
   for (auto& [primitive, instance] : instances_) {
     instance.awaits_fencing = instance.awaits_fencing || instance.active;
-    instance.busy = false;
     end_service(instance);
   }
+  busy_.clear();
   if (std::exchange(reported_dead_, false)) note_fenced();
 }
 
 void Services::note_fenced() {
   for (auto& [primitive, instance] : instances_) instance.awaits_fencing = false;
+}
+
+bool Services::is_idle() const {
+  return std::ranges::none_of(instances_, [](const auto& entry) {
+    return entry.second.active || entry.second.counts_as_started;
+  });
+}
+
+void Services::abort(const Run& run) {
+  busy_.erase(run.operation.resource);
+  failed_stop_ = failed_stop_ || run.operation.action == "stop";
 }
 
 void Services::kill(const std::string& primitive) {
@@ -68,7 +81,7 @@ void Services::draw_faults(Run& run) {
   const executor::Operation& operation = run.operation;
   run.duration = world_.between(2ms, world_.chance(85) ? 200ms : 2s);
   if (operation.recurring()) run.duration = world_.between(2ms, 50ms);
-  if (operation.action == delayed_action_ && operation.resource == delayed_primitive_) {
+  if (operation.action == delayed_action_ && service_of(operation.resource) == delayed_primitive_) {
     delayed_primitive_.clear();
     run.duration = delay_;
     delayed_until_ = world_.now() + delay_;
@@ -92,11 +105,15 @@ Services::Run Services::begin(const executor::Operation& operation) {
   draw_faults(run);
   audit_.agent_begins(*this, operation);
   Instance& instance = at(operation.resource);
-  instance.busy = true;
-  if (operation.recurring()) instance.monitored_at[operation.interval] = world_.now();
+  busy_.insert(operation.resource);
+  if (operation.recurring()) {
+    instance.monitored_at[operation.interval] = world_.now();
+    monitored_ids_[operation.resource] = world_.now();
+  }
   const std::string& action = operation.action;
   if (action == "start" && !instance.healthy) {
     instance.active = true;
+    instance.activated_at = world_.now();
     instance.counts_as_started = false;
     instance.parameter = parameter_of(operation, "p");
   } else if (action == "promote" && instance.healthy) {
@@ -110,14 +127,14 @@ Services::Run Services::begin(const executor::Operation& operation) {
   } else if (action == "migrate_to") {
     run.target_boots = audit_.host(parameter_of(operation, "CRM_meta_migrate_target")).boots();
   }
-  if (action == "start" || action == "promote") audit_.check_limits(operation.resource);
+  if (action == "start" || action == "promote") audit_.check_limits(*this, operation);
   return run;
 }
 
 executor::AgentResult Services::finish(const Run& run) {
   const executor::Operation& operation = run.operation;
   Instance& instance = at(operation.resource);
-  instance.busy = false;
+  busy_.erase(operation.resource);
   executor::AgentResult result{
       .code = ExitCode::kGenericError,
       .status = run.times_out ? model::ExecutionStatus::kTimedOut : model::ExecutionStatus::kDone};
@@ -127,6 +144,7 @@ executor::AgentResult Services::finish(const Run& run) {
     result.code = complete(run, instance);
   } else if (operation.action != "monitor" && operation.action != "migrate_to") {
     instance.healthy = false;
+    failed_stop_ = failed_stop_ || operation.action == "stop";
   }
   audit_.agent_ended(*this, operation, result);
   return result;
@@ -158,8 +176,6 @@ ExitCode Services::complete(const Run& run, Instance& instance) {
     instance.was_demoted = true;
   }
   if (!instance.healthy) return ExitCode::kGenericError;
-  // The DC records the parameters of migrate_from as those with which the service runs.
-  if (action == "migrate_from") instance.parameter = parameter_of(operation, "p");
   if (action == "promote") {
     if (!std::exchange(instance.counts_as_promoted, true)) instance.promoted_at = world_.now();
   }
@@ -183,12 +199,12 @@ ExitCode Services::migrate(const Run& run, Instance& instance) {
   const std::string& primitive = run.operation.resource;
   Services& target = audit_.host(parameter_of(run.operation, "CRM_meta_migrate_target"));
   if (!instance.healthy || !target.powered() || target.boots() != run.target_boots ||
-      !audit_.can_talk(*this, target) || target.at(primitive).busy) {
+      !audit_.can_talk(*this, target) || target.is_busy(primitive)) {
     return ExitCode::kGenericError;
   }
   target.at(primitive) = instance;
   end_service(instance);
-  audit_.check_limits(primitive);
+  audit_.check_limits(target, run.operation);
   return ExitCode::kOk;
 }
 

@@ -3,11 +3,14 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "agents/executor/core/types.h"
+#include "lib/base/ids.h"
+#include "tests/simulation/blueprint.h"
 #include "tests/simulation/world.h"
 
 namespace systole::simulation {
@@ -20,10 +23,10 @@ struct Instance {
   bool active = false;    ///< it may use its data: from the begin of a start to the end of a stop
   bool healthy = false;   ///< its monitor succeeds
   bool promoted = false;  ///< from the begin of a promotion to the end of a demotion
-  bool busy = false;      ///< an agent runs for it
   int score = 0;          ///< for the promotion
   std::string parameter;  ///< the value of `p` with which it was started
-  Microseconds started_at{};  ///< a migration keeps it
+  Microseconds started_at{};    ///< a migration keeps it
+  Microseconds activated_at{};  ///< when its start began
   Microseconds promoted_at{};
   /// When each recurring monitor last began, by its interval.
   std::map<Microseconds, Microseconds> monitored_at;
@@ -35,6 +38,9 @@ struct Instance {
   bool awaits_fencing = false;
   /// A probe has found it running, so the manager had lost the record of its start.
   bool rediscovered = false;
+  /// It has been in maintenance or frozen since its start, so that the manager could not restart
+  /// it.
+  bool was_unmanaged = false;
   bool was_demoted = false;  ///< since its start
 
   // Notifications, by the names of operations.
@@ -61,10 +67,23 @@ class Services {
   Services(World& world, Audit& audit, std::string host);
 
   const std::string& host() const { return host_; }
+  /// Zero for a remote node.
+  base::NodeNumber number() const { return number_; }
+  void set_number(base::NodeNumber number) { number_ = number; }
+  bool is_remote() const { return number_ == base::NodeNumber(); }
+  /// The id of the machine in the CIB.
+  std::string node_id() const { return is_remote() ? host_ : std::to_string(number_.value()); }
   bool powered() const { return powered_; }
   int boots() const { return boots_; }
   void power_on();
   void power_off();
+  void note_manager_started() { ++manager_starts_; }
+  /// The machine or its cluster manager has been started a second time.
+  bool was_down() const { return boots_ > 1 || manager_starts_ > 1; }
+  /// A fence device gives the machine access to the disks that `devices` names.
+  void unfence(const std::string& devices) { access_.insert(devices); }
+  void revoke_access() { access_.clear(); }
+  bool has_access(std::string_view devices) const { return access_.contains(devices); }
   /// From now on the other nodes may rely on this machine having been down.
   void note_fenced();
   /// A person or a device has falsely said so. The other nodes may rely on it once this boot ends.
@@ -78,7 +97,15 @@ class Services {
   Run begin(const executor::Operation& operation);
   executor::AgentResult finish(const Run& run);
   /// The agent is killed.
-  void abort(const Run& run) { at(run.operation.resource).busy = false; }
+  void abort(const Run& run);
+  /// An agent runs for the resource with this id.
+  bool is_busy(const std::string& id) const { return busy_.contains(id); }
+  /// In this boot, a stop has failed or was cut short.
+  bool has_failed_stop() const { return failed_stop_; }
+  /// Nothing runs here, and the manager has no reason to believe that anything does.
+  bool is_idle() const;
+  /// When a recurring monitor last began, by the id of its resource.
+  const std::map<std::string, Microseconds>& monitored_ids() const { return monitored_ids_; }
 
   /// The service dies by itself.
   void kill(const std::string& primitive);
@@ -87,7 +114,8 @@ class Services {
   /// That action has begun and not ended.
   bool runs_delayed_action() const { return world_.now() < delayed_until_; }
 
-  Instance& at(const std::string& primitive) { return instances_[primitive]; }
+  /// Both ids of a renamed primitive name the same instance.
+  Instance& at(const std::string& id) { return instances_[service_of(id)]; }
 
  private:
   void draw_faults(Run& run);
@@ -99,11 +127,17 @@ class Services {
   World& world_;
   Audit& audit_;
   std::string host_;
+  base::NodeNumber number_;
   bool powered_ = false;
+  bool failed_stop_ = false;
+  int manager_starts_ = 0;
   bool reported_dead_ = false;
   int boots_ = 0;
   Microseconds connected_at_{};
   std::map<std::string, Instance> instances_;
+  std::set<std::string> busy_;
+  std::map<std::string, Microseconds> monitored_ids_;
+  std::set<std::string, std::less<>> access_;
   SetScore set_score_;
   std::string delayed_action_;
   std::string delayed_primitive_;

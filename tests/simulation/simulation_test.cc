@@ -52,6 +52,23 @@ TEST(Simulation, KeepsItsPromises_MixedProtocolLevels) {
   run_seeds({.seed = 8000, .nodes = 3, .protocol = Protocol::kMixed}, 3);
 }
 
+TEST(Simulation, KeepsItsPromises_InEveryDimension) {
+  for (std::size_t i = 0; i < kDimensionNames.size(); ++i) {
+    run_seeds({.seed = 9000 + 10 * i, .basic = true, .with = {static_cast<Dimension>(i)}}, 1);
+  }
+}
+
+TEST(Simulation, RunsTheBasicCluster_SeedDrawsNoDimension) {
+  Options options{.nodes = 2, .faulty = std::chrono::seconds(3)};
+  Verdict drawn = simulate(options);
+  while (!drawn.dimensions.empty()) {
+    ++options.seed;
+    drawn = simulate(options);
+  }
+  options.basic = true;
+  EXPECT_EQ(simulate(options).fingerprint, drawn.fingerprint);
+}
+
 TEST(Simulation, RepeatsBitForBit_TheSameSeed) {
   const Verdict first = simulate({.seed = 7, .nodes = 3});
   EXPECT_EQ(first.fingerprint, simulate({.seed = 7, .nodes = 3}).fingerprint);

@@ -26,7 +26,11 @@ class Surroundings {
                                std::function<void(bool succeeded)> done) = 0;
 
   virtual void plan_requested(Machine& from, crmd::PlanId plan) = 0;
-  virtual void fencing_requested(Machine& from, const std::string& target) = 0;
+  virtual void fencing_requested(Machine& from, const crmd::effect::Fence& order) = 0;
+  /// The cluster manager of the machine stops in good order.
+  virtual void manager_stopped(Machine& machine) = 0;
+  /// The node list is about to get another node.
+  virtual void node_added() = 0;
   virtual void replied(Machine& from, const crmd::effect::ReplyCib& reply) = 0;
   /// The controller has replaced its configuration and asks for the old one to be saved.
   virtual void conflict_found(Machine& from, const std::string& overridden) = 0;

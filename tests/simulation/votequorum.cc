@@ -49,8 +49,14 @@ std::uint32_t Votequorum::expected_votes(crmd::NodeNumber node) const {
                                : found->second.lowered_votes.value_or(configured_votes());
 }
 
+void Votequorum::set_nodes(std::uint32_t nodes) {
+  if (std::exchange(nodes_, nodes) == nodes) return;
+  for (auto& [node, state] : state_) state.lowered_votes.reset();
+}
+
 void Votequorum::unblock(const Partition& partition) {
   if (mode_ != QuorumMode::kTwoNode && mode_ != QuorumMode::kLoweredVotes) return;
+  unblocked_ = true;
   for (const crmd::NodeNumber node : partition) {
     state_[node].has_seen_all = true;
     state_[node].lowered_votes = votes_of(partition);
@@ -68,7 +74,7 @@ void Votequorum::window_passed(const Partition& partition) {
 void Votequorum::move_device_vote(const std::vector<Partition>& partitions) {
   const auto claim = [&](const Partition& partition) {
     return std::make_tuple(partition.size(), partition == device_voters_,
-                           nodes_ - partition.front().value());
+                           -static_cast<std::int64_t>(partition.front().value()));
   };
   const auto best =
       std::max_element(partitions.begin(), partitions.end(),

@@ -41,11 +41,15 @@ class Votequorum {
 
   /// The following take effect at the next recalculate().
   void set_device_reachable(bool reachable) { device_reachable_ = reachable; }
+  /// Corosync has reloaded a node list of this length, which sets the expected votes.
+  void set_nodes(std::uint32_t nodes);
   /// What `pcs quorum unblock` does. Has no effect in modes without operators.
   void unblock(const Partition& partition);
   /// The partition has been stable for last_man_standing_window.
   void window_passed(const Partition& partition);
 
+  /// Whether an operator has ever lowered the expected votes.
+  bool was_unblocked() const { return unblocked_; }
   bool is_quorate(crmd::NodeNumber node) const;
   std::uint32_t expected_votes(crmd::NodeNumber node) const;
   std::uint32_t votes_of(crmd::NodeNumber node) const;
@@ -65,6 +69,7 @@ class Votequorum {
   QuorumMode mode_;
   std::uint32_t nodes_;
   std::map<crmd::NodeNumber, NodeState> state_;
+  bool unblocked_ = false;
   bool device_reachable_ = true;
   Partition device_voters_;  ///< the partition that has the device's vote
 };

@@ -11,6 +11,14 @@ bool World::strikes(Fault fault) {
   return true;
 }
 
+bool World::excuses(Exception exception, bool applies) {
+  if (!applies) return false;
+  const auto index = static_cast<std::size_t>(exception);
+  exceptions_.set(index);
+  show(base::cat("exception ", kExceptionNames.at(index)));
+  return true;
+}
+
 void World::record(const std::string& line) {
   constexpr std::uint64_t kPrime = 0x100000001b3U;
   const auto time = static_cast<std::uint64_t>(now().count());

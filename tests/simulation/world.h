@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "lib/base/strings.h"
+#include "tests/simulation/exceptions.h"
 #include "tests/simulation/faults.h"
 #include "tests/simulation/random.h"
 #include "tests/simulation/schedule.h"
@@ -21,22 +22,23 @@ using std::chrono_literals::operator""s;
 /// What all parts of one simulated cluster share: time, chance, the trace and the first violation.
 class World {
  public:
-  World(std::uint64_t seed, bool verbose) : random_(seed), verbose_(verbose) {}
+  World(std::uint64_t seed, bool verbose)
+      : random_(seed), extra_(Random(~seed).next()), verbose_(verbose) {}
 
   Microseconds now() const { return schedule_.now(); }
   void after(Microseconds delay, Task what) { schedule_.after(delay, std::move(what)); }
   bool run_next(Microseconds end) { return schedule_.run_next(end); }
 
   Random& random() { return random_; }
+  /// A second stream, for the dimensions. What is drawn from it leaves the first one alone.
+  Random& extra() { return extra_; }
   bool chance(int percent) { return random_.chance(percent); }
   /// A random duration; both ends are included.
-  Microseconds between(Microseconds low, Microseconds high) {
-    return Microseconds(random_.between(low.count(), high.count()));
-  }
+  Microseconds between(Microseconds low, Microseconds high) { return random_.between(low, high); }
   /// A random element of a vector that is not empty.
   template <typename T>
   const T& one_of(const std::vector<T>& choices) {
-    return choices[random_.next() % choices.size()];
+    return random_.one_of(choices);
   }
 
   /// Sets how often each fault strikes from now on, in percent of its occasions.
@@ -46,6 +48,10 @@ class World {
   bool strikes(Fault fault);
   void count(Fault fault) { ++counts_[fault]; }
   const PerFault<std::uint64_t>& counts() const { return counts_; }
+
+  /// To be asked when a check is about to fail. Returns `applies`, and counts the exception then.
+  bool excuses(Exception exception, bool applies);
+  const Exceptions& exceptions() const { return exceptions_; }
 
   /// Notes that the cluster is still working on something.
   void note_activity() { active_at_ = now(); }
@@ -75,9 +81,11 @@ class World {
 
   Schedule schedule_;
   Random random_;
+  Random extra_;
   bool verbose_;
   PerFault<int> rates_;
   PerFault<std::uint64_t> counts_;
+  Exceptions exceptions_;
   Microseconds active_at_{};
   std::uint64_t trace_hash_ = 0;
   std::optional<std::string> violation_;

@@ -1,0 +1,86 @@
+#include "tests/simulation/cib_facts.h"
+
+#include "lib/base/strings.h"
+
+namespace systole::simulation {
+namespace {
+
+xml::Element section_of(xml::Element cib, std::string_view name) {
+  return cib.first_child("configuration").first_child(name);
+}
+
+std::string_view node_value(xml::Element cib, std::string_view node, std::string_view sets,
+                            std::string_view name) {
+  const xml::Element entry = section_of(cib, "nodes").first_child("node", node);
+  if (!entry) return {};
+  // A renumbered node may have two sets. The first one counts.
+  for (const xml::Element set : entry.children(sets)) {
+    for (const xml::Element pair : set.children("nvpair")) {
+      if (pair.attribute("name") == name) return pair.attribute_or("value", "");
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string_view value_of(xml::Element cib, std::string_view id) {
+  const xml::Element pair = xml::find(cib.first_child("configuration"), "nvpair", id);
+  return pair ? pair.attribute_or("value", "") : std::string_view();
+}
+
+bool is_configured(xml::Element cib, std::string_view primitive) {
+  return static_cast<bool>(xml::find(section_of(cib, "resources"), "primitive", primitive));
+}
+
+std::string configured_id(xml::Element cib, const std::string& primitive) {
+  if (is_configured(cib, primitive)) return primitive;
+  const std::string renamed = base::cat(primitive, kRenamedSuffix);
+  return is_configured(cib, renamed) ? renamed : std::string();
+}
+
+bool is_in_effect(xml::Element cib, const Blueprint& blueprint,
+                  const Blueprint::Constraint& constraint) {
+  if (constraint.form != Blueprint::Form::kGroup) {
+    return static_cast<bool>(
+        section_of(cib, "constraints").first_child(constraint.element(), constraint.id));
+  }
+  const xml::Element group =
+      section_of(cib, "resources").first_child("group", blueprint.resources[constraint.primary].id);
+  return group && group.first_child("primitive", blueprint.resources[constraint.dependent].id);
+}
+
+bool has_node(xml::Element cib, base::NodeNumber number) {
+  return static_cast<bool>(section_of(cib, "nodes").first_child("node", base::cat(number.value())));
+}
+
+bool is_granted(xml::Element cib) {
+  const xml::Element tickets = cib.first_child("status").first_child("tickets");
+  const xml::Element state = tickets ? tickets.first_child("ticket_state", kTicket) : tickets;
+  return state && state.attribute("granted") == "true";
+}
+
+bool is_in_maintenance(xml::Element cib, std::string_view node,
+                       const Blueprint::Resource& resource) {
+  return value_of(cib, "modes-maintenance-mode") == "on" ||
+         node_value(cib, node, "instance_attributes", "maintenance") == "on" ||
+         value_of(cib, resource.id + "-meta-maintenance") == "on";
+}
+
+int capacity_of(xml::Element cib, std::string_view node) {
+  return base::parse_integer<int>(node_value(cib, node, "utilization", "cpu")).value_or(0);
+}
+
+xml::Element state_of(xml::Element cib, std::string_view node) {
+  return cib.first_child("status").first_child("node_state", node);
+}
+
+xml::Element last_operation(xml::Element cib, std::string_view node, const std::string& primitive) {
+  const xml::Element state = state_of(cib, node);
+  const xml::Element last = state ? xml::find(state, "lrm_rsc_op", primitive + "_last_0") : state;
+  const bool probing =
+      last && last.attribute("operation") == "monitor" && last.attribute("op-status") == "-1";
+  return probing ? xml::Element() : last;
+}
+
+}  // namespace systole::simulation

@@ -1,0 +1,44 @@
+#pragma once
+
+#include <array>
+#include <bitset>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+namespace systole::simulation {
+
+/// The exceptions to the promises. doc/internals/simulation.md gives the reason for each. A run
+/// uses an exception only if a check would have failed without it.
+enum class Exception : std::uint8_t {
+  kTwoQuorums,
+  kDcWithoutQuorum,
+  kNoRecord,
+  kEditedOrder,
+  kCloneInstance,
+  kPromotionOrder,
+  kOldLevel,
+  kOwedWorkLost,
+  kProbedParameter,
+  kDemotedParameter,
+  kMinorityWorked,
+  kRenamed,
+  kUnseenStop,
+  kUnmanaged,
+  kMigrationSwap,
+  kUnseenAddition,
+  kTicketLost,
+};
+
+/// In the order of the enumerators.
+inline constexpr std::array<std::string_view, 17> kExceptionNames = {
+    "two-quorums",      "dc-without-quorum", "no-record",       "edited-order",
+    "clone-instance",   "promotion-order",   "old-level",       "owed-work-lost",
+    "probed-parameter", "demoted-parameter", "minority-worked", "renamed",
+    "unseen-stop",      "unmanaged",         "migration-swap",  "unseen-addition",
+    "ticket-lost"};
+static_assert(static_cast<std::size_t>(Exception::kTicketLost) + 1 == kExceptionNames.size());
+
+using Exceptions = std::bitset<kExceptionNames.size()>;
+
+}  // namespace systole::simulation
