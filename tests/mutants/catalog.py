@@ -23,11 +23,17 @@ def skip(name: str, path: str, statement: str, *options: str) -> Mutant:
     return Mutant(name, path, statement, f"if (!BUG) {statement}", options)
 
 
+def only(*dimensions: str) -> tuple[str, ...]:
+    """The options for clusters with these dimensions and no others."""
+    return ("--basic", *(word for dimension in dimensions for word in ("--with", dimension)))
+
+
 TRANSITION = "crmd/core/transition/"
 OPERATIONS = "crmd/core/operations/"
 REPLICATION = "crmd/core/replication/"
 MEMBERSHIP = "crmd/core/membership/"
 TWO_NODES = ("--nodes", "2")
+MAJORITY_OF_THREE = ("--nodes", "3", "--quorum", "majority")
 MANY_RESOURCES = ("--resources", "7")
 
 MUTANTS = [
@@ -56,8 +62,8 @@ MUTANTS = [
     skip("held-results-are-dropped", OPERATIONS + "executor_link.cc",
          "for (const event::OperationFinished& held : event.held) on_operation_finished(state, held);"),
     skip("lost-monitors-are-not-noticed", OPERATIONS + "executor_link.cc", "reconcile_recurring(state, state.executors.local);"),
-    skip("migration-target-is-not-probed", "crmd/core/node_events.cc",
-         "reprobe_migration_targets(state.operation_context(), node_id(*node));", *MANY_RESOURCES),
+    skip("migration-target-is-not-probed", OPERATIONS + "node_reports.cc",
+         "reprobe_migration_targets(state, node_id(node));", *MANY_RESOURCES),
     Mutant("reload-forgets-the-promotion", OPERATIONS + "history.cc", "if (!reloads || state.agreement.level < 3)",
            "if (BUG || !reloads || state.agreement.level < 3)"),
     # Membership.
@@ -104,8 +110,8 @@ MUTANTS = [
            "} else if (BUG || past_required_steps(operation)) {"),
     Mutant("watchdog-is-not-awaited", "fencing/core/watchdog.cc", ".after = lost ? wait.time : left",
            ".after = lost ? (BUG ? milliseconds(1000) : wait.time) : left", ("--watchdogs",)),
-    Mutant("watchdog-wait-ignores-membership", "fencing/core/watchdog.cc", "&& !is_there(state, node);",
-           "&& (BUG || !is_there(state, node));", ("--watchdogs",)),
+    Mutant("watchdog-wait-ignores-membership", "fencing/core/watchdog.cc", "&& !is_there(state, node) &&",
+           "&& (BUG || !is_there(state, node)) &&", ("--watchdogs",)),
     # The planner.
     skip("start-does-not-wait-for-stop", "policy/ordering/implied.cc",
          "store(id, Task::kStop, id, Task::kStart, kOrder | kFirstImpliesThen | kRestart);"),
@@ -119,4 +125,36 @@ MUTANTS = [
            "(promoted < limit + (BUG ? 1 : 0) ||"),
     skip("migrate-from-does-not-wait", "policy/actions/migration.cc",
          "relate(Task::kMigrateTo, Task::kMigrateFrom, kOrder | kUnmigratableBlocks);", *MANY_RESOURCES),
+    # The dimensions.
+    skip("stop-in-flight-loses-its-ties", "lib/model/holds.cc", "keep_ties({i, WaitReason::kEdit});", *only("resource-changes")),
+    Mutant("deleted-resource-holds-nothing", "lib/model/holds.cc", "if (std::exchange(all_unsettled_, true)) return;",
+           "if (BUG || std::exchange(all_unsettled_, true)) return;", only("resource-changes")),
+    skip("start-does-not-wait-for-a-fencing", "lib/model/holds.cc", "    hold_for_fence_targets();", *only()),
+    Mutant("added-node-is-doubted", TRANSITION + "description.cc", "if (!nodes.empty() && !may_have_missed_joins(state))",
+           "if (!nodes.empty() && !may_have_missed_joins(state) && !BUG)", (*only("node-changes"), *MAJORITY_OF_THREE)),
+    Mutant("foreign-node-ids-are-kept", MEMBERSHIP + "node_entries.cc", "if (state.agreement.level < 4 || !nodes_section",
+           "if (BUG || state.agreement.level < 4 || !nodes_section", only("node-changes")),
+    Mutant("renumbered-node-is-a-new-one", "crmd/core/renumbering.cc", "if (!former) continue;", "if (BUG || !former) continue;",
+           only("node-changes")),
+    Mutant("removed-node-returns", MEMBERSHIP + "node_removal.cc", "if (!is_present(state.agreement, number, peer) &&",
+           "if (!BUG && !is_present(state.agreement, number, peer) &&", (*only("node-changes"), *MAJORITY_OF_THREE)),
+    skip("tickets-are-not-restored", "crmd/core/handover.cc", "  restore_tickets(state);", *only("tickets"), *TWO_NODES),
+    skip("anti-colocation-has-no-order", "policy/ordering/constraints.cc", "keep_apart(colocation);", *only("anti-colocation")),
+    Mutant("set-stops-in-any-order", "policy/ordering/constraints.cc", "  for (std::size_t i = 1; i < members.size(); ++i) {\n"
+           "    store(members[i], invert(task)", "  for (std::size_t i = 1; !BUG && i < members.size(); ++i) {\n"
+           "    store(members[i], invert(task)", only("sets")),
+    skip("start-does-not-wait-for-capacity", "policy/ordering/implied.cc",
+         "stored_.push_back({gate(node), ResourceTask{id, task}, kSameOrTarget});", *only("utilization")),
+    Mutant("revoked-ticket-stops-nothing", "policy/placement/tickets.cc", "if (bans) ban_everywhere(",
+           "if (bans && !(BUG && lost)) ban_everywhere(", only("tickets")),
+    Mutant("node-maintenance-is-ignored", "policy/status/conclude.cc", "if (rsc.is_primitive() && status.node(node).maintenance) {",
+           "if (!BUG && rsc.is_primitive() && status.node(node).maintenance) {", only("maintenance")),
+    Mutant("start-does-not-wait-for-new-unfencing", "policy/actions/unfencing.cc", "plan_.order(unfence(node), id,",
+           "if (!BUG || !has_access(node)) plan_.order(unfence(node), id,", only("unfencing")),
+    skip("guest-is-fenced-before-its-machine-stops", "policy/actions/fencing.cc", "plan_.order(*stop, action, kImplied);",
+         *only("guests")),
+    Mutant("watchdog-wait-has-no-margin", "fencing/core/watchdog.cc", "device_sync_timeout + kSbdNotices + watchdog;",
+           "device_sync_timeout + (BUG ? milliseconds(0) : kSbdNotices) + watchdog;", (*only("one-way"), "--watchdogs")),
+    Mutant("reload-is-planned-below-level-3", "policy/actions/checks.cc", "reload_loses_role = status_",
+           "reload_loses_role = !BUG && status_", only("levels")),
 ]

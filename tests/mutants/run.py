@@ -1,6 +1,8 @@
 """Plants bugs in a copy of the sources, and checks that the simulator finds each of them.
 
-usage: python3 -m tests.mutants.run [--work DIR] [--seeds N] [--jobs N] [NAME...]     NAME picks mutants that contain it
+usage: python3 -m tests.mutants.run [--work DIR] [--seeds N] [--jobs N] [-D VARIABLE=VALUE]... [NAME...]
+
+NAME picks the mutants whose names contain it.
 
 The copy is built once, and an environment variable turns on one bug at a time. The seeds that a mutant has run are then run
 without it, and must pass. The exit status is 1 if a mutant survives, if its patch no longer applies, or if such a seed fails.
@@ -29,10 +31,10 @@ class Failure:
     reason: str
 
 
-def build(work: Path, jobs: int) -> Path:
-    """Returns the simulator that has all mutants."""
+def build(work: Path, jobs: int, definitions: list[str]) -> Path:
+    """Returns the simulator that has all mutants. `definitions` are variables for CMake."""
     plant.plant(ROOT, work, MUTANTS)
-    for command in (["cmake", "--preset", "release"],
+    for command in (["cmake", "--preset", "release", *(f"-D{definition}" for definition in definitions)],
                     ["ninja", "-C", "build/release", "-j", str(jobs), "systole_sim"]):
         done = subprocess.run(command, cwd=work, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         if done.returncode != 0:
@@ -80,6 +82,8 @@ def main() -> int:
     parser.add_argument("--work", type=Path, default=ROOT / "build/mutants", help="the folder for the copy and its build")
     parser.add_argument("--seeds", type=int, default=3000, help="how many seeds a mutant may survive")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1, help="how many processes run at a time")
+    parser.add_argument("-D", dest="definitions", action="append", default=[], metavar="VARIABLE=VALUE",
+                        help="a CMake variable; with the flags of an existing build, ccache has most of the objects")
     parser.add_argument("names", nargs="*", metavar="NAME")
     arguments = parser.parse_args()
     work = arguments.work.resolve()
@@ -89,7 +93,7 @@ def main() -> int:
     if not chosen:
         parser.error("no mutant has such a name")
     try:
-        simulator = build(work, arguments.jobs)
+        simulator = build(work, arguments.jobs, arguments.definitions)
     except plant.StaleMutants as error:
         print(f"These mutants no longer apply; update them in tests/mutants/catalog.py:\n{error}", file=sys.stderr)
         return 1
