@@ -96,12 +96,12 @@ std::string Audit::judge(const Order& order) {
 
 void Audit::operation_sent(const Sender& sender, const crmd::Operation& operation) {
   const std::string primitive = service_of(operation.resource);
-  const Order order{.sender = sender,
-                    .host = &host(operation.node),
-                    .resource = blueprint_.owner_of(primitive),
-                    .id = operation.resource,
-                    .primitive = primitive,
-                    .task = operation.task};
+  Order order{.sender = sender,
+              .host = &host(operation.node),
+              .resource = blueprint_.owner_of(primitive),
+              .id = operation.resource,
+              .primitive = primitive,
+              .task = operation.task};
   if (order.resource == nullptr || order.task == "monitor" || order.task == "notify") return;
   if (order.task == "start") stopped_unseen_.erase(primitive);
   if (order.task == "stop" && !sender.quorate && order.host->is_remote()) {
@@ -114,10 +114,10 @@ void Audit::operation_sent(const Sender& sender, const crmd::Operation& operatio
   if (order.task == "stop") sent.needs = needs_of(order);
   if (order.task == "start") note_capacity(order, *order.host, sent);
   for (const auto& [name, value] : operation.parameters) {
-    if (order.task == "migrate_to" && name == "CRM_meta_migrate_target") {
-      note_capacity(order, host(value), sent);
-    }
+    if (order.task == "migrate_to" && name == "CRM_meta_migrate_target")
+      order.target = &host(value);
   }
+  if (order.target != nullptr) note_capacity(order, *order.target, sent);
   if (const std::string objection = judge(order); !objection.empty()) {
     sent.objection =
         base::cat(order.task, " of ", order.id, " on ", operation.node, " was sent ", objection);

@@ -76,6 +76,7 @@ class Audit {
     std::string id;
     std::string primitive;  ///< differs from `id` after a renaming
     std::string task;
+    Services* target = nullptr;  ///< of a migrate_to
   };
   /// What was known when an operation was sent.
   struct Sent {
@@ -113,6 +114,7 @@ class Audit {
   bool is_beyond_reach(xml::Element cib, const Services& host,
                        const Blueprint::Resource& resource) const;
   void note_unmanaged(xml::Element cib);
+  std::string judge_access(xml::Element cib, const Services& host) const;
   std::string judge_permission(const Order& order) const;
   std::string judge_anti_colocation(const Order& order);
   void note_capacity(const Order& order, const Services& host, Sent& sent) const;

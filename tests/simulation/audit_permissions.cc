@@ -37,14 +37,19 @@ std::string Audit::judge_permission(const Order& order) const {
   const xml::Element cib = order.sender.cib;
   const Services& host = *order.host;
   if (is_unmanaged(cib, host, *order.resource)) return "during maintenance";
+  if (order.task == "migrate_to") return judge_access(cib, *order.target);
   if (order.task != "start" && order.task != "promote" && order.task != "migrate_from") return {};
   if (order.sender.fences.contains(host.host())) return "while that node was being fenced";
   if (order.resource->needs_ticket && !is_granted(cib)) return "without its ticket";
-  if (!blueprint_.has(Dimension::kUnfencing) || order.task == "promote") return {};
+  return order.task == "start" ? judge_access(cib, host) : std::string();
+}
+
+std::string Audit::judge_access(xml::Element cib, const Services& host) const {
+  if (!blueprint_.has(Dimension::kUnfencing)) return {};
   const std::string_view devices = value_of(cib, base::cat(kSharedDevice, "-parameters-devices"));
   // A node that has just been fenced runs no agent, unless it is a remote node that boots in time.
   if (host.has_access(devices) || !host.powered()) return {};
-  return base::cat("before that node was unfenced with devices=", devices);
+  return base::cat("before ", host.host(), " was unfenced with devices=", devices);
 }
 
 /// Whichever of the two resources is there must have stopped before the other one starts.
