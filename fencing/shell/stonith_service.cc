@@ -15,6 +15,10 @@
 namespace systole::fencing {
 namespace {
 
+/// In a clean shutdown the fencer ends this soon after the controller. The peers must not remember
+/// that the watchdog did not count, or they could never fence the stopped node at startup.
+constexpr std::chrono::milliseconds kShutdownTime{1500};
+
 using base::cat;
 using xml::Document;
 using xml::Element;
@@ -63,14 +67,15 @@ base::Result<void> StonithService::start(daemon::EventLoop& loop) {
        .on_request = [this](const ipc::Peer& peer,
                             const ipc::Message& message) { on_request(peer, message); },
        .on_disconnect =
-           [this](const ipc::Peer& peer) {
+           [this, &loop](const ipc::Peer& peer) {
              clients_.erase(peer.connection);
              std::erase_if(pending_, [&peer](const auto& item) {
                return item.second.connection == peer.connection;
              });
              if (sbd_reporter_ != peer.connection) return;
              sbd_reporter_.reset();
-             feed_(SbdChanged{.follows = false});
+             sbd_withdrawal_ =
+                 loop.call_after(kShutdownTime, [this] { feed_(SbdChanged{.follows = false}); });
            }});
   if (!server) return server.error();
   server_ = std::move(*server);
@@ -252,6 +257,7 @@ void StonithService::remove_level(Pending&& pending, Element request) {
 void StonithService::report_sbd(Pending&& pending, Element request) {
   const Element input = request_input(request, wire::kSbdState);
   sbd_reporter_ = pending.connection;
+  sbd_withdrawal_.cancel();
   feed_(SbdChanged{.follows = input && input.attribute(wire::kSbdFollows) == "1"});
   reply(pending, success());
 }

@@ -11,6 +11,7 @@
 #include "fencing/core/fence_test/tester.h"
 #include "fencing/core/state.h"
 #include "fencing/shell/replies.h"
+#include "lib/daemon/event_loop.h"
 #include "lib/ipc/server.h"
 #include "lib/xml/element.h"
 
@@ -117,6 +118,7 @@ class StonithService {
   std::map<ipc::ConnectionId, Client> clients_;
   /// The controller that has reported on sbd. Its end also ends sbd's connection to the CIB.
   std::optional<ipc::ConnectionId> sbd_reporter_;
+  daemon::Timer sbd_withdrawal_;
   std::map<Token, Pending> pending_;
   std::uint64_t last_token_ = 0;
   ActionResult last_notice_;  ///< of the device or level that is just being changed

@@ -268,6 +268,17 @@ TEST(Watchdog, ProvesNothing_WhileCorosyncCountsTheNode) {
   EXPECT_FALSE(world.only_reply().result.ok()) << "only its fencer has ended";
 }
 
+TEST(Watchdog, DoesNotTakeARenumberedNodeForLost) {
+  World world(1, 4);
+  for (const unsigned node : {1U, 2U, 3U}) world.start(node);
+  world.cluster.run(milliseconds(1000));
+  world.crash(3);
+  world.start(4);
+  world.cluster.state(4).self.name = "n3";
+  world.cluster.run(milliseconds(1000));
+  EXPECT_EQ(node_number(world.cluster.state(1), "n3"), NodeNumber(4));
+}
+
 TEST(Watchdog, CountsOnlyWhileSbdFollowsTheCib) {
   for (const bool follows_again : {false, true}) {
     World world(1, 3);
