@@ -27,6 +27,16 @@
 namespace systole::crmd {
 namespace {
 
+bool may_have_changed_status(const cib::Outcome& outcome) {
+  if (!outcome.changed || !outcome.patchset) return outcome.changed;
+  for (const xml::Element change : outcome.patchset->root().children("change")) {
+    const std::string_view path = change.attribute_or("path", "");
+    const bool of_root = path == "/cib" && change.attribute("operation") == "modify";
+    if (!of_root && !path.starts_with("/cib/configuration")) return true;
+  }
+  return false;
+}
+
 /// A request in the document's terms, with the parsed input that it points into.
 struct ParsedRequest {
   cib::Request request;
@@ -193,7 +203,8 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   const NodeChanges node_changes(state, sender, message, parsed->request);
   const auto first_effect = static_cast<std::ptrdiff_t>(state.out.size());
   const cib::Outcome outcome = apply_change(state.replica_context(), parsed->request, cause);
-  if (outcome.changed && cause != Cause::kExpected) note_foreign_entries(state.operations);
+  if (cause != Cause::kExpected && may_have_changed_status(outcome))
+    note_foreign_entries(state.operations);
   if (changed_stored(outcome)) {
     // It goes before the notification, so that the recorder still has the old values for its diff.
     state.out.insert(state.out.begin() + first_effect,

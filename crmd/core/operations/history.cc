@@ -213,6 +213,7 @@ void apply_answer(const OperationContext& state, const message::Result& message,
 /// The pending entry has replaced the one that told the resource's state. No plan probes a deleted
 /// resource, so a record has to stay that says that it may be running.
 void reprobe_after_lost_order(const OperationContext& state, const Operation& operation) {
+  reprobe_targets_of_refreshed(state, operation.node_id, operation.resource);
   if (state.agreement.level >= 4 && operation.task != "start" && !is_connection(operation)) {
     doubt_resource(state, operation.node_id, operation.resource);
   } else {
@@ -223,7 +224,7 @@ void reprobe_after_lost_order(const OperationContext& state, const Operation& op
 /// See probe_parameters.h.
 void apply_probe_as_started(const OperationContext& state, message::Result message,
                             const Operation& order, bool awaited) {
-  if (finds_resource(message.result)) {
+  if (may_have_found_resource(message.result)) {
     // The digest is that of the current parameters, so that a refresh does not cause a restart.
     message.result.operation.parameters = order.parameters;
     apply_answer(state, message, &order, awaited);

@@ -5,6 +5,7 @@
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/wire/running_parameters.h"
+#include "lib/model/execution.h"
 
 namespace systole::crmd {
 
@@ -20,9 +21,10 @@ std::optional<Operation> probe_as_started(const OperationContext& state, const O
   return probe;
 }
 
-bool finds_resource(const OperationResult& result) {
-  return result.status == OpStatus::kDone &&
-         (result.rc == 0 || result.rc == kPromotedRc || is_degradation(result));
+bool may_have_found_resource(const OperationResult& result) {
+  if (result.status != OpStatus::kDone) return result.status != OpStatus::kNotInstalled;
+  return result.rc == 0 || result.rc == kPromotedRc || is_degradation(result) ||
+         result.rc == static_cast<int>(model::ExitCode::kFailedPromoted);
 }
 
 }  // namespace systole::crmd

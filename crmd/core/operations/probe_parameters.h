@@ -17,7 +17,8 @@ namespace systole::crmd {
 /// parameters are unknown or are the ones that it has.
 std::optional<Operation> probe_as_started(const OperationContext& state, const Operation& order);
 
-/// Whether the result of a probe says that the resource is active.
-bool finds_resource(const OperationResult& result);
+/// Whether the resource is active, or the probe has no answer. An agent's error does not count: the
+/// old parameters may be wrong, and a refresh is the way to get rid of them.
+bool may_have_found_resource(const OperationResult& result);
 
 }  // namespace systole::crmd

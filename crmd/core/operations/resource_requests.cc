@@ -143,6 +143,7 @@ std::optional<NodeNumber> on_resource(const OperationContext& state, NodeNumber 
       forget_failures(state, attribute_node_id(state.replica, request.node), request.resource);
       break;
     case Task::kDoubt:
+      reprobe_targets_of_refreshed(state, request.node, request.resource);
       doubt_resource(state, request.node, request.resource);
       break;
     case Task::kFail:

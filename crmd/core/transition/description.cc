@@ -137,6 +137,10 @@ void describe_cluster(const TransitionContext& state) {
   if (!state.replica.quorate && !node_entries(state.replica).empty()) return;
   if (coordination.sent.contains(kDescriptionKey)) return;
   std::set<NodeNumber> wanted = doubted_nodes(state);
+  // A node without a name gets no entry. It would stay doubted, and no plan would ever be made.
+  for (const ConfiguredNode& node : state.replica.nodelist) {
+    if (wanted.contains(node.number) && entry_name(state, node).empty()) wanted.erase(node.number);
+  }
   for (const NodeNumber node : std::exchange(coordination.arrived, {})) {
     // It may have been removed since.
     if (state.members.peers.contains(node)) wanted.insert(node);

@@ -59,6 +59,8 @@ void note_fencing_accepted(const TransitionContext& state, const std::string& ta
   const auto last = state.coordination.unconfirmed_fencings.find(target);
   if (last == state.coordination.unconfirmed_fencings.end()) return;
   last->second.next_try = state.now.steady + kRepeatPause;
+  // A timer that is already armed fires before the new time, so another one is needed.
+  last->second.reported = false;
 }
 
 void note_planned_fencings(const TransitionContext& state, const model::TransitionGraph& graph) {

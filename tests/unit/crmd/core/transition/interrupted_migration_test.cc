@@ -116,6 +116,18 @@ TEST_F(InterruptedMigration, IsFoundOnItsTarget_WhenItsSourceIsRefreshed) {
   EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{3});
 }
 
+TEST_F(InterruptedMigration, IsLookedForOnItsTarget_WhenTheExecutorOfItsSourceLosesAnOrder) {
+  place_on(1);
+  hold("migrate_to guest node1");
+  place_on(2);
+  appear("guest", 2);
+  group_.handle(1, event::ExecutorLost{});
+  group_.handle(1, event::ExecutorConnected{});
+  place_on(3);
+  release("migrate_to guest node1");
+  EXPECT_FALSE(finished("guest node2").empty()) << "the guest runs on node2 and has to leave it";
+}
+
 TEST_F(InterruptedMigration, IsFoundOnItsTarget_WhenAClientHasWrittenAHighPosition) {
   place_on(1);
   CibRequest request;

@@ -47,6 +47,13 @@ TEST_F(Stop, KeepsThoseOfTheStart_WhenARefreshFindsTheResourceWithThem) {
   EXPECT_EQ(run("stop", {{"ip", "new"}}), "ip=old;");
 }
 
+TEST_F(Stop, KeepsThoseOfTheStart_WhenARefreshFindsAFailedPromotedInstance) {
+  constexpr int kFailedPromoted = 9;
+  run("start", {{"ip", "old"}});
+  run("monitor", {{"ip", "new"}}, kFailedPromoted);
+  EXPECT_EQ(run("stop", {{"ip", "new"}}), "ip=old;");
+}
+
 TEST_F(Stop, HasTheCurrentOnes_WhenSomebodyHasRestartedTheServiceWithThem) {
   constexpr int kNotRunning = 7;
   run("start", {{"ip", "old"}});
