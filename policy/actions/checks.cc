@@ -27,6 +27,24 @@ bool is_compared(const model::HistoryOperation& op) {
          op.operation == "migrate_from";
 }
 
+/// Whether a resource that could migrate runs on the node with parameters that only a restart
+/// replaces. This also matters on a node in standby or one that shuts down.
+bool needs_restart(const Status& status, RscId id, NodeId node,
+                   const model::HistoryResource& entry) {
+  const Resource& resource = status.resource(id);
+  if (!resource.allow_migrate || !is_active_on(resource, node)) return false;
+  const auto operations = oldest_first(entry);
+  const HistoryBounds bounds = bounds_of(operations);
+  if (bounds.start < 0 || bounds.stopped()) return false;
+  return std::any_of(operations.begin() + bounds.start, operations.end(), [&](const auto* op) {
+    if (op->interval_ms > 0 || !is_compared(*op)) return false;
+    const DigestVerdict verdict = compare_digests(status, id, node, *op);
+    const bool restarts = verdict == DigestVerdict::kRestart ||
+                          (verdict == DigestVerdict::kMismatch && op->restart_digest.empty());
+    return restarts && !differs_in_secrets_alone(status, id, node, *op);
+  });
+}
+
 }  // namespace
 
 void Planner::check_histories() {
@@ -44,14 +62,17 @@ void Planner::check_histories() {
     const model::NodeState* state = status_.node(node).state;
     // As the nodes were found: what is brought up only now has no operation to compare.
     const bool checked = status_.node(node).available() || status_.node(node).maintenance;
-    if (!checked || state == nullptr) continue;
+    if (state == nullptr || (!checked && !status_.node(node).online)) continue;
     for (const model::HistoryResource& entry : state->history) {
       if (entry.operations.empty() && !entry.was_active) continue;
       std::vector<RscId> named;
       const auto [first, last] = by_name.equal_range(entry.id);
       for (auto found = first; found != last; ++found) named.push_back(found->second);
       std::sort(named.begin(), named.end());
-      for (const RscId id : named) check_history(id, node, entry);
+      for (const RscId id : named) {
+        if (checked) check_history(id, node, entry);
+        if (needs_restart(status_, id, node, entry)) redefined_.emplace(id, node);
+      }
     }
   }
 }
@@ -149,7 +170,6 @@ void Planner::apply_verdict(RscId id, NodeId node, const model::HistoryOperation
     // Without a node: the start that is required is the one on the node that placement chose.
     const ActionId action = request({id, key, std::nullopt, false});
     plan_.action(action).reason = "resource definition change";
-    if (key.interval_ms == 0 && verdict != DigestVerdict::kUnknown) redefined_.emplace(id, node);
     unfence_after_change(id, node, "Device parameters changed");
   }
   clear_failures_of_change(id, node);

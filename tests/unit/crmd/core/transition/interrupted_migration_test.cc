@@ -176,6 +176,19 @@ TEST_F(MigrationWithChangedParameter, BecomesARestart_WhenTheSameEditMovesTheRes
   EXPECT_EQ(finished_.front(), "migrate_to guest node2");
 }
 
+TEST_F(MigrationWithChangedParameter, BecomesARestart_WhenItsNodeIsInStandby) {
+  place(1, "old");
+  finished_.clear();
+  event::AttributeCall call;
+  call.request.node = "node1";
+  call.request.name = "standby";
+  call.request.value = "true";
+  group_.handle(1, call);
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kCollected, 0}});
+  place(2, "new");
+  EXPECT_EQ(finished_, (Names{"stop guest node1", "start guest node2"}));
+}
+
 class BelowLevelThree : public InterruptedMigration {
  protected:
   void lower_level() {
