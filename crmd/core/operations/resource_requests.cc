@@ -6,6 +6,7 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
+#include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/replication/bootstrap.h"
 #include "crmd/core/replication/change.h"
@@ -65,6 +66,34 @@ void forget_at_executor(const OperationContext& state, const std::string& node,
   }
 }
 
+/// A remote node can lose its connection before the probe that follows a refresh, and need not be
+/// fenced for that. Its active resources must not count as stopped meanwhile (decision 0015).
+xml::Document doubts_after_refresh(const OperationContext& state, const std::string& node,
+                                   std::string_view resource) {
+  xml::Document status = xml::Document::create("status");
+  if (state.agreement.level < 4 || remote_node_of(state.replica, node).empty()) return status;
+  const xml::Element records = recorded_resources(state.replica, node);
+  if (!records || node_state(state.replica, node).attribute("in_ccm") != "true") return status;
+  xml::Element entry = status.root().append("node_state");
+  entry.set_attribute("id", node);
+  xml::Element lrm = entry.append("lrm");
+  lrm.set_attribute("id", node);
+  const xml::Element doubts = lrm.append("lrm_resources");
+  for (const xml::Element record : records.children("lrm_resource")) {
+    if (!resource.empty() && record.id() != resource) continue;
+    // A failed stop does not count, because a refresh is the way to clear it.
+    const xml::Element last = record.first_child("lrm_rsc_op");
+    const bool still_doubted = was_doubted(record) && (!last || is_pending(last));
+    if (is_recorded_as_active(record) || still_doubted) append_doubt(doubts, record);
+  }
+  if (!doubts.first_child()) entry.remove();
+  return status;
+}
+
+void restore_doubts(const OperationContext& state, const xml::Document& doubts) {
+  if (doubts.root().first_child()) modify_status(state, doubts, Cause::kOutside);
+}
+
 void forget_all(const OperationContext& state, const std::string& node, const Actor& actor) {
   const std::string id = attribute_node_id(state.replica, node);
   if (id.find('\'') != std::string::npos) return;
@@ -74,14 +103,19 @@ void forget_all(const OperationContext& state, const std::string& node, const Ac
     forget_at_executor(state, node, id);
   }
   reprobe_targets_of_refreshed(state, id, {});
+  const xml::Document doubts = doubts_after_refresh(state, node, {});
   delete_path(state, path, Cause::kOutside);
+  restore_doubts(state, doubts);
 }
 
 void forget_one(const OperationContext& state, const ResourceRequest& request) {
   const std::string id = attribute_node_id(state.replica, request.node);
   state.operations.requested_probes.erase({request.node, request.resource});
-  if (!request.resource.empty()) reprobe_targets_of_refreshed(state, id, request.resource);
+  if (request.resource.empty()) return;
+  reprobe_targets_of_refreshed(state, id, request.resource);
+  const xml::Document doubts = doubts_after_refresh(state, request.node, request.resource);
   forget_resource(state, id, request.resource, Cause::kOutside);
+  if (!request.cib_only) restore_doubts(state, doubts);
 }
 
 void reprobe(const OperationContext& state, const ResourceRequest& request) {

@@ -71,6 +71,24 @@ TEST_F(RemoteNodes, Refresh_ReachesTheirExecutor_WhicheverRouterItNames) {
   }
 }
 
+TEST_F(RemoteNodes, Refresh_KeepsThatAResourceWasActive_UntilItIsProbed) {
+  for (const auto task : {ResourceRequest::Task::kForget, ResourceRequest::Task::kReprobe}) {
+    plan({on_far("start", holder_)});
+    finish(holder_, 0);
+    event::ResourceCall call;
+    call.request.task = task;
+    call.request.resource = "d1";
+    call.request.node = kFar;
+    for (int repeated = 0; repeated < 2; ++repeated) {
+      group_.handle(coordinator_, call);
+      const xml::Element record = find(far(), "lrm_resource", "d1");
+      ASSERT_TRUE(record) << "without its connection the resource would count as stopped";
+      EXPECT_EQ(record.attribute("was-active"), "true");
+      EXPECT_FALSE(record.first_child());
+    }
+  }
+}
+
 TEST_F(RemoteNodes, CancellationThatIsNotAnswered_EndsWithTheConnection) {
   GraphAction monitor = on_far("monitor", holder_);
   monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
