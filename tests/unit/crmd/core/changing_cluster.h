@@ -141,8 +141,20 @@ class ChangingCluster : public testing::Test {
     ADD_FAILURE() << "the cluster does not settle";
   }
 
+  /// The fence device fails all requests that it has had so far.
+  void fail_fencings() {
+    for (const auto& [node, token] : std::exchange(fencings_, {})) {
+      event::FenceFinished failed;
+      failed.token = token;
+      failed.succeeded = false;
+      group_.handle(node, failed);
+    }
+    run();
+  }
+
   Group group_{0};
-  Ids web_;       ///< where the service really runs
+  std::vector<std::pair<std::uint32_t, FenceToken>> fencings_;  ///< unanswered, with their DCs
+  Ids web_;                                                     ///< where the service really runs
   Names fenced_;  ///< the targets of all fencings so far
   Ids reset_;     ///< the nodes that have asked for their own reset
 
@@ -197,6 +209,7 @@ class ChangingCluster : public testing::Test {
       }
       for (const effect::Fence& request : group_.effects<effect::Fence>(node)) {
         fenced_.insert(request.target);
+        fencings_.emplace_back(node, request.token);
       }
       for (const effect::Execute& request : group_.effects<effect::Execute>(node)) {
         answers.emplace_back(node, perform(node, request.operation));

@@ -36,6 +36,8 @@ TEST_P(RenumberedNode, IsNoLongerLost_ItJoinsBeforeItIsFenced) {
   renumber();
   EXPECT_EQ(web_, Ids{});
   boot({7});
+  EXPECT_EQ(web_, Ids{}) << "its fencing is still in flight";
+  fail_fencings();
   EXPECT_EQ(web_, Ids{7});
   stop_manager(7);
   EXPECT_EQ(web_.size(), 1U);

@@ -73,6 +73,7 @@ TEST_F(RemoteNodes, Refresh_ReachesTheirExecutor_WhicheverRouterItNames) {
 
 TEST_F(RemoteNodes, Refresh_KeepsThatAResourceWasActive_UntilItIsProbed) {
   for (const auto task : {ResourceRequest::Task::kForget, ResourceRequest::Task::kReprobe}) {
+    plan({});
     plan({on_far("start", holder_)});
     finish(holder_, 0);
     event::ResourceCall call;
