@@ -38,6 +38,9 @@ bool needs_restart(const Status& status, RscId id, NodeId node,
   if (bounds.start < 0 || bounds.stopped()) return false;
   return std::any_of(operations.begin() + bounds.start, operations.end(), [&](const auto* op) {
     if (op->interval_ms > 0 || !is_compared(*op)) return false;
+    // On a node that is being left, entries of other feature sets are not compared, as in
+    // Pacemaker.
+    if (!status.node(node).available() && op->feature_set != model::kFeatureSet) return false;
     const DigestVerdict verdict = compare_digests(status, id, node, *op);
     const bool restarts = verdict == DigestVerdict::kRestart ||
                           (verdict == DigestVerdict::kMismatch && op->restart_digest.empty());
