@@ -58,6 +58,7 @@ void disregard_outdated_stamps(std::map<NodeNumber, message::Summary>& summaries
     summary.stamp.generation = 0;
     summary.stamp.base = {};
     summary.stamp.lineage.active_at = {};
+    summary.stamp.lineage.majority_generation = 0;
   }
 }
 

@@ -38,7 +38,8 @@ bool was_ever_configured(const message::Summary& summary) {
 auto rank_after_divergence(const message::Summary& summary) {
   const Lineage& lineage = summary.stamp.lineage;
   return std::make_tuple(was_ever_configured(summary), summary.version.admin_epoch, summary.working,
-                         lineage.active_at, lineage.quorate, lineage.head);
+                         lineage.majority_generation, lineage.active_at, lineage.quorate,
+                         lineage.head);
 }
 
 }  // namespace
@@ -112,6 +113,12 @@ void note_fencing(Replica& replica, const Now& now) {
   if (replica.quorate) note_activity(replica.stamp.lineage, now);
 }
 
+bool have_majority_generations(const std::map<NodeNumber, message::Summary>& summaries) {
+  return std::ranges::all_of(summaries, [](const auto& entry) {
+    return entry.second.stamp.lineage.majority_generation != 0;
+  });
+}
+
 bool provably_descends_from(const message::Summary& a, const message::Summary& b) {
   // A node on which nothing was ever configured has nothing to lose.
   if (was_ever_configured(a) != was_ever_configured(b)) return was_ever_configured(a);
@@ -130,6 +137,7 @@ NodeNumber choose_configuration(const std::map<NodeNumber, message::Summary>& su
       return descends_from(other.second, candidate) && !descends_from(candidate, other.second);
     });
   };
+  const bool by_generation = have_majority_generations(summaries);
   // A descendant inherits the standing of its ancestors. Otherwise a stopped node that is one
   // change ahead of the working partition would make that partition lose against a third side.
   const auto rank = [&](NodeNumber node) {
@@ -137,12 +145,15 @@ NodeNumber choose_configuration(const std::map<NodeNumber, message::Summary>& su
     message::Summary best;
     best.version = own.version;
     best.stamp = own.stamp;
+    std::uint64_t generation = 0;
     for (const auto& [number, other] : summaries) {
       if (number != node && !(was_ever_configured(other) && descends_from(own, other))) continue;
       best.working = best.working || other.working;
       best.stamp.lineage.active_at =
           std::max(best.stamp.lineage.active_at, other.stamp.lineage.active_at);
+      generation = std::max(generation, other.stamp.lineage.majority_generation);
     }
+    best.stamp.lineage.majority_generation = by_generation ? generation : 0;
     return std::make_tuple(!is_ancestor(own), rank_after_divergence(best));
   };
   NodeNumber chosen = preferred;

@@ -35,6 +35,10 @@ void note_user_change(const StorageContext& state, NodeNumber sender,
 /// Records that this partition fenced a node at `now`.
 void note_fencing(Replica& replica, const Now& now);
 
+/// Whether Lineage::majority_generation can rank these configurations. A release that does not
+/// send it ranks by the clocks, and then all members must do the same.
+bool have_majority_generations(const std::map<NodeNumber, message::Summary>& summaries);
+
 /// Whether the lineages show that a's configuration is b's or a descendant of it.
 bool provably_descends_from(const message::Summary& a, const message::Summary& b);
 /// The same, or the versions suggest it where release 1 has made changes.

@@ -25,6 +25,10 @@ void tell_what_is_stored(const StorageContext& state) {
   }
 }
 
+bool is_majority_of_nodes(const Replica& replica, std::size_t nodes) {
+  return !replica.nodelist.empty() && 2 * nodes > replica.nodelist.size();
+}
+
 /// No majority of disks can be reached, whatever happens: changes are provisional.
 bool only_provisional(const StorageContext& state) {
   return !state.replica.quorate || state.agreement.view.size() < state.storage.durability.needed;
@@ -131,6 +135,9 @@ void begin_generation(const StorageContext& state, std::uint64_t highest_promise
   durability.generation = state.replica.quorate ? highest_promise + 1 : highest_promise;
   if (state.replica.quorate) {
     state.replica.stamp.promised = std::max(state.replica.stamp.promised, durability.generation);
+    if (!is_majority_of_nodes(state.replica, state.agreement.view.size())) {
+      state.replica.stamp.lineage.majority_generation = 0;
+    }
   }
   persist(state);
 }
@@ -194,6 +201,8 @@ void on_promised(const StorageContext& state, NodeNumber sender, const message::
   if (durability.established() || durability.promised.size() < durability.needed) return;
   durability.phase = Durability::Phase::kEstablished;
   state.replica.stamp.generation = durability.generation;
+  state.replica.stamp.lineage.majority_generation =
+      is_majority_of_nodes(state.replica, durability.promised.size()) ? durability.generation : 0;
   state.replica.stamp.base = stored_part(state.replica.document.version());
   state.replica.stamp.provisional = false;
   state.replica.stamp.from_outside = false;

@@ -59,6 +59,11 @@ struct Lineage {
   /// Wall-clock time at which a working, quorate partition last changed this configuration or
   /// fenced a node. It only grows, also when clocks disagree.
   base::Milliseconds active_at{};
+  /// The last generation that more than half of the configured nodes established for this
+  /// configuration. It is 0 if a smaller partition has had quorum since, or if it is not known.
+  /// Two such majorities share a node, so the higher number is the later one, whatever the clocks
+  /// say. fields() leaves it out, because release 0.2 does not know it.
+  std::uint64_t majority_generation = 0;
 
   bool operator==(const Lineage&) const = default;
 };

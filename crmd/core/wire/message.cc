@@ -33,6 +33,10 @@ void extension_fields(Codec& codec, Summary& v) {
     if (codec.at_end()) return;
   }
   codec(v.roster, v.handover.tickets, v.handover.ticket_holders, v.handover.stopped);
+  if constexpr (std::is_same_v<Codec, Decoder>) {
+    if (codec.at_end()) return;
+  }
+  codec(v.stamp.lineage.majority_generation);
 }
 
 template <typename Codec>

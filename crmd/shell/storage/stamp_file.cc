@@ -22,6 +22,9 @@ constexpr std::size_t kSizeMax = std::size_t{4} << 20;
 constexpr std::size_t kStampWords = 9;
 constexpr std::size_t kLineageWords = 8;  ///< without its branches
 constexpr std::string_view kNoOrigin = "-";
+/// Release 0.2 refuses more words in a line, but ignores the stamp of an unknown signature. Each
+/// Lineage::majority_generation is therefore the generation of a stamp of its own.
+constexpr std::string_view kMajorityPrefix = "majority-1:";
 
 std::string lineage_text(const Lineage& lineage) {
   std::string out =
@@ -126,15 +129,30 @@ std::optional<Stamp> read_stamp(const std::vector<std::string_view>& words, unsi
                .lineage = std::move(*lineage)};
 }
 
+std::string stamp_line(std::string_view signature, const Stamp& stamp) {
+  return base::cat(signature, " ", stamp.generation, " ", stamp.promised, " ",
+                   stamp.base.admin_epoch, " ", stamp.base.epoch, " ", stamp.base.num_updates, " ",
+                   stamp.provisional ? "yes" : "no", " ", stamp.from_outside ? "yes" : "no", " ",
+                   stamp.configured ? "yes" : "no", " ", lineage_text(stamp.lineage), "\n");
+}
+
+void take_majority_generations(Stamps& stamps) {
+  for (auto& [signature, stamp] : stamps) {
+    const auto found = stamps.find(base::cat(kMajorityPrefix, signature));
+    if (found != stamps.end()) stamp.lineage.majority_generation = found->second.generation;
+  }
+  std::erase_if(stamps, [](const auto& entry) { return entry.first.starts_with(kMajorityPrefix); });
+}
+
 }  // namespace
 
 std::string encode_stamps(const Stamps& stamps) {
   std::string out = base::cat(kHeading, kCurrentFormat, "\n");
   for (const auto& [signature, stamp] : stamps) {
-    out += base::cat(signature, " ", stamp.generation, " ", stamp.promised, " ",
-                     stamp.base.admin_epoch, " ", stamp.base.epoch, " ", stamp.base.num_updates,
-                     " ", stamp.provisional ? "yes" : "no", " ", stamp.from_outside ? "yes" : "no",
-                     " ", stamp.configured ? "yes" : "no", " ", lineage_text(stamp.lineage), "\n");
+    out += stamp_line(signature, stamp);
+    if (stamp.lineage.majority_generation == 0) continue;
+    out += stamp_line(base::cat(kMajorityPrefix, signature),
+                      {.generation = stamp.lineage.majority_generation, .base = {}});
   }
   return out;
 }
@@ -159,6 +177,7 @@ Result<Stamps> decode_stamps(std::string_view text) {
     if (!stamp) return {Errc::kIo, base::cat("line ", i + 1, " of the stamps is no stamp")};
     stamps.insert_or_assign(std::string(words[0]), *stamp);
   }
+  take_majority_generations(stamps);
   return stamps;
 }
 

@@ -316,6 +316,39 @@ TEST(ThreeNodes, MajorityKeepsItsChange_OneOfItsNodesMeetsAStaleNodeWhoseClockWa
   EXPECT_EQ(group.effects<effect::KeepConflict>(1).size(), 1U);
 }
 
+/// Node 1 changes the configuration alone, and then nodes 2 and 3 change it together. All are
+/// stopped afterwards. Node 1 has the later time of activity.
+void diverge_from_a_majority(Group& group, bool alone_with_quorum) {
+  group.form({1, 2, 3});
+  group.ask(1, Group::option("common", "1"));
+  for (const std::uint32_t node : {1U, 2U, 3U}) group.stop(node);
+  group.start(1, "second");
+  group.view({1}, {1}, {}, alone_with_quorum);
+  group.ask(1, Group::option("alone", "1"));
+  group.stop(1);
+  group.disks().at(1).stamp.lineage.active_at += std::chrono::hours(24);
+  for (const std::uint32_t node : {2U, 3U}) group.start(node, "second");
+  group.view({2, 3}, {2, 3}, {}, true);
+  group.ask(2, Group::option("majority", "1"));
+  for (const std::uint32_t node : {2U, 3U}) group.stop(node);
+  for (const std::uint32_t node : {1U, 3U}) group.start(node, "third");
+  group.view({1, 3}, {1, 3}, {}, true);
+}
+
+TEST(ThreeNodes, MajorityKeepsItsChange_AllBootAndTheStaleNodesClockWasAhead) {
+  Group group(3);
+  diverge_from_a_majority(group, false);
+  EXPECT_TRUE(has_option(group, 1, "majority"));
+  EXPECT_EQ(group.effects<effect::KeepConflict>(1).size(), 1U);
+}
+
+TEST(ThreeNodes, TheLaterWorkWins_AllBootAndOneNodeHadLoweredVotes) {
+  Group group(3);
+  diverge_from_a_majority(group, true);
+  EXPECT_TRUE(has_option(group, 3, "alone"));
+  EXPECT_EQ(group.effects<effect::KeepConflict>(3).size(), 1U);
+}
+
 TEST(Lineage, KeepsOnlyTheNewestBranches) {
   Lineage old;
   old.origin = "origin";

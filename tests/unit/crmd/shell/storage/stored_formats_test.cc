@@ -77,7 +77,8 @@ TEST_F(StoredFormats, StampsAreMigratedByTheFirstWrite) {
              .quorate = true,
              .shared_with_release_one = false,
              .supersedes = {3, 4, 0},
-             .active_at = Milliseconds(1795200000123)};
+             .active_at = Milliseconds(1795200000123),
+             .majority_generation = 7};
   record_change(lineage, "first", {NodeNumber(1), 1001});
   record_change(lineage, "second", {NodeNumber(2), 1002});
   record_change(lineage, "second", {NodeNumber(4000000000), 1003});
