@@ -221,7 +221,11 @@ void Planner::clear_removed_failures() {
       const FailCount failed = fail_count(status_, id, node, Expiry::kApplied);
       if (failed.count.value() == 0) continue;
       clear_failures(id, node);
-      store(id, Task::kClearFailures, id, Task::kStop, effect::kOrder);
+      // On a remote node the clearing follows the start of the connection, and the stop precedes
+      // the stop of the connection. This order would close a loop when the connection restarts.
+      if (status_.node(node).is_remote_kind()) continue;
+      const ActionId clearing = request(id, Task::kClearFailures, node, false);
+      plan_.store({clearing, ResourceTask{id, Task::kStop}, effect::kOrder});
     }
   }
 }
