@@ -31,13 +31,16 @@ std::vector<Services*> Audit::hosts_where(const std::string& primitive, Test tes
   return found;
 }
 
-/// An operator has given quorum to a minority. The partition of `members` may have seen the host go
-/// down, and cannot know that it has come back in another partition with quorum.
+/// An operator or last_man_standing has given quorum to a minority. The partition of `members` may
+/// have seen the host go down, and cannot know that it has come back in another partition with
+/// quorum.
 bool Audit::may_have_own_quorum(const Services& host,
                                 const std::vector<NodeNumber>& members) const {
-  if (blueprint_.quorum != QuorumMode::kLoweredVotes || !network_.votequorum().was_unblocked()) {
-    return false;
-  }
+  const Votequorum& votes = network_.votequorum();
+  const bool lowered =
+      (blueprint_.quorum == QuorumMode::kLoweredVotes && votes.was_unblocked()) ||
+      (blueprint_.quorum == QuorumMode::kLastManStanding && votes.had_two_quorums());
+  if (!lowered) return false;
   // A remote node runs what any partition tells it to.
   return std::ranges::any_of(hosts_, [&](const Services* node) {
     return (host.is_remote() ? !node->is_remote() : node == &host) && node->was_down() &&

@@ -114,8 +114,10 @@ bool Votequorum::has_quorum(const Partition& partition) {
 
 void Votequorum::recalculate(const std::vector<Partition>& partitions) {
   move_device_vote(partitions);
+  int quorums = 0;
   for (const Partition& partition : partitions) {
     const bool quorate = has_quorum(partition);
+    if (quorate && ++quorums > 1) had_two_quorums_ = true;
     for (const crmd::NodeNumber node : partition) {
       state_[node].quorate = quorate;
       // With wait_for_all, a node that loses quorum waits for all nodes again.

@@ -50,6 +50,8 @@ class Votequorum {
 
   /// Whether an operator has ever lowered the expected votes.
   bool was_unblocked() const { return unblocked_; }
+  /// Whether two partitions have ever had quorum at the same time.
+  bool had_two_quorums() const { return had_two_quorums_; }
   bool is_quorate(crmd::NodeNumber node) const;
   std::uint32_t expected_votes(crmd::NodeNumber node) const;
   std::uint32_t votes_of(crmd::NodeNumber node) const;
@@ -70,6 +72,7 @@ class Votequorum {
   std::uint32_t nodes_;
   std::map<crmd::NodeNumber, NodeState> state_;
   bool unblocked_ = false;
+  bool had_two_quorums_ = false;
   bool device_reachable_ = true;
   Partition device_voters_;  ///< the partition that has the device's vote
 };
