@@ -129,6 +129,10 @@ void restore_checkpoint(ControllerState& state, const std::vector<std::string>& 
   if (stored.user_digest != restored.user_digest && may_have_own_changes(stored, restored)) {
     keep_as_conflict(state.storage_context(), state.replica.document);
   }
+  // Only the disk has this number.
+  if (stored.user_digest == restored.user_digest) {
+    copy.replica.stamp.lineage.majority_generation = stored.stamp.lineage.majority_generation;
+  }
   copy.replica.stamp.promised =
       std::max(state.replica.stamp.promised, copy.replica.stamp.generation);
   state.replica = std::move(copy.replica);

@@ -145,15 +145,13 @@ NodeNumber choose_configuration(const std::map<NodeNumber, message::Summary>& su
     message::Summary best;
     best.version = own.version;
     best.stamp = own.stamp;
-    std::uint64_t generation = 0;
+    if (!by_generation) best.stamp.lineage.majority_generation = 0;
     for (const auto& [number, other] : summaries) {
       if (number != node && !(was_ever_configured(other) && descends_from(own, other))) continue;
       best.working = best.working || other.working;
       best.stamp.lineage.active_at =
           std::max(best.stamp.lineage.active_at, other.stamp.lineage.active_at);
-      generation = std::max(generation, other.stamp.lineage.majority_generation);
     }
-    best.stamp.lineage.majority_generation = by_generation ? generation : 0;
     return std::make_tuple(!is_ancestor(own), rank_after_divergence(best));
   };
   NodeNumber chosen = preferred;

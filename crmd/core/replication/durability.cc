@@ -25,8 +25,21 @@ void tell_what_is_stored(const StorageContext& state) {
   }
 }
 
+/// A list of one or two nodes may be a larger one that was cut down after a disaster.
 bool is_majority_of_nodes(const Replica& replica, std::size_t nodes) {
-  return !replica.nodelist.empty() && 2 * nodes > replica.nodelist.size();
+  constexpr std::size_t kFewestNodes = 3;
+  return replica.nodelist.size() >= kFewestNodes && 2 * nodes > replica.nodelist.size();
+}
+
+/// After a gap in the chain of majorities, an absent node may have a higher generation of which no
+/// member knows. The chain therefore begins again only when all nodes are present.
+void note_established(const StorageContext& state) {
+  const Durability& durability = state.storage.durability;
+  std::uint64_t& generation = state.replica.stamp.lineage.majority_generation;
+  const bool chained =
+      generation != 0 || state.agreement.view.size() >= state.replica.nodelist.size();
+  const bool majority = is_majority_of_nodes(state.replica, durability.promised.size());
+  generation = chained && majority ? durability.generation : 0;
 }
 
 /// No majority of disks can be reached, whatever happens: changes are provisional.
@@ -201,8 +214,7 @@ void on_promised(const StorageContext& state, NodeNumber sender, const message::
   if (durability.established() || durability.promised.size() < durability.needed) return;
   durability.phase = Durability::Phase::kEstablished;
   state.replica.stamp.generation = durability.generation;
-  state.replica.stamp.lineage.majority_generation =
-      is_majority_of_nodes(state.replica, durability.promised.size()) ? durability.generation : 0;
+  note_established(state);
   state.replica.stamp.base = stored_part(state.replica.document.version());
   state.replica.stamp.provisional = false;
   state.replica.stamp.from_outside = false;

@@ -49,8 +49,6 @@ Lineage agreed_lineage(const Replica& replica, const Agreement& agreement) {
   }
   for (const auto& [node, summary] : summaries) {
     lineage.active_at = std::max(lineage.active_at, summary.stamp.lineage.active_at);
-    lineage.majority_generation =
-        std::max(lineage.majority_generation, summary.stamp.lineage.majority_generation);
   }
   if (!have_majority_generations(summaries)) lineage.majority_generation = 0;
   return lineage;

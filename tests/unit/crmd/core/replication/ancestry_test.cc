@@ -342,11 +342,33 @@ TEST(ThreeNodes, MajorityKeepsItsChange_AllBootAndTheStaleNodesClockWasAhead) {
   EXPECT_EQ(group.effects<effect::KeepConflict>(1).size(), 1U);
 }
 
-TEST(ThreeNodes, TheLaterWorkWins_AllBootAndOneNodeHadLoweredVotes) {
+TEST(ThreeNodes, TheClocksDecide_AllBootAndOneNodeHadLoweredVotes) {
   Group group(3);
   diverge_from_a_majority(group, true);
   EXPECT_TRUE(has_option(group, 3, "alone"));
   EXPECT_EQ(group.effects<effect::KeepConflict>(3).size(), 1U);
+}
+
+TEST(ThreeNodes, TheLaterMajorityWins_ItsCommonNodeWasReinstalled) {
+  Group group(3);
+  group.form({1, 2, 3});
+  group.ask(1, Group::option("common", "1"));
+  for (const std::uint32_t node : {1U, 2U, 3U}) group.stop(node);
+  for (const char* boot : {"second", "third", "fourth", "fifth"}) {
+    for (const std::uint32_t node : {1U, 2U}) group.start(node, boot);
+    group.view({1, 2}, {1, 2}, {}, true);
+    group.ask(1, Group::option("earlier", boot));
+    for (const std::uint32_t node : {1U, 2U}) group.stop(node);
+  }
+  group.disks().erase(2);
+  for (const std::uint32_t node : {2U, 3U}) group.start(node, "sixth");
+  group.view({2, 3}, {2, 3}, {}, true);
+  group.ask(3, Group::option("later", "1"));
+  for (const std::uint32_t node : {2U, 3U}) group.stop(node);
+  group.disks().at(3).stamp.lineage.active_at += std::chrono::hours(24);
+  for (const std::uint32_t node : {1U, 3U}) group.start(node, "seventh");
+  group.view({1, 3}, {1, 3}, {}, true);
+  EXPECT_TRUE(has_option(group, 1, "later"));
 }
 
 TEST(Lineage, KeepsOnlyTheNewestBranches) {
