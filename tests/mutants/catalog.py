@@ -172,7 +172,7 @@ MUTANTS = [
            "if (!BUG && rsc.is_primitive() && status.node(node).maintenance) {", only("maintenance")),
     Mutant("start-does-not-wait-for-new-unfencing", "policy/actions/unfencing.cc", "plan_.order(unfence(node), id,",
            "if (!BUG || !has_access(node)) plan_.order(unfence(node), id,", only("unfencing")),
-    skip("guest-is-fenced-before-its-machine-stops", "policy/actions/fencing.cc", "plan_.order(*stop, action, kImplied);",
+    skip("guest-is-fenced-before-its-machine-stops", "policy/actions/fencing.cc", "plan_.order(other, action, kImplied);",
          *only("guests")),
     Mutant("watchdog-wait-assumes-both-sides-notice-at-once", "fencing/core/watchdog.cc", "time : std::max(time, least);",
            "time : BUG ? watchdog + milliseconds(4000) : std::max(time, least);",
