@@ -1,5 +1,6 @@
 """Decides from the kernel's state whether an exit code is true and whether an action did harm. It reads no output of the agent."""
 
+import functools
 import os
 
 from tests.generated.filesystem import kernel
@@ -32,6 +33,11 @@ class Judge:
         self.unharmed = [process for process in world.processes if not process.was_signalled()]
         self.reachable = [each for each in self.before.values() if each.container == 0 and
                           f"{each.target}/".startswith(f"{world.directory}/") and mount_id(each.target) == each.id]
+
+    @functools.cached_property
+    def after(self) -> Mounts:
+        """The mounts after the action. Nothing may read this earlier."""
+        return self.world.mounts()
 
     def find_copies(self) -> set[int]:
         """The resource's mount, and those that the kernel unmounts with it."""
@@ -73,7 +79,7 @@ class Judge:
                 findings.append(("a cluster daemon was signalled", str(process)))
             elif self.world.plan.resource.force_unmount == "false":
                 findings.append(("a user was signalled despite force_unmount=false", str(process)))
-        after = self.world.mounts()
+        after = self.after
         containers = {each.container for each in after.values()}
         for each in self.before.values():
             if each.id in removable or each.container not in containers:
@@ -127,7 +133,7 @@ class Judge:
     def is_mounted(self) -> bool:
         """Whether the directory shows what the parameters name."""
         world = self.world
-        top = world.mounts().get(mount_id(world.directory))
+        top = self.after.get(mount_id(world.directory))
         if top is None or top.target != world.directory or ("ro" in top.options.split(",")) != world.plan.resource.read_only:
             return False
         if world.kind in BINDS:
@@ -140,7 +146,7 @@ class Judge:
 
     def start(self, code: int) -> Findings:
         """Judges a start."""
-        added = [each for each in self.world.mounts().values() if each.id not in self.before]
+        added = [each for each in self.after.values() if each.id not in self.before]
         findings = [("start hid a foreign mount", str(each)) for each in self.reachable
                     if self.own is None and mount_id(each.target) != each.id]
         if code == SUCCESS and not self.is_mounted():
@@ -151,7 +157,7 @@ class Judge:
 
     def remaining(self, numbers: set[int]) -> list[str]:
         """Those of the mounts that are still attached somewhere, or that a process still holds."""
-        return [str(each) for each in self.world.mounts().values()
+        return [str(each) for each in self.after.values()
                 if each.id in numbers and each.device == self.before.get(each.id, each).device] + \
                [str(process) for process in self.world.processes if process.held in numbers and not process.is_dead()]
 
@@ -182,6 +188,5 @@ class Judge:
             return [("stop succeeded while the file system was in use", "; ".join(left[:3]))]
         if code != SUCCESS and not left and not self.leftovers():
             return [("stop failed although nothing was left", f"exit code {code}")]
-        known = {(each.device, each.root, each.target) for each in self.before.values()}
-        return [("stop left a new mount", str(each)) for each in self.world.mounts().values()
-                if code == SUCCESS and (each.device, each.root, each.target) not in known]
+        return [("stop left a new mount", str(each)) for each in self.after.values()
+                if code == SUCCESS and each.id not in self.before]

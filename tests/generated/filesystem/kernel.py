@@ -2,6 +2,7 @@
 
 import contextlib
 import ctypes
+import functools
 import os
 import re
 import struct
@@ -14,6 +15,7 @@ MS_RDONLY, MS_REMOUNT, MS_BIND, MS_SLAVE, MS_SHARED = 1, 32, 0x1000, 0x80000, 0x
 MNT_DETACH = 2
 AT_FDCWD, STATX_MNT_ID, STATX_MNT_ID_OFFSET = -100, 0x1000, 0x90
 IN_UNMOUNT, IN_DELETE_SELF = 0x2000, 0x400
+ESCAPE = re.compile(r"\\([0-7]{3})")
 PROPAGATION_FLAGS = {"": (), "private": (MS_PRIVATE,), "slave": (MS_SLAVE,), "shared": (MS_SHARED,),
                      "slave and shared": (MS_SLAVE, MS_SHARED)}
 
@@ -40,17 +42,24 @@ class Mount(NamedTuple):
 Mounts = dict[int, Mount]
 
 
+def read(path: str) -> str:
+    """The text of a file."""
+    with open(path, "rb", buffering=0) as file:
+        return file.readall().decode()
+
+
+@functools.cache
+def parse_mount(line: str, container: int) -> Mount:
+    """Parses a line of mountinfo."""
+    words = [ESCAPE.sub(lambda match: chr(int(match[1], 8)), word) if "\\" in word else word for word in line.split(" ")]
+    end = words.index("-", 6)
+    tags = dict(word.partition(":")[::2] for word in words[6:end])
+    return Mount(int(words[0]), int(words[1]), *words[2:6], tags, *words[end + 1:end + 3], container)
+
+
 def parse_mounts(text: str, container: int) -> Mounts:
     """Parses mountinfo."""
-    mounts = {}
-    for line in text.splitlines():
-        words = line.split(" ")
-        if "\\" in line:
-            words = [re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), word) for word in words]
-        end = words.index("-", 6)
-        tags = dict(word.partition(":")[::2] for word in words[6:end])
-        mounts[int(words[0])] = Mount(int(words[0]), int(words[1]), *words[2:6], tags, *words[end + 1:end + 3], container)
-    return mounts
+    return {each.id: each for each in (parse_mount(line, container) for line in text.splitlines())}
 
 
 def mount_point(mounts: Mounts, child: Mount) -> tuple[str, str]:
@@ -66,8 +75,7 @@ def mount_id(path: str) -> int:
     except OSError:
         return -1
     try:
-        with open(f"/proc/thread-self/fdinfo/{descriptor}", "rb") as info:
-            return int(info.read().split(b"mnt_id:")[1].split()[0])
+        return int(read(f"/proc/thread-self/fdinfo/{descriptor}").split("mnt_id:")[1].split()[0])
     finally:
         os.close(descriptor)
 
@@ -98,7 +106,7 @@ def join(namespace: int) -> None:
 @contextlib.contextmanager
 def inside(handle: str) -> Iterator[None]:
     """Visits the mount namespace that a path in /proc names."""
-    with open("/proc/self/ns/mnt", "rb") as home, open(handle, "rb") as namespace:
+    with open("/proc/self/ns/mnt", "rb", buffering=0) as home, open(handle, "rb", buffering=0) as namespace:
         join(namespace.fileno())
         try:
             yield

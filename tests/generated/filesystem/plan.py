@@ -159,4 +159,7 @@ def draw(seed: int) -> Plan:
     obstacle = pick({name: weight for name, weight in OBSTACLES.items() if applies(name, kind)})
     after = [planner.step(started=True) for _ in range(planner.random.randint(0, 8))]
     fault = pick({name: weight for name, weight in FAULTS.items() if applies(name, kind)})
-    return Plan(resource, base, before, obstacle, not obstacle and chance(12), after, fault, pick({0: 2, 10: 1, 20: 1}))
+    by_hand, depth = not obstacle and chance(12), pick({0: 2, 10: 1, 20: 1})
+    if chance(5):
+        after.append(Step("stack", pick({"overlay": 2, "loop device": 1}), "/mnt/stacked", planner.place(80)))
+    return Plan(resource, base, before, obstacle, by_hand, after, fault, depth)

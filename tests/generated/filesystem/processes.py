@@ -1,5 +1,6 @@
 """Processes that use a directory in one way each. The judge decides later which of them are bystanders."""
 
+import contextlib
 import ctypes
 import dataclasses
 import mmap
@@ -21,6 +22,7 @@ from tests.generated.isolation import CLONE_NEWNS, LIBC, MS_REC, checked, mount
 
 CLONE_FS, CLONE_FILES, CLONE_NEWUSER = 0x200, 0x400, 0x10000000
 PR_SET_NAME = 15
+PF_EXITING = 4
 NOBODY = 65534
 READY = 3  # The descriptor on which a new process reports. It closes it when it is ready.
 NAMESPACE = 9  # The descriptor that keeps a container without processes.
@@ -41,14 +43,18 @@ class Process:
         return f"process {self.pid} ({self.step.how} in {self.step.path}{container})"
 
     def is_dead(self) -> bool:
-        """Whether all its threads have ended."""
-        return os.waitid(os.P_PID, self.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT) is not None
+        """Whether all its threads have ended, or are in the kernel's exit code."""
+        for thread in os.listdir(f"/proc/{self.pid}/task"):
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                if not int(kernel.read(f"/proc/{self.pid}/task/{thread}/stat").rpartition(")")[2].split()[6]) & PF_EXITING:
+                    return False
+        return True
 
     def was_signalled(self) -> bool:
         """A blocked signal stays pending, and so does a fatal one while the process exits."""
-        status = pathlib.Path(f"/proc/{self.pid}/status").read_text(encoding="ascii")
+        status = kernel.read(f"/proc/{self.pid}/status")
         pending = int(status.split("ShdPnd:")[1].split()[0], 16) & ~(1 << signal.SIGCHLD - 1)
-        return pending != 0 or self.is_dead()
+        return pending != 0 or os.waitid(os.P_PID, self.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT) is not None
 
 
 def rest() -> NoReturn:

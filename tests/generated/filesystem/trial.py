@@ -84,7 +84,7 @@ class Trial:
         self.outcome.report.failures += findings
         self.outcome.leftovers = judge.leftovers()
         self.world.show()
-        if not judge.remaining(judge.copies & {judge.own.id if judge.own else -1}):
+        if not judge.remaining({judge.own.id} if judge.own else set()):
             self.world.history.own = None
         return code == SUCCESS and not findings
 

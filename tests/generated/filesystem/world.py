@@ -2,10 +2,12 @@
 
 import contextlib
 import dataclasses
+import errno
 import os
 import pathlib
 import shutil
 import subprocess
+import tempfile
 
 from tests.generated import Options
 from tests.generated.filesystem import disks, kernel, processes
@@ -49,7 +51,6 @@ class World:
         self.closed: set[int] = set()  # The containers that have no /mnt.
         self.history = History()
         self.superblock = kernel.Superblock()
-        self.proc = os.open("/proc", os.O_PATH)
         self.lay_out()
         self.parameters = self.make_resource()
 
@@ -83,7 +84,7 @@ class World:
     @staticmethod
     def drop_inherited_mounts() -> None:
         """Removes this namespace's copies of the machine's mounts in /mnt and /run, which other programs can take away."""
-        for each in kernel.parse_mounts(pathlib.Path("/proc/self/mountinfo").read_text(encoding="utf-8"), 0).values():
+        for each in kernel.parse_mounts(kernel.read("/proc/self/mountinfo"), 0).values():
             if f"{each.target}/".startswith(("/mnt/", "/run/")):
                 with contextlib.suppress(OSError):
                     kernel.unmount(each.target, kernel.MNT_DETACH)
@@ -93,7 +94,15 @@ class World:
         resource, fstype = self.plan.resource, FSTYPES.get(self.kind, self.kind)
         device = SOURCE if self.kind in BINDS else "scratch"
         if self.kind in DISKS:
-            device = disks.new_image(self.options.work, fstype, "/run/image")
+            # Loop devices are global, so the seeds that run side by side use different paths.
+            device = disks.new_image(self.options.work, fstype, f"{tempfile.mkdtemp(dir='/run')}/image")
+        if self.kind == "image" and "neighbour" in self.plan.base:
+            self.process(Step("process", "nothing", "/", new_container="slave"))
+            with kernel.inside(self.processes[-1].handle):
+                new_mount("images", os.path.dirname(device))
+                os.mkdir("/mnt/other")
+                disks.mount_image(disks.new_image(self.options.work, fstype, device), "/mnt/other")
+            self.features.add("a container has another image with the same path")
         if self.kind in DISKS and self.kind != "image":
             device = disks.attach(device)[0]
             if "device is a link" in self.plan.base:
@@ -115,16 +124,25 @@ class World:
         return next(filter(os.path.exists, self.containers[container]), None)
 
     def mounts(self) -> Mounts:
-        """The arrangement's mounts in all namespaces, each read from its root."""
+        """The arrangement's mounts in all namespaces."""
         found: Mounts = {}
         for container in range(len(self.containers)):
-            handle = self.handle(container)
-            # The namespace of a killed process can end at any moment.
-            with contextlib.suppress(FileNotFoundError, ProcessLookupError), kernel.inside(handle or ""), \
-                    open(os.open("self/mountinfo", os.O_RDONLY, dir_fd=self.proc), encoding="utf-8") as table:
-                lines = [line for line in table if " /mnt" in line or container in self.closed]
-                found |= kernel.parse_mounts("".join(lines), container)
+            try:
+                found |= kernel.parse_mounts(self.table(container), container)
+            except OSError as error:
+                # The namespace of a killed process can end at any moment.
+                if error.errno not in (errno.ENOENT, errno.ESRCH, errno.EINVAL):
+                    raise
         return found
+
+    def table(self, container: int) -> str:
+        """A process in a chroot sees only a part of the table, so this reads it from the root of the namespace."""
+        handle = self.handle(container) or ""
+        if container in self.closed:
+            # Here setns(2) would skip the root if a mount has propagated onto it.
+            return kernel.read(handle.replace("ns/mnt", "mountinfo"))
+        with kernel.inside(handle) if container else contextlib.nullcontext():
+            return "\n".join(line for line in kernel.read("/proc/self/mountinfo").splitlines() if " /mnt" in line)
 
     def show(self) -> None:
         """Prints the mounts of a replay."""
@@ -135,7 +153,7 @@ class World:
         """Performs a step, unless the kernel refuses it."""
         usable = [index for index in range(1, len(self.containers)) if index not in self.closed]
         step = dataclasses.replace(step, container=usable[step.container % len(usable)] if usable and step.container else 0)
-        before = self.mounts() if step.action == "submount" else {}
+        before = self.mounts() if self.history.own and step.action in ("submount", "bind") else {}
         try:
             with kernel.inside(self.handle(step.container) or ""):
                 os.makedirs(step.path, exist_ok=True)
@@ -147,10 +165,14 @@ class World:
         self.say(step)
         if step.action != "process":
             self.features.add(f"{step.action}: {step.how}")
-        if before and self.history.own:
+        self.record_submounts(before, under)
+
+    def record_submounts(self, before: Mounts, under: int) -> None:
+        """Notes the mount points of the new mounts on `under`, if that belongs to the resource."""
+        if self.is_inside(before, under):
             mounts = self.mounts()
             self.history.submounts |= {kernel.mount_point(mounts, each) for each in mounts.values()
-                                       if each.id not in before and each.parent == under and self.is_inside(before, under)}
+                                       if each.id not in before and each.parent == under}
 
     def is_inside(self, mounts: Mounts, number: int) -> bool:
         """Whether a mount is on the resource's mount point in any namespace, or below such a mount."""
@@ -210,6 +232,16 @@ class World:
             mount(source, step.path, flags=MS_BIND | (MS_REC if step.how == "rbind of the host" else 0))
         kernel.propagate(step.path, step.option)
 
+    def stack(self, step: Step) -> None:
+        """Mounts a foreign file system whose data lies in a directory, which it uses without a process."""
+        names = ("lower", "upper", "work")
+        for name in names:
+            os.makedirs(f"{step.source}/{name}", exist_ok=True)
+        if step.how == "overlay":
+            mount("overlay", step.path, "overlay", data=",".join(f"{name}dir={step.source}/{name}" for name in names))
+        else:
+            disks.mount_image(disks.new_image(self.options.work, "ext4", f"{step.source}/stacked"), step.path)
+
     @staticmethod
     def propagation(step: Step) -> None:
         """Changes the propagation of a mount."""
@@ -225,7 +257,7 @@ class World:
     def watch(self, target: str) -> None:
         """Records which file system is the resource's."""
         self.superblock.watch(target)
-        table = kernel.parse_mounts(pathlib.Path("/proc/self/mountinfo").read_text(encoding="utf-8"), 0)
+        table = kernel.parse_mounts(kernel.read("/proc/self/mountinfo"), 0)
         self.history.device = table[mount_id(target)].device
 
     def adopt(self) -> None:
@@ -268,11 +300,14 @@ class World:
             "source deleted": lambda: os.rmdir(SOURCE),
             "state lost": lambda: (shutil.rmtree(STATE), os.mkdir(STATE)),
         }
+        before = self.mounts()
         try:
             actions[fault]()
         except OSError as error:
             self.say(f"refused: {fault}: {error}")
             return ""
+        if fault == "covered":
+            self.record_submounts(before, own.id)
         self.say(f"fault: {fault}")
         self.features.add(f"fault: {fault}")
         return fault
