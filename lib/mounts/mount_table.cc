@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <memory>
 
+#include "lib/base/strings.h"
 #include "lib/process/file.h"
 
 namespace systole::mounts {
@@ -14,6 +15,16 @@ namespace {
 
 std::string text_or_empty(const char* text) {
   return text == nullptr ? "" : text;
+}
+
+/// The number after `key` in a list of words such as "shared:3 master:1", or 0.
+template <typename Number>
+Number number_after(std::string_view key, const char* list) {
+  for (const std::string_view word : base::split(list == nullptr ? "" : list, " ,")) {
+    if (word.starts_with(key))
+      return base::parse_integer<Number>(word.substr(key.size())).value_or(0);
+  }
+  return 0;
 }
 
 Mount mount_of(libmnt_fs* line) {
@@ -28,6 +39,13 @@ Mount mount_of(libmnt_fs* line) {
   mount.read_only = mnt_fs_get_option(line, "ro", nullptr, nullptr) == 0 ||
                     mnt_fs_get_option(line, "emergency_ro", nullptr, nullptr) == 0;
   if (mount.root.ends_with("//deleted")) mount.root.resize(mount.root.rfind("//"));
+  const char* propagation = mnt_fs_get_optional_fields(line);
+  mount.peer_group = number_after<int>("shared:", propagation);
+  mount.master = number_after<int>("master:", propagation);
+  mount.propagate_from = number_after<int>("propagate_from:", propagation);
+  if (mount.type == "btrfs") {
+    mount.subvolume = number_after<uint64_t>("subvolid=", mnt_fs_get_fs_options(line));
+  }
   return mount;
 }
 

@@ -20,6 +20,12 @@ struct Mount {
   std::string source;
   std::string type;
   bool read_only = false;  ///< the mount or its whole file system
+  /// Peer groups, or 0 (mount_namespaces(7)). The mount exchanges events with `peer_group` and
+  /// receives those of `master`. `propagate_from` is the nearest visible group above `master`.
+  int peer_group = 0;
+  int master = 0;
+  int propagate_from = 0;
+  uint64_t subvolume = 0;  ///< the id of the Btrfs subvolume that contains `root`, or 0
 };
 
 enum class BadLines : std::uint8_t { kFail, kSkip };

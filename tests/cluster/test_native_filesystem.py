@@ -1,7 +1,9 @@
 """ocf:systole:filesystem on the real kernel, in a mount and PID namespace of its own."""
 
 import os
+import pathlib
 import shlex
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -12,6 +14,12 @@ TMPFS = {"device": "tmpfs", "fstype": "tmpfs"}
 BIND = {"device": "/mnt/source/part", "fstype": "none", "options": "bind"}
 SHORT = {"CRM_meta_timeout": "1500"}
 DATA = "/mnt/data"
+PRIVATE, SLAVE = (f"unshare --mount --propagation {kind}" for kind in ("private", "slave"))
+
+
+def has_file_system(name):
+    """Whether this machine can make and mount the file system."""
+    return bool(shutil.which(f"mkfs.{name}")) and name in pathlib.Path("/proc/filesystems").read_text(encoding="utf-8").split()
 
 
 class Namespace(unittest.TestCase):
@@ -40,10 +48,10 @@ class Namespace(unittest.TestCase):
         self.assertEqual(done.returncode, 0, f"{command}: {done.stdout}")
         return done.stdout.strip()
 
-    def expect(self, code, action, depth=0, **parameters):
+    def expect(self, code, action, depth=0, instance="default", **parameters):
         """Runs the agent, checks its exit code and returns its messages."""
         variables = [f"OCF_RESKEY_{name}={value}" for name, value in {"directory": DATA, **parameters}.items()]
-        done = self.run_inside("env", f"OCF_CHECK_LEVEL={depth}", *variables, self.agent, action)
+        done = self.run_inside("env", f"OCF_CHECK_LEVEL={depth}", f"OCF_RESOURCE_INSTANCE={instance}", *variables, self.agent, action)
         self.assertEqual(done.returncode, code, f"{action} {parameters}: {done.stdout}")
         return done.stdout
 
@@ -143,6 +151,78 @@ class NativeMounts(Namespace):
         self.expect(0, "stop", **BIND, CRM_meta_timeout="10000")
         self.assertEqual([pid for pid in (user, other) if self.lives(pid)], [other])
 
+    def python_user(self, program):
+        """Starts Python statements, which call ready() and then sleep in some thread. Returns the process id."""
+        prelude = ("import ctypes, mmap, os, socket, threading, time; libc = ctypes.CDLL(None); "
+                   "ready = lambda: (os.write(9, b'x'), time.sleep(999))")
+        pid = self.shell(f"cd /; python3 -c {shlex.quote(f'{prelude}; {program}')} 9>/run/ready >/dev/null 2>&1 & echo $!")
+        labs.wait_until(lambda: self.run_inside("test", "-s", "/run/ready").returncode == 0, 30, f"'{program}' has run")
+        self.shell("rm /run/ready")
+        return pid
+
+    def test_stop_finds_users_in_threads_and_chroots_and_spares_a_covered_socket(self):
+        self.shell(f"mkdir {DATA}")
+        other = self.python_user(f"s = socket.socket(socket.AF_UNIX); s.bind('{DATA}/covered'); ready()")
+        self.expect(0, "start", **TMPFS)
+        # The flags are CLONE_FS and CLONE_FILES.
+        users = [self.python_user(program) for program in (
+            f"threading.Thread(target=lambda: (libc.unshare(0x200), os.chdir('{DATA}'), ready())).start()",
+            f"threading.Thread(target=lambda: (libc.unshare(0x400), os.open('{DATA}', 0), ready())).start()",
+            f"os.chroot('{DATA}'); ready()",
+            f"os.chdir('{DATA}'); s = socket.socket(socket.AF_UNIX); s.bind('relative'); os.chdir('/'); ready()")]
+        self.expect(0, "stop", **TMPFS)
+        self.assertEqual([pid for pid in (*users, other) if self.lives(pid)], [other])
+
+    def test_copies_are_found_by_propagation_and_not_by_path(self):
+        self.shell("mkdir -p /mnt/source/part /mnt/srv/data /mnt/export; mount --bind /mnt/srv /mnt/export")
+        others = [self.user("mount --bind /mnt/source/part /mnt/srv/data; cd /mnt/srv/data", kind) for kind in (PRIVATE, SLAVE)]
+        self.expect(0, "start", **BIND, directory="/mnt/srv/data")
+        users = [self.user("cd /mnt/export/data"), self.user("cd /mnt/export/data", SLAVE)]
+        self.expect(0, "stop", **BIND, directory="/mnt/srv/data")
+        self.assertEqual([pid for pid in users + others if self.lives(pid)], others)
+        self.assertEqual(self.mounted(), ["/mnt/export"])
+
+    def test_a_bind_mount_is_still_the_resource_after_its_source_was_renamed(self):
+        self.shell("mkdir -p /mnt/source/part; touch /mnt/source/file /mnt/file")
+        file = BIND | {"device": "/mnt/source/file", "directory": "/mnt/file"}
+        for resource, change in ((BIND, "mv part old; mkdir part"), (file, "mv file old-file; touch file")):
+            self.expect(0, "start", **resource)
+            self.shell(f"cd /mnt/source; {change}")
+            self.expect(0, "monitor", **resource)
+            self.expect(0, "stop", **resource)
+            self.assertEqual(self.mounted(), [])
+
+    def test_a_mount_that_has_replaced_the_resource_is_left_alone(self):
+        self.shell("mkdir -p /mnt/source/part /mnt/source/other")
+        for resource, replacement in ((BIND, "--bind /mnt/source/other"), (TMPFS, "-t tmpfs other")):
+            self.expect(0, "start", **resource)
+            self.shell(f"umount {DATA}; mount {replacement} {DATA}")
+            self.expect(7, "monitor", **resource)
+            self.expect(0, "stop", **resource)
+            self.shell(f"umount {DATA}")
+
+    def test_start_does_not_hide_a_mount(self):
+        self.shell(f"mkdir -p {DATA}/logs; mount -t tmpfs logs {DATA}/logs")
+        self.assertIn("would hide", self.expect(1, "start", **TMPFS))
+        self.expect(0, "stop", **TMPFS)
+        self.assertEqual(self.mounted(), [f"{DATA}/logs"])
+
+    def test_stop_leaves_a_later_mount_on_the_source_or_on_a_parent(self):
+        self.shell("mkdir -p /mnt/source/part")
+        for cover in ("/mnt/source/part", "/mnt/srv"):
+            self.expect(0, "start", **BIND, directory="/mnt/srv/data")
+            self.shell(f"mount -t tmpfs cover {cover}")
+            self.expect(0, "stop", **BIND, directory="/mnt/srv/data")
+            self.assertEqual(self.mounted(), [cover])
+            self.shell(f"umount {cover}")
+
+    def test_a_name_that_only_starts_like_a_daemon_is_not_protected(self):
+        self.expect(0, "start", **TMPFS)
+        pid = self.shell(f"cp /bin/sleep /mnt/sbdump; cd {DATA}; /mnt/sbdump infinity >/dev/null 2>&1 & echo $!")
+        labs.wait_until(lambda: self.shell(f"cat /proc/{pid}/comm") == "sbdump", 30, "the process runs")
+        self.expect(0, "stop", **TMPFS)
+        self.assertFalse(self.lives(pid))
+
     def test_a_bind_mount_may_be_read_only_if_its_source_is(self):
         self.shell("mkdir -p /mnt/source/part; mount -t tmpfs -o ro source /mnt/source/part")
         for action in ("start", "monitor", "stop"):
@@ -193,15 +273,21 @@ class NativeMounts(Namespace):
         self.expect(0, "stop", **dead)
         self.assertEqual(self.mounted(), [])
 
+    @unittest.skipUnless(os.path.exists("/dev/fuse"), "needs FUSE")
+    def test_the_default_monitor_fails_if_the_fuse_server_has_gone(self):
+        self.shell(f"mkdir {DATA}; exec 3<>/dev/fuse; mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 gone {DATA}")
+        self.assertIn("has shut down", self.expect(1, "monitor", device="gone", fstype="fuse"))
+        self.expect(0, "stop", device="gone", fstype="fuse")
+
 
 @unittest.skipUnless(os.path.exists("/dev/loop-control"), "needs loop devices")
 class NativeDisks(Namespace):
-    """ext4 on loop devices."""
+    """File systems on loop devices."""
 
-    def image(self, name, options=""):
-        """Makes an image file with ext4 and returns its path."""
+    def image(self, name, options="", fstype="ext4", size="16M"):
+        """Makes an image file with a file system and returns its path."""
         path = f"{self.outside}/{name}"
-        self.shell(f"truncate -s 16M {path}; mkfs.ext4 -q {options} {path}")
+        self.shell(f"truncate -s {size} {path}; mkfs.{fstype} -q {options} {path}")
         return path
 
     def disk(self, image):
@@ -252,13 +338,88 @@ class NativeDisks(Namespace):
     def test_stop_fails_until_the_kernel_has_released_the_disk(self):
         disk = self.disk(self.image("a"))
         self.expect(0, "start", **disk)
-        self.shell(f"mkdir /mnt/other; mount --bind {DATA} /mnt/other")
-        self.assertIn("still mounted on /mnt/other", self.expect(1, "stop", **disk, **SHORT))
-        pid = self.user("cd /mnt/other")
-        self.shell("umount --lazy /mnt/other")
+        self.shell(f"mkdir {DATA}/a {DATA}/b /mnt/other; mount -t overlay -o lowerdir={DATA}/a:{DATA}/b overlay /mnt/other")
         self.assertIn("still in use", self.expect(1, "stop", **disk, **SHORT))
-        self.shell(f"kill {pid}")
+        self.assertIn("still uses", self.expect(1, "monitor", **disk))
+        self.shell("umount /mnt/other")
         self.expect(0, "stop", **disk)
+
+    def assert_stop_frees(self, disk, users, others):
+        """Stop ends exactly `users`, and the kernel lets go of the disk."""
+        self.expect(0, "stop", **disk, signal_delay="100ms")
+        os.close(os.open(disk["device"], os.O_RDONLY | os.O_EXCL))
+        self.assertEqual([pid for pid in users + others if self.lives(pid)], others)
+
+    def test_stop_removes_the_disk_from_bind_mounts_and_containers(self):
+        disk = self.disk(self.image("a"))
+        self.expect(0, "start", **disk)
+        self.shell(f"mkdir {DATA}/sub /mnt/idle /mnt/lazy /mnt/sandbox; mount --bind {DATA}/sub /mnt/idle; mount --bind {DATA} /mnt/lazy")
+        sandbox = f"mount --bind {DATA}/sub /mnt/sandbox"
+        users = [self.user("cd /mnt/lazy"), self.user(f"cd {DATA}", PRIVATE), self.user(f"{sandbox}; cd /mnt/sandbox", SLAVE)]
+        others = [self.user("cd /", PRIVATE), self.user(sandbox, SLAVE)]
+        self.shell("umount --lazy /mnt/lazy")
+        self.assert_stop_frees(disk, users, others)
+
+    def test_stop_shuts_out_users_that_keep_coming(self):
+        disk = self.disk(self.image("a"))
+        self.expect(0, "start", **disk)
+        self.shell(f"touch {DATA}/queue")
+        source = self.shell(f"(while :; do sleep 60 <{DATA}/queue & sleep 0.01; done) >/dev/null 2>&1 & echo $!")
+        self.assert_stop_frees(disk, [self.user(f"trap '' TERM; cd {DATA}")], [source])
+
+    def test_stop_spares_the_originals_of_a_tree_below_the_disk(self):
+        disk = self.disk(self.image("a"))
+        self.shell("mkdir -p /mnt/host/shm; mount -t tmpfs shm /mnt/host/shm")
+        self.expect(0, "start", **disk)
+        self.shell(f"mkdir {DATA}/jail; mount --rbind /mnt/host {DATA}/jail")
+        self.assert_stop_frees(disk, [self.user(f"cd {DATA}/jail/shm", SLAVE)], [self.user("cd /mnt/host/shm")])
+        self.assertEqual(self.mounted(), ["/mnt/host/shm"])
+
+    @unittest.skipUnless(has_file_system("btrfs"), "needs Btrfs and mkfs.btrfs")
+    def test_each_btrfs_resource_frees_its_subvolume_and_the_last_one_the_disk(self):
+        disk = self.disk(self.image("a", "--mixed", "btrfs", "32M")) | {"fstype": "btrfs"}
+        self.shell(f"mkdir /mnt/top; mount {disk['device']} /mnt/top; btrfs subvolume create /mnt/top/a; "
+                   "btrfs subvolume create /mnt/top/b; umount /mnt/top")
+        first, last = disk | {"options": "subvol=a", "directory": "/mnt/a", "instance": "a"}, disk | {"options": "subvol=b"}
+        for each in (first, last):
+            self.expect(0, "start", **each)
+        users = [self.user(f"cd {path}", PRIVATE) for path in ("/mnt/a", DATA)]
+        self.expect(0, "stop", **first)
+        self.assertEqual([self.lives(pid) for pid in users], [False, True])
+        self.assert_stop_frees(last, users, [])
+
+    def test_another_image_with_the_same_loop_device_or_path_is_not_the_resource(self):
+        one, two = ({"device": self.image(name), "fstype": "ext4", "directory": f"/mnt/{name}", "instance": name} for name in "ab")
+        self.expect(0, "start", **one)
+        self.shell("umount /mnt/a")
+        self.expect(0, "start", **two)
+        self.user(f"mount --bind {self.image('c')} {one['device']}; mount {one['device']} /mnt/a", PRIVATE)
+        for action in ("stop", "start", "stop"):
+            self.expect(0, action, **one)
+        self.assertEqual(self.mounted(), ["/mnt/b"])
+
+    def test_the_state_file_of_version_1_is_read(self):
+        disk = self.disk(self.image("a"))
+        self.shell(f"mkdir {DATA} /run/resource-agents; mount {disk['device']} {DATA}")
+        mount, number = self.shell(f"findmnt -no ID {DATA}"), os.stat(disk["device"]).st_rdev
+        state = f"systole-filesystem 1\n/mnt/gone {DATA}\n{mount} {number} ext4 / {disk['device']}\n{number} {disk['device']}"
+        self.shell(f"echo '{state}' >/run/resource-agents/systole-filesystem-default")
+        self.expect(0, "stop", device="/mnt/gone", fstype="ext4")
+        self.assertEqual(self.mounted(), [])
+
+    def test_the_default_monitor_fails_on_a_file_system_that_has_shut_down(self):
+        for fstype, options, size in (("ext4", "", "16M"), ("xfs", "", "300M"), ("btrfs", "--mixed", "32M")):
+            with self.subTest(fstype):
+                if not has_file_system(fstype):
+                    self.skipTest(f"needs {fstype} and its mkfs")
+                disk = {"device": self.image(fstype, options, fstype, size), "fstype": fstype}
+                self.expect(0, "start", **disk)
+                self.expect(0, "monitor", **disk)
+                # This is FS_IOC_SHUTDOWN without a flush of the log. Btrfs has it only in recent kernels.
+                program = f"import fcntl, os, struct; fcntl.ioctl(os.open('{DATA}', 0), 0x8004587d, struct.pack('I', 2))"
+                if self.run_inside("python3", "-c", program).returncode == 0 or fstype != "btrfs":
+                    self.assertIn("has shut down", self.expect(1, "monitor", **disk))
+                self.expect(0, "stop", **disk)
 
     def test_fsck_policy(self):
         for number, (features, policy, runs) in enumerate((("", "auto", False), ("", "force", True),

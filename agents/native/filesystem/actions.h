@@ -6,7 +6,7 @@
 namespace systole::native::filesystem {
 
 Outcome start(const Call& call);
-/// Succeeds only when the kernel no longer lists the mount and has released its device.
+/// Succeeds only when the resource's mounts are gone and the kernel has released its device.
 Outcome stop(const Call& call);
 /// Depth 10 also reads from the storage, and depth 20 writes to it.
 Outcome monitor(const Call& call);

@@ -130,6 +130,8 @@ Config read_config(const Call& call) {
   config.type = call.text("fstype");
   config.options = call.text("options");
   config.kind = kind_of(config);
+  config.is_part_of_image =
+      has_option(config.options, "offset") || has_option(config.options, "sizelimit");
   unsigned long flags = 0;
   mnt_optstr_get_flags(config.options.c_str(), &flags, mnt_get_builtin_optmap(MNT_LINUX_MAP));
   config.read_only = (flags & MS_RDONLY) != 0;

@@ -23,6 +23,7 @@ struct Config {
   std::string options;
   Kind kind = Kind::kVirtual;
   bool read_only = false;
+  bool is_part_of_image = false;  ///< the options select a range of an image file
 };
 
 std::span<const Parameter> parameters();

@@ -3,6 +3,8 @@
 #include <blkid/blkid.h>
 #include <fcntl.h>
 #include <libmount/libmount.h>
+#include <linux/loop.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
@@ -10,6 +12,7 @@
 #include <cstdlib>
 #include <memory>
 #include "agents/native/common/small_file.h"
+#include "agents/native/filesystem/proc.h"
 #include "lib/base/strings.h"
 #include "lib/process/unique_fd.h"
 
@@ -17,6 +20,11 @@ namespace systole::native::filesystem {
 namespace {
 
 constexpr unsigned kDrbdMajor = 147;
+
+std::string disk_attribute(dev_t number, std::string_view name) {
+  return read_file(base::cat("/sys/dev/block/", major(number), ":", minor(number), "/", name))
+      .value_or("");
+}
 
 }  // namespace
 
@@ -30,6 +38,46 @@ std::optional<dev_t> block_number(const std::string& path) {
   struct stat status {};
   if (stat(path.c_str(), &status) != 0 || !S_ISBLK(status.st_mode)) return std::nullopt;
   return status.st_rdev;
+}
+
+std::string block_path(dev_t number, const std::string& hint) {
+  if (block_number(hint) == number) return hint;
+  constexpr std::string_view kKey = "DEVNAME=";
+  const std::string event = disk_attribute(number, "uevent");
+  for (const std::string_view line : base::split(event, "\n")) {
+    if (!line.starts_with(kKey)) continue;
+    std::string path = base::cat("/dev/", line.substr(kKey.size()));
+    if (block_number(path) == number) return path;
+  }
+  return "";
+}
+
+uint64_t disk_sequence(dev_t number) {
+  const bool is_partition = !disk_attribute(number, "partition").empty();
+  const std::string text = disk_attribute(number, is_partition ? "../diskseq" : "diskseq");
+  return base::parse_integer<uint64_t>(base::trim(text)).value_or(0);
+}
+
+bool is_loop_of(dev_t number, const std::string& image) {
+  // The path only preselects, because another namespace can have another file there.
+  const std::string name = base::cat(image.substr(image.rfind('/') + 1), "\n");
+  if (!disk_attribute(number, "loop/backing_file").ends_with(name)) return false;
+  const process::UniqueFd device(open(block_path(number, "").c_str(), O_RDONLY | O_CLOEXEC));
+  loop_info64 loop{};
+  struct stat status {};
+  return device && ioctl(device.get(), LOOP_GET_STATUS64, &loop) == 0 &&
+         stat(image.c_str(), &status) == 0 && loop.lo_device == status.st_dev &&
+         loop.lo_inode == status.st_ino;
+}
+
+std::vector<std::string> loops_of(const std::string& image) {
+  std::vector<std::string> paths;
+  for (const std::string& name : entries_of("/sys/block")) {
+    if (!name.starts_with("loop")) continue;
+    std::string path = "/dev/" + name;
+    if (is_loop_of(block_number(path).value_or(0), image)) paths.push_back(std::move(path));
+  }
+  return paths;
 }
 
 std::string probe_value(const std::string& path, const char* name) {

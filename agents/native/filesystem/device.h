@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 #include "lib/base/result.h"
 
 namespace systole::native::filesystem {
@@ -19,6 +20,20 @@ std::string find_device(const std::string& name);
 
 /// The device number, if the path leads to a block device.
 std::optional<dev_t> block_number(const std::string& path);
+
+/// A path of the block device with this number: `hint` if it leads there, or else the kernel's name
+/// below /dev. Empty if there is none.
+std::string block_path(dev_t number, const std::string& hint);
+
+/// The kernel's sequence number of a disk, which changes when another disk or image gets its device
+/// number. 0 if it is unknown.
+uint64_t disk_sequence(dev_t number);
+
+/// Whether the block device is a loop device for this image file.
+bool is_loop_of(dev_t number, const std::string& image);
+
+/// The paths of the loop devices of an image file.
+std::vector<std::string> loops_of(const std::string& image);
 
 /// A value that libblkid finds on the device itself, such as TYPE or UUID. Empty if there is none.
 std::string probe_value(const std::string& path, const char* name);

@@ -1,29 +1,18 @@
 #include "agents/native/filesystem/identity.h"
 
+#include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include "agents/native/common/small_file.h"
+#include <algorithm>
 #include "agents/native/filesystem/device.h"
-#include "lib/base/log.h"
 #include "lib/base/strings.h"
 
 namespace systole::native::filesystem {
 namespace {
 
-/// The state file has four lines: this version, the parameters, the mount, and "NUMBER PATH" of a
-/// disk that the resource has for itself, or "-".
-constexpr std::string_view kStateVersion = "systole-filesystem 1\n";
-
-std::string state_path(const Call& call) {
-  return call.state_file("filesystem");
-}
-
-std::string parameter_lines(const Config& config) {
-  return base::cat(kStateVersion, config.device, " ", config.directory, "\n");
-}
-
-std::string mount_lines(const Config& config, const Mount& mount) {
-  return base::cat(parameter_lines(config), mount.id, " ", mount.number, " ", mount.type, " ",
-                   mount.root, " ", mount.source, "\n");
+/// The block device of a mount, or 0. For Btrfs it is any one of its devices.
+dev_t disk_of(const Mount& mount) {
+  if (major(mount.number) != 0) return mount.number;
+  return mount.source.starts_with('/') ? block_number(mount.source).value_or(0) : 0;
 }
 
 std::string_view without_end_slashes(std::string_view text) {
@@ -35,11 +24,7 @@ bool shows_disk(const Config& config, const Mount& mount) {
   const std::string device = find_device(config.device);
   if (device.empty()) return mount.source == config.device;
   const std::optional<dev_t> number = block_number(device);
-  if (!number) {
-    const auto image = read_file(base::cat("/sys/dev/block/", major(mount.number), ":",
-                                           minor(mount.number), "/loop/backing_file"));
-    return image && *image == device + "\n";
-  }
+  if (!number) return is_loop_of(disk_of(mount), device);
   if (major(mount.number) != 0) return mount.number == *number;
   // Btrfs has anonymous numbers, and the table names any one of its devices.
   if (block_number(mount.source) == number) return true;
@@ -62,62 +47,109 @@ bool shows_device(const Config& config, const Mount& mount, const Mounts& table)
   if (config.device.empty()) return false;
   if (config.kind == Kind::kDisk) return shows_disk(config, mount);
   if (config.kind == Kind::kBind) return shows_directory(config, mount, table);
-  // The name of a tmpfs or an overlay means nothing.
-  if (config.type == "tmpfs" || config.type == "overlay") return mount.type == config.type;
+  // The name of a tmpfs or an overlay is free, so it could be that of another type.
+  if ((config.type == "tmpfs" || config.type == "overlay") && mount.type != config.type)
+    return false;
   return without_end_slashes(mount.source) == without_end_slashes(config.device);
+}
+
+/// Nothing if the mount is covered, or if the way to it could wait for a dead server.
+std::optional<Stamp> stamp_of_mount(const Mount& mount, const Mounts& table) {
+  const auto can_hang = [&](const Mount& each) {
+    return is_remote_type(each.type) && is_within(mount.target, each.target);
+  };
+  if (std::ranges::any_of(table, can_hang)) return std::nullopt;
+  return stamp_of(mount.target, mount.id);
+}
+
+/// The kernel gives the id and the device number of an unmounted file system to the next one.
+bool is_remembered(const Config& config, const Record& record, const Mount& mount,
+                   const Mounts& table) {
+  const Mount& known = record.mount;
+  if (mount.id != known.id || mount.number != known.number || mount.type != known.type)
+    return false;
+  if (record.sequence != 0 && record.sequence != disk_sequence(record.disk)) return false;
+  const bool is_in_place = mount.target == config.directory;
+  // Version 1 of the state file does not show where the root ends and the source begins.
+  const bool has_same_names =
+      base::cat(mount.root, " ", mount.source) == base::cat(known.root, " ", known.source);
+  if (is_in_place && has_same_names) return true;
+  const std::optional<Stamp> stamp = stamp_of_mount(mount, table);
+  if (stamp && record.stamp.unique_id != 0) return stamp->unique_id == record.stamp.unique_id;
+  if (!is_in_place) return record.sequence != 0 && has_same_names;
+  // The root field follows the renaming of a directory, whose inode stays.
+  if (stamp && record.stamp.inode != 0) return stamp->inode == record.stamp.inode;
+  return config.kind == Kind::kBind || mount.source == known.source;
 }
 
 }  // namespace
 
 const Mount* find_own_mount(const Call& call, const Config& config, const Mounts& table) {
-  const std::string state = read_file(state_path(call)).value_or("");
-  const Mount* own = nullptr;
-  for (const Mount& mount : table) {
-    if (mount.target != config.directory || (own != nullptr && own->parent != mount.id)) continue;
-    if (state.starts_with(mount_lines(config, mount)) || shows_device(config, mount, table)) {
-      own = &mount;
-    }
+  const std::optional<Record> record = read_record(call, config);
+  const Mount* own = record ? find_mount(table, record->mount.id) : nullptr;
+  if (record && own != nullptr && !is_remembered(config, *record, *own, table)) own = nullptr;
+  // From the newest mount to the oldest, so that a stack of mounts is followed down.
+  for (auto mount = table.rbegin(); mount != table.rend(); ++mount) {
+    if (mount->target != config.directory || (own != nullptr && own->parent != mount->id)) continue;
+    if (shows_device(config, *mount, table)) own = &*mount;
   }
   return own;
 }
 
-void remember(const Call& call, const Config& config, const Mount& mount) {
-  const std::string lines = mount_lines(config, mount);
-  if (read_file(state_path(call)).value_or("").starts_with(lines)) return;
-  const bool exclusive =
-      config.kind == Kind::kDisk && major(mount.number) != 0 && !is_cluster_type(mount.type);
-  const std::string disk = exclusive ? base::cat(mount.number, " ", mount.source) : "-";
-  if (const auto done = replace_file(state_path(call), base::cat(lines, disk, "\n")); !done) {
-    base::log(base::LogLevel::kWarning, done.error().message, ", ignoring");
+Record remember(const Call& call, const Config& config, const Mount& mount, const Mounts& table) {
+  Record record;
+  record.parameters = parameters_of(call, config);
+  record.mount = mount;
+  if (const std::optional<Stamp> stamp = stamp_of_mount(mount, table)) {
+    record.stamp = *stamp;
+  } else if (const auto last = read_record(call, config); last && last->mount.id == mount.id) {
+    record.stamp = last->stamp;
   }
+  if (config.kind == Kind::kDisk) record.disk = disk_of(mount);
+  if (config.kind == Kind::kDisk && record.disk == 0 && mount.type == "btrfs") {
+    // The table has the name by which the kernel last saw the device, which may be gone.
+    record.disk = block_number(claimed_device(config).value_or("")).value_or(0);
+  }
+  if (record.disk != 0) record.sequence = disk_sequence(record.disk);
+  write_record(call, record);
+  return record;
 }
 
-base::Result<void> forget(const Call& call) {
-  return remove_file(state_path(call));
+bool holds_disk(const Config& config, const Record& record) {
+  if (record.disk == 0 || !is_claimed(block_path(record.disk, record.mount.source))) return false;
+  if (record.sequence != 0) return record.sequence == disk_sequence(record.disk);
+  struct stat status {};
+  const std::string device = find_device(config.device);
+  const bool is_image = stat(device.c_str(), &status) == 0 && S_ISREG(status.st_mode);
+  return !is_image || is_loop_of(record.disk, device);
 }
 
-std::optional<std::string> remembered_disk(const Call& call, const Config& config) {
-  const std::string state = read_file(state_path(call)).value_or("");
-  if (!state.starts_with(parameter_lines(config))) return std::nullopt;
-  const std::string_view line = base::split(base::trim(state), "\n").back();
-  const size_t space = line.find(' ');
-  const auto number = base::parse_integer<dev_t>(line.substr(0, space));
-  if (!number || space == std::string_view::npos) return std::nullopt;
-  std::string path(line.substr(space + 1));
-  if (block_number(path) != number) return std::nullopt;
-  return path;
+std::optional<std::string> claimed_device(const Config& config) {
+  const std::string device = find_device(config.device);
+  std::vector<std::string> paths = {device};
+  if (!block_number(device)) {
+    // Other parts of the image may belong to other resources.
+    if (device.empty() || config.is_part_of_image) return std::nullopt;
+    paths = loops_of(device);
+  }
+  const auto claimed = std::ranges::find_if(paths, is_claimed);
+  return claimed == paths.end() ? std::nullopt : std::optional(*claimed);
 }
 
-std::optional<std::string> disk_in_use(const Config& config) {
+std::optional<std::string> disk_in_use(const Config& config, const Mounts& table) {
   if (config.kind != Kind::kDisk) return std::nullopt;
-  std::string device = find_device(config.device);
-  if (!block_number(device) || !is_claimed(device)) return std::nullopt;
-  std::string type = probe_value(device, "TYPE");
+  std::optional<std::string> device = claimed_device(config);
+  if (!device) return std::nullopt;
+  std::string type = probe_value(*device, "TYPE");
   if (type.empty()) type = config.type;
   // DRBD, LVM, RAID and LUKS hold their backing disks, which no node can mount.
   const bool is_backing = type == "drbd" || type == "crypto_LUKS" || type.ends_with("_member");
+  if (is_backing || is_cluster_type(type)) return std::nullopt;
   // Each subvolume of Btrfs may be a resource of its own.
-  if (is_backing || type == "btrfs" || is_cluster_type(type)) return std::nullopt;
+  const auto is_subvolume = [&](const Mount& mount) {
+    return mount.type == "btrfs" && shows_disk(config, mount);
+  };
+  if (std::ranges::any_of(table, is_subvolume)) return std::nullopt;
   return device;
 }
 

@@ -16,7 +16,8 @@ int main(int argc, char** argv) {
       {"filesystem", "Mounts a file system",
        "Mounts a block device, a network file system or a directory. Start refuses a DRBD device "
        "that is not primary and an ext4 file system whose multiple mount protection (MMP) shows "
-       "another user. Stop ends the processes that use the mount. With OCF_CHECK_LEVEL=10 the "
+       "another user. Stop ends the processes that use the mount, and removes "
+       "the other mounts of a disk in all namespaces. With OCF_CHECK_LEVEL=10 the "
        "monitor also reads from the storage, and with 20 it writes a file.",
        fs::parameters(), kActions},
       argc, argv);

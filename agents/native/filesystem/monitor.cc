@@ -2,9 +2,14 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <linux/btrfs.h>
+#include <linux/btrfs_tree.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
+#include <sys/sysmacros.h>
 #include <sys/utsname.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 #include <algorithm>
 #include <array>
@@ -19,8 +24,10 @@
 namespace systole::native::filesystem {
 namespace {
 
+constexpr const char* kAbsentAttribute = "user.systole.absent";
 constexpr int kReadDepth = 10;
 constexpr int kWriteDepth = 20;
+constexpr std::chrono::milliseconds kShutdownAnswerTime(1000);
 constexpr std::array<std::string_view, 6> kReadOnlyTypes = {"cramfs", "erofs",    "iso9660",
                                                             "romfs",  "squashfs", "udf"};
 
@@ -34,6 +41,49 @@ bool should_be_writable(const Config& config, const Mount& mount, const Mounts& 
   // A FUSE server, or an overlay without an upper directory, makes this choice itself.
   if (config.kind == Kind::kVirtual) return mount.type == "tmpfs";
   return std::ranges::find(kReadOnlyTypes, mount.type) == kReadOnlyTypes.end();
+}
+
+/// Btrfs goes on reading its metadata, but starts no transaction. This one would change nothing.
+bool refuses_transactions(const char* path) {
+  if (removexattr(path, kAbsentAttribute) == 0 || errno != EROFS) return false;
+  const process::UniqueFd root(open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  btrfs_ioctl_get_subvol_info_args subvolume{};
+  return root && ioctl(root.get(), BTRFS_IOC_GET_SUBVOL_INFO, &subvolume) == 0 &&
+         (subvolume.flags & BTRFS_ROOT_SUBVOL_RDONLY) == 0;
+}
+
+bool answers_as_dead(const Mount& mount) {
+  const char* path = mount.target.c_str();
+  if (mount.type == "btrfs") return !mount.read_only && refuses_transactions(path);
+  struct statfs figures {};
+  if (mount.type.starts_with("fuse")) return statfs(path, &figures) != 0 && errno == ENOTCONN;
+  // ext4 still answers stat() and statfs(), and opens directories.
+  return getxattr(path, kAbsentAttribute, nullptr, 0) < 0 && errno == EIO;
+}
+
+/// Only ext4 of recent kernels shows this state in the mount table, so the file system is asked.
+bool has_shut_down(const Call& call, const Mount& mount) {
+  const bool is_on_disk = major(mount.number) != 0 && !is_remote_type(mount.type);
+  if (!is_on_disk && mount.type != "btrfs" && !mount.type.starts_with("fuse")) return false;
+  const auto limit = std::min(kShutdownAnswerTime, call.timeout() / 20);
+  const base::Result<void> refused = run_bounded("check " + mount.target, limit, [&] {
+    return answers_as_dead(mount) ? base::Result<void>() : base::Error{base::Errc::kIo, "it works"};
+  });
+  // A dead file system answers at once. Slow storage is a matter for the deeper checks.
+  return refused.ok();
+}
+
+/// "Not running" would let the cluster mount the disk on another node without a stop.
+Outcome report_absence(const Call& call, const Config& config, const Mounts& table) {
+  const std::string absent =
+      base::cat("Device ", config.device, " is not mounted on ", config.directory);
+  const std::optional<Record> record = read_record(call, config);
+  if (!record || is_cluster_type(record->mount.type)) return {Exit::kNotRunning, absent};
+  const bool has_other_subvolume =
+      record->mount.type == "btrfs" &&
+      std::ranges::find(table, record->mount.number, &Mount::number) != table.end();
+  if (has_other_subvolume || !holds_disk(config, *record)) return {Exit::kNotRunning, absent};
+  return {Exit::kGeneric, absent + ", but this node still uses it"};
 }
 
 base::Result<void> check_reading(const Mount& mount) {
@@ -106,11 +156,12 @@ Outcome monitor(const Call& call) {
   const base::Result<Mounts> table = read_mounts();
   if (!table) return failed(table.error());
   const Mount* own = find_own_mount(call, config, *table);
-  if (own == nullptr) {
-    return {Exit::kNotRunning,
-            base::cat("Device ", config.device, " is not mounted on ", config.directory)};
+  if (own == nullptr) return report_absence(call, config, *table);
+  remember(call, config, *own, *table);
+  if (own->target != config.directory) {
+    return {Exit::kGeneric,
+            base::cat("The mount on ", config.directory, " has moved to ", own->target)};
   }
-  remember(call, config, *own);
   const Mount* visible = containing_mount(*table, config.directory);
   if (visible != nullptr && (visible->number != own->number || visible->root != own->root)) {
     return {Exit::kGeneric, base::cat("The mount of ", visible->source, " on ", visible->target,
@@ -118,6 +169,9 @@ Outcome monitor(const Call& call) {
   }
   if (own->read_only && should_be_writable(config, *own, *table)) {
     return {Exit::kGeneric, base::cat("The file system on ", config.directory, " is read-only")};
+  }
+  if (has_shut_down(call, *own)) {
+    return {Exit::kGeneric, base::cat("The file system on ", config.directory, " has shut down")};
   }
   const int depth = call.check_level().value_or(0);
   if (depth < kReadDepth) return {};

@@ -1,6 +1,5 @@
 #include "agents/native/filesystem/mounts.h"
 
-#include <fcntl.h>
 #include <libmount/libmount.h>
 #include <poll.h>
 #include <algorithm>
@@ -10,6 +9,7 @@
 #include <cstdlib>
 #include <memory>
 #include "agents/native/common/small_file.h"
+#include "agents/native/filesystem/proc.h"
 #include "lib/base/strings.h"
 #include "lib/process/unique_fd.h"
 
@@ -33,10 +33,10 @@ base::Result<void> result_of(libmnt_context* context, int status, const std::str
 
 }  // namespace
 
-base::Result<Mounts> read_mounts(std::string_view process) {
-  const std::string path = base::cat("/proc/", process, "/mountinfo");
+base::Result<Mounts> read_mounts() {
+  const std::string path = "/proc/thread-self/mountinfo";
   for (int attempt = 1;; ++attempt) {
-    const process::UniqueFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    const process::UniqueFd file = open_in_proc("thread-self/mountinfo");
     if (!file) return system_error("read " + path, errno);
     // If a line were skipped, stop would miss a mount.
     base::Result<Mounts> table = mounts::read_table(file.get(), path, mounts::BadLines::kFail);
@@ -46,15 +46,16 @@ base::Result<Mounts> read_mounts(std::string_view process) {
   }
 }
 
-Mounts subtree(const Mounts& table, const Mount& top) {
-  Mounts found = {top};
-  for (size_t next = 0; next < found.size(); ++next) {
-    for (const Mount& mount : table) {
-      if (mount.parent == found[next].id && mount.id != mount.parent) found.push_back(mount);
-    }
-  }
-  std::ranges::reverse(found);
-  return found;
+const Mount* find_mount(const Mounts& table, int id) {
+  const auto found = std::ranges::find(table, id, &Mount::id);
+  return found == table.end() ? nullptr : &*found;
+}
+
+bool is_remote_type(std::string_view type) {
+  constexpr std::array<std::string_view, 10> kRemote = {"9p",   "afs",    "ceph", "cifs",  "fuse",
+                                                        "gfs2", "lustre", "nfs",  "ocfs2", "smb3"};
+  return std::ranges::any_of(kRemote,
+                             [&](std::string_view each) { return type.starts_with(each); });
 }
 
 const Mount* containing_mount(const Mounts& table, std::string_view path) {
@@ -120,6 +121,7 @@ base::Result<void> detach(const std::string& target, int flags) {
   mnt_context_disable_canonicalize(context.get(), 1);
   mnt_context_disable_helpers(context.get(), 1);
   mnt_context_enable_force(context.get(), flags & MNT_FORCE);
+  mnt_context_enable_lazy(context.get(), flags & MNT_DETACH);
   return result_of(context.get(), mnt_context_umount(context.get()), "unmount " + target);
 }
 

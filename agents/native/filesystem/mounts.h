@@ -12,11 +12,14 @@ namespace systole::native::filesystem {
 using mounts::Mount;
 using Mounts = std::vector<Mount>;
 
-/// The mounts that a process sees. Reading them touches none of the file systems.
-base::Result<Mounts> read_mounts(std::string_view process = "self");
+/// The mounts that the calling thread sees. Reading them touches none of the file systems.
+base::Result<Mounts> read_mounts();
 
-/// `top` and all mounts below or over it. Each mount comes before its parent.
-Mounts subtree(const Mounts& table, const Mount& top);
+/// The mount with this id, or null.
+const Mount* find_mount(const Mounts& table, int id);
+
+/// Whether an access to this type of file system can wait for a server or for another node.
+bool is_remote_type(std::string_view type);
 
 /// The visible mount that contains a resolved path, or null.
 const Mount* containing_mount(const Mounts& table, std::string_view path);
@@ -31,7 +34,7 @@ bool is_within(std::string_view path, std::string_view directory);
 /// kUnsupported if the kernel does not know the type.
 base::Result<void> attach(const Config& config);
 
-/// Unmounts the topmost mount of a directory. `flags` is 0 or MNT_FORCE.
+/// Unmounts the topmost mount of a directory. `flags` is made of MNT_FORCE and MNT_DETACH.
 base::Result<void> detach(const std::string& target, int flags);
 
 }  // namespace systole::native::filesystem

@@ -114,7 +114,7 @@ Outcome attach_disk(const Call& call, Config disk) {
   }
   if (is_cluster_type(disk.type)) return outcome_of(attach(disk));
   // Each subvolume of Btrfs may be a resource of its own.
-  if (disk.type != "btrfs" && is_claimed(disk.device)) {
+  if (disk.type != "btrfs" && claimed_device(disk)) {
     return {Exit::kGeneric,
             base::cat("Device ", disk.device, " is already mounted or in use on this node")};
   }
@@ -161,6 +161,13 @@ Outcome start(const Call& call) {
     return {Exit::kGeneric, base::cat("Another file system, ", other->source,
                                       ", is already mounted on ", config.directory)};
   }
+  // A hidden mount cannot be reached by any path, so its own stop would fail.
+  for (const Mount& below : *before) {
+    if (other == nullptr || below.parent != other->id) continue;
+    if (!is_within(below.target, config.directory)) continue;
+    return {Exit::kGeneric, base::cat("A mount on ", config.directory, " would hide the mount on ",
+                                      below.target, "; that one must start later")};
+  }
   if (Outcome attached = create_and_attach(call, config); !attached.ok()) return attached;
 
   const base::Result<Mounts> after = read_mounts();
@@ -169,7 +176,7 @@ Outcome start(const Call& call) {
   if (own == nullptr || own->target != config.directory) {
     return {Exit::kGeneric, "The kernel does not list a mount on " + config.directory};
   }
-  remember(call, config, *own);
+  remember(call, config, *own, *after);
   return {};
 }
 

@@ -1,148 +1,219 @@
 #include "agents/native/filesystem/users.h"
 
-#include <dirent.h>
 #include <fcntl.h>
+#include <linux/kcmp.h>
+#include <linux/sockios.h>
+#include <sys/ioctl.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 #include <algorithm>
 #include <array>
-#include <climits>
-#include <fstream>
+#include <charconv>
+#include <csignal>
 #include <map>
-#include <memory>
-#include <set>
-#include "agents/native/common/small_file.h"
+#include <optional>
+#include <utility>
+#include "agents/native/filesystem/proc.h"
 #include "lib/base/strings.h"
-#include "lib/process/unique_fd.h"
 
 namespace systole::native::filesystem {
 namespace {
 
-constexpr std::array<std::string_view, 5> kClusterDaemons = {"corosync", "pacemaker", "systole",
-                                                             "sbd", "dlm_controld"};
+/// The kernel keeps only this many bytes of a program's name.
+constexpr size_t kNameSize = 15;
+constexpr std::array<std::string_view, 18> kClusterDaemons = {"corosync",
+                                                              "corosync-qdevice",
+                                                              "dlm_controld",
+                                                              "pacemaker-attrd",
+                                                              "pacemaker-based",
+                                                              "pacemaker-controld",
+                                                              "pacemaker-execd",
+                                                              "pacemaker-fenced",
+                                                              "pacemaker-remoted",
+                                                              "pacemaker-schedulerd",
+                                                              "pacemakerd",
+                                                              "sbd",
+                                                              "systole-agent-keeper",
+                                                              "systole-dashboard",
+                                                              "systole-lvs",
+                                                              "systole-recorder",
+                                                              "systole-remote-login",
+                                                              "systole-watch-finder"};
 
-std::vector<std::string> entries_of(const std::string& directory) {
-  std::vector<std::string> names;
-  const std::unique_ptr<DIR, int (*)(DIR*)> stream(opendir(directory.c_str()), closedir);
-  while (const dirent* entry = stream ? readdir(stream.get()) : nullptr) {
-    if (entry->d_name[0] != '.') names.emplace_back(entry->d_name);
-  }
-  return names;
+/// SIOCUNIXFILE of linux/un.h, which cannot be included together with the C library's headers.
+constexpr unsigned long kOpenSocketFile = SIOCPROTOPRIVATE;
+/// PIDFD_THREAD of Linux 6.9.
+constexpr int kThreadPidfd = O_EXCL;
+
+process::UniqueFd pidfd_of(pid_t pid, int flags) {
+  return process::UniqueFd(static_cast<int>(syscall(SYS_pidfd_open, pid, flags)));
 }
 
-std::string link_text(const std::string& path) {
-  std::array<char, PATH_MAX> text{};
-  const ssize_t size = readlink(path.c_str(), text.data(), text.size());
-  return {text.data(), static_cast<size_t>(std::max<ssize_t>(size, 0))};
+bool is_unix_socket(const std::string& link) {
+  std::array<char, 32> protocol{};
+  return getxattr(link.c_str(), "system.sockprotoname", protocol.data(), protocol.size() - 1) > 0 &&
+         std::string_view(protocol.data()).starts_with("UNIX");
 }
 
-/// The number in a line "KEY: NUMBER" that is not the first of its file, or -1.
-int number_in(const std::string& path, std::string_view key) {
-  const std::string text = read_file(path).value_or("");
-  const size_t found = text.find(base::cat("\n", key, ":"));
-  if (found == std::string::npos) return -1;
-  const std::string_view rest = std::string_view(text).substr(found + key.size() + 2);
-  return base::parse_integer<int>(base::trim(rest.substr(0, rest.find('\n')))).value_or(-1);
+/// Opens the file to which a Unix socket of another process is bound. /proc/net/unix has only the
+/// text that was given to bind(), and the socket diagnostics have only the device.
+process::UniqueFd file_of_socket(pid_t pid, pid_t thread, int descriptor, const std::string& link) {
+  if (!is_unix_socket(link)) return {};
+  process::UniqueFd owner = pidfd_of(thread, kThreadPidfd);
+  if (!owner) owner = pidfd_of(pid, 0);
+  const process::UniqueFd socket(
+      static_cast<int>(syscall(SYS_pidfd_getfd, owner.get(), descriptor, 0)));
+  // The request means something else to other files, and the descriptor may have changed.
+  if (!socket || !is_unix_socket(base::cat("/proc/self/fd/", socket.get()))) return {};
+  return process::UniqueFd(ioctl(socket.get(), kOpenSocketFile));
 }
 
-/// A busy copy in another namespace, such as that of a systemd service, also blocks the unmount.
-std::set<int> ids_of_copies(const std::string& pid, const Mounts& mounts) {
-  std::set<int> ids;
-  for (const Mount& other : read_mounts(pid).value_or({})) {
-    const auto is_original = [&](const Mount& mount) {
-      return mount.number == other.number && mount.root == other.root &&
-             mount.target == other.target;
-    };
-    if (std::ranges::any_of(mounts, is_original)) ids.insert(other.id);
-  }
-  return ids;
+/// The two hexadecimal numbers of "A-B" or "A:B".
+std::pair<uint64_t, uint64_t> hex_pair(std::string_view text) {
+  std::pair<uint64_t, uint64_t> pair;
+  const char* end = text.data() + text.size();
+  const char* gap = std::from_chars(text.data(), end, pair.first, 16).ptr;
+  if (gap != end) std::from_chars(gap + 1, end, pair.second, 16);
+  return pair;
 }
 
-/// The paths of bound Unix sockets, by the text of a descriptor's link: "socket:[INODE]".
-using Sockets = std::map<std::string, std::string>;
-
-/// The sockets below `top` in the network namespace of a process.
-Sockets sockets_below(const std::string& pid, const std::string& top) {
-  constexpr size_t kInodeColumn = 6;
-  Sockets sockets;
-  std::ifstream table(base::cat("/proc/", pid, "/net/unix"));
-  for (std::string line; std::getline(table, line);) {
-    const size_t gap = line.find(" /");
-    if (gap == std::string::npos) continue;
-    const auto columns = base::split(std::string_view(line).substr(0, gap), " ");
-    const std::string path = line.substr(gap + 1);
-    if (columns.size() != kInodeColumn + 1 || !is_within(path, top)) continue;
-    sockets.emplace(base::cat("socket:[", columns[kInodeColumn], "]"), path);
-  }
-  return sockets;
+std::string hex_text(uint64_t number) {
+  std::array<char, 16> digits{};
+  return {digits.data(), std::to_chars(digits.begin(), digits.end(), number, 16).ptr};
 }
 
-bool uses_any(const std::string& pid, const std::set<int>& ids, const std::string& top,
-              const Sockets& sockets) {
-  const std::string process = base::cat("/proc/", pid, "/");
-  std::vector<std::string> links = {"cwd", "root", "exe"};
-  for (const char* folder : {"fd/", "map_files/"}) {
-    for (const std::string& name : entries_of(process + folder)) links.push_back(folder + name);
-  }
-  return std::ranges::any_of(links, [&](const std::string& link) {
-    const std::string text = link_text(process + link);
-    if (const auto socket = sockets.find(text); socket != sockets.end()) {
-      // The socket keeps the mount busy even after its file has been removed.
-      const std::string folder = socket->second.substr(0, socket->second.rfind('/'));
-      return ids.contains(mount_id_of(base::cat(process, "root", folder)));
+/// One search. Its functions return the id of a wanted mount that is used, or nothing.
+class Scanner {
+ public:
+  explicit Scanner(const Wanted& wanted) : wanted_(wanted) {}
+
+  std::optional<int> scan_process(pid_t pid) {
+    std::optional<pid_t> first;
+    for (const pid_t thread : ids_in(base::cat("/proc/", pid, "/task"))) {
+      // Unlike /proc/PID/task/TID, this folder has map_files.
+      const std::string folder = base::cat("/proc/", thread, "/");
+      const auto has_own = [&](int part) {
+        return !first || syscall(SYS_kcmp, *first, thread, part, 0, 0) != 0;
+      };
+      std::optional<int> used;
+      if (has_own(KCMP_FS)) used = check_link(folder + "cwd");
+      if (!used && has_own(KCMP_FS)) used = check_link(folder + "root");
+      if (!used && has_own(KCMP_FILES)) used = scan_files(pid, thread);
+      if (!used && has_own(KCMP_VM)) used = scan_memory(thread);
+      if (used) return used;
+      // A main thread that has ended shares nothing with the others.
+      if (!first && !link_text(folder + "exe").empty()) first = thread;
     }
-    // The text is only a quick filter, which keeps us away from unrelated file systems.
-    return text.starts_with(top) && ids.contains(mount_id_of(process + link));
-  });
+    return std::nullopt;
+  }
+
+ private:
+  std::optional<int> check(int id, const std::string& link) {
+    if (id < 0) return std::nullopt;
+    const auto [answer, is_new] = answers_.try_emplace(id);
+    if (is_new) answer->second = wanted_.contains(id, link);
+    return answer->second ? std::optional(id) : std::nullopt;
+  }
+
+  std::optional<int> check_file(const process::UniqueFd& file) {
+    return check(mount_id_of(file.get()), base::cat("/proc/self/fd/", file.get()));
+  }
+
+  std::optional<int> check_link(const std::string& link) {
+    return check_file(process::UniqueFd(open(link.c_str(), O_PATH | O_CLOEXEC)));
+  }
+
+  std::optional<int> scan_files(pid_t pid, pid_t thread) {
+    for (const int descriptor : ids_in(base::cat("/proc/", thread, "/fd"))) {
+      const std::string link = base::cat("/proc/", thread, "/fd/", descriptor);
+      const std::string text = link_text(link);
+      std::optional<int> used;
+      if (text.starts_with("socket:")) {
+        used = check_file(file_of_socket(pid, thread, descriptor, link));
+      } else if (text.empty() || text.starts_with('/')) {
+        // A path that is too long has no text.
+        const std::string details = read_in_proc(base::cat(thread, "/fdinfo/", descriptor));
+        used = check(number_in(details, "mnt_id"), link);
+      }
+      if (used) return used;
+    }
+    return std::nullopt;
+  }
+
+  std::optional<int> scan_memory(pid_t thread) {
+    if (const auto used = check_link(base::cat("/proc/", thread, "/exe"))) return used;
+    const std::string maps = read_in_proc(base::cat(thread, "/maps"));
+    std::string_view last_file;
+    for (const std::string_view line : base::split(maps, "\n")) {
+      // The columns are the range, the permissions, the offset, the device and the inode.
+      const auto columns = base::split(line, " ");
+      if (columns.size() < 5 || columns[4] == "0") continue;
+      // A library has several mappings in a row.
+      const std::string_view file =
+          line.substr(static_cast<size_t>(columns[3].data() - line.data()));
+      if (std::exchange(last_file, file) == file) continue;
+      const auto [high, low] = hex_pair(columns[3]);
+      const dev_t number = makedev(static_cast<unsigned>(high), static_cast<unsigned>(low));
+      if (high != 0 && !wanted_.numbers.contains(number)) continue;
+      const auto [from, to] = hex_pair(columns[0]);
+      const std::string link =
+          base::cat("/proc/", thread, "/map_files/", hex_text(from), "-", hex_text(to));
+      if (const auto used = check_link(link)) return used;
+    }
+    return std::nullopt;
+  }
+
+  const Wanted& wanted_;
+  std::map<int, bool> answers_;
+};
+
+std::string start_time_of(pid_t pid) {
+  // This is field 22 of proc(5). The name in field 2 can contain anything.
+  constexpr size_t kAfterName = 19;
+  const std::string status = read_in_proc(base::cat(pid, "/stat"));
+  const auto fields = base::split(std::string_view(status).substr(status.rfind(')') + 1), " ");
+  return fields.size() > kAfterName ? std::string(fields[kAfterName]) : "";
 }
 
 std::set<pid_t> own_ancestry() {
   std::set<pid_t> pids = {1};
   pid_t pid = getpid();
   while (pid > 1 && pids.insert(pid).second) {
-    pid = number_in(base::cat("/proc/", pid, "/status"), "PPid");
+    pid = number_in(read_in_proc(base::cat(pid, "/status")), "PPid");
   }
   return pids;
 }
 
 }  // namespace
 
-int mount_id_of(const std::string& path) {
-  // statx() would fail on a file system that has shut down after an error.
-  const process::UniqueFd file(open(path.c_str(), O_PATH | O_CLOEXEC));
-  return file ? number_in(base::cat("/proc/self/fdinfo/", file.get()), "mnt_id") : -1;
-}
-
-std::vector<User> find_users(const Mounts& mounts) {
+std::vector<User> find_users(const Wanted& wanted) {
   std::vector<User> users;
-  if (mounts.empty()) return users;
   const std::set<pid_t> ancestry = own_ancestry();
-  std::map<std::string, std::set<int>> ids_by_namespace;
-  std::map<std::string, Sockets> sockets_by_namespace;
-  std::set<int>& own_ids = ids_by_namespace[link_text("/proc/self/ns/mnt")];
-  std::string top = mounts.front().target;
-  for (const Mount& mount : mounts) {
-    own_ids.insert(mount.id);
-    if (mount.target.size() < top.size()) top = mount.target;
-  }
-  for (const std::string& entry : entries_of("/proc")) {
-    const auto pid = base::parse_integer<pid_t>(entry);
-    if (!pid) continue;
-    const auto [ids, is_new] =
-        ids_by_namespace.try_emplace(link_text("/proc/" + entry + "/ns/mnt"));
-    if (is_new) {
-      ids->second = ids_of_copies(entry, mounts);
-      ids->second.insert(own_ids.begin(), own_ids.end());
-    }
-    const auto [sockets, is_unread] =
-        sockets_by_namespace.try_emplace(link_text("/proc/" + entry + "/ns/net"));
-    if (is_unread) sockets->second = sockets_below(entry, top);
-    if (!uses_any(entry, ids->second, top, sockets->second)) continue;
-    const std::string name(base::trim(read_file("/proc/" + entry + "/comm").value_or("")));
-    const auto is_prefix = [&](std::string_view daemon) { return name.starts_with(daemon); };
-    users.push_back(
-        {*pid, name, ancestry.contains(*pid) || std::ranges::any_of(kClusterDaemons, is_prefix)});
+  Scanner scanner(wanted);
+  for (const pid_t pid : ids_in("/proc")) {
+    std::string start_time = start_time_of(pid);
+    const std::optional<int> used = scanner.scan_process(pid);
+    if (!used) continue;
+    const std::string name(base::trim(read_in_proc(base::cat(pid, "/comm"))));
+    const auto is_named = [&](std::string_view daemon) {
+      return name == daemon.substr(0, kNameSize);
+    };
+    users.push_back({pid, std::move(start_time), name, *used,
+                     ancestry.contains(pid) || std::ranges::any_of(kClusterDaemons, is_named)});
   }
   return users;
+}
+
+void send_signal(const User& user, int signal) {
+  const process::UniqueFd handle = pidfd_of(user.pid, 0);
+  if (start_time_of(user.pid) != user.start_time) return;
+  if (handle) {
+    syscall(SYS_pidfd_send_signal, handle.get(), signal, nullptr, 0);
+  } else {
+    kill(user.pid, signal);
+  }
 }
 
 }  // namespace systole::native::filesystem

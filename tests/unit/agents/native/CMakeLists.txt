@@ -1,3 +1,4 @@
 # Tests of agents/native/.
 add_subdirectory(common)
+add_subdirectory(filesystem)
 add_subdirectory(lvs)
