@@ -30,7 +30,7 @@ def mount(source: str, target: str, fstype: str = "", flags: int = 0, data: str 
 
 
 def forked(function: Callable[[], T]) -> T:
-    """Returns the result of `function`, which runs in a child process that dies with this one. Raises RuntimeError if it fails."""
+    """Runs `function` in a child process that dies with this one. Returns its result, or raises RuntimeError."""
     sys.stdout.flush()
     # A pipe would stay open in the processes that the function leaves behind.
     with open(os.memfd_create("result"), "w+b") as channel:

@@ -1,5 +1,7 @@
 """ocf:systole:filesystem in random arrangements of mounts, containers and processes, judged by the kernel's state."""
 
+import pathlib
+
 from tests.generated import Options, Report
 from tests.generated.filesystem import disks
 from tests.generated.filesystem.plan import DISKS, Plan, draw
@@ -10,18 +12,25 @@ from tests.generated.isolation import isolated
 JOBS = 16  # A failing stop waits most of the time.
 # Seconds for a stop. A stop that must fail takes all of them, so the first attempt is short.
 SHORT, LONG, FOR_DEBIAN = 2, 20, 4
+MANUAL = pathlib.Path(__file__).resolve().parents[3] / "doc/admin/agents.md"
+SECOND_MOUNT = "That mount is outside of the cluster's control, and would go on writing to the disk after a failover."
 
 
 def prepare(options: Options) -> None:
     """Makes the templates of the disks."""
     if not DEBIAN.exists():
         raise FileNotFoundError(f"{DEBIAN} is missing: install the package resource-agents")
-    disks.make_templates(options.work)
+    disks.make_templates(options.work, ["ext4", "xfs"])
 
 
 def attempt(plan: Plan, options: Options, setup: Setup) -> Outcome:
     """Builds the arrangement anew, and runs the agent in it."""
     return isolated(lambda: Trial(plan, options, setup).run())
+
+
+def is_in_manual(reason: str) -> bool:
+    """An excuse holds only while the manual gives its reason."""
+    return reason in " ".join(MANUAL.read_text(encoding="utf-8").split())
 
 
 def compare(action: str, ours: Outcome, theirs: Outcome) -> None:
@@ -31,6 +40,8 @@ def compare(action: str, ours: Outcome, theirs: Outcome) -> None:
         report.verdicts.add(f"{action}: both agents failed")
     elif theirs.report.failures:
         report.verdicts.add(f"{action}: only Debian's agent succeeded, but {theirs.report.failures[0][0]}")
+    elif action == "start" and ours.mounted_elsewhere and is_in_manual(SECOND_MOUNT):
+        report.verdicts.add("start: only Debian's agent succeeded, but the manual says why a second mount of a disk is unsafe")
     else:
         report.fail(f"{action} failed where Debian's agent safely succeeded", ours.failed[action])
 
@@ -46,7 +57,7 @@ def check_plan(plan: Plan, options: Options, stop_timeout: int) -> Report:
     if ours.leftovers and "stop" not in ours.failed and not ours.report.failures:
         theirs = attempt(plan, options, Setup(FOR_DEBIAN, "stop"))
         if theirs.leftovers or theirs.failed or theirs.report.failures:
-            ours.report.verdicts.add("stop: a tmpfs or a copy of a bind mount remained, which Debian's agent cannot safely remove")
+            ours.report.verdicts.add("stop: a tmpfs or a copy of a bind mount remained; Debian's agent did no better")
         else:
             ours.report.fail("stop left a mount that Debian's agent safely removed", ours.leftovers[0])
     return ours.report

@@ -15,7 +15,8 @@ from tests.generated.isolation import mount
 LOOP_CTL_GET_FREE, LOOP_CONFIGURE, LO_FLAGS_AUTOCLEAR = 0x4C82, 0x4C0A, 4
 BTRFS_IOC_SUBVOL_CREATE = 0x5000940E
 FS_IOC_SHUTDOWN, SHUTDOWN_NOLOGFLUSH = 0x8004587D, 2
-BLOCK = 4096
+BLOCK = 16384
+ZERO = bytes(BLOCK)
 MEGABYTES = {"ext4": 8, "xfs": 300, "btrfs": 32}
 
 
@@ -33,13 +34,12 @@ def make(fstype: str, image: str) -> None:
     subprocess.run([f"mkfs.{fstype}", "-q", *options, image], check=True, stdout=subprocess.DEVNULL)
 
 
-def make_templates(work: pathlib.Path) -> None:
+def make_templates(work: pathlib.Path, fstypes: list[str]) -> None:
     """Saves the blocks that are not zero. Btrfs has no template, because the kernel would confuse disks with one UUID."""
-    zero = bytes(BLOCK)
-    for fstype in filter(is_supported, ("ext4", "xfs")):
+    for fstype in filter(is_supported, fstypes):
         make(fstype, str(work / fstype))
         with open(work / fstype, "rb") as image:
-            blocks = [(index, block) for index, block in enumerate(iter(lambda file=image: file.read(BLOCK), b"")) if block != zero]
+            blocks = {index: block for index in range((MEGABYTES[fstype] << 20) // BLOCK) if (block := image.read(BLOCK)) != ZERO}
         (work / fstype).write_bytes(pickle.dumps(blocks))
 
 
@@ -50,7 +50,7 @@ def new_image(work: pathlib.Path, fstype: str, image: str) -> str:
         return image
     with open(image, "wb") as file:
         file.truncate(MEGABYTES[fstype] << 20)
-        for index, block in pickle.loads((work / fstype).read_bytes()):
+        for index, block in pickle.loads((work / fstype).read_bytes()).items():
             os.pwrite(file.fileno(), block, index * BLOCK)
     return image
 

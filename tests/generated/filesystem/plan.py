@@ -53,6 +53,7 @@ class Resource:
 class Plan:
     """A resource, and what happens before and after its start."""
 
+    # pylint: disable=too-many-instance-attributes  # One for each phase of a trial.
     resource: Resource
     base: frozenset[str]  # Properties of the mounts that exist at first.
     before: list[Step]

@@ -6,6 +6,7 @@ import subprocess
 import tempfile
 
 from tests.generated import Options, Report
+from tests.generated.filesystem import faults
 from tests.generated.filesystem.judge import SUCCESS, Judge
 from tests.generated.filesystem.plan import Plan
 from tests.generated.filesystem.world import STATE, World
@@ -29,6 +30,7 @@ class Outcome:
     report: Report = dataclasses.field(default_factory=Report)
     failed: dict[str, str] = dataclasses.field(default_factory=dict)  # The reason of a failed start or stop.
     leftovers: list[str] = dataclasses.field(default_factory=list)
+    mounted_elsewhere: bool = False  # The kernel had the disk mounted before the start, but not on the directory.
 
 
 class Trial:
@@ -43,7 +45,8 @@ class Trial:
         agent = DEBIAN if action == self.setup.debian else self.agent
         parameters = self.world.parameters | {"CRM_meta_timeout": timeout * 1000, "CRM_meta_interval": interval * 1000}
         environment = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "OCF_ROOT": "/usr/lib/ocf", "OCF_RESOURCE_INSTANCE": "data",
-                       "HA_RSCTMP": STATE, "HA_LOGFACILITY": "none", "OCF_CHECK_LEVEL": str(self.world.plan.depth if interval else 0),
+                       "HA_RSCTMP": STATE, "HA_LOGFACILITY": "none",
+                       "OCF_CHECK_LEVEL": str(self.world.plan.depth if interval else 0),
                        **{f"OCF_RESKEY_{name}": str(value) for name, value in parameters.items() if value != ""}}
         with tempfile.TemporaryFile("w+", dir="/run", errors="replace") as output:
             # Debian's agent takes the whole timeout for each mount.
@@ -67,6 +70,7 @@ class Trial:
     def start(self) -> bool:
         """Returns whether the resource runs."""
         judge = Judge(self.world)
+        self.outcome.mounted_elsewhere = judge.own is None and self.world.superblock.is_active()
         code = self.call("start")
         self.outcome.report.failures += judge.start(code)
         if code == SUCCESS and judge.own is None and judge.is_mounted():
@@ -95,7 +99,7 @@ class Trial:
         world.say(f"{self.setup}\n{world.parameters} {sorted(plan.base)}")
         for step in plan.before:
             world.perform(step)
-        world.obstruct(plan.obstacle)
+        faults.obstruct(world, plan.obstacle)
         world.history.older = set(world.mounts())
         if plan.by_hand and not Judge(world).reachable:
             world.mount_by_hand(world.directory)
@@ -108,7 +112,7 @@ class Trial:
         if runs:
             for step in plan.after:
                 world.perform(step)
-            fault = world.inject(plan.fault)
+            fault = faults.inject(world, plan.fault)
             self.monitor(fault, interval=10)
         if self.setup.debian:
             self.outcome.report.failures.clear()

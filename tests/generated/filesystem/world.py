@@ -5,7 +5,6 @@ import dataclasses
 import errno
 import os
 import pathlib
-import shutil
 import subprocess
 import tempfile
 
@@ -266,69 +265,3 @@ class World:
         self.history.own = mounts[mount_id(self.directory)]
         self.history.point = kernel.mount_point(mounts, self.history.own)
         self.watch(self.directory)
-
-    def obstruct(self, obstacle: str) -> None:
-        """Puts something in the way of the start."""
-        if obstacle.startswith("foreign"):
-            new_mount("obstacle", self.directory + ("/below" if "below" in obstacle else ""))
-        elif obstacle == "disk mounted elsewhere":
-            self.mount_by_hand("/mnt/by-hand")
-        elif obstacle:
-            self.process(Step("process", "nothing", "/", new_container="private"))
-            with kernel.inside(self.processes[-1].handle):
-                self.mount_by_hand("/mnt/by-hand")
-        if obstacle:
-            self.say(f"obstacle: {obstacle}")
-            self.features.add(f"obstacle: {obstacle}")
-
-    def inject(self, fault: str) -> str:
-        """Damages the running resource. Returns the fault, or nothing if the kernel refuses it."""
-        own, pool = self.history.own, os.path.dirname(self.directory)
-        if not fault or own is None or mount_id(self.directory) != own.id:
-            return ""
-        actions = {
-            "shut down": lambda: disks.shut_down(self.directory),
-            "read-only": lambda: mount("", self.directory, flags=kernel.MS_REMOUNT | kernel.MS_RDONLY |
-                                       (MS_BIND if self.kind in BINDS else 0)),
-            "unmounted": lambda: self.remove(0),
-            "unmounted lazily": lambda: self.remove(kernel.MNT_DETACH),
-            "replaced": self.replace,
-            "covered": lambda: new_mount("cover", self.directory),
-            "parent covered": lambda: new_mount("cover", pool),
-            "parent renamed": lambda: os.rename(pool, f"{pool}.old"),
-            "source renamed": lambda: (os.rename(SOURCE, f"{SOURCE}.old"), os.mkdir(SOURCE)),
-            "source deleted": lambda: os.rmdir(SOURCE),
-            "state lost": lambda: (shutil.rmtree(STATE), os.mkdir(STATE)),
-        }
-        before = self.mounts()
-        try:
-            actions[fault]()
-        except OSError as error:
-            self.say(f"refused: {fault}: {error}")
-            return ""
-        if fault == "covered":
-            self.record_submounts(before, own.id)
-        self.say(f"fault: {fault}")
-        self.features.add(f"fault: {fault}")
-        return fault
-
-    def remove(self, flags: int) -> None:
-        """Unmounts the resource behind the agent's back."""
-        before = self.mounts()
-        kernel.unmount(self.directory, flags)
-        gone = before.keys() - self.mounts().keys()
-        self.history.held = {process.held for process in self.processes
-                             if process.held in gone and before[process.held].device == self.history.device}
-        self.history.own = None
-
-    def replace(self) -> None:
-        """Puts a similar mount in the resource's place. It probably gets the same mount id and device number."""
-        self.remove(0)
-        before = self.mounts()
-        if self.kind in BINDS:
-            mount(HOST, self.directory, flags=MS_BIND)
-        elif self.kind in DISKS and disks.is_supported("ext4"):
-            disks.mount_image(disks.new_image(self.options.work, "ext4", "/run/replacement"), self.directory)
-        else:
-            new_mount("replacement", self.directory)
-        self.history.older |= self.mounts().keys() - before.keys()
