@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <optional>
 #include <string>
 
+#include "agents/command/check_result.h"
 #include "agents/command/shell.h"
 #include "agents/command/state_file.h"
 #include "agents/native/common/agent.h"
+#include "agents/native/common/small_file.h"
 #include "lib/base/log.h"
 
 namespace systole::command {
@@ -57,6 +60,16 @@ constexpr std::array kParameters = {
               .minimum = 1,
               .maximum = 100,
               .summary = "Attempts before the check fails"},
+    Parameter{.name = "fall",
+              .type = Type::kInteger,
+              .default_value = "1",
+              .minimum = 1,
+              .summary = "Failed monitors in a row before the check counts as failed"},
+    Parameter{.name = "rise",
+              .type = Type::kInteger,
+              .default_value = "1",
+              .minimum = 1,
+              .summary = "Passed monitors in a row before the attribute returns to 1"},
     Parameter{.name = "timeout",
               .type = Type::kDuration,
               .default_value = "10s",
@@ -89,6 +102,33 @@ Outcome update_attribute(const Call& call, Shell& shell, const std::vector<std::
   return answer.succeeded() ? Outcome{} : answer.failure("attribute update");
 }
 
+std::string result_file(const Call& call) {
+  return call.is_set("attribute") ? check_result_file(call, call.text("attribute"))
+                                  : call.state_file("result");
+}
+
+/// The result that counts after `latest`, according to `fall` and `rise`. The first check of a
+/// start decides alone.
+Outcome tolerated(const Call& call, const Outcome& latest) {
+  const std::string path = result_file(call);
+  const std::optional<CheckResult> before =
+      call.action() == "start" ? std::nullopt : read_check_result(path);
+  const std::int64_t rise = call.is_set("attribute") ? call.integer("rise") : 1;
+  CheckResult result{latest.ok()};
+  if (before) result = before->after(latest.ok(), latest.ok() ? rise : call.integer("fall"));
+  if (result != before) {
+    // If the count cannot be kept, a tolerated failure could stay hidden for ever.
+    if (const base::Result<void> written = write_check_result(path, result); !written) {
+      base::log(base::LogLevel::kWarning, written.error().message, ", ignoring");
+      return latest;
+    }
+  }
+  if (result.passed == latest.ok()) return latest;
+  if (!result.passed) return {Exit::kGeneric, "The command has not yet passed 'rise' times"};
+  base::log(base::LogLevel::kWarning, latest.reason, ", ignoring");
+  return {};
+}
+
 Outcome check_once(const Call& call, Shell& shell) {
   const auto last_attempt = std::chrono::steady_clock::now() + call.timeout() * 3 / 4 -
                             call.duration("timeout") - kRetryPause;
@@ -97,6 +137,7 @@ Outcome check_once(const Call& call, Shell& shell) {
     if (std::chrono::steady_clock::now() > last_attempt || !shell.pause(kRetryPause)) break;
     result = attempt(call, shell);
   }
+  result = tolerated(call, result);
   if (!call.is_set("attribute")) return result;
   if (!result.ok()) base::log(base::LogLevel::kWarning, result.reason);
   const Outcome updated = update_attribute(call, shell,
@@ -134,7 +175,7 @@ Outcome start(const Call& call) {
   Outcome result = check_once(call, shell);
   // The service that is checked may have started only a moment ago.
   while (result.exit == Exit::kGeneric && !call.is_set("attribute") && shell.pause(kRetryPause)) {
-    result = attempt(call, shell);
+    result = tolerated(call, attempt(call, shell));
   }
   if (!result.ok()) return result;
   return native::outcome_of(write_state(call, kName, State::kStarted));
@@ -146,6 +187,9 @@ Outcome stop(const Call& call) {
     // A failed stop would get the node fenced, although nothing is running.
     const Outcome deleted = update_attribute(call, shell, {"--delete"});
     if (!deleted.ok()) base::log(base::LogLevel::kWarning, deleted.reason, ", ignoring");
+  }
+  if (const base::Result<void> removed = native::remove_file(result_file(call)); !removed) {
+    base::log(base::LogLevel::kWarning, removed.error().message, ", ignoring");
   }
   return native::outcome_of(write_state(call, kName, State::kStopped));
 }

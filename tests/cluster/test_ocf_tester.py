@@ -10,6 +10,8 @@ PARAMETERS = {
     "filesystem": ["device=tmpfs", "fstype=tmpfs", "directory=/run/data"],
     "lvs-realserver": ["ip=10.98.0.2"],
     "check": ["command=true"],
+    "hooks": ["name=web", "position=clone", "on_backup=true"],
+    "route": ["entry=10.97.0.0/16"],
     "script": ["start_cmd=touch /run/service", "stop_cmd=rm -f /run/service", "monitor_cmd=test -e /run/service"],
 }
 
