@@ -111,8 +111,8 @@ def check_seed(seed: int, options: Options) -> Report:
         if options.verbose:
             for node in setup.nodes:
                 print(f"== {node}", *setups.configuration(setup, node), sep="\n")
-            print(*("{node} {section} {directive}: {outcome}: {reason}".format(**entry) for entry in trial.directives
-                    if entry["outcome"] != "converted"), sep="\n")
+            for entry in (entry for entry in trial.directives if entry["outcome"] != "converted"):
+                print(*(entry[key] for key in ("node", "section", "directive", "outcome", "reason")), sep=": ")
         imported.start()
         original.boot()
         imported.wait_until_formed()

@@ -4,6 +4,8 @@ import dataclasses
 
 from tests.generated.keepalived import setups
 
+OTHER_PRIORITY = "notify got another priority"
+
 
 @dataclasses.dataclass
 class Observation:
@@ -46,6 +48,12 @@ def holders(states, address):
     return [node for node, state in states.items() if address in state.addresses]
 
 
+def weighted_links(unit):
+    """The interfaces that a unit tracks with a weight."""
+    return {tracker.name for section in unit.sections for tracker in section.trackers
+            if tracker.weight and tracker.name in setups.NICS}
+
+
 def hook_states(state, section, is_generic):
     """The states that a section's hooks were told, in order: either by `notify`, or by the other directives."""
     return [hook[4] if is_generic else hook[1].removeprefix("notify_").upper() for hook in state.hooks
@@ -82,7 +90,7 @@ def compare_hooks(original, imported, section, has_lost_election):
     theirs, ours = ([hook[2:] for hook in state.hooks if hook[:2] == [section.name, "notify"]][-1:]
                     for state in (original, imported))
     if theirs and ours and theirs[0][2] == ours[0][2] and theirs != ours:
-        kind = "notify got another priority" if theirs[0][:3] == ours[0][:3] else "notify got other arguments"
+        kind = OTHER_PRIORITY if theirs[0][:3] == ours[0][:3] else "notify got other arguments"
         yield kind, "notify", theirs[0], ours[0]
 
 
@@ -107,7 +115,9 @@ def compare_unit(seen, unit):
             yield Difference("address added only in Systole", [], sorted(needless), unit, node)
         for section in unit.sections:
             for kind, directive, *values in compare_hooks(original, imported, section, node in lost_elections(seen, unit)):
-                yield Difference(kind, *values, unit, node, section.name, directive)
+                # When several cables are plugged in at once, their order decides which priority a hook gets.
+                if (kind, seen.step.action) != (OTHER_PRIORITY, "plug all") or not weighted_links(unit):
+                    yield Difference(kind, *values, unit, node, section.name, directive)
 
 
 def newly_held(seen, node):

@@ -7,7 +7,7 @@ excuse's words, and the situation is the one that those words describe.
 import dataclasses
 from collections.abc import Callable
 
-from tests.generated.keepalived.differences import Difference, Observation
+from tests.generated.keepalived.differences import OTHER_PRIORITY, Difference, Observation, weighted_links
 
 
 def only_holder(holders):
@@ -61,6 +61,29 @@ def is_for_owner(difference, _seen):
             difference.imported == ["BACKUP", *difference.original])
 
 
+def has_started(node, seen):
+    """Whether the node's daemon started in this step."""
+    return seen.step.action == "begin" or seen.step.node == node and seen.step.action in ("starts", "boots")
+
+
+def is_for_first_results(difference, seen):
+    """keepalived runs its first hook before its scripts have changed the priority."""
+    return difference.kind == OTHER_PRIORITY and has_started(difference.node, seen) and difference.original[2] != "MASTER"
+
+
+def is_for_group_fault(difference, seen):
+    """keepalived does not always tell a sync group of a fault that it starts with."""
+    return (difference.kind == "hook for FAULT ran only in Systole" and has_started(difference.node, seen) and
+            len(difference.unit.sections) > 1 and difference.section == difference.unit.name and
+            difference.node not in seen.standing[difference.unit.name])
+
+
+def is_for_member_weight(difference, seen):
+    """The weight of an interface changes the priority that a hook gets, and the holder while the interface is down."""
+    is_down = any(state.down & weighted_links(difference.unit) for state in seen.original.values())
+    return difference.kind == OTHER_PRIORITY or is_down and bool(rival_priorities(difference, seen))
+
+
 @dataclasses.dataclass(frozen=True)
 class Excuse:
     """`words` are part of the report's reason."""
@@ -74,8 +97,11 @@ EXCUSES = (
     Excuse("no quorum", "needs quorum", is_for_quorum),
     Excuse("nopreempt differs between the nodes", "nopreempt differs between the nodes", is_for_nopreempt),
     Excuse("priorities beyond 1 to 254", "limits the priority to 1 to 254", is_for_limit),
-    Excuse("election between equal priorities", "equal", is_for_tie),
+    Excuse("election between equal priorities", "between equal priorities", is_for_tie),
     Excuse("the address owner is a backup first", "address owner", is_for_owner),
+    Excuse("the priority that the first hook gets", "first results", is_for_first_results),
+    Excuse("the hook of a sync group that starts with a fault", "starts with a fault", is_for_group_fault),
+    Excuse("the weight of a member of a sync group", "changes the priority of one instance", is_for_member_weight),
 )
 
 

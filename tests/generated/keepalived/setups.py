@@ -56,6 +56,7 @@ class Unit:
     addresses: list[str] = dataclasses.field(default_factory=list)
     destinations: list[str] = dataclasses.field(default_factory=list)  # Of its routes.
     nics: list[str] = dataclasses.field(default_factory=list)  # Of its instances.
+    has_state_master: bool = False  # On the node with the highest priority.
 
     @property
     def name(self):
@@ -83,9 +84,13 @@ class Setup:
     scripts: dict[str, Script]
     units: list[Unit] = dataclasses.field(default_factory=list)
     has_default_route: bool = False  # Each node has one of its own.
-    unplugged: list[str] = dataclasses.field(default_factory=list)  # The nodes that begin without their cables.
+    unplugged: list[str] = dataclasses.field(default_factory=list)  # The nodes that begin without the cables of their instances.
     steps: list[Step] = dataclasses.field(default_factory=list)
     features: set[str] = dataclasses.field(default_factory=set)
+
+    def nics(self):
+        """The interfaces of the instances."""
+        return sorted({nic for unit in self.units for nic in unit.nics})
 
     def tracked(self):
         """The names of all tracked scripts and interfaces."""
@@ -203,8 +208,9 @@ class Drawing:
         common = [f"interface {nic}", f"virtual_router_id {self.instances}", f"advert_int {ADVERT_SECONDS}",
                   *block("virtual_ipaddress", addresses), *block("virtual_routes", self.routes(unit, nic, address))]
         best = max(unit.priorities, key=unit.priorities.get)
-        is_master = self.chance(0.1 if best in unit.nopreempt else 0.5, "state MASTER")
-        lines = {node: [f"state {'MASTER' if is_master and node == best else 'BACKUP'}", f"priority {priority}",
+        if not unit.sections:
+            unit.has_state_master = self.chance(0.1 if best in unit.nopreempt else 0.5, "state MASTER")
+        lines = {node: [f"state {'MASTER' if unit.has_state_master and node == best else 'BACKUP'}", f"priority {priority}",
                         *(["nopreempt"] if node in unit.nopreempt else []), *common]
                  for node, priority in unit.priorities.items()}
         unit.sections.append(Section("vrrp_instance", f"VI_{self.instances}", lines, hooks=self.hooks()))
@@ -266,7 +272,7 @@ def possible_steps(setup, faults):
     steps = {Step(REPAIRS[fault.action], fault.node, fault.target): 9.0 for fault in faults
              if not fault.target or fault.node not in absent}
     tracked = setup.tracked()
-    nics = sorted({nic for unit in setup.units for nic in unit.nics} | set(tracked) & set(NICS))
+    nics = sorted(set(setup.nics()) | set(tracked) & set(NICS))
     for node in (node for node in setup.nodes if node not in absent):
         # Faults of the preferred nodes move more addresses.
         share = 2.0 if any(unit.priorities[node] == max(unit.priorities.values()) for unit in setup.units) else 1.0

@@ -47,6 +47,7 @@ class NodeState:
     routes: dict[str, list[str]]  # By destination, in the kernel's order.
     added: set[str]  # Addresses, even if they are gone again.
     hooks: list[list[str]]  # The section, the directive and keepalived's arguments.
+    down: set[str] = dataclasses.field(default_factory=set)  # The interfaces without a carrier.
 
 
 def ip_batch(netns, commands, *options):
@@ -61,7 +62,7 @@ class Node(labs.Node):
         super().__init__(lab, number)
         self.events = self.directory / "srv/events"
         self.events_read = 0
-        self.unplugged = set(setups.NICS if self.name in lab.setup.unplugged else ())
+        self.unplugged = set(lab.setup.nics() if self.name in lab.setup.unplugged else ())
 
     def programs(self):
         return {**super().programs(), "LAB_COROSYNC": "yes" if self.lab.stage else "no",
@@ -115,7 +116,9 @@ class Node(labs.Node):
         state = NodeState({}, {}, set(re.findall(r"^\d+: \S+\s+inet ([\d.]+)", events, re.M)), [words for _, words in hooks])
         if self.unshare_pid is None:
             return state
-        links, routes = map(json.loads, ip_batch(self.netns, ["address show", "route show table all"], "-4", "-json").splitlines())
+        shown = ip_batch(self.netns, ["address show", "route show table all"], "-4", "-json")
+        links, routes = map(json.loads, shown.splitlines())
+        state.down = {link["ifname"] for link in links if "LOWER_UP" not in link["flags"]}
         for link in links:
             for entry in link["addr_info"]:
                 state.addresses.setdefault(entry["local"], []).append(f"/{entry['prefixlen']} {link['ifname']} {entry['label']}")
@@ -163,7 +166,7 @@ class Side(labs.Lab):
             self.begin()
         elif step.action == "plug all":
             for name in self.setup.unplugged:
-                self.node(name).plug(setups.NICS, True)
+                self.node(name).plug(self.setup.nics(), True)
         elif step.target in self.setup.scripts:
             self.change_script(step, self.setup.scripts[step.target])
         elif step.action in ("unplugs", "plugs"):
@@ -222,7 +225,9 @@ class Keepalived(Side):
             node.start_daemon()
 
     def activity(self):
-        return super().activity() + [path.stat().st_size for path in self.directory.glob("*/console.log")]
+        """A changed priority moves the addresses only some intervals later."""
+        return super().activity() + [len(re.findall("Entering|Changing", path.read_text()))
+                                     for path in self.directory.glob("*/console.log")]
 
     def standing(self, unit):
         """The effective priority of each node that could be the unit's master, as keepalived has logged it."""
