@@ -121,6 +121,15 @@ bool is_lost(const Node& node) {
   return !node.is_remote_kind() && !node.online && node.unclean;
 }
 
+/// A node stops what was on its way there before it shuts down, except during maintenance. While
+/// the source has not been stopped either, nothing shows that the node has done so.
+bool may_have_kept(const HistoryEntry& source, const HistoryOperation& migrate_to,
+                   const Node& target) {
+  return is_lost(target) || (!target.is_remote_kind() && !target.online &&
+                             has_completed_operation(record_on(target, source.record.id)) &&
+                             !has_newer_move(&source.record, migrate_to, true));
+}
+
 /// The two ends of a migration, as the entry of the source sees them.
 struct Ends {
   NodeId target;
@@ -143,7 +152,7 @@ void apply_unfinished(HistoryEntry& entry, const HistoryOperation& op,
     } else if (!entry.at().unclean && !was_found_running(*ends.target_record)) {
       fail_migration(rsc);
     }
-  } else if (is_lost(target) &&
+  } else if (may_have_kept(entry, op, target) &&
              !has_newer_state(ends.target_record, reference, &reference != &op)) {
     add_active_node(entry.status, entry.id, ends.target);
     fail_migration(rsc);
@@ -230,7 +239,8 @@ void apply_failed_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
   const HistoryOperation& reference = from != nullptr ? *from : op;
   if (has_completed_operation(record) && !has_newer_state(record, reference, from != nullptr)) {
     const Node& node = entry.status.node(*target);
-    if (node.online || is_lost(node)) add_active_node(entry.status, entry.id, *target);
+    if (node.online || may_have_kept(entry, op, node))
+      add_active_node(entry.status, entry.id, *target);
   } else if (!has_newer_move(&entry.record, op, true)) {
     leave_dangling(entry);
   }
