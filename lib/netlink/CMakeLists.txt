@@ -7,6 +7,7 @@ systole_library(lib_netlink
     links.cc
     message.cc
     route_events.cc
+    routes.cc
     socket.cc
   DEPS lib_base
   SYSTEM PkgConfig::MNL

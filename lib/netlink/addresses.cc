@@ -20,7 +20,7 @@ Request address_request(uint16_t type, uint16_t flags, const InterfaceAddress& a
   header.ifa_index = static_cast<uint32_t>(address.link);
   Request request(type, flags, header);
   request.put_bytes(IFA_LOCAL, address.address.bytes());
-  request.put_bytes(IFA_ADDRESS, address.address.bytes());
+  request.put_bytes(IFA_ADDRESS, address.peer.value_or(address.address).bytes());
   return request;
 }
 
@@ -30,13 +30,26 @@ std::string with_prefix(const InterfaceAddress& address) {
 
 }  // namespace
 
+bool InterfaceAddress::reaches(const IpAddress& other) const {
+  return peer.value_or(address).same_network(other, prefix_length);
+}
+
+bool InterfaceAddress::is_secondary() const {
+  return !address.is_ipv6() && (flags & IFA_F_SECONDARY) != 0;
+}
+
+bool is_link_local(const IpAddress& address) {
+  return address.is_ipv6() && address.bytes()[0] == 0xfe && (address.bytes()[1] & 0xc0) == 0x80;
+}
+
 std::optional<InterfaceAddress> parse_address(const Reply& reply) {
   const auto header = reply.header<ifaddrmsg>();
   if (header.ifa_family != AF_INET && header.ifa_family != AF_INET6) return std::nullopt;
   const Attributes attributes = reply.attributes(sizeof header);
   // On a point-to-point link IFA_ADDRESS is the peer. IPv6 omits IFA_LOCAL on other links.
+  const std::optional<IpAddress> peer = address_in(attributes, IFA_ADDRESS);
   std::optional<IpAddress> local = address_in(attributes, IFA_LOCAL);
-  if (!local) local = address_in(attributes, IFA_ADDRESS);
+  if (!local) local = peer;
   if (!local) return std::nullopt;
   const auto lifetimes = attributes.get<ifa_cacheinfo>(IFA_CACHEINFO);
   return InterfaceAddress{.address = *local,
@@ -46,7 +59,9 @@ std::optional<InterfaceAddress> parse_address(const Reply& reply) {
                           .flags = attributes.get<uint32_t>(IFA_FLAGS).value_or(header.ifa_flags),
                           .label = attributes.string(IFA_LABEL).value_or(""),
                           .broadcast = address_in(attributes, IFA_BROADCAST),
-                          .preferred_seconds = lifetimes ? lifetimes->ifa_prefered : kForever};
+                          .preferred_seconds = lifetimes ? lifetimes->ifa_prefered : kForever,
+                          .peer = peer == local ? std::nullopt : peer,
+                          .created = lifetimes ? lifetimes->cstamp : 0};
 }
 
 base::Result<std::vector<InterfaceAddress>> list_addresses(Socket& socket, uint8_t family) {
@@ -93,29 +108,6 @@ base::Result<void> remove_address(Socket& socket, const InterfaceAddress& addres
   const auto done = socket.execute(address_request(RTM_DELADDR, 0, address));
   if (!done) return failed_to(base::cat("remove address ", with_prefix(address)), done.error());
   return {};
-}
-
-base::Result<std::vector<AttachedNetwork>> attached_networks(Socket& socket,
-                                                             const IpAddress& address) {
-  rtmsg wanted{};
-  wanted.rtm_family = address.family();
-  const auto replies = socket.query(Request(RTM_GETROUTE, NLM_F_DUMP, wanted));
-  if (!replies) return failed_to("list the routes", replies.error());
-  std::vector<AttachedNetwork> networks;
-  for (const Reply& reply : *replies) {
-    const auto header = reply.header<rtmsg>();
-    if (header.rtm_family != address.family() || header.rtm_type != RTN_UNICAST) continue;
-    if ((header.rtm_flags & RTM_F_CLONED) != 0) continue;
-    const Attributes attributes = reply.attributes(sizeof header);
-    if (attributes.bytes(RTA_GATEWAY) || attributes.bytes(RTA_VIA)) continue;
-    const std::optional<IpAddress> network = address_in(attributes, RTA_DST);
-    const std::optional<int> link = attributes.get<int>(RTA_OIF);
-    if (!network || !link || !network->same_network(address, header.rtm_dst_len)) continue;
-    networks.push_back({.prefix_length = header.rtm_dst_len,
-                        .link = *link,
-                        .metric = attributes.get<uint32_t>(RTA_PRIORITY).value_or(0)});
-  }
-  return networks;
 }
 
 }  // namespace systole::netlink

@@ -24,7 +24,17 @@ struct InterfaceAddress {
   std::string label = {};                ///< IPv4 only, such as "eth0:web"
   std::optional<IpAddress> broadcast{};  ///< IPv4 only
   uint32_t preferred_seconds = kForever;
+  std::optional<IpAddress> peer{};  ///< the other end, to which the prefix length then applies
+  uint32_t created = 0;             ///< in hundredths of a second since the boot
+
+  /// Whether `other` is in the network to which this address attaches the interface.
+  bool reaches(const IpAddress& other) const;
+  /// Whether an earlier IPv4 address of the interface has the same network and prefix length.
+  bool is_secondary() const;
 };
+
+/// Whether it is an IPv6 address in fe80::/10.
+bool is_link_local(const IpAddress& address);
 
 /// The address that an RTM_NEWADDR or RTM_DELADDR message describes, if it is IPv4 or IPv6.
 std::optional<InterfaceAddress> parse_address(const Reply& reply);
@@ -37,18 +47,7 @@ base::Result<std::vector<InterfaceAddress>> find_address(Socket& socket, const I
 
 /// kExists if the interface has the address already.
 base::Result<void> add_address(Socket& socket, const InterfaceAddress& address);
-/// kNotFound if the interface does not have the address with this prefix length.
+/// kNotFound if the interface does not have the address with this prefix length and peer.
 base::Result<void> remove_address(Socket& socket, const InterfaceAddress& address);
-
-/// A route without a gateway: a network to which an interface is attached.
-struct AttachedNetwork {
-  int prefix_length = 0;
-  int link = 0;
-  uint32_t metric = 0;
-};
-
-/// The attached networks of all routing tables that contain `address`. Default routes are left out.
-base::Result<std::vector<AttachedNetwork>> attached_networks(Socket& socket,
-                                                             const IpAddress& address);
 
 }  // namespace systole::netlink

@@ -42,17 +42,26 @@ Link parse_link(const Reply& reply) {
   if (header.ifi_type == ARPHRD_ETHER) link.mac = attributes.get<MacAddress>(IFLA_ADDRESS);
   link.up = (header.ifi_flags & IFF_UP) != 0;
   link.carrier = (header.ifi_flags & IFF_LOWER_UP) != 0;
+  link.had_carrier = link.carrier || attributes.get<uint32_t>(IFLA_CARRIER_UP_COUNT) != 0U;
   link.loopback = (header.ifi_flags & IFF_LOOPBACK) != 0;
   link.uses_arp = (header.ifi_flags & (IFF_NOARP | IFF_LOOPBACK)) == 0;
   return link;
 }
 
+base::Result<std::vector<Link>> list_links(Socket& socket) {
+  const auto replies = socket.query(Request(RTM_GETLINK, NLM_F_DUMP, link_header(0)));
+  if (!replies) return failed_to("list the interfaces", replies.error());
+  std::vector<Link> links;
+  for (const Reply& reply : *replies) links.push_back(parse_link(reply));
+  return links;
+}
+
 base::Result<Link> find_link(Socket& socket, std::string_view name) {
-  if (name.empty() || name.size() >= IFNAMSIZ) {
+  if (name.empty() || name.size() >= ALTIFNAMSIZ) {
     return {base::Errc::kNotFound, base::cat("interface ", name, " does not exist")};
   }
   Request request(RTM_GETLINK, 0, link_header(0));
-  request.put_string(IFLA_IFNAME, name);
+  request.put_string(name.size() < IFNAMSIZ ? IFLA_IFNAME : IFLA_ALT_IFNAME, name);
   return query_link(socket, request, name);
 }
 

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "lib/base/result.h"
 #include "lib/netlink/message.h"
@@ -22,6 +23,7 @@ struct Link {
   std::optional<MacAddress> mac;  ///< only for Ethernet
   bool up = false;                ///< enabled by the administrator (IFF_UP)
   bool carrier = false;           ///< enabled, and the driver reports a signal (IFF_LOWER_UP)
+  bool had_carrier = true;        ///< at any time since the link was created
   bool loopback = false;
   bool uses_arp = false;  ///< neither IFF_NOARP nor loopback
 };
@@ -29,7 +31,9 @@ struct Link {
 /// The link that an RTM_NEWLINK or RTM_DELLINK message describes.
 Link parse_link(const Reply& reply);
 
-/// kNotFound if there is no such interface.
+base::Result<std::vector<Link>> list_links(Socket& socket);
+
+/// kNotFound if there is no such interface. The name may be an alternative one.
 base::Result<Link> find_link(Socket& socket, std::string_view name);
 base::Result<Link> find_link(Socket& socket, int index);
 

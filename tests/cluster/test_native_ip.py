@@ -1,5 +1,6 @@
 """ocf:systole:ip and ocf:systole:lvs-realserver on the real kernel, in two network namespaces."""
 
+import concurrent.futures
 import json
 import os
 import shutil
@@ -7,6 +8,9 @@ import subprocess
 import tempfile
 import time
 import unittest
+
+from tests.harness import lab as labs
+from tests.harness.cluster import ClusterTest
 
 V4, V6 = "192.0.2.10", "2001:db8::10"
 
@@ -122,6 +126,66 @@ class NativeNetwork(unittest.TestCase):
             self.expect(0, "stop", ip=address, nic=nic)
             self.assertEqual(self.holders(address), ["eth1"])
 
+    def test_a_wrong_parameter_does_not_hide_the_address(self):
+        for parameters in ({"nic": "eth0:1"}, {"nic": "no such/name"}, {"ip": V4 + "/24"}, {"cidr_netmask": "wide"}):
+            self.shell(self.node, f"ip address add {V4}/24 dev eth0 label eth0:1")
+            self.expect(int(" " in parameters.get("nic", "")), "monitor", **{"ip": V4} | parameters)
+            self.expect(0, "stop", **{"ip": V4} | parameters)
+            self.assertEqual(self.holders(V4), [])
+        self.expect(0, "start", agent="lvs-realserver", ip=V4)
+        self.expect(0, "monitor", agent="lvs-realserver", ip=f"{V4} typo")
+        self.expect(0, "stop", agent="lvs-realserver", ip=f"{V4} typo")
+        self.assertEqual(self.holders(V4), [])
+
+    def test_the_nodes_own_address_is_refused_and_kept(self):
+        self.shell(self.node, "ip route add default via 192.0.2.254")
+        for parameters in ({}, {"cidr_netmask": "32"}, {"nic": "eth0", "cidr_netmask": "24"}):
+            self.assertIn("own address", self.expect(2, "start", ip="192.0.2.1", **parameters))
+            self.expect(7, "monitor", ip="192.0.2.1", **parameters)
+            self.expect(0, "stop", ip="192.0.2.1", **parameters)
+        self.assertEqual(self.holders("192.0.2.1"), ["eth0"])
+        self.assertIn("192.0.2.254", self.shell(self.node, "ip route show default"))
+
+    def test_an_address_that_an_earlier_release_started_is_the_resources(self):
+        """Only the list of announcers tells it from the node's own, because the default route depends on it."""
+        self.shell(self.node, "ip address add 198.51.100.1/24 dev eth0; ip route add default via 198.51.100.254")
+        with open(f"{self.state}/systole-ip-r", "w", encoding="ascii") as file:
+            file.write("systole-ip-announcers 1\n4711 1234\n")
+        for action in ("monitor", "stop"):
+            self.expect(0, action, ip="198.51.100.1", nic="eth0", cidr_netmask="24")
+        self.assertEqual(self.holders("198.51.100.1"), [])
+
+    def test_claims_are_read_and_those_of_a_later_release_are_kept(self):
+        index = self.shell(self.node, "cat /sys/class/net/eth0/ifindex")
+        self.shell(self.node, f"ip address add {V4}/24 dev eth0")
+        for version, code in ((2, 1), (1, 0)):
+            self.shell(self.node, f"printf 'systole-addresses {version}\\n{V4} 24 {index} named other\\n' "
+                                  f">{self.state}/systole-addresses")
+            self.expect(code, "stop", ip=V4, nic="eth1")
+            self.assertEqual(self.holders(V4), ["eth0"])
+            self.assertIn("named other", self.shell(self.node, f"cat {self.state}/systole-addresses"))
+
+    def test_the_nodes_second_card_is_no_other_machine(self):
+        self.shell(self.node, "ip link add eth1 up type veth peer eth2; ip link set eth2 up;"
+                              "ip address add 198.51.100.1/24 dev eth2; echo 0 >/proc/sys/net/ipv4/conf/all/rp_filter")
+        self.expect(0, "start", ip=V4)
+        # With the kernel's defaults, eth2 answers for the address on eth0.
+        self.expect(0, "start", instance="second", ip=V4, nic="eth1", collision_timeout="300ms")
+        self.expect(0, "stop", instance="second", ip=V4, nic="eth1")
+        self.assertEqual(self.holders(V4), ["eth0"])
+
+    def test_every_start_waits_while_the_link_negotiates(self):
+        self.shell(self.peer, "ip link set eth0 down")
+        self.shell(self.node, "ip link set eth0 down")
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            starts = [pool.submit(self.expect, 0, "start", ip=V4, nic="eth0")]
+            self.wait(lambda: ",UP" in self.shell(self.node, "ip link show eth0"))
+            starts.append(pool.submit(self.expect, 0, "start", instance="second", ip="192.0.2.11", nic="eth0"))
+            self.assertFalse(concurrent.futures.wait(starts, timeout=0.3).done)
+            self.shell(self.peer, "ip link set eth0 up")
+        for start in starts:
+            start.result()
+
     def test_a_wrong_parameter_is_named_and_does_not_fail_probe_or_stop(self):
         for name, value, code in (("ip", "", 6), ("ip", V4 + "/24", 6), ("cidr_netmask", "33", 6), ("vmac", "x", 6),
                                   ("nic", "eth9", 5), ("iflabel", "x" * 12, 2), ("arp_targets", V6, 6),
@@ -178,3 +242,27 @@ class NativeNetwork(unittest.TestCase):
         self.expect(0, "monitor", **second)
         self.expect(0, "stop", **second)
         self.assertEqual(self.shell(self.node, f"cat {setting}"), "0")
+
+
+class CorosyncAddress(ClusterTest):
+    """The agent on a node with a running Corosync."""
+
+    lab_options = {"count": 2}
+    begin_with = ("node1",)
+
+    @classmethod
+    def wait_for_coordinator(cls):
+        """Corosync is all that this test needs."""
+        labs.wait_until(lambda: cls.lab.nodes[0].run("corosync-cfgtool", "-s", check=False).returncode == 0, 60, "Corosync runs")
+
+    def test_the_address_of_corosync_is_kept(self):
+        node = self.lab.nodes[0]
+        address = node.run("corosync-cmapctl", "-g", "nodelist.node.0.ring0_addr").stdout.split()[-1]
+        link, entry = next((link["ifname"], entry) for link in json.loads(node.run("ip", "-j", "address").stdout)
+                           for entry in link["addr_info"] if entry["local"] == address)
+        # These parameters fit the address, and no default route uses it, so only Corosync's socket shows whose it is.
+        node.run("ip", "route", "flush", "default")
+        agent = ("env", f"OCF_RESKEY_ip={address}", f"OCF_RESKEY_nic={link}", f"OCF_RESKEY_cidr_netmask={entry['prefixlen']}",
+                 "/usr/lib/ocf/resource.d/systole/ip")
+        self.assertEqual([node.run(*agent, action, check=False).returncode for action in ("monitor", "start", "stop")], [7, 2, 0])
+        self.assertIn(address, node.run("ip", "address", "show", link).stdout)

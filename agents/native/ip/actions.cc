@@ -3,8 +3,11 @@
 #include <linux/if_addr.h>
 
 #include <algorithm>
+#include <set>
 
 #include "agents/native/ip/announcers.h"
+#include "agents/native/ip/attachment.h"
+#include "agents/native/ip/holdings.h"
 #include "agents/native/ip/interface.h"
 #include "agents/native/ip/neighbours.h"
 #include "agents/native/network/service_address.h"
@@ -29,7 +32,7 @@ Outcome check_link(const Call& call, const netlink::Link& link) {
 }
 
 Outcome check_holding(const Call& call, const Holding& holding) {
-  if (holding.is_misplaced) {
+  if (holding.owner == Owner::kMisplaced) {
     return {Exit::kGeneric, base::cat("Address ", holding.entry.address.text(), " is on ",
                                       holding.link.name, " instead of ", call.text("nic"))};
   }
@@ -40,8 +43,16 @@ Outcome check_holding(const Call& call, const Holding& holding) {
   return check_link(call, holding.link);
 }
 
-Outcome check_collision(const Call& call, Neighbours& neighbours, const netlink::Link& link) {
-  const auto owner = neighbours.find_other_owner(link, call.duration("collision_timeout"));
+Outcome check_collision(const Call& call, netlink::Socket& socket, Neighbours& neighbours,
+                        const netlink::Link& link) {
+  const auto links = netlink::list_links(socket);
+  if (!links) return failed(links.error());
+  std::set<netlink::MacAddress> own;
+  for (const netlink::Link& each : *links) {
+    // Another node has the same virtual MAC address while it holds the IP address.
+    if (each.mac && each.up && !is_vmac(each)) own.insert(*each.mac);
+  }
+  const auto owner = neighbours.find_other_owner(link, own, call.duration("collision_timeout"));
   if (!owner) return failed(owner.error());
   const std::optional<netlink::MacAddress>& mac = *owner;
   if (!mac) return {};
@@ -63,8 +74,28 @@ void announce(const Call& call, Neighbours& neighbours, const netlink::Link& lin
   }
 }
 
-/// Checks the parameters whose validity depends on this node's interface.
-Outcome check_attachment(const Call& call, const Config& config,
+bool is_on_vmac(const Holding& holding) {
+  return holding.link.name == vmac_interface(holding.entry.address);
+}
+
+/// Fails if a start would have to share an address that is not the resource's.
+Outcome check_foreign(const Config& config, const Attachment& attachment, const Holding& foreign) {
+  const netlink::InterfaceAddress& entry = foreign.entry;
+  const bool same_link = entry.link == attachment.link.index;
+  if (foreign.owner == Owner::kNode && (same_link || config.identity.nic.empty())) {
+    return {Exit::kArgs,
+            base::cat("Parameter 'ip' is this node's own address on ", foreign.link.name,
+                      ", which cannot move to another node: ", entry.address.text())};
+  }
+  const bool same_entry =
+      same_link && (entry.address.is_ipv6() || entry.prefix_length == attachment.prefix_length);
+  if (config.vmac ? !is_on_vmac(foreign) : !same_entry) return {};
+  return {Exit::kArgs, base::cat("Parameter 'ip' is the address of another resource on ",
+                                 foreign.link.name, ": ", entry.address.text())};
+}
+
+/// Checks the parameters whose validity depends on this node's interfaces.
+Outcome check_attachment(const Call& call, const Config& config, const Holdings& holdings,
                          const base::Result<Attachment>& attachment) {
   if (!attachment) {
     if (attachment.error().code != base::Errc::kNotFound) return failed(attachment.error());
@@ -77,13 +108,17 @@ Outcome check_attachment(const Call& call, const Config& config,
     return {Exit::kArgs, base::cat("Parameter 'ip' is the broadcast address of its network: ",
                                    address.text(), "/", attachment->prefix_length)};
   }
-  if (call.is_set("iflabel") &&
-      link.name.size() + 1 + call.text("iflabel").size() > kLongestLabel) {
-    return {Exit::kArgs, base::cat("Parameter 'iflabel' is too long: ", link.name, ":",
-                                   call.text("iflabel"), " has more than 15 characters")};
+  if (!config.label.empty() && link.name.size() + 1 + config.label.size() > kLongestLabel) {
+    return {
+        Exit::kArgs,
+        base::cat("Parameter '", config.label == call.text("iflabel") ? "iflabel" : "nic",
+                  "' is too long: ", link.name, ":", config.label, " has more than 15 characters")};
   }
   if (config.vmac && !link.mac) {
     return {Exit::kArgs, "Parameter 'vmac' needs an Ethernet interface, not " + link.name};
+  }
+  for (const Holding& foreign : holdings.foreign) {
+    if (Outcome free = check_foreign(config, *attachment, foreign); !free.ok()) return free;
   }
   return {};
 }
@@ -101,7 +136,7 @@ netlink::InterfaceAddress entry_for(const Call& call, const Config& config,
     entry.flags |= IFA_F_NODAD;
     return entry;
   }
-  if (call.is_set("iflabel")) entry.label = base::cat(link.name, ":", call.text("iflabel"));
+  if (!config.label.empty()) entry.label = base::cat(link.name, ":", config.label);
   entry.broadcast = config.broadcast;
   if (!entry.broadcast && entry.prefix_length < 31) {
     entry.broadcast = entry.address.last_in_network(entry.prefix_length);
@@ -109,22 +144,34 @@ netlink::InterfaceAddress entry_for(const Call& call, const Config& config,
   return entry;
 }
 
-Outcome add(const Call& call, const Config& config, netlink::Socket& socket,
-            Neighbours& neighbours) {
+std::chrono::milliseconds carrier_wait(const Call& call) {
+  return std::min(kCarrierWait, call.timeout() / 2);
+}
+
+/// The address works without a claim, so a failure does not fail the action.
+void try_to_adopt(const Call& call, const Identity& identity, const Holdings& holdings) {
+  if (const base::Result<void> done = adopt(call, identity, holdings); !done) {
+    base::log(base::LogLevel::kWarning, done.error().message, ", ignoring");
+  }
+}
+
+Outcome add(const Call& call, const Config& config, const Holdings& holdings,
+            netlink::Socket& socket, Neighbours& neighbours) {
   const netlink::IpAddress& address = config.identity.address;
-  const base::Result<Attachment> attachment = choose_attachment(socket, config);
-  if (Outcome fits = check_attachment(call, config, attachment); !fits.ok()) return fits;
-  auto link = bring_up(socket, attachment->link, std::min(kCarrierWait, call.timeout() / 2));
+  const base::Result<Attachment> attachment = choose_attachment(socket, config.identity);
+  if (Outcome fits = check_attachment(call, config, holdings, attachment); !fits.ok()) return fits;
+  auto link = bring_up(call, socket, attachment->link, carrier_wait(call));
   if (!link) return failed(link.error());
   if (Outcome usable = check_link(call, *link); !usable.ok()) return usable;
   if (address.is_ipv6() ? !call.flag("nodad") : call.flag("run_arping")) {
-    if (Outcome free = check_collision(call, neighbours, *link); !free.ok()) return free;
+    if (Outcome free = check_collision(call, socket, neighbours, *link); !free.ok()) return free;
   }
   if (config.vmac) {
     link = create_vmac(socket, address, *config.vmac, *link, vmac_holder(call, address));
     if (!link) return failed(link.error());
   }
-  return outcome_of(netlink::add_address(socket, entry_for(call, config, *attachment, *link)));
+  return outcome_of(
+      add_holding(call, socket, config.identity, entry_for(call, config, *attachment, *link)));
 }
 
 /// The settings are never released, because the address stays on lo until the node reboots.
@@ -140,23 +187,33 @@ base::Result<void> keep_on_loopback(const Call& call, netlink::Socket& socket,
 }
 
 base::Result<void> withdraw(const Call& call, netlink::Socket& socket, const Identity& identity) {
-  const auto holdings = find_holdings(socket, identity);
+  const auto holdings = find_holdings(call, socket, identity);
   if (!holdings) return holdings.error();
-  if (!holdings->empty() && call.flag("lvs_support")) {
+  if (!holdings->own.empty() && call.flag("lvs_support")) {
     // This comes first, so that local connections never see the address missing.
     if (const auto kept = keep_on_loopback(call, socket, identity.address); !kept) {
       base::log(base::LogLevel::kWarning, kept.error().message, ", ignoring");
     }
   }
-  for (const Holding& holding : *holdings) {
-    if (auto removed = remove_only(socket, holding.entry); !removed) return removed;
+  if (auto removed = remove_holdings(call, socket, identity, *holdings); !removed) return removed;
+  if (std::ranges::none_of(holdings->foreign, is_on_vmac)) {
+    if (auto removed = remove_vmac(socket, identity.address); !removed) return removed;
+    // Settings that remain strict are no reason to fence the node.
+    if (const auto released = release_settings(vmac_holder(call, identity.address)); !released) {
+      base::log(base::LogLevel::kWarning, released.error().message, ", ignoring");
+    }
   }
-  if (auto removed = remove_vmac(socket, identity.address); !removed) return removed;
-  const auto left = find_holdings(socket, identity);
+  const auto left = netlink::find_address(socket, identity.address);
   if (!left) return left.error();
-  if (left->empty()) return {};
-  return {base::Errc::kBusy,
-          base::cat("Address ", identity.address.text(), " is still on ", left->front().link.name)};
+  for (const Holding& holding : holdings->own) {
+    const auto is_held = [&](const netlink::InterfaceAddress& entry) {
+      return entry.link == holding.entry.link && entry.prefix_length == holding.entry.prefix_length;
+    };
+    if (std::ranges::none_of(*left, is_held)) continue;
+    return {base::Errc::kBusy,
+            base::cat("Address ", identity.address.text(), " is still on ", holding.link.name)};
+  }
+  return {};
 }
 
 }  // namespace
@@ -167,31 +224,33 @@ Outcome start(const Call& call) {
   auto socket = netlink::Socket::open(netlink::Protocol::kRoute);
   if (!socket) return failed(socket.error());
   Neighbours neighbours(config->identity.address);
-  auto holdings = find_holdings(*socket, config->identity);
-  if (holdings && holdings->empty()) {
-    if (Outcome added = add(call, *config, *socket, neighbours); !added.ok()) return added;
-    holdings = find_holdings(*socket, config->identity);
-  }
+  auto holdings = find_holdings(call, *socket, config->identity);
   if (!holdings) return failed(holdings.error());
-  if (holdings->empty()) {
+  if (holdings->own.empty()) {
+    if (Outcome added = add(call, *config, *holdings, *socket, neighbours); !added.ok())
+      return added;
+  } else if (const Holding& found = holdings->own.front(); found.owner == Owner::kResource) {
+    try_to_adopt(call, config->identity, *holdings);
+    const auto link = bring_up(call, *socket, found.link, carrier_wait(call));
+    if (!link) return failed(link.error());
+  }
+  holdings = find_holdings(call, *socket, config->identity);
+  if (!holdings) return failed(holdings.error());
+  if (holdings->own.empty()) {
     return {Exit::kGeneric, base::cat("Address ", call.text("ip"), " was removed during start")};
   }
-  if (Outcome state = check_holding(call, holdings->front()); !state.ok()) return state;
-  announce(call, neighbours, holdings->front().link, "arp_count");
+  if (Outcome state = check_holding(call, holdings->own.front()); !state.ok()) return state;
+  announce(call, neighbours, holdings->own.front().link, "arp_count");
   return {};
 }
 
 Outcome stop(const Call& call) {
   const base::Result<Identity> identity = read_identity(call);
-  // No start can have added an address with these parameters.
+  // The parameters name no address at all.
   if (!identity) return {};
   auto socket = netlink::Socket::open(netlink::Protocol::kRoute);
   if (!socket) return failed(socket.error());
   if (const auto gone = withdraw(call, *socket, *identity); !gone) return failed(gone.error());
-  // The address is gone. Settings that remain strict are no reason to fence the node.
-  if (const auto released = release_settings(vmac_holder(call, identity->address)); !released) {
-    base::log(base::LogLevel::kWarning, released.error().message, ", ignoring");
-  }
   const auto limit = std::min(kAnnouncerWait, call.timeout() / 2);
   if (const auto ended = await_announcers(call.state_file("ip"), limit); !ended) {
     base::log(base::LogLevel::kWarning, ended.error().message, ", ignoring");
@@ -204,17 +263,19 @@ Outcome monitor(const Call& call) {
   if (!identity) return misconfigured(identity.error());
   auto socket = netlink::Socket::open(netlink::Protocol::kRoute);
   if (!socket) return failed(socket.error());
-  const auto holdings = find_holdings(*socket, *identity);
+  const auto holdings = find_holdings(call, *socket, *identity);
   if (!holdings) return failed(holdings.error());
-  if (holdings->empty()) {
+  if (holdings->own.empty()) {
     return {Exit::kNotRunning, base::cat("Address ", identity->address.text(), " is not on ",
                                          identity->nic.empty() ? "any interface" : identity->nic)};
   }
-  const Holding& holding = holdings->front();
+  try_to_adopt(call, *identity, *holdings);
+  const Holding& holding = holdings->own.front();
   if (Outcome state = check_holding(call, holding); !state.ok()) return state;
   Neighbours neighbours(identity->address);
   if (call.check_level().value_or(0) >= 10) {
-    if (Outcome alone = check_collision(call, neighbours, holding.link); !alone.ok()) return alone;
+    Outcome alone = check_collision(call, *socket, neighbours, holding.link);
+    if (!alone.ok()) return alone;
   }
   if (!call.is_probe()) announce(call, neighbours, holding.link, "arp_count_refresh");
   return {};
@@ -226,7 +287,9 @@ Outcome validate(const Call& call) {
   if (call.check_level() == 0) return {};
   auto socket = netlink::Socket::open(netlink::Protocol::kRoute);
   if (!socket) return failed(socket.error());
-  return check_attachment(call, *config, choose_attachment(*socket, *config));
+  const auto holdings = find_holdings(call, *socket, config->identity);
+  if (!holdings) return failed(holdings.error());
+  return check_attachment(call, *config, *holdings, choose_attachment(*socket, config->identity));
 }
 
 Outcome reload(const Call& call) {

@@ -6,7 +6,7 @@
 namespace systole::native::ip {
 
 Outcome start(const Call& call);
-/// Succeeds only when the kernel no longer lists the address.
+/// Succeeds only when the kernel no longer lists the resource's address.
 Outcome stop(const Call& call);
 /// Depth 10 also asks the network whether another machine has the address.
 Outcome monitor(const Call& call);

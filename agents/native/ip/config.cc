@@ -17,7 +17,8 @@ using base::Result;
 using netlink::IpAddress;
 using netlink::MacAddress;
 
-constexpr size_t kLongestInterfaceName = 15;
+/// That of an alternative name.
+constexpr size_t kLongestInterfaceName = 127;
 
 constexpr std::array kParameters = {
     Parameter{.name = "ip",
@@ -27,8 +28,9 @@ constexpr std::array kParameters = {
               .description = "The address, such as 192.0.2.10 or 2001:db8::10."},
     Parameter{.name = "nic",
               .summary = "Network interface",
-              .description = "The interface that gets the address. By default, start takes the "
-                             "interface whose network contains the address."},
+              .description = "The interface that gets the address, as NAME or NAME:LABEL. By "
+                             "default, start takes the "
+                             "interface through which the kernel reaches the address's network."},
     Parameter{.name = "cidr_netmask",
               .summary = "Prefix length",
               .description = "The prefix length, such as 24, or an IPv4 netmask. The default is "
@@ -38,7 +40,7 @@ constexpr std::array kParameters = {
               .description = "The default, also written +, is the last address of the network."},
     Parameter{.name = "iflabel",
               .summary = "IPv4 address label",
-              .description = "The address gets the label NIC:LABEL, of at most 15 characters."},
+              .description = "An IPv4 address gets the label NIC:LABEL, of at most 15 characters."},
     Parameter{.name = "noprefixroute",
               .type = Type::kBoolean,
               .default_value = "false",
@@ -165,14 +167,11 @@ base::Error must_be(const Call& call, std::string_view name, std::string_view ex
 
 Result<void> read_network(const Call& call, Config& config) {
   const IpAddress& address = config.identity.address;
-  if (call.is_set("cidr_netmask")) {
-    config.prefix_length = parse_prefix_length(call.text("cidr_netmask"), address);
-    if (!config.prefix_length) {
-      return must_be(call, "cidr_netmask", base::cat("a prefix length from 1 to ", address.bits()));
-    }
+  if (call.is_set("cidr_netmask") && !config.identity.prefix_length) {
+    return must_be(call, "cidr_netmask", base::cat("a prefix length from 1 to ", address.bits()));
   }
-  for (const std::string_view name : {"broadcast", "iflabel"}) {
-    if (address.is_ipv6() && call.is_set(name)) return bad_parameter(name, "is only for IPv4");
+  if (address.is_ipv6() && call.is_set("broadcast")) {
+    return bad_parameter("broadcast", "is only for IPv4");
   }
   if (call.is_set("broadcast") && call.text("broadcast") != "+") {
     config.broadcast = IpAddress::parse(call.text("broadcast"));
@@ -185,11 +184,23 @@ Result<void> read_network(const Call& call, Config& config) {
     if (!seconds) return must_be(call, "preferred_lft", "a number of seconds or forever");
     if (address.is_ipv6()) config.preferred_seconds = *seconds;
   }
-  const bool link_local =
-      address.is_ipv6() && address.bytes()[0] == 0xfe && (address.bytes()[1] & 0xc0) == 0x80;
-  if (link_local && config.identity.nic.empty()) {
+  return {};
+}
+
+Result<void> read_interface(const Call& call, Config& config) {
+  const Identity& identity = config.identity;
+  const std::string_view nic = call.text("nic");
+  if (nic.size() > kLongestInterfaceName || nic.starts_with(':') ||
+      nic.find_first_of("/ \t\n") != std::string::npos) {
+    return must_be(call, "nic", "the name of an interface");
+  }
+  if (netlink::is_link_local(identity.address) && nic.empty()) {
     return bad_parameter("nic", "is required for a link-local address");
   }
+  // IPv6 has no labels.
+  if (identity.address.is_ipv6()) return {};
+  const size_t colon = nic.find(':');
+  config.label = colon == std::string::npos ? call.text("iflabel") : nic.substr(colon + 1);
   return {};
 }
 
@@ -198,7 +209,10 @@ Result<void> read_link_layer(const Call& call, Config& config) {
   if (const std::string_view vmac = call.text("vmac"); vmac != "off") {
     config.vmac = vmac == "auto" ? derived_mac(address) : parse_mac(vmac);
     if (!config.vmac) return must_be(call, "vmac", "off, auto or a unicast MAC address");
-    if (call.is_set("iflabel")) return bad_parameter("iflabel", "cannot be combined with vmac");
+    if (!config.label.empty()) {
+      return bad_parameter(call.is_set("iflabel") ? "iflabel" : "nic",
+                           "gives a label, which cannot be combined with vmac");
+    }
   }
   for (const std::string_view word : base::split(call.text("arp_targets"), " ,\t\n")) {
     const Result<IpAddress> target = parse_unicast("arp_targets", word);
@@ -218,19 +232,25 @@ std::span<const Parameter> parameters() {
 }
 
 Result<Identity> read_identity(const Call& call) {
-  const Result<IpAddress> address = parse_unicast("ip", call.text("ip"));
-  if (!address) return address.error();
-  const std::string_view nic = call.text("nic");
-  if (nic.size() > kLongestInterfaceName || nic.find_first_of(":/ \t\n") != std::string::npos) {
-    return must_be(call, "nic", "the name of an interface, without a label");
-  }
-  return Identity{*address, std::string(nic)};
+  const std::string_view ip = call.text("ip");
+  const std::optional<IpAddress> address = recognize_unicast(ip);
+  if (!address) return parse_unicast("ip", ip).error();
+  // What follows a mark in `ip` stands in for the parameter that should have had it.
+  const auto value_of = [&](std::string_view name, char mark) {
+    const size_t found = ip.find(mark);
+    return call.is_set(name) || found == std::string::npos ? call.text(name) : ip.substr(found + 1);
+  };
+  const std::string_view nic = value_of("nic", '%');
+  return Identity{*address, std::string(base::trim(nic.substr(0, nic.find_first_of(":/")))),
+                  parse_prefix_length(value_of("cidr_netmask", '/'), *address)};
 }
 
 Result<Config> read_config(const Call& call) {
+  if (const auto address = parse_unicast("ip", call.text("ip")); !address) return address.error();
   const Result<Identity> identity = read_identity(call);
   if (!identity) return identity.error();
   Config config{*identity};
+  if (const Result<void> read = read_interface(call, config); !read) return read.error();
   if (const Result<void> read = read_network(call, config); !read) return read.error();
   if (const Result<void> read = read_link_layer(call, config); !read) return read.error();
   return config;

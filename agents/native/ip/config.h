@@ -18,14 +18,16 @@ std::span<const Parameter> parameters();
 /// The parameters that say which address the resource is. Monitor and stop need only these.
 struct Identity {
   netlink::IpAddress address;
-  std::string nic;  ///< empty if the routing table decides
+  std::string nic{};  ///< without a label; empty if the routes decide
+  std::optional<int> prefix_length{};
 };
+/// Fails only if `ip` contains no address. It reads what it can of invalid values.
 base::Result<Identity> read_identity(const Call& call);
 
 /// All other parameters that need more than the checks of their type.
 struct Config {
   Identity identity;
-  std::optional<int> prefix_length{};
+  std::string label{};  ///< what follows the interface's name and the colon
   std::optional<netlink::IpAddress> broadcast{};  ///< if empty, the last address of the network
   uint32_t preferred_seconds = netlink::kForever;
   std::optional<netlink::MacAddress> vmac{};

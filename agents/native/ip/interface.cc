@@ -1,9 +1,8 @@
 #include "agents/native/ip/interface.h"
 
-#include <algorithm>
 #include <thread>
-#include <tuple>
 
+#include "agents/native/common/file_lock.h"
 #include "agents/native/common/small_file.h"
 #include "agents/native/network/service_address.h"
 #include "lib/base/strings.h"
@@ -11,48 +10,13 @@
 namespace systole::native::ip {
 namespace {
 
-bool is_hiding_name(std::string_view name) {
-  return name == "lo" || name == "tunl0" || name == "ip6tnl0";
-}
-
-bool hides_addresses(const netlink::Link& link) {
-  return link.loopback || is_hiding_name(link.name);
-}
-
-/// Whether the same address on another interface is a different one. That is so for a link-local
-/// address, and for the hidden copy that a real server has next to the director's address.
-bool is_tied_to_nic(const Identity& identity) {
-  const netlink::IpAddress& address = identity.address;
-  const bool link_local =
-      address.is_ipv6() && address.bytes()[0] == 0xfe && (address.bytes()[1] & 0xc0) == 0x80;
-  return link_local || is_hiding_name(identity.nic);
-}
-
-bool is_any_vmac(const netlink::Link& link) {
-  return link.kind == "macvlan" && link.name.starts_with("vmac");
-}
-
-base::Result<std::vector<Attachment>> attachments_by_route(netlink::Socket& socket,
-                                                           const Identity& identity) {
-  auto networks = netlink::attached_networks(socket, identity.address);
-  if (!networks) return networks.error();
-  // The kernel's order of preference, except that a host route says nothing about the network.
-  const auto rank = [&](const netlink::AttachedNetwork& network) {
-    return std::tuple(network.prefix_length == identity.address.bits(), -network.prefix_length,
-                      network.metric);
-  };
-  std::ranges::stable_sort(*networks, {}, rank);
-  std::vector<Attachment> attachments;
-  for (const netlink::AttachedNetwork& network : *networks) {
-    const auto link = netlink::find_link(socket, network.link);
-    if (!link && link.error().code == base::Errc::kNotFound) continue;
-    if (!link) return link.error();
-    if (identity.nic.empty() ? !hides_addresses(*link) && !is_any_vmac(*link)
-                             : link->name == identity.nic) {
-      attachments.push_back({*link, network.prefix_length, true});
-    }
+base::Result<netlink::Link> await_carrier(netlink::Socket& socket, int index,
+                                          std::chrono::steady_clock::time_point deadline) {
+  while (true) {
+    auto link = netlink::find_link(socket, index);
+    if (!link || link->carrier || std::chrono::steady_clock::now() >= deadline) return link;
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
-  return attachments;
 }
 
 base::Result<void> configure_vmac(const std::string& name, const netlink::IpAddress& address) {
@@ -71,55 +35,26 @@ base::Result<void> configure_vmac(const std::string& name, const netlink::IpAddr
 
 }  // namespace
 
-base::Result<std::vector<Holding>> find_holdings(netlink::Socket& socket,
-                                                 const Identity& identity) {
-  const auto entries = netlink::find_address(socket, identity.address);
-  if (!entries) return entries.error();
-  std::vector<Holding> holdings;
-  for (const netlink::InterfaceAddress& entry : *entries) {
-    const auto link = netlink::find_link(socket, entry.link);
-    if (!link && link.error().code == base::Errc::kNotFound) continue;
-    if (!link) return link.error();
-    if (link->name == vmac_interface(identity.address) ||
-        (identity.nic.empty() ? !hides_addresses(*link) : link->name == identity.nic)) {
-      holdings.insert(std::ranges::find(holdings, true, &Holding::is_misplaced), {entry, *link});
-    } else if (!hides_addresses(*link) && !is_tied_to_nic(identity)) {
-      holdings.push_back({entry, *link, true});
-    }
-  }
-  return holdings;
+bool is_vmac(const netlink::Link& link) {
+  return link.kind == "macvlan" && link.name.starts_with("vmac");
 }
 
-base::Result<Attachment> choose_attachment(netlink::Socket& socket, const Config& config) {
-  const Identity& identity = config.identity;
-  auto attachments = attachments_by_route(socket, identity);
-  if (!attachments) return attachments.error();
-  if (attachments->empty()) {
-    if (identity.nic.empty()) {
-      return {base::Errc::kNotFound,
-              base::cat("Parameter 'nic' is needed, because no interface is in the network of ",
-                        identity.address.text())};
-    }
-    const auto link = netlink::find_link(socket, identity.nic);
-    if (!link) return {link.error().code, "Parameter 'nic': " + link.error().message};
-    attachments->push_back({*link, identity.address.bits(), false});
-  }
-  Attachment chosen = attachments->front();
-  chosen.prefix_length = config.prefix_length.value_or(chosen.prefix_length);
-  return chosen;
-}
-
-base::Result<netlink::Link> bring_up(netlink::Socket& socket, const netlink::Link& link,
-                                     std::chrono::milliseconds wait) {
-  if (link.up) return link;
-  if (const auto done = netlink::set_link_up(socket, link, true); !done) return done.error();
+base::Result<netlink::Link> bring_up(const Call& call, netlink::Socket& socket,
+                                     const netlink::Link& link, std::chrono::milliseconds wait) {
+  if (link.carrier) return link;
   const auto deadline = std::chrono::steady_clock::now() + wait;
-  while (true) {
-    auto current = netlink::find_link(socket, link.index);
-    if (!current || current->carrier || std::chrono::steady_clock::now() >= deadline)
-      return current;
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  // The kernel does not tell when a link was set up. The start that does it holds this lock while
+  // it waits, and so the others wait too. Without the lock, a start can only fail sooner.
+  const auto lock =
+      lock_file(base::cat(call.state_directory(), "/systole-link-", link.index, ".lock"), wait);
+  auto current = netlink::find_link(socket, link.index);
+  if (!current) return current;
+  if (!current->up) {
+    if (const auto done = netlink::set_link_up(socket, link, true); !done) return done.error();
+  } else if (current->had_carrier || !call.flag("check_carrier")) {
+    return current;
   }
+  return await_carrier(socket, link.index, deadline);
 }
 
 base::Result<netlink::Link> create_vmac(netlink::Socket& socket, const netlink::IpAddress& address,
@@ -137,7 +72,9 @@ base::Result<netlink::Link> create_vmac(netlink::Socket& socket, const netlink::
   if (const auto done = configure_vmac(name, address); !done) return done.error();
   const auto link = netlink::find_link(socket, name);
   if (!link) return link.error();
-  return bring_up(socket, *link, std::chrono::seconds(parent.carrier ? 1 : 0));
+  if (const auto done = netlink::set_link_up(socket, *link, true); !done) return done.error();
+  const std::chrono::seconds wait(parent.carrier ? 1 : 0);
+  return await_carrier(socket, link->index, std::chrono::steady_clock::now() + wait);
 }
 
 base::Result<void> remove_vmac(netlink::Socket& socket, const netlink::IpAddress& address) {

@@ -1,39 +1,21 @@
 #pragma once
 
 #include <chrono>
-#include <vector>
 
 #include "agents/native/ip/config.h"
 #include "agents/native/network/held_settings.h"
 
-/// The interfaces on which the address is, or will be.
+/// Prepares the interface that gets the address.
 namespace systole::native::ip {
 
-struct Holding {
-  netlink::InterfaceAddress entry;
-  netlink::Link link;
-  bool is_misplaced = false;  ///< `nic` names another interface
-};
+/// Whether this is the macvlan interface of any address.
+bool is_vmac(const netlink::Link& link);
 
-/// Where the resource's address is now. Routes play no part, so a change of routes cannot fail a
-/// monitor. An address on lo or on a tunnel of lvs-realserver counts only if `nic` names it.
-/// Misplaced holdings come last.
-base::Result<std::vector<Holding>> find_holdings(netlink::Socket& socket, const Identity& identity);
-
-/// Where a start puts the address.
-struct Attachment {
-  netlink::Link link;
-  int prefix_length = 0;
-  bool has_route = false;  ///< the link has a route to the address's network already
-};
-
-/// kNotFound, with a message that names the parameter, if this node has no suitable interface.
-base::Result<Attachment> choose_attachment(netlink::Socket& socket, const Config& config);
-
-/// Sets a link up if it is down, and then waits up to `wait` for its carrier. Returns the new
-/// state.
-base::Result<netlink::Link> bring_up(netlink::Socket& socket, const netlink::Link& link,
-                                     std::chrono::milliseconds wait);
+/// Sets a link up if it is down, and waits up to `wait` for its carrier if the link may still be
+/// negotiating. A link that has lost its carrier gets no time, because that would delay a failover.
+/// Returns the new state.
+base::Result<netlink::Link> bring_up(const Call& call, netlink::Socket& socket,
+                                     const netlink::Link& link, std::chrono::milliseconds wait);
 
 /// Creates the address's macvlan interface on `parent` and sets it up.
 base::Result<netlink::Link> create_vmac(netlink::Socket& socket, const netlink::IpAddress& address,

@@ -110,7 +110,7 @@ base::Result<void> Neighbours::send_all(const netlink::Link& link,
   return {};
 }
 
-std::optional<netlink::MacAddress> Neighbours::read_claim(const netlink::MacAddress& own,
+std::optional<netlink::MacAddress> Neighbours::read_claim(const std::set<netlink::MacAddress>& own,
                                                           Clock::time_point deadline) {
   // The queue is read once more after the deadline, because this process may have been delayed.
   // The count limits that last reading during a flood.
@@ -127,7 +127,7 @@ std::optional<netlink::MacAddress> Neighbours::read_claim(const netlink::MacAddr
     netlink::MacAddress sender{};
     std::copy_n(from.sll_addr, sender.size(), sender.begin());
     // Frames of a VLAN that this node has not configured arrive as PACKET_OTHERHOST.
-    if (sender != own && from.sll_pkttype != PACKET_OTHERHOST &&
+    if (!own.contains(sender) && from.sll_pkttype != PACKET_OTHERHOST &&
         claims(std::span(buffer).first(static_cast<size_t>(size)), address_)) {
       return sender;
     }
@@ -136,12 +136,13 @@ std::optional<netlink::MacAddress> Neighbours::read_claim(const netlink::MacAddr
 }
 
 base::Result<std::optional<netlink::MacAddress>> Neighbours::find_other_owner(
-    const netlink::Link& link, std::chrono::milliseconds wait) {
+    const netlink::Link& link, std::set<netlink::MacAddress> own, std::chrono::milliseconds wait) {
   std::optional<netlink::MacAddress> owner;
   if (!link.mac || !link.uses_arp || !link.carrier) return owner;
-  const netlink::MacAddress own = *link.mac;
+  const netlink::MacAddress sender = *link.mac;
+  own.insert(sender);
   if (const base::Result<void> bound = listen_on(link); !bound) return bound.error();
-  const std::vector<Packet> probe = {collision_probe({address_, own})};
+  const std::vector<Packet> probe = {collision_probe({address_, sender})};
   const Clock::time_point began = Clock::now();
   for (int count = 1; count <= kCollisionProbes && !owner; ++count) {
     if (const base::Result<void> sent = send_all(link, probe); !sent) return sent.error();

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -27,10 +28,11 @@ class Neighbours {
  public:
   explicit Neighbours(const netlink::IpAddress& address) : address_(address) {}
 
-  /// The MAC address of another machine that answers for the address within `wait`.
+  /// The MAC address of another machine that answers for the address within `wait`. Answers from
+  /// `own`, the addresses of this node's other interfaces, do not count (RFC 5227, section 2.4).
   /// Both functions do nothing on a link without ARP or without a carrier.
-  base::Result<std::optional<netlink::MacAddress>> find_other_owner(const netlink::Link& link,
-                                                                    std::chrono::milliseconds wait);
+  base::Result<std::optional<netlink::MacAddress>> find_other_owner(
+      const netlink::Link& link, std::set<netlink::MacAddress> own, std::chrono::milliseconds wait);
 
   /// Tells the neighbours that `link` has the address. The first announcement is sent before the
   /// function returns. No more are sent once the address has left the link.
@@ -40,7 +42,7 @@ class Neighbours {
   base::Result<void> open_socket();
   base::Result<void> listen_on(const netlink::Link& link);
   base::Result<void> send_all(const netlink::Link& link, const std::vector<Packet>& packets);
-  std::optional<netlink::MacAddress> read_claim(const netlink::MacAddress& own,
+  std::optional<netlink::MacAddress> read_claim(const std::set<netlink::MacAddress>& own,
                                                 std::chrono::steady_clock::time_point deadline);
   base::Result<void> repeat(const netlink::Link& link, const std::vector<Packet>& packets,
                             const AnnouncementPlan& plan);

@@ -35,13 +35,28 @@ struct Placement {
   std::string interface;
 };
 
+Placement placement_of(const Call& call, const IpAddress& address) {
+  const char* tunnel = address.is_ipv6() ? "ip6tnl0" : "tunl0";
+  return {address, call.text("method") == "dr" ? "lo" : tunnel};
+}
+
+/// For monitor and stop. One invalid word must not hide the other addresses.
+std::vector<Placement> recognize_placements(const Call& call) {
+  std::vector<Placement> placements;
+  for (const std::string_view word : base::split(call.text("ip"), " ,\t\n")) {
+    if (const auto address = recognize_unicast(word)) {
+      placements.push_back(placement_of(call, *address));
+    }
+  }
+  return placements;
+}
+
 Result<std::vector<Placement>> read_placements(const Call& call) {
   std::vector<Placement> placements;
   for (const std::string_view word : base::split(call.text("ip"), " ,\t\n")) {
     const Result<IpAddress> address = parse_unicast("ip", word);
     if (!address) return address.error();
-    const char* tunnel = address->is_ipv6() ? "ip6tnl0" : "tunl0";
-    placements.push_back({*address, call.text("method") == "dr" ? "lo" : tunnel});
+    placements.push_back(placement_of(call, *address));
   }
   if (placements.empty()) return bad_parameter("ip", "is required");
   return placements;
@@ -75,21 +90,21 @@ Result<std::vector<netlink::InterfaceAddress>> entries_of(netlink::Socket& socke
 }
 
 Outcome monitor(const Call& call) {
-  const auto placements = read_placements(call);
-  if (!placements) return misconfigured(placements.error());
+  const std::vector<Placement> placements = recognize_placements(call);
+  if (placements.empty()) return misconfigured(read_placements(call).error());
   auto socket = netlink::Socket::open(netlink::Protocol::kRoute);
   if (!socket) return failed(socket.error());
   std::vector<Placement> missing;
-  for (const Placement& placement : *placements) {
+  for (const Placement& placement : placements) {
     const auto entries = entries_of(*socket, placement);
     if (!entries) return failed(entries.error());
     if (entries->empty()) missing.push_back(placement);
   }
   if (!missing.empty()) {
-    return {missing.size() == placements->size() ? Exit::kNotRunning : Exit::kGeneric,
+    return {missing.size() == placements.size() ? Exit::kNotRunning : Exit::kGeneric,
             base::cat("Address ", missing[0].address.text(), " is not on ", missing[0].interface)};
   }
-  for (const Placement& placement : *placements) {
+  for (const Placement& placement : placements) {
     const Result<void> held = check_settings(settings_for(placement));
     if (!held) return failed(held.error());
   }
@@ -138,12 +153,9 @@ Result<void> withdraw(netlink::Socket& socket, const Placement& placement) {
 }
 
 Outcome stop(const Call& call) {
-  const auto placements = read_placements(call);
-  // No start can have added anything for an invalid list.
-  if (!placements) return {};
   auto socket = netlink::Socket::open(netlink::Protocol::kRoute);
   if (!socket) return failed(socket.error());
-  for (const Placement& placement : *placements) {
+  for (const Placement& placement : recognize_placements(call)) {
     if (const Result<void> done = withdraw(*socket, placement); !done) return failed(done.error());
   }
   return outcome_of(release_settings(holder_of(call)));

@@ -6,6 +6,7 @@
 
 #include "agents/native/common/outcome.h"
 #include "agents/native/common/small_file.h"
+#include "agents/native/network/kept_routes.h"
 #include "lib/base/log.h"
 
 namespace systole::native {
@@ -21,17 +22,28 @@ bool is_unicast(const netlink::IpAddress& address) {
 /// Unless promote_secondaries is set, Linux removes all IPv4 addresses of a network with the first
 /// one. The setting stays on, because other resources may be stopping at the same time.
 base::Result<void> protect_secondaries(netlink::Socket& socket,
-                                       const netlink::InterfaceAddress& primary) {
-  const auto all = netlink::list_addresses(socket, primary.address.family());
-  if (!all) return all.error();
-  const bool has_secondaries = std::ranges::any_of(*all, [&](const auto& other) {
-    return other.link == primary.link && (other.flags & IFA_F_SECONDARY) != 0 &&
-           other.address.same_network(primary.address, primary.prefix_length);
+                                       const netlink::InterfaceAddress& primary,
+                                       const std::vector<netlink::InterfaceAddress>& others) {
+  if (primary.address.is_ipv6()) return {};
+  const bool has_secondaries = std::ranges::any_of(others, [&](const auto& other) {
+    return other.link == primary.link && other.is_secondary() &&
+           other.prefix_length == primary.prefix_length &&
+           other.reaches(primary.peer.value_or(primary.address));
   });
   if (!has_secondaries) return {};
   const auto link = netlink::find_link(socket, primary.link);
   if (!link) return link.error();
   return write_sysctl(base::cat("net/ipv4/conf/", link->name, "/promote_secondaries"), "1");
+}
+
+void restore_routes(netlink::Socket& socket, const std::vector<KeptRoute>& routes) {
+  for (const auto& [route, on_conflict] : routes) {
+    // A route whose gateway was reached through the address cannot come back.
+    const base::Result<void> added = netlink::add_route(socket, route, on_conflict);
+    if (!added && added.error().code != base::Errc::kExists) {
+      base::log(base::LogLevel::kDebug, added.error().message, ", ignoring");
+    }
+  }
 }
 
 }  // namespace
@@ -44,6 +56,12 @@ base::Result<netlink::IpAddress> parse_unicast(std::string_view parameter, std::
       base::cat("must be a unicast IPv4 or IPv6 address",
                 text.find('/') == std::string_view::npos ? "" : " without a prefix length",
                 ", not '", text, "'"));
+}
+
+std::optional<netlink::IpAddress> recognize_unicast(std::string_view text) {
+  const std::vector<std::string_view> words = base::split(text, " \t\n[]/%");
+  const auto address = words.empty() ? std::nullopt : netlink::IpAddress::parse(words.front());
+  return address && is_unicast(*address) ? address : std::nullopt;
 }
 
 std::vector<Setting> strict_arp_settings(std::string_view interface) {
@@ -64,15 +82,28 @@ base::Result<void> add_hidden_address(netlink::Socket& socket, const netlink::Ip
 }
 
 base::Result<void> remove_only(netlink::Socket& socket, const netlink::InterfaceAddress& address) {
-  if (!address.address.is_ipv6() && (address.flags & IFA_F_SECONDARY) == 0) {
-    // A failed stop would get the node fenced, which is worse than restarting the other addresses.
-    if (const base::Result<void> done = protect_secondaries(socket, address); !done) {
+  auto others = netlink::list_addresses(socket, address.address.family());
+  if (!others) return others.error();
+  const auto current = std::ranges::find_if(*others, [&](const auto& other) {
+    return other.link == address.link && other.address == address.address &&
+           other.prefix_length == address.prefix_length && other.peer == address.peer;
+  });
+  if (current == others->end()) return {};
+  const bool is_secondary = current->is_secondary();
+  others->erase(current);
+  // A failed stop would get the node fenced, which is worse than the loss of addresses or routes.
+  if (!is_secondary) {
+    if (const base::Result<void> done = protect_secondaries(socket, address, *others); !done) {
       base::log(base::LogLevel::kWarning, done.error().message, ", ignoring");
     }
   }
+  const auto routes = netlink::list_routes(socket, address.address.family());
+  if (!routes) base::log(base::LogLevel::kWarning, routes.error().message, ", ignoring");
   base::Result<void> removed = netlink::remove_address(socket, address);
-  if (!removed && removed.error().code == base::Errc::kNotFound) return {};
-  return removed;
+  if (!removed)
+    return removed.error().code == base::Errc::kNotFound ? base::Result<void>() : removed;
+  if (routes) restore_routes(socket, routes_to_keep(*routes, address, *others));
+  return {};
 }
 
 }  // namespace systole::native

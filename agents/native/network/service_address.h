@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -13,6 +14,10 @@ namespace systole::native {
 /// Reads the value of a parameter as a unicast address. The message names the parameter.
 base::Result<netlink::IpAddress> parse_unicast(std::string_view parameter, std::string_view text);
 
+/// The address in a value that may be invalid, such as "192.0.2.10/24" or "fe80::1%eth0". Probe
+/// and stop use this, because the address can be on the node although a start would refuse.
+std::optional<netlink::IpAddress> recognize_unicast(std::string_view text);
+
 /// The settings with which `interface` (or "all") uses only its own addresses in ARP. By default
 /// Linux answers on every interface for every local address.
 std::vector<Setting> strict_arp_settings(std::string_view interface);
@@ -23,8 +28,8 @@ std::vector<Setting> strict_arp_settings(std::string_view interface);
 base::Result<void> add_hidden_address(netlink::Socket& socket, const netlink::IpAddress& address,
                                       const netlink::Link& link);
 
-/// Removes an address, and keeps the other addresses of its network. It succeeds if the address is
-/// gone already.
+/// Removes an address, and keeps the other addresses of its network and the routes that can do
+/// without it. It succeeds if the address is gone already.
 base::Result<void> remove_only(netlink::Socket& socket, const netlink::InterfaceAddress& address);
 
 }  // namespace systole::native

@@ -10,6 +10,7 @@
 #include "lib/netlink/addresses.h"
 #include "lib/netlink/links.h"
 #include "lib/netlink/route_events.h"
+#include "lib/netlink/routes.h"
 
 namespace systole::netlink {
 namespace {
@@ -54,12 +55,38 @@ TEST_F(RouteNetlink, AddsFindsAndRemovesAddresses) {
     ASSERT_TRUE(add_address(*socket_, address));
     EXPECT_EQ(add_address(*socket_, address).error().code, base::Errc::kExists);
     EXPECT_THAT(*links_holding(address.address), testing::ElementsAre(near_.index));
-    EXPECT_EQ(attached_networks(*socket_, address.address)->at(0).prefix_length,
-              address.prefix_length);
+    const Route route =
+        selected_route(*socket_, address.address.last_in_network(address.address.bits() - 2))
+            .value_or(Route{});
+    EXPECT_EQ(route.prefix_length, address.prefix_length);
+    EXPECT_EQ(route.attached_link(), near_.index);
     ASSERT_TRUE(remove_address(*socket_, address));
     EXPECT_EQ(remove_address(*socket_, address).error().code, base::Errc::kNotFound);
     EXPECT_THAT(*links_holding(address.address), testing::IsEmpty());
   }
+}
+
+TEST_F(RouteNetlink, RemovesAnAddressWithAPeer) {
+  ip("address add 192.0.2.5 peer 198.51.100.1 dev near");
+  const InterfaceAddress listed = list_addresses(*socket_, AF_INET)->at(0);
+  EXPECT_EQ(listed.peer, IpAddress::parse("198.51.100.1"));
+  ASSERT_TRUE(remove_address(*socket_, listed));
+  EXPECT_THAT(*list_addresses(*socket_, AF_INET), testing::IsEmpty());
+}
+
+TEST_F(RouteNetlink, AddsAListedRouteAgain_SeveralHops) {
+  ip("link set lo up");
+  ip("route add default table 700 metric 5 mtu 1400 nexthop via 192.0.2.1 dev near onlink nexthop "
+     "dev far");
+  const Route route = list_routes(*socket_, AF_INET)->at(0);
+  EXPECT_EQ(route.table, 700U);
+  ASSERT_EQ(route.hops.size(), 2U);
+  EXPECT_EQ(route.hops[0].gateway, IpAddress::parse("192.0.2.1"));
+  EXPECT_EQ(route.hops[1].gateway, std::nullopt);
+  EXPECT_EQ(add_route(*socket_, route, OnConflict::kAppend).error().code, base::Errc::kExists);
+  ip("route flush table 700");
+  ASSERT_TRUE(add_route(*socket_, route, OnConflict::kFail));
+  EXPECT_EQ(list_routes(*socket_, AF_INET)->at(0).message.payload, route.message.payload);
 }
 
 TEST_F(RouteNetlink, ListsAddresses_DumpOfManyDatagrams) {

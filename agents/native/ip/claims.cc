@@ -1,0 +1,66 @@
+#include "agents/native/ip/claims.h"
+
+#include <optional>
+
+#include "agents/native/common/file_lock.h"
+#include "agents/native/common/small_file.h"
+#include "lib/base/strings.h"
+
+namespace systole::native::ip {
+namespace {
+
+constexpr std::string_view kClaimsHeader = "systole-addresses 1";
+constexpr std::chrono::seconds kClaimsLockWait{5};
+
+std::string claims_path(const std::string& state_directory) {
+  return state_directory + "/systole-addresses";
+}
+
+std::optional<Claim> parse_claim(std::string_view line) {
+  const std::vector<std::string_view> fields = base::split(line, " ");
+  if (fields.size() < 5) return std::nullopt;
+  const auto address = netlink::IpAddress::parse(fields[0]);
+  const auto prefix_length = base::parse_integer<int>(fields[1]);
+  const auto link = base::parse_integer<int>(fields[2]);
+  if (!address || !prefix_length || !link) return std::nullopt;
+  const auto resource = line.substr(static_cast<size_t>(fields[4].data() - line.data()));
+  return Claim{*address, *prefix_length, *link, fields[3] == "named", std::string(resource)};
+}
+
+}  // namespace
+
+bool Claim::is_for(const netlink::InterfaceAddress& entry) const {
+  return address == entry.address && prefix_length == entry.prefix_length && link == entry.link;
+}
+
+base::Result<Claims> read_claims(const std::string& state_directory) {
+  const std::string path = claims_path(state_directory);
+  const base::Result<std::string> text = read_file(path);
+  if (!text && text.error().code == base::Errc::kNoSuchFile) return Claims();
+  if (!text) return text.error();
+  const std::vector<std::string_view> lines = base::split(*text, "\n");
+  if (!lines.empty() && lines.front() != kClaimsHeader) {
+    return {base::Errc::kVersion, base::cat("cannot read ", path, ": the format is unknown")};
+  }
+  Claims claims;
+  for (const std::string_view line : lines) {
+    if (std::optional<Claim> claim = parse_claim(line)) claims.push_back(*std::move(claim));
+  }
+  return claims;
+}
+
+base::Result<process::UniqueFd> lock_claims(const std::string& state_directory) {
+  return lock_file(claims_path(state_directory) + ".lock", kClaimsLockWait);
+}
+
+base::Result<void> write_claims(const std::string& state_directory, const Claims& claims) {
+  if (claims.empty()) return remove_file(claims_path(state_directory));
+  std::string text = base::cat(kClaimsHeader, "\n");
+  for (const Claim& claim : claims) {
+    text += base::cat(claim.address.text(), " ", claim.prefix_length, " ", claim.link,
+                      claim.names_interface ? " named " : " routed ", claim.resource, "\n");
+  }
+  return replace_file(claims_path(state_directory), text);
+}
+
+}  // namespace systole::native::ip

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "lib/base/result.h"
+#include "lib/netlink/addresses.h"
+#include "lib/process/unique_fd.h"
+
+/// Which resource holds which address. The kernel does not know that.
+///
+/// The file "systole-addresses" in the state directory records it. Its first line is
+/// "systole-addresses 1". Each other line is "ADDRESS PREFIX_LENGTH LINK named|routed RESOURCE".
+namespace systole::native::ip {
+
+struct Claim {
+  netlink::IpAddress address;
+  int prefix_length = 0;
+  int link = 0;                  ///< the index of the interface
+  bool names_interface = false;  ///< the resource has the parameter `nic`
+  std::string resource{};
+
+  bool is_for(const netlink::InterfaceAddress& entry) const;
+  friend bool operator==(const Claim&, const Claim&) = default;
+};
+using Claims = std::vector<Claim>;
+
+/// Needs no lock. kVersion if a later release has written the file.
+base::Result<Claims> read_claims(const std::string& state_directory);
+
+/// Hold this lock from read_claims() to write_claims(), and while adding or removing an address.
+base::Result<process::UniqueFd> lock_claims(const std::string& state_directory);
+
+base::Result<void> write_claims(const std::string& state_directory, const Claims& claims);
+
+}  // namespace systole::native::ip
