@@ -47,6 +47,7 @@ constexpr std::array kParameters = {
               .choices = "exit lsb ocf heartbeat",
               .summary = "Convention of the monitor command",
               .description =
+                  "A command that is killed by a signal has failed. "
                   "exit: 0 is running and other codes are stopped. lsb and ocf: the exit "
                   "codes of that standard. heartbeat: the exit code is 0 and the output "
                   "contains 'running' or 'OK'. The default is exit for monitor_cmd, lsb for a "
@@ -98,8 +99,18 @@ State remembered(const Call& call) {
   return read_state(call, kName).value_or(State::kStarting);
 }
 
-Outcome service_state(const Call& call, Shell& shell) {
+/// What the answer of the monitor command says about the service.
+Outcome state_from(const Call& call, const Line& line, const Answer& answer) {
   constexpr int kLastLsbStopped = 3;
+  if (!answer.problem.ok()) return answer.failure(line.parameter);
+  const std::string_view style = status_style(call);
+  if (answer.code == 0 && (style != "heartbeat" || text_says_running(answer.out))) return {};
+  const bool failed = (style == "lsb" && answer.code > kLastLsbStopped) ||
+                      (style == "ocf" && answer.code != static_cast<int>(Exit::kNotRunning));
+  return failed ? answer.failure(line.parameter) : Outcome{Exit::kNotRunning, answer.summary};
+}
+
+Outcome service_state(const Call& call, Shell& shell) {
   if (!has_monitor(call)) {
     const State state = remembered(call);
     if (state == State::kStopped) return {Exit::kNotRunning};
@@ -107,13 +118,7 @@ Outcome service_state(const Call& call, Shell& shell) {
                                     : Outcome{Exit::kGeneric, "The start did not finish"};
   }
   const Line line = line_for(call, "monitor_cmd", "status");
-  const Answer answer = shell.run(line.text);
-  if (!answer.problem.ok()) return answer.failure(line.parameter);
-  const std::string_view style = status_style(call);
-  if (answer.code == 0 && (style != "heartbeat" || text_says_running(answer.out))) return {};
-  const bool failed = (style == "lsb" && answer.code > kLastLsbStopped) ||
-                      (style == "ocf" && answer.code != static_cast<int>(Exit::kNotRunning));
-  return failed ? answer.failure(line.parameter) : Outcome{Exit::kNotRunning, answer.summary};
+  return state_from(call, line, shell.run(line.text));
 }
 
 bool is_relative_path(std::string_view script) {
@@ -190,7 +195,11 @@ bool has_usable_monitor(const Call& call, Shell& shell) {
 bool is_broken_and_stopped(const Call& call, Shell& shell) {
   if (remembered(call) != State::kStopped) return false;
   if (call.check() && validate_with(call, shell).exit != Exit::kConfigured) return false;
-  return !has_usable_monitor(call, shell) || !service_state(call, shell).ok();
+  if (!has_usable_monitor(call, shell)) return true;
+  const Line line = line_for(call, "monitor_cmd", "status");
+  const Answer answer = shell.run(line.text);
+  // A command that was killed or timed out has not looked for the service.
+  return answer.problem.exit != Exit::kGeneric && !state_from(call, line, answer).ok();
 }
 
 Outcome stop(const Call& call) {

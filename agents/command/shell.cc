@@ -24,6 +24,8 @@ constexpr milliseconds kGrace{200};
 constexpr milliseconds kReserve{1000};
 constexpr int kNotExecutable = 126;
 constexpr int kNotFound = 127;
+/// A shell exits with this number plus that of the signal that killed its last command.
+constexpr int kKilledBase = 128;
 
 /// The agent's own parameters are left out. A Heartbeat script that wraps an OCF agent would
 /// otherwise pass `user` on to that agent.
@@ -117,6 +119,9 @@ Answer Shell::execute(const process::Command& command, milliseconds limit) {
     answer.problem = {Exit::kGeneric, base::cat("timed out after ", timeout.count(), " ms")};
   } else if (ran->end != process::End::kExited) {
     answer.problem = {Exit::kGeneric, "was killed by a signal"};
+  } else if (ran->code > kKilledBase && ran->code < kKilledBase + NSIG) {
+    answer.problem = {Exit::kGeneric,
+                      base::cat("was killed by a signal (exit code ", ran->code, ")")};
   } else if (ran->code == kNotExecutable || ran->code == kNotFound) {
     answer.problem = {Exit::kInstalled, "cannot be executed"};
   }

@@ -120,6 +120,20 @@ class CommandAgentsTest(KitTest):
         self.expect(SCRIPT, "monitor", 7, start_cmd="true", stop_cmd="true", status="heartbeat",
                     monitor_cmd="echo 'no longer running; NOT OK'; exit 3")
 
+    def test_a_killed_command_is_a_failure(self):
+        """The shell around it survives and exits with 128 plus the signal, which does not mean "stopped"."""
+        killed = "sh -c 'kill -s KILL $$'; exit"
+        script = self.folder / "wrapper"
+        script.write_text(f"#!/bin/sh\n{killed}\n")
+        script.chmod(0o755)
+        commands = {"start_cmd": "true", "stop_cmd": killed, "monitor_cmd": killed}
+        for parameters in (commands, commands | {"status": "heartbeat"}, commands | {"start_cmd": "("}, {"script": script},
+                           commands | {"status": "nonsense"}):
+            with self.subTest(parameters=parameters):
+                self.expect(SCRIPT, "monitor", 1, "killed by a signal", **parameters)
+                self.expect(SCRIPT, "stop", 1, "killed by a signal", **parameters)
+        self.expect(SCRIPT, "monitor", 7, **commands | {"monitor_cmd": "exit 255"})
+
     def test_an_init_script_follows_lsb(self):
         """The test's folder replaces /etc/init.d in a mount namespace."""
         inside = ["unshare", "--map-root-user", "--mount", "sh", "-ec", 'mount --bind "$0" /etc/init.d; exec "$@"', self.folder]
