@@ -23,6 +23,11 @@ base::Result<void> reconcile_service(ipvs::Kernel& kernel, const VirtualService&
   base::Result<void> result;
   if (found == present.end()) {
     result = kernel.add_service(wanted.service);
+    // The kernel continues a dump by position, so the list can lack a service if another resource
+    // has removed one meanwhile.
+    if (!result && result.error().code == base::Errc::kExists) {
+      result = kernel.edit_service(wanted.service);
+    }
     if (!result) return result;
   } else if (*found != wanted.service) {
     result = kernel.edit_service(wanted.service);
