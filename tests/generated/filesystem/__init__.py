@@ -9,7 +9,7 @@ from tests.generated.filesystem.trial import DEBIAN, Outcome, Setup, Trial
 from tests.generated.filesystem.world import FSTYPES
 from tests.generated.isolation import isolated
 
-JOBS = 16  # A failing stop waits most of the time.
+JOBS = 8  # A failing stop waits most of the time.
 # Seconds for a stop. A stop that must fail takes all of them, so the first attempt is short.
 SHORT, LONG, FOR_DEBIAN = 2, 20, 4
 MANUAL = pathlib.Path(__file__).resolve().parents[3] / "doc/admin/agents.md"

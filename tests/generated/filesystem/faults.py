@@ -60,11 +60,14 @@ def inject(world: World, fault: str) -> str:
 def remove(world: World, flags: int) -> None:
     """Unmounts the resource behind the agent's back."""
     before = world.mounts()
+    own = mount_id(world.directory)
     kernel.unmount(world.directory, flags)
     gone = before.keys() - world.mounts().keys()
     world.history.held = {process.held for process in world.processes
                          if process.held in gone and before[process.held].device == world.history.device}
     world.history.own = None
+    if own in world.history.held:
+        world.history.detached = own
 
 
 def replace(world: World) -> None:

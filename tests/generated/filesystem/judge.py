@@ -167,7 +167,11 @@ class Judge:
         world = self.world
         if world.kind not in DISKS:
             # No other node can mount a tmpfs, and the source of a bind mount stays writable anyway.
-            return self.remaining({self.own.id} if self.own else set())
+            if self.own:
+                return self.remaining({self.own.id})
+            # Nothing in the kernel shows a descriptor in flight on a mount that somebody else has detached.
+            return [str(process) for process in world.processes if process.held == world.history.detached != -1 and
+                    process.step.how != "file in flight" and not process.is_dead()]
         if not world.superblock.is_active():
             return []
         left = self.remaining({each.id for each in self.before.values() if self.shows_resource(each)} | world.history.held)
@@ -180,7 +184,7 @@ class Judge:
         """What remains of a resource without a disk. It does no damage, but a stop should not leave more than Debian's."""
         if self.world.kind == "tmpfs" and self.world.superblock.is_active():
             return self.remaining(self.copies) or ["the kernel has not released the tmpfs"]
-        return self.remaining(self.copies)
+        return self.remaining(self.copies | self.world.history.held)
 
     def untrue_stop(self, code: int) -> Findings:
         """Judges the exit code of a stop. It must be the first look after the action."""

@@ -35,6 +35,7 @@ class History:
     point: tuple[str, str] = ("", "")  # The resource's mount point.
     submounts: set[tuple[str, str]] = dataclasses.field(default_factory=set)  # Mount points used through the resource.
     held: set[int] = dataclasses.field(default_factory=set)  # The mounts that the test has detached lazily.
+    detached: int = -1  # The resource's own mount, if it is one of them.
 
 
 class World:
