@@ -71,13 +71,6 @@ def is_for_first_results(difference, seen):
     return difference.kind == OTHER_PRIORITY and has_started(difference.node, seen) and difference.original[2] != "MASTER"
 
 
-def is_for_group_fault(difference, seen):
-    """keepalived does not always tell a sync group of a fault that it starts with."""
-    return (difference.kind == "hook for FAULT ran only in Systole" and has_started(difference.node, seen) and
-            len(difference.unit.sections) > 1 and difference.section == difference.unit.name and
-            difference.node not in seen.standing[difference.unit.name])
-
-
 def is_for_member_weight(difference, seen):
     """The weight of an interface changes the priority that a hook gets, and the holder while the interface is down."""
     is_down = any(state.down & weighted_links(difference.unit) for state in seen.original.values())
@@ -100,7 +93,6 @@ EXCUSES = (
     Excuse("election between equal priorities", "between equal priorities", is_for_tie),
     Excuse("the address owner is a backup first", "address owner", is_for_owner),
     Excuse("the priority that the first hook gets", "first results", is_for_first_results),
-    Excuse("the hook of a sync group that starts with a fault", "starts with a fault", is_for_group_fault),
     Excuse("the weight of a member of a sync group", "changes the priority of one instance", is_for_member_weight),
 )
 

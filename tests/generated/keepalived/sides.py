@@ -234,7 +234,8 @@ class Keepalived(Side):
         priorities, instance = {}, unit.sections[0].name
         for name in sorted(self.running):
             log = (self.node(name).directory / "console.log").read_text().rpartition("Starting Keepalived")[2]
-            if re.findall(rf"\({instance}\):? [Ee]ntering (\w+) (?:STATE|state)", log)[-1:] != ["FAULT"]:
+            states = re.findall(rf"(?:\({instance}\):? entering|\({unit.name}\) syncing instances to) (\w+) state", log, re.I)
+            if states[-1:] != ["FAULT"]:
                 changes = re.findall(rf"\({instance}\) Changing effective priority from \d+ to (\d+)", log)
                 priorities[name] = int(changes[-1]) if changes else unit.priorities[name]
         return priorities
