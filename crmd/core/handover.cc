@@ -10,6 +10,7 @@
 #include "crmd/core/membership/roster.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/node_events.h"
+#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -146,6 +147,7 @@ std::map<NodeNumber, std::string> nodes_that_stay_stopped(const ControllerState&
     if (!erased && !state.quorum.members.contains(node)) continue;
     // The history of a node that was stopped in maintenance mode is not in the record.
     if (may_run_services(state.replica, node) || !state.replica.names.contains(node)) continue;
+    if (is_target_of_unfinished_migration(state.replica, node)) continue;
     nodes[node] = node_name(state.replica, node);
   }
   return nodes;

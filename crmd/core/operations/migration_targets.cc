@@ -110,6 +110,24 @@ xml::Element latest_migration_to(const Replica& replica, const Operation& operat
   return entry && entry.attribute("migrate_target") == operation.node ? entry : xml::Element();
 }
 
+bool is_target_of_unfinished_migration(const Replica& replica, NodeNumber node) {
+  const std::string name = node_name(replica, node);
+  const xml::Element resources = recorded_resources(replica, attribute_node_id(replica, name));
+  if (!resources) return false;
+  for (const xml::Element record : resources.children("lrm_resource")) {
+    const auto source = record.attribute(kMigrationSource);
+    const xml::Element origin =
+        source ? recorded_resource(replica, *source, record.id()) : xml::Element();
+    if (!origin || !may_be_running(origin)) continue;
+    for (const xml::Element entry : origin.children("lrm_rsc_op")) {
+      const bool leads_here =
+          entry.attribute("operation") == "migrate_to" && entry.attribute("migrate_target") == name;
+      if (leads_here && !is_followed(entry, record)) return true;
+    }
+  }
+  return false;
+}
+
 void reprobe_migration_targets(const OperationContext& state, const std::string& node) {
   reprobe(state, arrivals_from(state, node), 3);
 }

@@ -28,6 +28,9 @@ std::optional<std::string> migration_target_to_mark(const OperationContext& stat
 /// none, or if the node's record was erased since.
 xml::Element latest_migration_to(const Replica& replica, const Operation& operation);
 
+/// Whether a migration may have left a resource on `node` that the node's own records do not show.
+bool is_target_of_unfinished_migration(const Replica& replica, NodeNumber node);
+
 /// To be called before the history of a lost node is erased. `node` is its id.
 void reprobe_migration_targets(const OperationContext& state, const std::string& node);
 
