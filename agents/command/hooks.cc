@@ -5,7 +5,6 @@
 #include <cctype>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "agents/command/check_result.h"
@@ -157,12 +156,11 @@ base::Result<void> write_role(const std::string& path, Role role) {
   return native::replace_file(path, base::cat(kRoleVersion, name_of(role), "\n"));
 }
 
-void run_hook(const Call& call, Shell& shell, Role previous, Role role) {
+void run_hook(const Call& call, Shell& shell, Role role) {
   const std::string parameter = base::cat("on_", name_of(role));
   if (role == Role::kLeaving || !call.is_set(parameter)) return;
   const Answer answer =
-      shell.run(base::cat("priority=", effective_priority(call), " previous=", name_of(previous),
-                          "\n", call.text(parameter)));
+      shell.run(base::cat("priority=", effective_priority(call), "\n", call.text(parameter)));
   if (!answer.succeeded()) {
     base::log(base::LogLevel::kWarning, answer.failure(parameter).reason, ", ignoring");
   }
@@ -177,11 +175,10 @@ base::Result<void> change_role(const Call& call, RoleEvent event) {
   const base::Result<Role> role = read_role(path);
   if (!role) return role.error();
   const bool ends = event == RoleEvent::kReleased && is_shutting_down(call, shell);
-  Role previous = *role == Role::kLeaving ? Role::kMaster : *role;
   for (const Role next :
        roles_after(*role, event, ends ? Role::kStopped : idle_role(call, *role))) {
     if (auto written = write_role(path, next); !written) return written;
-    run_hook(call, shell, std::exchange(previous, next), next);
+    run_hook(call, shell, next);
   }
   return {};
 }
@@ -250,8 +247,7 @@ constexpr std::array kActions = {
 constexpr native::Agent kAgent{
     kName, "Runs commands when the role of a node changes",
     "Runs a command when a node becomes the master or a backup of a group, has a fault, or leaves "
-    "the cluster, as the notification scripts of keepalived do. A failed command is only logged. "
-    "A command gets the role before the change as $previous: master, backup, fault or stop.",
+    "the cluster, as the notification scripts of keepalived do. A failed command is only logged.",
     kParameters, kActions};
 
 }  // namespace

@@ -6,9 +6,11 @@
 #include <cstdlib>
 #include <string>
 
+#include "agents/command/auto_status.h"
 #include "agents/command/shell.h"
 #include "agents/command/state_file.h"
 #include "agents/native/common/agent.h"
+#include "lib/base/log.h"
 #include "lib/base/shell_quote.h"
 
 namespace systole::command {
@@ -44,13 +46,15 @@ constexpr std::array kParameters = {
               .description = "Shell words that come before the action, as in Heartbeat."},
     Parameter{.name = "status",
               .type = native::Type::kSelect,
-              .choices = "exit lsb ocf heartbeat",
+              .choices = "exit lsb ocf heartbeat auto",
               .summary = "Convention of the monitor command",
               .description =
                   "A command that is killed by a signal has failed. "
                   "exit: 0 is running and other codes are stopped. lsb and ocf: the exit "
                   "codes of that standard. heartbeat: the exit code is 0 and the output "
-                  "contains 'running' or 'OK'. The default is exit for monitor_cmd, lsb for a "
+                  "contains 'running' or 'OK'. auto: the command counts only after it has shown "
+                  "the service running; until then the agent remembers whether it started the "
+                  "service. The default is exit for monitor_cmd, lsb for a "
                   "script in /etc/init.d, and heartbeat for other scripts."},
     kUserParameter};
 
@@ -81,12 +85,6 @@ bool has_monitor(const Call& call) {
   return call.is_set("monitor_cmd") || call.is_set("script");
 }
 
-bool text_says_running(const std::string& text) {
-  const std::string lower = base::to_lower(text);
-  if (lower.find("not running") != std::string::npos) return false;
-  return lower.find("running") != std::string::npos || text.find("OK") != std::string::npos;
-}
-
 std::string_view status_style(const Call& call) {
   if (call.is_set("status")) return call.text("status");
   if (call.is_set("monitor_cmd")) return "exit";
@@ -102,6 +100,7 @@ State remembered(const Call& call) {
 /// What the answer of the monitor command says about the service.
 Outcome state_from(const Call& call, const Line& line, const Answer& answer) {
   constexpr int kLastLsbStopped = 3;
+  if (status_style(call) == "auto") return AutoStatus(call).judge(answer, remembered(call));
   if (!answer.problem.ok()) return answer.failure(line.parameter);
   const std::string_view style = status_style(call);
   if (answer.code == 0 && (style != "heartbeat" || text_says_running(answer.out))) return {};
@@ -155,6 +154,9 @@ Outcome remember(const Call& call, State state) {
 }
 
 Outcome forget(const Call& call) {
+  if (const base::Result<void> removed = AutoStatus(call).forget(); !removed) {
+    return native::failed(removed.error());
+  }
   return remember(call, State::kStopped);
 }
 
@@ -168,9 +170,45 @@ Outcome wait_for_state(const Call& call, Shell& shell, Exit wanted) {
                     " in time", state.reason.empty() ? "" : ": ", state.reason)};
 }
 
+bool is_auto(const Call& call) {
+  return has_monitor(call) && status_style(call) == "auto";
+}
+
+/// A start for the convention `auto`. It succeeds even if the status does not confirm it.
+Outcome start_and_learn(const Call& call, Shell& shell) {
+  constexpr std::chrono::seconds kPatience{5};
+  const Line status_line = line_for(call, "monitor_cmd", "status");
+  AutoStatus status(call);
+  const Answer before = shell.run(status_line.text);
+  if (status.judge(before, remembered(call)).ok()) return remember(call, State::kStarted);
+  // A status that was killed has not shown its exit code for a stopped service.
+  const Answer stopped = before.problem.exit == Exit::kGeneric ? Answer{} : before;
+  if (Outcome saved = native::outcome_of(status.begin(stopped)); !saved.ok()) return saved;
+  if (Outcome saved = remember(call, State::kStarting); !saved.ok()) return saved;
+  const Line line = line_for(call, "start_cmd", "start");
+  if (const Answer answer = shell.run(line.text); !answer.succeeded()) {
+    return answer.failure(line.parameter);
+  }
+  const auto deadline = std::chrono::steady_clock::now() + kPatience;
+  Answer after = shell.run(status_line.text);
+  while (!status.judge(after, State::kStarting).ok()) {
+    // An answer of 0 that says nothing will not change any more.
+    const bool is_final = AutoStatus::is_refusal(after) || (after.succeeded() && after.out.empty());
+    if (is_final || std::chrono::steady_clock::now() >= deadline || !shell.pause(kPollPause)) {
+      base::log(
+          base::LogLevel::kWarning,
+          "The status does not show the service running, so it is not monitored until it does");
+      break;
+    }
+    after = shell.run(status_line.text);
+  }
+  return remember(call, State::kStarted);
+}
+
 Outcome start(const Call& call) {
   Shell shell(call);
   if (Outcome valid = validate_with(call, shell); !valid.ok()) return valid;
+  if (is_auto(call)) return start_and_learn(call, shell);
   Outcome before = service_state(call, shell);
   if (before.exit == Exit::kInstalled) return before;
   if (before.ok()) return remember(call, State::kStarted);
@@ -218,6 +256,10 @@ Outcome stop(const Call& call) {
   const bool ended = answer.problem.exit != Exit::kGeneric;
   if (!answer.succeeded() && !(stopped && ended)) {
     return {Exit::kGeneric, answer.failure(line.parameter).reason};
+  }
+  // An unproven status would go on repeating what the agent remembers.
+  if (is_auto(call) && !AutoStatus(call).is_proven()) {
+    if (Outcome forgotten = forget(call); !forgotten.ok()) return forgotten;
   }
   const Outcome down =
       has_monitor(call) ? wait_for_state(call, shell, Exit::kNotRunning) : Outcome{};
