@@ -159,11 +159,23 @@ class NativeNetwork(unittest.TestCase):
         index = self.shell(self.node, "cat /sys/class/net/eth0/ifindex")
         self.shell(self.node, f"ip address add {V4}/24 dev eth0")
         for version, code in ((2, 1), (1, 0)):
-            self.shell(self.node, f"printf 'systole-addresses {version}\\n{V4} 24 {index} named other\\n' "
+            self.shell(self.node, f"printf 'systole-addresses {version}\\n{V4} 24 {index} named 0 other\\n' "
                                   f">{self.state}/systole-addresses")
             self.expect(code, "stop", ip=V4, nic="eth1")
             self.assertEqual(self.holders(V4), ["eth0"])
-            self.assertIn("named other", self.shell(self.node, f"cat {self.state}/systole-addresses"))
+            self.assertIn("named 0 other", self.shell(self.node, f"cat {self.state}/systole-addresses"))
+
+    def test_the_only_address_of_another_interface_is_left_alone(self):
+        self.shell(self.node, f"ip link add eth1 up type veth peer eth2; ip address add {V4}/24 dev eth1")
+        for code, action in ((7, "monitor"), (0, "start"), (0, "stop")):
+            self.expect(code, action, ip=V4, nic="eth0")
+        self.assertEqual(self.holders(V4), ["eth1"])
+
+    def test_a_renamed_resource_finds_the_address_that_it_has_adopted(self):
+        self.shell(self.node, f"ip address add {V4}/25 dev eth0")
+        self.expect(0, "monitor", ip=V4, cidr_netmask="24")
+        self.expect(0, "stop", instance="renamed", ip=V4, cidr_netmask="24")
+        self.assertEqual(self.holders(V4), [])
 
     def test_the_nodes_second_card_is_no_other_machine(self):
         self.shell(self.node, "ip link add eth1 up type veth peer eth2; ip link set eth2 up;"

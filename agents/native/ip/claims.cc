@@ -18,13 +18,15 @@ std::string claims_path(const std::string& state_directory) {
 
 std::optional<Claim> parse_claim(std::string_view line) {
   const std::vector<std::string_view> fields = base::split(line, " ");
-  if (fields.size() < 5) return std::nullopt;
+  if (fields.size() < 6) return std::nullopt;
   const auto address = netlink::IpAddress::parse(fields[0]);
   const auto prefix_length = base::parse_integer<int>(fields[1]);
   const auto link = base::parse_integer<int>(fields[2]);
-  if (!address || !prefix_length || !link) return std::nullopt;
-  const auto resource = line.substr(static_cast<size_t>(fields[4].data() - line.data()));
-  return Claim{*address, *prefix_length, *link, fields[3] == "named", std::string(resource)};
+  const auto configured = base::parse_integer<int>(fields[4]);
+  if (!address || !prefix_length || !link || !configured) return std::nullopt;
+  const auto resource = line.substr(static_cast<size_t>(fields[5].data() - line.data()));
+  return Claim{*address,    *prefix_length,       *link, fields[3] == "named",
+               *configured, std::string(resource)};
 }
 
 }  // namespace
@@ -58,7 +60,8 @@ base::Result<void> write_claims(const std::string& state_directory, const Claims
   std::string text = base::cat(kClaimsHeader, "\n");
   for (const Claim& claim : claims) {
     text += base::cat(claim.address.text(), " ", claim.prefix_length, " ", claim.link,
-                      claim.names_interface ? " named " : " routed ", claim.resource, "\n");
+                      claim.names_interface ? " named " : " routed ", claim.configured_length, " ",
+                      claim.resource, "\n");
   }
   return replace_file(claims_path(state_directory), text);
 }

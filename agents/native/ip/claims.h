@@ -10,7 +10,8 @@
 /// Which resource holds which address. The kernel does not know that.
 ///
 /// The file "systole-addresses" in the state directory records it. Its first line is
-/// "systole-addresses 1". Each other line is "ADDRESS PREFIX_LENGTH LINK named|routed RESOURCE".
+/// "systole-addresses 1". Each other line has the fields of a Claim:
+/// "ADDRESS PREFIX_LENGTH LINK named|routed CONFIGURED_LENGTH RESOURCE".
 namespace systole::native::ip {
 
 struct Claim {
@@ -18,6 +19,7 @@ struct Claim {
   int prefix_length = 0;
   int link = 0;                  ///< the index of the interface
   bool names_interface = false;  ///< the resource has the parameter `nic`
+  int configured_length = 0;     ///< its parameter `cidr_netmask`, or 0
   std::string resource{};
 
   bool is_for(const netlink::InterfaceAddress& entry) const;

@@ -54,7 +54,7 @@ Result<void> claim_entry(const Call& call, const Identity& identity,
   if (!claims) return claims.error();
   std::erase_if(*claims, [&](const Claim& claim) { return claim.is_for(entry); });
   claims->push_back({entry.address, entry.prefix_length, entry.link, !identity.nic.empty(),
-                     std::string(call.instance())});
+                     identity.prefix_length.value_or(0), std::string(call.instance())});
   return write_claims(call.state_directory(), *claims);
 }
 

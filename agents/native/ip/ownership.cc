@@ -32,9 +32,10 @@ std::optional<Owner> evident_owner(const Survey& survey, const InterfaceAddress&
       return elsewhere && !on_vmac ? Owner::kMisplaced : Owner::kResource;
     }
     // A claim that fits this resource's parameters is its own, from before it was renamed.
-    const bool fits = !elsewhere && !has_other_prefix(survey, entry) &&
-                      (!identity.nic.empty() || !claim->names_interface);
-    return fits ? Owner::kResource : Owner::kOther;
+    const bool fits_link = identity.nic.empty() ? !claim->names_interface : !elsewhere;
+    const int wanted = identity.prefix_length.value_or(0);
+    const bool fits_prefix = wanted == claim->configured_length || wanted == entry.prefix_length;
+    return fits_link && fits_prefix ? Owner::kResource : Owner::kOther;
   }
   if (on_vmac) return Owner::kResource;
   if (hides_addresses(link) && link.index != survey.nic) return Owner::kOther;
@@ -99,7 +100,7 @@ bool is_nodes_own(const Survey& survey, const InterfaceAddress& entry) {
   // An address from DHCP or a router advertisement has a lifetime.
   if ((entry.flags & IFA_F_PERMANENT) == 0) return true;
   if (!survey.started_without_claim && carries_default_route(survey, entry)) return true;
-  return !fits_parameters(survey, entry) && !has_companion(survey, entry, survey.nic);
+  return !fits_parameters(survey, entry);
 }
 
 }  // namespace

@@ -159,6 +159,8 @@ class Play:
             self.report.features.add("route with the address as its source")
             destination = "default metric 10" if link.default_route else self.plan.prefix(40 + number)
             self.change(f"route replace {destination} via {gateway} dev {link.name} src {entry.address}")
+        elif self.plan.twins and not link.has_own and resource.adder != "agent":
+            return  # The address would look exactly like one for which the twin has a wrong `nic`.
         elif not any(each.is_own for each in self.plan.resources):
             self.report.features.add("later address of the same network")
             self.change(f"address add {self.plan.address(link.network, 70 + number)}/{self.plan.length} dev {link.name}")

@@ -131,7 +131,7 @@ class Arrangement:  # pylint: disable=too-many-instance-attributes  # It is a re
 
     def draw_resources(self) -> None:
         """Draws one to three resources."""
-        for number in range(self.random.randint(1, 3)):
+        for number in range(self.random.randint(1, 2 if self.twins and not self.links[0].has_own else 3)):
             link, host = self.random.choice(self.links), 10 + number
             if self.twins and number < 2:
                 link, host = self.links[number], 10
