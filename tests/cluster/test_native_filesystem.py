@@ -182,6 +182,13 @@ class NativeMounts(Namespace):
         self.assertEqual([pid for pid in users + others if self.lives(pid)], others)
         self.assertEqual(self.mounted(), ["/mnt/export"])
 
+    def test_a_submount_goes_with_its_copies_also_if_they_are_hidden(self):
+        self.shell("mkdir -p /mnt/source/part/sub /mnt/srv; mount --bind /mnt/srv /mnt/srv")
+        self.expect(0, "start", **BIND, directory="/mnt/srv/data")
+        self.shell("mount -t tmpfs sub /mnt/srv/data/sub")
+        self.expect(0, "stop", **BIND, directory="/mnt/srv/data")
+        self.assertEqual(self.mounted(), ["/mnt/srv"])
+
     def test_a_bind_mount_is_still_the_resource_after_its_source_was_renamed(self):
         self.shell("mkdir -p /mnt/source/part; touch /mnt/source/file /mnt/file")
         file = BIND | {"device": "/mnt/source/file", "directory": "/mnt/file"}
@@ -374,6 +381,14 @@ class NativeDisks(Namespace):
         self.shell(f"mkdir {DATA}/jail; mount --rbind /mnt/host {DATA}/jail")
         self.assert_stop_frees(disk, [self.user(f"cd {DATA}/jail/shm", SLAVE)], [self.user("cd /mnt/host/shm")])
         self.assertEqual(self.mounted(), ["/mnt/host/shm"])
+
+    def test_stop_removes_all_mounts_of_an_image_that_lies_on_the_resource(self):
+        self.shell("mkdir -p /mnt/source/part/sub")
+        self.expect(0, "start", **BIND)
+        self.shell(f"cp {self.image('a')} {DATA}/image; mount {DATA}/image {DATA}/sub")
+        self.assertIn("/mnt/source/part/sub", self.mounted())
+        self.expect(0, "stop", **BIND)
+        self.assertEqual(self.mounted(), [])
 
     @unittest.skipUnless(has_file_system("btrfs"), "needs Btrfs and mkfs.btrfs")
     def test_each_btrfs_resource_frees_its_subvolume_and_the_last_one_the_disk(self):

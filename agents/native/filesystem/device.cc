@@ -58,10 +58,15 @@ uint64_t disk_sequence(dev_t number) {
   return base::parse_integer<uint64_t>(base::trim(text)).value_or(0);
 }
 
+std::string backing_file(dev_t number) {
+  std::string path = disk_attribute(number, "loop/backing_file");
+  if (path.ends_with('\n')) path.pop_back();
+  return path;
+}
+
 bool is_loop_of(dev_t number, const std::string& image) {
   // The path only preselects, because another namespace can have another file there.
-  const std::string name = base::cat(image.substr(image.rfind('/') + 1), "\n");
-  if (!disk_attribute(number, "loop/backing_file").ends_with(name)) return false;
+  if (!backing_file(number).ends_with(image.substr(image.rfind('/') + 1))) return false;
   const process::UniqueFd device(open(block_path(number, "").c_str(), O_RDONLY | O_CLOEXEC));
   loop_info64 loop{};
   struct stat status {};

@@ -29,6 +29,9 @@ std::string block_path(dev_t number, const std::string& hint);
 /// number. 0 if it is unknown.
 uint64_t disk_sequence(dev_t number);
 
+/// The path by which a loop device has opened its file, in any namespace. Empty for other devices.
+std::string backing_file(dev_t number);
+
 /// Whether the block device is a loop device for this image file.
 bool is_loop_of(dev_t number, const std::string& image);
 

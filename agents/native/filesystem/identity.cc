@@ -88,12 +88,20 @@ const Mount* find_own_mount(const Call& call, const Config& config, const Mounts
   const std::optional<Record> record = read_record(call, config);
   const Mount* own = record ? find_mount(table, record->mount.id) : nullptr;
   if (record && own != nullptr && !is_remembered(config, *record, *own, table)) own = nullptr;
-  // From the newest mount to the oldest, so that a stack of mounts is followed down.
-  for (auto mount = table.rbegin(); mount != table.rend(); ++mount) {
-    if (mount->target != config.directory || (own != nullptr && own->parent != mount->id)) continue;
-    if (shows_device(config, *mount, table)) own = &*mount;
+  // Down the stack of mounts on the directory, or on from the remembered mount.
+  const Mount* layer =
+      own != nullptr ? find_mount(table, own->parent) : containing_mount(table, config.directory);
+  for (size_t depth = 0; depth < table.size(); ++depth) {
+    if (layer == nullptr || layer->target != config.directory) break;
+    if (shows_device(config, *layer, table)) own = layer;
+    layer = find_mount(table, layer->parent);
   }
-  return own;
+  // A hidden mount can be a mere copy, which matters only if it holds a disk.
+  if (own != nullptr || config.kind != Kind::kDisk) return own;
+  const auto hidden = std::ranges::find_if(table, [&](const Mount& mount) {
+    return mount.target == config.directory && shows_device(config, mount, table);
+  });
+  return hidden == table.end() ? nullptr : &*hidden;
 }
 
 Record remember(const Call& call, const Config& config, const Mount& mount, const Mounts& table) {

@@ -86,6 +86,10 @@ class Planner {
       if (!claim_.known.empty() && claim_.known.contains(key_of(node))) take(node);
     }
     if (own_ != nullptr) take_tree_and_copies();
+    for (Node& top : nodes_) {
+      if (!claim_.images.contains(top.mount->number)) continue;
+      for (Node* node : tree_of(top)) take(*node);
+    }
     if (claim_.owns_file_system) {
       take_other_mounts();
     } else {
@@ -270,6 +274,26 @@ class Planner {
     return false;
   }
 
+  static bool are_on_peers(const Node& one, const Node& other) {
+    return one.parent->mount->peer_group == other.parent->mount->peer_group;
+  }
+
+  /// Whether the mount was made on the resource, so that all its followers are mere copies. A table
+  /// lists an original before its copies, but nothing tells the order between two namespaces.
+  static bool began_in_resource(const Node& node, const std::vector<Node*>& followers) {
+    const Node* first = &node;
+    for (const Node* follower : followers) {
+      if (follower->space == node.space) first = std::min(first, follower);
+    }
+    return node.space == 0 && first->is_owned() &&
+           std::ranges::all_of(followers, [&](const Node* each) {
+             const bool is_copy =
+                 each->mount->number == node.mount->number && each->mount->root == node.mount->root;
+             return each->is_owned() ||
+                    (is_copy && (each->space == 0 || !are_on_peers(node, *each)));
+           });
+  }
+
   /// Adds the mounts that the step removes by propagation to `removed`.
   Step step_for(const Node& node, std::set<const Node*>& removed) const {
     Step step{.space = node.space, .mount = *node.mount, .is_in_root = node.mount->target == "/"};
@@ -278,10 +302,12 @@ class Planner {
     }
     const std::vector<Node*> followers = followers_of(node);
     if (!std::ranges::all_of(followers, &Node::is_owned) && node.parent->is_owned() &&
-        !node.is_cover()) {
+        !node.is_cover() && (claim_.is_stuck || !began_in_resource(node, followers))) {
       step.isolate = *node.parent->mount;
     } else if (!step.is_in_root) {
-      removed.insert(followers.begin(), followers.end());
+      for (const Node* follower : followers) {
+        if (!claim_.is_stuck || are_on_peers(node, *follower)) removed.insert(follower);
+      }
     }
     removed.insert(&node);
     return step;

@@ -22,7 +22,14 @@ struct Claim {
   bool is_attached = false;  ///< whether that is still in the table
   /// Whether it also owns the other mounts of this file system, in all namespaces.
   bool owns_file_system = false;
+  /// Whether unmounts fail although no user can be found. A copy that propagation would remove may
+  /// be busy then, so the steps rely on propagation only where they must.
+  bool is_stuck = false;
   std::set<int> spared;  ///< the ids of mounts in the agent's namespace that have another owner
+  /// The numbers of the file systems in image files that lie on the resource's mount and are
+  /// mounted below it. Any mount of them keeps the resource busy, so none of them is a stranger's
+  /// original.
+  std::set<dev_t> images;
   /// Plan::keys of earlier plans. An unmount removes the links by which the copies were recognised.
   std::set<std::string> known;
 };

@@ -1,6 +1,7 @@
 #include "agents/native/filesystem/actions.h"
 
 #include <sys/mount.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 #include <algorithm>
 #include <cerrno>
@@ -137,16 +138,37 @@ class Stopper {
     }
     claim_.mount = record_.mount;
     claim_.is_attached = own != nullptr;
+    claim_.is_stuck = idle_rounds_ >= kIdleRounds;
     // The number of a file system that has ended can belong to another one at once. So this
     // question must come after the tables have been read.
     claim_.owns_file_system =
         record_.disk != 0 ? own != nullptr || is_disk_held() : watch_ && watch_->is_alive();
+    std::erase_if(claim_.images, [&](dev_t number) { return !is_own_image(number); });
     claim_.spared = mounts_of_other_resources(call_, table);
     claim_.spared.insert(older_.begin(), older_.end());
     plan_ = make_plan(spaces_, claim_);
+    if (find_images()) plan_ = make_plan(spaces_, claim_);
     claim_.known = plan_.keys;
     std::erase_if(detached_, [&](const auto& mount) { return is_listed(spaces_, mount.first); });
     return {};
+  }
+
+  bool is_own_image(dev_t number) const {
+    if (!claim_.is_attached || number == record_.mount.number || major(number) == 0) return false;
+    const std::string image = backing_file(number);
+    // Checking the file itself could wait for a dead server.
+    return is_within(image, record_.mount.target) &&
+           (is_remote_type(record_.mount.type) || is_loop_of(number, image));
+  }
+
+  /// Whether the plan has a submount from an image that is not in the claim yet.
+  bool find_images() {
+    const size_t before = claim_.images.size();
+    for (const Mount& mount : plan_.mounts) {
+      if (!claim_.images.contains(mount.number) && is_own_image(mount.number))
+        claim_.images.insert(mount.number);
+    }
+    return claim_.images.size() > before;
   }
 
   /// A file system in memory has no device whose release could be seen.
