@@ -14,6 +14,7 @@ JOBS = 8  # A failing stop waits most of the time.
 SHORT, LONG, FOR_DEBIAN = 2, 20, 4
 MANUAL = pathlib.Path(__file__).resolve().parents[3] / "doc/admin/agents.md"
 SECOND_MOUNT = "That mount is outside of the cluster's control, and would go on writing to the disk after a failover."
+COVERED_COPY = "A covered copy stays if the unmount of its submounts could propagate to an original"
 
 
 def prepare(options: Options) -> None:
@@ -58,6 +59,8 @@ def check_plan(plan: Plan, options: Options, stop_timeout: int) -> Report:
         theirs = attempt(plan, options, Setup(FOR_DEBIAN, "stop"))
         if theirs.leftovers or theirs.failed or theirs.report.failures:
             ours.report.verdicts.add("stop: a tmpfs or a copy of a bind mount remained; Debian's agent did no better")
+        elif ours.only_covered_copies and is_in_manual(COVERED_COPY):
+            ours.report.verdicts.add("stop: only Debian's agent removed a covered copy, but the manual says why that is unsafe")
         else:
             ours.report.fail("stop left a mount that Debian's agent safely removed", ours.leftovers[0])
     return ours.report

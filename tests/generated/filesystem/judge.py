@@ -186,6 +186,12 @@ class Judge:
             return self.remaining(self.copies) or ["the kernel has not released the tmpfs"]
         return self.remaining(self.copies | self.world.history.held)
 
+    def left_only_covered_copies(self) -> bool:
+        """Whether each remaining copy has both a mount on top of it and a submount."""
+        left = [self.after[number] for number in self.copies & self.after.keys()]
+        return bool(left) and all({child.target == each.target for child in self.after.values() if child.parent == each.id} ==
+                                  {True, False} for each in left)
+
     def untrue_stop(self, code: int) -> Findings:
         """Judges the exit code of a stop. It must be the first look after the action."""
         left = self.writers()

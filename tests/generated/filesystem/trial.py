@@ -30,6 +30,7 @@ class Outcome:
     report: Report = dataclasses.field(default_factory=Report)
     failed: dict[str, str] = dataclasses.field(default_factory=dict)  # The reason of a failed start or stop.
     leftovers: list[str] = dataclasses.field(default_factory=list)
+    only_covered_copies: bool = False
     mounted_elsewhere: bool = False  # The kernel had the disk mounted before the start, but not on the directory.
 
 
@@ -87,6 +88,7 @@ class Trial:
         findings = judge.untrue_stop(code) + judge.harm(removable)
         self.outcome.report.failures += findings
         self.outcome.leftovers = judge.leftovers()
+        self.outcome.only_covered_copies = judge.left_only_covered_copies()
         self.world.show()
         if not judge.remaining({judge.own.id} if judge.own else set()):
             self.world.history.own = None
