@@ -14,6 +14,7 @@ systole_core_library(lib_import
     keepalived/checkers.cc
     keepalived/globals.cc
     keepalived/keepalived.cc
+    keepalived/notifications.cc
     keepalived/preprocessor.cc
     keepalived/routes.cc
     keepalived/trackers.cc

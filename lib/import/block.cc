@@ -10,8 +10,8 @@ namespace {
 bool disposes_of(const Disposal& disposal, std::string_view keyword) {
   const std::vector<std::string_view> patterns = base::split(disposal.keywords, " ");
   return std::any_of(patterns.begin(), patterns.end(), [&](std::string_view pattern) {
-    return pattern.ends_with('*') ? keyword.starts_with(pattern.substr(0, pattern.size() - 1))
-                                  : keyword == pattern;
+    if (!pattern.ends_with('*')) return keyword == pattern;
+    return keyword.starts_with(pattern.substr(0, pattern.size() - 1)) && is_made_of(keyword, "_");
   });
 }
 
@@ -54,7 +54,7 @@ const Directive* Block::take(std::string_view keywords, std::string_view target)
   if (found.empty()) return nullptr;
   for (const Directive* directive : found) {
     if (!directive->children.empty()) {
-      conversion_.expected(*directive, "a value and no block", "");
+      conversion_.expected(*directive, "a value and no block");
     } else if (directive != found.back()) {
       conversion_.note(*directive, Outcome::kDropped, "a later line overrides it");
     }
@@ -76,7 +76,7 @@ std::optional<std::string> Block::text(std::string_view keywords, std::string_vi
   const Directive* directive = take_single(keywords, target);
   if (directive == nullptr) return std::nullopt;
   if (!directive->values.empty()) return directive->values.front();
-  conversion_.expected(*directive, "a value", "");
+  conversion_.expected_or_ignored(*directive, "a value");
   return std::nullopt;
 }
 
@@ -88,7 +88,7 @@ std::optional<std::string> Block::choice(std::string_view keywords, std::string_
   for (const std::string& word : words) {
     if (base::equal_ignoring_case(word, directive->value())) return word;
   }
-  conversion_.expected(*directive, "one of " + base::join(words, ", "), directive->value());
+  conversion_.expected_or_ignored(*directive, "one of " + base::join(words, ", "));
   return std::nullopt;
 }
 
@@ -96,7 +96,7 @@ std::optional<int> Block::number(std::string_view keywords, std::string_view tar
                                  Bounds bounds) {
   const Directive* directive = take_single(keywords, target);
   if (directive == nullptr) return std::nullopt;
-  return number_in(conversion_, *directive, directive->value(), bounds);
+  return number_or_ignored(conversion_, *directive, directive->value(), bounds);
 }
 
 std::optional<Duration> Block::seconds(std::string_view keywords, std::string_view target) {
@@ -104,7 +104,7 @@ std::optional<Duration> Block::seconds(std::string_view keywords, std::string_vi
   if (directive == nullptr) return std::nullopt;
   const std::optional<Duration> duration = parse_seconds(directive->value());
   if (duration && *duration >= Duration(10) && *duration <= std::chrono::hours(24)) return duration;
-  conversion_.expected(*directive, "seconds from 0.01 to 86400", directive->value());
+  conversion_.expected_or_ignored(*directive, "seconds from 0.01 to 86400");
   return std::nullopt;
 }
 
@@ -113,7 +113,7 @@ std::optional<bool> Block::flag(std::string_view keywords, std::string_view targ
   if (directive == nullptr) return std::nullopt;
   if (directive->values.empty()) return true;
   const std::optional<bool> value = base::parse_bool(directive->value());
-  if (!value) conversion_.expected(*directive, "yes, no, on, off, 1 or 0", directive->value());
+  if (!value) conversion_.expected_or_ignored(*directive, "yes, no, on, off, 1 or 0");
   return value;
 }
 
@@ -125,7 +125,7 @@ void Block::finish(std::span<const Disposal> disposals) {
       return disposes_of(item, directive.keyword);
     });
     if (row == disposals.end()) {
-      conversion_.refuse_unless_lenient(directive, "unknown directive in this place");
+      conversion_.refuse_unknown(directive);
     } else {
       conversion_.note_block(directive, row->outcome, row->reason);
     }
@@ -136,21 +136,29 @@ int number_in(Conversion& conversion, const Directive& directive, std::string_vi
               Bounds bounds) {
   const std::optional<int> number = base::parse_integer<int>(text);
   if (number && *number >= bounds.lowest && *number <= bounds.highest) return *number;
-  conversion.expected(
-      directive, base::cat("a whole number from ", bounds.lowest, " to ", bounds.highest), text);
+  conversion.expected(directive,
+                      base::cat("a whole number from ", bounds.lowest, " to ", bounds.highest));
   return bounds.lowest;
+}
+
+std::optional<int> number_or_ignored(Conversion& conversion, const Directive& directive,
+                                     std::string_view text, Bounds bounds) {
+  const std::optional<int> number = base::parse_integer<int>(text);
+  if (number && *number >= bounds.lowest && *number <= bounds.highest) return number;
+  conversion.expected_or_ignored(
+      directive, base::cat("a whole number from ", bounds.lowest, " to ", bounds.highest));
+  return std::nullopt;
 }
 
 Words command_in(Conversion& conversion, const Directive& directive, std::string_view text) {
   if (has_shell_syntax(text)) {
     conversion.expected(directive,
                         "a program and its arguments, not shell syntax; move the command into a "
-                        "script, or write \"/bin/sh -c 'COMMAND'\"",
-                        "");
+                        "script, or write \"/bin/sh -c 'COMMAND'\"");
   }
   const std::optional<Words> words = split_command(text);
   if (words && !words->empty() && !words->front().empty()) return *words;
-  conversion.expected(directive, words ? "a command" : "a closing quote in the command", "");
+  conversion.expected(directive, words ? "a command" : "a closing quote in the command");
   return {"false"};
 }
 
@@ -158,7 +166,7 @@ std::string interface_in(Conversion& conversion, const Directive& directive,
                          std::string_view text) {
   constexpr std::size_t kLongestName = 15;
   if (!is_made_of(text, "._-@+") || text.size() > kLongestName) {
-    conversion.expected(directive, "the name of an interface", text);
+    conversion.expected(directive, "the name of an interface");
   }
   return std::string(text);
 }

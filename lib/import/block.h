@@ -27,7 +27,7 @@ struct Bounds {
 ///
 /// `keywords` are the spellings of one directive, separated by spaces. `target` says what the
 /// directive becomes; a directive that is taken is reported as converted to it. The readers of
-/// values fail the conversion if the value is wrong, and then return nothing.
+/// values give a wrong value to Conversion::expected_or_ignored(), and then return nothing.
 class Block {
  public:
   Block(Conversion& conversion, const std::vector<Directive>& directives)
@@ -64,6 +64,10 @@ class Block {
 /// `text` as a number within `bounds`. It fails the conversion and returns the lowest otherwise.
 int number_in(Conversion& conversion, const Directive& directive, std::string_view text,
               Bounds bounds = {});
+
+/// As number_in(), where the original ignores a wrong number. It returns nothing then.
+std::optional<int> number_or_ignored(Conversion& conversion, const Directive& directive,
+                                     std::string_view text, Bounds bounds = {});
 
 /// The words of the command line `text`. It fails the conversion if there are none, or if `text`
 /// needs a shell.

@@ -31,9 +31,10 @@ class BraceParser {
   }
 
   std::vector<Directive> finish() {
-    if (open_.size() > 1) {
-      conversion_.fail(open_.back().place,
-                       base::cat("expected a '}' that closes ", excerpt(open_.back().keyword)));
+    while (open_.size() > 1 && !conversion_.failed()) {
+      conversion_.expected_or_ignored({open_.back().place, "{"}, "a '}' that closes this block",
+                                      Outcome::kApproximated);
+      close_block({});
     }
     return conversion_.failed() ? std::vector<Directive>() : std::move(open_.front().children);
   }
@@ -89,8 +90,10 @@ class BraceParser {
   }
 
   void close_block(Place place) {
-    if (open_.size() == 1)
-      return conversion_.fail(place, "expected a keyword; no block is open for this '}'");
+    if (open_.size() == 1) {
+      in_directive_ = can_open_ = false;
+      return conversion_.expected_or_ignored({place, "}"}, "a keyword, because no block is open");
+    }
     Directive directive = std::move(open_.back());
     open_.pop_back();
     open_.back().children.push_back(std::move(directive));

@@ -37,9 +37,16 @@ class XmlText {
 };
 
 void write_pairs(XmlText& xml, const std::string& element, const std::string& id,
-                 const Parameters& pairs) {
+                 const Parameters& pairs, const std::string& node = "") {
   if (pairs.empty()) return;
   xml.open(element, {{"id", id}});
+  if (!node.empty()) {
+    xml.open("rule", {{"id", id + ".rule"}, {"score", "INFINITY"}});
+    xml.leaf(
+        "expression",
+        {{"id", id + ".rule-1"}, {"attribute", "#uname"}, {"operation", "eq"}, {"value", node}});
+    xml.close();
+  }
   for (const auto& [name, value] : pairs) {
     xml.leaf("nvpair", {{"id", cat(id, "-", name)}, {"name", name}, {"value", value}});
   }
@@ -53,6 +60,10 @@ void write_primitive(XmlText& xml, const Primitive& primitive) {
   attributes.emplace_back("type", agent.back());
   xml.open("primitive", attributes);
   write_pairs(xml, "instance_attributes", primitive.id + ".params", primitive.parameters);
+  int number = 0;
+  for (const auto& [node, pairs] : primitive.node_parameters) {
+    write_pairs(xml, "instance_attributes", cat(primitive.id, ".node", ++number), pairs, node);
+  }
   write_pairs(xml, "meta_attributes", primitive.id + ".meta", primitive.meta);
   xml.open("operations");
   for (const std::string_view name : {"start", "stop", "monitor"}) {
@@ -70,7 +81,9 @@ void write_group(XmlText& xml, Group group) {
   xml.open("group", {{"id", group.id}});
   // The stickiness of the members adds up. Only the first has any, so that the sum keeps its
   // relation to the location scores however long the group is.
-  write_pairs(xml, "meta_attributes", group.id + ".meta", {{"resource-stickiness", "0"}});
+  write_pairs(xml, "meta_attributes", group.id + ".meta",
+              {{"resource-stickiness", "0"},
+               {"failure-timeout", base::cib_duration(group.failure_timeout)}});
   if (group.stickiness != 0) {
     group.members.front().meta.emplace_back("resource-stickiness", cat(group.stickiness));
   }
@@ -104,9 +117,10 @@ void write_location(XmlText& xml, const Location& location) {
 
 void write_dependency(XmlText& xml, const Dependency& dependency) {
   xml.leaf("rsc_order", {{"id", dependency.order_id},
-                         {"kind", "Mandatory"},
+                         {"kind", dependency.colocation_id.empty() ? "Optional" : "Mandatory"},
                          {"first", dependency.needed},
                          {"then", dependency.resource}});
+  if (dependency.colocation_id.empty()) return;
   xml.leaf("rsc_colocation", {{"id", dependency.colocation_id},
                               {"score", "INFINITY"},
                               {"rsc", dependency.resource},
@@ -131,7 +145,8 @@ std::string cib_text(const Cluster& cluster) {
   for (const Primitive& device : cluster.fence_devices) write_primitive(xml, device);
   for (const Clone& clone : cluster.clones) {
     xml.open("clone", {{"id", clone.id}});
-    write_pairs(xml, "meta_attributes", clone.id + ".meta", {{"interleave", "true"}});
+    write_pairs(xml, "meta_attributes", clone.id + ".meta",
+                {{"interleave", "true"}, {"failure-timeout", base::cib_duration(kQuickRetry)}});
     write_primitive(xml, clone.primitive);
     xml.close();
   }

@@ -17,6 +17,12 @@ using Parameters = std::vector<std::pair<std::string, std::string>>;
 /// The score -INFINITY.
 inline constexpr int kNever = -1000000;
 
+/// Failure timeouts. Without one, a failed start would keep a resource off the node until somebody
+/// cleans up. A group that returns to its preferred node is interrupted by each attempt while the
+/// fault lasts, so it gets the long one.
+inline constexpr Duration kQuickRetry = std::chrono::seconds(15);
+inline constexpr Duration kSlowRetry = std::chrono::minutes(5);
+
 struct Primitive {
   std::string id{};
   /// CLASS:PROVIDER:TYPE or CLASS:TYPE.
@@ -26,6 +32,8 @@ struct Primitive {
   Duration monitor_interval{10000};
   /// The timeout of start, stop and monitor.
   Duration timeout{20000};
+  /// Further parameters by the name of the node on which they apply.
+  std::vector<std::pair<std::string, Parameters>> node_parameters{};
 };
 
 struct Group {
@@ -33,6 +41,8 @@ struct Group {
   std::vector<Primitive> members{};
   /// The stickiness of the whole group, whatever the number of its members.
   int stickiness = 0;
+  /// How long a failure counts against a node.
+  Duration failure_timeout = kQuickRetry;
 };
 
 struct Clone {
@@ -58,7 +68,8 @@ struct Location {
   std::string score_attribute{};
 };
 
-/// `resource` runs only where `needed` runs, and starts after it.
+/// `resource` runs only where `needed` runs, and starts after it. Without `colocation_id`, it only
+/// starts later if both start together, and stops sooner.
 struct Dependency {
   std::string order_id{};
   std::string colocation_id{};

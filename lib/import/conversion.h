@@ -44,21 +44,33 @@ class Conversion {
 
   bool failed() const { return error_.has_value(); }
   void fail(Place place, std::string_view message);
-  /// Fails with "KEYWORD: expected WHAT, not 'FOUND'". `found` must not be a secret.
-  void expected(const Directive& directive, std::string_view what, std::string_view found);
+  /// Fails with "KEYWORD: expected WHAT". No message quotes what it found instead, which can be a
+  /// secret. For the same reason, the keyword of `directive` must be a known one, here and below.
+  void expected(const Directive& directive, std::string_view what);
+  /// Declares that the original program only warns of the faults given to expected_or_ignored().
+  void allow_ignoring() { allows_ignoring_ = true; }
+  /// As expected(). After allow_ignoring(), the option `lenient` makes it report `outcome` instead,
+  /// and the caller goes on without the value.
+  void expected_or_ignored(const Directive& directive, std::string_view what,
+                           Outcome outcome = Outcome::kDropped);
   void fail_usage(std::string message);
   /// Fails, or with the option `lenient` reports the directive as dropped.
   void refuse_unless_lenient(const Directive& directive, std::string_view problem);
+  /// The same for a directive whose keyword is not known, and is therefore not shown.
+  void refuse_unknown(const Directive& directive);
   /// Fails if `text` has control characters or is not UTF-8, which XML cannot hold.
   void require_text(Place place, std::string_view text);
-  /// Counts `bytes` of input or output, and fails when the total exceeds the limit. Returns
-  /// whether the conversion can go on.
+  /// Counts `bytes` of input or output, and fails when the total exceeds the limit, which
+  /// grows with the size of the files. Returns whether the conversion can go on.
   bool spend(Place place, std::size_t bytes);
 
   /// Reports a directive. The worst outcome that is reported for it wins.
   void note(const Directive& directive, Outcome outcome, std::string_view reason);
-  /// Reports a directive and everything in its block.
+  /// Reports a directive and everything in its block. A line of the block that has not been
+  /// reported yet gets the keyword of `directive`.
   void note_block(const Directive& directive, Outcome outcome, std::string_view reason);
+  /// Reports a directive and its block as dropped, without its keyword.
+  void drop_unknown(const Directive& directive, std::string_view reason);
   /// Adds a step to the report's remaining work, unless it is there already.
   void leave_work(std::string step);
 
@@ -69,6 +81,13 @@ class Conversion {
 
   /// The address that `host` is or names. Names are looked up in the options and in /etc/hosts.
   Address address_of(const Directive& directive, std::string_view host, bool prefer_ipv6 = false);
+  /// The same without a failure or a report.
+  std::optional<Address> look_up(std::string_view host, bool prefer_ipv6 = false);
+  /// Records that a node has `host`, an address or a name, permanently.
+  void add_own_address(std::string_view host);
+  /// Whether a node has `address` permanently, as far as the source and the options tell.
+  /// REQUIRES: the cluster has its nodes.
+  bool is_own_address(const Address& address);
   /// The port that `text` is or names in /etc/services.
   int port_of(const Directive& directive, std::string_view text);
 
@@ -79,12 +98,22 @@ class Conversion {
   /// /etc/hosts or /etc/services: the address or the port for each name.
   using Table = std::multimap<std::string, std::string>;
   const Table& table(const std::string& path, std::size_t value_column);
+  /// Returns the entry, which shows `keyword` if it is new.
+  ReportEntry& record(const Directive& directive, const std::string& keyword, Outcome outcome,
+                      std::string_view reason);
+  void record_block(const Directive& directive, const std::string& keyword, Outcome outcome,
+                    std::string_view reason);
 
   const Options& options_;
   const Files& files_;
   Cluster cluster_;
   std::optional<base::Error> error_;
+  bool allows_ignoring_ = false;
   std::size_t spent_ = 0;
+  /// The size of all files, each of which counts once.
+  std::size_t source_bytes_ = 0;
+  std::set<Address> own_addresses_;
+  bool knows_node_addresses_ = false;
   std::vector<std::string> paths_;
   std::map<std::tuple<std::size_t, int, std::string>, ReportEntry> entries_;
   std::vector<std::string> work_;

@@ -10,8 +10,11 @@ std::string corosync_text(const Cluster& cluster, const std::string& cluster_nam
   std::string text = cat("totem {\n    version: 2\n    cluster_name: ", cluster_name,
                          "\n    crypto_cipher: aes256\n    crypto_hash: sha256\n");
   if (cluster.dead_time) {
-    // Corosync waits for the token, and then 1.2 times as long for consensus.
-    const Duration token = std::max(*cluster.dead_time * 10 / 22, Duration(1000));
+    // Corosync declares a node lost after 2.2 token timeouts, but a link that was down for much
+    // more than one does not come back in time. A shorter token would fence a node for an outage
+    // that the old program tolerated.
+    const Duration token =
+        std::clamp<Duration>(*cluster.dead_time, std::chrono::seconds(1), std::chrono::hours(24));
     text += cat("    token: ", token.count(), "\n");
   }
   text += "}\nquorum {\n    provider: corosync_votequorum\n";

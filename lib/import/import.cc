@@ -86,6 +86,11 @@ void describe_nodes(Conversion& conversion) {
   conversion.leave_work(
       "Create a key with corosync-keygen. Copy it and corosync.conf to /etc/corosync on every "
       "node.");
+  if (conversion.cluster().dead_time) {
+    conversion.leave_work(
+        "The token timeout in corosync.conf tolerates an outage as long as the old dead time. A "
+        "failover then begins after up to 2.2 times that; lower it if speed matters more.");
+  }
   if (nodes.size() == 2) {
     conversion.leave_work(
         "Start both nodes. After a boot, a node starts no resources until it has seen its peer.");
@@ -93,6 +98,9 @@ void describe_nodes(Conversion& conversion) {
 }
 
 void describe_fencing(Conversion& conversion, Place place) {
+  for (Primitive& device : conversion.cluster().fence_devices) {
+    device.meta.emplace_back("failure-timeout", "60s");
+  }
   if (!conversion.cluster().fence_devices.empty()) {
     return conversion.leave_work(
         "Fencing is on. Install cluster-glue, which has the STONITH plugins, and test with "

@@ -85,8 +85,7 @@ std::pair<std::string_view, std::string_view> host_and_port(std::string_view tex
 std::string forwarding_method(Conversion& conversion, const Directive& directive,
                               std::string_view word) {
   const std::string name = base::to_lower(word);
-  if (!is_one_of(name, "gate masq ipip"))
-    conversion.expected(directive, "gate, masq or ipip", word);
+  if (!is_one_of(name, "gate masq ipip")) conversion.expected(directive, "gate, masq or ipip");
   if (name == "masq") return "nat";
   return name == "ipip" ? "tunnel" : "dr";
 }
@@ -114,7 +113,7 @@ VirtualService read_virtual(Conversion& conversion, const Directive& section, Bl
     return {.address = {.is_ipv6 = is_ipv6},
             .mark = number_in(conversion, section, host, {1, kAnyCount.highest})};
   }
-  if (port.empty()) conversion.expected(section, "ADDRESS:PORT or a firewall mark", host);
+  if (port.empty()) conversion.expected(section, "ADDRESS:PORT or a firewall mark");
   VirtualService service{.address = conversion.address_of(section, host, is_ipv6),
                          .port = conversion.port_of(section, port)};
   service.protocol = block.choice("protocol", "parameter service", "tcp udp")
@@ -131,7 +130,7 @@ void read_scheduling(Conversion& conversion, Block& block, Pool& pool) {
       const bool is_named = is_one_of(scheduler, "sh mh") &&
                             (flag == scheduler + "-fallback" || flag == scheduler + "-port");
       if (is_named || is_one_of(flag, "flag-1 flag-2 flag-3")) continue;
-      conversion.expected(*flags, "a flag of the scheduler " + scheduler, flag);
+      conversion.expected(*flags, "a flag of the scheduler " + scheduler);
     }
     pool.parameters.emplace_back("scheduler_flags", flags->value());
   }
@@ -156,7 +155,7 @@ Words take_request_pair(Conversion& conversion, const Directive& real, Ldirector
   const std::size_t request_end = text.find('"', open + 1);
   const std::size_t receive = text.find_first_not_of(", \t", std::min(request_end, close) + 1);
   if (receive >= close || text[receive] != '"') {
-    conversion.expected(real, R"("REQUEST", "RECEIVE")", "");
+    conversion.expected(real, R"("REQUEST", "RECEIVE")");
     return {};
   }
   checks.request = {real.place, real.keyword, {cat(text.substr(open + 1, request_end - open - 1))}};
@@ -176,10 +175,10 @@ Parameters read_real_options(Conversion& conversion, const Directive& real, cons
     } else if (at == 2) {
       weight = number_in(conversion, real, word);
     } else {
-      conversion.expected(real, "l:NUMBER, u:NUMBER or the end of the line", word);
+      conversion.expected(real, "l:NUMBER, u:NUMBER or the end of the line");
     }
   }
-  if (lower > upper) conversion.expected(real, "an upper threshold above the lower one", "");
+  if (lower > upper) conversion.expected(real, "an upper threshold above the lower one");
   Parameters options;
   if (weight != 1) options.emplace_back("weight", cat(weight));
   if (upper != 0) options.emplace_back("upper_threshold", cat(upper));
@@ -189,11 +188,11 @@ Parameters read_real_options(Conversion& conversion, const Directive& real, cons
 
 void read_real(Conversion& conversion, const Directive& real, LdirectordChecks checks, Pool& pool) {
   const Words words = take_request_pair(conversion, real, checks);
-  if (words.size() < 2) return conversion.expected(real, "an address and gate, masq or ipip", "");
+  if (words.size() < 2) return conversion.expected(real, "an address and gate, masq or ipip");
   const bool is_ipv6 = real.keyword == "real6";
   const auto [hosts, port] = host_and_port(words[0]);
   const Words ends = split_fields(hosts, "->");
-  if (ends.size() > 2) conversion.expected(real, "one address or FIRST->LAST", hosts);
+  if (ends.size() > 2) conversion.expected(real, "one address or FIRST->LAST");
   RealServer server{.origin = origin_of(real),
                     .address = conversion.address_of(real, ends.front(), is_ipv6),
                     .port = port.empty() ? 0 : conversion.port_of(real, port),
@@ -201,7 +200,7 @@ void read_real(Conversion& conversion, const Directive& real, LdirectordChecks c
                     .options = read_real_options(conversion, real, words)};
   const Address last = conversion.address_of(real, ends.back(), is_ipv6);
   if (last < server.address || last.is_ipv6 != server.address.is_ipv6) {
-    conversion.expected(real, "a range from a lower to a higher address", hosts);
+    conversion.expected(real, "a range from a lower to a higher address");
   }
   if (checks.type == "off") {
     std::erase_if(server.options, [](const auto& option) { return option.first == "weight"; });
@@ -220,7 +219,7 @@ void read_real(Conversion& conversion, const Directive& real, LdirectordChecks c
 RealServer read_fallback(Conversion& conversion, const Directive& fallback) {
   const Words words = split_at_spaces(fallback.value());
   if (words.empty() || words.size() > 2) {
-    conversion.expected(fallback, "ADDRESS[:PORT] [gate|masq|ipip]", fallback.value());
+    conversion.expected(fallback, "ADDRESS[:PORT] [gate|masq|ipip]");
     return {};
   }
   const auto [host, port] = host_and_port(words[0]);
@@ -287,19 +286,27 @@ std::vector<Pool> read_ldirectord(Conversion& conversion, const Source& source) 
 void convert_ldirectord(Conversion& conversion, const std::vector<Source>& sources) {
   conversion.cluster().nodes = conversion.options().nodes;
   Words directors;
+  std::vector<Primitive> active_directors;
+  const bool has_group = !conversion.options().addresses.empty();
   for (const Source& source : sources) {
     for (const Pool& pool : read_ldirectord(conversion, source)) {
-      directors.push_back(add_director(conversion, pool));
+      if (has_group && forwards_to_a_node(conversion, pool)) {
+        active_directors.push_back(pool_resource(conversion, pool));
+      } else {
+        directors.push_back(add_director(conversion, pool));
+      }
     }
   }
-  if (directors.empty()) return;
-  if (conversion.options().addresses.empty()) {
+  if (directors.empty() && active_directors.empty()) return;
+  if (!has_group) {
     return conversion.leave_work(
         "ldirectord.cf does not define the floating addresses. Import it again with --address, or "
         "import the haresources file that starts ldirectord.");
   }
   const Directive option{conversion.whole_file({"command line"}), "--address"};
-  Group group{.id = conversion.new_id(option.place, "addresses"), .stickiness = 100};
+  Group group{.id = conversion.new_id(option.place, "addresses"),
+              .members = std::move(active_directors),
+              .stickiness = 100};
   for (const std::string& address : conversion.options().addresses) {
     group.members.push_back(
         address_resource(conversion, parse_floating_address(conversion, option, address)));

@@ -69,8 +69,8 @@ std::string read_check_type(Conversion& conversion, Block& block) {
     return "negotiate";
   }
   if (!is_one_of(name, "connect negotiate ping on off external external-perl")) {
-    conversion.expected(
-        *type, "connect, negotiate, ping, on, off, external, external-perl or a number", name);
+    conversion.expected(*type,
+                        "connect, negotiate, ping, on, off, external, external-perl or a number");
   }
   return name;
 }

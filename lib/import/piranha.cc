@@ -49,15 +49,15 @@ void remove_equals_signs(Conversion& conversion, std::vector<Directive>& directi
     directive.keyword = base::to_lower(directive.keyword);
     if (is_one_of(directive.keyword, "virtual failover server")) {
       if (directive.values.empty() || directive.value() == "=") {
-        conversion.expected(directive, "a name and a block in braces", "");
+        conversion.expected(directive, "a name and a block in braces");
       }
       remove_equals_signs(conversion, directive.children);
     } else if (directive.value() == "=") {
       directive.values.erase(directive.values.begin());
       if (directive.values.size() > 1 && std::find(directive.values.begin(), directive.values.end(),
                                                    "=") != directive.values.end()) {
-        conversion.expected(directive,
-                            "one NAME = VALUE on a line; quote a value that contains =", "");
+        conversion.fail(directive.place,
+                        "expected one NAME = VALUE on a line; quote a value that contains =");
       }
     } else {
       conversion.fail(directive.place, "expected NAME = VALUE");
@@ -67,7 +67,7 @@ void remove_equals_signs(Conversion& conversion, std::vector<Directive>& directi
   std::erase_if(directives, [&](const Directive& directive) {
     const bool is_unset = directive.value().empty() ||
                           (directive.value() == "0.0.0.0" && directive.keyword != "address");
-    if (is_unset) conversion.note_block(directive, Outcome::kDropped, "it is not set");
+    if (is_unset) conversion.drop_unknown(directive, "it is not set");
     return is_unset;
   });
 }
@@ -174,7 +174,8 @@ class PiranhaConverter {
   }
 
   std::string node_word(const Directive& host) {
-    if (!is_node_word(host.value())) conversion_.expected(host, "an address", host.value());
+    if (!is_node_word(host.value())) conversion_.expected(host, "an address");
+    conversion_.add_own_address(host.value());
     return cat(host.value());
   }
 
@@ -239,18 +240,17 @@ class PiranhaConverter {
     if (netmask != nullptr) {
       address.netmask = netmask->value();
       if (address.address.prefix_length(address.netmask).value_or(0) == 0) {
-        conversion_.expected(*netmask, "a netmask", address.netmask);
+        conversion_.expected(*netmask, "a netmask");
       }
     }
-    const auto same = std::find_if(addresses_.begin(), addresses_.end(), [&](const auto& known) {
-      return known.address == address.address;
-    });
-    if (same == addresses_.end()) {
+    const auto [position, is_new] = positions_.try_emplace(address.address, addresses_.size());
+    if (is_new) {
       addresses_.push_back(address);
     } else {
+      const FloatingAddress& same = addresses_[position->second];
       conversion_.note(
-          line, same->nic == address.nic ? Outcome::kConverted : Outcome::kApproximated,
-          cat("line ", same->origin.place.line, " defines the resource of this address"));
+          line, same.nic == address.nic ? Outcome::kConverted : Outcome::kApproximated,
+          cat("line ", same.origin.place.line, " defines the resource of this address"));
     }
     return address.address;
   }
@@ -266,7 +266,7 @@ class PiranhaConverter {
     if (const Directive* address = block.take("address", "floating address")) {
       service.address = add_address(*address, netmask);
     } else {
-      conversion_.expected(section, "a line 'address = ADDRESS INTERFACE' in the block", "");
+      conversion_.expected(section, "a line 'address = ADDRESS INTERFACE' in the block");
     }
     return service;
   }
@@ -296,7 +296,7 @@ class PiranhaConverter {
     if (const Directive* address = block.take("address", "parameter real_servers")) {
       server.address = conversion_.address_of(*address, address->value());
     } else {
-      conversion_.expected(section, "a line 'address = ADDRESS' in the block", "");
+      conversion_.expected(section, "a line 'address = ADDRESS' in the block");
     }
     if (const Directive* port = block.take("port", "parameter real_servers")) {
       server.port = conversion_.port_of(*port, port->value());
@@ -311,7 +311,7 @@ class PiranhaConverter {
     VirtualService service = read_service_address(section, block);
     service.mark = block.number("fwmark", "parameter service", {0, std::numeric_limits<int>::max()})
                        .value_or(0);
-    Pool pool{origin_of(section), base::join(section.values, "-"), {service}, director_parameters_};
+    Pool pool{origin_of(section), cat(section.value()), {service}, director_parameters_};
     pool.parameters.emplace_back(
         "scheduler", block.choice("scheduler", "parameter scheduler", kSchedulers).value_or("wlc"));
     if (const int time =
@@ -334,7 +334,11 @@ class PiranhaConverter {
       if (!conversion_.failed()) read_real_server(*real, server, pool);
     }
     block.finish(kPiranhaServiceDisposals);
-    directors_.push_back(add_director(conversion_, pool));
+    if (forwards_to_a_node(conversion_, pool)) {
+      active_directors_.push_back(pool_resource(conversion_, pool));
+    } else {
+      directors_.push_back(add_director(conversion_, pool));
+    }
   }
 
   /// The command line that checks a failover service. Empty if there is no way to check it.
@@ -363,12 +367,12 @@ class PiranhaConverter {
 
   void read_failover_service(const Directive& section, Block& block) {
     const VirtualService service = read_service_address(section, block);
-    const std::string name = base::join(section.values, "-");
+    const std::string name(section.value());
     Parameters commands;
     std::vector<Words> lines;
     for (const std::string_view key : {"start_cmd", "stop_cmd"}) {
       const Directive* command = block.take(key, cat("parameter ", key));
-      if (command == nullptr) return conversion_.expected(section, cat(key, " in the block"), "");
+      if (command == nullptr) return conversion_.expected(section, cat(key, " in the block"));
       lines.push_back(command_in(conversion_, *command, base::join(command->values, " ")));
       commands.emplace_back(key, "exec " + command_line(lines.back()));
     }
@@ -376,7 +380,7 @@ class PiranhaConverter {
     const std::string& program = lines[0][0];
     if (is_one_of(folder_of(program), "/etc/init.d/ /etc/rc.d/init.d/") &&
         lines == std::vector<Words>{{program, "start"}, {program, "stop"}}) {
-      commands = {{"script", program}};
+      commands = {{"script", program}, {"status", "auto"}};
     }
     services_.push_back(script_resource(conversion_, section.place, name, commands));
     conversion_.note(section, Outcome::kConverted, "resource " + services_.back().id);
@@ -433,7 +437,9 @@ class PiranhaConverter {
         add_address(*router, netmask);
       }
     }
-    Group group{.id = conversion_.new_id(file_, balances ? "addresses" : "services")};
+    Group group{.id = conversion_.new_id(file_, balances ? "addresses" : "services"),
+                .members = active_directors_,
+                .failure_timeout = kSlowRetry};
     for (const FloatingAddress& address : addresses_) {
       group.members.push_back(address_resource(conversion_, address));
     }
@@ -458,8 +464,12 @@ class PiranhaConverter {
   /// The parameters that every director gets.
   Parameters director_parameters_;
   std::vector<FloatingAddress> addresses_;
+  /// The index of each address in `addresses_`.
+  std::map<Address, std::size_t> positions_;
   /// The ids of the clones of the virtual servers.
   Words directors_;
+  /// The virtual servers that only the active router may have.
+  std::vector<Primitive> active_directors_;
   /// The failover services and their checks.
   std::vector<Primitive> services_;
 };

@@ -47,7 +47,7 @@ Parameters check_words(Conversion& conversion, const Pool& pool, const RealServe
   const bool has_ports = std::all_of(pool.services.begin(), pool.services.end(),
                                      [](const VirtualService& to) { return to.port != 0; });
   if (port == 0 && !has_ports && !is_one_of(check.kind, "command none")) {
-    conversion.expected(server.origin, "a port for the health check of this server", "");
+    conversion.expected(server.origin, "a port for the health check of this server");
   }
   if (port != 0 && port != forwarded_to) words.emplace_back("check_port", cat(port));
   words.insert(words.end(), check.options.begin(), check.options.end());
@@ -63,7 +63,7 @@ std::vector<ServerWords> server_words(Conversion& conversion, const Pool& pool,
     ServerWords words{port == 0 ? server.address.text() : server.address.with_port(port),
                       {{"method", server.method}}};
     if (server.address.bytes == Address().bytes) {
-      conversion.expected(server.origin, "the address of a server", server.address.text());
+      conversion.expected(server.origin, "the address of a server");
     }
     for (const VirtualService& service : pool.services) {
       if (!seen.emplace(&service, server.address.with_port(port == 0 ? service.port : port))
@@ -201,7 +201,23 @@ Primitive pool_resource(Conversion& conversion, const Pool& pool) {
   return resource;
 }
 
+bool forwards_to_a_node(Conversion& conversion, const Pool& pool) {
+  return std::any_of(pool.servers.begin(), pool.servers.end(), [&](const RealServer& server) {
+    return server.method != "nat" && conversion.is_own_address(server.address);
+  });
+}
+
 std::string add_director(Conversion& conversion, const Pool& pool) {
+  const bool uses_only_nat =
+      std::all_of(pool.servers.begin(), pool.servers.end(),
+                  [](const RealServer& server) { return server.method == "nat"; });
+  if (!uses_only_nat) {
+    conversion.leave_work(cat(
+        forwards_to_a_node(conversion, pool) ? "A director is also a real server. The standby"
+                                             : "If a director is also a real server, the standby",
+        " would balance forwarded packets again. Keep the firewall marks that prevent this, or "
+        "move each resource ocf:systole:lvs from its clone into the group of its address."));
+  }
   return add_clone(conversion, pool.origin.place, pool_resource(conversion, pool));
 }
 
@@ -247,7 +263,7 @@ std::string http_path(std::string_view path) {
 void add_http_host(Conversion& conversion, const Directive& directive, Check& check) {
   const std::string_view value = directive.value();
   const std::string_view host = value.substr(0, value.find(':'));
-  if (!is_made_of(host, ".-_")) return conversion.expected(directive, "a host name", "");
+  if (!is_made_of(host, ".-_")) return conversion.expected(directive, "a host name");
   if (host != value) {
     conversion.note(directive, Outcome::kApproximated, "check_host cannot include the port");
   }
@@ -270,7 +286,7 @@ void add_persistent_netmask(Conversion& conversion, const Directive& directive, 
   for (const VirtualService& service : pool.services) {
     const int length = service.address.prefix_length(directive.value()).value_or(-1);
     if (length < (service.address.is_ipv6 ? 1 : 0)) {
-      return conversion.expected(directive, "a netmask or a prefix length", directive.value());
+      return conversion.expected_or_ignored(directive, "a netmask or a prefix length");
     }
   }
   pool.parameters.emplace_back("persistent_netmask", directive.value());

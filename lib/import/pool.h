@@ -73,6 +73,10 @@ Parameters pool_parameters(Conversion& conversion, const Pool& pool);
 /// The resource for `pool`. It reports the pool and its servers as converted.
 Primitive pool_resource(Conversion& conversion, const Pool& pool);
 
+/// Whether a node is a real server of `pool` that gets its packets without NAT. If that node had
+/// the table while it is the standby, it would balance the forwarded packets again.
+bool forwards_to_a_node(Conversion& conversion, const Pool& pool);
+
 /// Adds `pool` to the cluster as a clone, so that a standby director has a checked table, and
 /// returns the clone's id.
 std::string add_director(Conversion& conversion, const Pool& pool);

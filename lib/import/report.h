@@ -15,7 +15,8 @@ struct ReportEntry {
   std::string file{};
   /// 0 for an option on the command line.
   int line = 0;
-  /// Only the keyword. Values never appear in a report, because any of them can be a secret.
+  /// Only a known keyword, or the address or name in a list. Values and unknown words never appear
+  /// in a report, because any of them can be a secret.
   std::string directive{};
   Outcome outcome = Outcome::kConverted;
   std::string reason{};

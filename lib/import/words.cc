@@ -102,6 +102,10 @@ std::optional<Duration> parse_seconds(std::string_view text) {
   return std::chrono::seconds(*whole) + Duration(base::parse_integer<int>(fraction).value_or(0));
 }
 
+std::int64_t checks_in(Duration time, Duration interval) {
+  return (time + interval - Duration(1)) / interval + 1;
+}
+
 std::string excerpt(std::string_view text) {
   constexpr std::size_t kLongest = 60;
   return base::cat("'", text.substr(0, kLongest), text.size() > kLongest ? "...'" : "'");

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -44,7 +45,11 @@ std::string command_line(const Words& words);
 /// Seconds with an optional fraction. Nothing for other text or more than a year.
 std::optional<Duration> parse_seconds(std::string_view text);
 
-/// `text` in single quotes for a message, shortened if it is long.
+/// The number of checks, `interval` apart, whose first and last are at least `time` apart.
+std::int64_t checks_in(Duration time, Duration interval);
+
+/// `text` in single quotes for a message, shortened if it is long. It is only for options: any word
+/// of a source can be a misplaced password.
 std::string excerpt(std::string_view text);
 
 /// The folder of `path` with its final slash; empty for a path without one.

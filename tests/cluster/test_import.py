@@ -1,7 +1,9 @@
-"""An imported haresources on real Corosync, compared with Heartbeat's own ResourceManager."""
+"""Imports on real Corosync. A haresources is compared with Heartbeat's own ResourceManager."""
 
+import os
 import pathlib
 import shutil
+import unittest
 import xml.etree.ElementTree as ET
 
 from tests.harness import cluster
@@ -33,6 +35,21 @@ START = ["start first address=0 mount=0", "start second address=1 mount=0", "sta
 STOP = ["stop third address=1 mount=1", "stop second address=1 mount=0", "stop first address=0 mount=0"]
 
 
+def apply_import(node, *words, check=True):
+    """Imports the node's files, adds the lab's fence device as the report asks, and applies the result."""
+    node.run("systole", "import", *words, "--output-dir", "/srv/new")
+    path = node.directory / "srv/new/cib.xml"
+    cib = ET.parse(path)
+    configuration = cib.find("configuration")
+    resources = configuration.find("resources")
+    resources.remove(resources.find("primitive[@id='fence-placeholder']"))
+    resources.append(ET.fromstring(cluster.FENCING))
+    ET.SubElement(configuration.find("crm_config/cluster_property_set"), "nvpair",
+                  id="action", name="stonith-action", value="off")
+    cib.write(path)
+    node.run("systole", "apply", "--yes", "/srv/new/cib.xml", check=check, timeout=2 * cluster.SETTLE_SECONDS)
+
+
 class ImportedHeartbeat(cluster.ClusterTest):
     """The addresses and the file systems use Systole's agents, and the other resources Heartbeat's scripts."""
 
@@ -62,20 +79,6 @@ class ImportedHeartbeat(cluster.ClusterTest):
         self.assertEqual(path.read_text().splitlines(), expected)
         path.unlink()
 
-    def load_imported(self, node):
-        """Imports the node's files, adds the lab's fence device as the report asks, and applies the result."""
-        node.run("systole", "import", "haresources", "/etc/ha.d/haresources", "--output-dir", "/srv/new", *self.import_options)
-        path = node.directory / "srv/new/cib.xml"
-        cib = ET.parse(path)
-        configuration = cib.find("configuration")
-        resources = configuration.find("resources")
-        resources.remove(resources.find("primitive[@id='fence-placeholder']"))
-        resources.append(ET.fromstring(cluster.FENCING))
-        ET.SubElement(configuration.find("crm_config/cluster_property_set"), "nvpair",
-                      id="action", name="stonith-action", value="off")
-        cib.write(path)
-        node.run("systole", "apply", "--yes", "/srv/new/cib.xml", timeout=2 * cluster.SETTLE_SECONDS)
-
     def test_fails_over_and_back_in_heartbeats_order(self):
         self.assertTrue(HEARTBEAT.exists(), "./dev test unpacks Debian's heartbeat package")
         node1, node2 = self.lab.nodes
@@ -85,7 +88,7 @@ class ImportedHeartbeat(cluster.ClusterTest):
             node1.run("/srv/ResourceManager", action, "step::a::first", timeout=120)
             self.take_trace(node1, "a", steps)
 
-        self.load_imported(node1)
+        apply_import(node1, "haresources", "/etc/ha.d/haresources", *self.import_options)
         self.take_trace(node1, "a", START)
         self.take_trace(node2, "b", START)
         self.settle()
@@ -114,3 +117,56 @@ class ImportedHeartbeatWithAllScripts(ImportedHeartbeat):
     """Heartbeat's IPaddr2 and Filesystem scripts stay in use too."""
 
     import_options = ("--keep-scripts",)
+
+
+KEEPALIVED = """\
+vrrp_instance web {
+    interface front0
+    @node1 priority 110
+    virtual_ipaddress {
+        198.51.100.50/24
+    }
+    notify /srv/hook
+}
+"""
+
+
+@unittest.skipUnless(os.environ.get("LAB_LONG"), "it waits for failure timeouts")
+class ImportedKeepalived(cluster.ClusterTest):
+    """The addresses and the hooks of an imported VRRP instance."""
+
+    lab_options = {"count": 2, "token": 3000}
+
+    @staticmethod
+    def add_interface(node):
+        """Creates the interface of the service, as a restart of the network does."""
+        node.run("ip link add link eth0 name front0 type macvlan mode bridge && ip link set front0 up")
+
+    def wait_state(self, node, state):
+        """Waits until the node's latest hook is that of `state`, and only a master has the address."""
+        def reached():
+            trace = node.directory / "srv/trace"
+            has_address = "198.51.100.50" in node.run("ip", "-oneline", "address").stdout
+            return trace.exists() and trace.read_text().endswith(f"{state}\n") and has_address == state.startswith("MASTER")
+        labs.wait_until(reached, 2 * cluster.SETTLE_SECONDS, f"{node.name} is {state}", 0.3)
+
+    def test_recovers_from_the_loss_of_each_interface(self):
+        node1, node2 = self.lab.nodes
+        for node in self.lab.nodes:
+            node.install("hook", '#!/bin/sh\necho "$3 $4" >>/srv/trace\n')
+            self.add_interface(node)
+        node1.install("keepalived.conf", KEEPALIVED)
+        # The plan cannot predict a start that waits for a check.
+        apply_import(node1, "keepalived", "/srv/keepalived.conf", "--node", "node1", "--node", "node2", check=False)
+        self.wait_state(node1, "MASTER 110")
+        self.wait_state(node2, "BACKUP 100")
+        node1.run("ip link delete front0")
+        self.wait_state(node1, "FAULT 110")
+        self.wait_state(node2, "MASTER 100")
+        node2.run("ip link set front0 down")
+        self.wait_state(node2, "FAULT 100")
+        node2.run("ip link set front0 up")
+        self.wait_state(node2, "MASTER 100")
+        self.add_interface(node1)
+        self.wait_state(node1, "MASTER 110")
+        self.wait_state(node2, "BACKUP 100")

@@ -2,6 +2,7 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME import_command
          COMMAND ${Python3_EXECUTABLE} -B -m unittest tests.import_command.test_command tests.import_command.test_samples
+                 tests.import_command.test_behaviour
          WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 set_tests_properties(import_command PROPERTIES
   LABELS "conformance"

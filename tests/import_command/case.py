@@ -68,9 +68,10 @@ class ImportCase(unittest.TestCase):
                 self.assertEqual(validated.returncode, 0, f"{parameters(primitive)}: {validated.stderr}")
         return report
 
-    def call_agent(self, primitive, action):
-        """Runs one of our agents. At check level 0, validate-all does not look at this machine."""
+    def call_agent(self, primitive, action, prefix=()):
+        """Runs one of our agents, after the words of `prefix`. At check level 0, validate-all does not look at this machine."""
         env = {"PATH": os.environ["PATH"], "OCF_CHECK_LEVEL": "0", "HA_RSCTMP": str(self.folder),
+               "HA_SBIN_DIR": str(self.folder), "OCF_RESKEY_CRM_meta_interval": "1000" if action == "monitor" else "0",
                "OCF_RESOURCE_INSTANCE": primitive.get("id"),
                **{f"OCF_RESKEY_{name}": value for name, value in parameters(primitive).items()}}
-        return run(BUILD / "ocf/resource.d/systole" / primitive.get("type"), action, env=env)
+        return run(*prefix, BUILD / "ocf/resource.d/systole" / primitive.get("type"), action, env=env)

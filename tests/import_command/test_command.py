@@ -83,9 +83,9 @@ class Commands(ImportCase):
         hook.chmod(0o755)
         self.convert("keepalived", self.write("keepalived.conf", f"vrrp_instance V {{\nnotify {hook}\n}}\n"))
         self.cib.write_text(self.cib.read_text().replace("-k 5 60 ", "-k 5 2 "))
-        for action in ("start", "stop"):
-            self.assertEqual(self.call_agent(self.primitive("V-notify"), action).returncode, 0)
-        self.assertEqual((self.folder / "hook.trace").read_text().split(), ["MASTER", "BACKUP"])
+        for name, action in (("V-notify-node", "start"), ("V-notify-node", "stop")):
+            self.assertEqual(self.call_agent(self.primitive(name), action).returncode, 0)
+        self.assertEqual((self.folder / "hook.trace").read_text().split(), ["BACKUP", "STOP"])
 
     def test_a_failover_service_is_checked_by_its_answer(self):
         with socket.create_server(("127.0.0.1", 0)) as server:

@@ -60,7 +60,7 @@ Words values_in_file(Conversion& conversion, const Directive& line) {
   const std::string path = conversion.locate(line.place, line.value(1));
   const base::Result<std::string> text = conversion.files().read(path);
   if (!text) {
-    conversion.fail(line.place, cat("cannot read the device's file: ", text.error().message));
+    conversion.fail(line.place, "cannot read the device's file; see the option --root");
     return {};
   }
   for (const Line& row : conversion.lines_of({path, *text})) {
@@ -78,8 +78,7 @@ Parameters name_values(Conversion& conversion, const Directive& line, const Ston
   const bool ends_with_list =
       !names.empty() && is_one_of(names.back(), "hostlist serial_to_targets ipaddr");
   if (values.empty() != names.empty() || (values.size() > names.size() && !ends_with_list)) {
-    conversion.expected(line, names.empty() ? "no values" : cat("the values ", plugin.parameters),
-                        "");
+    conversion.expected(line, names.empty() ? "no values" : cat("the values ", plugin.parameters));
     return {};
   }
   Parameters parameters;
@@ -102,8 +101,7 @@ Parameters name_values(Conversion& conversion, const Directive& line, const Ston
 void add_fence_device(Conversion& conversion, const Directive& line) {
   const bool is_inline = line.keyword == "stonith_host";
   if (line.values.size() < 2) {
-    return conversion.expected(line, is_inline ? "a node or *, and a type" : "a type and a file",
-                               "");
+    return conversion.expected(line, is_inline ? "a node or *, and a type" : "a type and a file");
   }
   const std::string_view type = line.value(is_inline ? 1 : 0);
   const auto* plugin = std::find_if(kStonithPlugins.begin(), kStonithPlugins.end(),

@@ -17,6 +17,11 @@ using base::cat;
 /// One more reachable ping node outweighs the preferred node and the stickiness together.
 constexpr int kScorePerPingNode = 1000;
 constexpr std::size_t kMostHeartbeatNodes = 32;
+/// Heartbeat's default for deadtime, which is in turn the default for deadping.
+constexpr Duration kDefaultDeadTime = std::chrono::seconds(30);
+constexpr Duration kPingInterval = std::chrono::seconds(10);
+/// How long three pings, a second apart and with a timeout of 2 s, take for a dead host.
+constexpr Duration kTimePerDeadHost = std::chrono::seconds(4);
 
 constexpr auto kHaCfDisposals = std::to_array<Disposal>({
     {"bcast mcast mcast6 ucast ucast6 udp",
@@ -61,7 +66,7 @@ std::optional<Duration> heartbeat_time(Conversion& conversion, const Directive* 
   const auto time = parse_seconds(text.substr(0, text.size() - (is_short ? 2 : 0)));
   if (time && *time <= std::chrono::hours(is_short ? 24000 : 24))
     return *time / (is_short ? 1000 : 1);
-  conversion.expected(*directive, "seconds, or milliseconds with the suffix ms", text);
+  conversion.expected(*directive, "seconds, or milliseconds with the suffix ms");
   return std::nullopt;
 }
 
@@ -74,12 +79,11 @@ void read_heartbeat_nodes(Conversion& conversion, Block& block, Place file) {
   };
   for (const Directive* line : block.take_all("node")) {
     conversion.note(*line, Outcome::kConverted, "node in corosync.conf");
-    if (line->values.empty()) conversion.expected(*line, "a host name", "");
+    if (line->values.empty()) conversion.expected(*line, "a host name");
     for (const std::string& name : line->values) {
-      if (!is_node_word(name)) conversion.expected(*line, "a host name", name);
+      if (!is_node_word(name)) conversion.expected(*line, "a host name");
       if (find(name) == nodes.end()) nodes.push_back({base::to_lower(name)});
-      if (nodes.size() > kMostHeartbeatNodes)
-        return conversion.expected(*line, "at most 32 nodes", "");
+      if (nodes.size() > kMostHeartbeatNodes) return conversion.expected(*line, "at most 32 nodes");
     }
   }
   if (nodes.empty()) nodes = conversion.options().nodes;
@@ -99,7 +103,7 @@ bool read_failback(Conversion& conversion, Block& block) {
   if (line == nullptr) return !stays.value_or(false);
   if (base::equal_ignoring_case(line->value(), "legacy")) return true;
   const std::optional<bool> value = base::parse_bool(line->value());
-  if (!value) conversion.expected(*line, "on, off or legacy", line->value());
+  if (!value) conversion.expected(*line, "on, off or legacy");
   return value.value_or(true);
 }
 
@@ -108,7 +112,7 @@ bool read_respawns(Conversion& conversion, Block& block) {
   bool has_ipfail = false;
   for (const Directive* line : block.take_all("respawn failfast")) {
     const std::string_view program = line->value(1).substr(folder_of(line->value(1)).size());
-    if (program.empty()) conversion.expected(*line, "a user and a program", "");
+    if (program.empty()) conversion.expected(*line, "a user and a program");
     if (program == "ipfail") {
       has_ipfail = true;
       conversion.note(*line, Outcome::kConverted,
@@ -124,7 +128,11 @@ bool read_respawns(Conversion& conversion, Block& block) {
 
 /// Adds a clone that counts the reachable `hosts` in a node attribute, and returns the attribute.
 std::string add_ping_clone(Conversion& conversion, Place place, std::string_view name,
-                           const Words& hosts, Duration dampen) {
+                           const Words& hosts, Duration dead_ping) {
+  const Duration check_time = kTimePerDeadHost * static_cast<int>(hosts.size());
+  // The nodes do not check in step, so one can see a loss or a return a whole round before the
+  // other. A shorter delay would move the groups although neither node is better off.
+  const Duration dampen = dead_ping + kPingInterval + check_time;
   std::string id = conversion.new_id(place, name);
   add_clone(conversion, place,
             {.id = id,
@@ -132,14 +140,19 @@ std::string add_ping_clone(Conversion& conversion, Place place, std::string_view
              .parameters = {{"name", id},
                             {"host_list", base::join(hosts, " ")},
                             {"multiplier", cat(kScorePerPingNode)},
+                            {"attempts", "3"},
+                            {"timeout", "2"},
                             {"dampen", base::cib_duration(dampen)}},
-             .timeout = std::chrono::seconds(60)});
+             .monitor_interval = kPingInterval,
+             .timeout = std::chrono::seconds(60) + check_time});
   return id;
 }
 
 std::vector<Location> read_ping_nodes(Conversion& conversion, Block& block, bool has_ipfail) {
   const Directive* dead_ping = block.take("deadping", "parameter dampen");
-  const Duration dampen = heartbeat_time(conversion, dead_ping).value_or(Duration(5000));
+  const Duration tolerance =
+      heartbeat_time(conversion, dead_ping)
+          .value_or(conversion.cluster().dead_time.value_or(kDefaultDeadTime));
   const std::vector<const Directive*> lines = block.take_all("ping ping6 ping_group");
   std::vector<Location> rules;
   Words single;
@@ -147,18 +160,17 @@ std::vector<Location> read_ping_nodes(Conversion& conversion, Block& block, bool
     const bool is_group = line->keyword == "ping_group";
     Words hosts = line->values;
     if (is_group && !hosts.empty()) hosts.erase(hosts.begin());
-    if (hosts.empty()) conversion.expected(*line, "the addresses to ping", "");
+    if (hosts.empty()) conversion.expected(*line, "the addresses to ping");
     for (const std::string& host : hosts) {
       // The agent puts the list into a shell command.
-      if (!is_node_word(host) || host.front() == '-')
-        conversion.expected(*line, "an address", host);
+      if (!is_node_word(host) || host.front() == '-') conversion.expected(*line, "an address");
     }
     conversion.note(*line, Outcome::kConverted,
                     has_ipfail ? "clone of ocf:pacemaker:ping"
                                : "clone of ocf:pacemaker:ping; without ipfail it moves nothing");
     if (is_group) {
       const std::string attribute =
-          add_ping_clone(conversion, line->place, cat("ping-", line->value()), hosts, dampen);
+          add_ping_clone(conversion, line->place, cat("ping-", line->value()), hosts, tolerance);
       rules.push_back({.score = kScorePerPingNode,
                        .conditions = {{attribute, "defined"}, {attribute, "ne", "0"}}});
     } else {
@@ -167,7 +179,7 @@ std::vector<Location> read_ping_nodes(Conversion& conversion, Block& block, bool
   }
   if (!single.empty()) {
     const std::string attribute =
-        add_ping_clone(conversion, lines[0]->place, "ping", single, dampen);
+        add_ping_clone(conversion, lines[0]->place, "ping", single, tolerance);
     rules.push_back({.conditions = {{attribute, "defined"}}, .score_attribute = attribute});
   }
   return has_ipfail ? rules : std::vector<Location>();
@@ -185,7 +197,10 @@ HeartbeatPolicy read_ha_cf(Conversion& conversion, const Source& source) {
   }
   read_heartbeat_nodes(conversion, block, conversion.whole_file(source));
   const Directive* dead_time = block.take("deadtime", "token timeout in corosync.conf");
-  conversion.cluster().dead_time = heartbeat_time(conversion, dead_time);
+  conversion.cluster().dead_time = heartbeat_time(conversion, dead_time).value_or(kDefaultDeadTime);
+  for (const Directive& line : directives) {
+    if (is_one_of(line.keyword, "ucast ucast6")) conversion.add_own_address(line.value(1));
+  }
   for (const Directive* line : block.take_all("stonith stonith_host")) {
     if (!conversion.failed()) add_fence_device(conversion, *line);
   }
@@ -200,9 +215,7 @@ std::string heartbeat_node(Conversion& conversion, const Directive& directive,
   for (const Node& node : conversion.cluster().nodes) {
     if (base::equal_ignoring_case(node.name, name)) return node.name;
   }
-  // What stands in the place of the name may be a resource whose arguments are secret.
-  conversion.fail(directive.place, cat("expected the name of a node in ha.cf, not ",
-                                       excerpt(name.substr(0, name.find("::")))));
+  conversion.fail(directive.place, "expected the name of a node in ha.cf");
   return {};
 }
 

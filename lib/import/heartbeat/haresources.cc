@@ -68,7 +68,13 @@ Primitive heartbeat_script(Conversion& conversion, const Directive& resource) {
     conversion.fail(resource.place,
                     "expected an address, or the name of a script with ::ARGUMENTS");
   }
-  Parameters parameters = {{"script", script}};
+  if (is_one_of(script, "IPaddr IPaddr2 IPv6addr")) {
+    const std::string_view value = resource.value();
+    if (const auto address = Address::parse(value.substr(0, value.find('/')))) {
+      refuse_own_address(conversion, resource, *address);
+    }
+  }
+  Parameters parameters = {{"script", script}, {"status", "auto"}};
   if (!resource.values.empty()) parameters.emplace_back("arguments", command_line(resource.values));
   // The id must not be made from the arguments, which may be secret.
   Primitive primitive = script_resource(conversion, resource.place,
@@ -77,7 +83,7 @@ Primitive heartbeat_script(Conversion& conversion, const Directive& resource) {
                   cat("resource ", primitive.id, " runs the script"));
   conversion.leave_work(
       "Keep the scripts in /etc/ha.d/resource.d and /etc/init.d on every node. Unlike Heartbeat, "
-      "the cluster monitors them, so make sure that each one answers 'status' correctly. "
+      "the cluster monitors those that answer 'status'. "
       "A start or stop may take 120 s, and a slower stop gets the node fenced; raise the timeouts "
       "of slow services.");
   if (script == "drbddisk") {
@@ -99,7 +105,7 @@ Primitive heartbeat_filesystem(Conversion& conversion, const Directive& resource
     values[0].insert(0, key);
   }
   if (values.size() < 2 || values.size() > kNames.size() || !values[1].starts_with('/')) {
-    conversion.expected(resource, "::DEVICE::DIRECTORY[::TYPE[::OPTIONS]]", "");
+    conversion.expected(resource, "::DEVICE::DIRECTORY[::TYPE[::OPTIONS]]");
     return {};
   }
   Primitive primitive{.id = conversion.new_id(resource.place, "fs-" + values[1]),
@@ -138,7 +144,7 @@ void add_member(Conversion& conversion, const Directive& resource, Group& group)
   const std::string& script = resource.keyword;
   if (is_native && is_one_of(script, "IPaddr IPaddr2 IPv6addr")) {
     if (resource.values.size() != 1) {
-      conversion.expected(resource, "::ADDRESS[/PREFIX][/INTERFACE][/BROADCAST]", "");
+      conversion.expected(resource, "::ADDRESS[/PREFIX][/INTERFACE][/BROADCAST]");
     }
     group.members.push_back(address_resource(
         conversion, parse_floating_address(conversion, resource, resource.value())));
@@ -153,8 +159,9 @@ void add_member(Conversion& conversion, const Directive& resource, Group& group)
 void add_heartbeat_group(Conversion& conversion, const Directive& line,
                          const HeartbeatPolicy& policy) {
   const std::string node = heartbeat_node(conversion, line, line.keyword);
-  if (line.children.empty()) return conversion.expected(line, "resources after the node", "");
-  Group group{.stickiness = policy.fails_back ? 0 : kStickinessWithoutFailback};
+  if (line.children.empty()) return conversion.expected(line, "resources after the node");
+  Group group{.stickiness = policy.fails_back ? 0 : kStickinessWithoutFailback,
+              .failure_timeout = policy.fails_back ? kSlowRetry : kQuickRetry};
   for (const Directive& resource : line.children) {
     if (!conversion.failed()) add_member(conversion, resource, group);
   }

@@ -31,7 +31,7 @@ std::string payload_bytes(Conversion& conversion, const Directive& line) {
     unsigned char byte = 0;
     const char* first = digits.data() + at;
     if (at + 1 == digits.size() || std::from_chars(first, first + 2, byte, 16).ptr != first + 2) {
-      conversion.expected(line, "pairs of hexadecimal digits", "");
+      conversion.expected(line, "pairs of hexadecimal digits");
       break;
     }
     bytes += static_cast<char>(byte);
@@ -62,7 +62,7 @@ class CheckerReader {
     if (kind == "MISC_CHECK") read_misc(globals);
     if (is_one_of(kind, "HTTP_GET SSL_GET")) {
       const std::vector<const Directive*> urls = block_.take_all("url");
-      if (urls.empty()) conversion_.expected(section_, "a block url", "");
+      if (urls.empty()) conversion_.expected_or_ignored(section_, "a block url");
       for (const Directive* url : urls) read_url(*url);
     }
     block_.finish(kCheckerDisposals);
@@ -71,7 +71,7 @@ class CheckerReader {
  private:
   void read_target(Block& block) {
     if (const Directive* address = block.take("connect_ip", "parameter check_address")) {
-      address_ = conversion_.address_of(*address, address->value());
+      address_ = address_or_ignored(conversion_, *address).value_or(address_);
     }
     port_ = block.number("connect_port", "parameter check_port", {1, 65535}).value_or(port_);
   }
@@ -80,12 +80,19 @@ class CheckerReader {
     const int default_retries = section_.keyword == "MISC_CHECK" ? 0 : 1;
     const int retries =
         settings_.retries.value_or(section_.keyword == "DNS_CHECK" ? 3 : default_retries);
+    // The agent retries at its normal interval, so a longer delay needs more retries.
+    const Duration default_delay =
+        std::chrono::seconds(is_one_of(section_.keyword, "HTTP_GET SSL_GET") ? 3 : 1);
+    const Duration delay = settings_.retry_delay.value_or(
+        section_.keyword == "DNS_CHECK" ? settings_.interval : default_delay);
+    const std::int64_t fall = std::min<std::int64_t>(
+        checks_in(std::max(delay, settings_.interval) * retries, settings_.interval), 1000);
     check.port = port_;
     if (address_ != server_.address) check.options.emplace_back("check_address", address_.text());
     check.options.insert(check.options.end(),
                          {{"check_interval", base::cib_duration(settings_.interval)},
                           {"check_timeout", base::cib_duration(settings_.timeout)},
-                          {"check_fall", cat(retries + 1)}});
+                          {"check_fall", cat(fall)}});
     for (const auto& [name, value] : check.options) conversion_.spend(section_.place, value.size());
     if (!conversion_.failed()) server_.checks.push_back(std::move(check));
   }
@@ -133,7 +140,7 @@ class CheckerReader {
 
   void read_misc(const KeepalivedGlobals& globals) {
     const Directive* path = block_.take("misc_path", "parameter check_command");
-    if (path == nullptr) return conversion_.expected(section_, "a line misc_path", "");
+    if (path == nullptr) return conversion_.expected_or_ignored(section_, "a line misc_path");
     const Directive* user = block_.take("user", "parameter check_command");
     Words command = read_keepalived_script(conversion_, *path, globals, user).as_user();
     for (std::string& word : command) word = without_placeholders(word);
@@ -153,9 +160,10 @@ class CheckerReader {
       conversion_.note(*line, Outcome::kConverted, "parameter check_status");
       for (const std::string& range : line->values) {
         const Words ends = split_fields(range, "-");
-        const int first = number_in(conversion_, *line, ends.front(), {100, 599});
-        const int last = number_in(conversion_, *line, ends.back(), {first, 599});
-        ranges.push_back(first == last ? cat(first) : cat(first, "-", last));
+        const auto first = number_or_ignored(conversion_, *line, ends.front(), {100, 599});
+        if (!first) continue;
+        const auto last = number_or_ignored(conversion_, *line, ends.back(), {*first, 599});
+        if (last) ranges.push_back(first == last ? cat(*first) : cat(*first, "-", *last));
       }
     }
     return ranges.empty() ? "200-299" : base::join(ranges, " ");
@@ -183,10 +191,6 @@ class CheckerReader {
 
   /// The agent cannot compute the MD5 sum of a body, so curl and md5sum do.
   Check digest_check(const Directive& digest, const Check& http) {
-    if (digest.value().size() != 32 ||
-        digest.value().find_first_not_of("0123456789abcdefABCDEF") != std::string_view::npos) {
-      conversion_.expected(digest, "32 hexadecimal digits", digest.value());
-    }
     conversion_.note(digest, Outcome::kApproximated, "a second check runs curl and md5sum");
     conversion_.leave_work("Install curl on every node.");
     Words command = {"/bin/sh", "-c",
@@ -214,7 +218,15 @@ class CheckerReader {
     if (host != nullptr) add_http_host(conversion_, *host, check);
     read_pattern(block, check);
     add(check);
-    if (const Directive* digest = block.take("digest", "")) add(digest_check(*digest, check));
+    if (const Directive* digest = block.take("digest", "")) {
+      const std::string_view digits = digest->value();
+      if (digits.size() == 32 &&
+          digits.find_first_not_of("0123456789abcdefABCDEF") == digits.npos) {
+        add(digest_check(*digest, check));
+      } else {
+        conversion_.expected_or_ignored(*digest, "32 hexadecimal digits");
+      }
+    }
     block.finish(kCheckerDisposals);
   }
 
@@ -244,7 +256,9 @@ CheckerSettings read_checker_settings(Conversion& conversion, Block& block,
     settings.virtual_host = host;
   }
   for (const Directive* line : block.take_all("delay_before_retry")) {
-    conversion.note(*line, Outcome::kApproximated, "a retry comes after check_interval");
+    conversion.note(*line, Outcome::kApproximated,
+                    "a retry comes after check_interval, and check_fall covers the same time");
+    if (const auto delay = parse_seconds(line->value())) settings.retry_delay = delay;
   }
   for (const Directive* line : block.take_all("warmup alpha")) {
     conversion.note(*line, Outcome::kApproximated,

@@ -13,6 +13,7 @@ struct CheckerSettings {
   Duration timeout = std::chrono::seconds(5);
   /// The default depends on the kind of checker.
   std::optional<int> retries{};
+  std::optional<Duration> retry_delay{};
   const Directive* virtual_host = nullptr;
 };
 

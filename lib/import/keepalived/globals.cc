@@ -32,7 +32,7 @@ constexpr auto kGlobalDisposals = std::to_array<Disposal>({
 
 std::string user_in(Conversion& conversion, const Directive& line, const Words& words) {
   if (words.empty() || !is_made_of(words[0], "._-") || words[0].starts_with('-')) {
-    conversion.expected(line, "a user name; put a command with arguments into quotes", "");
+    conversion.expected(line, "a user name; put a command with arguments into quotes");
     return {};
   }
   if (words.size() > 1) {
@@ -47,9 +47,9 @@ Parameters read_lvs_timeouts(Conversion& conversion, const Directive& line) {
     int seconds = 0;
     for (std::size_t at = 0; at < line.values.size(); at += 2) {
       if (!is_one_of(line.value(at), "tcp tcpfin udp")) {
-        conversion.expected(line, "tcp, tcpfin or udp", line.value(at));
+        conversion.expected_or_ignored(line, "tcp, tcpfin or udp", Outcome::kApproximated);
       } else if (line.value(at) == name) {
-        seconds = number_in(conversion, line, line.value(at + 1), {0, 2000000});
+        seconds = number_or_ignored(conversion, line, line.value(at + 1), {0, 2000000}).value_or(0);
       }
     }
     if (seconds != 0) parameters.emplace_back(cat(name, "_timeout"), cat(seconds, "s"));
@@ -95,13 +95,13 @@ Parameters sync_parameters(Conversion& conversion, const Directive& line,
   for (std::size_t at = 1; at < line.values.size(); ++at) {
     const std::string_view word = line.value(at);
     if (word == "id") {
-      id = number_in(conversion, line, line.value(++at), {0, 255});
+      id = number_or_ignored(conversion, line, line.value(++at), {0, 255});
     } else if (word == "port") {
-      port = number_in(conversion, line, line.value(++at), {1, 65535});
+      port = number_or_ignored(conversion, line, line.value(++at), {1, 65535}).value_or(port);
     } else if (word == "group") {
       group = Address::parse(line.value(++at)).value_or(Address());
       const bool is_multicast = group.is_ipv6 ? group.bytes[0] == 0xff : group.bytes[0] >> 4 == 0xe;
-      if (!is_multicast) conversion.expected(line, "a multicast address", line.value(at));
+      if (!is_multicast) conversion.expected(line, "a multicast address");
     } else if (is_one_of(word, "maxlen ttl")) {
       conversion.note(line, Outcome::kApproximated, "the agent has no maxlen and no ttl");
       ++at;
@@ -110,12 +110,24 @@ Parameters sync_parameters(Conversion& conversion, const Directive& line,
     } else if (at == 2 && base::parse_integer<int>(word)) {
       id = number_in(conversion, line, word, {0, 255});
     } else if (word != "inst") {
-      conversion.expected(line, "a VRRP instance, id, maxlen, port, ttl or group", word);
+      conversion.expected_or_ignored(line, "a VRRP instance, id, maxlen, port, ttl or group",
+                                     Outcome::kApproximated);
     }
   }
   return {{"sync_interface", interface_in(conversion, line, line.value())},
           {"sync_id", cat(id.value_or(instance_id))},
           {"sync_group", group.with_port(port)}};
+}
+
+std::optional<Address> keepalived_address(std::string_view text) {
+  return Address::parse(text.substr(0, text.find('/')));
+}
+
+std::optional<Address> address_or_ignored(Conversion& conversion, const Directive& line) {
+  if (const std::optional<Address> address = keepalived_address(line.value())) return address;
+  if (conversion.look_up(line.value())) return conversion.address_of(line, line.value());
+  conversion.expected_or_ignored(line, "an IP address");
+  return std::nullopt;
 }
 
 KeepalivedScript read_keepalived_script(Conversion& conversion, const Directive& line,

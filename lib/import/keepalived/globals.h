@@ -36,6 +36,11 @@ KeepalivedGlobals read_keepalived_globals(Conversion& conversion, Block& top);
 Parameters sync_parameters(Conversion& conversion, const Directive& line,
                            const std::map<std::string, int>& router_ids);
 
+/// An address. keepalived accepts and ignores a prefix length after any address.
+std::optional<Address> keepalived_address(std::string_view text);
+/// The address or known host name that is the value of `line`. Nothing if it is wrong.
+std::optional<Address> address_or_ignored(Conversion& conversion, const Directive& line);
+
 /// Reads the values `"COMMAND" [USER [GROUP]]`. `user` is a directive that overrides the user.
 KeepalivedScript read_keepalived_script(Conversion& conversion, const Directive& line,
                                         const KeepalivedGlobals& globals,

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 
 #include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
 #include "lib/import/braces.h"
+#include "lib/import/keepalived/notifications.h"
 #include "lib/import/keepalived/preprocessor.h"
 #include "lib/import/keepalived/virtual_servers.h"
 #include "lib/import/keepalived/vrrp.h"
@@ -19,6 +21,8 @@ using base::cat;
 constexpr int kScorePerPriority = 10;
 constexpr int kTieStickiness = 1;
 constexpr int kNoPreemptStickiness = 100000;
+/// Longer than the check of an interface needs to notice the cause of an address's failure.
+constexpr Duration kVrrpRetry = std::chrono::seconds(5);
 
 constexpr auto kTopDisposals = std::to_array<Disposal>({
     {"static_ipaddress static_routes static_rules",
@@ -27,7 +31,7 @@ constexpr auto kTopDisposals = std::to_array<Disposal>({
     {"SSL",
      "an HTTPS check presents no client certificate; set check_verify to verify the server's"},
     {"garp_group", "the agent ip has its own announcements"},
-    {"track_group linkbeat_interfaces linkbeat_use_polling interface_up_down_delays instance "
+    {"track_group linkbeat_interfaces linkbeat_use_polling instance "
      "use_pid_dir child_wait_time namespace_with_ipsets",
      "it tunes keepalived itself"},
 });
@@ -61,6 +65,10 @@ NodeSetup read_node(Conversion& conversion, const Source& source, const Node& no
   }
   for (const Directive* line : top.take_all("net_namespace net_namespace_ipvs")) {
     conversion.refuse_unless_lenient(*line, "the agents cannot work in another network namespace");
+  }
+  for (const Directive& list : directives) {
+    if (list.keyword != "static_ipaddress") continue;
+    for (const Directive& line : list.children) conversion.add_own_address(line.keyword);
   }
   top.finish(kTopDisposals);
   if (node.name.empty()) setup.node.name = globals.router_id;
@@ -112,16 +120,84 @@ bool has_same_members(const VrrpUnit& a, const VrrpUnit& b) {
     for (const RoutingEntry& item : unit.routing) set.insert(item.resource.parameters);
     return set;
   };
-  return members(a) == members(b) && a.on_master == b.on_master && a.on_backup == b.on_backup;
+  return members(a) == members(b);
 }
 
-std::vector<Words> hook_commands(const std::vector<Notification>& notifications, int priority) {
-  std::vector<Words> commands;
-  for (const Notification& notification : notifications) {
-    commands.push_back(notification.command);
-    if (notification.takes_priority) commands.back().push_back(cat(priority));
+/// The lowest and the highest priority that the weights can give, without keepalived's limits.
+std::pair<int, int> priority_range(const NodeUnit& version) {
+  std::pair range(version.unit->priority, version.unit->priority);
+  for (const WatchedTracker& watched : version.trackers) {
+    (watched.tracker->weight < 0 ? range.first : range.second) += watched.tracker->weight;
   }
-  return commands;
+  return range;
+}
+
+/// Whether keepalived's limits can make two different priorities equal.
+bool can_saturate(const std::vector<NodeUnit>& versions) {
+  std::vector<int> below;
+  std::vector<int> above;
+  for (const NodeUnit& version : versions) {
+    if (version.unit->priority == kOwnerPriority) continue;
+    const auto [lowest, highest] = priority_range(version);
+    if (lowest <= 1) below.push_back(1 - lowest);
+    if (highest >= kOwnerPriority - 1) above.push_back(highest - (kOwnerPriority - 1));
+  }
+  const auto merges = [](const std::vector<int>& excess) {
+    return excess.size() > 1 && *std::max_element(excess.begin(), excess.end()) > 0;
+  };
+  return merges(below) || merges(above);
+}
+
+/// Whether two nodes can have the same priority.
+bool can_tie(const std::vector<NodeUnit>& versions) {
+  // This bounds the work. Sums beyond it are far outside of keepalived's limits.
+  constexpr int kLargestSum = 1024;
+  std::set<int> taken;
+  for (const NodeUnit& version : versions) {
+    std::set<int> sums = {version.unit->priority};
+    for (const WatchedTracker& watched : version.trackers) {
+      const int weight = watched.tracker->weight;
+      if (weight == 0) continue;
+      for (const int sum : std::vector<int>(sums.begin(), sums.end())) {
+        if (std::abs(sum + weight) <= kLargestSum) sums.insert(sum + weight);
+      }
+    }
+    taken.merge(sums);
+    if (!sums.empty()) return true;
+  }
+  return false;
+}
+
+/// Whether a node can have a higher priority than another, and so could take the addresses from it.
+bool can_outrank(const NodeUnit& version, const std::vector<NodeUnit>& versions) {
+  return std::any_of(versions.begin(), versions.end(), [&](const NodeUnit& other) {
+    return &other != &version && priority_range(version).second > priority_range(other).first;
+  });
+}
+
+/// The stickiness of the group. It also reports where the cluster elects differently.
+int stickiness_of(Conversion& conversion, const std::vector<NodeUnit>& versions) {
+  const VrrpUnit* preferred = versions.front().unit;
+  for (const NodeUnit& version : versions) {
+    if (version.unit->priority > preferred->priority) preferred = version.unit;
+  }
+  const bool is_mixed = std::any_of(versions.begin(), versions.end(), [&](const NodeUnit& version) {
+    return version.unit->preempts != preferred->preempts && can_outrank(version, versions);
+  });
+  const bool saturates = can_saturate(versions);
+  const bool ties = can_tie(versions);
+  for (const NodeUnit& version : versions) {
+    const auto note = [&](std::string_view reason) {
+      conversion.note(version.unit->origin, Outcome::kApproximated, reason);
+    };
+    if (is_mixed) note("nopreempt differs between the nodes; all follow the highest priority");
+    if (ties)
+      note("between equal priorities, the node with the higher address does not always win");
+    if (saturates) note("keepalived limits the priority to 1 to 254, but the scores have no limit");
+    if (conversion.cluster().nodes.size() > 2)
+      note("the group needs quorum: a majority of the nodes");
+  }
+  return preferred->preempts ? kTieStickiness : kNoPreemptStickiness;
 }
 
 /// Builds one cluster from what the nodes say.
@@ -136,13 +212,12 @@ class NodeMerger {
     std::map<std::string, UnitVersions> units;
     for (std::size_t node = 0; node < setups_.size(); ++node) {
       const VrrpSetup& vrrp = setups_[node].vrrp;
-      if (vrrp.dead_time) conversion_.cluster().dead_time = vrrp.dead_time;
+      conversion_.cluster().dead_time = std::max(conversion_.cluster().dead_time, vrrp.dead_time);
       for (const VrrpUnit& unit : vrrp.units) {
         const auto [versions, is_new] = units.try_emplace(unit_key(unit), setups_.size());
         if (is_new) order.push_back(versions->first);
         if (versions->second[node] != nullptr) {
-          conversion_.fail(unit.origin.place,
-                           cat("the address ", versions->first, " is defined twice"));
+          conversion_.fail(unit.origin.place, "its first address or its name is defined twice");
         }
         versions->second[node] = &unit;
       }
@@ -205,31 +280,29 @@ class NodeMerger {
                                           conversion_.path_of(first), ":", first.line));
   }
 
-  void add_members(const UnitVersions& versions, const VrrpUnit& unit, Group& group) {
-    std::map<Address, std::set<std::string>> nics;
-    for (const VrrpUnit* version : versions) {
-      if (version == nullptr) continue;
-      for (const FloatingAddress& address : version->addresses)
-        nics[address.address].insert(address.nic);
-    }
-    for (FloatingAddress address : unit.addresses) {
-      if (nics[address.address].size() > 1) {
-        address.nic.clear();
-        conversion_.note(
-            address.origin, Outcome::kApproximated,
-            "the nodes use different interfaces, so the agent finds it by the network");
+  void add_members(const std::vector<NodeUnit>& versions, Group& group) {
+    std::map<Address, std::vector<std::pair<std::string, Parameters>>> nics;
+    for (const NodeUnit& version : versions) {
+      for (const FloatingAddress& address : version.unit->addresses) {
+        nics[address.address].emplace_back(
+            version.node, address.nic.empty() ? Parameters() : Parameters{{"nic", address.nic}});
       }
-      group.members.push_back(address_resource(conversion_, address));
+    }
+    const VrrpUnit& unit = *versions.front().unit;
+    for (const FloatingAddress& address : unit.addresses) {
+      Primitive& resource = group.members.emplace_back(address_resource(conversion_, address));
+      // A restart on the same node would enable an interface that somebody has just disabled.
+      resource.meta.emplace_back("migration-threshold", "1");
+      // A link-local address can be on several interfaces of one node.
+      if (versions.size() == 1 || nics[address.address].size() != versions.size()) continue;
+      std::erase_if(resource.parameters, [](const auto& pair) { return pair.first == "nic"; });
+      add_node_parameters(resource, nics[address.address]);
     }
     for (const RoutingEntry& entry : unit.routing) {
       group.members.push_back(entry.resource);
       group.members.back().id = conversion_.new_id(entry.origin.place, entry.resource.id);
       conversion_.note(entry.origin, Outcome::kConverted, "resource " + group.members.back().id);
     }
-    if (unit.on_master.empty() && unit.on_backup.empty()) return;
-    group.members.push_back(hook_resource(conversion_, unit.origin.place, unit.name + "-notify",
-                                          hook_commands(unit.on_master, unit.priority),
-                                          hook_commands(unit.on_backup, unit.priority)));
   }
 
   void report_version(const VrrpUnit& version, const VrrpUnit& first, const Group& group) {
@@ -248,7 +321,7 @@ class NodeMerger {
       conversion_.note(entry.origin, Outcome::kConverted, "in group " + group.id);
   }
 
-  const std::string& attribute_of(const Tracker& tracker, std::size_t node) {
+  const SharedClone& probe_for(const Tracker& tracker, std::size_t node) {
     Parameters key = tracker.probe.parameters;
     key.emplace_back("interval", base::cib_duration(tracker.probe.monitor_interval));
     SharedClone& shared = probes_[key];
@@ -260,31 +333,46 @@ class NodeMerger {
       probe.parameters.emplace_back("attribute", probe.id);
       shared.id = add_clone(conversion_, shared.place, std::move(probe));
     }
-    return shared.attribute;
+    return shared;
   }
 
-  void add_rules(const UnitVersions& versions, const Group& group, Place place) {
-    // The nodes that have each rule, by its attribute, weight and direction.
-    std::map<std::tuple<std::string, int, bool>, std::set<std::size_t>> rules;
-    for (std::size_t node = 0; node < versions.size(); ++node) {
-      if (versions[node] == nullptr) continue;
-      for (const Tracker& tracker : versions[node]->trackers) {
-        const std::string& attribute = attribute_of(tracker, node);
-        rules[{attribute, tracker.weight, tracker.is_reversed}].insert(node);
-        conversion_.note(tracker.origin, Outcome::kConverted, "rule on the attribute " + attribute);
+  /// Adds the clones that watch the trackers of `unit` on a node.
+  NodeUnit watch(const VrrpUnit& unit, std::size_t node) {
+    NodeUnit version{setups_[node].node.name, &unit};
+    for (const Tracker* tracker : effective_trackers(unit.trackers)) {
+      const SharedClone& probe = probe_for(*tracker, node);
+      version.trackers.push_back({tracker, probe.attribute, probe.id});
+    }
+    for (const Tracker& tracker : unit.trackers) {
+      conversion_.note(tracker.origin, Outcome::kConverted, "rule on a node attribute");
+    }
+    return version;
+  }
+
+  void add_rules(const std::vector<NodeUnit>& versions, const Group& group, Place place) {
+    // The nodes that have each rule, by its attribute, direction and score.
+    std::map<std::tuple<std::string, bool, int>, Words> rules;
+    for (const NodeUnit& version : versions) {
+      // Trackers with different names can share a probe.
+      std::map<std::pair<std::string, bool>, int> scores;
+      for (const WatchedTracker& watched : version.trackers) {
+        const int weight = watched.tracker->weight;
+        int& score = scores[{watched.attribute, watched.tracker->applies_on_pass}];
+        score = weight == 0 || score == kNever ? kNever : score + weight * kScorePerPriority;
+      }
+      for (const auto& [key, score] : scores) {
+        rules[{key.first, key.second, score}].push_back(version.node);
       }
     }
     for (const auto& [key, nodes] : rules) {
-      const auto& [attribute, weight, is_reversed] = key;
+      const auto& [attribute, applies_on_pass, score] = key;
       // "ne" also holds while the attribute is not set, that is before the first check.
-      const Location rule{
-          .resource = group.id,
-          .score = weight == 0 ? kNever : weight * kScorePerPriority,
-          .conditions = {{attribute, weight > 0 ? "eq" : "ne", is_reversed ? "0" : "1"}}};
-      for (const std::size_t node : nodes) {
-        Location location = rule;
-        if (nodes.size() < setups_.size())
-          location.conditions.push_back({"#uname", "eq", setups_[node].node.name});
+      const Condition condition = score > 0
+                                      ? Condition{attribute, "eq", applies_on_pass ? "1" : "0"}
+                                      : Condition{attribute, "ne", applies_on_pass ? "0" : "1"};
+      for (const std::string& node : nodes) {
+        Location location{.resource = group.id, .score = score, .conditions = {condition}};
+        if (nodes.size() < setups_.size()) location.conditions.push_back({"#uname", "eq", node});
         add_location(conversion_, place, "tracks-" + attribute, location);
         if (nodes.size() == setups_.size()) break;
       }
@@ -292,33 +380,32 @@ class NodeMerger {
   }
 
   /// Priorities get an offset if necessary, because a node with a negative sum could not run the
-  /// group.
-  void add_priorities(const UnitVersions& versions, const Group& group, Place place) {
+  /// group. No weight lifts a node to the owner's priority.
+  void add_priorities(const std::vector<NodeUnit>& versions, const Group& group, Place place) {
     int offset = 0;
-    for (const VrrpUnit* version : versions) {
-      if (version == nullptr) continue;
-      int lowest = version->priority;
-      for (const Tracker& tracker : version->trackers) lowest += std::min(tracker.weight, 0);
+    int owner = kOwnerPriority;
+    for (const NodeUnit& version : versions) {
+      const auto [lowest, highest] = priority_range(version);
       offset = std::max(offset, -lowest);
+      if (version.unit->priority != kOwnerPriority) owner = std::max(owner, highest + 1);
     }
-    for (std::size_t node = 0; node < versions.size(); ++node) {
-      const std::string& name = setups_[node].node.name;
-      const int score = versions[node] == nullptr
-                            ? kNever
-                            : (offset + versions[node]->priority) * kScorePerPriority;
-      if (versions.size() > 1) {
+    for (const NodeSetup& setup : setups_) {
+      const std::string& name = setup.node.name;
+      const auto version = std::find_if(versions.begin(), versions.end(),
+                                        [&](const NodeUnit& each) { return each.node == name; });
+      int score = kNever;
+      if (version != versions.end()) {
+        const int priority = version->unit->priority;
+        score = (offset + (priority == kOwnerPriority ? owner : priority)) * kScorePerPriority;
+      }
+      if (setups_.size() > 1) {
         add_location(conversion_, place, "on-" + name,
                      {.resource = group.id, .score = score, .node = name});
-      } else if (has_penalty(*versions[node])) {
+      } else if (priority_range(versions.front()).first < versions.front().unit->priority) {
         add_location(conversion_, place, "priority",
                      {.resource = group.id, .score = score, .conditions = {{"#uname", "defined"}}});
       }
     }
-  }
-
-  static bool has_penalty(const VrrpUnit& unit) {
-    return std::any_of(unit.trackers.begin(), unit.trackers.end(),
-                       [](const Tracker& tracker) { return tracker.weight < 0; });
   }
 
   void add_dependencies(const VrrpUnit& unit, const Group& group) {
@@ -337,28 +424,42 @@ class NodeMerger {
     }
   }
 
-  void add_group(const UnitVersions& versions) {
-    const VrrpUnit& first = **std::find_if(versions.begin(), versions.end(),
-                                           [](const auto* unit) { return unit != nullptr; });
-    const Place place = first.origin.place;
-    Group group{.id = conversion_.new_id(place, first.name)};
-    add_members(versions, first, group);
-    const VrrpUnit* preferred = &first;
-    for (const VrrpUnit* version : versions) {
-      if (version == nullptr) continue;
-      report_version(*version, first, group);
-      if (version->priority > preferred->priority) preferred = version;
-      if (!group.members.empty()) continue;
-      conversion_.note(version->origin, Outcome::kDropped, "it has no address, route or script");
-      for (const Tracker& tracker : version->trackers)
-        conversion_.note(tracker.origin, Outcome::kDropped, "its instance is dropped");
+  void drop_empty(const VrrpUnit& unit) {
+    conversion_.note(unit.origin, Outcome::kDropped, "it has no address, route or script");
+    for (const Tracker& tracker : unit.trackers)
+      conversion_.note(tracker.origin, Outcome::kDropped, "its instance is dropped");
+  }
+
+  void add_group(const UnitVersions& units) {
+    const bool is_empty = std::all_of(units.begin(), units.end(), [](const VrrpUnit* unit) {
+      return unit == nullptr ||
+             (unit->addresses.empty() && unit->routing.empty() && unit->notifications.empty());
+    });
+    std::vector<NodeUnit> versions;
+    for (std::size_t node = 0; node < units.size(); ++node) {
+      if (units[node] == nullptr) continue;
+      if (is_empty) drop_empty(*units[node]);
+      if (!is_empty) versions.push_back(watch(*units[node], node));
     }
+    if (is_empty) return;
+    const VrrpUnit& first = *versions.front().unit;
+    const Place place = first.origin.place;
+    Group group{.id = conversion_.new_id(place, first.name),
+                .stickiness = stickiness_of(conversion_, versions),
+                .failure_timeout = kVrrpRetry};
+    add_members(versions, group);
+    add_notifications(conversion_, versions, group);
+    for (const NodeUnit& version : versions) report_version(*version.unit, first, group);
     if (group.members.empty() || conversion_.failed()) return;
-    // Only the node with the highest priority could take the addresses from a healthy master.
-    group.stickiness = preferred->preempts ? kTieStickiness : kNoPreemptStickiness;
     add_priorities(versions, group, place);
     add_rules(versions, group, place);
     add_dependencies(first, group);
+    // Otherwise the group would start on the node whose checks finish first.
+    std::set<std::string> checks;
+    for (const NodeUnit& version : versions) {
+      for (const WatchedTracker& watched : version.trackers) checks.insert(watched.clone);
+    }
+    for (const std::string& check : checks) add_order(conversion_, place, check, group.id);
     conversion_.cluster().groups.push_back(std::move(group));
   }
 
@@ -372,6 +473,7 @@ class NodeMerger {
 }  // namespace
 
 void convert_keepalived(Conversion& conversion, const std::vector<Source>& sources) {
+  conversion.allow_ignoring();
   const std::vector<NodeSetup> setups = read_nodes(conversion, sources);
   if (!conversion.failed()) NodeMerger(conversion, setups).merge();
 }

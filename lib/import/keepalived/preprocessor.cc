@@ -93,7 +93,7 @@ class Preprocessor {
     } else if (is_definition(text)) {
       const std::size_t equals = text.find('=');
       parameters_[cat(text.substr(1, equals - 1))] = text.substr(equals + 1);
-      conversion_.note({place, cat(text.substr(0, equals))}, Outcome::kConverted, "expanded");
+      conversion_.note({place, "$NAME"}, Outcome::kConverted, "expanded");
     } else if (text.starts_with("~SEQ") || text.starts_with("~LST")) {
       repeat(place, text);
     } else if (const std::optional<std::string> expanded = substitute(place, text)) {
@@ -114,7 +114,7 @@ class Preprocessor {
     }
     // keepalived's default id is the host name without its domain.
     const bool applies = (id == node_ || id == node_.substr(0, node_.find('.'))) != is_negated;
-    conversion_.note({place, cat(text.substr(0, end))}, Outcome::kConverted,
+    conversion_.note({place, "@ID"}, Outcome::kConverted,
                      cat(applies ? "applies to " : "does not apply to ", node_));
     if (applies) process(place, text.substr(end));
   }
@@ -161,7 +161,7 @@ class Preprocessor {
   /// The values of ~SEQ(NAME, [START, [STEP,]] END).
   Words sequence(const Directive& directive, const Words& items) {
     if (items.size() < 2 || items.size() > 4) {
-      conversion_.expected(directive, "(NAME, [START, [STEP,]] END)", "");
+      conversion_.expected(directive, "(NAME, [START, [STEP,]] END)");
       return {};
     }
     const auto number = [&](std::size_t at) -> std::int64_t {
@@ -189,7 +189,7 @@ class Preprocessor {
     const std::size_t close = text.find(')');
     const Directive directive{place, cat(text.substr(0, text.starts_with("~SEQx") ? 5 : 4))};
     if (close == text.npos || open > close)
-      return conversion_.expected(directive, "a list in parentheses", "");
+      return conversion_.expected(directive, "a list in parentheses");
     std::string list(text.substr(open + 1, close - open - 1));
     for (int round = 0; round < kDeepestExpansion && list.find('$') != list.npos; ++round) {
       list = substitute(place, list).value_or(list);
@@ -216,7 +216,7 @@ class Preprocessor {
     if (!is_one_of(directive.keyword, "include includer includem includew includeb includea"))
       return false;
     const std::string_view name = unquoted(base::trim(text.substr(end)));
-    if (name.empty()) conversion_.expected(directive, "a file name", "");
+    if (name.empty()) conversion_.expected(directive, "a file name");
     if (++includes_ > kMostIncludes)
       conversion_.fail(place, "the configuration is too large; it has more than 1000 includes");
     if (conversion_.failed()) return true;
@@ -226,28 +226,36 @@ class Preprocessor {
     // wildcard.
     if (std::count(name.begin(), name.end(), '{') > 4 ||
         std::count(name.begin(), name.end(), '*') > 4) {
-      conversion_.expected(directive, "a pattern with at most four stars and four pairs of braces",
-                           "");
+      conversion_.expected(directive, "a pattern with at most four stars and four pairs of braces");
       return true;
     }
     const Words paths = has_wildcard ? conversion_.files().match(pattern) : Words{pattern};
     if (paths.empty() && is_one_of(directive.keyword, "includem includew includea")) {
-      conversion_.fail(place, cat("no file matches ", excerpt(pattern)));
+      conversion_.fail(place, "no file matches; see the option --root");
     }
     conversion_.note(directive, paths.empty() ? Outcome::kDropped : Outcome::kConverted,
                      paths.empty() ? "no file matches; see the option --root" : "expanded");
-    for (const std::string& path : paths) include_file(place, path);
+    for (const std::string& path : paths) include_file(directive, path);
     return true;
   }
 
-  void include_file(Place place, const std::string& path) {
+  void include_file(const Directive& directive, const std::string& path) {
+    const Place place = directive.place;
     if (std::find(open_files_.begin(), open_files_.end(), path) != open_files_.end()) {
       conversion_.fail(place, cat("the includes form a loop: ", path, " includes itself"));
     }
     if (!conversion_.spend(place, 16 * kBytesPerExpansion)) return;
     const base::Result<std::string> text = conversion_.files().read(path);
-    if (!text)
-      return conversion_.fail(place, cat("cannot read the include: ", text.error().message));
+    if (!text) {
+      // The path is the rest of the line, which may have been joined with a password.
+      const bool is_one_word = path.find_first_of(" \t") == std::string::npos;
+      const std::string problem =
+          cat("cannot read the include", is_one_word ? ": " + text.error().message : "");
+      if (is_one_of(directive.keyword, "include includeb")) {
+        return conversion_.refuse_unless_lenient(directive, problem);
+      }
+      return conversion_.fail(place, problem);
+    }
     read_file({path, *text});
   }
 

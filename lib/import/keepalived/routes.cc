@@ -3,17 +3,15 @@
 #include <algorithm>
 
 #include "lib/base/strings.h"
-#include "lib/import/pool.h"
+#include "lib/import/keepalived/globals.h"
 
 namespace systole::importer {
 namespace {
 
 using base::cat;
 
-/// The words of `line` as ip(8) takes them.
-Words ip_arguments(const Directive& line) {
-  Words given = line.values;
-  given.insert(given.begin(), line.keyword);
+/// The words of a line as ip(8) takes them.
+Words ip_arguments(const Words& given) {
   Words words;
   for (std::size_t at = 0; at < given.size(); ++at) {
     if (given[at] == "track_group") {
@@ -22,6 +20,7 @@ Words ip_arguments(const Directive& line) {
       words.push_back(given[at] == "gw" ? "via" : given[at]);
     }
   }
+  std::replace(words.begin(), words.end(), std::string("default6"), std::string("default"));
   // "via A or B" is keepalived's old way to write two next hops, which must come last.
   const auto alternative = std::find(words.begin(), words.end(), "or");
   if (alternative - words.begin() >= 2 && words.end() - alternative >= 2 &&
@@ -33,73 +32,67 @@ Words ip_arguments(const Directive& line) {
   return words;
 }
 
-bool mentions_ipv6(const Directive& line, const Words& words) {
-  return line.keyword == "inet6" ||
-         std::any_of(words.begin(), words.end(), [](const std::string& word) {
-           return word == "default6" ||
-                  Address::parse(word.substr(0, word.find('/'))).value_or(Address()).is_ipv6;
-         });
+bool mentions_ipv6(const Words& words) {
+  return std::any_of(words.begin(), words.end(), [](const std::string& word) {
+    return is_one_of(word, "inet6 default6") ||
+           keepalived_address(word).value_or(Address()).is_ipv6;
+  });
 }
 
-/// The parameters of ocf:heartbeat:Route. Nothing if the route needs more than that agent has, or
-/// has a value that the agent would pass to the shell.
-std::optional<Parameters> route_parameters(const Words& words) {
-  std::map<std::string, std::string> values;
+bool has_any_of(const Words& words, std::string_view list) {
+  return std::any_of(words.begin(), words.end(),
+                     [&](const std::string& word) { return is_one_of(word, list); });
+}
+
+/// The destination or the first address. Other words must not get into an id, which is reported.
+std::string subject_of(const Words& words) {
   for (std::size_t at = 0; at < words.size(); ++at) {
-    const std::string& word = words[at];
-    std::string name = "destination";
-    if (is_one_of(word, "to via dev src table")) {
-      if (++at == words.size()) return std::nullopt;
-      if (word == "via") name = "gateway";
-      if (word == "dev") name = "device";
-      if (word == "src") name = "source";
-      if (word == "table") name = "table";
-    }
-    if (!is_made_of(words[at], "./:_-") || !values.emplace(name, words[at]).second)
-      return std::nullopt;
+    if (at > 0 && is_one_of(words[at - 1], "src via")) continue;
+    if (words[at] == "default" || keepalived_address(words[at])) return words[at];
   }
-  const std::string& destination = values["destination"];
-  const bool is_network = Address::parse(destination.substr(0, destination.find('/'))) &&
-                          destination.find('/') != std::string::npos &&
-                          !destination.ends_with("/0") && !destination.ends_with("/32") &&
-                          !destination.ends_with("/128");
-  if (!is_network || (!values.contains("gateway") && !values.contains("device")))
-    return std::nullopt;
-  return Parameters(values.begin(), values.end());
-}
-
-Primitive routing_resource(Conversion& conversion, const Directive& line, bool is_route) {
-  Words words = ip_arguments(line);
-  const std::string name = cat(is_route ? "route-" : "rule-", line.keyword, "-", line.value());
-  const bool is_ipv6 = mentions_ipv6(line, words);
-  if (auto parameters = is_route ? route_parameters(words) : std::nullopt) {
-    parameters->emplace_back("family", is_ipv6 ? "ip6" : "ip4");
-    return {.id = name, .agent = "ocf:heartbeat:Route", .parameters = *std::move(parameters)};
-  }
-  std::replace(words.begin(), words.end(), std::string("default6"), std::string("default"));
-  conversion.note(line, Outcome::kApproximated,
-                  "ip(8) adds and removes it, and nothing monitors it");
-  const std::string tool = cat("ip ", is_ipv6 ? "-6 " : "", is_route ? "route " : "rule ");
-  const std::string remove = cat(tool, "del ", command_line(words));
-  // The kernel may already have removed a route together with its address or interface.
-  return {
-      .id = name,
-      .agent = "ocf:systole:script",
-      .parameters = {{"start_cmd", is_route ? cat(tool, "replace ", command_line(words))
-                                            : cat(remove, "; ", tool, "add ", command_line(words))},
-                     {"stop_cmd", remove + " || true"}}};
+  return "";
 }
 
 }  // namespace
 
-std::vector<RoutingEntry> read_routing(Conversion& conversion, Block& block) {
+RoutingEntry RoutingReader::read_entry(const Directive& line, bool is_route) {
+  RoutingEntry entry{{line.place, is_route ? "route" : "rule"}};
+  if (!line.children.empty()) conversion_.expected(entry.origin, "no block");
+  Words given = line.values;
+  given.insert(given.begin(), line.keyword);
+  const bool is_ipv6 = mentions_ipv6(given);
+  const bool is_tracked = !has_any_of(given, "no_track");
+  Words words = ip_arguments(given);
+  if (words.empty()) conversion_.expected(entry.origin, "a destination");
+  if (!is_route && !has_any_of(words, "priority preference pref order")) {
+    words.insert(words.end(), {"priority", cat(next_rule_priority_[is_ipv6 ? 1 : 0]--)});
+  }
+  for (std::size_t at = 1; is_tracked && at < words.size() && words[at - 1] != "nexthop"; ++at) {
+    if (is_one_of(words[at - 1], "dev oif iif")) {
+      entry.tracked_nics.push_back(interface_in(conversion_, entry.origin, words[at]));
+    }
+  }
+  if (is_route && is_tracked && entry.tracked_nics.empty()) {
+    conversion_.note(entry.origin, Outcome::kApproximated,
+                     "if the route is lost, the cluster adds it again; keepalived does that only "
+                     "for a route with dev");
+  }
+  entry.resource = {.id = cat(entry.origin.keyword, "-", subject_of(words)),
+                    .agent = "ocf:systole:route",
+                    .parameters = {{"entry", base::join(words, " ")}},
+                    .monitor_interval = std::chrono::seconds(5)};
+  if (!is_route) entry.resource.parameters.emplace_back("kind", "rule");
+  if (is_ipv6) entry.resource.parameters.emplace_back("family", "inet6");
+  if (!is_tracked) entry.resource.parameters.emplace_back("restore", "false");
+  return entry;
+}
+
+std::vector<RoutingEntry> RoutingReader::read(Block& block) {
   std::vector<RoutingEntry> entries;
   for (const Directive* list : block.take_all("virtual_routes virtual_rules")) {
-    conversion.note(*list, Outcome::kConverted, "members of the group");
+    conversion_.note(*list, Outcome::kConverted, "members of the group");
     for (const Directive& line : list->children) {
-      if (!line.children.empty()) conversion.expected(line, "a route or a rule and no block", "");
-      entries.push_back(
-          {origin_of(line), routing_resource(conversion, line, list->keyword == "virtual_routes")});
+      entries.push_back(read_entry(line, list->keyword == "virtual_routes"));
     }
   }
   return entries;

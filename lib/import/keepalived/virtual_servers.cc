@@ -36,7 +36,10 @@ struct Forwarding {
 Forwarding read_forwarding(Conversion& conversion, const Directive* line, Forwarding inherited) {
   if (line == nullptr) return inherited;
   const std::string kind = base::to_lower(line->value());
-  if (!is_one_of(kind, "nat dr tun")) conversion.expected(*line, "NAT, DR or TUN", line->value());
+  if (!is_one_of(kind, "nat dr tun")) {
+    conversion.expected_or_ignored(*line, "NAT, DR or TUN");
+    return inherited;
+  }
   Forwarding forwarding{kind == "tun" ? "tunnel" : kind};
   std::string_view type = "ipip";
   int port = 0;
@@ -49,10 +52,11 @@ Forwarding read_forwarding(Conversion& conversion, const Directive* line, Forwar
     } else if (is_one_of(word, "csum remcsum")) {
       conversion.note(*line, Outcome::kApproximated, "the tunnel has no checksum");
     } else if (word != "nocsum") {
-      conversion.expected(*line, "type ipip, type gue or type gre", word);
+      conversion.expected_or_ignored(*line, "type ipip, type gue or type gre",
+                                     Outcome::kApproximated);
     }
   }
-  if (type == "gue" && port == 0) conversion.expected(*line, "the port of the tunnel", "");
+  if (type == "gue" && port == 0) conversion.expected(*line, "the port of the tunnel");
   if (type != "ipip") forwarding.tunnel.emplace_back("tunnel_type", type);
   if (type == "gue") forwarding.tunnel.emplace_back("tunnel_port", cat(port));
   return forwarding;
@@ -81,10 +85,10 @@ void add_services(Conversion& conversion, const Directive& line, const Words& wo
     return pool.services.push_back(service);
   }
   const Words ends = split_fields(words[0], "-");
-  const std::optional<Address> first = Address::parse(ends.front());
+  const std::optional<Address> first = keepalived_address(ends.front());
   const auto last = first && ends.size() == 2 ? range_end(*first, ends.back()) : first;
   if (!first || !last || ends.size() > 2 || *last < *first) {
-    return conversion.expected(line, "an IP address, a range of addresses or fwmark", words[0]);
+    return conversion.expected(line, "an IP address, a range of addresses or fwmark");
   }
   service.address = *first;
   service.port = second.empty() ? 0 : conversion.port_of(line, second);
@@ -113,6 +117,13 @@ class VirtualServerReader {
     const std::vector<const Directive*> reals = block_.take_all("real_server");
     read_services(group, !reals.empty() && reals[0]->value().find(':') != std::string_view::npos);
     if (conversion_.failed()) return {};
+    const bool has_address = std::any_of(pool_.services.begin(), pool_.services.end(),
+                                         [](const VirtualService& to) { return to.mark == 0; });
+    if (has_address && !has_protocol_) {
+      conversion_.note(section_, Outcome::kApproximated,
+                       "without a protocol it becomes a TCP service, but keepalived 2.2.7 takes "
+                       "UDP; add 'protocol UDP' if that is meant");
+    }
     read_scheduler();
     read_persistence();
     pool_.parameters.insert(pool_.parameters.end(), common.begin(), common.end());
@@ -132,22 +143,23 @@ class VirtualServerReader {
  private:
   void read_services(const Directive* group, bool has_ipv6_servers) {
     const auto family = block_.choice("ip_family", "parameter service", "inet inet6");
+    const auto protocol = block_.choice("protocol", "parameter service", "tcp udp sctp");
+    has_protocol_ = protocol.has_value();
     const VirtualService service{
-        .protocol = block_.choice("protocol", "parameter service", "tcp udp sctp").value_or("tcp"),
+        .protocol = protocol.value_or("tcp"),
         .address = {.is_ipv6 = family ? *family == "inet6" : has_ipv6_servers}};
     if (section_.values.empty())
-      return conversion_.expected(section_, "an address, fwmark or group", "");
+      return conversion_.expected(section_, "an address, fwmark or group");
     if (section_.value() != "group")
       return add_services(conversion_, section_, section_.values, service, pool_);
     if (group == nullptr || group->children.empty()) {
-      return conversion_.expected(section_, "the name of a virtual_server_group with members",
-                                  section_.value(1));
+      return conversion_.expected(section_, "the name of a virtual_server_group with members");
     }
     pool_.name = section_.value(1);
     for (const Directive& member : group->children) {
       Words words = member.values;
       words.insert(words.begin(), member.keyword);
-      add_services(conversion_, member, words, service, pool_);
+      add_services(conversion_, {member.place, group->keyword}, words, service, pool_);
     }
   }
 
@@ -177,7 +189,8 @@ class VirtualServerReader {
     const Directive* line = block_.take("persistence_timeout", "parameter persistent");
     int seconds = line != nullptr || mask != nullptr ? 360 : 0;
     if (line != nullptr && !line->values.empty()) {
-      seconds = number_in(conversion_, *line, line->value(), {0, 2678400});
+      seconds = number_or_ignored(conversion_, *line, line->value(), {0, 2678400})
+                    .value_or(mask != nullptr ? seconds : 0);
     }
     if (seconds != 0) pool_.parameters.emplace_back("persistent", cat(seconds, "s"));
     if (mask != nullptr) add_persistent_netmask(conversion_, *mask, pool_);
@@ -190,14 +203,17 @@ class VirtualServerReader {
     }
   }
 
-  RealServer server_at(const Directive& line, const Forwarding& forwarding) {
-    const std::optional<Address> address = Address::parse(line.value());
-    if (!address) conversion_.expected(line, "an IP address", line.value());
-    return {.origin = origin_of(line),
-            .address = address.value_or(Address()),
-            .port = line.values.size() > 1 ? conversion_.port_of(line, line.value(1)) : 0,
-            .method = forwarding.method,
-            .options = forwarding.tunnel};
+  std::optional<RealServer> server_at(const Directive& line, const Forwarding& forwarding) {
+    const std::optional<Address> address = keepalived_address(line.value());
+    if (!address) {
+      conversion_.expected_or_ignored(line, "an IP address");
+      return std::nullopt;
+    }
+    return RealServer{.origin = origin_of(line),
+                      .address = *address,
+                      .port = line.values.size() > 1 ? conversion_.port_of(line, line.value(1)) : 0,
+                      .method = forwarding.method,
+                      .options = forwarding.tunnel};
   }
 
   /// For a firewall mark without NAT, keepalived gives the kernel port 0 and only checks the port.
@@ -215,7 +231,12 @@ class VirtualServerReader {
   void read_real_server(const Directive& section) {
     Block block(conversion_, section.children);
     const Directive* method = block.take("lb_kind lvs_method", "method of the server");
-    RealServer server = server_at(section, read_forwarding(conversion_, method, forwarding_));
+    const auto found = server_at(section, read_forwarding(conversion_, method, forwarding_));
+    if (!found) return;
+    RealServer server = *found;
+    if (!endpoints_.insert(server.address.with_port(server.port)).second) {
+      return conversion_.refuse_unless_lenient(section, "the server is defined twice");
+    }
     const int weight = block.number("weight", "weight of the server").value_or(weight_);
     const int upper = block.number("uthreshold", "upper_threshold of the server").value_or(0);
     const int lower =
@@ -236,8 +257,10 @@ class VirtualServerReader {
   void read_sorry_server() {
     const Directive* method = block_.take("sorry_server_lvs_method", "method of the fallback");
     if (const Directive* sorry = block_.take("sorry_server", "parameter fallback")) {
-      pool_.fallbacks = {server_at(*sorry, read_forwarding(conversion_, method, forwarding_))};
-      clear_port_for_mark(pool_.fallbacks.front());
+      if (auto server = server_at(*sorry, read_forwarding(conversion_, method, forwarding_))) {
+        clear_port_for_mark(*server);
+        pool_.fallbacks = {*server};
+      }
     }
     if (const auto quorum = block_.number("quorum", "parameter min_weight", kPositive)) {
       pool_.parameters.emplace_back("min_weight", cat(*quorum));
@@ -249,9 +272,11 @@ class VirtualServerReader {
   const KeepalivedGlobals& globals_;
   Block block_;
   Pool pool_;
+  std::set<std::string> endpoints_;
   /// What the real servers inherit.
   CheckerSettings settings_;
   Forwarding forwarding_;
+  bool has_protocol_ = false;
   bool inhibits_ = false;
   int weight_ = 1;
 };
@@ -263,8 +288,7 @@ std::vector<Pool> read_virtual_servers(Conversion& conversion, Block& top,
   std::map<std::string_view, const Directive*> groups;
   for (const Directive* group : top.take_all("virtual_server_group")) {
     if (!groups.emplace(group->value(), group).second) {
-      conversion.fail(group->place,
-                      cat("the group ", excerpt(group->value()), " is defined twice"));
+      conversion.fail(group->place, "the name of the group is defined twice");
     }
   }
   std::set<const Directive*> used;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 #include <utility>
 
 #include "lib/base/strings.h"
@@ -34,6 +35,10 @@ constexpr auto kVrrpDisposals = std::to_array<Disposal>({
     {"debug", "the cluster has its own log settings"},
 });
 
+/// The states that have a script, and their names as arguments of `notify`.
+constexpr auto kStates = std::to_array<std::pair<std::string_view, std::string_view>>(
+    {{"master", "MASTER"}, {"backup", "BACKUP"}, {"fault", "FAULT"}, {"stop", "STOP"}});
+
 template <typename T>
 void append_all(std::vector<T>& to, const std::vector<T>& from) {
   to.insert(to.end(), from.begin(), from.end());
@@ -53,18 +58,20 @@ class VrrpReader {
       : conversion_(conversion),
         top_(top),
         globals_(globals),
-        definitions_(conversion, top, globals) {}
+        definitions_(conversion, top, globals),
+        routing_(conversion) {}
 
   VrrpSetup read() {
     Words order;
     for (const Directive* section : top_.take_all("vrrp_instance")) {
-      if (section->values.empty()) conversion_.expected(*section, "a name", "");
+      if (section->values.empty()) conversion_.expected(*section, "a name");
       if (!conversion_.spend(section->place, 1024)) return {};
-      order.emplace_back(section->value());
-      if (!instances_.emplace(section->value(), read_instance(*section)).second) {
-        conversion_.fail(section->place,
-                         cat("the instance ", excerpt(order.back()), " is defined twice"));
+      if (instances_.contains(cat(section->value()))) {
+        conversion_.refuse_unless_lenient(*section, "its name is defined twice");
+        continue;
       }
+      order.emplace_back(section->value());
+      instances_.emplace(section->value(), read_instance(*section));
     }
     for (const Directive* section : top_.take_all("vrrp_sync_group")) {
       if (!conversion_.failed()) read_sync_group(*section);
@@ -79,75 +86,91 @@ class VrrpReader {
 
  private:
   void read_notifications(Block& block, std::string_view kind, VrrpUnit& unit) {
+    constexpr std::string_view kTarget = "resources ocf:systole:hooks";
     const auto script = [&](const Directive& line) {
       return read_keepalived_script(conversion_, line, globals_).as_user();
     };
-    if (const Directive* line = block.take("notify_master", "runs after the addresses are added")) {
-      unit.on_master.push_back({script(*line)});
-    }
-    // The cluster knows only that the group stops, not why.
-    bool has_stop = false;
-    for (const std::string_view keyword : {"notify_backup", "notify_fault", "notify_stop"}) {
-      const Directive* line = block.take(keyword, "");
-      if (line == nullptr) continue;
-      conversion_.note(*line, has_stop ? Outcome::kDropped : Outcome::kApproximated,
-                       has_stop
-                           ? "one script runs for every kind of stop, and another line gives it"
-                           : "runs whenever the group stops, before the addresses are removed");
-      if (!std::exchange(has_stop, true)) unit.on_backup.push_back({script(*line)});
-    }
-    if (const Directive* line = block.take("notify", "")) {
-      conversion_.note(*line, Outcome::kApproximated,
-                       "runs with MASTER when the group starts and with BACKUP when it stops");
-      Words command = script(*line);
-      command.insert(command.end(), {cat(kind), unit.name, "MASTER"});
-      unit.on_master.push_back({command, true});
-      command.back() = "BACKUP";
-      unit.on_backup.push_back({command, true});
+    const Directive* any = block.take("notify", kTarget);
+    for (const auto& [state, argument] : kStates) {
+      if (const Directive* line = block.take(cat("notify_", state), kTarget)) {
+        unit.notifications.push_back({cat(state), script(*line)});
+      }
+      if (any == nullptr) continue;
+      Words command = script(*any);
+      command.insert(command.end(), {cat(kind), unit.name, cat(argument)});
+      unit.notifications.push_back({cat(state), command, unit.priority});
     }
   }
 
   /// Reads ADDRESS[/PREFIX] and the options that ip(8) takes.
-  void read_address(const Directive& line, const std::string& nic, VrrpUnit& unit) {
-    const std::size_t slash = line.keyword.find('/');
-    const std::optional<Address> ip = Address::parse(line.keyword.substr(0, slash));
+  std::optional<FloatingAddress> read_address(const Directive& list, const Directive& line,
+                                              const std::string& nic) {
+    const std::optional<Address> ip = keepalived_address(line.keyword);
     if (!ip || !line.children.empty()) {
-      return conversion_.fail(line.place,
-                              cat("expected an IP address, not ", excerpt(line.keyword)));
+      conversion_.expected_or_ignored({line.place, list.keyword}, "an IP address");
+      return std::nullopt;
     }
+    const std::size_t slash = line.keyword.find('/');
+    const Directive origin{line.place, ip->text()};
     FloatingAddress address{
-        origin_of(line), *ip,
-        slash == std::string::npos ? cat(ip->bits()) : line.keyword.substr(slash + 1), nic};
-    bool is_tracked = true;
+        origin, *ip, slash == std::string::npos ? cat(ip->bits()) : line.keyword.substr(slash + 1),
+        nic};
+    if (!ip->prefix_length(address.netmask)) {
+      conversion_.expected_or_ignored(origin, "a prefix length", Outcome::kApproximated);
+      address.netmask = cat(ip->bits());
+    }
     for (std::size_t at = 0; at < line.values.size(); ++at) {
       const std::string_view word = line.value(at);
       if (word == "dev") {
-        address.nic = interface_in(conversion_, line, line.value(++at));
+        address.nic = interface_in(conversion_, origin, line.value(++at));
       } else if (is_one_of(word, "brd broadcast")) {
         address.broadcast = line.value(++at);
       } else if (word == "label") {
         const std::string_view label = line.value(++at);
-        address.label = interface_in(conversion_, line, label.substr(label.find(':') + 1));
-      } else if (word == "no_track") {
-        is_tracked = false;
+        address.label = interface_in(conversion_, origin, label.substr(label.find(':') + 1));
       } else if (is_one_of(word, "scope peer preferred_lft track_group")) {
         if (line.value(++at) != "global")
-          conversion_.note(line, Outcome::kApproximated, cat("without ", word));
+          conversion_.note(origin, Outcome::kApproximated, cat("without ", word));
       } else if (is_one_of(word, "home -nodad mngtmpaddr noprefixroute autojoin use_vmac")) {
-        conversion_.note(line, Outcome::kApproximated, cat("without ", word));
-      } else {
-        conversion_.expected(line, "an option of an address, such as dev or label", word);
+        conversion_.note(origin, Outcome::kApproximated, cat("without ", word));
+      } else if (word != "no_track") {
+        conversion_.expected_or_ignored(origin, "an option of an address, such as dev or label",
+                                        Outcome::kApproximated);
       }
     }
-    const auto same = std::find_if(
-        unit.addresses.begin(), unit.addresses.end(),
-        [&](const auto& known) { return known.address == *ip && known.nic == address.nic; });
-    if (same != unit.addresses.end()) {
-      return conversion_.note(line, Outcome::kDropped,
-                              cat("line ", same->origin.place.line, " has the same address"));
+    return address;
+  }
+
+  /// Adds the rule that keeps the group away from a node on which `nic` has failed.
+  void watch_interface(const Directive& origin, const std::string& nic, bool is_tracked,
+                       VrrpUnit& unit) {
+    if (is_tracked) return unit.trackers.push_back(definitions_.link_tracker(origin, nic));
+    // Without a rule, the group would try this node again after each failure timeout.
+    unit.trackers.push_back(presence_tracker(origin, nic));
+    conversion_.note(origin, Outcome::kApproximated,
+                     "the carrier is not tracked, but the group leaves a node on which the "
+                     "interface is missing or disabled");
+  }
+
+  void read_addresses(Block& block, const std::string& nic, VrrpUnit& unit) {
+    std::map<std::pair<Address, std::string>, int> lines;
+    for (const Directive* list : block.take_all("virtual_ipaddress virtual_ipaddress_excluded")) {
+      conversion_.note(*list, Outcome::kConverted, "members of the group");
+      for (const Directive& line : list->children) {
+        const std::optional<FloatingAddress> address = read_address(*list, line, nic);
+        if (!address || !conversion_.spend(line.place, 1024)) continue;
+        const auto [same, is_new] =
+            lines.try_emplace({address->address, address->nic}, line.place.line);
+        if (!is_new) {
+          conversion_.note(address->origin, Outcome::kDropped,
+                           cat("line ", same->second, " has the same address"));
+          continue;
+        }
+        const bool is_tracked = std::count(line.values.begin(), line.values.end(), "no_track") == 0;
+        if (address->nic != nic) watch_interface(address->origin, address->nic, is_tracked, unit);
+        unit.addresses.push_back(*address);
+      }
     }
-    if (is_tracked && address.nic != nic) unit.trackers.push_back(link_tracker(line, address.nic));
-    if (conversion_.spend(line.place, 1024)) unit.addresses.push_back(std::move(address));
   }
 
   void set_virtual_mac(const Directive& line, int router_id, VrrpUnit& unit) {
@@ -170,10 +193,68 @@ class VrrpReader {
         block.seconds("advert_int", "token timeout in corosync.conf").value_or(Duration(1000));
     const int missed =
         block.number("down_timer_adverts", "token timeout in corosync.conf", {1, 100}).value_or(3);
-    setup_.dead_time = std::min(setup_.dead_time.value_or(Duration::max()), interval * missed);
+    setup_.dead_time = std::max(setup_.dead_time.value_or(Duration()), interval * missed);
+  }
+
+  void read_own_addresses(const Directive& section, Block& block) {
     if (const Directive* source =
             block.take("unicast_src_ip", "address of the node, unless --node gives it")) {
-      setup_.own_address = conversion_.address_of(*source, source->value()).text();
+      if (const std::optional<Address> address = address_or_ignored(conversion_, *source)) {
+        setup_.own_address = address->text();
+        conversion_.add_own_address(setup_.own_address);
+      }
+    }
+    for (const Directive& list : section.children) {
+      if (list.keyword != "unicast_peer") continue;
+      for (const Directive& peer : list.children) conversion_.add_own_address(peer.keyword);
+    }
+  }
+
+  void read_priority(Block& block, VrrpUnit& unit) {
+    const bool has_state =
+        block.choice("state", "the priorities decide", "MASTER BACKUP").has_value();
+    const std::vector<const Directive*> states = block.take_all("state");
+    // keepalived takes "master" in small letters for an unknown state.
+    const bool begins_as_master = has_state && states.back()->value() == "MASTER";
+    const std::vector<const Directive*> priorities = block.take_all("priority");
+    unit.priority = block.number("priority", "score of the node", {1, kOwnerPriority})
+                        .value_or(begins_as_master && priorities.empty() ? kOwnerPriority : 100);
+    const bool is_owner = unit.priority == kOwnerPriority;
+    if (is_owner) {
+      conversion_.note(
+          priorities.empty() ? *states.back() : *priorities.back(), Outcome::kApproximated,
+          "priority 255 makes the node the address owner, but the cluster treats it as "
+          "a backup until it has started the group there");
+      conversion_.leave_work(
+          "An instance has priority 255. If its addresses are also in that node's network "
+          "configuration, remove them there and give the node an address of its own.");
+    }
+    if (const Directive* line = block.take("nopreempt preempt", "stickiness of the group")) {
+      unit.preempts = line->keyword == "preempt" || begins_as_master || is_owner;
+      if (line->keyword == "nopreempt" && unit.preempts) {
+        conversion_.note(*line, Outcome::kDropped,
+                         "keepalived ignores it too with state MASTER or priority 255");
+      }
+    }
+  }
+
+  void read_trackers(const Directive& section, Block& block, const std::string& nic,
+                     VrrpUnit& unit) {
+    for (const RoutingEntry& entry : unit.routing) {
+      for (const std::string& other : entry.tracked_nics) {
+        if (other != nic) watch_interface(entry.origin, other, true, unit);
+      }
+    }
+    for (const Tracker& tracker : definitions_.read_lists(section, block)) {
+      if (tracker.list == "track_interface" && tracker.name == nic) {
+        conversion_.note(tracker.origin, Outcome::kDropped,
+                         "keepalived ignores it too, because it is the instance's own interface");
+      } else if (tracker.weight != 0 && unit.priority == kOwnerPriority) {
+        conversion_.note(tracker.origin, Outcome::kDropped,
+                         "keepalived ignores it too, because no weight changes priority 255");
+      } else {
+        unit.trackers.push_back(tracker);
+      }
     }
   }
 
@@ -185,88 +266,123 @@ class VrrpReader {
                                       "only used for the virtual MAC address and sync_id", {1, 255})
                               .value_or(0);
     setup_.router_ids[unit.name] = router_id;
-    unit.priority = block.number("priority", "score of the node", {1, 255}).value_or(100);
-    const bool begins_as_master =
-        block.choice("state", "the priorities decide", "MASTER BACKUP") == "MASTER";
-    if (const Directive* line = block.take("nopreempt preempt", "stickiness of the group")) {
-      unit.preempts = line->keyword == "preempt" || begins_as_master;
-      if (line->keyword == "nopreempt" && begins_as_master) {
-        conversion_.note(*line, Outcome::kDropped, "keepalived ignores it too with state MASTER");
-      }
-    }
+    read_priority(block, unit);
     read_timing(block);
+    read_own_addresses(section, block);
     std::string nic;
-    const bool is_tracked =
-        !block.flag("dont_track_primary", "no rule for the interface").value_or(false);
+    const Directive* untracked = block.take("dont_track_primary", "no rule for the carrier");
     if (const Directive* line = block.take("interface", "parameter nic")) {
       nic = interface_in(conversion_, *line, line->value());
-      if (is_tracked) unit.trackers.push_back(link_tracker(*line, nic));
+      watch_interface(untracked != nullptr ? *untracked : *line, nic, untracked == nullptr, unit);
     }
-    for (const Directive* list : block.take_all("virtual_ipaddress virtual_ipaddress_excluded")) {
-      conversion_.note(*list, Outcome::kConverted, "members of the group");
-      for (const Directive& line : list->children) read_address(line, nic, unit);
-    }
+    read_addresses(block, nic, unit);
     if (const Directive* line = block.take("use_vmac", "parameter vmac"))
       set_virtual_mac(*line, router_id, unit);
     if (const Directive* line =
             block.take("lvs_sync_daemon_interface", "parameter sync_interface")) {
       setup_.sync_daemon = {line->place, line->keyword, {cat(line->value()), "inst", unit.name}};
     }
-    unit.routing = read_routing(conversion_, block);
-    append_all(unit.trackers, definitions_.read_lists(block));
+    unit.routing = routing_.read(block);
+    read_trackers(section, block, nic, unit);
     read_notifications(block, "INSTANCE", unit);
     block.finish(kVrrpDisposals);
     return unit;
   }
 
-  void join_instance(const Directive& line, const std::string& name, bool keeps_weights,
-                     VrrpUnit& group) {
-    auto found = instances_.extract(name);
-    if (!found) {
-      return conversion_.refuse_unless_lenient(
-          line, "no VRRP instance outside of other groups has this name");
+  /// Adds the trackers of the instances of a sync group to it. A group has one priority on a node,
+  /// so it cannot express a weight that only some of its instances have.
+  void join_trackers(const std::vector<VrrpUnit>& instances, bool keeps_weights, VrrpUnit& group) {
+    const auto key = [](const Tracker& tracker) {
+      return std::tuple(tracker.list, tracker.name, tracker.weight, tracker.applies_on_pass);
+    };
+    std::map<decltype(key(Tracker())), std::size_t> users;
+    for (const VrrpUnit& instance : instances) {
+      for (const Tracker& tracker : instance.trackers) ++users[key(tracker)];
     }
-    const VrrpUnit& instance = found.mapped();
-    const bool is_first = group.priority == 0;
-    const bool agrees =
-        is_first || (group.priority == instance.priority && group.preempts == instance.preempts);
-    conversion_.note(line, Outcome::kConverted, "part of the group");
+    for (const VrrpUnit& instance : instances) {
+      for (const Tracker& tracker : instance.trackers) {
+        const bool is_shared = tracker.weight == 0 || users[key(tracker)] == instances.size();
+        // keepalived says that it ignores the weight of an interface too, but it does not.
+        if (tracker.weight != 0 && !keeps_weights &&
+            is_one_of(tracker.list, "track_script track_file")) {
+          conversion_.note(
+              tracker.origin, Outcome::kDropped,
+              "keepalived ignores weights in a sync group without sync_group_tracking_weight");
+          continue;
+        }
+        if (is_shared || keeps_weights) group.trackers.push_back(tracker);
+        if (is_shared) continue;
+        conversion_.note(tracker.origin, Outcome::kApproximated,
+                         cat("keepalived changes the priority of one instance of the sync group; ",
+                             keeps_weights ? "the weight now counts for the whole group"
+                                           : "the weight is now ignored"));
+      }
+    }
+  }
+
+  void join_instance(const VrrpUnit& instance, VrrpUnit& group) {
+    if (group.priority == 0) {
+      group.priority = instance.priority;
+      group.preempts = instance.preempts;
+    }
+    const bool agrees = group.priority == instance.priority && group.preempts == instance.preempts;
     conversion_.note(instance.origin, agrees ? Outcome::kConverted : Outcome::kApproximated,
                      agrees ? "part of its sync group"
                             : "its sync group has the priority of the first instance");
-    if (is_first) group.priority = instance.priority;
-    if (is_first) group.preempts = instance.preempts;
     append_all(group.addresses, instance.addresses);
     append_all(group.routing, instance.routing);
-    append_all(group.on_master, instance.on_master);
-    append_all(group.on_backup, instance.on_backup);
-    for (const Tracker& tracker : instance.trackers) {
-      if (keeps_weights || tracker.weight == 0) {
-        group.trackers.push_back(tracker);
-      } else {
-        conversion_.note(
-            tracker.origin, Outcome::kDropped,
-            "keepalived ignores weights in a sync group without sync_group_tracking_weight");
+    append_all(group.notifications, instance.notifications);
+  }
+
+  std::vector<VrrpUnit> take_members(Block& block) {
+    std::vector<VrrpUnit> members;
+    for (const Directive* list : block.take_all("group")) {
+      conversion_.note(*list, Outcome::kConverted, "members of the group");
+      for (const Directive& line : list->children) {
+        Words names = line.values;
+        names.insert(names.begin(), line.keyword);
+        for (const std::string& name : names) {
+          if (auto found = instances_.extract(name)) {
+            conversion_.note({line.place, name}, Outcome::kConverted, "part of the group");
+            members.push_back(std::move(found.mapped()));
+          } else {
+            conversion_.refuse_unless_lenient(
+                {line.place, list->keyword},
+                "no VRRP instance outside of other groups has this name");
+          }
+        }
       }
     }
+    return members;
   }
 
   void read_sync_group(const Directive& section) {
     Block block(conversion_, section.children);
     VrrpUnit group{origin_of(section), cat(section.value()), 0};
-    const bool keeps_weights =
-        block.flag("sync_group_tracking_weight global_tracking", "weights count in the group")
-            .value_or(false);
-    for (const Directive* list : block.take_all("group")) {
-      conversion_.note(*list, Outcome::kConverted, "members of the group");
-      for (const Directive& line : list->children) {
-        join_instance(line, line.keyword, keeps_weights, group);
-        for (const std::string& name : line.values) join_instance(line, name, keeps_weights, group);
-      }
-    }
-    append_all(group.trackers, definitions_.read_lists(block));
+    // The group has no priority yet, and keepalived passes 0 to its scripts.
     read_notifications(block, "GROUP", group);
+    const std::vector<Notification> own_notifications = std::exchange(group.notifications, {});
+    const std::vector<VrrpUnit> members = take_members(block);
+    for (const VrrpUnit& member : members) join_instance(member, group);
+    join_trackers(members,
+                  block.take("sync_group_tracking_weight global_tracking",
+                             "weights count in the group") != nullptr,
+                  group);
+    for (Tracker tracker : definitions_.read_lists(section, block)) {
+      if (tracker.weight != 0 && group.priority == kOwnerPriority) {
+        tracker.applies_on_pass = tracker.applies_on_pass == (tracker.weight < 0);
+        tracker.weight = 0;
+        conversion_.note(
+            tracker.origin, Outcome::kApproximated,
+            "no weight changes the priority of the address owner, so its failure is a fault");
+      }
+      group.trackers.push_back(std::move(tracker));
+    }
+    append_all(group.notifications, own_notifications);
     block.finish(kVrrpDisposals);
+    if (members.empty()) {
+      return conversion_.note_block(section, Outcome::kDropped, "it has no instance");
+    }
     setup_.units.push_back(std::move(group));
   }
 
@@ -274,6 +390,7 @@ class VrrpReader {
   Block& top_;
   const KeepalivedGlobals& globals_;
   TrackerDefinitions definitions_;
+  RoutingReader routing_;
   /// The instances that no sync group has taken yet.
   std::map<std::string, VrrpUnit> instances_;
   VrrpSetup setup_;

@@ -11,13 +11,17 @@
 
 namespace systole::importer {
 
+/// The priority of the node that owns the addresses. No weight changes it.
+inline constexpr int kOwnerPriority = 255;
+
 /// A script that keepalived runs when a state changes.
 struct Notification {
+  /// master, backup, fault or stop.
+  std::string state{};
   Words command{};
-  /// keepalived appends the priority to the arguments of `notify`.
-  bool takes_priority = false;
-
-  bool operator==(const Notification&) const = default;
+  /// keepalived appends the priority to the arguments of `notify`. This is the configured one of
+  /// the instance, or 0 for a sync group.
+  std::optional<int> priority{};
 };
 
 /// What moves as one on one node: a VRRP instance, or all instances of a sync group.
@@ -29,15 +33,14 @@ struct VrrpUnit {
   std::vector<FloatingAddress> addresses{};
   std::vector<RoutingEntry> routing{};
   std::vector<Tracker> trackers{};
-  std::vector<Notification> on_master{};
-  std::vector<Notification> on_backup{};
+  std::vector<Notification> notifications{};
 };
 
 struct VrrpSetup {
   std::vector<VrrpUnit> units{};
   /// The virtual_router_id of each instance, by its name.
   std::map<std::string, int> router_ids{};
-  /// The shortest time after which an instance declares the master dead.
+  /// The longest time after which an instance declares the master dead.
   std::optional<Duration> dead_time{};
   /// The address from which this node sends unicast advertisements, if it does.
   std::string own_address{};

@@ -69,7 +69,7 @@ TEST(ImportHeartbeat, KeepsFencingOn_WithoutADevice) {
 
 TEST(ImportHeartbeat, NamesTheLineAndTheExpectation_ForBadInput) {
   EXPECT_EQ(heartbeat("three a\n").error(),
-            "d/haresources:1: expected the name of a node in ha.cf, not 'three'");
+            "d/haresources:1: expected the name of a node in ha.cf");
   EXPECT_THAT(heartbeat("one\n").error(), HasSubstr(":1: one: expected resources"));
   EXPECT_THAT(heartbeat("one ../x\n").error(), HasSubstr(":1: expected an address, or the name"));
   EXPECT_THAT(heartbeat("one 192.0.2.1\ntwo 192.0.2.1\n").error(), HasSubstr("defined twice"));
@@ -84,6 +84,14 @@ TEST(ImportHeartbeat, WarnsOfAResourceInTwoGroups) {
   const Imported result = heartbeat("one 192.0.2.1 apache app::a\ntwo 192.0.2.2 apache app::b\n");
   EXPECT_THAT(result.report(), HasSubstr("haresources:2: approximated: apache: line 1 has"));
   EXPECT_THAT(result.report(), HasSubstr("haresources:2: converted: app"));
+}
+
+TEST(ImportHeartbeat, WaitsForTheOtherNodesPing_AndForTheDeadTime) {
+  for (const auto& [settings, dampen] :
+       FileTexts{{"", "44s"}, {"deadtime 6", "20s"}, {"deadping 1\nping b", "19s"}}) {
+    EXPECT_EQ(heartbeat("one 192.0.2.1", "ping a\n" + settings).value("ping", "dampen"), dampen);
+  }
+  EXPECT_THAT(heartbeat("one 192.0.2.1").corosync_conf(), HasSubstr("token: 30000"));
 }
 
 }  // namespace

@@ -71,23 +71,22 @@ TEST(ImportLdirectord, ShowsNoPassword) {
 }
 
 TEST(ImportLdirectord, DropsAnUnknownDirective_OnlyIfLenient) {
-  EXPECT_THAT(ldirectord(kWebPool + "\tcolour=red\n").error(),
-              HasSubstr("l.cf:12: 'colour': unknown"));
+  EXPECT_THAT(ldirectord(kWebPool + "\tcolour=red\n").error(), HasSubstr("l.cf:12: unknown"));
   EXPECT_THAT(ldirectord(kWebPool + "\tcolour=red\n", {.lenient = true}).report(),
-              HasSubstr("l.cf:12: dropped: colour"));
+              HasSubstr("l.cf:12: dropped: (not shown)"));
 }
 
 TEST(ImportLdirectord, NamesTheLineAndTheExpectation_ForBadInput) {
-  for (const auto& [line, message] : FileTexts{
-           {"real 192.0.2.11", "l.cf:2: expected NAME=VALUE"},
-           {"real=192.0.2.11 route", "l.cf:2: real: expected gate, masq or ipip, not 'route'"},
-           {"real=192.0.2.300 gate", "l.cf:2: real: expected an IP address"},
-           {"real=0.0.0.1->255.0.0.0 gate", "l.cf:2: the range is too large"},
-           {"real=nowhere gate", "l.cf:2: the host 'nowhere' is not in /etc/hosts"},
-           {"real=192.0.2.11 gate\n\treal=192.0.2.11:80 gate",
-            "l.cf:3: the server 192.0.2.11:80 is defined twice"},
-           {"receive=\"\xff\"", "l.cf:2: expected text in ASCII or UTF-8"},
-           {"scheduler=best", "l.cf:2: scheduler: expected one of rr, wrr"}}) {
+  for (const auto& [line, message] :
+       FileTexts{{"real 192.0.2.11", "l.cf:2: expected NAME=VALUE"},
+                 {"real=192.0.2.11 route", "l.cf:2: real: expected gate, masq or ipip"},
+                 {"real=192.0.2.300 gate", "l.cf:2: real: expected an IP address"},
+                 {"real=0.0.0.1->255.0.0.0 gate", "l.cf:2: the range is too large"},
+                 {"real=nowhere gate", "l.cf:2: the host name is not in /etc/hosts"},
+                 {"real=192.0.2.11 gate\n\treal=192.0.2.11:80 gate",
+                  "l.cf:3: the server 192.0.2.11:80 is defined twice"},
+                 {"receive=\"\xff\"", "l.cf:2: expected text in ASCII or UTF-8"},
+                 {"scheduler=best", "l.cf:2: scheduler: expected one of rr, wrr"}}) {
     EXPECT_THAT(ldirectord("virtual=192.0.2.1:80\n\t" + line + "\n").error(), HasSubstr(message));
   }
 }

@@ -67,7 +67,7 @@ TEST(ImportPiranha, NamesTheNodesInOrder) {
   const Imported result = piranha(kDirectors, {.nodes = {{"lb1"}, {"lb2"}}});
   EXPECT_THAT(result.corosync_conf(),
               HasSubstr("name: lb2\n        nodeid: 2\n        ring0_addr: 10.0.0.4"));
-  EXPECT_THAT(result.corosync_conf(), HasSubstr("token: 5000"));
+  EXPECT_THAT(result.corosync_conf(), HasSubstr("token: 11000"));
   EXPECT_THAT(result.cib(), HasSubstr(R"(node="lb1")"));
   EXPECT_THAT(piranha(kDirectors, {.nodes = {{"lb1"}}}).error(), HasSubstr("give --node for each"));
 }
@@ -86,8 +86,8 @@ TEST(ImportPiranha, GivesTheSameCib_ForAFileFromWindows) {
 
 TEST(ImportPiranha, NamesTheLineAndTheExpectation_ForBadInput) {
   for (const auto& [line, message] :
-       FileTexts{{"virtual x {", "lvs.cf:37: expected a '}' that closes 'virtual'"},
-                 {"}", "lvs.cf:37: expected a keyword"},
+       FileTexts{{"virtual x {", "lvs.cf:37: {: expected a '}' that closes"},
+                 {"}", "lvs.cf:37: }: expected a keyword"},
                  {"network direct", "lvs.cf:37: expected NAME = VALUE"},
                  {"active_cmd = \"x", "lvs.cf:37: expected a closing double quote"},
                  {"virtual x { port = 1 }", "lvs.cf:37: virtual: expected a line 'address"},
@@ -98,7 +98,7 @@ TEST(ImportPiranha, NamesTheLineAndTheExpectation_ForBadInput) {
 
 TEST(ImportPiranha, RefusesWhatItWouldMisread) {
   EXPECT_THAT(piranha(kDirectors + "deadtime = 9 network = direct").error(),
-              HasSubstr("lvs.cf:37: deadtime: expected one NAME = VALUE"));
+              HasSubstr("lvs.cf:37: expected one NAME = VALUE"));
   EXPECT_THAT(piranha(kDirectors + "inactive_cmd = \"/bin/a stop; /bin/b\"").error(),
               HasSubstr("lvs.cf:37: inactive_cmd: expected a program"));
 }
