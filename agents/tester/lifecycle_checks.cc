@@ -36,6 +36,26 @@ void check_unknown_action(Session& session) {
                   .call = call});
 }
 
+/// A deeper monitor may need parameters or programs that the service itself does not need.
+void check_depth(Session& session, const std::string& depth) {
+  using model::ExitCode;
+  const std::string step = "monitor at depth " + depth;
+  Request request = monitor_request(Role::kStarted);
+  request.depth = depth;
+  const Call call = session.run(request);
+  if (!call.exited_with(ExitCode::kNotConfigured) && !call.exited_with(ExitCode::kNotInstalled) &&
+      !call.exited_with(ExitCode::kInvalidArgument)) {
+    session.judge(Rule::kMonitorRunning, step, call, {ExitCode::kOk, ExitCode::kDegraded});
+    return;
+  }
+  session.record({.rule = Rule::kMonitorRunning,
+                  .step = step,
+                  .verdict = Verdict::kWarning,
+                  .message = base::cat("monitor ", describe_end(call),
+                                       "; this depth needs other parameters or programs"),
+                  .call = call});
+}
+
 bool check_monitors(Session& session) {
   const Rule rule = Rule::kMonitorRunning;
   if (!session.expect_role(rule, "monitor the running service", Role::kStarted)) return false;
@@ -46,11 +66,7 @@ bool check_monitors(Session& session) {
       depths.insert(each.depth);
     }
   }
-  for (const std::string& depth : depths) {
-    Request request = monitor_request(Role::kStarted);
-    request.depth = depth;
-    session.expect_role(rule, "monitor at depth " + depth, request);
-  }
+  for (const std::string& depth : depths) check_depth(session, depth);
   return true;
 }
 

@@ -24,9 +24,10 @@ constexpr std::array kRules = {
     RuleInfo{Rule::kUnknownAction, "unknown-action", true,
              "An action that the agent does not implement must exit with 3."},
     RuleInfo{Rule::kStart, "start", false, "start must start a stopped service and exit with 0."},
-    RuleInfo{Rule::kMonitorRunning, "monitor-running", false,
-             "monitor must exit with 0 as soon as start has returned. A promotable service must "
-             "start unpromoted."},
+    RuleInfo{
+        Rule::kMonitorRunning, "monitor-running", false,
+        "monitor must exit with 0 as soon as start has returned. A promotable service must "
+        "start unpromoted. A deeper monitor that lacks a parameter or a program gives a warning."},
     RuleInfo{Rule::kStartIdempotent, "start-idempotent", true,
              "start of a running service must exit with 0 and leave the service running."},
     RuleInfo{Rule::kDaemonOutput, "daemon-output", true,

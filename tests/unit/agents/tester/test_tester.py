@@ -90,6 +90,14 @@ class TesterTest(KitTest):
         self.assertLessEqual({"daemon-output", "promotion-score", "wrong-parameter"}, rules(self.report(agent), "warning"))
         self.report(agent, "--strict", code=1)
 
+    def test_optional_depths(self):
+        """A deeper monitor that lacks a parameter or a program is a warning, and one that fails is a failure."""
+        for code, verdict in (6, "warning"), (5, "warning"), (2, "warning"), (1, "failed"):
+            agent = self.new(f"deep{code}", ("</actions>", '<action name="monitor" depth="20" timeout="20s" interval="1m"/></actions>'),
+                             before("monitor", f'[ "${{OCF_CHECK_LEVEL:-}}" = 20 ] && exit {code}'))
+            report = self.report(agent, "--skip=crash,interrupted-start", code=int(verdict == "failed"))
+            self.assertEqual(rules(report, verdict), {"monitor-running"})
+
     def test_hang(self):
         """A stop that never sends SIGKILL fails with a frozen service."""
         agent = self.new("gentle", ('kill -s KILL -- "-$pid"', ":"), ('"stop" timeout="20s"', '"stop" timeout="3s"'))
