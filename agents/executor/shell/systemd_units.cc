@@ -2,6 +2,7 @@
 
 #include <systemd/sd-bus.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -64,6 +65,41 @@ std::string read_variant_string(sd_bus_message* message) {
   return code > 0 && text != nullptr ? text : "";
 }
 
+std::uint32_t read_variant_number(sd_bus_message* message) {
+  std::uint32_t number = 0;
+  return sd_bus_message_read(message, "v", "u", &number) > 0 ? number : 0;
+}
+
+/// The process ids in the reply to GetProcesses.
+std::vector<std::uint32_t> read_processes(sd_bus_message* message) {
+  std::vector<std::uint32_t> processes;
+  if (sd_bus_message_enter_container(message, 'a', "(sus)") <= 0) return processes;
+  std::uint32_t pid = 0;
+  while (sd_bus_message_read(message, "(sus)", nullptr, &pid, nullptr) > 0) {
+    processes.push_back(pid);
+  }
+  return processes;
+}
+
+/// What remains of a service that is inactive or failed.
+struct Remains {
+  std::string active_state;
+  std::vector<std::uint32_t> processes;  ///< never empty
+  std::string kill_mode;
+  std::uint32_t main_process = 0;  ///< the last one, or 0 if systemd never knew one
+};
+
+/// A process that shows that the service still runs, or 0.
+std::uint32_t surviving_process(const Remains& remains) {
+  if (std::ranges::find(remains.processes, remains.main_process) != remains.processes.end()) {
+    return remains.main_process;
+  }
+  // With this mode the unit asks for its children to outlive it, as cron's jobs do. A wrapped init
+  // script has the mode too, but no main process; only the result of its stop command is known.
+  const bool ended = remains.main_process != 0 || remains.active_state == "inactive";
+  return remains.kill_mode == "process" && ended ? 0 : remains.processes.front();
+}
+
 /// ActiveState among the changed properties of a PropertiesChanged signal; empty if it is not
 /// there.
 std::string read_changed_active_state(sd_bus_message* message) {
@@ -115,15 +151,19 @@ void SystemdUnits::run(const Agent& agent, const Operation& operation, Done done
   task.done = std::move(done);
   task.begun = std::chrono::steady_clock::now();
   if (operation.timeout.count() > 0) {
-    task.timer = loop_.call_after(operation.timeout, [this, id] {
-      finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kTimedOut,
-                         base::cat("systemd did not complete the ", tasks_.at(id).action, " of ",
-                                   tasks_.at(id).unit, " in time")));
-    });
+    task.timer = loop_.call_after(operation.timeout, [this, id] { time_out(id); });
   }
   loop_.post([this, id, alive = std::weak_ptr<int>(alive_)] {
     if (!alive.expired()) begin(id);
   });
+}
+
+void SystemdUnits::time_out(TaskId id) {
+  const Task& task = tasks_.at(id);
+  std::string reason =
+      base::cat("systemd did not complete the ", task.action, " of ", task.unit, " in time");
+  if (task.survivor != 0) reason += base::cat(": its process ", task.survivor, " still runs");
+  finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kTimedOut, std::move(reason)));
 }
 
 base::Result<void> SystemdUnits::connect() {
@@ -216,7 +256,7 @@ void SystemdUnits::stop(TaskId id, const std::string& load_state) {
     // What runs goes on when its file is masked, removed or broken.
     ask_property(id, kUnit, "ActiveState", [this, id](const std::string& state) {
       if (state == "inactive") {
-        finish(id, succeeded());  // systemd refuses a job for what it does not know.
+        confirm_stop(id, state);  // systemd refuses a job for what it does not know.
       } else {
         run_job(id, "StopUnit");
       }
@@ -273,6 +313,8 @@ void SystemdUnits::confirm(TaskId id) {
     const ExitCode wanted = task.action == "stop" ? ExitCode::kNotRunning : ExitCode::kOk;
     if (!found) {
       task.waits_for_state = true;
+    } else if (found->code == wanted && task.action == "stop") {
+      confirm_stop(id, state);
     } else if (found->code == wanted) {
       finish(id, succeeded());
     } else {
@@ -282,6 +324,34 @@ void SystemdUnits::confirm(TaskId id) {
   });
 }
 
+/// systemd gives up on processes that it may not or cannot kill (systemd.kill(5)). They have the
+/// rest of the operation's time to end, and systemd sends no signal when they do.
+void SystemdUnits::confirm_stop(TaskId id, const std::string& active_state) {
+  find_survivor(id, active_state, [this, id](std::uint32_t survivor) {
+    if (survivor == 0) return finish(id, succeeded());
+    tasks_.at(id).survivor = survivor;
+    tasks_.at(id).pause = loop_.call_after(kBeforeAskingAgain, [this, id] { confirm(id); });
+  });
+}
+
+void SystemdUnits::find_survivor(TaskId id, const std::string& active_state,
+                                 const std::function<void(std::uint32_t)>& next) {
+  if (!tasks_.at(id).unit.ends_with(ocf::kServiceSuffix)) return next(0);
+  const std::string path = tasks_.at(id).path;
+  const auto with_processes = [=, this](sd_bus_message* listed) {
+    const std::vector<std::uint32_t> processes = read_processes(listed);
+    if (processes.empty()) return next(0);
+    ask_property(id, kService, "KillMode", [=, this](const std::string& kill_mode) {
+      ask(id, {destination(), path.c_str(), kProperties, "Get"}, {kService, "ExecMainPID"},
+          [=](sd_bus_message* main) {
+            next(
+                surviving_process({active_state, processes, kill_mode, read_variant_number(main)}));
+          });
+    });
+  };
+  ask(id, {destination(), path.c_str(), kService, "GetProcesses"}, {}, with_processes);
+}
+
 /// A unit without a file is "not running". "Not installed" would ban it from the node, where its
 /// file may be by the time of its start.
 void SystemdUnits::monitor(TaskId id) {
@@ -289,10 +359,17 @@ void SystemdUnits::monitor(TaskId id) {
     std::optional<AgentResult> result = unit_state_result(state);
     if (!result) {
       tasks_.at(id).waits_for_state = true;
-    } else {
+    } else if (result->code == ExitCode::kOk) {
       const Task& task = tasks_.at(id);
-      if (result->code == ExitCode::kOk) active_units_[task.path].insert(task.unit);
+      active_units_[task.path].insert(task.unit);
       finish(id, *std::move(result));
+    } else {
+      find_survivor(id, state, [this, id, state, stopped = *result](std::uint32_t survivor) {
+        if (survivor == 0) return finish(id, stopped);
+        finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kDone,
+                           base::cat("the unit is ", state, ", but its process ", survivor,
+                                     " still runs")));
+      });
     }
   });
 }

@@ -35,7 +35,8 @@ base::Result<BusHandle> open_system_bus();
 
 /// Units of systemd as resources, over D-Bus. While the cluster runs a unit, systemd does not
 /// restart it by itself, and stops it at shutdown only after the cluster manager: a drop-in says
-/// so. An operation ends with a look at the unit after its job, or at its timeout; nothing polls.
+/// so. An operation ends with a look at the unit after its job, or at its timeout. A service
+/// whose processes still run has not stopped, whatever its state is.
 class SystemdUnits final : public UnitManager {
  public:
   SystemdUnits(daemon::EventLoop& loop, SystemdSettings settings);
@@ -53,6 +54,7 @@ class SystemdUnits final : public UnitManager {
     std::string path{};  ///< of the unit, once it is loaded
     std::string job{};   ///< once systemd has made one
     bool waits_for_state = false;
+    std::uint32_t survivor = 0;  ///< a process for whose end the stop waits
     daemon::Timer timer{};
     daemon::Timer pause{};  ///< before the next question
   };
@@ -60,6 +62,7 @@ class SystemdUnits final : public UnitManager {
 
   base::Result<void> connect();
   void begin(TaskId id);
+  void time_out(TaskId id);
   void look_at_unit(TaskId id);
   void start(TaskId id);
   void run_job(TaskId id, const char* method);
@@ -68,6 +71,10 @@ class SystemdUnits final : public UnitManager {
   void confirm_service(TaskId id);
   void confirm(TaskId id);
   void stop(TaskId id, const std::string& load_state);
+  void confirm_stop(TaskId id, const std::string& active_state);
+  /// Gives `next` a process that shows that an inactive or failed unit still runs, or 0.
+  void find_survivor(TaskId id, const std::string& active_state,
+                     const std::function<void(std::uint32_t)>& next);
   void monitor(TaskId id);
   void state_changed(sd_bus_message* message);
   void report_if_down(const std::string& path, sd_bus_message* message);

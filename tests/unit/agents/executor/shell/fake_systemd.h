@@ -22,6 +22,9 @@ class FakeSystemd {
     std::string active_state = "inactive";
     std::string load_state_once_reloaded = load_state;
     std::string type = "notify";
+    std::string kill_mode = "control-group";
+    std::uint32_t main_process = 0;
+    std::uint32_t remaining_process = 0;  ///< 0 for none
   };
 
   explicit FakeSystemd(daemon::EventLoop& loop) {
@@ -111,6 +114,10 @@ class FakeSystemd {
       return sd_bus_reply_method_errorf(message, SD_BUS_ERROR_NO_REPLY, "Recipient disconnected");
     }
     if (member == "Get") return answer_property(message);
+    if (member == "GetProcesses") {
+      const std::uint32_t pid = unit_of(message).remaining_process;
+      return sd_bus_reply_method_return(message, "a(sus)", pid == 0 ? 0 : 1, "/", pid, "daemon");
+    }
     const char* unit = "";
     if (member != "Reload" && member != "Subscribe") sd_bus_message_read(message, "s", &unit);
     calls.push_back(unit[0] == '\0' ? member : base::cat(member, " ", unit));
@@ -136,14 +143,23 @@ class FakeSystemd {
     return sd_bus_reply_method_return(message, "");
   }
 
+  const Unit& unit_of(sd_bus_message* message) {
+    const std::string path = sd_bus_message_get_path(message);
+    return units[base::cat(path.substr(path.rfind('/') + 1), ".service")];
+  }
+
   int answer_property(sd_bus_message* message) {
     const char* interface = nullptr;
     const char* property = nullptr;
     sd_bus_message_read(message, "ss", &interface, &property);
-    const std::string path = sd_bus_message_get_path(message);
-    const Unit& unit = units[base::cat(path.substr(path.rfind('/') + 1), ".service")];
-    const std::map<std::string, std::string> values = {
-        {"LoadState", unit.load_state}, {"ActiveState", unit.active_state}, {"Type", unit.type}};
+    const Unit& unit = unit_of(message);
+    if (std::string_view(property) == "ExecMainPID") {
+      return sd_bus_reply_method_return(message, "v", "u", unit.main_process);
+    }
+    const std::map<std::string, std::string> values = {{"LoadState", unit.load_state},
+                                                       {"ActiveState", unit.active_state},
+                                                       {"Type", unit.type},
+                                                       {"KillMode", unit.kill_mode}};
     return sd_bus_reply_method_return(message, "v", "s", values.at(property).c_str());
   }
 

@@ -110,6 +110,35 @@ TEST_F(SystemdUnitsTest, AServiceThatDoesNotTellWhenItIsReadyHasToLastAMoment) {
   EXPECT_EQ(wait().code, ExitCode::kGenericError);
 }
 
+TEST_F(SystemdUnitsTest, StopWaitsForRemainingProcesses) {
+  for (const char* load_state : {"loaded", "not-found"}) {
+    systemd_.units["web.service"] = {.load_state = load_state, .remaining_process = 42};
+    begin("stop", 200ms);
+    EXPECT_EQ(wait().status, ExecutionStatus::kTimedOut);
+    begin("stop");
+    EXPECT_FALSE(loop_.run_until([this] { return result_.has_value(); }, 50ms));
+    systemd_.units["web.service"].remaining_process = 0;
+    EXPECT_EQ(wait().code, ExitCode::kOk);
+  }
+}
+
+TEST_F(SystemdUnitsTest, MonitorFails_WhenTheServiceOutlivesItsUnit) {
+  const auto monitor = [this](const char* state, const char* kill_mode, std::uint32_t main) {
+    systemd_.units["web.service"] = {.active_state = state,
+                                     .kill_mode = kill_mode,
+                                     .main_process = main,
+                                     .remaining_process = 42};
+    return run("monitor");
+  };
+  EXPECT_EQ(monitor("failed", "control-group", 41).exit_reason,
+            "the unit is failed, but its process 42 still runs");
+  EXPECT_EQ(monitor("inactive", "none", 41).code, ExitCode::kGenericError);
+  EXPECT_EQ(monitor("failed", "process", 42).code, ExitCode::kGenericError);
+  EXPECT_EQ(monitor("failed", "process", 0).code, ExitCode::kGenericError);
+  EXPECT_EQ(monitor("failed", "process", 41).code, ExitCode::kNotRunning);
+  EXPECT_EQ(monitor("inactive", "process", 0).code, ExitCode::kNotRunning);
+}
+
 TEST_F(SystemdUnitsTest, AJobThatLastsTooLongTimesOut) {
   systemd_.job_result = "";
   begin("start", 50ms);
