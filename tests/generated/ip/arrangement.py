@@ -42,7 +42,7 @@ class Resource:
 class Arrangement:  # pylint: disable=too-many-instance-attributes  # It is a record.
     """Everything that a seed decides. `commands` are lines for `ip -batch`.
 
-    Some addresses look the same whether they are the node's or a resource's. doc/admin/agents.md says how the agent decides there.
+    Some addresses look the same whether they are the node's or a resource's. doc/admin/agents.md says how the agent decides.
     No judge could call either answer wrong, so these are not drawn.
     """
 

@@ -1,4 +1,4 @@
-"""Judges one action by the kernel's state before and after it. It knows who added each address, which an agent has to find out."""
+"""Judges one action by the kernel's state before and after it. Unlike an agent, it knows who added each address."""
 
 import dataclasses
 import ipaddress

@@ -92,8 +92,9 @@ class TesterTest(KitTest):
 
     def test_optional_depths(self):
         """A deeper monitor that lacks a parameter or a program is a warning, and one that fails is a failure."""
+        monitor = '<action name="monitor" depth="20" timeout="20s" interval="1m"/>'
         for code, verdict in (6, "warning"), (5, "warning"), (2, "warning"), (1, "failed"):
-            agent = self.new(f"deep{code}", ("</actions>", '<action name="monitor" depth="20" timeout="20s" interval="1m"/></actions>'),
+            agent = self.new(f"deep{code}", ("</actions>", monitor + "</actions>"),
                              before("monitor", f'[ "${{OCF_CHECK_LEVEL:-}}" = 20 ] && exit {code}'))
             report = self.report(agent, "--skip=crash,interrupted-start", code=int(verdict == "failed"))
             self.assertEqual(rules(report, verdict), {"monitor-running"})
