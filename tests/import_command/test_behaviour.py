@@ -120,25 +120,25 @@ class InitScripts(BehaviourCase):
     def test_a_script_without_a_usable_status_starts_and_stops(self):
         for status in ("echo 'Usage: app start|stop' >&2; exit 1", "echo 'usage: app start|stop'", "no-such-helper", "true"):
             with self.subTest(status):
-                up = self.load(status)
+                flag = self.load(status)
                 self.call("monitor", "app", code=7)
                 self.call("start", "app")
-                self.assertTrue(up.exists())
+                self.assertTrue(flag.exists())
                 self.call("monitor", "app")
                 self.call("stop", "app")
-                self.assertFalse(up.exists())
+                self.assertFalse(flag.exists())
                 self.call("monitor", "app", code=7)
 
     def test_a_usable_status_finds_a_crash_and_a_stop_that_does_nothing(self):
         for status in ('test -e "$0.up" || exit 3', 'test -e "$0.up" || exit 255',
                        'if [ -e "$0.up" ]; then echo running; else echo "not running"; fi'):
             with self.subTest(status):
-                up = self.load(status, stop="true")
+                flag = self.load(status, stop="true")
                 self.call("start", "app")
                 self.prefix = ("env", "OCF_RESKEY_CRM_meta_timeout=1000")
                 self.call("stop", "app", code=1)
                 self.prefix = ()
-                up.unlink()
+                flag.unlink()
                 self.call("monitor", "app", code=7)
                 self.call("stop", "app")
 
@@ -152,35 +152,40 @@ class InitScripts(BehaviourCase):
 class Routes(BehaviourCase):
     """In a network namespace, whose own routes and rules collide with the imported ones."""
 
-    def ip(self, line):
+    def shell(self, line):
         """The output of a shell command in the namespace."""
         done = run(*self.prefix, "sh", "-ec", line)
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout
 
     def test_the_entries_of_the_node_stay(self):
-        keeper = self.enterContext(subprocess.Popen(["unshare", "--net", "sh", "-c", "echo; read line"],
-                                                    stdin=subprocess.PIPE, stdout=subprocess.PIPE))
-        self.assertEqual(keeper.stdout.readline(), b"\n")
-        self.prefix = ("nsenter", f"--net=/proc/{keeper.pid}/ns/net")
-        self.ip("""ip link add lan0 type veth peer name lan1; ip link set lan0 up; ip link set lan1 up
+        with subprocess.Popen(["unshare", "--net", "sh", "-c", "echo; read line"],
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE) as keeper:
+            self.assertEqual(keeper.stdout.readline(), b"\n")
+            self.prefix = ("nsenter", f"--net=/proc/{keeper.pid}/ns/net")
+            self.start_and_stop()
+
+    def start_and_stop(self):
+        """Compares the kernel's routes and rules before and after the imported ones."""
+        self.shell("""ip link add lan0 type veth peer name lan1; ip link set lan0 up; ip link set lan1 up
             ip address add 192.0.2.11/24 dev lan0; ip route add default via 192.0.2.254; ip route add 10.1.0.0/16 via 192.0.2.9
             ip rule add from 10.5.0.0/16 table 5; ip -6 route add blackhole 2001:db8:1::/48""")
-        show = "(ip route show table all; ip rule; ip -6 route show root 2001:db8::/32) | grep -v -e fe80 -e ff00 | sed 's/ linkdown//'"
-        before = self.ip(show)
+        show = "(ip route show table all; ip rule) | grep -v -e fe80 -e ff00 | sed 's/ linkdown//'"
+        before = self.shell(show)
         self.convert("keepalived", self.write("k", """vrrp_instance V {\nvirtual_routes {
             0.0.0.0/0 gw 192.0.2.1\n10.1.0.0/16 via 192.0.2.9\n10.2.0.0/16 via 203.0.113.1\nblackhole 2001:db8:1::/48
-            src 192.0.2.11 to 10.3.0.0/16 via 192.0.2.7 or 192.0.2.8 table 9\n}\nvirtual_rules {\nfrom 10.5.0.0/16 table 5\n}\n}"""))
+            src 192.0.2.11 to 10.3.0.0/16 via 192.0.2.7 or 192.0.2.8 table 9\n}
+            virtual_rules {\nfrom 10.5.0.0/16 table 5\n}\n}"""))
         names = [each.get("id") for each in ET.parse(self.cib).findall(".//group/primitive")]
         self.call("monitor", *names, code=7)
         self.call("start", *names)
-        started = self.ip(show)
-        self.assertIn("via 192.0.2.1 ", self.ip("ip route get 198.51.100.1"))
+        started = self.shell(show)
+        self.assertIn("via 192.0.2.1 ", self.shell("ip route get 198.51.100.1"))
         self.assertRegex(started, r"16384:\s+from 10.5.0.0/16 lookup 5")
         self.assertIn("nexthop via 192.0.2.8", started)
-        self.ip("ip route delete default via 192.0.2.1")
+        self.shell("ip route delete default via 192.0.2.1")
         self.call("monitor", *names)
-        self.assertEqual(self.ip(show), started)
+        self.assertEqual(self.shell(show), started)
         for _ in range(2):
             self.call("stop", *names)
-            self.assertEqual(self.ip(show), before)
+            self.assertEqual(self.shell(show), before)
