@@ -68,14 +68,16 @@ class SystemdUnits(ClusterTest):
             done = {each.get("id").removesuffix("_last_0"): each.get("rc-code") for each in found
                     if each.get("id").endswith("_last_0") and each.get("operation") == action and each.get("op-status") != "-1"}
             return done.keys() == SERVICES.keys() and done
-        return {name for name, code in labs.wait_until(results, 120, f"every {action} has ended", 0.3).items() if code == "0"}
+        return {name for name, code in labs.wait_until(results, 300, f"every {action} has ended", 0.3).items() if code == "0"}
 
     def test_a_stop_fails_while_the_service_runs(self):
         resources = "".join(f'<primitive id="{name}" class="systemd" type="{name}"><operations>'
-                            f'<op id="{name}-stop" name="stop" interval="0" timeout="{100 if stops else 3}s"/>'
+                            f'<op id="{name}-stop" name="stop" interval="0" timeout="{200 if stops else 3}s"/>'
                             '</operations></primitive>'
                             for name, (_, stops) in SERVICES.items())
         self.node.run("crm_attribute", "--name=stonith-enabled", "--update=false")
+        # Each start makes systemd reload, which is slow on a loaded machine.
+        self.node.run("crm_attribute", "--type=op_defaults", "--name=timeout", "--update=200s")
         self.node.run("cibadmin", "--replace", "--scope=resources", "--xml-text", f"<resources>{resources}</resources>")
         self.assertEqual(self.await_results("start"), set(SERVICES))
         self.node.run("crm_attribute", "--name=stop-all-resources", "--update=true")
