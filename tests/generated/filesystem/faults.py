@@ -50,6 +50,11 @@ def inject(world: World, fault: str) -> str:
     except OSError as error:
         world.say(f"refused: {fault}: {error}")
         return ""
+    if fault == "source renamed":
+        # The mount points have new names.
+        after, submounts = world.mounts(), world.history.submounts
+        submounts |= {kernel.mount_point(after, after[each.id]) for each in before.values()
+                      if kernel.mount_point(before, each) in submounts}
     if fault == "covered":
         world.record_submounts(before, own.id)
     world.say(f"fault: {fault}")

@@ -60,9 +60,14 @@ class Judge:
         found = self.copies | {each.id for each in self.before.values() if self.shows_resource(each)}
         # A mount below a bind resource also appears below its source, where nobody can tell it from an original.
         found |= {each.id for each in newer if kernel.mount_point(self.before, each) in history.submounts}
-        while more := {each.id for each in newer if each.parent in found} - found:
+        while True:
+            # An image below the resource is stored on it, so each mount of that image keeps the resource busy.
+            images = {each.device for each in newer if each.id in found and each.parent in found and
+                      each.source.startswith("/dev/loop") and each.device != history.device}
+            more = {each.id for each in newer if each.parent in found or each.device in images} - found
+            if not more:
+                return found
             found |= more
-        return found
 
     def harm(self, removable: set[int]) -> Findings:
         """Signals to bystanders, and changes to foreign mounts."""
