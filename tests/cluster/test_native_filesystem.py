@@ -51,7 +51,8 @@ class Namespace(unittest.TestCase):
     def expect(self, code, action, depth=0, instance="default", **parameters):
         """Runs the agent, checks its exit code and returns its messages."""
         variables = [f"OCF_RESKEY_{name}={value}" for name, value in {"directory": DATA, **parameters}.items()]
-        done = self.run_inside("env", f"OCF_CHECK_LEVEL={depth}", f"OCF_RESOURCE_INSTANCE={instance}", *variables, self.agent, action)
+        done = self.run_inside("env", f"OCF_CHECK_LEVEL={depth}", f"OCF_RESOURCE_INSTANCE={instance}", *variables,
+                               self.agent, action)
         self.assertEqual(done.returncode, code, f"{action} {parameters}: {done.stdout}")
         return done.stdout
 
@@ -360,12 +361,21 @@ class NativeDisks(Namespace):
     def test_stop_removes_the_disk_from_bind_mounts_and_containers(self):
         disk = self.disk(self.image("a"))
         self.expect(0, "start", **disk)
-        self.shell(f"mkdir {DATA}/sub /mnt/idle /mnt/lazy /mnt/sandbox; mount --bind {DATA}/sub /mnt/idle; mount --bind {DATA} /mnt/lazy")
+        self.shell(f"mkdir {DATA}/sub /mnt/idle /mnt/lazy /mnt/sandbox; mount --bind {DATA}/sub /mnt/idle")
+        self.shell(f"mount --bind {DATA} /mnt/lazy")
         sandbox = f"mount --bind {DATA}/sub /mnt/sandbox"
         users = [self.user("cd /mnt/lazy"), self.user(f"cd {DATA}", PRIVATE), self.user(f"{sandbox}; cd /mnt/sandbox", SLAVE)]
         others = [self.user("cd /", PRIVATE), self.user(sandbox, SLAVE)]
         self.shell("umount --lazy /mnt/lazy")
         self.assert_stop_frees(disk, users, others)
+
+    def test_stop_spares_the_mount_of_a_container_over_the_copies_of_the_disk_and_its_cover(self):
+        disk = self.disk(self.image("a"))
+        other = self.user(f"mkdir {DATA}; mount -t tmpfs own {DATA}; cd {DATA}", SLAVE)
+        self.expect(0, "start", **disk)
+        user = self.user(f"cd {DATA}")
+        self.shell(f"mount -t tmpfs cover {DATA}")
+        self.assert_stop_frees(disk, [user], [other])
 
     def test_stop_shuts_out_users_that_keep_coming(self):
         disk = self.disk(self.image("a"))
@@ -404,7 +414,8 @@ class NativeDisks(Namespace):
         self.assert_stop_frees(last, users, [])
 
     def test_another_image_with_the_same_loop_device_or_path_is_not_the_resource(self):
-        one, two = ({"device": self.image(name), "fstype": "ext4", "directory": f"/mnt/{name}", "instance": name} for name in "ab")
+        one, two = ({"device": self.image(name), "fstype": "ext4", "directory": f"/mnt/{name}", "instance": name}
+                    for name in "ab")
         self.expect(0, "start", **one)
         self.shell("umount /mnt/a")
         self.expect(0, "start", **two)

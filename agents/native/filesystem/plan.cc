@@ -196,6 +196,13 @@ class Planner {
     return found;
   }
 
+  /// Whether the node lies on top of a mount of the file system, also with others in between.
+  bool covers_file_system(const Node& node) const {
+    return std::ranges::any_of(ancestors_of(node), [&](const Node* under) {
+      return under->mount->target == node.mount->target && is_same_file_system(*under);
+    });
+  }
+
   /// A cover outside of the directory stays if propagation can remove the mount under it. It also
   /// stays if it was there first, and the kernel has slid a propagated copy under it.
   bool must_uncover(const Node& covered, const Node& cover) const {
@@ -220,9 +227,7 @@ class Planner {
       if (top.owner != Owner::kElsewhere || !is_same_file_system(top)) continue;
       for (Node* node : tree_of(top)) {
         if (node == &top || !node->parent->is_owned() || is_spared(*node)) continue;
-        if (!node->is_cover() || !is_same_file_system(*node->parent) ||
-            must_uncover(*node->parent, *node))
-          take(*node);
+        if (!covers_file_system(*node) || must_uncover(*node->parent, *node)) take(*node);
       }
     }
   }
