@@ -64,12 +64,14 @@ def committed_ages(root: Path, base: str) -> Ages:
         # The loop below visits parents first, so an unknown commit is the base or one of its ancestors.
         return known[commit] if commit in known else dict.fromkeys(paths(commit), False)
 
-    for line in git(root, "rev-list", "--reverse", "--topo-order", "--parents", f"{base}..HEAD").splitlines():
+    # A commit that is made meanwhile would be unknown, and all its files would count as old.
+    head = git(root, "rev-parse", "HEAD").strip()
+    for line in git(root, "rev-list", "--reverse", "--topo-order", "--parents", f"{base}..{head}").splitlines():
         commit, *parents = line.split()
         if not parents and git(root, "rev-parse", "--is-shallow-repository").strip() == "true":
             raise MissingHistory(f"this shallow clone lacks some commits after {base}; run 'git fetch --unshallow'")
         known[commit] = inherit(paths(commit), [follow(ages_of(parent), git(root, *DIFF, parent, commit)) for parent in parents])
-    return ages_of(git(root, "rev-parse", "HEAD").strip())
+    return ages_of(head)
 
 
 def unstaged_diff(root: Path) -> str:
