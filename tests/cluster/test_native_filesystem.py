@@ -402,9 +402,7 @@ class NativeDisks(Namespace):
 
     @unittest.skipUnless(has_file_system("btrfs"), "needs Btrfs and mkfs.btrfs")
     def test_each_btrfs_resource_frees_its_subvolume_and_the_last_one_the_disk(self):
-        disk = self.disk(self.image("a", "--mixed", "btrfs", "32M")) | {"fstype": "btrfs"}
-        self.shell(f"mkdir /mnt/top; mount {disk['device']} /mnt/top; btrfs subvolume create /mnt/top/a; "
-                   "btrfs subvolume create /mnt/top/b; umount /mnt/top")
+        disk = self.btrfs()
         first, last = disk | {"options": "subvol=a", "directory": "/mnt/a", "instance": "a"}, disk | {"options": "subvol=b"}
         for each in (first, last):
             self.expect(0, "start", **each)
@@ -412,6 +410,79 @@ class NativeDisks(Namespace):
         self.expect(0, "stop", **first)
         self.assertEqual([self.lives(pid) for pid in users], [False, True])
         self.assert_stop_frees(last, users, [])
+
+    def btrfs(self):
+        """The parameters for a Btrfs with the subvolumes a and b and the directory plain."""
+        disk = self.disk(self.image("a", "--mixed", "btrfs", "32M")) | {"fstype": "btrfs"}
+        self.shell(f"mkdir /mnt/other; mount {disk['device']} /mnt/other; cd /mnt/other; mkdir plain; "
+                   "btrfs subvolume create a; btrfs subvolume create b; cd /; umount /mnt/other")
+        return disk
+
+    def assert_stop_fails_for_other_mount(self, disk):
+        """The mount on /mnt/other and its user survive the stop. Both are removed afterwards."""
+        pid = self.user("cd /mnt/other")
+        self.assertIn("still mounted on /mnt/other", self.expect(1, "stop", **disk, **SHORT))
+        self.assertTrue(self.lives(pid))
+        self.shell(f"kill {pid}; umount --lazy /mnt/other")
+        self.expect(0, "stop", **disk)
+
+    @unittest.skipUnless(has_file_system("btrfs"), "needs Btrfs and mkfs.btrfs")
+    def test_a_later_subvolume_that_no_resource_owns_fails_the_stop(self):
+        disk = self.btrfs()
+        bind = f"mount --bind {DATA}/a /mnt/other"
+        for monitor, change in ((0, f"mount -o subvol=a {disk['device']} /mnt/other"),
+                                (0, f"{bind}; mount --make-private /mnt/other"), (1, f"{bind}; umount {DATA}")):
+            self.expect(0, "start", **disk)
+            self.shell(change)
+            self.expect(monitor, "monitor", **disk)
+            self.assert_stop_fails_for_other_mount(disk)
+        self.expect(0, "start", **disk)
+        self.shell(bind)
+        self.assert_stop_frees(disk, [self.user("cd /mnt/other")], [])
+
+    @unittest.skipUnless(has_file_system("btrfs"), "needs Btrfs and mkfs.btrfs")
+    def test_an_earlier_subvolume_stays_and_does_not_hide_a_leftover_from_the_monitor(self):
+        disk = self.btrfs()
+        self.shell(f"mkdir /mnt/b /mnt/later; mount -o subvol=b {disk['device']} /mnt/b")
+        other = self.user("cd /mnt/b")
+        for monitor, change in ((0, "mount --bind /mnt/b /mnt/later"), (7, f"umount {DATA}"),
+                                (1, f"mount --bind {DATA}/plain /mnt/other; umount {DATA}")):
+            self.expect(0, "start", **disk)
+            self.shell(change)
+            self.expect(monitor, "monitor", **disk)
+            self.expect(0, "stop", **disk)
+            self.assertEqual(self.mounted(), ["/mnt/b", "/mnt/later"])
+        self.assertTrue(self.lives(other))
+
+    def test_a_mount_that_was_made_after_the_release_of_the_disk_is_left_alone(self):
+        ext4 = self.disk(self.image("b"))
+        cases = [(ext4, False, 1), (ext4, True, 7)] + ([(self.btrfs(), True, 1)] if has_file_system("btrfs") else [])
+        for disk, is_noticed, monitor in cases:
+            self.expect(0, "start", **disk)
+            self.shell(f"umount {DATA}")
+            if is_noticed:
+                self.expect(7, "monitor", **disk)
+            self.shell(f"mkdir -p /mnt/other; mount {disk['device']} /mnt/other")
+            self.expect(monitor, "monitor", **disk)
+            self.assert_stop_fails_for_other_mount(disk)
+
+    def test_stop_removes_a_bind_mount_that_has_outlived_the_resource(self):
+        disk = self.disk(self.image("a"))
+        self.expect(0, "start", **disk)
+        self.shell(f"mkdir /mnt/other; mount --bind {DATA} /mnt/other; umount {DATA}")
+        self.expect(1, "monitor", **disk)
+        self.assert_stop_frees(disk, [self.user("cd /mnt/other")], [])
+
+    def test_stop_explains_a_mount_that_a_user_namespace_has_locked(self):
+        if self.run_inside("unshare", "-Urm", "true").returncode != 0:
+            self.skipTest("needs user namespaces")
+        disk = self.disk(self.image("a"))
+        self.expect(0, "start", **disk)
+        pid = self.user(f"mkdir {DATA}/a /mnt/other; mount --bind {DATA}/a /mnt/other; cd /; "
+                        "exec unshare -Urm --propagation unchanged sleep infinity", SLAVE)
+        self.assertIn("a user namespace has locked it", self.expect(1, "stop", **disk, CRM_meta_timeout="3000"))
+        self.shell(f"kill {pid}")
+        self.expect(0, "stop", **disk)
 
     def test_another_image_with_the_same_loop_device_or_path_is_not_the_resource(self):
         one, two = ({"device": self.image(name), "fstype": "ext4", "directory": f"/mnt/{name}", "instance": name}

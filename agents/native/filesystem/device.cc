@@ -58,6 +58,22 @@ uint64_t disk_sequence(dev_t number) {
   return base::parse_integer<uint64_t>(base::trim(text)).value_or(0);
 }
 
+uint64_t superblock_serial(dev_t number, const std::string& type) {
+  const std::string link =
+      link_text(base::cat("/sys/dev/block/", major(number), ":", minor(number)));
+  if (link.empty()) return 0;
+  const std::string name = link.substr(link.rfind('/') + 1);
+  const std::string driver = base::cat("/sys/fs/", type.starts_with("ext") ? "ext4" : type, "/");
+  std::string directory = driver + name;
+  if (type == "btrfs") {
+    for (const std::string& uuid : entries_of(driver)) {
+      if (!link_text(base::cat(driver, uuid, "/devices/", name)).empty()) directory = driver + uuid;
+    }
+  }
+  struct stat status {};
+  return stat(directory.c_str(), &status) == 0 ? status.st_ino : 0;
+}
+
 std::string backing_file(dev_t number) {
   std::string path = disk_attribute(number, "loop/backing_file");
   if (path.ends_with('\n')) path.pop_back();

@@ -29,6 +29,10 @@ std::string block_path(dev_t number, const std::string& hint);
 /// number. 0 if it is unknown.
 uint64_t disk_sequence(dev_t number);
 
+/// A number that changes when the kernel has released the disk's file system and mounts it anew:
+/// the inode of its directory in /sys/fs. 0 if it is not mounted, or if its driver has none.
+uint64_t superblock_serial(dev_t number, const std::string& type);
+
 /// The path by which a loop device has opened its file, in any namespace. Empty for other devices.
 std::string backing_file(dev_t number);
 

@@ -118,7 +118,15 @@ Record remember(const Call& call, const Config& config, const Mount& mount, cons
     // The table has the name by which the kernel last saw the device, which may be gone.
     record.disk = block_number(claimed_device(config).value_or("")).value_or(0);
   }
-  if (record.disk != 0) record.sequence = disk_sequence(record.disk);
+  if (record.disk != 0) {
+    record.sequence = disk_sequence(record.disk);
+    record.superblock = superblock_serial(record.disk, mount.type);
+  }
+  // The table lists the mounts in the order in which they were made.
+  for (const Mount& other : table) {
+    if (mount.type != "btrfs" || other.id == mount.id) break;
+    if (other.number == mount.number) record.earlier[other.id] = other.subvolume;
+  }
   write_record(call, record);
   return record;
 }

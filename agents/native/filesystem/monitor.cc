@@ -19,6 +19,7 @@
 #include "agents/native/filesystem/bounded.h"
 #include "agents/native/filesystem/device.h"
 #include "agents/native/filesystem/identity.h"
+#include "agents/native/filesystem/plan.h"
 #include "lib/process/unique_fd.h"
 
 namespace systole::native::filesystem {
@@ -73,16 +74,33 @@ bool has_shut_down(const Call& call, const Mount& mount) {
   return refused.ok();
 }
 
+/// Whether all mounts of a Btrfs belong to other resources, or were there before this one.
+bool is_left_to_others(const Call& call, const Record& record, const Mounts& table) {
+  const base::Result<Namespaces> spaces = read_namespaces(Search::kQuick);
+  if (!spaces) return false;
+  Claim claim;
+  claim.mount = record.mount;
+  claim.owns_file_system = true;
+  claim.spared = mounts_of_other_resources(call, table);
+  claim.earlier = earlier_mounts(record, table);
+  const Plan plan = make_plan(*spaces, claim);
+  return plan.mounts.empty() && plan.sibling && !plan.stranger;
+}
+
 /// "Not running" would let the cluster mount the disk on another node without a stop.
 Outcome report_absence(const Call& call, const Config& config, const Mounts& table) {
   const std::string absent =
       base::cat("Device ", config.device, " is not mounted on ", config.directory);
   const std::optional<Record> record = read_record(call, config);
   if (!record || is_cluster_type(record->mount.type)) return {Exit::kNotRunning, absent};
-  const bool has_other_subvolume =
-      record->mount.type == "btrfs" &&
-      std::ranges::find(table, record->mount.number, &Mount::number) != table.end();
-  if (has_other_subvolume || !holds_disk(config, *record)) return {Exit::kNotRunning, absent};
+  if (!holds_disk(config, *record)) {
+    // A later mount of the disk is not the resource's. Without the record, stop would take a later
+    // mount of a Btrfs for an earlier one.
+    if (record->disk != 0 && record->mount.type != "btrfs") (void)remove_record(call);
+    return {Exit::kNotRunning, absent};
+  }
+  if (record->mount.type == "btrfs" && is_left_to_others(call, *record, table))
+    return {Exit::kNotRunning, absent};
   return {Exit::kGeneric, absent + ", but this node still uses it"};
 }
 

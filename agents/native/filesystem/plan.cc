@@ -102,6 +102,7 @@ class Planner {
         plan.keys.insert(key_of(node));
       } else if (claim_.owns_file_system && node.space == 0 && is_same_file_system(node)) {
         plan.sibling = *node.mount;
+        if (node.mount->type == "btrfs" && !has_other_owner(node)) plan.stranger = *node.mount;
       }
     }
     plan.steps = steps();
@@ -179,6 +180,19 @@ class Planner {
   bool derives_from_own(const Mount& mount) const {
     const int group = claim_.mount.peer_group;
     return group != 0 && (mount.peer_group == group || mount.master == group);
+  }
+
+  /// Whether another resource or an earlier mount accounts for a mount of the file system. It does
+  /// not account for further mounts of the resource's data, unless its own directory is nearer.
+  bool has_other_owner(const Node& node) const {
+    const std::string& own_root = claim_.mount.root;
+    return std::ranges::any_of(nodes_, [&](const Node& other) {
+      if (other.space != 0 || other.is_owned() || !is_same_file_system(other)) return false;
+      if (!is_spared(other) && !claim_.earlier.contains(other.mount->id)) return false;
+      return !is_within(node.mount->root, own_root) ||
+             (is_within(node.mount->root, other.mount->root) &&
+              is_within(other.mount->root, own_root));
+    });
   }
 
   /// The directories of the file system that others have mounted in the agent's namespace.

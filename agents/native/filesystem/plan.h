@@ -26,6 +26,8 @@ struct Claim {
   /// be busy then, so the steps rely on propagation only where they must.
   bool is_stuck = false;
   std::set<int> spared;  ///< the ids of mounts in the agent's namespace that have another owner
+  std::set<int>
+      earlier;  ///< the ids of those mounts of its Btrfs there that are older than its own
   /// The numbers of the file systems in image files that lie on the resource's mount and are
   /// mounted below it. Any mount of them keeps the resource busy, so none of them is a stranger's
   /// original.
@@ -56,6 +58,8 @@ struct Plan {
   std::vector<Step> steps;
   /// With Claim::owns_file_system: a mount of the file system in the agent's namespace that stays.
   std::optional<Mount> sibling;
+  /// Such a mount of a Btrfs that has no known owner, and is not provably the resource's either.
+  std::optional<Mount> stranger;
 };
 
 Plan make_plan(const Namespaces& spaces, const Claim& claim);

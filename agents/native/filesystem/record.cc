@@ -73,6 +73,13 @@ Record parse_version_2(const Lines& lines) {
   set_number(record.stamp.device, values["device"]);
   set_number(record.disk, values["disk"]);
   set_number(record.sequence, values["sequence"]);
+  set_number(record.superblock, values["superblock"]);
+  for (const std::string_view pair : base::split(values["earlier"], ",")) {
+    const Lines numbers = base::split(pair, ":");
+    if (numbers.size() != 2) continue;
+    if (const auto id = base::parse_integer<int>(numbers[0]))
+      set_number(record.earlier[*id], numbers[1]);
+  }
   return record;
 }
 
@@ -99,6 +106,12 @@ std::string format_record(const Record& record) {
   add("device", record.stamp.device);
   add("disk", record.disk);
   add("sequence", record.sequence);
+  add("superblock", record.superblock);
+  std::vector<std::string> earlier;
+  earlier.reserve(record.earlier.size());
+  for (const auto& [id, subvolume] : record.earlier)
+    earlier.push_back(base::cat(id, ":", subvolume));
+  add("earlier", base::join(earlier, ","));
   return text;
 }
 
@@ -148,6 +161,15 @@ std::set<int> mounts_of_other_resources(const Call& call, const Mounts& table) {
         mount->root == other->mount.root) {
       ids.insert(mount->id);
     }
+  }
+  return ids;
+}
+
+std::set<int> earlier_mounts(const Record& record, const Mounts& table) {
+  std::set<int> ids;
+  for (const auto& [id, subvolume] : record.earlier) {
+    const Mount* mount = find_mount(table, id);
+    if (mount != nullptr && mount->subvolume == subvolume) ids.insert(id);
   }
   return ids;
 }

@@ -2,6 +2,7 @@
 
 #include <sys/types.h>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -18,8 +19,11 @@ struct Record {
   std::string parameters;  ///< "DEVICE DIRECTORY"
   Mount mount;             ///< only id, number, type, root, source and subvolume are stored
   Stamp stamp;
-  dev_t disk = 0;         ///< the block device of a Kind::kDisk, or 0
-  uint64_t sequence = 0;  ///< see disk_sequence()
+  dev_t disk = 0;           ///< the block device of a Kind::kDisk, or 0
+  uint64_t sequence = 0;    ///< see disk_sequence()
+  uint64_t superblock = 0;  ///< see superblock_serial()
+  /// The mounts of the same Btrfs that were there before: the subvolume for each mount id.
+  std::map<int, uint64_t> earlier;
 };
 
 /// Version 2 has a line "KEY VALUE" for each field, with the escapes of the mount table.
@@ -38,5 +42,8 @@ base::Result<void> remove_record(const Call& call);
 
 /// The ids of the mounts in `table` that other resources of this agent have made of a disk.
 std::set<int> mounts_of_other_resources(const Call& call, const Mounts& table);
+
+/// The ids of the mounts of Record::earlier that are still in `table`.
+std::set<int> earlier_mounts(const Record& record, const Mounts& table);
 
 }  // namespace systole::native::filesystem

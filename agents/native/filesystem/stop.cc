@@ -93,19 +93,26 @@ class Stopper {
     if (record_.disk != 0 && !is_disk_held()) return false;
     // Version 1 of the state file says too little about these.
     if (config_.kind == Kind::kDisk && record_.disk == 0) return false;
-    if (record_.mount.type == "btrfs" && has_lost_number()) return false;
+    if (has_ended() || has_doubtful_mount()) return false;
     detached_[record_.mount.id] = record_.mount.number;
     is_recalled_ = true;
     return true;
   }
 
-  /// The disk of a Btrfs can be in use again, while another Btrfs has got the old number.
-  bool has_lost_number() const {
-    for (const Namespace& space : read_namespaces(Search::kQuick).value_or({})) {
-      const auto mount = std::ranges::find(space.table, record_.mount.number, &Mount::number);
-      if (mount != space.table.end()) return mount->source != record_.mount.source;
-    }
-    return false;
+  /// Whether the kernel has released the file system, so that its present mounts are new ones.
+  bool has_ended() const {
+    return record_.superblock != 0 &&
+           record_.superblock != superblock_serial(record_.disk, record_.mount.type);
+  }
+
+  /// Whether the disk has a mount of which nothing tells if it stems from the resource's.
+  bool has_doubtful_mount() const {
+    if (record_.disk == 0 || record_.superblock != 0) return false;
+    return std::ranges::any_of(
+        read_namespaces(Search::kQuick).value_or({}), [&](const Namespace& space) {
+          return std::ranges::find(space.table, record_.mount.number, &Mount::number) !=
+                 space.table.end();
+        });
   }
 
   base::Result<void> free_mounts() {
@@ -146,6 +153,7 @@ class Stopper {
     std::erase_if(claim_.images, [&](dev_t number) { return !is_own_image(number); });
     claim_.spared = mounts_of_other_resources(call_, table);
     claim_.spared.insert(older_.begin(), older_.end());
+    claim_.earlier = earlier_mounts(record_, table);
     plan_ = make_plan(spaces_, claim_);
     if (find_images()) plan_ = make_plan(spaces_, claim_);
     claim_.known = plan_.keys;
@@ -206,7 +214,7 @@ class Stopper {
   /// Whether the file system itself must end. Another node would destroy it by mounting it before.
   bool awaits_release() const {
     return claim_.owns_file_system && !is_cluster_type(record_.mount.type) &&
-           !(plan_.sibling && may_be_shared());
+           (!plan_.sibling || plan_.stranger || !may_be_shared());
   }
 
   /// The disk stays in use then, so only a search can show that the subvolume has no users.
@@ -344,6 +352,7 @@ class Stopper {
       return {base::Errc::kBusy, base::cat("cannot unmount ", plan_.mounts.front().target,
                                            ": another mount covers it", users)};
     }
+    if (plan_.stranger) return still_mounted(record_.mount.source, *plan_.stranger);
     if (plan_.sibling && !may_be_shared())
       return still_mounted(record_.mount.source, *plan_.sibling);
     if (users_.empty()) return still_in_use(record_.mount.source);
@@ -362,20 +371,30 @@ class Stopper {
                   "by a lazy unmount, by an overlay or a loop device, or by unfinished writes")};
   }
 
+  std::optional<std::string> foreign_disk() const {
+    Mounts table = read_mounts().value_or({});
+    // No mount is older than the resource's then, so only other resources may keep a Btrfs in use.
+    if (has_ended()) {
+      const std::set<int> owned = mounts_of_other_resources(call_, table);
+      std::erase_if(table, [&](const Mount& mount) { return !owned.contains(mount.id); });
+    }
+    return disk_in_use(config_, table);
+  }
+
   /// A start that refused the disk because it is mounted elsewhere has remembered nothing. That
   /// mount is not the resource's, but a success would let another node mount the disk too.
   base::Result<void> await_foreign_disk() const {
-    const std::optional<std::string> disk = disk_in_use(config_, read_mounts().value_or({}));
+    const std::optional<std::string> disk = foreign_disk();
     if (!disk) return remove_record(call_);
     const base::Result<void> released = run_bounded("release " + *disk, work_limit(), [&] {
-      while (disk_in_use(config_, read_mounts().value_or({})))
-        std::this_thread::sleep_for(kRetryPause);
+      while (foreign_disk()) std::this_thread::sleep_for(kRetryPause);
       return base::Result<void>();
     });
     if (released) return remove_record(call_);
     if (released.error().code != base::Errc::kTimeout) return released.error();
     for (const Mount& other : read_mounts().value_or({})) {
-      if (other.number == block_number(*disk)) return still_mounted(*disk, other);
+      if (other.number == block_number(*disk) || other.source == *disk)
+        return still_mounted(*disk, other);
     }
     return still_in_use(*disk);
   }

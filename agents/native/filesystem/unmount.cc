@@ -98,7 +98,12 @@ base::Result<void> run_step(const Step& step, int flags) {
   // libmount also updates /run/mount/utab, which describes only the agent's namespace.
   if (step.space == 0) return detach(path, flags);
   if (umount2(path.c_str(), flags | UMOUNT_NOFOLLOW) == 0) return {};
-  return system_error(base::cat("unmount ", path, " in another namespace"), errno);
+  const int number = errno;
+  const std::string what = base::cat("unmount ", path, " in another namespace");
+  // The path is known to be a mount point, which leaves one cause for this error.
+  if (number == EINVAL)
+    return {base::Errc::kBusy, "cannot " + what + ": a user namespace has locked it"};
+  return system_error(what, number);
 }
 
 }  // namespace

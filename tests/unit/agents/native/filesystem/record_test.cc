@@ -18,9 +18,13 @@ TEST(FilesystemRecord, SurvivesWriting_NamesHaveSeparators) {
   record.stamp = {.unique_id = 1ULL << 40, .inode = 2, .device = 46};
   record.disk = 1792;
   record.sequence = 12;
+  record.superblock = 9000;
+  record.earlier = {{3, 5}, {4, 257}};
   const Record read = parse_record(format_record(record)).value_or(Record{});
   EXPECT_EQ(read.parameters, record.parameters);
   EXPECT_EQ(read.mount.id, 7);
+  EXPECT_EQ(read.superblock, 9000U);
+  EXPECT_EQ(read.earlier, record.earlier);
   EXPECT_EQ(read.mount.root, record.mount.root);
   EXPECT_EQ(format_record(read), format_record(record));
 }
