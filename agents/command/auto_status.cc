@@ -1,5 +1,6 @@
 #include "agents/command/auto_status.h"
 
+#include <algorithm>
 #include <array>
 #include <vector>
 
@@ -13,8 +14,15 @@ namespace {
 constexpr std::array<std::string_view, 4> kEvidenceNames = {"none", "failed-when-stopped", "words",
                                                             "exit-code"};
 
+constexpr int kLsbStopped = 3;
+
 bool mentions(const std::string& text, std::string_view words) {
   return base::to_lower(text).find(words) != std::string::npos;
+}
+
+/// An init script may pass on the output of `systemctl status`.
+bool output_says_running(const Answer& answer) {
+  return text_says_running(answer.out) || mentions(answer.out, "active: active");
 }
 
 }  // namespace
@@ -35,9 +43,8 @@ AutoStatus::AutoStatus(const native::Call& call) : path_(call.state_file("status
 }
 
 bool AutoStatus::is_stopped_code(int code) const {
-  constexpr int kLastLsbStopped = 3;
   // Heartbeat's scripts pass on the codes of OCF agents.
-  return code != 0 && (code <= kLastLsbStopped || code == stopped_code_ ||
+  return code != 0 && (code <= kLsbStopped || code == stopped_code_ ||
                        code == static_cast<int>(native::Exit::kNotRunning));
 }
 
@@ -48,6 +55,16 @@ bool AutoStatus::is_proven() const {
 bool AutoStatus::is_refusal(const Answer& answer) {
   return answer.problem.exit == native::Exit::kInstalled ||
          base::to_lower(answer.summary).starts_with("usage");
+}
+
+bool AutoStatus::shows_stopped(const Answer& answer) {
+  if (!answer.problem.ok() || answer.code == 0 || is_refusal(answer)) return false;
+  // With other words, the same codes can mean that the action is not implemented.
+  if (answer.summary.empty()) return answer.code == kLsbStopped;
+  constexpr std::array kWords = {"not running", "stopped", "dead", "inactive", "active: failed"};
+  return std::ranges::any_of(kWords, [&](const char* words) {
+    return mentions(answer.summary, words) || mentions(answer.out, words);
+  });
 }
 
 base::Result<void> AutoStatus::save(Evidence evidence) {
@@ -79,13 +96,15 @@ native::Outcome AutoStatus::judge(const Answer& answer, State remembered) {
       evidence_ == Evidence::kFailedWhenStopped || evidence_ == Evidence::kExitCode;
   // The output can quote the service's log, so only its first line may contradict the exit code.
   if (passes &&
-      (code_counts ? !mentions(answer.summary, "not running") : text_says_running(answer.out))) {
+      (code_counts ? !mentions(answer.summary, "not running") : output_says_running(answer))) {
     if (is_proven() || remembered == State::kStopped) return {};
     const base::Result<void> saved = save(code_counts ? Evidence::kExitCode : Evidence::kWords);
     if (!saved) base::log(base::LogLevel::kWarning, saved.error().message, ", ignoring");
     return {};
   }
-  if (is_proven() || remembered == State::kStopped) return {Exit::kNotRunning, answer.summary};
+  if (is_proven() || remembered == State::kStopped || shows_stopped(answer)) {
+    return {Exit::kNotRunning, answer.summary};
+  }
   if (remembered == State::kStarted) return {};
   const bool says_stopped = (answer.code != 0 && !has_failed) ||
                             mentions(answer.summary, "not running") ||

@@ -7,7 +7,8 @@
 
 /// The convention `auto` of the agent `script`. Heartbeat needed no working `status`, so many
 /// scripts have none, or one that always gives the same answer. The status therefore counts only
-/// after it has shown the service running since the last start.
+/// after it has shown the service running since the last start, or if it reports a stopped service
+/// beyond doubt.
 namespace systole::command {
 
 /// Whether the output of a status command says that the service runs, in Heartbeat's words.
@@ -23,6 +24,8 @@ class AutoStatus {
   bool is_proven() const;
   /// Whether the script does not know the action `status` at all.
   static bool is_refusal(const Answer& answer);
+  /// Whether the answer is that of a working status command about a stopped service.
+  static bool shows_stopped(const Answer& answer);
 
   /// Records the answer from before a start, when the service was stopped.
   base::Result<void> begin(const Answer& stopped);

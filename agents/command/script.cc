@@ -53,9 +53,9 @@ constexpr std::array kParameters = {
                   "exit: 0 is running and other codes are stopped. lsb and ocf: the exit "
                   "codes of that standard. heartbeat: the exit code is 0 and the output "
                   "contains 'running' or 'OK'. auto: the command counts only after it has shown "
-                  "the service running; until then the agent remembers whether it started the "
-                  "service. The default is exit for monitor_cmd, lsb for a "
-                  "script in /etc/init.d, and heartbeat for other scripts."},
+                  "the service running, or if it clearly reports a stopped service; otherwise "
+                  "the agent remembers whether it started the service. The default is exit for "
+                  "monitor_cmd, lsb for a script in /etc/init.d, and heartbeat for other scripts."},
     kUserParameter};
 
 std::string script_path(const Call& call) {
@@ -174,7 +174,8 @@ bool is_auto(const Call& call) {
   return has_monitor(call) && status_style(call) == "auto";
 }
 
-/// A start for the convention `auto`. It succeeds even if the status does not confirm it.
+/// A start for the convention `auto`. It succeeds without a confirmation, unless the status
+/// shows that the service is stopped.
 Outcome start_and_learn(const Call& call, Shell& shell) {
   constexpr std::chrono::seconds kPatience{5};
   const Line status_line = line_for(call, "monitor_cmd", "status");
@@ -191,10 +192,18 @@ Outcome start_and_learn(const Call& call, Shell& shell) {
   }
   const auto deadline = std::chrono::steady_clock::now() + kPatience;
   Answer after = shell.run(status_line.text);
+  bool denied = false;
   while (!status.judge(after, State::kStarting).ok()) {
+    // An attempt that the end of the action's time cuts short takes nothing back.
+    if (after.problem.exit != Exit::kGeneric) denied = AutoStatus::shows_stopped(after);
     // An answer of 0 that says nothing will not change any more.
     const bool is_final = AutoStatus::is_refusal(after) || (after.succeeded() && after.out.empty());
-    if (is_final || std::chrono::steady_clock::now() >= deadline || !shell.pause(kPollPause)) {
+    const bool gives_up = !denied && (is_final || std::chrono::steady_clock::now() >= deadline);
+    if (gives_up || !shell.pause(kPollPause)) {
+      if (denied) {
+        return {Exit::kGeneric, "The service has not started in time. " +
+                                    after.failure(status_line.parameter).reason};
+      }
       base::log(
           base::LogLevel::kWarning,
           "The status does not show the service running, so it is not monitored until it does");
@@ -240,12 +249,19 @@ bool is_broken_and_stopped(const Call& call, Shell& shell) {
   return answer.problem.exit != Exit::kGeneric && !state_from(call, line, answer).ok();
 }
 
+/// Whether "not running" rests only on the fact that this agent has not started the service.
+bool is_presumed_stopped(const Call& call, Shell& shell) {
+  return is_auto(call) &&
+         !AutoStatus::shows_stopped(shell.run(line_for(call, "monitor_cmd", "status").text));
+}
+
 Outcome stop(const Call& call) {
   Shell shell(call);
   if (is_broken_and_stopped(call, shell)) return {};
   const Outcome before = service_state(call, shell);
   const bool stopped = before.exit == Exit::kNotRunning;
-  if ((stopped || before.exit == Exit::kInstalled) && remembered(call) == State::kStopped) {
+  if ((stopped || before.exit == Exit::kInstalled) && remembered(call) == State::kStopped &&
+      !is_presumed_stopped(call, shell)) {
     return {};
   }
   // After a crash or an interrupted start, the stop command may still have something to clean up.
@@ -256,6 +272,9 @@ Outcome stop(const Call& call) {
   const bool ended = answer.problem.exit != Exit::kGeneric;
   if (!answer.succeeded() && !(stopped && ended)) {
     return {Exit::kGeneric, answer.failure(line.parameter).reason};
+  }
+  if (!answer.succeeded() && is_auto(call)) {
+    base::log(base::LogLevel::kWarning, answer.failure(line.parameter).reason, ", ignoring");
   }
   // An unproven status would go on repeating what the agent remembers.
   if (is_auto(call) && !AutoStatus(call).is_proven()) {

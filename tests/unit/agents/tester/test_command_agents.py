@@ -147,6 +147,39 @@ class CommandAgentsTest(KitTest):
                 done = run(*inside, SCRIPT, "monitor", env=dict(self.environment, OCF_RESKEY_script=name))
                 self.assertEqual(done.returncode, code, f"{name}, {text}: {done.stderr}")
 
+    def test_auto_believes_a_status_that_reports_a_stopped_service(self):
+        """The daemon dies at once, so the status never shows it running."""
+        service = {"start_cmd": "true", "stop_cmd": "true", "status": "auto"}
+        answers = ("echo svc is not running; exit 3", "exit 3", "echo svc dead but pid file exists; exit 1")
+        self.expect(SCRIPT, "start", 1, "has not started", monitor_cmd=answers[0], CRM_meta_timeout=5000, **service)
+        self.expect(SCRIPT, "stop", 0, monitor_cmd=answers[0], **service)
+        for status in answers:
+            self.expect(SCRIPT, "start", 0, monitor_cmd="true", **service)
+            self.expect(SCRIPT, "monitor", 7, monitor_cmd=status, **service)
+            self.expect(SCRIPT, "stop", 0, monitor_cmd=status, **service)
+
+    def test_auto_does_without_a_status(self):
+        """LSB's code for an unknown action is also that for a stopped service."""
+        flag = self.folder / "flag"
+        service = {"start_cmd": f"touch {flag}", "stop_cmd": f"rm {flag}", "status": "auto",
+                   "monitor_cmd": "echo 'Usage: svc start|stop' >&2; exit 3"}
+        for action, code in (("monitor", 7), ("start", 0), ("monitor", 0), ("stop", 0), ("stop", 0), ("monitor", 7)):
+            self.expect(SCRIPT, action, code, **service)
+
+    def test_auto_stops_a_service_that_it_did_not_start(self):
+        """Only a status that reports a stopped service spares the stop command."""
+        flag = self.folder / "flag"
+        service = {"start_cmd": "true", "stop_cmd": f"rm {flag}", "status": "auto"}
+        for text, probe in (("Active: active (exited)", 0), ("svc is up", 7)):
+            flag.touch()
+            status = f"test -e {flag} || exit 3; echo '{text}'"
+            self.expect(SCRIPT, "monitor", probe, monitor_cmd=status, **service)
+            self.expect(SCRIPT, "stop", 0, monitor_cmd=status, **service)
+            self.assertFalse(flag.exists())
+        flag.touch()
+        self.expect(SCRIPT, "stop", 0, monitor_cmd="exit 3", **service)
+        self.assertTrue(flag.exists())
+
     def test_pgrep_does_not_find_the_shell_that_runs_it(self):
         """The command line is not among the shell's arguments."""
         self.expect(SCRIPT, "monitor", 7, start_cmd="true", stop_cmd="true", monitor_cmd=f"pgrep -f {self.folder}/daemon && true")
