@@ -85,6 +85,7 @@ std::vector<std::uint32_t> read_processes(sd_bus_message* message) {
 struct Remains {
   std::string active_state;
   std::vector<std::uint32_t> processes;  ///< never empty
+  std::string load_state;
   std::string kill_mode;
   std::uint32_t main_process = 0;  ///< the last one, or 0 if systemd never knew one
 };
@@ -94,10 +95,15 @@ std::uint32_t surviving_process(const Remains& remains) {
   if (std::ranges::find(remains.processes, remains.main_process) != remains.processes.end()) {
     return remains.main_process;
   }
-  // With this mode the unit asks for its children to outlive it, as cron's jobs do. A wrapped init
-  // script has the mode too, but no main process; only the result of its stop command is known.
-  const bool ended = remains.main_process != 0 || remains.active_state == "inactive";
-  return remains.kill_mode == "process" && ended ? 0 : remains.processes.front();
+  const bool had_main = remains.main_process != 0;
+  const bool stopped_cleanly = remains.active_state == "inactive";
+  // A unit without a file has lost its mode. A stop that fails to kill does not end cleanly.
+  if (remains.load_state != kLoaded && had_main && stopped_cleanly) return 0;
+  // With these modes the unit asks for its children to outlive it, as cron's jobs do. A wrapped
+  // init script has such a mode too, but no main process; only the result of its stop command is
+  // known.
+  const bool spares_children = remains.kill_mode == "process" || remains.kill_mode == "none";
+  return spares_children && (had_main || stopped_cleanly) ? 0 : remains.processes.front();
 }
 
 /// ActiveState among the changed properties of a PropertiesChanged signal; empty if it is not
@@ -341,12 +347,14 @@ void SystemdUnits::find_survivor(TaskId id, const std::string& active_state,
   const auto with_processes = [=, this](sd_bus_message* listed) {
     const std::vector<std::uint32_t> processes = read_processes(listed);
     if (processes.empty()) return next(0);
-    ask_property(id, kService, "KillMode", [=, this](const std::string& kill_mode) {
-      ask(id, {destination(), path.c_str(), kProperties, "Get"}, {kService, "ExecMainPID"},
-          [=](sd_bus_message* main) {
-            next(
-                surviving_process({active_state, processes, kill_mode, read_variant_number(main)}));
-          });
+    ask_property(id, kUnit, "LoadState", [=, this](const std::string& load_state) {
+      ask_property(id, kService, "KillMode", [=, this](const std::string& kill_mode) {
+        ask(id, {destination(), path.c_str(), kProperties, "Get"}, {kService, "ExecMainPID"},
+            [=](sd_bus_message* main) {
+              next(surviving_process(
+                  {active_state, processes, load_state, kill_mode, read_variant_number(main)}));
+            });
+      });
     });
   };
   ask(id, {destination(), path.c_str(), kService, "GetProcesses"}, {}, with_processes);

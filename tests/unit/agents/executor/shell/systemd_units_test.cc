@@ -132,11 +132,27 @@ TEST_F(SystemdUnitsTest, MonitorFails_WhenTheServiceOutlivesItsUnit) {
   };
   EXPECT_EQ(monitor("failed", "control-group", 41).exit_reason,
             "the unit is failed, but its process 42 still runs");
-  EXPECT_EQ(monitor("inactive", "none", 41).code, ExitCode::kGenericError);
-  EXPECT_EQ(monitor("failed", "process", 42).code, ExitCode::kGenericError);
-  EXPECT_EQ(monitor("failed", "process", 0).code, ExitCode::kGenericError);
-  EXPECT_EQ(monitor("failed", "process", 41).code, ExitCode::kNotRunning);
-  EXPECT_EQ(monitor("inactive", "process", 0).code, ExitCode::kNotRunning);
+  EXPECT_EQ(monitor("inactive", "control-group", 41).code, ExitCode::kGenericError);
+  for (const char* mode : {"process", "none"}) {
+    SCOPED_TRACE(mode);
+    EXPECT_EQ(monitor("inactive", mode, 42).code, ExitCode::kGenericError);
+    EXPECT_EQ(monitor("failed", mode, 42).code, ExitCode::kGenericError);
+    EXPECT_EQ(monitor("failed", mode, 0).code, ExitCode::kGenericError);
+    EXPECT_EQ(monitor("failed", mode, 41).code, ExitCode::kNotRunning);
+    EXPECT_EQ(monitor("inactive", mode, 0).code, ExitCode::kNotRunning);
+  }
+}
+
+TEST_F(SystemdUnitsTest, ChildrenOfAUnitWithoutAFileDoNotCount_AfterACleanStop) {
+  for (const char* load_state : {"masked", "not-found"}) {
+    auto& unit = systemd_.units["web.service"];
+    unit = {.load_state = load_state, .main_process = 41, .remaining_process = 42};
+    EXPECT_EQ(run("monitor").code, ExitCode::kNotRunning);
+    unit.active_state = "failed";
+    EXPECT_EQ(run("monitor").code, ExitCode::kGenericError);
+    unit = {.load_state = load_state, .main_process = 42, .remaining_process = 42};
+    EXPECT_EQ(run("monitor").code, ExitCode::kGenericError);
+  }
 }
 
 TEST_F(SystemdUnitsTest, AJobThatLastsTooLongTimesOut) {
