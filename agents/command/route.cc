@@ -62,7 +62,23 @@ bool says(const Answer& answer, std::string_view text) {
 
 /// Whether `ip` could not ask the kernel at all, or was not allowed to.
 bool is_prevented(const Answer& answer) {
-  return !answer.problem.ok() || says(answer, "Operation not permitted");
+  return !answer.problem.ok() || says(answer, "Operation not permitted") ||
+         says(answer, "Cannot open netlink socket");
+}
+
+/// Whether the kernel has refused the entry, or does not have an interface that it names.
+bool is_refused(const Answer& answer) {
+  constexpr int kKernelError = 2;  // See ip(8).
+  return answer.code == kKernelError || says(answer, "Cannot find device") ||
+         says(answer, "Invalid VRF");
+}
+
+Outcome syntax_error(const Answer& answer) {
+  const base::Error error =
+      native::bad_parameter("entry", "is not valid for ip: " + answer.summary);
+  // Each node has its own names for tables.
+  const bool is_local = says(answer, R"("table" value)") || says(answer, "table ID");
+  return {is_local ? Exit::kArgs : Exit::kConfigured, error.message};
 }
 
 /// An entry that the kernel refuses, for example while its gateway is unreachable, is no failure.
@@ -71,6 +87,7 @@ Outcome add(const Call& call) {
   // `add` would refuse a route to a destination that the node has, and `replace` would delete that.
   const Answer answer = run_ip(call, call.text("kind") == "route" ? "prepend" : "add");
   if (is_prevented(answer)) return answer.failure("command ip");
+  if (answer.code != 0 && !is_refused(answer)) return syntax_error(answer);
   if (answer.code != 0 && !says(answer, "File exists")) {
     base::log(base::LogLevel::kWarning, "Cannot add the ", call.text("kind"), " ",
               call.text("entry"), ": ", answer.summary, ", ignoring");
@@ -93,8 +110,8 @@ Outcome start(const Call& call) {
     return native::failed(saved.error());
   }
   Outcome added = add(call);
-  // Without the program nothing was added, and the stop could not succeed.
-  if (added.exit == Exit::kInstalled) {
+  // Without the program or with a wrong entry nothing was added, so the stop has nothing to do.
+  if (!added.ok() && added.exit != Exit::kGeneric) {
     const Outcome forgotten = native::outcome_of(write_state(call, kName, State::kStopped));
     if (!forgotten.ok()) return forgotten;
   }

@@ -158,12 +158,69 @@ class NativeNetwork(unittest.TestCase):
     def test_claims_are_read_and_those_of_a_later_release_are_kept(self):
         index = self.shell(self.node, "cat /sys/class/net/eth0/ifindex")
         self.shell(self.node, f"ip address add {V4}/24 dev eth0")
-        for version, code in ((2, 1), (1, 0)):
-            self.shell(self.node, f"printf 'systole-addresses {version}\\n{V4} 24 {index} named 0 other\\n' "
+        for version, fields, code in ((3, "added 0 other", 1), (2, "added 0 other", 0), (1, "other", 0)):
+            self.shell(self.node, f"printf 'systole-addresses {version}\\n{V4} 24 {index} named 0 {fields}\\n' "
                                   f">{self.state}/systole-addresses")
             self.expect(code, "stop", ip=V4, nic="eth1")
             self.assertEqual(self.holders(V4), ["eth0"])
-            self.assertIn("named 0 other", self.shell(self.node, f"cat {self.state}/systole-addresses"))
+            self.assertIn(f"named 0 {fields}", self.shell(self.node, f"cat {self.state}/systole-addresses"))
+
+    def test_a_takeover_does_not_depend_on_the_order_of_the_probes(self):
+        for network, length in (("198.51.100.", "24"), ("2001:db8:1::", "64")):
+            for order in (("10", "11"), ("11", "10")):
+                self.shell(self.node, f"for n in 10 11; do ip address add {network}$n/{length} dev eth0; done;"
+                                      f"ip route replace default via {network}1")
+                for action in ("monitor", "stop"):
+                    for host in order:
+                        self.expect(0, action, instance=host, ip=network + host, nic="eth0", cidr_netmask=length)
+                self.assertNotIn(network, self.shell(self.node, "ip address"))
+
+    def test_a_later_address_does_not_make_the_nodes_own_a_resources(self):
+        self.shell(self.node, f"ip route add default via 192.0.2.254; ip address add {V4}/24 dev eth0;"
+                              f"ip address add {V6}/64 dev eth0 nodad valid_lft 1000 preferred_lft 1000")
+        for own, later in (("192.0.2.1", V4), ("2001:db8::1", V6)):
+            for _ in ("unclaimed", "taken over"):
+                self.expect(7, "monitor", ip=own)
+                self.assertIn("own address", self.expect(0, "stop", ip=own))
+                self.assertEqual(self.holders(own), ["eth0"])
+                self.expect(0, "monitor", instance="later", ip=later)
+
+    def test_an_address_that_the_agent_added_does_not_replace_the_nodes_own(self):
+        self.shell(self.node, "ip route add default via 192.0.2.254")
+        self.expect(0, "start", instance="added", ip=V4)
+        self.expect(0, "monitor", instance="renamed", ip=V4)
+        self.expect(7, "monitor", ip="192.0.2.1", nic="eth0", cidr_netmask="24")
+
+    def test_a_claim_does_not_hide_an_address_that_was_added_again(self):
+        for address, length in ((V4, 24), (V6, 64)):
+            self.expect(0, "start", instance="old", ip=address, nic="eth0", arp_count="0")
+            # The kernel notes the creation in hundredths of a second.
+            self.shell(self.node, f"ip address del {address}/{length} dev eth0; sleep 0.03;"
+                                  f"ip address add {address}/{length} dev eth0")
+            for action in ("monitor", "stop"):
+                self.expect(0, action, instance="new", ip=address)
+            self.assertEqual(self.holders(address), [])
+
+    def test_a_resource_stops_its_address_after_that_was_added_again(self):
+        parameters = {"ip": "198.51.100.10", "nic": "eth0", "cidr_netmask": "24", "arp_count": "0"}
+        self.expect(0, "start", **parameters)
+        self.shell(self.node, "ip address del 198.51.100.10/24 dev eth0; sleep 0.03; ip address add 198.51.100.10/24 dev eth0;"
+                              "ip route add default via 198.51.100.1")
+        self.expect(0, "stop", **parameters)
+        self.assertEqual(self.holders("198.51.100.10"), [])
+
+    def test_a_route_with_wrong_syntax_fails_only_the_start(self):
+        for code, words in ((6, "vai 192.0.2.2"), (6, "via nowhere"), (2, "dev eth0 table unnamed")):
+            route = {"agent": "route", "entry": f"198.51.100.0/24 {words}"}
+            self.assertIn("Parameter 'entry'", self.expect(code, "start", **route))
+            self.expect(7, "monitor", **route)
+            self.expect(0, "stop", **route)
+        self.expect(6, "start", agent="route", kind="rule", entry="frm 192.0.2.1 priority 5")
+
+    def test_a_route_that_the_kernel_refuses_is_no_failure(self):
+        for words in ("via 203.0.113.1", "dev eth9", "nexthop via 192.0.2.2 dev eth9", "dev eth0 vrf absent"):
+            self.assertIn("ignoring", self.expect(0, "start", agent="route", entry=f"198.51.100.0/24 {words}"))
+            self.expect(0, "stop", agent="route", entry=f"198.51.100.0/24 {words}")
 
     def test_the_only_address_of_another_interface_is_left_alone(self):
         self.shell(self.node, f"ip link add eth1 up type veth peer eth2; ip address add {V4}/24 dev eth1")

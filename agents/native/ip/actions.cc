@@ -186,9 +186,20 @@ base::Result<void> keep_on_loopback(const Call& call, netlink::Socket& socket,
   return add_hidden_address(socket, address, *loopback);
 }
 
+void log_kept(const Holdings& holdings) {
+  for (const Holding& kept : holdings.foreign) {
+    if (hides_addresses(kept.link)) continue;
+    base::log(base::LogLevel::kWarning, "Leaving ", kept.entry.address.text(), " on ",
+              kept.link.name,
+              kept.owner == Owner::kNode ? ": it is this node's own address"
+                                         : ": it belongs to another resource or network");
+  }
+}
+
 base::Result<void> withdraw(const Call& call, netlink::Socket& socket, const Identity& identity) {
   const auto holdings = find_holdings(call, socket, identity);
   if (!holdings) return holdings.error();
+  log_kept(*holdings);
   if (!holdings->own.empty() && call.flag("lvs_support")) {
     // This comes first, so that local connections never see the address missing.
     if (const auto kept = keep_on_loopback(call, socket, identity.address); !kept) {
@@ -239,6 +250,7 @@ Outcome start(const Call& call) {
   if (holdings->own.empty()) {
     return {Exit::kGeneric, base::cat("Address ", call.text("ip"), " was removed during start")};
   }
+  try_to_adopt(call, config->identity, *holdings);
   if (Outcome state = check_holding(call, holdings->own.front()); !state.ok()) return state;
   announce(call, neighbours, holdings->own.front().link, "arp_count");
   return {};

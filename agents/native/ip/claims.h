@@ -10,8 +10,9 @@
 /// Which resource holds which address. The kernel does not know that.
 ///
 /// The file "systole-addresses" in the state directory records it. Its first line is
-/// "systole-addresses 1". Each other line has the fields of a Claim:
-/// "ADDRESS PREFIX_LENGTH LINK named|routed CONFIGURED_LENGTH RESOURCE".
+/// "systole-addresses 2". Each other line has the fields of a Claim:
+/// "ADDRESS PREFIX_LENGTH LINK named|routed CONFIGURED_LENGTH added|adopted CREATED RESOURCE".
+/// Version 1 lacks the two fields before RESOURCE.
 namespace systole::native::ip {
 
 struct Claim {
@@ -21,7 +22,11 @@ struct Claim {
   bool names_interface = false;  ///< the resource has the parameter `nic`
   int configured_length = 0;     ///< its parameter `cidr_netmask`, or 0
   std::string resource{};
+  bool is_adopted = false;  ///< something else has added the address
+  uint32_t created = 0;     ///< as in the kernel's entry, or 0 until that is known
 
+  /// Whether the entry has this address, prefix length and link. It may be a later one.
+  bool has_place_of(const netlink::InterfaceAddress& entry) const;
   bool is_for(const netlink::InterfaceAddress& entry) const;
   friend bool operator==(const Claim&, const Claim&) = default;
 };

@@ -49,12 +49,13 @@ Result<void> add_evidence(const Call& call, netlink::Socket& socket, Survey& sur
 
 /// The claims must be locked.
 Result<void> claim_entry(const Call& call, const Identity& identity,
-                         const netlink::InterfaceAddress& entry) {
+                         const netlink::InterfaceAddress& entry, bool is_adopted) {
   Result<Claims> claims = read_claims(call.state_directory());
   if (!claims) return claims.error();
-  std::erase_if(*claims, [&](const Claim& claim) { return claim.is_for(entry); });
+  std::erase_if(*claims, [&](const Claim& claim) { return claim.has_place_of(entry); });
   claims->push_back({entry.address, entry.prefix_length, entry.link, !identity.nic.empty(),
-                     identity.prefix_length.value_or(0), std::string(call.instance())});
+                     identity.prefix_length.value_or(0), std::string(call.instance()), is_adopted,
+                     entry.created});
   return write_claims(call.state_directory(), *claims);
 }
 
@@ -65,7 +66,7 @@ Result<void> drop_claims(const Call& call, const Identity& identity, const Holdi
   const size_t dropped = std::erase_if(*claims, [&](const Claim& claim) {
     return is_resources_claim(claim, call, identity) ||
            std::ranges::any_of(holdings.own,
-                               [&](const Holding& each) { return claim.is_for(each.entry); });
+                               [&](const Holding& each) { return claim.has_place_of(each.entry); });
   });
   return dropped == 0 ? Result<void>() : write_claims(call.state_directory(), *claims);
 }
@@ -94,7 +95,9 @@ Result<Holdings> find_holdings(const Call& call, netlink::Socket& socket,
   for (Holding& holding : found) {
     holding.owner = owner_of(*survey, holding.entry, holding.link);
     const Claim* claim = survey->claim_for(holding.entry);
-    holding.is_claimed = claim != nullptr && is_resources_claim(*claim, call, identity);
+    holding.is_claimed = claim != nullptr && is_resources_claim(*claim, call, identity) &&
+                         claim->created == holding.entry.created;
+    holding.is_added = survey->is_added(holding.entry);
     const bool own = holding.owner == Owner::kResource || holding.owner == Owner::kMisplaced;
     (own ? holdings.own : holdings.foreign).push_back(holding);
   }
@@ -107,7 +110,8 @@ Result<void> adopt(const Call& call, const Identity& identity, const Holdings& h
     if (holding.is_claimed || holding.owner != Owner::kResource) continue;
     const auto lock = lock_claims(call.state_directory());
     if (!lock) return lock.error();
-    if (Result<void> claimed = claim_entry(call, identity, holding.entry); !claimed) return claimed;
+    Result<void> claimed = claim_entry(call, identity, holding.entry, !holding.is_added);
+    if (!claimed) return claimed;
   }
   return {};
 }
@@ -116,7 +120,7 @@ Result<void> add_holding(const Call& call, netlink::Socket& socket, const Identi
                          const netlink::InterfaceAddress& entry) {
   const auto lock = lock_claims(call.state_directory());
   if (!lock) return lock.error();
-  if (Result<void> claimed = claim_entry(call, identity, entry); !claimed) return claimed;
+  if (Result<void> claimed = claim_entry(call, identity, entry, false); !claimed) return claimed;
   Result<void> added = netlink::add_address(socket, entry);
   if (!added && added.error().code == base::Errc::kExists) return {};
   return added;

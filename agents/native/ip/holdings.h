@@ -12,7 +12,8 @@ struct Holding {
   netlink::InterfaceAddress entry;
   netlink::Link link;
   Owner owner = Owner::kResource;
-  bool is_claimed = false;  ///< by this resource
+  bool is_claimed = false;  ///< by this resource, and with the time of its creation
+  bool is_added = false;    ///< by this agent
 };
 
 struct Holdings {
@@ -25,7 +26,8 @@ base::Result<Holdings> find_holdings(const Call& call, netlink::Socket& socket,
                                      const Identity& identity);
 
 /// Claims the well-placed addresses that something else has added for the resource, so that they
-/// stay the resource's when the addresses and routes around them change.
+/// stay the resource's when the addresses and routes around them change. It also completes the
+/// claim of an address that add_holding() has added.
 base::Result<void> adopt(const Call& call, const Identity& identity, const Holdings& holdings);
 
 /// Claims an address and adds it.

@@ -47,7 +47,22 @@ std::optional<Owner> evident_owner(const Survey& survey, const InterfaceAddress&
   return std::nullopt;
 }
 
-/// Whether the node is in the entry's network on `link` through another address.
+/// Whether `other` came to the entry's link and network after the entry.
+bool is_follower(const Survey& survey, const InterfaceAddress& other,
+                 const InterfaceAddress& entry) {
+  if (!entry.address.is_ipv6()) return other.is_secondary();
+  if (other.created != entry.created) return other.created > entry.created;
+  // The kernel lists the newest IPv6 address first.
+  const auto position = [&](const InterfaceAddress& wanted) {
+    return std::ranges::find_if(survey.addresses, [&](const InterfaceAddress& each) {
+      return each.link == wanted.link && each.address == wanted.address;
+    });
+  };
+  return position(other) < position(entry);
+}
+
+/// Whether the node is in the entry's network on `link` through another address. On the entry's own
+/// link, a later address does not count: it may be a resource's, next to the node's own.
 bool has_companion(const Survey& survey, const InterfaceAddress& entry, int link) {
   if (link == entry.link && entry.is_secondary()) return true;
   return std::ranges::any_of(survey.addresses, [&](const InterfaceAddress& other) {
@@ -55,8 +70,8 @@ bool has_companion(const Survey& survey, const InterfaceAddress& entry, int link
       return false;
     }
     // A resource's address can leave. It shows only that the entry was not the first.
-    if (survey.claim_for(other) != nullptr) return other.created < entry.created;
-    return !other.is_secondary() || !has_other_prefix(survey, entry);
+    if (survey.is_added(other)) return other.created < entry.created;
+    return link != entry.link || !is_follower(survey, other, entry);
   });
 }
 
@@ -81,7 +96,7 @@ bool depends_on(const Survey& survey, const netlink::NextHop& hop, const Interfa
   return std::ranges::none_of(survey.addresses, [&](const InterfaceAddress& other) {
     const bool is_entry =
         other.address == entry.address && other.prefix_length == entry.prefix_length;
-    if (is_entry || other.link != entry.link || survey.claim_for(other) != nullptr) return false;
+    if (is_entry || other.link != entry.link || survey.is_added(other)) return false;
     return reaches_gateway ? other.reaches(*hop.gateway) : !netlink::is_link_local(other.address);
   });
 }
@@ -106,9 +121,16 @@ bool is_nodes_own(const Survey& survey, const InterfaceAddress& entry) {
 }  // namespace
 
 const Claim* Survey::claim_for(const InterfaceAddress& entry) const {
-  const auto found =
-      std::ranges::find_if(claims, [&](const Claim& claim) { return claim.is_for(entry); });
+  const auto found = std::ranges::find_if(claims, [&](const Claim& claim) {
+    // If the resource's address was removed and added again, its stop must still remove it.
+    return claim.resource == resource ? claim.has_place_of(entry) : claim.is_for(entry);
+  });
   return found == claims.end() ? nullptr : &*found;
+}
+
+bool Survey::is_added(const InterfaceAddress& entry) const {
+  const Claim* claim = claim_for(entry);
+  return claim != nullptr && !claim->is_adopted;
 }
 
 bool hides_addresses(const netlink::Link& link) {

@@ -38,6 +38,9 @@ struct Survey {
 
   /// Null if there is none.
   const Claim* claim_for(const netlink::InterfaceAddress& entry) const;
+  /// Whether this agent has added the entry. An adopted entry says no more about its neighbours
+  /// than an unclaimed one, so that the order of the probes does not matter.
+  bool is_added(const netlink::InterfaceAddress& entry) const;
 };
 
 /// Whether the link is lo or a tunnel of lvs-realserver.
