@@ -15,6 +15,7 @@ SHORT, LONG, FOR_DEBIAN = 2, 20, 4
 MANUAL = pathlib.Path(__file__).resolve().parents[3] / "doc/admin/agents.md"
 SECOND_MOUNT = "That mount is outside of the cluster's control, and would go on writing to the disk after a failover."
 COVERED_COPY = "A covered copy stays if the unmount of its submounts could propagate to an original"
+HIDDEN_MOUNT = "stop fails if the resource's own mount has a submount and is hidden by a mount over a parent directory"
 
 
 def prepare(options: Options) -> None:
@@ -43,6 +44,8 @@ def compare(action: str, ours: Outcome, theirs: Outcome) -> None:
         report.verdicts.add(f"{action}: only Debian's agent succeeded, but {theirs.report.failures[0][0]}")
     elif action == "start" and ours.mounted_elsewhere and is_in_manual(SECOND_MOUNT):
         report.verdicts.add("start: only Debian's agent succeeded, but the manual says why a second mount of a disk is unsafe")
+    elif action == "stop" and ours.hidden_with_submount and is_in_manual(HIDDEN_MOUNT):
+        report.verdicts.add("stop: only Debian's agent removed a hidden mount, but the manual says why that is unsafe")
     else:
         report.fail(f"{action} failed where Debian's agent safely succeeded", ours.failed[action])
 

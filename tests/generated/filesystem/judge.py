@@ -197,12 +197,20 @@ class Judge:
         return bool(left) and all({child.target == each.target for child in self.after.values() if child.parent == each.id} ==
                                   {True, False} for each in left)
 
+    def left_hidden_with_submount(self) -> bool:
+        """Whether the resource's own mount remains, with a submount, under a mount over a parent directory."""
+        own = self.after.get(self.own.id) if self.own else None
+        mounts = self.after.values()
+        return own is not None and any(each.parent == own.id for each in mounts) and any(
+            each.parent == own.parent and own.target.startswith(each.target + "/") for each in mounts)
+
     def untrue_stop(self, code: int) -> Findings:
         """Judges the exit code of a stop. It must be the first look after the action."""
         left = self.writers()
         if code == SUCCESS and left:
             return [("stop succeeded while the file system was in use", "; ".join(left[:3]))]
-        if code != SUCCESS and not left and not self.leftovers():
+        # A bind mount of the directory on itself can outlive the resource's mount, and a probe would find it running.
+        if code != SUCCESS and not left and not self.leftovers() and not (self.own and self.is_mounted()):
             return [("stop failed although nothing was left", f"exit code {code}")]
         return [("stop left a new mount", str(each)) for each in self.after.values()
                 if code == SUCCESS and each.id not in self.before]

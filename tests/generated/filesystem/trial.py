@@ -31,6 +31,7 @@ class Outcome:
     failed: dict[str, str] = dataclasses.field(default_factory=dict)  # The reason of a failed start or stop.
     leftovers: list[str] = dataclasses.field(default_factory=list)
     only_covered_copies: bool = False
+    hidden_with_submount: bool = False
     mounted_elsewhere: bool = False  # The kernel had the disk mounted before the start, but not on the directory.
 
 
@@ -89,6 +90,7 @@ class Trial:
         self.outcome.report.failures += findings
         self.outcome.leftovers = judge.leftovers()
         self.outcome.only_covered_copies = judge.left_only_covered_copies()
+        self.outcome.hidden_with_submount = judge.left_hidden_with_submount()
         self.world.show()
         if not judge.remaining({judge.own.id} if judge.own else set()):
             self.world.history.own = None
