@@ -94,7 +94,7 @@ class Namespace(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout)
 
 
-class NativeMounts(Namespace):
+class NativeMounts(Namespace):  # pylint: disable=too-many-public-methods  # They are tests.
     """Mounts that need no disk."""
 
     def test_tmpfs_on_a_path_with_a_link_and_a_space(self):
@@ -289,7 +289,7 @@ class NativeMounts(Namespace):
 
 
 @unittest.skipUnless(os.path.exists("/dev/loop-control"), "needs loop devices")
-class NativeDisks(Namespace):
+class NativeDisks(Namespace):  # pylint: disable=too-many-public-methods  # They are tests.
     """File systems on loop devices."""
 
     def image(self, name, options="", fstype="ext4", size="16M"):

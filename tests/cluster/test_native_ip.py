@@ -15,7 +15,7 @@ from tests.harness.cluster import ClusterTest
 V4, V6 = "192.0.2.10", "2001:db8::10"
 
 
-class NativeNetwork(unittest.TestCase):
+class NativeNetwork(unittest.TestCase):  # pylint: disable=too-many-public-methods  # They are tests.
     """Runs the agents in the namespace `node`, and observes them from `peer` on the same link."""
 
     def setUp(self):

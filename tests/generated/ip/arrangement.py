@@ -25,7 +25,7 @@ class Link:
 
 
 @dataclasses.dataclass
-class Resource:
+class Resource:  # pylint: disable=too-many-instance-attributes  # It is a record.
     """A resource, and how its address gets onto the node."""
 
     name: str
