@@ -112,7 +112,7 @@ Outcome start(const Call& call) {
   Outcome added = add(call);
   // Without the program or with a wrong entry nothing was added, so the stop has nothing to do.
   if (!added.ok() && added.exit != Exit::kGeneric) {
-    const Outcome forgotten = native::outcome_of(write_state(call, kName, State::kStopped));
+    Outcome forgotten = native::outcome_of(write_state(call, kName, State::kStopped));
     if (!forgotten.ok()) return forgotten;
   }
   return added;

@@ -1,6 +1,7 @@
 #include "lib/netlink/routes.h"
 
 #include <linux/rtnetlink.h>
+#include <sys/socket.h>
 
 #include <array>
 #include <cstring>

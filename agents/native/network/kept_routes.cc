@@ -55,8 +55,8 @@ std::vector<KeptRoute> routes_to_keep(const std::vector<Route>& routes,
     if (loses_source) kept.back().route.source.reset();
   }
   // A gateway must be reachable before a route can use it.
-  std::ranges::stable_partition(
-      kept, [](const KeptRoute& each) { return each.route.attached_link() != 0; });
+  std::stable_partition(kept.begin(), kept.end(),
+                        [](const KeptRoute& each) { return each.route.attached_link() != 0; });
   return kept;
 }
 
