@@ -7,6 +7,7 @@ systole_library(lib_ipc
     connect_error.cc
     credentials.cc
     frame.cc
+    parts.cc
     probe.cc
     qb_poll_handlers.cc
     send_queue.cc

@@ -18,16 +18,19 @@ namespace systole::ipc {
 class SendQueue {
  public:
   struct Item {
-    std::string header;
+    std::int32_t id = 0;
+    std::uint32_t flags = 0;
     Payload payload;
     /// A waiting item with the same key, if not empty, is replaced by a later one: only the newest
     /// matters to a client that is behind.
     std::string replace_key;
+    /// Of a message in several parts. Once one has gone, the receiver needs the others.
+    std::size_t parts_sent = 0;
   };
 
   /// Tries to hand one item over: true when taken, false when the receiver is still full. An error
-  /// means that this item can never be sent; it is dropped.
-  using Send = std::function<Result<bool>(const Item&)>;
+  /// means that this item can never be sent; it is dropped. Only `parts_sent` may be changed.
+  using Send = std::function<Result<bool>(Item&)>;
 
   explicit SendQueue(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
@@ -40,6 +43,8 @@ class SendQueue {
   bool empty() const { return items_.empty(); }
   std::size_t count() const { return items_.size(); }
   std::size_t bytes() const { return bytes_; }
+  /// Of the first item.
+  std::size_t parts_sent() const { return items_.empty() ? 0 : items_.front().parts_sent; }
 
  private:
   std::deque<Item> items_;

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cstring>
 #include <limits>
+#include <optional>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -20,6 +21,7 @@
 #include "lib/base/strings.h"
 #include "lib/daemon/event_loop.h"
 #include "lib/ipc/credentials.h"
+#include "lib/ipc/parts.h"
 #include "lib/ipc/qb_poll_handlers.h"
 #include "lib/ipc/send_queue.h"
 
@@ -35,6 +37,9 @@ namespace {
 // client reads at once, then ever more rarely, so that a stopped one costs next to nothing.
 constexpr std::chrono::milliseconds kRetryFirst{2};
 constexpr std::chrono::milliseconds kRetryMax{500};
+
+// Of all requests whose last part has not come. Otherwise each connection could hold the largest.
+constexpr std::size_t kUnfinishedBytesMax = 2 * kTextSizeMax;
 
 std::string random_uuid() {
   std::array<unsigned char, 16> bytes{};
@@ -57,6 +62,8 @@ struct Connection {
   qb_ipcs_connection_t* qb = nullptr;
   Peer peer;
   bool ending = false;
+  std::optional<Layout> layout;  // that of the first request; events wait until it is known
+  PartReader parts;
   std::unordered_set<std::int32_t> unanswered;
   SendQueue responses;
   SendQueue events;
@@ -71,6 +78,88 @@ std::string describe(const Peer& peer) {
   return cat("process ", peer.pid, " of user ", peer.user);
 }
 
+/// A text for one or more clients. It is compressed at most once, and only if one of them needs
+/// that.
+class Outgoing {
+ public:
+  explicit Outgoing(std::string_view text) : text_(text) {}
+
+  const Result<Payload>& payload_for(const Connection& connection) {
+    const bool compresses = connection.layout == Layout::kCompressing;
+    std::optional<Result<Payload>>& made = compresses ? compressed_ : plain_;
+    if (!made) {
+      made = make_payload(
+          text_, compresses ? default_buffer_size() : std::numeric_limits<std::size_t>::max());
+    }
+    return *made;
+  }
+
+ private:
+  std::string_view text_;
+  std::optional<Result<Payload>> plain_;
+  std::optional<Result<Payload>> compressed_;
+};
+
+std::string_view plain_text(const Payload& payload) {
+  return std::string_view(*payload.bytes).substr(0, payload.bytes->size() - 1);
+}
+
+/// False: the ring is full.
+Result<bool> write_frame(const Connection& connection, Channel channel, std::string_view head,
+                         std::string_view body) {
+  const iovec pieces[] = {{const_cast<char*>(head.data()), head.size()},
+                          {const_cast<char*>(body.data()), body.size()}};
+  const std::size_t size = head.size() + body.size();
+  // libqb's vector calls do not check the size: they report a full ring, forever.
+  const bool fits =
+      size <= static_cast<std::size_t>(qb_ipcs_connection_get_buffer_size(connection.qb));
+  const auto rc = !fits ? -EMSGSIZE
+                  : channel == Channel::kEvent
+                      ? qb_ipcs_event_sendv(connection.qb, pieces, std::size(pieces))
+                      : qb_ipcs_response_sendv(connection.qb, pieces, std::size(pieces));
+  if (rc >= 0) return true;
+  if (rc == -EAGAIN || rc == -ENOBUFS) return false;
+  if (rc == -EMSGSIZE) {
+    return Error{Errc::kTooLarge, cat("a message of ", size, " bytes does not fit the buffer of ",
+                                      describe(connection.peer))};
+  }
+  return Error{Errc::kNotConnected, cat("cannot send to ", describe(connection.peer), ": ",
+                                        std::strerror(static_cast<int>(-rc)))};
+}
+
+/// False: some of the item has to wait.
+Result<bool> try_send(const Connection& connection, Channel channel, SendQueue::Item& item) {
+  if (!connection.layout) return false;
+  if (connection.layout == Layout::kParts) {
+    const std::string_view text = plain_text(item.payload);
+    for (; item.parts_sent < part_count(text.size()); ++item.parts_sent) {
+      const std::string frame = make_part(item.id, item.flags, text, item.parts_sent);
+      const std::string_view bytes = frame;
+      auto written = write_frame(connection, channel, bytes.substr(0, kFrameHeaderSize),
+                                 bytes.substr(kFrameHeaderSize));
+      if (!written || !*written) return written;
+    }
+    return true;
+  }
+  Result<Payload> payload = item.payload;
+  // An event from before the client's first request was not compressed.
+  if (payload->size_compressed == 0 && payload->frame_size() >= default_buffer_size()) {
+    payload = make_payload(plain_text(item.payload), default_buffer_size());
+    if (!payload) return payload.error();
+  }
+  return write_frame(connection, channel, make_header(item.id, item.flags, *payload),
+                     *payload->bytes);
+}
+
+/// The request that `frame` completes, if any.
+Result<std::optional<Message>> read_frame(Connection& connection, std::string_view frame) {
+  if (!connection.layout) connection.layout = layout_of(frame);
+  if (connection.layout == Layout::kParts) return connection.parts.add(frame);
+  auto message = parse_frame(frame);
+  if (!message) return message.error();
+  return std::optional<Message>(std::move(*message));
+}
+
 }  // namespace
 
 class Server::Impl {
@@ -81,7 +170,7 @@ class Server::Impl {
 
   Result<void> start();
   Result<void> respond(ConnectionId id, std::int32_t request_id, std::string_view text);
-  Result<void> send_event(ConnectionId id, const Payload& payload, std::string_view replace_key);
+  Result<void> send_event(ConnectionId id, Outgoing& text, std::string_view replace_key);
   void disconnect(ConnectionId id, std::string_view reason);
   Connection* find(ConnectionId id) const;
   std::vector<ConnectionId> connections() const;
@@ -100,8 +189,8 @@ class Server::Impl {
   Result<void> admit(uid_t uid, gid_t gid) const;
   void receive(Connection& connection, const void* data, std::size_t size);
   void reject(Connection& connection, const Error& error);
+  void limit_unfinished_requests();
   Result<void> send(Connection& connection, Channel channel, SendQueue::Item item);
-  Result<bool> try_send(Connection& connection, Channel channel, const SendQueue::Item& item);
   void retry_later(Connection& connection);
   void flush(ConnectionId id);
 
@@ -235,14 +324,38 @@ void Server::Impl::receive(Connection& connection, const void* data, std::size_t
     return;
   }
   const std::string frame(static_cast<const char*>(data), size);
-  auto message = parse_frame(frame);
-  if (!message) {
-    reject(connection, message.error());
+  const bool is_first = !connection.layout;
+  const bool was_unfinished = connection.parts.waiting_bytes() > 0;
+  auto read = read_frame(connection, frame);
+  if (!read) {
+    reject(connection,
+           was_unfinished ? Error{Errc::kProtocol, read.error().message} : read.error());
     return;
   }
-  count_request(message->text.size());
-  if (message->expects_response()) connection.unanswered.insert(message->id);
-  if (handlers_.on_request) handlers_.on_request(connection.peer, std::move(*message));
+  if (is_first && !connection.events.empty()) flush(connection.peer.connection);
+  if (!read->has_value()) {
+    count_request(size);
+    limit_unfinished_requests();
+    return;
+  }
+  Message& message = **read;
+  count_request(message.text.size());
+  if (message.expects_response()) connection.unanswered.insert(message.id);
+  if (handlers_.on_request) handlers_.on_request(connection.peer, std::move(message));
+}
+
+void Server::Impl::limit_unfinished_requests() {
+  std::size_t total = 0;
+  Connection* largest = nullptr;
+  for (const auto& [id, connection] : connections_) {
+    const std::size_t bytes = connection->parts.waiting_bytes();
+    total += bytes;
+    if (largest == nullptr || bytes > largest->parts.waiting_bytes()) largest = connection.get();
+  }
+  if (total <= kUnfinishedBytesMax) return;
+  largest->parts = PartReader();
+  disconnect(largest->peer.connection,
+             cat("unfinished requests take ", total, " bytes, and this client's is the largest"));
 }
 
 void Server::Impl::reject(Connection& connection, const Error& error) {
@@ -260,6 +373,10 @@ std::int32_t Server::Impl::closed(qb_ipcs_connection_t* qb) {
   auto* connection = static_cast<Connection*>(qb_ipcs_context_get(qb));
   if (connection == nullptr) return 0;
   qb_ipcs_context_set(qb, nullptr);
+  if (!connection->ending && connection->parts.waiting_bytes() > 0) {
+    log(LogLevel::kWarning, "IPC ", self.name_, ": ", describe(connection->peer),
+        " has disconnected before the last part of its request, ignoring");
+  }
   const auto node = self.connections_.extract(connection->peer.connection);
   if (!self.stopping_ && self.handlers_.on_disconnect) {
     self.handlers_.on_disconnect(connection->peer);
@@ -298,25 +415,28 @@ Result<void> Server::Impl::respond(ConnectionId id, std::int32_t request_id,
     return Error{Errc::kInvalidArgument, cat("request ", request_id, " of ",
                                              describe(connection->peer), " waits for no response")};
   }
-  auto payload = make_payload(text, default_buffer_size());
+  Outgoing outgoing(text);
+  const Result<Payload>& payload = outgoing.payload_for(*connection);
   if (!payload) return payload.error();
-  auto sent = send(*connection, Channel::kResponse,
-                   {.header = make_header(request_id, kServerFree, *payload),
-                    .payload = std::move(*payload),
-                    .replace_key = {}});
+  auto sent =
+      send(*connection, Channel::kResponse,
+           {.id = request_id, .flags = kServerFree, .payload = *payload, .replace_key = {}});
   if (sent.ok()) connection->unanswered.erase(request_id);
   return sent;
 }
 
-Result<void> Server::Impl::send_event(ConnectionId id, const Payload& payload,
+Result<void> Server::Impl::send_event(ConnectionId id, Outgoing& text,
                                       std::string_view replace_key) {
   Connection* connection = find(id);
   if (connection == nullptr) return Error{Errc::kNotConnected, "the client has disconnected"};
+  const Result<Payload>& payload = text.payload_for(*connection);
+  if (!payload) return payload.error();
   const std::int32_t event = next_event_;
   next_event_ = next_event_ == std::numeric_limits<std::int32_t>::max() ? 1 : next_event_ + 1;
   return send(*connection, Channel::kEvent,
-              {.header = make_header(event, kEvent | kServerFree, payload),
-               .payload = payload,
+              {.id = event,
+               .flags = kEvent | kServerFree,
+               .payload = *payload,
                .replace_key = std::string(replace_key)});
 }
 
@@ -337,31 +457,8 @@ Result<void> Server::Impl::send(Connection& connection, Channel channel, SendQue
   return {};
 }
 
-Result<bool> Server::Impl::try_send(Connection& connection, Channel channel,
-                                    const SendQueue::Item& item) {
-  const iovec pieces[] = {
-      {const_cast<char*>(item.header.data()), item.header.size()},
-      {const_cast<char*>(item.payload.bytes->data()), item.payload.bytes->size()}};
-  // libqb's vector calls do not check the size: they report a full ring, forever.
-  const bool fits = item.payload.frame_size() <=
-                    static_cast<std::size_t>(qb_ipcs_connection_get_buffer_size(connection.qb));
-  const auto rc = !fits ? -EMSGSIZE
-                  : channel == Channel::kEvent
-                      ? qb_ipcs_event_sendv(connection.qb, pieces, std::size(pieces))
-                      : qb_ipcs_response_sendv(connection.qb, pieces, std::size(pieces));
-  if (rc >= 0) return true;
-  if (rc == -EAGAIN || rc == -ENOBUFS) return false;
-  if (rc == -EMSGSIZE) {
-    return Error{Errc::kTooLarge,
-                 cat("a message of ", item.payload.frame_size(),
-                     " bytes does not fit the buffer of ", describe(connection.peer))};
-  }
-  return Error{Errc::kNotConnected, cat("cannot send to ", describe(connection.peer), ": ",
-                                        std::strerror(static_cast<int>(-rc)))};
-}
-
 void Server::Impl::retry_later(Connection& connection) {
-  if (connection.retry.pending()) return;
+  if (connection.retry.pending() || !connection.layout) return;
   const ConnectionId id = connection.peer.connection;
   connection.retry = loop_.call_after(connection.retry_delay, [this, alive = alive_, id] {
     if (*alive) flush(id);
@@ -372,7 +469,7 @@ void Server::Impl::flush(ConnectionId id) {
   Connection* connection = find(id);
   if (connection == nullptr) return;
   const auto sender = [this, connection](Channel channel) {
-    return [this, connection, channel](const SendQueue::Item& item) {
+    return [this, connection, channel](SendQueue::Item& item) {
       auto sent = try_send(*connection, channel, item);
       if (!sent && sent.error().code == Errc::kTooLarge) {
         log(LogLevel::kError, "IPC ", name_, ": ", sent.error().message, ", dropping it");
@@ -380,14 +477,18 @@ void Server::Impl::flush(ConnectionId id) {
       return sent;
     };
   };
+  const auto parts_sent = [connection] {
+    return connection->responses.parts_sent() + connection->events.parts_sent();
+  };
+  const std::size_t parts_before = parts_sent();
   const auto responses = connection->responses.flush(sender(Channel::kResponse));
   const auto events = connection->events.flush(sender(Channel::kEvent));
   if (connection->responses.empty() && connection->events.empty()) {
     connection->retry_delay = kRetryFirst;
     return;
   }
-  connection->retry_delay =
-      responses + events > 0 ? kRetryFirst : std::min(connection->retry_delay * 2, kRetryMax);
+  const bool reads = responses + events > 0 || parts_sent() != parts_before;
+  connection->retry_delay = reads ? kRetryFirst : std::min(connection->retry_delay * 2, kRetryMax);
   retry_later(*connection);
 }
 
@@ -428,21 +529,15 @@ Result<void> Server::respond(ConnectionId connection, std::int32_t request_id,
 
 Result<void> Server::send_event(ConnectionId connection, std::string_view text,
                                 std::string_view replace_key) {
-  const auto payload = make_payload(text, default_buffer_size());
-  if (!payload) return payload.error();
-  return impl_->send_event(connection, *payload, replace_key);
+  Outgoing outgoing(text);
+  return impl_->send_event(connection, outgoing, replace_key);
 }
 
 void Server::broadcast(const std::vector<ConnectionId>& connections, std::string_view text,
                        std::string_view replace_key) {
-  if (connections.empty()) return;
-  const auto payload = make_payload(text, default_buffer_size());
-  if (!payload) {
-    log(LogLevel::kError, "IPC ", name(), ": cannot notify clients: ", payload.error().message);
-    return;
-  }
+  Outgoing outgoing(text);
   for (const ConnectionId id : connections) {
-    const auto sent = impl_->send_event(id, *payload, replace_key);
+    const auto sent = impl_->send_event(id, outgoing, replace_key);
     if (!sent && sent.error().code != Errc::kNotConnected) {
       log(LogLevel::kError, "IPC ", name(), ": ", sent.error().message, ", dropping it");
     }

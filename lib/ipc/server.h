@@ -38,6 +38,9 @@ struct Peer {
 /// A libqb IPC service of this process. Bad frames, clients that die in mid-request and clients
 /// that do not read cost that client its connection and nobody else anything.
 ///
+/// A client's first request shows which of the two frames it uses (lib/ipc/parts.h). It is answered
+/// in the same, and events for it wait until then.
+///
 /// Everything here belongs to the loop's thread. Handlers may call any member, also disconnect()
 /// of the connection they are called for. Handlers are not called any more once the server's
 /// destruction has begun.

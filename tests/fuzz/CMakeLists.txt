@@ -37,6 +37,7 @@ systole_fuzzer(cib_requests_fuzz SEEDED SOURCES cib_requests_fuzz.cc DEPS lib_ci
 systole_fuzzer(cib_patchset_fuzz SEEDED SOURCES cib_patchset_fuzz.cc DEPS lib_cib)
 systole_fuzzer(cib_rewrite_fuzz SEEDED SOURCES cib_rewrite_fuzz.cc DEPS lib_cib)
 systole_fuzzer(ipc_frame_fuzz SOURCES ipc_frame_fuzz.cc DEPS lib_ipc)
+systole_fuzzer(ipc_parts_fuzz SOURCES ipc_parts_fuzz.cc DEPS lib_ipc)
 systole_fuzzer(remote_frame_fuzz SEEDED SOURCES remote_frame_fuzz.cc DEPS lib_remote crmd_shell)
 systole_fuzzer(cpg_fragment_fuzz SOURCES cpg_fragment_fuzz.cc DEPS lib_cluster)
 systole_fuzzer(supervisor_request_fuzz SOURCES supervisor_request_fuzz.cc DEPS crmd_supervisor)

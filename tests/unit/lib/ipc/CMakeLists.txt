@@ -8,6 +8,7 @@ systole_test(lib_ipc_test
   SOURCES
     compression_test.cc
     frame_test.cc
+    parts_test.cc
     send_queue_test.cc
     server_test.cc
     strangers_test.cc

@@ -11,13 +11,11 @@ namespace {
 
 SendQueue::Item item(std::string_view text, std::string replace_key = {}) {
   auto payload = make_payload(text, std::size_t{1} << 40);
-  return {.header = make_header(1, 0, *payload),
-          .payload = std::move(*payload),
-          .replace_key = std::move(replace_key)};
+  return {.payload = std::move(*payload), .replace_key = std::move(replace_key)};
 }
 
 std::string text_of(const SendQueue::Item& item) {
-  return parse_frame(item.header + *item.payload.bytes)->text;
+  return parse_frame(make_header(item.id, item.flags, item.payload) + *item.payload.bytes)->text;
 }
 
 TEST(SendQueue, KeepsOrder_AndStopsWhereTheReceiverIsFull) {
@@ -58,6 +56,15 @@ TEST(SendQueue, ReplacesWaitingItemOfTheSameKey) {
     return true;
   });
   EXPECT_THAT(sent, testing::ElementsAre("other", "new"));
+}
+
+TEST(SendQueue, KeepsAnItemOfWhichAPartWasSent) {
+  SendQueue queue(1000);
+  SendQueue::Item begun = item("old", "k");
+  begun.parts_sent = 1;
+  ASSERT_TRUE(queue.push(begun));
+  ASSERT_TRUE(queue.push(item("new", "k")));
+  EXPECT_EQ(queue.count(), 2u);
 }
 
 TEST(SendQueue, DropsWhatCanNeverBeSent) {
