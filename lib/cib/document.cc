@@ -1,5 +1,7 @@
 #include "lib/cib/document.h"
 
+#include <utility>
+
 #include "lib/base/strings.h"
 #include "lib/cib/access.h"
 #include "lib/cib/digest.h"
@@ -71,7 +73,8 @@ base::Result<void> run(Editor& editor, const Request& request,
     case Operation::kBump:
       return bump(editor);
     case Operation::kUpgrade:
-      return upgrade(editor, kNewestSchema);
+      return upgrade(editor, schema_index(request.target) ? std::string_view(request.target)
+                                                          : upgrade_target(editor.root()));
     case Operation::kApplyDiff:
       return apply_diff(editor, request);
     case Operation::kDeleteAlt:
@@ -87,6 +90,15 @@ base::Result<void> check_depth(const Editor& editor) {
   if (levels <= kMaxLevels) return {};
   return Error{Errc::kTooLarge, base::cat("the change would nest elements ", levels,
                                           " levels deep, more than the ", kMaxLevels, " allowed")};
+}
+
+// Systole 0.3 and earlier accepted some things under pacemaker-3.10 and 4.0 that those schemas
+// forbid. All of them fit pacemaker-3.9. A CIB that was stored with one has to stay usable.
+bool fits_earlier_grammar(const xml::Document& document, const Schemas& schemas) {
+  const auto index = schema_index(document.root().attribute_or("validate-with", kNoSchema));
+  if (index <= schema_index(kNewestSchema)) return false;
+  const auto violations = schemas.validate_as(document, kNewestSchema);
+  return violations && violations->empty();
 }
 
 base::Result<void> check_schema(const xml::Document& document, const Schemas* schemas) {
@@ -172,7 +184,22 @@ base::Result<Document> Document::adopt(xml::Document text, const Schemas* schema
 }
 
 Outcome Document::apply(const Request& request) {
-  return modifies(request.operation) ? change(request) : query(request);
+  if (!modifies(request.operation)) return query(request);
+  Outcome outcome = change(request);
+  const bool was_refused = !outcome.verdict && outcome.verdict.error().code == Errc::kSchema;
+  if (!was_refused || schemas_ == nullptr || !fits_earlier_grammar(document_, *schemas_) ||
+      check_schema(document_, schemas_)) {
+    return outcome;
+  }
+  // The CIB did not fit before the request either.
+  Document trial(document_.clone(), nullptr);
+  if (!trial.change(request).verdict || !fits_earlier_grammar(trial.xml(), *schemas_)) {
+    return outcome;
+  }
+  const Schemas* const schemas = std::exchange(schemas_, nullptr);
+  outcome = change(request);
+  schemas_ = schemas;
+  return outcome;
 }
 
 Outcome Document::change(const Request& request) {
@@ -240,7 +267,9 @@ std::string Document::digest() const {
 }
 
 base::Result<void> Document::validate() const {
-  return check_schema(document_, schemas_);
+  base::Result<void> fits = check_schema(document_, schemas_);
+  if (!fits && fits_earlier_grammar(document_, *schemas_)) return {};
+  return fits;
 }
 
 }  // namespace systole::cib

@@ -21,7 +21,9 @@ namespace systole::conformance {
 namespace {
 
 const std::string kOurs = std::string(SYSTOLE_BINARY_DIR) + "/schemas";
-const std::string kTheirs = "/usr/share/pacemaker";
+// The grammars of Pacemaker 3 come from a root with Debian 13.
+const char* const kOtherOracle = std::getenv("SYSTOLE_ORACLE_SCHEMAS");
+const std::string kTheirs = kOtherOracle != nullptr ? kOtherOracle : "/usr/share/pacemaker";
 
 struct Judges {
   std::string version;
@@ -41,12 +43,18 @@ bool is_oracle(const std::string& path) {
   return std::filesystem::exists(path) && read_file(path).find("Systole") == std::string::npos;
 }
 
+bool is_newer_than_debian_12(std::string_view schema) {
+  return cib::schema_index(schema) > cib::schema_index("pacemaker-3.9");
+}
+
 const std::vector<Judges>& judges() {
   static const std::vector<Judges> all = [] {
     std::vector<Judges> found;
     for (const cib::SchemaInfo& schema : cib::known_schemas()) {
       const std::string theirs = base::cat(kTheirs, "/", schema.name, ".rng");
       if (!schema.has_grammar || !is_oracle(theirs)) continue;
+      // Debian 12 judges the versions that it has.
+      if (kOtherOracle != nullptr && !is_newer_than_debian_12(schema.name)) continue;
       auto our_grammar = xml::Schema::load(base::cat(kOurs, "/", schema.name, ".rng"));
       auto their_grammar = xml::Schema::load(theirs);
       EXPECT_TRUE(our_grammar.ok() && their_grammar.ok()) << schema.name;

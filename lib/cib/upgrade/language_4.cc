@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "lib/base/strings.h"
+#include "lib/cib/upgrade/shared_parts.h"
 #include "lib/cib/upgrade/steps.h"
 #include "lib/cib/upgrade/tree.h"
 
@@ -35,7 +36,15 @@ std::size_t depth_of(xml::Element element) {
   return depth;
 }
 
-// Replaces every reference by a copy of what it refers to. Copies may hold references again, and
+// The language has no reference with a name, and the other two are rewritten in their place.
+bool needs_copy(xml::Element element) {
+  if (!element.attribute("id-ref")) return false;
+  if (element.is("nvpair")) return element.attribute("name").has_value();
+  if (element.is("operations")) return element.attribute("id").has_value();
+  return element.is("rule") && element.parent().first_child("lifetime");
+}
+
+// Replaces those references by a copy of what they refer to. Copies may hold references again, and
 // references to what is around them have no end: what exceeds the limits is dropped.
 class References {
  public:
@@ -71,7 +80,7 @@ class References {
   static void collect(xml::Element element, std::vector<xml::Element>& found) {
     // Inside first: what is copied is complete then.
     for (const xml::Element child : element.children()) collect(child, found);
-    if (element.attribute("id-ref")) found.push_back(element);
+    if (needs_copy(element)) found.push_back(element);
   }
 
   void replace(xml::Element reference) {
@@ -120,6 +129,7 @@ void tidy_sets(xml::Element root) {
     for (const xml::Element set : all_named(root.first_child("configuration"), kind)) {
       std::set<std::string, std::less<>> seen;
       for (xml::Element pair : children_of(set, "nvpair")) {
+        if (pair.attribute("id-ref")) continue;
         const std::string_view name = pair.attribute_or("name", {});
         if (!pair.attribute("value") || !seen.emplace(name).second) pair.remove();
       }
@@ -250,7 +260,7 @@ class Removal {
     const bool had_sets = static_cast<bool>(constraint.first_child("resource_set"));
     for (xml::Element set : children_of(constraint, "resource_set")) {
       remove_references(set, "resource_ref");
-      if (!set.first_child("resource_ref")) set.remove();
+      if (!set.first_child("resource_ref") && !set.attribute("id-ref")) set.remove();
     }
     if (had_sets && !constraint.first_child("resource_set")) constraint.remove();
   }
@@ -258,6 +268,15 @@ class Removal {
   xml::Element root_;
   std::set<std::string, std::less<>> gone_;
 };
+
+void rewrite_defaults(xml::Element root) {
+  if (const xml::Element defaults = section_if_any(root, "rsc_defaults")) {
+    remove_pairs(defaults, "meta_attributes", {"restart-type"});
+  }
+  if (const xml::Element defaults = section_if_any(root, "op_defaults")) {
+    remove_pairs(defaults, "meta_attributes", {"can_fail", "role_after_failure"});
+  }
+}
 
 void rewrite_resources(xml::Element root, Ids& ids) {
   const xml::Element resources = section_if_any(root, "resources");
@@ -380,16 +399,34 @@ void remove_levels(xml::Element root) {
   }
 }
 
-}  // namespace
+// A permission for what is gone would make the result invalid.
+void remove_dangling_permissions(xml::Element root) {
+  const xml::Element acls = section_if_any(root, "acls");
+  if (!acls) return;
+  std::set<std::string_view> ids;
+  std::vector<xml::Element> open = {root.first_child("configuration")};
+  while (!open.empty()) {
+    const xml::Element element = open.back();
+    open.pop_back();
+    ids.insert(element.id());
+    for (const xml::Element child : element.children()) open.push_back(child);
+  }
+  std::vector<xml::Element> dangling;
+  for (const xml::Element permission : all_named(acls, "acl_permission")) {
+    const auto target = permission.attribute("reference");
+    if (target && !ids.contains(*target)) dangling.push_back(permission);
+  }
+  for (xml::Element permission : dangling) permission.remove();
+}
 
-void rewrite_for_4(xml::Element root) {
-  References(root).run();
+void rewrite_in_place(xml::Element root) {
   Ids ids(root);
   tidy_sets(root);
   rewrite_options(root);
   rewrite_nodes(root, ids);
   Removal(root).run();
   rewrite_resources(root, ids);
+  rewrite_defaults(root);
   Locations(root, ids).run();
   remove_levels(root);
   for (const std::string_view spec : {"date_spec", "duration"}) {
@@ -397,6 +434,16 @@ void rewrite_for_4(xml::Element root) {
       element.remove_attribute("moon");
     }
   }
+}
+
+}  // namespace
+
+void rewrite_for_4(xml::Element root) {
+  References(root).run();
+  copy_shared_parts(root, rewrite_in_place);
+  rewrite_in_place(root);
+  remove_dangling_references(root);
+  remove_dangling_permissions(root);
 }
 
 }  // namespace systole::cib

@@ -1,6 +1,7 @@
 #include "lib/cib/upgrade/upgrade.h"
 
 #include <array>
+#include <compare>
 
 #include "lib/base/strings.h"
 #include "lib/cib/schemas.h"
@@ -60,13 +61,22 @@ bool needs_rewriting(xml::Element root) {
 }
 
 bool prepare_upgrade(xml::Element root) {
-  // The step to language 4 resolves all references itself.
+  // The step to language 4 copies shared parts itself.
   return needs_rewriting(root) && copy_shared_parts(root, rewrite_for_3);
 }
 
 base::Result<void> rewrite(xml::Element root, std::string_view target) {
   if (language_of(target) >= kOldestReadLanguage) prepare_upgrade(root);
   return run_steps(root, target);
+}
+
+std::string_view upgrade_target(xml::Element root) {
+  constexpr std::string_view kFeatureSetOfLanguage4 = "3.20.0";
+  const bool knows_language_4 = std::is_gteq(
+      compare_dotted(root.attribute_or("crm_feature_set", "0"), kFeatureSetOfLanguage4));
+  const bool has_stopped =
+      schema_index(root.attribute_or("validate-with", kNoSchema)) >= schema_index(kNewestSchema);
+  return knows_language_4 || has_stopped ? known_schemas().back().name : kNewestSchema;
 }
 
 base::Result<void> upgrade(Editor& editor, std::string_view target) {
@@ -76,7 +86,9 @@ base::Result<void> upgrade(Editor& editor, std::string_view target) {
     return Error{Errc::kSchemaUnchanged, base::cat("the CIB uses ", current, " already")};
   }
   xml::Document copy = xml::Document::copy_of(editor.root());
-  auto rewritten = run_steps(copy.root(), target);
+  // For an older target the client has copied the shared parts, so that all releases agree.
+  auto rewritten =
+      language_of(target) >= 4 ? rewrite(copy.root(), target) : run_steps(copy.root(), target);
   if (!rewritten) return rewritten;
   const Version version = read_version(editor.root());
   editor.replace_content(editor.root(), copy.root());

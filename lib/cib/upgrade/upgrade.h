@@ -30,6 +30,11 @@ base::Result<void> rewrite(xml::Element root, std::string_view target);
 /// copies. Returns whether there were any. rewrite() does this itself.
 bool prepare_upgrade(xml::Element root);
 
+/// The schema to which an upgrade brings this CIB: pacemaker-4.0, except that a CIB from before
+/// Pacemaker 3 stops at pacemaker-3.9 first. Debian 12's shells upgrade such a CIB unasked, and
+/// Pacemaker 2.1 could not read it after the second step.
+std::string_view upgrade_target(xml::Element root);
+
 /// Brings a CIB to the schema `target` as a change of its configuration; the caller validates the
 /// result. Errors: those of rewrite(), and kSchemaUnchanged when the document is there already.
 /// Every replica runs this for the same request, so its result must not change between releases.

@@ -94,7 +94,7 @@ TEST_F(Language, AResourceSetHasMembersOrRefersToAnotherSet) {
   };
   EXPECT_TRUE(fits_set("<resource_set id='t'><resource_ref id='a'/></resource_set>"));
   EXPECT_TRUE(fits_set("<resource_set id-ref='s'/>"));
-  EXPECT_FALSE(fits_set("<resource_set id-ref='s'/>", "pacemaker-4.0"));
+  EXPECT_TRUE(fits_set("<resource_set id-ref='s'/>", "pacemaker-4.0"));
   EXPECT_FALSE(fits_set("<resource_set id='t'/>"));
   EXPECT_FALSE(fits_set("<resource_set id-ref='s'><resource_ref id='a'/></resource_set>"));
 }
@@ -176,12 +176,33 @@ std::vector<Feature> features() {
     return base::cat("<crm_config><cluster_property_set id='o'><nvpair id='n' name='", name,
                      "' value='1'/></cluster_property_set></crm_config>");
   };
+  const auto meta = [](std::string_view name) {
+    return base::cat("<meta_attributes id='m'><nvpair id='n' name='", name,
+                     "' value='1'/></meta_attributes>");
+  };
   return {
-      {"old option", {.options = options("no_quorum_policy")}, "pacemaker-1.0", "pacemaker-2.10"},
-      {"default",
-       {.options = options("default-action-timeout")},
+      {"renamed option",
+       {.options = options("crmd-transition-delay")},
        "pacemaker-1.0",
-       "pacemaker-2.10"},
+       "pacemaker-3.10"},
+      {"power off",
+       {.options = "<crm_config><cluster_property_set id='o'><nvpair id='n' name='stonith-action' "
+                   "value='poweroff'/></cluster_property_set></crm_config>"},
+       "pacemaker-1.0",
+       "pacemaker-3.10"},
+      {"restart type of a group",
+       {.resources = "<group id='g'>" + meta("restart-type") + a + "</group>"},
+       "pacemaker-1.0",
+       "pacemaker-3.10"},
+      {"operations that may fail",
+       {.other = "<op_defaults>" + meta("can_fail") + "</op_defaults>"},
+       "pacemaker-1.0",
+       "pacemaker-3.10"},
+      {"reference with a name",
+       {.resources = primitive("a", meta("x") + "<meta_attributes id='s'><nvpair id-ref='n' "
+                                                "name='y'/></meta_attributes>")},
+       "pacemaker-1.3",
+       "pacemaker-3.10"},
       {"normal node",
        {.nodes = "<node id='1' uname='n' type='normal'/>"},
        "pacemaker-1.0",
@@ -268,7 +289,7 @@ std::vector<Feature> features() {
        {.resources = primitive("a", "<meta_attributes id='m'/>") +
                      primitive("b", "<meta_attributes id-ref='m'/>")},
        "pacemaker-1.0",
-       "pacemaker-3.10"},
+       ""},
       {"rule without score",
        {.resources = a,
         .constraints = "<rsc_location id='l' rsc='a'><rule id='r'><expression id='e' "
@@ -290,6 +311,42 @@ TEST_F(Language, HasEachThingFromItsFirstVersionToItsLast) {
           << feature.name << " in " << schema.name;
     }
   }
+}
+
+TEST_F(Language, OnlyLanguage3RefusesTheNamesOfOldOptions) {
+  for (const char* name : {"no_quorum_policy", "default-action-timeout"}) {
+    const Pieces pieces{
+        .options = base::cat("<crm_config><cluster_property_set id='o'><nvpair id='n' name='", name,
+                             "' value='1'/></cluster_property_set></crm_config>")};
+    for (const SchemaInfo& schema : known_schemas()) {
+      if (!schema.has_grammar) continue;
+      EXPECT_EQ(fits(pieces, schema.name), !schema.name.starts_with("pacemaker-3."))
+          << name << " in " << schema.name;
+    }
+  }
+}
+
+TEST_F(Language, ACibThatEarlierReleasesAcceptedAs4_StaysUsable_ButNoNewOneIsMade) {
+  const auto set_property = [](Document& cib, std::string_view name, std::string_view value) {
+    const auto input = xml::Document::parse(base::cat("<cluster_property_set id='o'><nvpair id='",
+                                                      name, "' name='", name, "' value='", value,
+                                                      "'/></cluster_property_set>"));
+    Request request;
+    request.operation = Operation::kModify;
+    request.target = "crm_config";
+    request.options = CallOption::kCanCreate;
+    request.input = input->root();
+    return cib.apply(request).changed;
+  };
+  Document stored = Document::empty();
+  stored.root().set_attribute("validate-with", "pacemaker-4.0");
+  ASSERT_TRUE(set_property(stored, "stonith-action", "poweroff"));
+  Document cib = Document::adopt(stored.xml().clone(), &schemas_).value();
+  EXPECT_TRUE(cib.validate().ok());
+  EXPECT_TRUE(set_property(cib, "batch-limit", "1"));
+  EXPECT_FALSE(set_property(cib, "1-is-no-id", "1"));
+  EXPECT_TRUE(set_property(cib, "stonith-action", "off"));
+  EXPECT_FALSE(set_property(cib, "stonith-action", "poweroff"));
 }
 
 TEST(SchemaFiles, AreAllThereOrNamed) {
@@ -341,13 +398,15 @@ TEST_F(ValidatedDocument, TakesTheSameIdAgainAfterDeletion) {
 }
 
 TEST_F(ValidatedDocument, UpgradesWithinALanguage) {
+  EXPECT_TRUE(request(Operation::kUpgrade, "", "<x/>").verdict.ok());
+  EXPECT_EQ(document_.root().attribute("validate-with"), "pacemaker-4.0");
   EXPECT_EQ(request(Operation::kUpgrade, "", "<x/>").verdict.error().code,
             base::Errc::kSchemaUnchanged);
   ASSERT_TRUE(request(Operation::kModify, "", "<cib validate-with='pacemaker-3.1'/>").verdict.ok());
   const Outcome upgraded = request(Operation::kUpgrade, "", "<x/>");
   EXPECT_TRUE(upgraded.verdict.ok());
   EXPECT_EQ(document_.root().attribute("validate-with"), kNewestSchema);
-  EXPECT_EQ(document_.version().admin_epoch, 1);
+  EXPECT_EQ(document_.version().admin_epoch, 2);
 }
 
 TEST_F(ValidatedDocument, UpgradesFromEveryVersion_InOneChange) {

@@ -275,7 +275,7 @@ TEST_F(Upgrade, Of3To4_SpellsPromotableClonesAsClones) {
             std::string::npos);
 }
 
-TEST_F(Upgrade, Of3To4_CopiesWhatIsReferredTo) {
+TEST_F(Upgrade, Of3To4_CopiesAPairThatIsReferredToUnderAnotherName) {
   const xml::Document out = rewritten(
       {.resources = fence_device("p", "<meta_attributes id='m'>" + pair("a", "priority", "1") +
                                           "</meta_attributes>") +
@@ -283,20 +283,53 @@ TEST_F(Upgrade, Of3To4_CopiesWhatIsReferredTo) {
                                  "<meta_attributes id-ref='m'/><instance_attributes id='i'>"
                                  "<nvpair id-ref='a' name='level'/></instance_attributes>")},
       "pacemaker-3.9", "pacemaker-4.0");
-  EXPECT_EQ(xml::xpath(out.root(), "//meta_attributes/nvpair[@name='priority']")->size(), 2u);
+  EXPECT_EQ(xml::xpath(out.root(), "//meta_attributes/nvpair[@name='priority']")->size(), 1u);
   EXPECT_EQ(xml::xpath(out.root(), "//nvpair[@name='level' and @value='1']")->size(), 1u);
-  EXPECT_TRUE(xml::xpath(out.root(), "//*[@id-ref]")->empty());
+  EXPECT_EQ(xml::xpath(out.root(), "//*[@id-ref]")->size(), 1u);
 }
 
-TEST_F(Upgrade, Of3To4_CopiesASetWithTheResourcesItNames) {
+TEST_F(Upgrade, Of3To4_CopiesASharedSet_WhenItsOwnerIsDropped) {
+  const xml::Document out = rewritten(
+      {.resources = "<primitive id='u' class='upstart' type='x'><meta_attributes id='m'>" +
+                    pair("a", "priority", "1") + "</meta_attributes></primitive>" +
+                    fence_device("q", "<meta_attributes id-ref='m'/>"),
+       .other = "<acls><acl_role id='r'><acl_permission id='p' kind='read' reference='u'/>"
+                "</acl_role></acls>"},
+      "pacemaker-3.9", "pacemaker-4.0");
+  EXPECT_EQ(xml::xpath(out.root(), "//primitive[@id='q']//nvpair[@name='priority']")->size(), 1u);
+}
+
+TEST_F(Upgrade, Of3To4_DropsForbiddenDefaults) {
+  const Sections in{
+      .other = "<rsc_defaults><meta_attributes id='r'>" + pair("a", "restart-type", "restart") +
+               "</meta_attributes></rsc_defaults><op_defaults><meta_attributes id='o'>" +
+               pair("b", "can_fail", "true") + "</meta_attributes></op_defaults>"};
+  EXPECT_EQ(section_in_4(in, "rsc_defaults"), "<meta_attributes id=\"r\"/>");
+  EXPECT_EQ(section_in_4(in, "op_defaults"), "<meta_attributes id=\"o\"/>");
+}
+
+TEST(UpgradeTarget, Is4_ExceptAsTheFirstStepOfACibFromBeforePacemaker3) {
+  const auto target = [](std::string_view schema, std::string_view feature_set) {
+    const auto cib = xml::Document::parse(
+        base::cat("<cib validate-with='", schema, "' crm_feature_set='", feature_set, "'/>"));
+    return upgrade_target(cib->root());
+  };
+  EXPECT_EQ(target("pacemaker-3.5", "3.16.1"), "pacemaker-3.9");
+  EXPECT_EQ(target("none", "3.16.1"), "pacemaker-3.9");
+  EXPECT_EQ(target("pacemaker-3.9", "3.16.1"), "pacemaker-4.0");
+  EXPECT_EQ(target("pacemaker-3.10", "3.19.6"), "pacemaker-4.0");
+  EXPECT_EQ(target("pacemaker-1.2", "3.20.0"), "pacemaker-4.0");
+}
+
+TEST_F(Upgrade, Of3To4_KeepsASetOfResourcesShared) {
   const xml::Document out =
       rewritten({.resources = fence_device("p") + fence_device("q"),
                  .constraints = "<rsc_colocation id='c'><resource_set id='s'><resource_ref id='p'/>"
                                 "<resource_ref id='q'/></resource_set></rsc_colocation>"
                                 "<rsc_order id='o'><resource_set id-ref='s'/></rsc_order>"},
                 "pacemaker-3.9", "pacemaker-4.0");
-  EXPECT_EQ(xml::xpath(out.root(), "//resource_ref[@id='p']")->size(), 2u);
-  EXPECT_EQ(xml::xpath(out.root(), "//resource_set[@id]")->size(), 2u);
+  EXPECT_EQ(xml::xpath(out.root(), "//resource_ref[@id='p']")->size(), 1u);
+  EXPECT_EQ(xml::xpath(out.root(), "//resource_set[@id-ref='s']")->size(), 1u);
 }
 
 TEST(Rewriting, EndsWhateverReferencesAreThere) {
@@ -308,9 +341,9 @@ TEST(Rewriting, EndsWhateverReferencesAreThere) {
   const auto document = xml::Document::parse(
       base::cat("<cib validate-with='pacemaker-3.9'><configuration><constraints><rsc_location "
                 "id='l'>",
-                sets, "</rsc_location></constraints></configuration></cib>"));
+                sets, "<lifetime/></rsc_location></constraints></configuration></cib>"));
   ASSERT_TRUE(rewrite(document->root(), "pacemaker-4.0").ok());
-  EXPECT_TRUE(xml::xpath(document->root(), "//*[@id-ref]")->empty());
+  EXPECT_LT(xml::xpath(document->root(), "//*")->size(), 100000u);
 }
 
 TEST_F(Upgrade, Of3To4_BansResourcesFromPingNodes) {
