@@ -13,6 +13,7 @@
 #include "crmd/core/operations/stream_positions.h"
 #include "crmd/core/replication/ancestry.h"
 #include "crmd/core/replication/change.h"
+#include "crmd/core/replication/client_request.h"
 #include "crmd/core/replication/durability.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -35,32 +36,6 @@ bool may_have_changed_status(const cib::Outcome& outcome) {
     if (!of_root && !path.starts_with("/cib/configuration")) return true;
   }
   return false;
-}
-
-/// A request in the document's terms, with the parsed input that it points into.
-struct ParsedRequest {
-  cib::Request request;
-  std::optional<xml::Document> input;
-};
-
-base::Result<ParsedRequest> parse_request(const CibRequest& text, cib::Origin origin) {
-  const std::optional<cib::Operation> operation = cib::operation_named(text.operation);
-  if (!operation) {
-    return {base::Errc::kUnsupported, base::cat("unknown operation ", text.operation)};
-  }
-  ParsedRequest out;
-  if (!text.input.empty()) {
-    base::Result<xml::Document> input = xml::Document::parse(text.input);
-    if (!input) return input.error();
-    out.input.emplace(std::move(input).value());
-    out.request.input = out.input->root();
-  }
-  out.request.operation = *operation;
-  out.request.target = text.section;
-  out.request.options = cib::CallOptions(text.options);
-  out.request.origin = std::move(origin);
-  out.request.digest = text.digest;
-  return out;
 }
 
 CibAnswer answer_of(const cib::Outcome& outcome) {
@@ -158,11 +133,11 @@ void complete(ControllerState& state, const cib::Outcome& outcome, const cib::Re
 
 void on_cib_call(ControllerState& state, const event::CibCall& call) {
   if (answer_daemon_operation(state, call)) return;
-  const std::optional<cib::Operation> operation = cib::operation_named(call.request.operation);
   const bool dry_run = cib::CallOptions(call.request.options).has(cib::CallOption::kDryRun);
-  if (!operation || !cib::modifies(*operation) || dry_run) {
-    base::Result<ParsedRequest> parsed = parse_request(
-        call.request, origin_of(node_name(state.replica, state.self()), call.request, state.now));
+  if (!changes_cib(call.request.operation) || dry_run) {
+    base::Result<ParsedRequest> parsed =
+        parse_request(state.replica, call.request,
+                      origin_of(node_name(state.replica, state.self()), call.request, state.now));
     if (!parsed) {
       reply_error(state, call.token, parsed.error());
       return;
@@ -183,8 +158,9 @@ void on_cib_call(ControllerState& state, const event::CibCall& call) {
 void on_cib_change(ControllerState& state, NodeNumber sender, const message::CibChange& message) {
   const CallToken token(message.token);
   const bool ours = sender == state.self() && state.storage.calls.contains(message.token);
-  base::Result<ParsedRequest> parsed = parse_request(
-      message.request, origin_of(node_name(state.replica, sender), message.request, message.now));
+  base::Result<ParsedRequest> parsed =
+      parse_request(state.replica, message.request,
+                    origin_of(node_name(state.replica, sender), message.request, message.now));
   const base::Result<void> allowed =
       parsed ? check_deletion(state.replica, state.agreement, state.members, parsed->request)
              : base::Result<void>(parsed.error());
@@ -233,6 +209,13 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
 }
 
 void on_attribute_call(ControllerState& state, const event::AttributeCall& call) {
+  if (call.request.set.starts_with(kUtilizationSet) && state.replica.level < kPacemaker3Level) {
+    state.step().log(base::LogLevel::kWarning,
+                     base::cat("transient utilization ", call.request.name,
+                               " is not set: it needs peer protocol level ", kPacemaker3Level,
+                               "; upgrade all nodes"));
+    return;
+  }
   const bool by_pattern = call.request.name.empty() && !call.request.pattern.empty();
   if (by_pattern && call.request.task != AttributeRequest::Task::kClearFailure) {
     queue_attribute_changes_by_pattern(state.attribute_context(), call.request);

@@ -52,6 +52,7 @@ systole_library(crmd_shell
     remote/remote_server.cc
     adapters/result_queue.cc
     endpoints/scheduler_endpoint.cc
+    endpoints/sync_points.cc
     shell.cc
     storage/stamp_file.cc
     adapters/timers.cc

@@ -286,6 +286,7 @@ void Shell::carry_out(const effect::ReplyResource& effect) {
 }
 
 void Shell::carry_out(const effect::ReplyPing& effect) {
+  if (attribute_endpoint_) attribute_endpoint_->reply(effect);
   if (controller_endpoint_) controller_endpoint_->reply(effect);
 }
 

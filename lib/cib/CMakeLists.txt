@@ -31,6 +31,7 @@ systole_library(lib_cib
     upgrade/shared_parts.cc
     value_types.cc
     properties.cc
+    transaction.cc
     usability.cc
   DEPS lib_base lib_model lib_xml
 )

@@ -45,6 +45,11 @@ std::string update_message(std::string_view tool, const AttributeUpdate& update)
   set_if_given(root, "attr_dampening", update.delay);
   set_if_given(root, "attr_host", update.node);
   set_if_given(root, "attr_set", update.set);
+  if (update.is_utilization) root.set_attribute("attr_set_type", "utilization");
+  if (update.wait != AttributeUpdate::Wait::kAccepted) {
+    root.set_attribute("attr_sync_point",
+                       update.wait == AttributeUpdate::Wait::kCluster ? "cluster" : "local");
+  }
   root.set_attribute("attr_is_remote", update.is_remote ? "1" : "0");
   root.set_attribute("attr_is_private", update.is_private ? "1" : "0");
   return message.compact();

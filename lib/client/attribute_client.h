@@ -20,6 +20,12 @@ struct AttributeUpdate {
     kSetAndDelay,  ///< the value and the delay
     kDelay,        ///< only the delay
   };
+  /// What update() waits for.
+  enum class Wait {
+    kAccepted,  ///< the service has the request
+    kLocal,     ///< queries on this node return the new value
+    kCluster,   ///< queries on all nodes do
+  };
   Kind kind = Kind::kSet;
   std::string name = {};
   /// Instead of a name: all attributes whose names match this regular expression.
@@ -37,6 +43,9 @@ struct AttributeUpdate {
   bool is_remote = false;
   /// Never to be written to the CIB.
   bool is_private = false;
+  /// A capacity of the node, for the placement strategy.
+  bool is_utilization = false;
+  Wait wait = Wait::kAccepted;
 };
 
 /// The value of an attribute on one node.
@@ -56,8 +65,8 @@ struct FailureFilter {
   bool is_remote = false;
 };
 
-/// A tool's connection to the service that keeps transient node attributes. Changes are accepted,
-/// not awaited: what became of them is seen in later queries.
+/// A tool's connection to the service that keeps transient node attributes. Unless an update asks
+/// for more, changes are accepted, not awaited: what became of them is seen in later queries.
 class AttributeClient {
  public:
   static base::Result<std::unique_ptr<AttributeClient>> connect(

@@ -45,6 +45,27 @@ class LaterCib(ClusterTest):
             self.assertIn(expected, text)
         self.assertNotIn("status could not be updated", node.log())
 
+    def test_an_attribute_update_waits_for_its_sync_point(self) -> None:
+        node, stuck = self.lab.node("node1"), self.lab.node("node2")
+        update = ("attrd_updater", "--name", "colour", "--update")
+        node.run(*update, "red", "--wait=cluster")
+        self.assertIn('value="red"', stuck.run("attrd_updater", "--name", "colour", "--query", "--node", "node1").stdout)
+        controller = stuck.pids("pacemaker-controld")[0]
+        stuck.run("kill", "-STOP", str(controller))
+        try:
+            node.run(*update, "green", "--wait=local")
+            self.assertIn('value="green"', node.run("cibadmin", "--query", "--scope", "status").stdout)
+            self.assertEqual(node.run("timeout", "1.5", *update, "blue", "--wait=cluster", check=False).returncode, 124)
+        finally:
+            stuck.run("kill", "-CONT", str(controller))
+        node.run("attrd_updater", "--pattern", "^col", "--delete", "--wait=cluster")
+        self.assertNotIn('name="colour"', stuck.run("cibadmin", "--query").stdout)
+
+    def test_an_attribute_can_be_a_capacity_of_the_node(self) -> None:
+        node = self.lab.node("node1")
+        node.run("attrd_updater", "--utilization", "--name", "cpu", "--update", "4", "--wait=local")
+        self.assertIn("node1 capacity: cpu=4", node.run("crm_simulate", "--live-check", "--show-utilization").stdout)
+
     def test_an_unknown_schema_keeps_the_node_out_and_its_file_unchanged(self) -> None:
         node = self.lab.node("node3")
         node.run("pacemakerd", "--shutdown")

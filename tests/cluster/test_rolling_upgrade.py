@@ -42,7 +42,7 @@ class ThreeNodes(OperatedTest):
         for node in self.lab.nodes:
             self.assertEqual(self.fence_events(node.name), [])
             levels = [line for line in node.log().splitlines() if "the controllers use peer protocol level" in line]
-            self.assertTrue(levels[-1].endswith("level 4"), levels)
+            self.assertTrue(levels[-1].endswith("level 5"), levels)
             self.assertNotIn("unknown kind of message", node.log())
 
     def test_services_keep_running_and_nothing_is_lost(self):
@@ -153,7 +153,7 @@ class RunningNode(OperatedTest):
             self.until(lambda name=program, gone=old: node.pids(name) not in ([], gone), f"{program} is back")
         node.kill_controller()
         self.settle()
-        self.assertIn("the controllers use peer protocol level 4", node.log())
+        self.assertIn("the controllers use peer protocol level 5", node.log())
         self.assertEqual(self.where("service"), [node.name])
         self.assertEqual(node.run("sh", "-c", "stat --format=%i,%y /run/resource-agents/Dummy-service.state").stdout, started)
         return node

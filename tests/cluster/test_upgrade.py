@@ -52,5 +52,14 @@ class Upgrade(ClusterTest):
         self.assertEqual(len(texts), 1)
         self.assertTrue(self.where("web"))
 
+        self.lab.nodes[2].run("cibadmin", "--upgrade", "--force")
+        self.wait_for_replicas()
+        self.assertEqual({self.cib(node).get("validate-with") for node in self.lab.nodes}, {"pacemaker-4.0"})
+        self.assertTrue(self.where("web"))
+
         again = self.lab.nodes[0].run("cibadmin", "--upgrade", "--force")
         self.assertIn("Upgrade unnecessary", again.stdout)
+
+        # The manual's way back to Pacemaker 2.1.
+        self.lab.nodes[0].run("cibadmin", "--modify", "--xml-text", '<cib validate-with="pacemaker-3.9"/>')
+        self.assertEqual(self.cib(self.lab.nodes[0]).get("validate-with"), "pacemaker-3.9")

@@ -201,7 +201,8 @@ void add_levels(const Options& options, Random& random, Blueprint& out) {
   out.protocol = options.protocol.value_or(Protocol::kMixed);
   if (out.protocol != Protocol::kMixed) return;
   out.old_levels.clear();
-  for (base::ProtocolLevel level = 1; level < base::kSupportedProtocol.highest; ++level) {
+  // Level 4 differs from level 5 only in requests that no simulated client sends.
+  for (base::ProtocolLevel level = 1; level < 4; ++level) {
     out.old_levels.push_back(level);
   }
   // Most upgrades begin with one release on all nodes.

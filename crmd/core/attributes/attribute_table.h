@@ -14,6 +14,11 @@
 
 namespace systole::crmd {
 
+/// Begins the set of an attribute that is a node's utilization; the id of the set follows, if any.
+/// An id cannot contain a blank. A field of its own would change the format of all attribute
+/// messages.
+inline constexpr std::string_view kUtilizationSet = "utilization ";
+
 /// The transient node attributes of the cluster with their values by node. Part of the replicated
 /// state; the CIB shows the public values once they are written there.
 class AttributeTable {

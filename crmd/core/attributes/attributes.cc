@@ -9,6 +9,7 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/change.h"
+#include "crmd/core/replication/client_request.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/replication/permission.h"
@@ -55,15 +56,19 @@ class StatusWriter {
   bool add(const std::string& name, const Attribute& attribute, const std::string& node,
            const AttributeTable::Value& value) {
     const std::string id = attribute_node_id(state_.replica, node);
-    const std::string set = attribute.set.empty() ? base::cat("status-", id) : attribute.set;
+    const bool is_utilization =
+        state_.replica.level >= kPacemaker3Level && attribute.set.starts_with(kUtilizationSet);
+    const std::string_view tag = is_utilization ? "utilization" : "instance_attributes";
+    const std::string named = attribute.set.substr(is_utilization ? kUtilizationSet.size() : 0);
+    const std::string set = named.empty() ? base::cat("status-", id) : named;
     const std::string pair_id = base::cat(set, "-", id_part(name));
-    const xml::Element old = shown(id, set, pair_id);
+    const xml::Element old = shown(id, tag, set, pair_id);
     if (!value.value && !old) return false;
     const bool changes = !value.value || !old || old.attribute("value") != *value.value;
     xml::Element entry = branch(status_.root(), "node_state", id);
     if (!node_state(state_.replica, id)) entry.set_attribute("uname", node);
     xml::Element parent = branch(entry, "transient_attributes", id);
-    xml::Element pair = branch(parent, "instance_attributes", set).append("nvpair");
+    xml::Element pair = branch(parent, tag, set).append("nvpair");
     pair.set_attribute("id", pair_id);
     pair.set_attribute("name", name);
     pair.set_attribute("value", value.value.value_or(""));
@@ -81,10 +86,11 @@ class StatusWriter {
   }
 
  private:
-  xml::Element shown(std::string_view id, std::string_view set, std::string_view pair) const {
+  xml::Element shown(std::string_view id, std::string_view tag, std::string_view set,
+                     std::string_view pair) const {
     xml::Element at = node_state(state_.replica, id);
     if (at) at = at.first_child("transient_attributes");
-    if (at) at = at.first_child("instance_attributes", set);
+    if (at) at = at.first_child(tag, set);
     return at ? at.first_child("nvpair", pair) : xml::Element();
   }
 

@@ -7,6 +7,7 @@ systole_core_library(crmd_core_replication
     ancestry.cc
     bootstrap.cc
     change.cc
+    client_request.cc
     disk.cc
     durability.cc
     negotiation.cc

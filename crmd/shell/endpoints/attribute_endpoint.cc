@@ -30,7 +30,7 @@ xml::Element record_of(xml::Element cib, std::string_view node, std::string_view
     if (state.attribute_or("uname", state.id()) != node) continue;
     const xml::Element transient = state.first_child("transient_attributes");
     if (!transient) return state;
-    for (const xml::Element set : transient.children("instance_attributes")) {
+    for (const xml::Element set : transient.children()) {
       for (const xml::Element pair : set.children("nvpair")) {
         if (pair.attribute_or("name", {}) == name) return pair;
       }
@@ -66,6 +66,7 @@ Result<std::unique_ptr<AttributeEndpoint>> AttributeEndpoint::start(EndpointCont
   handlers.on_disconnect = [self](const ipc::Peer& peer) {
     std::erase_if(self->calls_,
                   [&](const auto& call) { return call.second.connection == peer.connection; });
+    self->sync_points_.forget(peer.connection);
   };
   auto server = ipc::Server::start(context.loop, context.prefix + ipc::endpoint::kAttributes,
                                    std::move(handlers));
@@ -95,6 +96,14 @@ void AttributeEndpoint::on_request(const ipc::Peer& peer, const ipc::Message& me
         *refused == AckStatus::kBusy ? "too much is on its way to the other nodes"
                                      : "a name or value is too long");
     acknowledge(peer, message, attribute_acknowledgement(*refused));
+    return;
+  }
+  if (const SyncPoint point = changes.sync_point;
+      point != SyncPoint::kNone && message.expects_response()) {
+    on_changes(peer, std::move(changes));
+    sync_points_.await(peer.connection, point, [this, client = peer.connection, id = message.id] {
+      (void)server_->respond(client, id, attribute_acknowledgement(AckStatus::kOk)).ok();
+    });
     return;
   }
   // An update is acknowledged even unasked, but nothing may go to a response channel on which
@@ -169,6 +178,7 @@ void AttributeEndpoint::acknowledge(const ipc::Peer& peer, const ipc::Message& m
 }
 
 void AttributeEndpoint::reply(const effect::ReplyAttributes& reply) {
+  sync_points_.on_reply(reply);
   const auto call = calls_.find(reply.token);
   if (call == calls_.end()) return;
   const Return to = call->second;

@@ -9,6 +9,7 @@
 #include "crmd/shell/endpoints/acknowledgement.h"
 #include "crmd/shell/endpoints/attribute_protocol.h"
 #include "crmd/shell/endpoints/endpoint_context.h"
+#include "crmd/shell/endpoints/sync_points.h"
 #include "lib/base/result.h"
 #include "lib/ipc/server.h"
 
@@ -20,6 +21,7 @@ class AttributeEndpoint {
   static base::Result<std::unique_ptr<AttributeEndpoint>> start(EndpointContext& context);
 
   void reply(const effect::ReplyAttributes& reply);
+  void reply(const effect::ReplyPing& reply) { sync_points_.on_reply(reply); }
 
  private:
   struct Return {
@@ -29,7 +31,7 @@ class AttributeEndpoint {
     std::string user;  ///< on whose behalf
   };
 
-  explicit AttributeEndpoint(EndpointContext& context) : context_(context) {}
+  explicit AttributeEndpoint(EndpointContext& context) : context_(context), sync_points_(context) {}
 
   void on_request(const ipc::Peer& peer, const ipc::Message& message);
   void name_actors(const ipc::Peer& peer, AttributeChanges& changes) const;
@@ -42,6 +44,7 @@ class AttributeEndpoint {
   EndpointContext& context_;
   std::unique_ptr<ipc::Server> server_;
   std::map<CallToken, Return> calls_;
+  SyncPoints sync_points_;
 };
 
 }  // namespace systole::crmd

@@ -1,8 +1,10 @@
 #include "crmd/shell/endpoints/attribute_protocol.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
+#include "crmd/core/attributes/attribute_table.h"
 #include "crmd/shell/endpoints/element_text.h"
 #include "lib/base/duration.h"
 #include "lib/base/strings.h"
@@ -75,6 +77,7 @@ Result<AttributeChanges::Change> change(Element element, const AttributeTaskName
   request.node = value_of(element, "attr_host");
   out.node_id = value_of(element, "attr_host_id");
   request.set = value_of(element, "attr_set");
+  if (element.attribute("attr_set_type") == "utilization") request.set.insert(0, kUtilizationSet);
   request.is_private = flag(element, "attr_is_private");
   request.is_remote = flag(element, "attr_is_remote");
   request.user = value_of(element, "attr_user");
@@ -92,8 +95,15 @@ Result<AttributeChanges::Change> change(Element element, const AttributeTaskName
   return out;
 }
 
+SyncPoint sync_point_of(Element element) {
+  const auto name = element.attribute("attr_sync_point");
+  if (name == "cluster") return SyncPoint::kCluster;
+  return name == "local" ? SyncPoint::kLocal : SyncPoint::kNone;
+}
+
 Result<AttributeMessage> changes(Element message, std::string_view task_name) {
   AttributeChanges out;
+  out.sync_point = sync_point_of(message);
   const Element first = message.first_child("op");
   for (Element element = first ? first : message; element;
        element = first ? element.next() : Element()) {
@@ -105,6 +115,7 @@ Result<AttributeMessage> changes(Element message, std::string_view task_name) {
     auto made = change(element, *task);
     if (!made) return made.error();
     if (made->request.user.empty()) made->request.user = value_of(message, "attr_user");
+    out.sync_point = std::max(out.sync_point, sync_point_of(element));
     out.changes.push_back(std::move(*made));
   }
   return AttributeMessage(std::move(out));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -11,6 +12,9 @@
 /// The messages of the endpoint attrd.
 namespace systole::crmd {
 
+/// Where changes have to be in force before they are acknowledged.
+enum class SyncPoint : std::uint8_t { kNone, kLocal, kCluster };
+
 /// Changes of one message, in its order.
 struct AttributeChanges {
   struct Change {
@@ -18,6 +22,7 @@ struct AttributeChanges {
     std::string node_id;  ///< names the node where `request.node` is empty
   };
   std::vector<Change> changes;
+  SyncPoint sync_point = SyncPoint::kNone;
 };
 
 struct AttributeQuestion {

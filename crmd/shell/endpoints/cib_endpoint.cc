@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "crmd/core/replication/client_request.h"
 #include "crmd/core/wire/message.h"
 #include "crmd/shell/endpoints/acknowledgement.h"
 #include "crmd/shell/endpoints/element_text.h"
@@ -218,14 +219,14 @@ std::optional<CibAnswer> CibEndpoint::answer_here(const Service& service,
     if (context_.controller.coordinator() == context_.self) return CibAnswer{};
     return failure(Errc::kPermission, "this node is not the coordinator");
   }
-  const auto known = cib::operation_named(name);
-  if (!known) {
+  const bool changes = changes_cib(name);
+  if (!changes && !cib::operation_named(name)) {
     return failure(Errc::kUnsupported, base::cat("there is no CIB operation '", name, "'"));
   }
-  if (service.read_only && cib::modifies(*known)) {
+  if (service.read_only && changes) {
     return failure(Errc::kPermission, base::cat(service.server->name(), " takes no changes"));
   }
-  if (cib::modifies(*known) && !context_.has_room(encoded_size(operation.request))) {
+  if (changes && !context_.has_room(encoded_size(operation.request))) {
     return failure(Errc::kBusy, "too many changes are on their way to the other nodes");
   }
   // A node that has the replica would say the same; one that has not would never answer.

@@ -35,11 +35,16 @@ enum OptionId {
   kAll,
   kLifetime,
   kPrivate,
+  kPattern,
+  kUtilization,
+  kWait,
   kIgnored,
 };
 
 constexpr std::array kRequired = {
     Option{kName, "name", 'n', Argument::kRequired, "NAME", "The attribute's name"},
+    Option{kPattern, "pattern", 'P', Argument::kRequired, "PATTERN",
+           "Instead of --name: change all attributes whose names match this\nregular expression"},
 };
 constexpr std::array kCommands = {
     Option{kUpdate, "update", 'U', Argument::kRequired, "VALUE",
@@ -72,6 +77,11 @@ constexpr std::array kAdditional = {
            "Accepted for compatibility: these attributes last until the node\nrestarts"},
     Option{kPrivate, "private", 'p', Argument::kNone, "",
            "If this creates a new attribute, never write it to the CIB"},
+    Option{kUtilization, "utilization", 'z', Argument::kNone, "",
+           "If this creates a new attribute, make it a capacity of the node"},
+    Option{kWait, "wait", 'W', Argument::kRequired, "UNTIL",
+           "Return when the change is accepted (no, the default), or in force\non this node "
+           "(local) or on all nodes (cluster)"},
     Option{kIgnored, "section", 'S', Argument::kRequired, "", "", true},
     Option{kIgnored, "quiet", 'q', Argument::kNone, "", "", true},
 };
@@ -117,12 +127,33 @@ ExitCode query(const CommandLine& line, Output& output) {
   return ExitCode::kOk;
 }
 
+std::optional<AttributeUpdate::Wait> wait_of(const CommandLine& line) {
+  const std::string until = line.value(kWait).value_or("no");
+  if (until == "local") return AttributeUpdate::Wait::kLocal;
+  if (until == "cluster") return AttributeUpdate::Wait::kCluster;
+  return until == "no" ? std::optional(AttributeUpdate::Wait::kAccepted) : std::nullopt;
+}
+
+/// Why the options do not fit together; empty if they do.
+std::string_view usage_error(const CommandLine& line, int command) {
+  const bool has_name = !line.value(kName).value_or("").empty();
+  const bool has_pattern = !line.value(kPattern).value_or("").empty();
+  if (!wait_of(line)) return "--wait must be no, local or cluster";
+  if (has_name && has_pattern) return "--name and --pattern cannot be used together";
+  if (command == kQuery && has_pattern) return "--pattern cannot be used with --query";
+  if (command != kRefresh && !has_name && !has_pattern) return "Command requires --name argument";
+  return {};
+}
+
 AttributeUpdate update_for(const CommandLine& line, int command) {
   AttributeUpdate update{.name = line.value(kName).value_or(""),
+                         .pattern = line.value(kPattern).value_or(""),
                          .delay = line.value(kDelay).value_or(""),
                          .node = line.value(kNode).value_or(node_of_agent()),
                          .set = line.value(kSet).value_or(""),
-                         .is_private = line.has(kPrivate)};
+                         .is_private = line.has(kPrivate),
+                         .is_utilization = line.has(kUtilization),
+                         .wait = wait_of(line).value_or(AttributeUpdate::Wait::kAccepted)};
   if (update.node == "localhost" || update.node == "auto") update.node = node_of_agent();
   if (command == kUpdateBoth) update.kind = AttributeUpdate::Kind::kSetAndDelay;
   if (command == kUpdateDelay) update.kind = AttributeUpdate::Kind::kDelay;
@@ -141,9 +172,10 @@ ExitCode change(const CommandLine& line, int command, Output& output) {
     done = command == kRefresh ? (*attributes)->refresh() : (*attributes)->update(update);
   }
   if (done) return ExitCode::kOk;
+  const std::string& name = update.name.empty() ? update.pattern : update.name;
   const std::string what = command == kRefresh ? std::string("all attributes")
-                           : update.value      ? base::cat(update.name, "=", *update.value)
-                                               : update.name;
+                           : update.value      ? base::cat(name, "=", *update.value)
+                                               : name;
   return cli::fail(
       output, kProgram,
       {done.error().code, base::cat("Could not update ", what, ": ", failure_text(done.error()),
@@ -163,8 +195,8 @@ ExitCode run(const CommandLine& line, Output& output) {
   for (const cli::GivenOption& given : line.options) {
     if (given.id <= kLastCommand) command = given.id;
   }
-  if (command != kRefresh && line.value(kName).value_or("").empty()) {
-    output.error(base::cat(kProgram.name, ": Command requires --name argument"));
+  if (const std::string_view error = usage_error(line, command); !error.empty()) {
+    output.error(base::cat(kProgram.name, ": ", error));
     return ExitCode::kUsage;
   }
   if (command == kQuery) return query(line, output);
