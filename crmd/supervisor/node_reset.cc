@@ -23,6 +23,8 @@ struct ActionName {
 };
 constexpr ActionName kActions[] = {{"reboot", PanicAction::kReboot},
                                    {"crash", PanicAction::kCrash},
+                                   {"off", PanicAction::kOff},
+                                   {"sync-off", PanicAction::kSyncOff},
                                    {"sync-reboot", PanicAction::kSyncReboot},
                                    {"sync-crash", PanicAction::kSyncCrash}};
 
@@ -52,7 +54,12 @@ PanicAction panic_action_from_environment() {
 void reset_node(PanicAction action, std::string_view reason) {
   constexpr std::string_view kCritical = "<2>";
   write_to("/dev/kmsg", base::cat(kCritical, "pacemakerd: resetting this node: ", reason, "\n"));
-  if (action == PanicAction::kSyncReboot || action == PanicAction::kSyncCrash) sync();
+  if (action == PanicAction::kSyncReboot || action == PanicAction::kSyncCrash ||
+      action == PanicAction::kSyncOff) {
+    sync();
+  }
+  // The SysRq key for this only queues the request, so the reset below would come first.
+  if (action == PanicAction::kOff || action == PanicAction::kSyncOff) reboot(RB_POWER_OFF);
   if (owns_the_kernel()) {
     const bool crash = action == PanicAction::kCrash || action == PanicAction::kSyncCrash;
     write_to("/proc/sysrq-trigger", crash ? "c" : "b");

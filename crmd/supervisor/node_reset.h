@@ -5,7 +5,7 @@
 namespace systole::supervisor {
 
 /// What the administrator chose for the case that the node must not go on (PCMK_panic_action).
-enum class PanicAction { kReboot, kCrash, kSyncReboot, kSyncCrash };
+enum class PanicAction { kReboot, kCrash, kOff, kSyncReboot, kSyncCrash, kSyncOff };
 
 PanicAction panic_action_from_environment();
 
