@@ -7,6 +7,8 @@ systole_library(lib_process_child
     command.cc
     descriptor_limit.cc
     file.cc
+    find_program.cc
+    private_folder.cc
     process_group.cc
     processor.cc
     spawn.cc

@@ -12,11 +12,12 @@ systole_library(crmd_cli_check_rules
     fixes.cc
     operation_rules.cc
     rules.cc
+    switch_rules.cc
     watchdog_rules.cc
   DEPS crmd_facts lib_ocf
 )
 
 systole_library(crmd_cli_check
-  SOURCES boot_units.cc check.cc gather.cc report.cc
+  SOURCES boot_units.cc check.cc gather.cc report.cc switch_check.cc
   DEPS crmd_cli_check_rules lib_ipc lib_process
 )

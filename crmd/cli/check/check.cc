@@ -1,5 +1,6 @@
 #include "crmd/cli/check/gather.h"
 #include "crmd/cli/check/report.h"
+#include "crmd/cli/check/switch_check.h"
 #include "crmd/facts/source.h"
 #include "lib/base/strings.h"
 #include "lib/cli/command.h"
@@ -14,6 +15,9 @@ constexpr auto kDatabase =
 constexpr cli::CommandOption kIgnore{
     "ignore", 'i', "ID[:SUBJECT]",
     "Suppress these findings; separate several with commas,\nor repeat the option"};
+constexpr cli::CommandOption kSwitch{"switch", 0, "",
+                                     "Instead, report what Systole would refuse or plan "
+                                     "differently\nin a cluster that runs Pacemaker"};
 
 constexpr std::string_view kCheckHelp =
     "Reads the CIB, the settings of Corosync and sbd, the agents' metadata and the history. Each\n"
@@ -40,6 +44,10 @@ base::Result<Report> make_report(const cli::Call& call) {
   if (!suppressions) return suppressions.error();
   const auto source = facts::choose_source(call);
   if (!source) return source.error();
+  if (call.has(kSwitch)) {
+    if (!call.has(kIgnore)) return check_switch(*source);
+    return {base::Errc::kUsage, "--ignore cannot be combined with --switch"};
+  }
   const auto input = source->read_cib();
   if (!input) return input.error();
   Facts facts = read_facts(*input->snapshot, input->document.root());
@@ -73,7 +81,7 @@ cli::Command command() {
   return {.name = "check",
           .summary = "find risks in the configuration, and estimate the failover time",
           .options = {facts::kLive, facts::kFile, facts::kCorosyncConf, facts::kSbdConfig,
-                      kDatabase, kIgnore},
+                      kDatabase, kIgnore, kSwitch},
           .help = kCheckHelp,
           .run = run};
 }

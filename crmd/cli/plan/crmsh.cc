@@ -2,14 +2,13 @@
 
 #include <unistd.h>
 
-#include <cstdlib>
-#include <filesystem>
-
 #include "crmd/cli/plan/deferred_signals.h"
 #include "lib/base/strings.h"
 #include "lib/cib/store/durable_file.h"
 #include "lib/client/file_input.h"
 #include "lib/process/child.h"
+#include "lib/process/find_program.h"
+#include "lib/process/private_folder.h"
 #include "lib/text/masking.h"
 
 namespace systole::crmd::plan_command {
@@ -19,40 +18,6 @@ using base::cat;
 using base::Errc;
 
 constexpr base::Milliseconds kCrmTimeout = std::chrono::minutes(5);
-
-/// A folder that only we can read, because a configuration contains passwords.
-class PrivateFolder {
- public:
-  PrivateFolder() {
-    const char* parent = std::getenv("TMPDIR");
-    path_ = cat(parent != nullptr && *parent == '/' ? parent : "/tmp", "/systole-plan.XXXXXX");
-    exists_ = ::mkdtemp(path_.data()) != nullptr;
-  }
-  ~PrivateFolder() {
-    std::error_code ignored;
-    if (exists_) std::filesystem::remove_all(path_, ignored);
-  }
-  PrivateFolder(const PrivateFolder&) = delete;
-  PrivateFolder& operator=(const PrivateFolder&) = delete;
-
-  bool exists() const { return exists_; }
-  const std::string& path() const { return path_; }
-
- private:
-  std::string path_;
-  bool exists_ = false;
-};
-
-/// Empty if crmsh is not installed.
-std::string find_crm() {
-  const char* variable = std::getenv("PATH");
-  const std::string folders = cat(variable == nullptr ? "" : variable, ":/usr/sbin");
-  for (const std::string_view folder : base::split(folders, ":")) {
-    std::string path = cat(folder, "/crm");
-    if (path.starts_with('/') && ::access(path.c_str(), X_OK) == 0) return path;
-  }
-  return "";
-}
 
 /// Any other CIB_ variable could send crm's commit to a cluster or a shadow.
 std::vector<std::string> crm_environment(const std::string& cib_file) {
@@ -81,13 +46,13 @@ std::vector<std::string> message_lines(const process::Outcome& outcome) {
 
 base::Result<xml::Document> load_with_crmsh(const xml::Document& cib, std::string_view text,
                                             Unmentioned unmentioned, Warnings& warnings) {
-  const std::string crm = find_crm();
+  const std::string crm = process::find_program("crm");
   if (crm.empty()) {
     return {Errc::kNoSuchFile,
             "the file is not XML, and crm is not installed; install crmsh to use its syntax"};
   }
   const DeferredSignals signals;
-  const PrivateFolder folder;
+  const process::PrivateFolder folder("systole-plan");
   if (!folder.exists()) return cib::file_error("create", folder.path());
   const std::string cib_file = folder.path() + "/cib.xml";
   const std::string input_file = folder.path() + "/input.crm";

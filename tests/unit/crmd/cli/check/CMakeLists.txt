@@ -3,5 +3,6 @@ systole_test(crmd_cli_check_test
     failover_test.cc
     machine_test.cc
     rules_test.cc
+    switch_rules_test.cc
   DEPS crmd_cli_check lib_cib_model
 )
