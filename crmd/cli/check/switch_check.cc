@@ -44,7 +44,9 @@ struct Tool {
     if (!outcome) return outcome.error();
     if (outcome->end == process::End::kExited && outcome->code == 0) return outcome->out.complete();
     const std::string errors = text::mask_text(outcome->err.text());
-    return {base::Errc::kNotConnected, base::cat(path, " failed: ", base::trim(errors))};
+    const std::vector<std::string_view> lines = base::split(errors, "\n");
+    return {base::Errc::kNotConnected,
+            base::cat(path, " failed: ", lines.empty() ? "no message" : lines.back())};
   }
 };
 
@@ -148,6 +150,7 @@ base::Result<Report> check_switch(const facts::Source& source) {
   Report report{find_refusal(*cib), std::nullopt, {}};
   const bool is_refused = !report.findings.empty();
   append_findings(find_unsupported_resources(cib->root()), report);
+  append_findings(find_ignored_properties(cib->root()), report);
   if (source.is_local()) {
     const std::string settings = process::read_file(kPacemakerSettings).value_or("");
     append_findings(find_unsupported_settings(kPacemakerSettings, settings), report);

@@ -8,6 +8,7 @@
 #include "lib/base/strings.h"
 #include "lib/cib/upgrade/tree.h"
 #include "lib/cib/usability.h"
+#include "lib/model/properties.h"
 
 namespace systole::crmd::check_command {
 namespace {
@@ -85,6 +86,27 @@ Findings find_unsupported_resources(xml::Element cib) {
   for (const xml::Element bundle : resources.children("bundle")) {
     if (!bundle.first_child("rkt")) continue;
     findings.push_back(unsupported_resource(bundle.id(), "a bundle of rkt containers"));
+  }
+  return findings;
+}
+
+Findings find_ignored_properties(xml::Element cib) {
+  constexpr std::string_view kLastFeatureSetWithoutNewNames = "3.20.1";
+  Findings findings;
+  const xml::Element properties = cib::section_if_any(cib, "crm_config");
+  if (!properties || cib::exceeds_feature_set(cib, kLastFeatureSetWithoutNewNames)) return findings;
+  for (const xml::Element pair : cib::all_named(properties, "nvpair")) {
+    const std::string_view name = pair.attribute_or("name", {});
+    const model::Property* property = name.empty() ? nullptr : model::find_property(name);
+    if (property == nullptr || property->newer_name != name) continue;
+    findings.push_back(
+        {.subject = std::string(name),
+         .problem = base::cat("Pacemaker before 3.0.2 ignores ", name, "=",
+                              pair.attribute_or("value", {}), "."),
+         .consequence = base::cat("Systole obeys it, instead of ", property->name, "."),
+         .fix = base::cat("Delete it, and set ", property->name, " to the value that you want."),
+         .id = "switch-property",
+         .severity = Severity::kError});
   }
   return findings;
 }

@@ -17,6 +17,9 @@ Findings find_refusal(const cib::Document& cib);
 /// Resources that Systole cannot run.
 Findings find_unsupported_resources(xml::Element cib);
 
+/// Properties that the Pacemaker of this CIB ignores, but that Systole would obey.
+Findings find_ignored_properties(xml::Element cib);
+
 /// Settings that Systole would ignore at a cost. `text` is the content of the file `path`.
 Findings find_unsupported_settings(std::string_view path, std::string_view text);
 

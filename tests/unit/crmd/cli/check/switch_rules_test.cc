@@ -23,6 +23,19 @@ TEST(SwitchRules, NameResourcesThatSystoleCannotRun_AlsoThroughATemplate) {
                           Field(&Finding::subject, "e")));
 }
 
+TEST(SwitchRules, NameAPropertyThatOnlySystoleWouldObey) {
+  const auto findings_at = [](std::string_view feature_set) {
+    const auto cib = xml::Document::parse(base::cat(
+        "<cib crm_feature_set='", feature_set,
+        "'><configuration><crm_config><cluster_property_set>",
+        "<nvpair name='fencing-enabled' value='false'/><nvpair name='stonith-action' value='off'/>"
+        "<nvpair id-ref='x'/></cluster_property_set></crm_config></configuration></cib>"));
+    return find_ignored_properties(cib->root());
+  };
+  EXPECT_THAT(findings_at("3.20.1"), ElementsAre(Field(&Finding::subject, "fencing-enabled")));
+  EXPECT_TRUE(findings_at("3.20.5").empty());
+}
+
 TEST(SwitchRules, NameACertificate_OnlyIfItIsSet) {
   for (const char* text : {"", "# PCMK_ca_file=/x\n", "PCMK_ca_file=\"\"\r\n", "PCMK_ca_file\n"}) {
     EXPECT_TRUE(find_unsupported_settings("f", text).empty()) << text;
