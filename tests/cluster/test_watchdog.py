@@ -92,6 +92,10 @@ class Watchdog(ClusterTest):
         node.wait_for_output("true", "crm_attribute", "--type", "crm_config", "--name", "have-watchdog", "--query", "--quiet")
         self.assertIn("watchdog", node.run("stonith_admin", "--list-registered").stdout)
         self.assertIn("watchdog", node.run("stonith_admin", "--list", "node2").stdout)
+        # The libraries of Debian 12's sbd cannot read the newest schema.
+        is_old = b"libcrmcommon.so.34" in pathlib.Path(self.lab.stage, "usr/sbin/sbd").read_bytes()
+        node.run("cibadmin", "--upgrade", "--force")
+        self.assertEqual(self.cib(node).get("validate-with"), "pacemaker-3.9" if is_old else "pacemaker-4.0")
 
     def test_services_of_a_node_without_power_start_elsewhere(self):
         self.lab.node("node2").kill()

@@ -204,6 +204,11 @@ ExitCode execute(const CommandLine& line, const Command& command, Output& output
   if (!cib) return report_no_connection(source, cib.error(), output);
   const bool is_live = (*cib)->is_live();
   if (command.operation == Operation::kUpgrade) {
+    if (is_held_back_by_sbd(**cib)) {
+      call.target = cib::kNewestSchema;
+      output.error(base::cat("The schema stays at ", call.target, " or below, because sbd uses ",
+                             "the libraries of Pacemaker 2"));
+    }
     if (const base::Result<void> prepared = prepare_for_upgrade(**cib, call); !prepared) {
       output.error(base::cat("Could not prepare the upgrade: ", prepared.error().message));
       return cli::exit_code_for(prepared.error().code);

@@ -1,10 +1,14 @@
 #include "crmd/tools/cibadmin/upgrade.h"
 
 #include <optional>
+#include <string>
 
 #include "lib/cib/patchset.h"
+#include "lib/cib/properties.h"
 #include "lib/cib/upgrade/upgrade.h"
 #include "lib/cib/version.h"
+#include "lib/process/file.h"
+#include "lib/process/find_program.h"
 
 namespace systole::crmd::cibadmin {
 namespace {
@@ -32,6 +36,14 @@ base::Result<void> try_to_prepare(client::CibClient& cib, const client::CibCall&
 }
 
 }  // namespace
+
+bool is_held_back_by_sbd(client::CibClient& cib) {
+  if (!cib.is_live()) return false;
+  const base::Result<xml::Document> document = cib.query();
+  if (!document || !cib::property_is_true(document->root(), "have-watchdog")) return false;
+  const base::Result<std::string> program = process::read_file(process::find_program("sbd"));
+  return program && program->find("libcrmcommon.so.34") != std::string::npos;
+}
 
 base::Result<void> prepare_for_upgrade(client::CibClient& cib, const client::CibCall& upgrade) {
   for (int attempt = 1;; ++attempt) {
