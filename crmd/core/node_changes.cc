@@ -3,6 +3,7 @@
 #include "crmd/core/membership/node_entries.h"
 #include "crmd/core/membership/roster.h"
 #include "crmd/core/transition/description.h"
+#include "lib/cib/transaction.h"
 
 namespace systole::crmd {
 
@@ -10,7 +11,8 @@ NodeChanges::NodeChanges(ControllerState& state, NodeNumber sender,
                          const message::CibChange& message, const cib::Request& request)
     : message_(message), request_(request) {
   const bool deletes = request.operation == cib::Operation::kDelete ||
-                       request.operation == cib::Operation::kDeleteAlt;
+                       request.operation == cib::Operation::kDeleteAlt ||
+                       cib::is_transaction(request);
   if (deletes && message.request.client != "crmd") with_entry_ = nodes_with_entry(state.replica);
   if (!is_description(message)) return;
   // The description goes by id, and would give the attributes of one node to another.

@@ -9,6 +9,7 @@ systole_library(lib_cib
     compare.cc
     digest.cc
     document.cc
+    earlier_grammar.cc
     editor.cc
     empty.cc
     fence_devices.cc

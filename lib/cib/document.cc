@@ -5,6 +5,7 @@
 #include "lib/base/strings.h"
 #include "lib/cib/access.h"
 #include "lib/cib/digest.h"
+#include "lib/cib/earlier_grammar.h"
 #include "lib/cib/editor.h"
 #include "lib/cib/empty.h"
 #include "lib/cib/operations.h"
@@ -92,15 +93,6 @@ base::Result<void> check_depth(const Editor& editor) {
                                           " levels deep, more than the ", kMaxLevels, " allowed")};
 }
 
-// Systole 0.3 and earlier accepted some things under pacemaker-3.10 and 4.0 that those schemas
-// forbid. All of them fit pacemaker-3.9. A CIB that was stored with one has to stay usable.
-bool fits_earlier_grammar(const xml::Document& document, const Schemas& schemas) {
-  const auto index = schema_index(document.root().attribute_or("validate-with", kNoSchema));
-  if (index <= schema_index(kNewestSchema)) return false;
-  const auto violations = schemas.validate_as(document, kNewestSchema);
-  return violations && violations->empty();
-}
-
 base::Result<void> check_schema(const xml::Document& document, const Schemas* schemas) {
   if (schemas == nullptr) return {};
   const auto violations = schemas->validate(document);
@@ -185,15 +177,29 @@ base::Result<Document> Document::adopt(xml::Document text, const Schemas* schema
 
 Outcome Document::apply(const Request& request) {
   if (!modifies(request.operation)) return query(request);
-  Outcome outcome = change(request);
-  const bool was_refused = !outcome.verdict && outcome.verdict.error().code == Errc::kSchema;
-  if (!was_refused || schemas_ == nullptr || !fits_earlier_grammar(document_, *schemas_) ||
-      check_schema(document_, schemas_)) {
-    return outcome;
+  if (schemas_ == nullptr) return change(request);
+  const bool may_name_4 = names_schema_4(root()) || (request.input && request.input.is("cib"));
+  const bool wants_earlier =
+      request.options.has(kEarlierGrammar) && may_name_4 && request.target != "status";
+  Outcome outcome;
+  if (!wants_earlier) {
+    outcome = change(request);
+    const bool was_refused = !outcome.verdict && outcome.verdict.error().code == Errc::kSchema;
+    // Only a CIB that needs the earlier grammar already is judged by it.
+    if (!was_refused || !fits_earlier_grammar(document_, *schemas_) ||
+        check_schema(document_, schemas_)) {
+      return outcome;
+    }
   }
-  // The CIB did not fit before the request either.
   Document trial(document_.clone(), nullptr);
-  if (!trial.change(request).verdict || !fits_earlier_grammar(trial.xml(), *schemas_)) {
+  Request kept = request;
+  kept.options = CallOptions(request.options.bits() & ~CallOptions(CallOption::kDryRun).bits());
+  if (!trial.change(kept).changed || !names_schema_4(trial.root())) return change(request);
+  if (!fits_earlier_grammar(trial.xml(), *schemas_)) {
+    if (!wants_earlier) return outcome;
+    outcome.before = outcome.after = version();
+    outcome.verdict =
+        Error{Errc::kSchema, "the CIB does not fit pacemaker-4.0 as the older nodes know it"};
     return outcome;
   }
   const Schemas* const schemas = std::exchange(schemas_, nullptr);
@@ -241,7 +247,9 @@ Outcome Document::change(const Request& request) {
   }
   if (request.options.has(CallOption::kDryRun)) return outcome;
   // The digest needs the text of everything, which a change of the status should not pay for.
-  if (touched.configuration) add_digest(*outcome.patchset, root());
+  if (touched.configuration && !request.options.has(CallOption::kInhibitNotify)) {
+    add_digest(*outcome.patchset, root());
+  }
   editor.commit();
   if (touched.configuration && !request.options.has(CallOption::kNoMtime)) {
     stamp(root(), request.origin);

@@ -21,8 +21,9 @@ base::Result<Request> read_transaction_step(xml::Element step, const Origin& ori
   Request request;
   request.operation = *operation;
   request.target = step.attribute_or("cib_section", {});
-  // The transaction is counted and stamped once, as a whole.
-  request.options = CallOptions(*options) | CallOption::kInhibitBroadcast | CallOption::kNoMtime;
+  // The transaction is counted, stamped and announced once, as a whole.
+  request.options = CallOptions(*options) | CallOption::kInhibitBroadcast | CallOption::kNoMtime |
+                    CallOption::kInhibitNotify;
   if (const xml::Element data = step.first_child("cib_calldata")) {
     request.input = data.first_child();
   }
@@ -60,7 +61,10 @@ base::Result<xml::Document> transaction_patchset(const Document& document, xml::
   if (!copy) return copy.error();
   int number = 0;
   for (const xml::Element step : transaction.children()) {
-    ++number;
+    if (++number > kTransactionRequestsMax) {
+      return {base::Errc::kTooLarge,
+              base::cat("a transaction has more than ", kTransactionRequestsMax, " requests")};
+    }
     const base::Result<Request> request = read_transaction_step(step, origin);
     const base::Result<void> applied =
         request ? apply_transaction_step(*copy, *request) : base::Result<void>(request.error());

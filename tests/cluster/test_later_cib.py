@@ -58,6 +58,7 @@ class LaterCib(ClusterTest):
             self.assertEqual(node.run("timeout", "1.5", *update, "blue", "--wait=cluster", check=False).returncode, 124)
         finally:
             stuck.run("kill", "-CONT", str(controller))
+        self.assertNotEqual(node.run("attrd_updater", "--pattern", "(", "--delete", "--wait=local", check=False).returncode, 0)
         node.run("attrd_updater", "--pattern", "^col", "--delete", "--wait=cluster")
         self.assertNotIn('name="colour"', stuck.run("cibadmin", "--query").stdout)
 

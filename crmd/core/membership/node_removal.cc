@@ -12,6 +12,7 @@
 #include "crmd/core/replication/node_state.h"
 #include "lib/base/strings.h"
 #include "lib/cib/sections.h"
+#include "lib/cib/transaction.h"
 
 namespace systole::crmd {
 namespace {
@@ -34,7 +35,8 @@ bool may_delete_nodes(const cib::Request& request) {
   constexpr std::array<std::string_view, 4> kElsewhere = {"resources", "constraints", "crm_config",
                                                           "acls"};
   const bool deletes = request.operation == cib::Operation::kDelete ||
-                       request.operation == cib::Operation::kDeleteAlt;
+                       request.operation == cib::Operation::kDeleteAlt ||
+                       cib::is_transaction(request);
   return deletes &&
          std::find(kElsewhere.begin(), kElsewhere.end(), request.target) == kElsewhere.end();
 }

@@ -1,8 +1,10 @@
 #include "crmd/core/replication/client_request.h"
 
+#include <cstdint>
 #include <utility>
 
 #include "lib/base/strings.h"
+#include "lib/cib/earlier_grammar.h"
 #include "lib/cib/transaction.h"
 #include "lib/cib/version.h"
 
@@ -20,6 +22,7 @@ base::Result<void> resolve_transaction(const Replica& replica, ParsedRequest& pa
   if (!patchset) return patchset.error();
   parsed.input = std::move(*patchset);
   request.input = parsed.input->root();
+  request.target = cib::kCommitTransaction;
   return {};
 }
 
@@ -47,7 +50,11 @@ base::Result<ParsedRequest> parse_request(const Replica& replica, const CibReque
   }
   out.request.operation = *operation;
   out.request.target = text.section;
-  out.request.options = cib::CallOptions(text.options);
+  // A client must not mark its own request as a transaction. Neither name is a section.
+  if (cib::is_transaction(out.request)) out.request.target = "-";
+  const std::uint32_t earlier = cib::CallOptions(cib::kEarlierGrammar).bits();
+  out.request.options = cib::CallOptions(
+      replica.level < kPacemaker3Level ? text.options | earlier : text.options & ~earlier);
   out.request.origin = std::move(origin);
   out.request.digest = text.digest;
   if (operation == cib::Operation::kUpgrade && replica.level < kPacemaker3Level) {

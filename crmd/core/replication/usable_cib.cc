@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "crmd/core/replication/client_request.h"
 #include "lib/base/strings.h"
 #include "lib/cib/schemas.h"
 #include "lib/cib/usability.h"
@@ -35,12 +36,29 @@ bool may_change_root(const cib::Request& request) {
   return false;
 }
 
+/// Older members could neither change nor delete it, and it would go on affecting the placement.
+bool has_transient_utilization(xml::Element root) {
+  const xml::Element status = root.first_child("status");
+  if (!status) return false;
+  for (const xml::Element state : status.children("node_state")) {
+    const xml::Element transient = state.first_child("transient_attributes");
+    if (!transient) continue;
+    for (const xml::Element set : transient.children("utilization")) {
+      if (set.first_child("nvpair")) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 base::ProtocolRange offered_levels(const Replica& replica, const base::ProtocolRange& supported) {
-  if (!cib::exceeds_feature_set(replica.document.root(), cib::kFeatureSet)) return supported;
-  return {std::clamp(kNewerFeatureSetsLevel, supported.lowest, supported.highest),
-          supported.highest};
+  const xml::Element root = replica.document.root();
+  base::ProtocolLevel lowest = supported.lowest;
+  if (cib::exceeds_feature_set(root, cib::kFeatureSet)) lowest = kNewerFeatureSetsLevel;
+  if (replica.level >= kPacemaker3Level && has_transient_utilization(root))
+    lowest = kPacemaker3Level;
+  return {std::clamp(lowest, supported.lowest, supported.highest), supported.highest};
 }
 
 base::Result<void> check_stays_usable(const Replica& replica, const cib::Request& request) {

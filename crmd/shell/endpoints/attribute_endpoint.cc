@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "crmd/core/attributes/attribute_pattern.h"
 #include "crmd/core/wire/message.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
@@ -100,7 +101,10 @@ void AttributeEndpoint::on_request(const ipc::Peer& peer, const ipc::Message& me
   }
   if (const SyncPoint point = changes.sync_point;
       point != SyncPoint::kNone && message.expects_response()) {
-    on_changes(peer, std::move(changes));
+    if (const AckStatus status = on_changes(peer, std::move(changes)); status != AckStatus::kOk) {
+      acknowledge(peer, message, attribute_acknowledgement(status));
+      return;
+    }
     sync_points_.await(peer.connection, point, [this, client = peer.connection, id = message.id] {
       (void)server_->respond(client, id, attribute_acknowledgement(AckStatus::kOk)).ok();
     });
@@ -147,7 +151,8 @@ std::optional<AckStatus> AttributeEndpoint::refusal_of(const AttributeChanges& c
   return std::nullopt;
 }
 
-void AttributeEndpoint::on_changes(const ipc::Peer& peer, AttributeChanges changes) {
+AckStatus AttributeEndpoint::on_changes(const ipc::Peer& peer, AttributeChanges changes) {
+  AckStatus status = AckStatus::kOk;
   for (AttributeChanges::Change& change : changes.changes) {
     AttributeRequest& request = change.request;
     if (request.node.empty() && !change.node_id.empty()) {
@@ -157,6 +162,7 @@ void AttributeEndpoint::on_changes(const ipc::Peer& peer, AttributeChanges chang
       if (request.node.empty()) {
         log(LogLevel::kWarning, "Refused a request of ", describe(peer),
             " about attributes of unknown node ", change.node_id);
+        status = AckStatus::kInvalid;
         continue;
       }
     }
@@ -165,10 +171,15 @@ void AttributeEndpoint::on_changes(const ipc::Peer& peer, AttributeChanges chang
         !context_.has_room(context_.controller.size_by_pattern(request))) {
       log(LogLevel::kWarning, "Refused a change of node attributes by a pattern of ",
           describe(peer), ": too much is on its way to the other nodes");
+      status = AckStatus::kBusy;
       continue;
+    }
+    if (!request.pattern.empty() && !AttributePattern::compile(request.pattern)) {
+      status = AckStatus::kInvalid;
     }
     context_.deliver(event::AttributeCall{std::move(request)});
   }
+  return status;
 }
 
 void AttributeEndpoint::acknowledge(const ipc::Peer& peer, const ipc::Message& message,

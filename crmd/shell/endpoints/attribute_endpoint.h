@@ -38,7 +38,8 @@ class AttributeEndpoint {
   /// How the changes are refused, if they are.
   std::optional<AckStatus> refusal_of(const AttributeChanges& changes) const;
   void on_question(const ipc::Peer& peer, const ipc::Message& message, AttributeQuestion question);
-  void on_changes(const ipc::Peer& peer, AttributeChanges changes);
+  /// kOk, or why one of the changes was dropped.
+  AckStatus on_changes(const ipc::Peer& peer, AttributeChanges changes);
   void acknowledge(const ipc::Peer& peer, const ipc::Message& message, std::string_view text);
 
   EndpointContext& context_;

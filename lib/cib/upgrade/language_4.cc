@@ -384,6 +384,27 @@ class Locations {
       for (xml::Element copied : children_of(last, "rule")) copied.remove();
       ids_.renew(last);
       last.move_here(rules[i], xml::Element());
+      copy_permissions(constraint.id(), last.id());
+    }
+  }
+
+  // A rule must not escape from a permission for its constraint.
+  void copy_permissions(std::string_view from, std::string_view to) {
+    const xml::Element acls = section_if_any(root_, "acls");
+    if (!acls) return;
+    for (const xml::Element permission : all_named(acls, "acl_permission")) {
+      const auto path = permission.attribute("xpath");
+      std::string moved(path.value_or(""));
+      for (const char quote : {'\'', '"'}) {
+        const std::string old_id =
+            base::cat("@id=", std::string(1, quote), from, std::string(1, quote));
+        const std::size_t at = moved.find(old_id);
+        if (at != std::string::npos) moved.replace(at + 5, from.size(), to);
+      }
+      if (path ? moved == *path : permission.attribute("reference") != from) continue;
+      xml::Element copy = permission.parent().insert_copy(permission, permission.next_node());
+      ids_.renew(copy);
+      copy.set_attribute(path ? "xpath" : "reference", path ? std::string_view(moved) : to);
     }
   }
 

@@ -5,6 +5,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
+#include "lib/cib/earlier_grammar.h"
 #include "lib/cib/schemas.h"
 
 namespace systole::cib {
@@ -327,14 +328,15 @@ TEST_F(Language, OnlyLanguage3RefusesTheNamesOfOldOptions) {
 }
 
 TEST_F(Language, ACibThatEarlierReleasesAcceptedAs4_StaysUsable_ButNoNewOneIsMade) {
-  const auto set_property = [](Document& cib, std::string_view name, std::string_view value) {
+  const auto set_property = [](Document& cib, std::string_view name, std::string_view value,
+                               CallOptions options = {}) {
     const auto input = xml::Document::parse(base::cat("<cluster_property_set id='o'><nvpair id='",
                                                       name, "' name='", name, "' value='", value,
                                                       "'/></cluster_property_set>"));
     Request request;
     request.operation = Operation::kModify;
     request.target = "crm_config";
-    request.options = CallOption::kCanCreate;
+    request.options = options | CallOption::kCanCreate;
     request.input = input->root();
     return cib.apply(request).changed;
   };
@@ -345,8 +347,12 @@ TEST_F(Language, ACibThatEarlierReleasesAcceptedAs4_StaysUsable_ButNoNewOneIsMad
   EXPECT_TRUE(cib.validate().ok());
   EXPECT_TRUE(set_property(cib, "batch-limit", "1"));
   EXPECT_FALSE(set_property(cib, "1-is-no-id", "1"));
+  EXPECT_FALSE(set_property(cib, "remove-after-stop", "1"));
   EXPECT_TRUE(set_property(cib, "stonith-action", "off"));
   EXPECT_FALSE(set_property(cib, "stonith-action", "poweroff"));
+  // In a group with an older member:
+  EXPECT_FALSE(set_property(cib, "stonith_enabled", "true", kEarlierGrammar));
+  EXPECT_TRUE(set_property(cib, "stonith-action", "poweroff", kEarlierGrammar));
 }
 
 TEST(SchemaFiles, AreAllThereOrNamed) {

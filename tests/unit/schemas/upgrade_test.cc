@@ -368,6 +368,28 @@ TEST_F(Upgrade, Of3To4_MakesOneConstraintOfEachRule) {
   EXPECT_EQ(xml::xpath(out.root(), "//rule")->size(), 3u);
 }
 
+TEST_F(Upgrade, Of3To4_KeepsThePermissionsOfASplitConstraint) {
+  const xml::Document out = rewritten(
+      {.resources = fence_device("a"),
+       .constraints =
+           "<rsc_location id='l' rsc='a'>"
+           "<rule id='r' score='1'><expression id='e' attribute='x' operation='defined'/>"
+           "</rule><rule id='s' score='1'><expression id='f' attribute='y' "
+           "operation='defined'/></rule></rsc_location>",
+       .other = "<acls><acl_role id='by-id'><acl_permission id='p' kind='deny' reference='l'/>"
+                "</acl_role><acl_role id='by-path'><acl_permission id='q' kind='deny' "
+                "xpath=\"//rsc_location[@id='l']\"/></acl_role><acl_role id='all'>"
+                "<acl_permission id='w' kind='write' xpath='/cib'/></acl_role>"
+                "<acl_target id='ann'><role id='all'/><role id='by-id'/></acl_target>"
+                "<acl_target id='bob'><role id='all'/><role id='by-path'/></acl_target></acls>"},
+      "pacemaker-3.9", "pacemaker-4.0");
+  for (const char* user : {"ann", "bob"}) {
+    const Permissions permissions = Permissions::of({user}, out.root());
+    EXPECT_EQ(permissions.at(xml::find(out.root(), "rule", "s")), Access::kDeny) << user;
+    EXPECT_EQ(permissions.at(xml::find(out.root(), "primitive", "a")), Access::kWrite) << user;
+  }
+}
+
 TEST_F(Upgrade, Of3To4_PutsTheLifetimeIntoTheRule) {
   const xml::Document out = rewritten(
       {.resources = fence_device("a"),

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "crmd/core/attributes/attribute_table.h"
+#include "lib/cib/transaction.h"
 #include "lib/xml/xpath.h"
 #include "tests/unit/crmd/core/scenes.h"
 
@@ -78,18 +79,37 @@ TEST_F(NewerRequests, AFailingStepLeavesNothingOfItsTransaction) {
 
 TEST_F(NewerRequests, ATransactionCannotTakeAwayWhatASingleRequestCannot) {
   group_.form({1, 2, 3});
-  for (const std::string& removal :
-       {step("cib_delete", "nodes", "<node id='2'/>"), step("cib_erase", "", "")}) {
-    const cib::Version before = group_[2].document().version();
-    CibRequest request;
-    request.operation = "cib_commit_transact";
-    request.input = base::cat("<cib_transaction>", removal, "</cib_transaction>");
-    group_.ask(1, request);
-    EXPECT_GT(group_[2].document().version().epoch, before.epoch);
-    EXPECT_EQ(count("//nodes/node"), 3U);
-    EXPECT_EQ(count("//nvpair[@name='#feature-set']"), 3U);
-    EXPECT_TRUE(group_.same_everywhere());
+  EXPECT_EQ(commit(step("cib_delete", "nodes", "<node id='2'/>")), base::Errc::kBusy);
+  EXPECT_EQ(commit(step("cib_erase", "", "")), base::Errc::kBusy);
+  scenes::lose(group_, {1, 2}, {3});
+  EXPECT_EQ(commit(step("cib_delete", "status", "<node_state id='3'/>")), base::Errc::kBusy);
+  EXPECT_EQ(count("//nodes/node | //node_state"), 6U);
+}
+
+TEST_F(NewerRequests, ATransactionThatReplacesTheCib_KeepsTheStatus) {
+  group_.form({1, 2, 3});
+  xml::Document saved = group_[2].document().xml().clone();
+  saved.root().first_child("status").remove();
+  EXPECT_EQ(commit(step("cib_replace", "", saved.compact()) + create("a")), std::nullopt);
+  EXPECT_EQ(count("//primitive | //nvpair[@name='#feature-set']"), 4U);
+}
+
+TEST_F(NewerRequests, ATransactionHasALimit) {
+  group_.form({1, 2, 3});
+  std::string steps;
+  for (int i = 0; i <= cib::kTransactionRequestsMax; ++i) {
+    steps += step("cib_delete", "resources", "<primitive id='a'/>");
   }
+  EXPECT_EQ(commit(steps), base::Errc::kTooLarge);
+}
+
+TEST_F(NewerRequests, AnOlderNodeStaysOut_WhileThereIsTransientUtilization) {
+  group_.form({1, 2});
+  set_utilization("4");
+  group_.protocols[3] = {1, kPacemaker3Level - 1};
+  group_.start(3);
+  group_.view({1, 2, 3}, {3}, {}, true);
+  EXPECT_EQ(group_.effects<effect::Exit>(3).size(), 1U);
 }
 
 TEST_F(NewerRequests, WaitUntilNoMemberIsOlder) {
