@@ -95,7 +95,7 @@ class Watchdog(ClusterTest):
         # The libraries of Debian 12's sbd cannot read the newest schema.
         is_old = b"libcrmcommon.so.34" in pathlib.Path(self.lab.stage, "usr/sbin/sbd").read_bytes()
         node.run("cibadmin", "--upgrade", "--force")
-        self.assertEqual(self.cib(node).get("validate-with"), "pacemaker-3.9" if is_old else "pacemaker-4.0")
+        self.assertIn(f'validate-with="pacemaker-{"3.9" if is_old else "4.0"}"', node.run("cibadmin", "--query").stdout)
 
     def test_services_of_a_node_without_power_start_elsewhere(self):
         self.lab.node("node2").kill()
