@@ -34,8 +34,10 @@ systole_library(crmd_tools
     crm_resource/context.cc
     crm_resource/crm_resource.cc
     crm_resource/digests.cc
+    crm_resource/element_attribute.cc
     crm_resource/force.cc
     crm_resource/interruption.cc
+    crm_resource/list_options.cc
     crm_resource/lists.cc
     crm_resource/options.cc
     crm_resource/parameters.cc
@@ -50,11 +52,13 @@ systole_library(crmd_tools
     crm_ticket/change.cc
     crm_ticket/crm_ticket.cc
     crm_ticket/options.cc
+    crm_ticket/ticket_xml.cc
     crmadmin/crmadmin.cc
     crmadmin/node_list.cc
     daemons_needed.cc
     local_node.cc
     node_lookup.cc
+    option_listing.cc
     wrappers/attribute_tool.cc
     wrappers/crm_failcount.cc
     wrappers/crm_master.cc

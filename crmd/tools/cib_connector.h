@@ -7,6 +7,9 @@
 
 namespace systole::crmd {
 
+/// The option of a modification that asks to expand "name++" and "name+=N" in its values (--score).
+inline constexpr auto kExpandScores = static_cast<cib::CallOption>(0x800);
+
 /// Opens the CIB for a tool that may change it. If a partition without quorum accepts a change, one
 /// warning goes to standard error, in every output format. A tool that connects several times uses
 /// one connector, and so warns once. Clients may outlive their connector.

@@ -84,7 +84,9 @@ Result<const Option*> Parser::find_long(std::string_view name, std::string_view 
   const Option* found = nullptr;
   for (const Option* option : options_) {
     if (option->long_name == name && !name.empty()) return option;
-    const bool abbreviates = program_.style == Style::kFlat && !name.empty() &&
+    // The output options came later, and must not make an abbreviation such as --t ambiguous.
+    const bool is_output_option = option->id <= kOptionOutputAs;
+    const bool abbreviates = program_.style == Style::kFlat && !name.empty() && !is_output_option &&
                              option->long_name.substr(0, name.size()) == name;
     if (!abbreviates) continue;
     if (found != nullptr && found->id != option->id) {

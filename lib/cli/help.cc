@@ -163,6 +163,10 @@ std::string flat_help(const Program& program) {
                               " <command> [options]\nOptions:\n -?, --help\t\tThis text\n"
                               " -$, --version\t\tVersion information\n"
                               " -V, --verbose\t\tIncrease debug output\n");
+  if (!program.formats.empty()) {
+    out += base::cat(" --output-as=value\tOutput format, one of: ", program.formats,
+                     "\n --output-to=value\tFile for the output (or \"-\" for stdout)\n");
+  }
   for (const OptionGroup& group : program.groups) {
     out += base::cat("\n", group.title, "\n");
     for (const Option& option : group.options) {
@@ -171,7 +175,8 @@ std::string flat_help(const Program& program) {
       if (option.argument == Argument::kOptional) value = "[=value]";
       std::string_view first = option.help.substr(0, option.help.find('\n'));
       std::string_view rest = option.help.substr(first.size());
-      out += base::cat(" -", option.short_name, ", --", option.long_name, value, "\t", first);
+      if (option.short_name != 0) out += base::cat(" -", option.short_name, ",");
+      out += base::cat(" --", option.long_name, value, "\t", first);
       for (const char c : rest) out += c == '\n' ? std::string("\n\t") : std::string(1, c);
       out += "\n";
     }

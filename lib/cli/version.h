@@ -16,6 +16,6 @@ inline constexpr std::string_view kFeatures =
     "agent-manpages cibsecrets corosync-ge-2 generated-manpages monotonic ncurses systemd";
 
 /// The version of the XML that `--output-as=xml` prints.
-inline constexpr std::string_view kOutputApiVersion = "2.25";
+inline constexpr std::string_view kOutputApiVersion = "2.38";
 
 }  // namespace systole::cli

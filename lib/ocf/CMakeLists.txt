@@ -4,6 +4,7 @@ systole_library(lib_ocf
     agent.cc
     answer.cc
     environment.cc
+    fence_parameters.cc
     metadata.cc
     metadata_source.cc
     secrets.cc

@@ -68,7 +68,8 @@ std::string clone_heading(const Status& status, RscId id, const ListOptions& opt
                                 ? model::Text()
                                 : status.snapshot->resource(config.children.front()).id;
   return base::cat("Clone Set: ", clone.id, " [", child, "]",
-                   flags.empty() ? "" : base::cat(" (", base::join(flags, ", "), ")"));
+                   flags.empty() ? "" : base::cat(" (", base::join(flags, ", "), ")"),
+                   description_suffix(clone, options));
 }
 
 Summary summarise(const Status& status, const Resource& clone, const ListOptions& options) {

@@ -186,6 +186,7 @@ void add_node_history_xml(const Status& status, const ListOptions& options, Hist
       if (entry.failures.last_failure > 0) {
         child.set("last-failure", cli::local_time_text(entry.failures.last_failure));
       }
+      child.set("removed", false);
       if (!operations) continue;
       for (const HistoryOperation* op : entry.operations) add_operation_xml(*op, child);
     }

@@ -9,11 +9,12 @@ namespace systole::policy::render {
 
 /// What lists of nodes and resources show.
 struct ListOptions {
-  bool inactive = false;  ///< resources that run nowhere, too
-  bool detail = false;    ///< node ids, each instance of a clone, each part of a bundle
-  bool brief = false;     ///< primitives counted by agent and node instead of listed
-  bool pending = true;    ///< operations under way
-  bool places = true;     ///< the node after a primitive's state
+  bool inactive = false;      ///< resources that run nowhere, too
+  bool detail = false;        ///< node ids, each instance of a clone, each part of a bundle
+  bool brief = false;         ///< primitives counted by agent and node instead of listed
+  bool pending = true;        ///< operations under way
+  bool places = true;         ///< the node after a primitive's state
+  bool descriptions = false;  ///< the descriptions that resources are configured with
   /// The lists of Pacemaker since 2.1.6: what maintenance keeps is told from what is unmanaged, and
   /// of a unique clone or a bundle that is active in part, the rest is hidden unless `inactive`;
   /// where something unmanaged is recorded, a clone is not called stopped.

@@ -70,7 +70,7 @@ std::string line_without_places(const Status& status, RscId id, const ListOption
   if (rsc.role == Role::kStopped && !rsc.failed) line += probe_failure_text(status, id, options);
   const std::vector<std::string> flags = flags_of(status, id, options, place);
   if (!flags.empty()) line += base::cat(" (", base::join(flags, ", "), ")");
-  return line;
+  return line + description_suffix(rsc, options);
 }
 
 }  // namespace

@@ -46,7 +46,8 @@ void begin_group(const Status& status, RscId id, const ListOptions& options, cli
   if (is_disabled(status, id)) flags.emplace_back("disabled");
   if (!group.managed) flags.emplace_back(unmanaged_word(group, options));
   const std::string suffix = flags.empty() ? "" : base::cat(" (", base::join(flags, ", "), ")");
-  output.begin_list(base::cat("Resource Group: ", group.id, suffix));
+  output.begin_list(
+      base::cat("Resource Group: ", group.id, suffix, description_suffix(group, options)));
 }
 
 void print_group(const Status& status, RscId id, const ListOptions& options, cli::Output& output) {
@@ -101,7 +102,8 @@ void print_bundle(const Status& status, RscId id, const ListOptions& options, cl
   output.begin_list(
       base::cat("Container bundle", set ? " set" : "", ": ", bundle.id, " [",
                 image == nullptr ? model::Text() : *image, "]", bundle.unique ? " (unique)" : "",
-                bundle.managed ? "" : base::cat(" (", unmanaged_word(bundle, options), ")")));
+                bundle.managed ? "" : base::cat(" (", unmanaged_word(bundle, options), ")"),
+                description_suffix(bundle, options)));
   output.show_heading();
   for (const Replica& replica : bundle.bundle.replicas) {
     if (is_elsewhere(status, replica.container, options)) continue;

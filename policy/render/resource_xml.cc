@@ -17,6 +17,15 @@ void set_clone_target_role(const Status& status, const Resource& clone, cli::Ele
   set_target_role(asks_instance ? status.resource(clone.children.front()) : clone, element);
 }
 
+/// The attributes that every kind of resource has had since API 2.29. They come last, because
+/// scripts match the older attributes as one string.
+void set_maintenance_and_description(const Resource& rsc, const ListOptions& options,
+                                     cli::Element& element) {
+  element.set("maintenance", rsc.maintenance);
+  const std::string_view description = description_of(rsc);
+  if (options.descriptions && !description.empty()) element.set("description", description);
+}
+
 void add_primitive(const Status& status, RscId id, const ListOptions& options,
                    cli::Element& parent) {
   const Resource& rsc = status.resource(id);
@@ -35,6 +44,8 @@ void add_primitive(const Status& status, RscId id, const ListOptions& options,
   element.set("nodes_running_on", std::to_string(rsc.active_on.size()));
   if (options.pending && is_monitor_pending(rsc)) element.set("pending", "Monitoring");
   if (rsc.lock_node) element.set("locked_to", status.node(*rsc.lock_node).name);
+  element.set("removed", rsc.removed);
+  set_maintenance_and_description(rsc, options, element);
   for (const NodeId place : rsc.active_on) {
     const Node& node = status.node(place);
     cli::Element& child = element.add("node");
@@ -62,6 +73,7 @@ void add_group(const Status& status, RscId id, const ListOptions& options, cli::
   element.set("number_resources", std::to_string(group.children.size()));
   element.set("managed", group.managed);
   element.set("disabled", is_disabled(status, id));
+  set_maintenance_and_description(group, options, element);
   add_children(status, group, options, element);
 }
 
@@ -76,6 +88,7 @@ void add_clone(const Status& status, RscId id, const ListOptions& options, cli::
   element.set("failed", clone.failed);
   element.set("failure_ignored", clone.failure_ignored);
   set_clone_target_role(status, clone, element);
+  set_maintenance_and_description(clone, options, element);
   add_children(status, clone, options, element);
 }
 
@@ -90,6 +103,7 @@ void add_bundle(const Status& status, RscId id, const ListOptions& options, cli:
   element.set("unique", bundle.unique);
   element.set("managed", bundle.managed);
   element.set("failed", bundle.failed);
+  set_maintenance_and_description(bundle, options, element);
   for (const Replica& replica : bundle.bundle.replicas) {
     if (is_elsewhere(status, replica.container, options)) continue;
     cli::Element child("replica");

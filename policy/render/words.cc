@@ -87,4 +87,15 @@ std::string_view unmanaged_word(const Resource& rsc, const ListOptions& options)
   return rsc.maintenance && options.since_2_1_6 ? "maintenance" : "unmanaged";
 }
 
+std::string_view description_of(const Resource& rsc) {
+  if (rsc.config == nullptr) return {};
+  const model::Text* description = model::find_value(rsc.config->attributes, "description");
+  return description == nullptr ? std::string_view() : std::string_view(*description);
+}
+
+std::string description_suffix(const Resource& rsc, const ListOptions& options) {
+  const std::string_view description = description_of(rsc);
+  return options.descriptions && !description.empty() ? base::cat(" (", description, ")") : "";
+}
+
 }  // namespace systole::policy::render

@@ -46,4 +46,10 @@ std::string bracketed(const std::vector<std::string>& names);
 /// Why the cluster leaves a resource alone that is not managed.
 std::string_view unmanaged_word(const Resource& rsc, const ListOptions& options);
 
+/// The attribute "description" of the resource's element; empty if it has none.
+std::string_view description_of(const Resource& rsc);
+
+/// " (description)" for the end of a resource's line; empty unless `options` ask for it.
+std::string description_suffix(const Resource& rsc, const ListOptions& options);
+
 }  // namespace systole::policy::render

@@ -5,6 +5,7 @@ systole_library(policy_verify
     failure_words.cc
     fate_checks.cc
     find_problems.cc
+    invalid_dates.cc
     loop_checks.cc
     meta_checks.cc
     node_checks.cc

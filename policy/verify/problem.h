@@ -25,6 +25,8 @@ struct Problem {
   std::string text;  ///< the standard sentence, where there is one
   /// It names a value that is not read as it is written. One -V shows it, whatever its severity.
   bool is_misread_value = false;
+  /// It reports an unclean node, which Pacemaker 3 no longer holds against a configuration.
+  bool is_unclean_node = false;
 
   /// The line for standard error; nothing where it takes more verbosity to be told.
   std::optional<std::string> line(int verbosity) const;
@@ -40,6 +42,11 @@ class Problems {
   template <typename... Pieces>
   void warning(const Pieces&... pieces) {
     list_.push_back({Problem::Severity::kWarning, true, base::cat(pieces...)});
+  }
+  template <typename... Pieces>
+  void unclean_node(const Pieces&... pieces) {
+    warning(pieces...);
+    list_.back().is_unclean_node = true;
   }
   /// What is mended in reading.
   template <typename... Pieces>
@@ -63,6 +70,9 @@ class Problems {
 /// resources with their operations, then constraints, each in the order of the configuration.
 /// Nothing of it keeps the engine from planning for the rest.
 std::vector<Problem> find_problems(xml::Element cib, const Status& status);
+
+/// An error for each date, range or duration in the rules of `cib` that cannot be read at all.
+std::vector<Problem> find_invalid_dates(xml::Element cib);
 
 /// What is wrong with the cluster rather than with its configuration, as it is recorded: nodes in
 /// unknown states, operations that failed, what runs and is no longer configured. `status` must

@@ -57,7 +57,7 @@ class RemarkWords {
         can_fence(status_, asked.node) ? " will be fenced: " : " is unclean: ", asked.reason);
   }
   void operator()(const remark::NodeUnclean& unclean) {
-    problems_.warning(name(unclean.node), " is unclean");
+    problems_.unclean_node(name(unclean.node), " is unclean");
   }
   void operator()(const remark::FailureRecorded& recorded) {
     verify::describe_failure(status_, recorded, problems_);

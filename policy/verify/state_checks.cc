@@ -22,14 +22,14 @@ std::vector<Problem> find_fencing_problems(const Plan& plan) {
     // A guest is fenced with the resource that it is in, which is the recovery of that.
     if (node.is_guest()) continue;
     if (is_to_be_fenced(plan, id)) {
-      problems.warning("Scheduling node ", node.name, " for fencing");
+      problems.unclean_node("Scheduling node ", node.name, " for fencing");
     } else if (plan.actions->node(id).unclean) {
-      problems.warning("Node ", node.name, " is unclean but cannot be fenced");
+      problems.unclean_node("Node ", node.name, " is unclean but cannot be fenced");
       is_lost = true;
     }
   }
   if (is_lost && !status.options.fencing_enabled) {
-    problems.warning(
+    problems.unclean_node(
         "Resource functionality and data integrity cannot be guaranteed (configure, enable, and "
         "test fencing to correct this)");
   }

@@ -3,6 +3,8 @@
 import difflib
 import re
 
+from tests.tools.newer_xml import as_api_2_25
+
 DAY = r"(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)"
 MONTH = r"(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)"
 
@@ -44,7 +46,7 @@ def sort_attributes(found):
 def mask(text, more=()):
     """`text` with everything hidden that may differ between two runs; `more` are patterns of the flow and the step."""
     lines = []
-    for line in text.splitlines():
+    for line in as_api_2_25(text).splitlines():
         for pattern, word in [(pattern, "MASKED") for pattern in more] + MASKS:
             line = re.sub(pattern, lambda found, word=word: (found.group(1) if found.re.groups else "") + word, line)
         lines.append(TAGS_AS_SET.sub(sort_attributes, line).rstrip())

@@ -8,6 +8,12 @@ set_tests_properties(tools_exit_codes PROPERTIES
   ENVIRONMENT "PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas"
   TIMEOUT 300)
 
+add_test(NAME tools_newer_clients COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_newer_clients.py)
+set_tests_properties(tools_newer_clients PROPERTIES
+  LABELS "conformance"
+  ENVIRONMENT "PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas;SYSTOLE_TOOLS=${CMAKE_BINARY_DIR}/bin"
+  TIMEOUT 300)
+
 add_test(NAME tools_inputs COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/test_inputs.py)
 set_tests_properties(tools_inputs PROPERTIES
   LABELS "conformance"

@@ -23,6 +23,8 @@ import subprocess
 import sys
 import tempfile
 
+from newer_xml import as_api_2_25
+
 HERE = pathlib.Path(__file__).resolve().parent
 TABLE = HERE / "exit_codes.txt"
 TIMEOUT = 60
@@ -129,6 +131,7 @@ def run(tools, user, text, folder):
 def is_same_output(command, ours, theirs):
     if any(re.search(pattern, command) for pattern in OWN_OUTPUT):
         return True
+    ours = as_api_2_25(ours)
     for pattern, word in SAME:
         ours, theirs = pattern.sub(word, ours), pattern.sub(word, theirs)
     return ours == theirs

@@ -18,6 +18,8 @@ import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
+from newer_xml import as_api_2_25
+
 VIEWS = {
     "text": "crm_mon -1", "by-node": "crm_mon -1 -n", "inactive": "crm_mon -1 -r", "detail": "crm_mon -1 -R",
     "brief": "crm_mon -1 -b", "brief-by-node": "crm_mon -1 -n -b -r", "everything": "crm_mon -1 -A -f -o -t -c -j -L",
@@ -119,7 +121,7 @@ def answer(tools, view, cib, schemas=None):
         environment["PCMK_schema_directory"] = str(schemas)
     done = subprocess.run([str(tools / program), *words], capture_output=True, text=True, errors="replace", env=environment,
                           stdin=subprocess.DEVNULL, timeout=TIMEOUT, check=False)
-    texts = [done.stdout, done.stderr]
+    texts = [as_api_2_25(done.stdout), done.stderr]
     for pattern, instead in VOLATILE + INTERNAL:
         texts = [re.sub(pattern, instead, text) for text in texts]
     return [f"exit code {done.returncode}", *texts[0].splitlines(), *texts[1].splitlines()]

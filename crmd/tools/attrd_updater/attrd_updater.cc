@@ -5,6 +5,7 @@
 
 #include "crmd/tools/failure_text.h"
 #include "crmd/tools/local_node.h"
+#include "crmd/tools/sync_point.h"
 #include "lib/base/strings.h"
 #include "lib/client/attribute_client.h"
 
@@ -128,10 +129,7 @@ ExitCode query(const CommandLine& line, Output& output) {
 }
 
 std::optional<AttributeUpdate::Wait> wait_of(const CommandLine& line) {
-  const std::string until = line.value(kWait).value_or("no");
-  if (until == "local") return AttributeUpdate::Wait::kLocal;
-  if (until == "cluster") return AttributeUpdate::Wait::kCluster;
-  return until == "no" ? std::optional(AttributeUpdate::Wait::kAccepted) : std::nullopt;
+  return sync_point_named(line.value(kWait).value_or("no"));
 }
 
 /// Why the options do not fit together; empty if they do.

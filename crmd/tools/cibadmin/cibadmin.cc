@@ -10,6 +10,7 @@
 #include "crmd/tools/cibadmin/access_view.h"
 #include "crmd/tools/cibadmin/options.h"
 #include "crmd/tools/cibadmin/upgrade.h"
+#include "crmd/tools/document_output.h"
 #include "crmd/tools/failure_text.h"
 #include "crmd/tools/xml_input.h"
 #include "lib/base/strings.h"
@@ -43,6 +44,7 @@ struct Command {
   bool is_dangerous;
 };
 
+/// The first is the default.
 constexpr std::array kCommands = {
     Command{kQuery, Operation::kQuery, false, false},
     Command{kCreate, Operation::kCreate, true, false},
@@ -63,10 +65,15 @@ struct Flag {
 };
 
 constexpr std::array kFlags = {
-    Flag{kLocal, CallOption::kScopeLocal},      Flag{kNoChildren, CallOption::kNoChildren},
-    Flag{kAllowCreate, CallOption::kCanCreate}, Flag{kNodePath, CallOption::kXpathAddress},
-    Flag{kDeleteAll, CallOption::kMultiple},    Flag{kXpath, CallOption::kXpath},
-    Flag{kSyncCall, CallOption::kSync},         Flag{kForce, CallOption::kQuorumOverride},
+    Flag{kLocal, CallOption::kScopeLocal},
+    Flag{kNoChildren, CallOption::kNoChildren},
+    Flag{kAllowCreate, CallOption::kCanCreate},
+    Flag{kNodePath, CallOption::kXpathAddress},
+    Flag{kDeleteAll, CallOption::kMultiple},
+    Flag{kXpath, CallOption::kXpath},
+    Flag{kSyncCall, CallOption::kSync},
+    Flag{kForce, CallOption::kQuorumOverride},
+    Flag{kScore, kExpandScores},
 };
 
 const Command* last_command(const CommandLine& line) {
@@ -113,6 +120,7 @@ xml::Element part_for_scope(xml::Element input, const CommandLine& line) {
 void print_paths(const xml::Document& data, Output& output) {
   for (const xml::Element path : data.root().children("xpath-query-path")) {
     output.line(path.id());
+    output.root().add("node-path").set_text(path.id());
   }
 }
 
@@ -151,7 +159,7 @@ ExitCode report_refusal(const client::CibAnswer& answer, const Command& command,
     if (error.code == base::Errc::kSchema) {
       print_violations(*answer.data, output);
     } else {
-      output.raw(answer.data->indented());
+      print_document("content", answer.data->indented(), output);
     }
   }
   std::string text(base::describe(error.code));
@@ -228,7 +236,7 @@ ExitCode execute(const CommandLine& line, const Command& command, Output& output
     if (line.has(kNodePath) && line.has(kXpath)) {
       print_paths(*answer->data, output);
     } else {
-      output.raw(answer->data->indented());
+      print_document("content", answer->data->indented(), output);
     }
   }
   return ExitCode::kOk;
@@ -242,7 +250,8 @@ ExitCode refuse_to_evaluate(const std::string& user, std::string_view why, Outpu
 /// Shows the whole CIB, or the part that --scope or --xpath name, with what the user may do there.
 ExitCode show_access(const CommandLine& line, Output& output) {
   const std::string style_name = line.value(kShowAccess).value_or("");
-  const auto style = access_style(style_name, isatty(STDOUT_FILENO) != 0);
+  const auto style =
+      access_style(style_name, output.is_text() && isatty(fileno(output.stream())) != 0);
   if (!style) {
     output.error(base::cat("Unrecognized value for --show-access: \"", style_name, "\""));
     return ExitCode::kUsage;
@@ -276,7 +285,7 @@ ExitCode show_access(const CommandLine& line, Output& output) {
   }
   const auto permissions = cib::Permissions::of({user, ipc::groups_listing(user)}, whole->root());
   for (const xml::Element part : parts) {
-    output.raw(access_view(part, permissions, user, *style));
+    print_document("content", access_view(part, permissions, user, *style), output);
   }
   return ExitCode::kOk;
 }
@@ -300,9 +309,14 @@ ExitCode print_digest(const CommandLine& line, bool versioned, Output& output) {
   const std::string_view version = root.attribute_or("crm_feature_set", "0");
   const bool knows_versions = model::compare_versions(version, kFirstWithVersions) >= 0;
   // What the number is goes where a script does not read it.
-  std::fputs((versioned ? base::cat("Versioned (", version, ") digest: ") : "Digest: ").c_str(),
-             stderr);
-  output.line(versioned && knows_versions ? cib::document_digest(root) : cib::file_digest(root));
+  if (output.is_text()) {
+    std::fputs((versioned ? base::cat("Versioned (", version, ") digest: ") : "Digest: ").c_str(),
+               stderr);
+  }
+  const std::string digest =
+      versioned && knows_versions ? cib::document_digest(root) : cib::file_digest(root);
+  output.line(digest);
+  output.root().add("md5-sum").set("digest", digest);
   return ExitCode::kOk;
 }
 
@@ -316,7 +330,7 @@ ExitCode run(const CommandLine& line, Output& output) {
     if (!line.arguments.empty()) {
       empty.root().set_attribute("validate-with", line.arguments.front());
     }
-    output.raw(empty.indented());
+    print_document("content", empty.indented(), output);
     return ExitCode::kOk;
   }
   if (!line.arguments.empty()) {
@@ -325,13 +339,16 @@ ExitCode run(const CommandLine& line, Output& output) {
     return ExitCode::kUsage;
   }
   if (line.has(kFeatures)) {
-    output.raw(cli::features_text());
+    print_document("content", cli::features_text(), output);
     return ExitCode::kOk;
   }
   if (line.has(kMd5Sum) || line.has(kMd5SumVersioned)) {
     return print_digest(line, line.has(kMd5SumVersioned), output);
   }
   const Command* command = last_command(line);
+  // Whoever gives XML without a command has forgotten the command, and must not get a success.
+  const bool has_options = !line.options.empty() || line.chose_format;
+  if (command == nullptr && has_options && !input_of(line)) command = &kCommands.front();
   if (command == nullptr) {
     output.error(cli::help_text(kProgram, ""));
     return ExitCode::kUsage;

@@ -50,6 +50,11 @@ constexpr std::array kAdditional = {
     Option{kLocal, "local", 'l', Argument::kNone, "", "Ask the local replica (for queries only)"},
     Option{kAllowCreate, "allow-create", 'c', Argument::kNone, "",
            "(Advanced) Let --modify/-M create what does not exist"},
+    // These abbreviations of --scope are older than --score, and must be found before it.
+    Option{kScope, "sc", 0, Argument::kRequired, "", "", true},
+    Option{kScope, "sco", 0, Argument::kRequired, "", "", true},
+    Option{kScore, "score", 0, Argument::kNone, "",
+           "With --modify, add to the present value if the new one is NAME++ or NAME+=N"},
     Option{kNoChildren, "no-children", 'n', Argument::kNone, "",
            "(Advanced) When querying an object, leave out what is below it"},
     Option{kHistoric, "historic-b", 'b', Argument::kNone, "", "", true},
@@ -99,7 +104,7 @@ Replace the constraints by those in a file:
 
 Make sure that an older configuration cannot come back:
 
-	# cibadmin --modify --xml-text '<cib admin_epoch="admin_epoch++"/>'
+	# cibadmin --modify --score --xml-text '<cib admin_epoch="admin_epoch++"/>'
 
 SEE ALSO:
  crm(8), pcs(8), crm_shadow(8), crm_diff(8)
@@ -113,7 +118,6 @@ const cli::Program kProgram = {
     .groups = kGroups,
     .usage_tail = {},
     .epilogue = kEpilogue,
-    .formats = {},
     .style = cli::Style::kFlat,
 };
 

@@ -25,6 +25,7 @@ enum OptionId {
   kSyncCall,
   kLocal,
   kAllowCreate,
+  kScore,
   kNoChildren,
   kXmlText,
   kXmlFile,

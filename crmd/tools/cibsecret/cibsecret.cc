@@ -1,5 +1,6 @@
 #include "crmd/tools/cibsecret/cibsecret.h"
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <memory>
@@ -137,6 +138,8 @@ Result<void> Performer::get() {
   if (!value) return value.error();
   if (Result<void> verified = store_.verify(name_); !verified) return verified;
   output_.line(*value);
+  output_.root().add("secret",
+                     {{"resource", name_.resource}, {"name", name_.parameter}, {"value", *value}});
   return {};
 }
 
@@ -216,7 +219,11 @@ const CommandRow* command_named(std::string_view name) {
 }
 
 ExitCode usage(Output& output, ExitCode code) {
-  output.raw(cli::help_text(kProgram, "all"));
+  if (output.is_structured()) {
+    output.error("cibsecret: the command is missing or has the wrong parameters; see --help");
+  } else {
+    output.raw(cli::help_text(kProgram, "all"));
+  }
   return code;
 }
 
@@ -253,13 +260,15 @@ const cli::Program kProgram = {
     .groups = kGroups,
     .usage_tail = "COMMAND [PARAMETER…]",
     .epilogue = kEpilogue,
-    .formats = {},
 };
 
 std::size_t position_of_command(const std::vector<std::string>& words) {
   std::size_t at = 1;
-  while (at < words.size() && words[at].substr(0, 1) == "-") ++at;
-  return at;
+  while (at < words.size() && words[at].substr(0, 1) == "-") {
+    const bool value_follows = words[at] == "--output-as" || words[at] == "--output-to";
+    at += value_follows ? 2 : 1;
+  }
+  return std::min(at, words.size());
 }
 
 ExitCode run(const CommandLine& line, Output& output) {

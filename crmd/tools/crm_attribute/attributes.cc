@@ -113,7 +113,8 @@ std::string_view root_tag(const Selection& selection) {
   }
 }
 
-Result<void> create(client::CibClient& cib, const Selection& selection, const std::string& value) {
+Result<void> create(client::CibClient& cib, const Selection& selection, const std::string& value,
+                    cib::CallOptions options) {
   const ScopeRow& scope = row(selection.scope);
   const std::string set = set_id(selection);
   const std::string id =
@@ -126,10 +127,11 @@ Result<void> create(client::CibClient& cib, const Selection& selection, const st
   pair.set_attribute("id", id);
   pair.set_attribute("name", selection.name);
   pair.set_attribute("value", value);
-  return cib.change({.operation = cib::Operation::kModify,
-                     .target = std::string(scope.section),
-                     .options = cib::CallOption::kCanCreate | cib::CallOption::kQuorumOverride,
-                     .input = input.root()});
+  return cib.change(
+      {.operation = cib::Operation::kModify,
+       .target = std::string(scope.section),
+       .options = options | cib::CallOption::kCanCreate | cib::CallOption::kQuorumOverride,
+       .input = input.root()});
 }
 
 }  // namespace
@@ -188,15 +190,16 @@ Result<std::vector<Found>> find(client::CibClient& cib, const Selection& selecti
 }
 
 Result<void> write(client::CibClient& cib, const Selection& selection,
-                   const std::optional<Found>& existing, const std::string& value) {
-  if (!existing) return create(cib, selection, value);
+                   const std::optional<Found>& existing, const std::string& value,
+                   cib::CallOptions options) {
+  if (!existing) return create(cib, selection, value, options);
   xml::Document input = xml::Document::create("nvpair");
   input.root().set_attribute("id", existing->id);
   input.root().set_attribute("name", existing->name);
   input.root().set_attribute("value", value);
   return cib.change({.operation = cib::Operation::kModify,
                      .target = std::string(row(selection.scope).section),
-                     .options = cib::CallOption::kQuorumOverride,
+                     .options = options | cib::CallOption::kQuorumOverride,
                      .input = input.root()});
 }
 

@@ -45,7 +45,8 @@ base::Result<std::vector<Found>> find(client::CibClient& cib, const Selection& s
 /// Sets the attribute `existing`, or, without one, makes the attribute that `selection` names, with
 /// the set and id that are usual for its scope.
 base::Result<void> write(client::CibClient& cib, const Selection& selection,
-                         const std::optional<Found>& existing, const std::string& value);
+                         const std::optional<Found>& existing, const std::string& value,
+                         cib::CallOptions options);
 
 /// The id of the set that write() makes for an attribute that was not found.
 std::string set_id(const Selection& selection);

@@ -3,6 +3,8 @@
 #include <array>
 #include <cstdlib>
 
+#include "crmd/tools/option_listing.h"
+#include "crmd/tools/sync_point.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::crm_attribute {
@@ -18,6 +20,10 @@ enum OptionId {
   kDelete = 1,
   kQuery,
   kUpdate,
+  kListOptions,
+  kAll,
+  kScore,
+  kWait,
   kId,
   kName,
   kPattern,
@@ -38,8 +44,7 @@ constexpr std::array kSelecting = {
     Option{kName, "name", 'n', Argument::kRequired, "NAME",
            "The name of the attribute or option. Queries without a name show\nall attributes."},
     Option{kPattern, "pattern", 'P', Argument::kRequired, "PATTERN",
-           "All attributes whose names match this regular expression\n(with -G, or with -v/-D and "
-           "-l reboot)"},
+           "All attributes whose names match this regular expression"},
     Option{kPromotion, "promotion", 'p', Argument::kOptional, "RESOURCE",
            "The promotion score of a resource: of this one, or of the one in\nthe environment "
            "variable OCF_RESOURCE_INSTANCE. Implies\n-l reboot unless a lifetime is given (for "
@@ -55,6 +60,8 @@ constexpr std::array kCommands = {
            "Show the value of the attribute or option.\nSee also: -n, -P"},
     Option{kUpdate, "update", 'v', Argument::kRequired, "VALUE",
            "Set the value of the attribute or option"},
+    Option{kListOptions, "list-options", 0, Argument::kRequired, "TYPE",
+           "Describe the options of a type.\nValid values: cluster"},
     Option{kDelete, "delete-attr", 0, Argument::kOptional, "", "", true},
     Option{kQuery, "get-value", 0, Argument::kNone, "", "", true},
     Option{kUpdate, "attr-value", 0, Argument::kRequired, "", "", true},
@@ -71,6 +78,13 @@ constexpr std::array kAdditional = {
            "op_defaults, tickets"},
     Option{kUtilization, "utilization", 'z', Argument::kNone, "",
            "A utilization attribute of the node"},
+    Option{kScore, "score", 0, Argument::kNone, "",
+           "Add to the present value if the new one is value++ or value+=N\n(with -v)"},
+    Option{kWait, "wait", 'W', Argument::kRequired, "UNTIL",
+           "Return when the change is accepted (no, the default), or in force\non this node "
+           "(local) or on all nodes (cluster) (with -l reboot)"},
+    Option{kAll, "all", 0, Argument::kNone, "",
+           "Include advanced and deprecated options (with --list-options)"},
     Option{kNode, "uname", 'U', Argument::kRequired, "", "", true},
     Option{kNode, "node-uname", 0, Argument::kRequired, "", "", true},
     Option{kInhibitPolicyEngine, "inhibit-policy-engine", '!', Argument::kNone, "", "", true},
@@ -147,6 +161,16 @@ std::string promotion_attribute(const CommandLine& line) {
   return resource.empty() ? "" : "master-" + resource;
 }
 
+ExitCode list_options(const CommandLine& line, Output& output) {
+  const std::string kind = line.value(kListOptions).value_or("");
+  if (kind != "cluster") {
+    return usage(output, base::cat("--list-options takes cluster, not '", kind, "'"));
+  }
+  print_option_listing(cluster_option_listing(),
+                       line.has(kAll) ? ListedOptions::kAll : ListedOptions::kCommon, output);
+  return ExitCode::kOk;
+}
+
 }  // namespace
 
 const cli::Program kProgram = {
@@ -158,6 +182,7 @@ const cli::Program kProgram = {
 };
 
 ExitCode run(const CommandLine& line, Output& output) {
+  if (line.has(kListOptions)) return list_options(line, output);
   Task task{.kind = kind_of(line),
             .node = line.value(kNode).value_or(""),
             .name = line.value(kName).value_or(""),
@@ -167,7 +192,11 @@ ExitCode run(const CommandLine& line, Output& output) {
             .value = line.value(kUpdate).value_or(""),
             .fallback = line.value(kDefault),
             .utilization = line.has(kUtilization),
+            .as_score = line.has(kScore) || line.has(kPromotion),
             .quiet = line.has(kQuiet)};
+  const auto wait = sync_point_named(line.value(kWait).value_or("no"));
+  if (!wait) return usage(output, "--wait must be no, local or cluster");
+  task.wait = *wait;
   if (line.has(kPromotion)) {
     task.name = promotion_attribute(line);
     if (task.name.empty()) {
@@ -179,11 +208,11 @@ ExitCode run(const CommandLine& line, Output& output) {
   const std::optional<Scope> scope = scope_of(line);
   if (!scope) task.bad_scope = line.value(kType).value_or(line.value(kLifetime).value_or(""));
   task.scope = scope;
-  const bool is_change = task.kind != Task::Kind::kQuery;
-  if (is_change && !task.pattern.empty() && scope != Scope::kStatus) {
+  // An omitted --node must not let a pattern change or delete the cluster's properties.
+  const bool is_of_node = scope == Scope::kStatus || scope == Scope::kNodes;
+  if (task.kind != Task::Kind::kQuery && !task.pattern.empty() && !is_of_node && !line.has(kType)) {
     return usage(output,
-                 "Error: pattern can only be used with query, or with till-reboot update "
-                 "or delete");
+                 "Error: an update or deletion by pattern needs --node, --lifetime or --type");
   }
   if (task.kind == Task::Kind::kDelete && task.name.empty() && task.pattern.empty()) {
     return usage(output, "Error: must specify attribute name or pattern to delete");

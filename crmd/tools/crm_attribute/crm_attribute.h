@@ -7,6 +7,7 @@
 #include "lib/base/result.h"
 #include "lib/cli/option.h"
 #include "lib/cli/tool.h"
+#include "lib/client/attribute_client.h"
 
 namespace systole::crmd::crm_attribute {
 
@@ -35,7 +36,11 @@ struct Task {
   /// Shown by a query that finds nothing.
   std::optional<std::string> fallback = {};
   bool utilization = false;
+  /// Asks the CIB to expand "value++", which Pacemaker 3 does only on request.
+  bool as_score = false;
   bool quiet = false;
+  /// For a change of a transient attribute in a live cluster.
+  client::AttributeUpdate::Wait wait = client::AttributeUpdate::Wait::kAccepted;
 };
 
 /// Does `task` on the CIB that the environment names. Transient attributes of a live cluster go

@@ -41,8 +41,7 @@ class Performer {
   ExitCode tell_attribute_service();
   ExitCode refuse_to_choose(const std::vector<Found>& found);
   bool goes_to_attribute_service() const {
-    return cib_->is_live() && selection_.scope == Scope::kStatus && !selection_.utilization &&
-           selection_.id.empty();
+    return cib_->is_live() && selection_.scope == Scope::kStatus && selection_.id.empty();
   }
 
   const Task& task_;
@@ -140,10 +139,11 @@ ExitCode Performer::update() {
     return task_.pattern.empty() ? failed({Errc::kUsage, "an attribute needs a name (--name)"})
                                  : ExitCode::kOk;
   }
+  const cib::CallOptions options = task_.as_score ? kExpandScores : cib::CallOptions();
   Result<void> written;
-  if (found->empty()) written = write(*cib_, selection_, std::nullopt, task_.value);
+  if (found->empty()) written = write(*cib_, selection_, std::nullopt, task_.value, options);
   for (const Found& one : *found) {
-    if (written) written = write(*cib_, selection_, one, task_.value);
+    if (written) written = write(*cib_, selection_, one, task_.value, options);
   }
   if (written) return ExitCode::kOk;
   output_.error(base::cat("Error setting ", task_.name, "=", task_.value,
@@ -180,7 +180,9 @@ ExitCode Performer::tell_attribute_service() {
                                  .pattern = task_.pattern,
                                  .node = selection_.node.name,
                                  .set = task_.set,
-                                 .is_remote = selection_.node.is_remote};
+                                 .is_remote = selection_.node.is_remote,
+                                 .is_utilization = task_.utilization,
+                                 .wait = task_.wait};
   if (task_.kind == Task::Kind::kUpdate) change.value = task_.value;
   const Result<void> told = (*service)->update(change);
   return told ? ExitCode::kOk : failed({told.error().code, failure_text(told.error())});

@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 
+#include "crmd/tools/document_output.h"
 #include "crmd/tools/xml_input.h"
 #include "lib/base/strings.h"
 #include "lib/cib/patchset.h"
@@ -119,7 +120,7 @@ ExitCode compare(xml::Document& before, xml::Document& after, const CommandLine&
   } else if (line.has(kCib)) {
     cib::add_digest(*patch, after.root());
   }
-  output.raw(patch->indented());
+  print_document("patchset", patch->indented(), output);
   return ExitCode::kError;
 }
 
@@ -156,7 +157,7 @@ ExitCode apply(xml::Document& before, xml::Document& patch, Output& output) {
   if (!versioned) {
     for (const char* name : kVersionAttributes) before.root().remove_attribute(name);
   }
-  output.raw(before.indented());
+  print_document("updated", before.indented(), output);
   return ExitCode::kOk;
 }
 
@@ -170,7 +171,6 @@ const cli::Program kProgram = {
     .groups = kGroups,
     .usage_tail = {},
     .epilogue = kEpilogue,
-    .formats = {},
 };
 
 ExitCode run(const CommandLine& line, Output& output) {

@@ -16,6 +16,9 @@ cli::ExitCode explain(Context& context);
 /// Says what in the configuration keeps the resource from running, if anything does.
 void warn_of_obstacles(Context& context, policy::RscId resource);
 
+// Descriptions of options (list_options.cc).
+cli::ExitCode list_options(Context& context);
+
 // Agents (agents.cc).
 cli::ExitCode list_standards(Context& context);
 cli::ExitCode list_providers(Context& context);

@@ -36,6 +36,7 @@ constexpr std::array kCommands = {
     Command{kListRaw, list_raw},
     Command{kListOperations, list_operations},
     Command{kListAllOperations, list_operations},
+    Command{kListOptions, list_options, Subject::kNone, false},
     Command{kListStandards, list_standards, Subject::kNone, false},
     Command{kListProviders, list_providers, Subject::kNone, false},
     Command{kListAgents, list_agents, Subject::kNone, false},

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/tools/crm_resource/commands.h"
+#include "crmd/tools/crm_resource/element_attribute.h"
 #include "crmd/tools/crm_resource/options.h"
 #include "crmd/tools/node_lookup.h"
 #include "lib/base/score.h"
@@ -86,6 +87,33 @@ std::optional<model::Text> value_of(Context& context, const AttributeSpec& spec)
   const std::optional<policy::NodeId> node =
       places.size() == 1 ? std::optional(places.front().node) : std::nullopt;
   return policy::parameters_on(context.status(), context.resource_id(), node).find(spec.name);
+}
+
+/// Sets an XML attribute of the resource, or deletes it if there is no value.
+ExitCode change_element(Context& context, const std::string& name,
+                        const std::optional<std::string>& value) {
+  if (const Result<void> done = change_element_attribute(context, name, value); !done) {
+    return fail(context.out, done.error());
+  }
+  if (!context.quiet()) {
+    context.out.line(value ? base::cat("Set attribute: name=", name, " value=", *value)
+                           : base::cat("Deleted attribute: ", name));
+  }
+  return ExitCode::kOk;
+}
+
+/// Adds to structured output where a value was set.
+Result<void> add_setting(Context& context, const std::string& resource, const AttributeSpec& spec,
+                         cli::Element& settings) {
+  const Result<std::string> tag = element_tag(context, resource);
+  if (!tag) return tag.error();
+  const Result<std::optional<AttributeMatch>> pair = find_attribute(context, resource, spec);
+  if (!pair) return pair.error();
+  if (!*pair) return {};
+  settings.add(*tag, {{"id", resource}})
+      .add(spec.tag)
+      .add("nvpair", {{"id", (*pair)->id}, {"name", spec.name}, {"value", (*pair)->value}});
+  return {};
 }
 
 }  // namespace
@@ -215,7 +243,9 @@ Result<void> delete_attribute(Context& context, const std::string& resource,
 
 ExitCode get_parameter(Context& context) {
   const AttributeSpec spec = spec_of(context, context.line.value(kGetParameter).value_or(""));
-  const std::optional<model::Text> value = value_of(context, spec);
+  const std::optional<std::string> value =
+      context.line.has(kElement) ? element_attribute(context, spec.name)
+                                 : std::optional<std::string>(value_of(context, spec));
   if (!value) {
     context.out.error(
         base::cat("Attribute '", spec.name, "' not found for '", context.resource().id, "'"));
@@ -235,6 +265,7 @@ ExitCode set_parameter(Context& context) {
   if (!value) {
     return fail(context.out, ExitCode::kUsage, "You need to supply a value with the -v option");
   }
+  if (context.line.has(kElement)) return change_element(context, spec.name, value);
   const Result<std::string> target = target_of(context, context.resource(), spec, "update");
   if (!target) return fail(context.out, target.error());
   std::vector<std::string> meant = {*target};
@@ -243,16 +274,19 @@ ExitCode set_parameter(Context& context) {
   }
   const Result<std::vector<std::string>> resources = with_parts(context, meant, spec);
   if (!resources) return fail(context.out, resources.error());
+  cli::Element settings("resource-settings");
   for (const std::string& resource : *resources) {
-    if (const Result<void> done = set_attribute(context, resource, spec, *value); !done) {
-      return fail(context.out, done.error());
-    }
+    Result<void> done = set_attribute(context, resource, spec, *value);
+    if (done && context.out.is_structured()) done = add_setting(context, resource, spec, settings);
+    if (!done) return fail(context.out, done.error());
   }
+  context.out.root().add(std::move(settings));
   return ExitCode::kOk;
 }
 
 ExitCode delete_parameter(Context& context) {
   const AttributeSpec spec = spec_of(context, context.line.value(kDeleteParameter).value_or(""));
+  if (context.line.has(kElement)) return change_element(context, spec.name, std::nullopt);
   const Result<std::string> target = target_of(context, context.resource(), spec, "delete");
   if (!target) return fail(context.out, target.error());
   const Result<std::vector<std::string>> resources = with_parts(context, {*target}, spec);

@@ -114,13 +114,20 @@ Result<std::unique_ptr<client::CibClient>> open_original() {
                                                       : error.message)};
 }
 
+/// Tells the user to enter a command into the shell.
+void instruct(std::string_view sentence, std::string_view command, Output& output) {
+  const std::string text = base::cat(sentence, "\n  ", command);
+  output.line(text);
+  output.root().add("instruction").set_text(text);
+}
+
 /// Makes the copy the one that tools work on: in a new shell, or by telling how.
 ExitCode activate(const ShadowFile& shadow, std::string_view how, const CommandLine& line,
                   Output& output) {
   output.line("Setting up shadow instance");
-  if (line.has(kBatch) || ::isatty(STDIN_FILENO) == 0) {
-    output.line(how);
-    output.line(base::cat("  CIB_shadow=", shadow.name(), " ; export CIB_shadow"));
+  // A shell would replace this process before it has printed its XML.
+  if (line.has(kBatch) || !output.is_text() || ::isatty(STDIN_FILENO) == 0) {
+    instruct(how, base::cat("CIB_shadow=", shadow.name(), " ; export CIB_shadow"), output);
     return ExitCode::kOk;
   }
   output.line("Type Ctrl-D to exit the crm_shadow shell");
@@ -237,15 +244,15 @@ ExitCode remove(const ShadowFile& shadow, const CommandLine& line, Output& outpu
     return failed(output, removed.error());
   }
   if (active_name() == shadow.name()) {
-    output.line(
+    instruct(
         "Please remember to unset the CIB_shadow variable by pasting the following into your "
-        "shell:");
-    output.line("  unset CIB_shadow");
+        "shell:",
+        "unset CIB_shadow", output);
   }
   return ExitCode::kOk;
 }
 
-ExitCode show_difference(const ShadowFile& shadow, Output& output) {
+ExitCode show_difference(const ShadowFile& shadow, cli::Element& result, Output& output) {
   const Result<std::unique_ptr<client::CibClient>> cib = open_original();
   if (!cib) return failed(output, cib.error());
   const Result<xml::Document> original = (*cib)->query();
@@ -255,6 +262,7 @@ ExitCode show_difference(const ShadowFile& shadow, Output& output) {
   const std::optional<xml::Document> patch = cib::create_patchset(original->root(), copy->root());
   if (!patch) return ExitCode::kOk;
   for (const std::string& line : cib::patchset_text(patch->root())) output.line(line);
+  result.add("xml-patchset").set_cdata(patch->indented());
   return ExitCode::kError;
 }
 
@@ -284,23 +292,27 @@ ExitCode query(int command, Output& output) {
   }
   const Result<ShadowFile> shadow = ShadowFile::named(name);
   if (!shadow) return failed(output, shadow.error());
+  cli::Element& result = output.root().add("shadow").set("instance", name);
   switch (command) {
     case kWhich:
       output.line(name);
       return ExitCode::kOk;
     case kFile:
       output.line(shadow->path());
+      result.set("file", shadow->path());
       return ExitCode::kOk;
     case kEdit:
       return edit(*shadow, output);
     case kDiff:
-      return show_difference(*shadow, output);
+      return show_difference(*shadow, result, output);
     default:
       break;
   }
   const Result<xml::Document> document = shadow->read();
   if (!document) return failed(output, document.error());
-  output.raw(document->indented());
+  const std::string text = document->indented();
+  if (output.is_text()) output.raw(text);
+  result.add("content").set_cdata(text);
   return ExitCode::kOk;
 }
 
@@ -312,7 +324,6 @@ const cli::Program kProgram = {
     .groups = kGroups,
     .usage_tail = {},
     .epilogue = {},
-    .formats = {},
     .style = cli::Style::kFlat,
 };
 

@@ -7,6 +7,7 @@
 #include "crmd/tools/cib_connector.h"
 #include "crmd/tools/crm_ticket/change.h"
 #include "crmd/tools/crm_ticket/options.h"
+#include "crmd/tools/crm_ticket/ticket_xml.h"
 #include "crmd/tools/crm_ticket/tickets.h"
 #include "crmd/tools/failure_text.h"
 #include "crmd/tools/schema_notice.h"
@@ -156,9 +157,11 @@ ExitCode Performer::list() {
     const Ticket* ticket = find_ticket(tickets_, *task_.ticket);
     if (ticket == nullptr) return no_such_ticket();
     show_ticket(*ticket);
+    add_ticket_list({*ticket}, output_.root());
     return ExitCode::kOk;
   }
   for (const Ticket& ticket : tickets_) show_ticket(ticket);
+  add_ticket_list(tickets_, output_.root());
   return ExitCode::kOk;
 }
 
@@ -189,6 +192,8 @@ ExitCode Performer::query_xml() {
   }
   if (found.empty()) return failed("Could not query ticket XML", {Errc::kNotFound, {}});
   is_ambiguous(found);
+  add_ticket_states(found, output_.root());
+  if (!output_.is_text()) return ExitCode::kOk;
   output_.raw("State XML:\n\n");
   show_all(found);
   return ExitCode::kOk;
@@ -197,6 +202,8 @@ ExitCode Performer::query_xml() {
 ExitCode Performer::constraints() {
   const std::vector<xml::Element> found = ticket_constraints(document_->root(), task_.ticket);
   if (found.empty()) return failed("Could not show ticket constraints", {Errc::kNotFound, {}});
+  add_ticket_constraints(found, output_.root());
+  if (!output_.is_text()) return ExitCode::kOk;
   output_.raw("Constraints XML:\n\n");
   show_all(found);
   return ExitCode::kOk;
@@ -212,10 +219,12 @@ ExitCode Performer::get_attribute() {
   // Callers ask for attributes that may not be there; the exit code is the answer.
   if (value == nullptr) return ExitCode::kNoSuchObject;
   output_.line(*value);
+  add_ticket_attribute(*task_.ticket, task_.attribute, *value, output_.root());
   return ExitCode::kOk;
 }
 
 void Performer::warn_of_grant() {
+  if (output_.is_structured()) output_.error("Granting a ticket requires --force");
   output_.line(base::cat("This command cannot help you verify whether '", *task_.ticket,
                          "' has been already granted elsewhere."));
   output_.line(base::cat("If you really want to grant '", *task_.ticket,
@@ -224,6 +233,7 @@ void Performer::warn_of_grant() {
 }
 
 void Performer::warn_of_revocation() {
+  if (output_.is_structured()) output_.error("Revoking a ticket requires --force");
   const std::string& id = *task_.ticket;
   output_.line(base::cat("Revoking '", id,
                          "' can trigger the specified 'loss-policy'(s) relating to '", id, "'."));

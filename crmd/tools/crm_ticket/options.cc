@@ -189,7 +189,6 @@ const cli::Program kProgram = {
     .groups = kGroups,
     .usage_tail = {},
     .epilogue = kEpilogue,
-    .formats = {},
 };
 
 Task read_task(const cli::CommandLine& line) {

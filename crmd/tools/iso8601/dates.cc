@@ -121,17 +121,23 @@ std::string show(const cli::CommandLine& line, const Request& request, cli::Outp
   if (request.date) {
     result = display.text(*request.date);
     output.line(base::cat(line.has(kNow) ? "Current date/time: " : "Date: ", result));
+    output.root().add("date").set_text(result);
   }
   if (request.duration) {
     output.line(base::cat("Duration: ", duration_text(*request.duration)));
+    output.root().add("duration").set_text(duration_text(*request.duration));
   }
   if (request.period) {
     output.line(base::cat("Period: ", display.text(request.period->start), " to ",
                           display.text(request.period->end)));
+    cli::Element& period = output.root().add("period");
+    period.add("start").set_text(display.text(request.period->start));
+    period.add("end").set_text(display.text(request.period->end));
   }
   if (request.date && request.duration) {
     result = display.text(base::add(*request.date, *request.duration));
     output.line(base::cat("Duration ends at: ", result));
+    output.root().add("duration_ends").set_text(result);
   }
   return result;
 }
@@ -145,7 +151,6 @@ const cli::Program kDatesProgram = {
     .epilogue =
         "For more information on the ISO 8601 standard, see "
         "https://en.wikipedia.org/wiki/ISO_8601",
-    .formats = {},
 };
 
 ExitCode run_dates(const cli::CommandLine& line, cli::Output& output) {

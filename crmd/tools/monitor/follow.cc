@@ -87,7 +87,10 @@ class Follower {
     options.destination = path;
     Result<cli::Output> output = cli::Output::open(options);
     if (!output) return output.error();
-    if (!feed_.lost().empty()) output->error(base::cat("Not connected to cluster: ", feed_.lost()));
+    if (!feed_.lost().empty()) {
+      output->error(base::cat("Not connected to cluster: ", feed_.lost()));
+      output->root().add("crm-mon-disconnected").set("description", feed_.lost());
+    }
     if (feed_.has_cib()) {
       Result<Snapshot> snapshot = feed_.snapshot(settings_);
       if (!snapshot) return snapshot.error();

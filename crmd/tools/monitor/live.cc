@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "lib/client/controller_client.h"
 #include "lib/client/fencer_client.h"
 #include "lib/daemon/event_loop.h"
 
@@ -41,6 +42,13 @@ bool add_supervisor(View& view) {
   if (!health) return false;
   view.supervisor = *std::move(health);
   return true;
+}
+
+void add_local_node(View& view) {
+  const auto controller = client::ControllerClient::connect(kProgram.name);
+  if (!controller) return;
+  const base::Result<client::NodeInfo> node = (*controller)->node_info("", "", kPatience);
+  if (node) view.local_node = node->name;
 }
 
 void add_live_sources(View& view) {

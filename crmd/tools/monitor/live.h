@@ -21,4 +21,7 @@ bool add_supervisor(View& view);
 /// fencer that does not answer is a remark on the page, not an error.
 void add_live_sources(View& view);
 
+/// Asks the controller for the name of this node. The view stays as it is without an answer.
+void add_local_node(View& view);
+
 }  // namespace systole::crmd::monitor

@@ -64,6 +64,7 @@ cli::ExitCode show(const Settings& settings, const xml::Document& cib, bool here
   base::Result<Snapshot> snapshot = take_snapshot(cib, settings, std::time(nullptr));
   if (!snapshot) return cli::fail(output, kProgram, snapshot.error());
   if (here) add_live_sources(snapshot->view);
+  if (here && output.is_structured()) add_local_node(snapshot->view);
   if (settings.simple) {
     print_supervisor(snapshot->view, output);
     const SimpleStatus simple = simple_status(snapshot->view);

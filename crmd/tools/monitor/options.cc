@@ -65,6 +65,8 @@ constexpr Option kDisplay[] = {
     {id(OptionId::kHideHeaders), "hide-headers", 'D', Argument::kNone, "", "Hide all headers"},
     {id(OptionId::kDetail), "show-detail", 'R', Argument::kNone, "",
      "Show more details (node IDs, individual clone instances)"},
+    {id(OptionId::kDescription), "show-description", 0, Argument::kNone, "",
+     "Show the descriptions of resources"},
     {id(OptionId::kBrief), "brief", 'b', Argument::kNone, "", "Brief output"},
     {id(OptionId::kSimple), "simple-status", 's', Argument::kNone, "",
      "Display the cluster status once as a simple one line output (suitable for nagios)"},
@@ -267,6 +269,9 @@ base::Result<void> apply_option(const cli::GivenOption& option, Settings& settin
       break;
     case OptionId::kDetail:
       view.list.detail = true;
+      break;
+    case OptionId::kDescription:
+      view.list.descriptions = true;
       break;
     case OptionId::kBrief:
       view.list.brief = true;

@@ -29,6 +29,7 @@ enum class OptionId : int {
   kAttributes,
   kHideHeaders,
   kDetail,
+  kDescription,
   kBrief,
   kSimple,
   kPending,

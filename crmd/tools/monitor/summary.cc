@@ -253,7 +253,9 @@ void add_summary_xml(const View& view, cli::Element& root) {
   if (!has_summary(view, facts, true)) return;
   cli::Element& summary = root.add("summary");
   if (view.sections.has(Section::kStack)) {
-    summary.add("stack").set("type", facts.stack.empty() ? "unknown" : facts.stack);
+    cli::Element& stack = summary.add("stack");
+    stack.set("type", facts.stack.empty() ? "unknown" : facts.stack);
+    if (view.supervisor) stack.set("pacemakerd-state", view.supervisor->state);
   }
   if (shows_dc(view, facts)) {
     cli::Element& dc = summary.add("current_dc").set("present", facts.dc != nullptr);
@@ -263,7 +265,8 @@ void add_summary_xml(const View& view, cli::Element& root) {
     }
   }
   if (view.sections.has(Section::kTimes)) {
-    summary.add("last_update").set("time", local_time_text(view.now));
+    cli::Element& update = summary.add("last_update").set("time", local_time_text(view.now));
+    if (!view.local_node.empty()) update.set("origin", view.local_node);
     summary.add("last_change")
         .set("time", facts.changed)
         .set("user", facts.changed_by)
@@ -280,15 +283,18 @@ void add_summary_xml(const View& view, cli::Element& root) {
   }
   if (view.sections.has(Section::kOptions)) {
     const policy::ClusterOptions& options = status.options;
-    const auto timeout = model::read_interval_ms(options.fencing_timeout);
+    const std::string timeout =
+        std::to_string(model::read_interval_ms(options.fencing_timeout).value_or(60000));
     summary.add("cluster_options")
         .set("stonith-enabled", options.fencing_enabled)
         .set("symmetric-cluster", options.symmetric)
         .set("no-quorum-policy", policy_name(options.no_quorum_policy))
         .set("maintenance-mode", options.maintenance_mode)
         .set("stop-all-resources", options.stop_all_resources)
-        .set("stonith-timeout-ms", std::to_string(timeout.value_or(60000)))
-        .set("priority-fencing-delay-ms", std::to_string(options.priority_fencing_delay_ms));
+        .set("stonith-timeout-ms", timeout)
+        .set("priority-fencing-delay-ms", std::to_string(options.priority_fencing_delay_ms))
+        .set("fencing-enabled", options.fencing_enabled)
+        .set("fencing-timeout-ms", timeout);
   }
 }
 

@@ -26,6 +26,7 @@ struct View {
   xml::Element cib;
   std::int64_t now = 0;  ///< seconds since the epoch
   std::optional<client::SupervisorHealth> supervisor;
+  std::string local_node;  ///< the node whose daemons were asked; empty if it is not known
   std::optional<base::Error> fencing_error;  ///< why there is no fencing history
   std::vector<client::FenceEvent> fencing;   ///< latest first
 

@@ -97,7 +97,7 @@ TEST_F(CrmAttributeTest, WithoutANodeAnAgentMeansItsOwn) {
 
 TEST_F(CrmAttributeTest, XmlHasTheValuesOrTheError) {
   EXPECT_EQ(run({"--output-as=xml", "-N", "node1"}).out,
-            "<pacemaker-result api-version=\"2.25\" request=\"crm_attribute --output-as=xml -N "
+            "<pacemaker-result api-version=\"2.38\" request=\"crm_attribute --output-as=xml -N "
             "node1\">\n"
             "  <attribute name=\"site\" value=\"north\" scope=\"nodes\"/>\n"
             "  <status code=\"0\" message=\"OK\"/>\n"

@@ -209,7 +209,7 @@ TEST_F(CrmTicketTest, WhatCannotBeDoneChangesNothing) {
   EXPECT_EQ(run({"-S", "a b", "-v", "c", "-t", "east"}).code, 64);
   EXPECT_EQ(run({"-S", "id", "-v", "c", "-t", "east"}).code, 105);
   EXPECT_EQ(run({"-D", "id", "-t", "east"}).code, 105);
-  EXPECT_EQ(run({"--output-as=xml", "-l"}).code, 64);
+  EXPECT_EQ(run({"--output-as=html", "-l"}).code, 1);
   EXPECT_TRUE(is_unchanged());
   ::setenv("CIB_file", "/nonexistent", 1);
   EXPECT_EQ(run({"-l"}).code, 105);

@@ -37,7 +37,7 @@ TEST_F(OutputTest, XmlHoldsContentStatusAndErrors) {
   output.error("tool: it's \"bad\"");
   EXPECT_EQ(output.finish(ExitCode::kNoSuchObject), 105);
   EXPECT_EQ(written(),
-            "<pacemaker-result api-version=\"2.25\" request=\"tool -a 'b' &lt;\">\n"
+            "<pacemaker-result api-version=\"2.38\" request=\"tool -a 'b' &lt;\">\n"
             "  <node name=\"a&lt;b\" online=\"true\"/>\n"
             "  <status code=\"105\" message=\"No such object\">\n"
             "    <errors>\n"

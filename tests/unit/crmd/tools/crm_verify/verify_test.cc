@@ -150,13 +150,13 @@ TEST(CrmVerify, RefusesWhatIsNoConfiguration) {
 TEST(CrmVerify, EndsXmlOutputWithTheStatus) {
   const ToolRun invalid = verify({"--output-as=xml", "-X", cib("<x/>")});
   EXPECT_EQ(invalid.code, 78);
-  EXPECT_THAT(invalid.out, HasSubstr("<status code=\"78\" message=\"Invalid configuration\"/>"));
+  EXPECT_THAT(invalid.out, HasSubstr("<status code=\"78\" message=\"Invalid configuration\">"));
 }
 
 TEST(CrmVerify, SaysWhyItCouldNotReadOnStandardError_InXmlToo) {
   const ToolRun missing = verify({"--output-as=xml", "-x", "/nonexistent/cib.xml"});
   EXPECT_EQ(missing.code, 1);
-  EXPECT_THAT(missing.out, HasSubstr("<status code=\"1\" message=\"Error occurred\"/>"));
+  EXPECT_THAT(missing.out, HasSubstr("<status code=\"1\" message=\"Error occurred\">"));
   EXPECT_THAT(missing.err, HasSubstr("Couldn't parse input file: /nonexistent/cib.xml"));
 }
 
