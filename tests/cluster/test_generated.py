@@ -25,7 +25,8 @@ class Generated(unittest.TestCase):
             self.fail("\n".join(failures))
 
     def test_filesystem(self):
-        self.assert_seeds_pass("filesystem", range(1, 37))
+        # In the last two, a parent of the directory is bound recursively on itself.
+        self.assert_seeds_pass("filesystem", [*range(1, 37), 194367317, 194367355])
 
     def test_ip(self):
         self.assert_seeds_pass("ip", range(1, 37))

@@ -29,7 +29,8 @@ class Judge:
         self.world = world
         self.before = world.mounts()
         self.own = self.before.get(world.history.own.id) if world.history.own else None
-        self.copies = self.find_copies()
+        self.duplicate = self.find_duplicate()
+        self.copies = self.find_copies(self.own)
         self.unharmed = [process for process in world.processes if not process.was_signalled()]
         self.reachable = [each for each in self.before.values() if each.container == 0 and
                           f"{each.target}/".startswith(f"{world.directory}/") and mount_id(each.target) == each.id]
@@ -39,11 +40,23 @@ class Judge:
         """The mounts after the action. Nothing may read this earlier."""
         return self.world.mounts()
 
-    def find_copies(self) -> set[int]:
-        """The resource's mount, and those that the kernel unmounts with it."""
-        if self.own is None:
+    def find_duplicate(self) -> Mount | None:
+        """The clone of the resource's mount that has taken its place, because a parent directory was bound recursively on itself.
+
+        Services reach the resource only through it, and the resource would still run if it stayed. Hidden clones are foreign.
+        """
+        layer = self.before.get(mount_id(self.world.directory))
+        while layer and layer.parent in self.before and self.before[layer.parent].target == layer.target:
+            layer = self.before[layer.parent]
+        if layer is None or self.own is None or layer.id == self.own.id or layer.id in self.world.history.older:
+            return None
+        return layer if (layer.device, layer.root, layer.target) == (self.own.device, self.own.root, self.own.target) else None
+
+    def find_copies(self, original: Mount | None) -> set[int]:
+        """A mount, and those that the kernel unmounts with it."""
+        if original is None:
             return set()
-        parents, point = receivers(self.before, self.before[self.own.parent]), kernel.mount_point(self.before, self.own)
+        parents, point = receivers(self.before, self.before[original.parent]), kernel.mount_point(self.before, original)
         return {each.id for each in self.before.values()
                 if each.parent in parents and kernel.mount_point(self.before, each) == point}
 
@@ -57,7 +70,8 @@ class Judge:
         """The mounts that a stop may remove: the resource's, and what is mounted on them. All others are foreign."""
         history = self.world.history
         newer = [each for each in self.before.values() if each.id not in history.older]
-        found = self.copies | {each.id for each in self.before.values() if self.shows_resource(each)}
+        found = self.copies | self.find_copies(self.duplicate)
+        found |= {each.id for each in self.before.values() if self.shows_resource(each)}
         # A mount below a bind resource also appears below its source, where nobody can tell it from an original.
         found |= {each.id for each in newer if kernel.mount_point(self.before, each) in history.submounts}
         while True:
@@ -173,7 +187,7 @@ class Judge:
         if world.kind not in DISKS:
             # No other node can mount a tmpfs, and the source of a bind mount stays writable anyway.
             if self.own:
-                return self.remaining({self.own.id})
+                return self.remaining({self.own.id, (self.duplicate or self.own).id})
             # Nothing in the kernel shows a descriptor in flight on a mount that somebody else has detached.
             return [str(process) for process in world.processes if process.held == world.history.detached != -1 and
                     process.step.how != "file in flight" and not process.is_dead()]
