@@ -224,6 +224,17 @@ class NativeMounts(Namespace):  # pylint: disable=too-many-public-methods  # The
             self.assertEqual(self.mounted(), [cover])
             self.shell(f"umount {cover}")
 
+    def test_stop_removes_the_duplicate_on_its_directory_but_no_other_clone(self):
+        resource = {**BIND, "directory": "/mnt/srv/data"}
+        self.shell("mkdir -p /mnt/source/part /mnt/other")
+        self.expect(0, "start", **resource)
+        self.shell("for place in /mnt/other /mnt/srv; do mount --rbind /mnt/srv $place; mount --make-private $place; done")
+        user, bystander = self.user("cd /mnt/srv/data"), self.user("cd /mnt/other/data")
+        self.expect(0, "stop", **resource)
+        self.expect(7, "monitor", **resource)
+        self.assertEqual((self.lives(user), self.lives(bystander)), (False, True))
+        self.assertEqual(self.mounted(), ["/mnt/other", "/mnt/other/data", "/mnt/srv"])
+
     def test_a_name_that_only_starts_like_a_daemon_is_not_protected(self):
         self.expect(0, "start", **TMPFS)
         pid = self.shell(f"cp /bin/sleep /mnt/sbdump; cd {DATA}; /mnt/sbdump infinity >/dev/null 2>&1 & echo $!")
