@@ -29,7 +29,8 @@ class Generated(unittest.TestCase):
         self.assert_seeds_pass("filesystem", [*range(1, 37), 194367317, 194367355])
 
     def test_ip(self):
-        self.assert_seeds_pass("ip", range(1, 37))
+        # In the last two, the address and the next one are local already, and a rule selects the interface.
+        self.assert_seeds_pass("ip", [*range(1, 37), 212628735, 212629029])
 
 
 class FilesystemJudge(unittest.TestCase):

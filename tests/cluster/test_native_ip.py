@@ -118,6 +118,20 @@ class NativeNetwork(unittest.TestCase):  # pylint: disable=too-many-public-metho
             self.expect(0, "stop", ip=address, nic="eth0")
             self.assertEqual(self.holders(address), ["lo"])
 
+    def test_start_follows_a_rule_although_the_address_and_its_neighbours_have_other_routes(self):
+        self.shell(self.node, "ip link add eth1 type veth peer eth2; ip link set eth1 up; ip link set eth2 up")
+        for family, stem, network in (("-4", "192.0.2.", "192.0.2.0/24"), ("-6", "2001:db8::", "2001:db8::/64")):
+            # For IPv4, the neighbour 255 is the broadcast address.
+            commands = [f"route add {network} dev eth1 table 100", f"rule add to {network} table 100",
+                        *(f"address add {stem}{host} dev lo" for host in (10, 11, 20, 30, 31, 32, 33, 254)),
+                        f"route add {stem}21 dev eth0 table 100", f"route add blackhole {stem}22 table 100",
+                        f"route add {stem}40 dev eth0 table 100", f"address add {stem}41 dev eth0"]
+            self.shell(self.node, ";".join(f"ip {family} {command}" for command in commands))
+            for host in (10, 20, 32, 40, 254):
+                with self.subTest(address=f"{stem}{host}"):
+                    self.expect(0, "start", instance=f"r{family}-{host}", ip=f"{stem}{host}", arp_count="1")
+                    self.assertEqual(set(self.holders(f"{stem}{host}")) - {"lo"}, {"eth1"})
+
     def test_a_link_local_or_hidden_address_belongs_only_to_its_interface(self):
         self.shell(self.node, "ip link add eth1 type veth peer eth2")
         for address, nic in (("fe80::10", "eth0"), (V4, "lo")):

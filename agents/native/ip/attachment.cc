@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "agents/native/ip/interface.h"
@@ -27,16 +28,41 @@ struct AttachedNetwork {
   uint32_t metric = 0;
 };
 
-std::optional<AttachedNetwork> selected_network(netlink::Socket& socket, const IpAddress& address) {
+/// The address whose last two bytes differ from those of `address` in the bits of `distance`. The
+/// smaller the distance, the longer is the prefix that both share.
+IpAddress neighbour_of(const IpAddress& address, uint16_t distance) {
+  std::vector<uint8_t> bytes(address.bytes().begin(), address.bytes().end());
+  bytes[bytes.size() - 1] ^= static_cast<uint8_t>(distance);
+  bytes[bytes.size() - 2] ^= static_cast<uint8_t>(distance >> 8U);
+  return IpAddress::from_bytes(bytes).value_or(address);
+}
+
+/// The route that the kernel selects for the nearest address that shares a route with this one.
+/// The next address is not enough: it can be local too, be the broadcast address, or have a host
+/// route of its own.
+std::optional<netlink::Route> route_of_neighbours(netlink::Socket& socket, const IpAddress& address,
+                                                  const std::vector<netlink::Route>& routes) {
+  constexpr uint16_t kMostNeighbours = 1024;
+  int shortest_prefix = address.bits();
+  for (const netlink::Route& route : routes) {
+    if (route.attached_link() == 0 || !route.contains(address)) continue;
+    shortest_prefix = std::min(shortest_prefix, route.prefix_length);
+  }
+  for (uint16_t distance = 1; distance <= kMostNeighbours; ++distance) {
+    const IpAddress neighbour = neighbour_of(address, distance);
+    if (!neighbour.same_network(address, shortest_prefix)) break;
+    std::optional<netlink::Route> route = netlink::selected_route(socket, neighbour);
+    if (route && route->contains(address)) return route;
+  }
+  return std::nullopt;
+}
+
+std::optional<AttachedNetwork> selected_network(netlink::Socket& socket, const IpAddress& address,
+                                                const std::vector<netlink::Route>& routes) {
   std::optional<netlink::Route> route = netlink::selected_route(socket, address);
+  // A hidden copy of the address or a host route covers the network's route.
   if (!route || route->prefix_length == address.bits()) {
-    // A hidden copy of the address or a host route covers the network's route. The next address
-    // is in every network that has this one.
-    std::vector<uint8_t> bytes(address.bytes().begin(), address.bytes().end());
-    bytes.back() ^= 1;
-    const auto next =
-        netlink::selected_route(socket, IpAddress::from_bytes(bytes).value_or(address));
-    if (next && next->contains(address)) route = next;
+    if (auto shared = route_of_neighbours(socket, address, routes)) route = std::move(shared);
   }
   if (!route || route->attached_link() == 0) return std::nullopt;
   return AttachedNetwork{Origin::kSelectedRoute, route->attached_link(), route->prefix_length};
@@ -50,7 +76,9 @@ Result<std::vector<AttachedNetwork>> networks_of(netlink::Socket& socket,
   const auto addresses = netlink::list_addresses(socket, address.family());
   if (!addresses) return addresses.error();
   std::vector<AttachedNetwork> networks;
-  if (const auto selected = selected_network(socket, address)) networks.push_back(*selected);
+  if (const auto selected = selected_network(socket, address, *routes)) {
+    networks.push_back(*selected);
+  }
   for (const netlink::Route& route : *routes) {
     if (route.attached_link() == 0 || !route.contains(address)) continue;
     networks.push_back({route.table == RT_TABLE_MAIN ? Origin::kMainTable : Origin::kOtherTable,
