@@ -53,7 +53,9 @@ def resources():
                         for method, address in ADDRESSES.items())
     addresses = "".join(primitive(f"ip-{method}", "ocf:heartbeat:IPaddr2", ip=address, cidr_netmask="24", nic="vec0")
                         for method, address in ADDRESSES.items())
-    return clone("lb", f'<group id="tables">{directors}</group>', interleave="true") + f'<group id="ips">{addresses}</group>'
+    # The addresses must not return to the fenced director, which boots without the route to the NAT client.
+    sticky = '<meta_attributes id="ips-meta"><nvpair id="ips-sticky" name="resource-stickiness" value="100"/></meta_attributes>'
+    return clone("lb", f'<group id="tables">{directors}</group>', interleave="true") + f'<group id="ips">{sticky}{addresses}</group>'
 
 
 CONSTRAINTS = ('<rsc_order id="table-first" first="lb" then="ips"/>'
@@ -157,5 +159,8 @@ class Takeover(MachineTest):
             content = path.read_bytes()
             self.assertTrue(content == b"".join(b"%0*d" % (BLOCK, n) for n in range(len(content) // BLOCK)) + b"end", path)
 
+        self.wait_active("lb-tunnel", *self.lab.nodes)
+        self.assertEqual(self.where("ip-tunnel"), [standby.name])
+        self.wait(lambda: self.states(active) == [("up", True, 0)] * 3, "the fenced director is back and knows the drain")
         standby.run("systole", "lvs", "restore", REAL, timeout=120)
         self.wait_until_served()
