@@ -25,8 +25,8 @@ class Generated(unittest.TestCase):
             self.fail("\n".join(failures))
 
     def test_filesystem(self):
-        # In the last two, a parent of the directory is bound recursively on itself.
-        self.assert_seeds_pass("filesystem", [*range(1, 37), 194367317, 194367355])
+        parent_bound_on_itself, unmount_reaches_others = (194367317, 194367355), (4622863, 4622942)
+        self.assert_seeds_pass("filesystem", [*range(1, 37), *parent_bound_on_itself, *unmount_reaches_others])
 
     def test_ip(self):
         # In the last two, the address and the next one are local already, and a rule selects the interface.

@@ -270,7 +270,11 @@ class Planner {
   bool is_harmless(const Node& node) const {
     const std::vector<Node*> victims = victims_of(node);
     if (victims.empty() || &node == own_) return true;
-    if (!node.is_cover()) return node.parent->is_owned() || !is_same_file_system(node);
+    // Only a parent that is the resource's may be isolated. On a copy that stays, the unmount of a
+    // submount would propagate to the original.
+    if (!node.is_cover()) {
+      return node.parent->is_owned() || claim_.images.contains(node.mount->number);
+    }
     // No path leads to the parent of a cover, so that one cannot be isolated.
     const Node* bottom = node.parent;
     while (bottom->is_cover() && bottom->parent->is_owned() && bottom != &node)
@@ -297,10 +301,21 @@ class Planner {
     return one.parent->mount->peer_group == other.parent->mount->peer_group;
   }
 
+  /// Whether both show the same directory on the same mount point, as a recursive bind mount leaves
+  /// them. They need not be linked by propagation any more.
+  static bool are_clones(const Node& one, const Node& other) {
+    return one.mount->number == other.mount->number && one.mount->root == other.mount->root &&
+           one.parent != nullptr && other.parent != nullptr &&
+           one.parent->mount->number == other.parent->mount->number && one.place() == other.place();
+  }
+
   /// Whether the mount was made on the resource, so that all its followers are mere copies. A table
   /// lists an original before its copies, but nothing tells the order between two namespaces.
-  static bool began_in_resource(const Node& node, const std::vector<Node*>& followers) {
+  bool began_in_resource(const Node& node, const std::vector<Node*>& followers) const {
     const Node* first = &node;
+    for (const Node& other : nodes_) {
+      if (other.space == node.space && &other < first && are_clones(node, other)) first = &other;
+    }
     for (const Node* follower : followers) {
       if (follower->space == node.space) first = std::min(first, follower);
     }
