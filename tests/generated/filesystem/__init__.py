@@ -13,6 +13,7 @@ JOBS = 8  # A failing stop waits most of the time.
 # Seconds for a stop. A stop that must fail takes all of them, so the first attempt is short.
 SHORT, LONG, FOR_DEBIAN = 2, 20, 4
 MANUAL = pathlib.Path(__file__).resolve().parents[3] / "doc/admin/agents.md"
+LEFT_MOUNT = "stop left a mount that Debian's agent safely removed"
 SECOND_MOUNT = "That mount is outside of the cluster's control, and would go on writing to the disk after a failover."
 COVERED_COPY = "A covered copy stays if the unmount of its submounts could propagate to an original"
 HIDDEN_MOUNT = "stop fails if the resource's own mount has a submount and is hidden by a mount over a parent directory"
@@ -65,7 +66,7 @@ def check_plan(plan: Plan, options: Options, stop_timeout: int) -> Report:
         elif ours.only_covered_copies and is_in_manual(COVERED_COPY):
             ours.report.verdicts.add("stop: only Debian's agent removed a covered copy, but the manual says why that is unsafe")
         else:
-            ours.report.fail("stop left a mount that Debian's agent safely removed", ours.leftovers[0])
+            ours.report.fail(LEFT_MOUNT, ours.leftovers[0])
     return ours.report
 
 
@@ -76,8 +77,8 @@ def check_seed(seed: int, options: Options) -> Report:
     if kind in DISKS and not disks.is_supported(FSTYPES.get(kind, kind)):
         return Report(verdicts={f"skipped: this machine lacks {FSTYPES.get(kind, kind)}, its mkfs or loop devices"})
     report = check_plan(plan, options, SHORT)
-    # On a loaded machine the short timeout can fail a stop. Harm and false success are never tried again.
-    if report.failures and all(kind.startswith("stop failed") for kind, _ in report.failures):
+    # On a loaded machine a stop can run out of the short timeout. Harm and false success are never tried again.
+    if report.failures and all(kind.startswith("stop failed") or kind == LEFT_MOUNT for kind, _ in report.failures):
         report = check_plan(plan, options, LONG)
         if not report.failures:
             report.verdicts.add("stop: passed only with the long timeout")

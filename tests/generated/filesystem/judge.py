@@ -60,18 +60,12 @@ class Judge:
         return {each.id for each in self.before.values()
                 if each.parent in parents and kernel.mount_point(self.before, each) == point}
 
-    def shows_resource(self, each: Mount) -> bool:
-        """Whether a mount shows a part of the resource's file system. A bind resource has no file system of its own."""
-        if self.world.kind in BINDS or each.device != self.world.history.device or not self.world.superblock.is_active():
-            return False
-        return self.world.kind != "subvolume" or f"{each.root}/".startswith("/own/")
-
     def removable(self) -> set[int]:
         """The mounts that a stop may remove: the resource's, and what is mounted on them. All others are foreign."""
         history = self.world.history
         newer = [each for each in self.before.values() if each.id not in history.older]
         found = self.copies | self.find_copies(self.duplicate)
-        found |= {each.id for each in self.before.values() if self.shows_resource(each)}
+        found |= {each.id for each in self.before.values() if self.world.shows_resource(each)}
         # A mount below a bind resource also appears below its source, where nobody can tell it from an original.
         found |= {each.id for each in newer if kernel.mount_point(self.before, each) in history.submounts}
         while True:
@@ -193,7 +187,7 @@ class Judge:
                     process.step.how != "file in flight" and not process.is_dead()]
         if not world.superblock.is_active():
             return []
-        left = self.remaining({each.id for each in self.before.values() if self.shows_resource(each)} | world.history.held)
+        left = self.remaining({each.id for each in self.before.values() if self.world.shows_resource(each)} | world.history.held)
         if world.kind == "subvolume" and any(each.device == world.history.device and each.root == "/other"
                                              for each in self.before.values()):
             return left
@@ -205,18 +199,23 @@ class Judge:
             return self.remaining(self.copies) or ["the kernel has not released the tmpfs"]
         return self.remaining(self.copies | self.world.history.held)
 
+    def is_hidden(self, each: Mount) -> bool:
+        """Whether a remaining mount is under a mount over a parent directory."""
+        return any(other.parent == each.parent and each.target.startswith(other.target + "/") for other in self.after.values())
+
     def left_only_covered_copies(self) -> bool:
-        """Whether each remaining copy has both a mount on top of it and a submount."""
+        """Whether each remaining copy has a submount, and a mount on top of it or over a parent directory."""
+        def is_excused(copy: Mount) -> bool:
+            targets = {child.target for child in self.after.values() if child.parent == copy.id}
+            return bool(targets - {copy.target}) and (copy.target in targets or self.is_hidden(copy))
+
         left = [self.after[number] for number in self.copies & self.after.keys()]
-        return bool(left) and all({child.target == each.target for child in self.after.values() if child.parent == each.id} ==
-                                  {True, False} for each in left)
+        return bool(left) and all(map(is_excused, left))
 
     def left_hidden_with_submount(self) -> bool:
         """Whether the resource's own mount remains, with a submount, under a mount over a parent directory."""
         own = self.after.get(self.own.id) if self.own else None
-        mounts = self.after.values()
-        return own is not None and any(each.parent == own.id for each in mounts) and any(
-            each.parent == own.parent and own.target.startswith(each.target + "/") for each in mounts)
+        return own is not None and any(each.parent == own.id for each in self.after.values()) and self.is_hidden(own)
 
     def untrue_stop(self, code: int) -> Findings:
         """Judges the exit code of a stop. It must be the first look after the action."""

@@ -175,12 +175,18 @@ class World:
                                        if each.id not in before and each.parent == under}
 
     def is_inside(self, mounts: Mounts, number: int) -> bool:
-        """Whether a mount is on the resource's mount point in any namespace, or below such a mount."""
+        """Whether a mount is on the resource's mount point in any namespace or shows its file system, or is below such a mount."""
         while number in mounts and number not in self.history.older and mounts[number].parent != number:
-            if kernel.mount_point(mounts, mounts[number]) == self.history.point:
+            if kernel.mount_point(mounts, mounts[number]) == self.history.point or self.shows_resource(mounts[number]):
                 return True
             number = mounts[number].parent
         return False
+
+    def shows_resource(self, each: Mount) -> bool:
+        """Whether a mount shows a part of the resource's file system. A bind resource has no file system of its own."""
+        if self.kind in BINDS or each.device != self.history.device or not self.superblock.is_active():
+            return False
+        return self.kind != "subvolume" or f"{each.root}/".startswith("/own/")
 
     def process(self, step: Step) -> None:
         """Starts a process, which may be the first of a container."""
