@@ -67,6 +67,31 @@ TEST(FilesystemPlan, LeavesCopy_ItHasSubmountAndDiskIsNotOwned) {
   EXPECT_EQ(owned_ids(plan_for({}, {container}, whole_disk())), (std::vector{kOwnId, 11, 12}));
 }
 
+TEST(FilesystemPlan, LeavesSubmountOfCopy_ItsUnmountWouldReachTheOriginal) {
+  // The root's tree is bound on /data/root, and the container has a mount of its own in the copy.
+  const Mounts host = {line(6, 1, 3, "/shm"), line(7, kOwnId, kRootDisk, "/data/root", {1}),
+                       line(8, 7, 3, "/data/root/shm")};
+  const Mounts container = {line(10, 0, kRootDisk, "/", {0, 1}),
+                            line(11, 10, kDataDisk, "/data", {0, 2}),
+                            line(12, 11, kRootDisk, "/data/root", {1}),
+                            line(13, 12, 3, "/data/root/shm"), line(14, 12, 4, "/data/root/tmp")};
+  const Plan plan = plan_for(host, {container});
+  ASSERT_EQ(plan.steps.size(), 3U);
+  for (const Step& step : plan.steps) EXPECT_EQ(step.space, 0U) << step.mount.id;
+}
+
+TEST(FilesystemPlan, IsolatesParent_SubmountIsCloneOfOlderMount) {
+  // The bound tree is a slave of its original, and the master of a further clone.
+  const Plan plan =
+      plan_for({line(6, 1, 3, "/shm"), line(7, kOwnId, kRootDisk, "/data/root", {7, 1}),
+                line(8, 7, 3, "/data/root/shm"), line(9, 1, kRootDisk, "/clone", {0, 7}),
+                line(10, 9, 3, "/clone/shm")},
+               {});
+  ASSERT_FALSE(plan.steps.empty());
+  EXPECT_EQ(plan.steps[0].mount.id, 8);
+  EXPECT_EQ(plan.steps[0].isolate.value_or(Mount{}).id, 7);
+}
+
 TEST(FilesystemPlan, SparesMount_AnotherResourceOwnsIt) {
   Claim claim = whole_disk();
   claim.spared = {6};
