@@ -153,6 +153,13 @@ class Planner {
     return followers;
   }
 
+  /// Whether the mount is older than all of the resource's mounts under it. It was there first
+  /// then, and the kernel has slid propagated copies under it.
+  static bool predates_resource(const Node& node) {
+    return std::ranges::none_of(ancestors_of(node),
+                                [&](const Node* up) { return up->is_owned() && up < &node; });
+  }
+
   void take_tree_and_copies() {
     const std::vector<Node*> tree = tree_of(*own_);
     for (Node* node : tree) node->owner = Owner::kDirectory;
@@ -160,7 +167,8 @@ class Planner {
       for (Node* follower : followers_of(*node)) {
         const bool is_copy = follower->mount->number == node->mount->number &&
                              follower->mount->root == node->mount->root;
-        if (is_copy && (node == own_ || follower->parent->is_owned())) take(*follower);
+        const bool is_on_copy = follower->parent->is_owned() && !predates_resource(*follower);
+        if (is_copy && (node == own_ || is_on_copy)) take(*follower);
       }
     }
   }
