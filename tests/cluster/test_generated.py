@@ -27,7 +27,8 @@ class Generated(unittest.TestCase):
     def test_filesystem(self):
         parent_bound_on_itself, unmount_reaches_others = (194367317, 194367355), (4622863, 4622942)
         copies_under_older_mount = 75775715
-        self.assert_seeds_pass("filesystem", [*range(1, 37), *parent_bound_on_itself, *unmount_reaches_others, copies_under_older_mount])
+        self.assert_seeds_pass("filesystem",
+                               [*range(1, 37), *parent_bound_on_itself, *unmount_reaches_others, copies_under_older_mount])
 
     def test_ip(self):
         # In the last two, the address and the next one are local already, and a rule selects the interface.

@@ -55,7 +55,8 @@ def resources():
                         for method, address in ADDRESSES.items())
     # The addresses must not return to the fenced director, which boots without the route to the NAT client.
     sticky = '<meta_attributes id="ips-meta"><nvpair id="ips-sticky" name="resource-stickiness" value="100"/></meta_attributes>'
-    return clone("lb", f'<group id="tables">{directors}</group>', interleave="true") + f'<group id="ips">{sticky}{addresses}</group>'
+    tables = clone("lb", f'<group id="tables">{directors}</group>', interleave="true")
+    return f'{tables}<group id="ips">{sticky}{addresses}</group>'
 
 
 CONSTRAINTS = ('<rsc_order id="table-first" first="lb" then="ips"/>'

@@ -38,7 +38,7 @@ class History:
     detached: int = -1  # The resource's own mount, if it is one of them.
 
 
-class World:
+class World:  # pylint: disable=too-many-public-methods  # Each action of a step is one.
     """The mounts, containers and processes of one arrangement."""
 
     # pylint: disable=too-many-instance-attributes  # These are the parts of an arrangement.
@@ -175,7 +175,7 @@ class World:
                                        if each.id not in before and each.parent == under}
 
     def is_inside(self, mounts: Mounts, number: int) -> bool:
-        """Whether a mount is on the resource's mount point in any namespace or shows its file system, or is below such a mount."""
+        """Whether a mount is on the resource's mount point in any namespace, shows its file system, or is below these."""
         while number in mounts and number not in self.history.older and mounts[number].parent != number:
             if kernel.mount_point(mounts, mounts[number]) == self.history.point or self.shows_resource(mounts[number]):
                 return True
