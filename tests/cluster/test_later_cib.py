@@ -67,6 +67,29 @@ class LaterCib(ClusterTest):
         node.run("attrd_updater", "--utilization", "--name", "cpu", "--update", "4", "--wait=local")
         self.assertIn("node1 capacity: cpu=4", node.run("crm_simulate", "--live-check", "--show-utilization").stdout)
 
+    def test_crm_attribute_sets_a_transient_capacity_and_waits(self) -> None:
+        node, other = self.lab.node("node2"), self.lab.node("node1")
+        capacity = ("crm_attribute", "--node", "node2", "--lifetime", "reboot", "--utilization", "--name", "ram")
+        node.run(*capacity, "--update", "8", "--wait=cluster")
+        self.assertEqual(other.run(*capacity, "--query", "--quiet").stdout, "8\n")
+        node.run(*capacity, "--delete", "--wait=cluster")
+        self.assertEqual(other.run(*capacity, "--query", check=False).returncode, 105)
+
+    def test_crm_mon_names_its_node_and_the_state_of_the_supervisor(self) -> None:
+        status = self.lab.node("node2").run("crm_mon", "--output-as=xml").stdout
+        self.assertRegex(status, '<last_update [^>]*origin="node2"')
+        self.assertRegex(status, '<stack [^>]*pacemakerd-state="running"')
+
+    def test_an_attribute_of_a_resource_is_set_and_deleted(self) -> None:
+        node = self.lab.node("node2")
+        node.run("cibadmin", "--create", "--scope", "resources", "--xml-text",
+                 '<primitive id="described" class="ocf" provider="pacemaker" type="Dummy"/>')
+        element = ("crm_resource", "--resource", "described", "--element")
+        node.run(*element, "--set-parameter", "description", "--parameter-value", "text")
+        self.assertEqual(node.run(*element, "--get-parameter", "description").stdout, "text\n")
+        node.run(*element, "--delete-parameter", "description")
+        self.assertIn("not found", node.run(*element, "--get-parameter", "description").stdout)
+
     def test_an_unknown_schema_keeps_the_node_out_and_its_file_unchanged(self) -> None:
         node = self.lab.node("node3")
         node.run("pacemakerd", "--shutdown")

@@ -13,6 +13,8 @@ from test_inputs import ROOT, cib, dated, pairs
 
 
 class XmlTest(test_inputs.ToolTest):
+    """Adds the handling of XML output to the tests of tools."""
+
     def xml(self, command, code=0, **variables):
         """Runs a command with XML output, validates that against the API's schema, and returns its root."""
         tool, _, words = command.partition(" ")
@@ -23,13 +25,17 @@ class XmlTest(test_inputs.ToolTest):
         return root
 
     def edit(self, old, new):
+        """Replaces text in the CIB."""
         text = self.file.read_text()
         self.assertIn(old, text)
         self.file.write_text(text.replace(old, new))
 
 
 class Listings(XmlTest):
+    """The three forms of --list-options."""
+
     def listing(self, command):
+        """Checks what holds for every listing, and returns its parameters by name."""
         parameters = list(self.xml(command, CIB_file="missing").iterfind("resource-agent/parameters/parameter"))
         by_name = {each.get("name"): each for each in parameters}
         self.assertEqual(len(by_name), len(parameters))
@@ -81,6 +87,8 @@ class Listings(XmlTest):
 
 
 class Status(XmlTest):
+    """The newer attributes and options of crm_mon."""
+
     def test_maintenance_differs_from_unmanaged(self):
         self.file.write_text(cib(pairs("meta_attributes", {"is-managed": "false"})))
         self.shell("crm_resource -r stack --meta -p maintenance -v true")
@@ -121,6 +129,8 @@ class Status(XmlTest):
 
 
 class Changes(XmlTest):
+    """The newer options that change a CIB."""
+
     def test_an_attribute_of_the_element(self):
         self.assertEqual(self.shell("crm_resource -r db --element -g class"), "ocf\n")
         self.shell("crm_resource -r db --element -p description -v text")
@@ -132,7 +142,8 @@ class Changes(XmlTest):
 
     def test_a_bad_attribute_of_the_element_changes_nothing(self):
         before = self.file.read_text()
-        for words, code in (("-p id -v web", 64), ("-d id", 64), ("-p 'a b' -v c", 64), ("-p colour -v red", 78), ("-d type", 78)):
+        for words, code in (("-p id -v web", 64), ("-d id", 64), ("-p 'a b' -v c", 64),
+                            ("-p colour -v red", 78), ("-d type", 78)):
             self.shell(f"crm_resource -r db --element {words}", code)
             self.assertEqual(self.file.read_text(), before)
 
@@ -183,6 +194,8 @@ class Changes(XmlTest):
 
 
 class Formats(XmlTest):
+    """The tools that gained --output-as."""
+
     def test_crm_ticket(self):
         self.file.write_text(cib(constraints="""<rsc_ticket id="one" ticket="T" rsc="web"/><rsc_ticket id="set" ticket="T">
             <resource_set id="s"><resource_ref id="stack"/></resource_set></rsc_ticket>"""))
@@ -229,7 +242,10 @@ class Formats(XmlTest):
 
 
 class Verify(XmlTest):
+    """The messages and verdicts of crm_verify."""
+
     def make_newer(self):
+        """Gives the CIB the feature set of Pacemaker 3.0.0."""
         self.edit('crm_feature_set="3.16.1" epoch', 'crm_feature_set="3.20.0" epoch')
 
     def test_the_reasons_are_in_the_xml_without_verbosity(self):
