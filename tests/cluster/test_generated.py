@@ -25,7 +25,7 @@ class Generated(unittest.TestCase):
             self.fail("\n".join(failures))
 
     def test_filesystem(self):
-        parent_bound_on_itself, unmount_reaches_others = (194367317, 194367355), (4622863, 4622942)
+        parent_bound_on_itself, unmount_reaches_others = (194367317, 194367355), (4622863, 4622942, 255547486)
         copies_under_older_mount = 75775715
         self.assert_seeds_pass("filesystem",
                                [*range(1, 37), *parent_bound_on_itself, *unmount_reaches_others, copies_under_older_mount])

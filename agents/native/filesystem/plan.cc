@@ -268,8 +268,17 @@ class Planner {
   /// The mounts of others that the kernel would remove together with the node.
   std::vector<Node*> victims_of(const Node& node) const {
     std::vector<Node*> victims = followers_of(node);
-    std::erase_if(victims, [](const Node* each) {
-      return each->is_owned() || !std::ranges::all_of(each->children, &Node::is_cover);
+    // A submount protects its parent only while it is there. The submounts of a cover go first, and
+    // their unmounts can propagate to it.
+    const auto protects = [&](const Node* child) {
+      if (child->is_cover()) return false;
+      return !node.is_cover() || std::ranges::none_of(node.children, [&](const Node* own) {
+        const std::vector<Node*> followers = followers_of(*own);
+        return std::ranges::find(followers, child) != followers.end();
+      });
+    };
+    std::erase_if(victims, [&](const Node* each) {
+      return each->is_owned() || std::ranges::any_of(each->children, protects);
     });
     return victims;
   }
