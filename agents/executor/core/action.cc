@@ -42,7 +42,7 @@ OperationRecord record_of(const Action& action) {
           .run = action.run,
           .reported = action.reported,
           .last_code = action.last_code,
-          .last_status = action.last_status,
+          .last_status = action.cancelled ? model::ExecutionStatus::kCancelled : action.last_status,
           .last_run = action.last_run,
           .last_change = action.last_change};
 }

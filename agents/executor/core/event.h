@@ -14,6 +14,9 @@ namespace systole::executor {
 struct ClientRegistered {
   ClientId client{};
   bool confirms = false;
+  /// The client replaces all earlier ones as the controller, as a new connection to a remote node
+  /// does. Results that were held for them are dropped, and their confirmations no longer count.
+  bool takes_over = false;
 };
 struct ClientGone {
   ClientId client{};

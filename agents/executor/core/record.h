@@ -21,6 +21,7 @@ struct OperationRecord {
   RunId run{};  ///< 0: no agent runs for it
   bool reported = false;
   model::ExitCode last_code = model::ExitCode::kUnknown;
+  /// kCancelled, which no run leaves here, means that the operation ends with its current run.
   model::ExecutionStatus last_status = model::ExecutionStatus::kUnknown;
   std::chrono::seconds last_run{0};
   std::chrono::seconds last_change{0};

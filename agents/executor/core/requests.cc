@@ -43,6 +43,7 @@ void cancel(Step& step, Action& action) {
     return;
   }
   action.cancelled = true;
+  step.effects.push_back(Persist{record_of(action)});
   step.effects.push_back(StopAgent{.run = action.run});
 }
 
@@ -111,9 +112,26 @@ void cancel_recurring(Step& step, const std::string& resource) {
   for (const CallId call : recurring) cancel(step, step.state.actions.at(call));
 }
 
+void dismiss_controllers(Step& step) {
+  for (auto& [id, client] : step.state.clients) client.confirms = false;
+  for (const auto& [id, result] : step.state.held) step.effects.emplace_back(Forget{id});
+  step.state.held.clear();
+  step.state.confirmation_expected = false;
+  persist_counters(step);
+}
+
+/// The monitor that runs ends with its resource, also if this process dies before it does.
+void persist_as_cancelled(Step& step, const Action& running) {
+  if (!running.operation.recurring()) return;
+  Action cancelled = running;
+  cancelled.cancelled = true;
+  step.effects.emplace_back(Persist{record_of(cancelled)});
+}
+
 }  // namespace
 
 void on_client_registered(Step& step, const ClientRegistered& event) {
+  if (event.takes_over) dismiss_controllers(step);
   step.state.clients[event.client] = {.confirms = event.confirms};
   if (event.confirms && !step.state.confirmation_expected) {
     step.state.confirmation_expected = true;
@@ -170,7 +188,9 @@ void on_unregister(Step& step, const UnregisterResource& event) {
   const bool busy = found->second.running.has_value();
   answer(step, event.client, event.call, busy ? Answer::kEndsLater : Answer::kOk);
   for (const CallId call : idle_actions(step.state, event.resource)) cancel_idle(step, call, true);
-  if (!busy) {
+  if (busy) {
+    persist_as_cancelled(step, step.state.actions.at(*found->second.running));
+  } else {
     step.state.resources.erase(event.resource);
     step.effects.push_back(Forget{event.resource});
   }

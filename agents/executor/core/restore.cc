@@ -14,6 +14,7 @@ Action action_of(const OperationRecord& record) {
   action.reported = record.reported;
   action.last_code = record.last_code;
   action.last_status = record.last_status;
+  action.cancelled = record.last_status == model::ExecutionStatus::kCancelled;
   action.last_run = record.last_run;
   action.last_change = record.last_change;
   return action;

@@ -9,6 +9,7 @@ systole_library(agents_executor_shell
     fencer_devices.cc
     finder_client.cc
     journal.cc
+    local_transport.cc
     mount_events.cc
     record_codec.cc
     secrets.cc

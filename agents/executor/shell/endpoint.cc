@@ -120,23 +120,20 @@ client::ExecutorResult wire_result(const OperationResult& result) {
 
 }  // namespace
 
-base::Result<void> Endpoint::start(daemon::EventLoop& loop, const std::string& name) {
-  base::Result<std::unique_ptr<ipc::Server>> server = ipc::Server::start(
-      loop, name,
+base::Result<void> Endpoint::start(std::shared_ptr<Transport> transport) {
+  transport_ = std::move(transport);
+  return transport_->start(
       {.on_connect = [this](const ipc::Peer& peer) { on_connect(peer); },
        .on_request = [this](const ipc::Peer& peer,
                             const ipc::Message& message) { on_request(peer, message); },
        .on_disconnect = [this](const ipc::Peer& peer) { on_disconnect(peer); }});
-  if (!server) return server.error();
-  server_ = std::move(*server);
-  return {};
 }
 
 void Endpoint::on_connect(const ipc::Peer& peer) {
   Document event = Document::create(wire::kNotify);
   event.root().set_attribute("lrmd_origin", "executor");
   event.root().set_attribute("lrmd_op", wire::kOpNewClient);
-  tell_all(event.compact());
+  tell_all(event);
   clients_[client_id(peer)] = Client{};
 }
 
@@ -219,11 +216,9 @@ void Endpoint::dispatch(const Request& request, Element command, const ipc::Peer
 
 void Endpoint::register_client(const Request& request, Element command, const ipc::Peer& peer) {
   const std::string version = text_attribute(command, "lrmd_protocol_version");
-  int rc = 0;
-  if (!is_understood(version)) rc = -EPROTO;
-  if (base::parse_bool(command.attribute_or("lrmd_is_ipc_provider", "false")).value_or(false)) {
-    rc = -EPROTONOSUPPORT;
-  }
+  const Admission admission =
+      is_understood(version) ? transport_->admit(peer, command) : Admission{.rc = -EPROTO};
+  const int rc = admission.rc;
   Document reply = reply_document(request, rc);
   reply.root().set_attribute("lrmd_op", wire::kOpRegister);
   reply.root().set_attribute("lrmd_clientid", peer.uuid);
@@ -231,16 +226,17 @@ void Endpoint::register_client(const Request& request, Element command, const ip
   Client& client = clients_[request.client];
   if (rc == 0) {
     client.name = text_attribute(command, "lrmd_clientname");
-    // Only who may run operations may hold back their results.
-    client.answers_as_events =
-        peer.privileged && text_attribute(command, "systole_answers") == "event";
+    client.answers_as_events = admission.confirms;
     client.registered = true;
-    base::log(LogLevel::kInfo, "client ", client.name, " (process ", peer.pid, ") registered");
+    if (peer.pid != 0) {
+      base::log(LogLevel::kInfo, "client ", client.name, " (process ", peer.pid, ") registered");
+    }
   }
   answer(request, reply);
   if (rc == 0) {
-    executor_.feed(
-        ClientRegistered{.client = request.client, .confirms = client.answers_as_events});
+    executor_.feed(ClientRegistered{.client = request.client,
+                                    .confirms = admission.confirms,
+                                    .takes_over = admission.takes_over});
   }
 }
 
@@ -373,10 +369,10 @@ void Endpoint::answer(const Request& request, int rc) {
 void Endpoint::answer(const Request& request, const Document& reply) {
   base::Result<void> sent;
   if (request.expects_response) {
-    sent = server_->respond(connection_id(request.client), request.id, reply.compact());
+    sent = transport_->respond(connection_id(request.client), request.id, reply);
   } else {
     reply.root().set_attribute("lrmd_async_id", request.async_id);
-    sent = server_->send_event(connection_id(request.client), reply.compact());
+    sent = transport_->send_event(connection_id(request.client), reply);
   }
   if (!sent) {
     base::log(LogLevel::kWarning, "cannot answer '", request.op, "': ", sent.error().message);
@@ -399,7 +395,7 @@ void Endpoint::announce(const Announce& announce) {
   root.set_attribute("lrmd_callid", announce.call.value());
   root.set_attribute("lrmd_op", notice_operation(announce.notice));
   if (!announce.resource.empty()) root.set_attribute("lrmd_rsc_id", announce.resource);
-  tell_all(event.compact());
+  tell_all(event);
 }
 
 void Endpoint::deliver(const Deliver& deliver) {
@@ -411,7 +407,7 @@ void Endpoint::deliver(const Deliver& deliver) {
       std::erase_if(receivers, [&](ipc::ConnectionId each) { return each != only; });
     }
     if (receivers.empty()) continue;
-    server_->broadcast(receivers, client::completion_event(result, numbered).compact());
+    transport_->broadcast(receivers, client::completion_event(result, numbered));
   }
 }
 
@@ -425,10 +421,10 @@ std::vector<ipc::ConnectionId> Endpoint::registered(bool answers_as_events) cons
   return found;
 }
 
-void Endpoint::tell_all(const std::string& text) {
+void Endpoint::tell_all(const Document& event) {
   for (const bool kind : {false, true}) {
     const std::vector<ipc::ConnectionId> receivers = registered(kind);
-    if (!receivers.empty()) server_->broadcast(receivers, text);
+    if (!receivers.empty()) transport_->broadcast(receivers, event);
   }
 }
 

@@ -8,6 +8,7 @@
 #include "agents/executor/core/effect.h"
 #include "agents/executor/core/event.h"
 #include "agents/executor/core/state.h"
+#include "agents/executor/shell/transport.h"
 #include "lib/base/result.h"
 #include "lib/ipc/server.h"
 #include "lib/xml/document.h"
@@ -36,7 +37,7 @@ class Endpoint {
   explicit Endpoint(Executor executor) : executor_(std::move(executor)) {}
 
   /// Serves from now on. kExists when another executor does.
-  base::Result<void> start(daemon::EventLoop& loop, const std::string& name);
+  base::Result<void> start(std::shared_ptr<Transport> transport);
 
   void reply(const Reply& reply);
   void announce(const Announce& announce);
@@ -76,12 +77,12 @@ class Endpoint {
   void answer(const Request& request, int rc);
   void answer(const Request& request, const xml::Document& reply);
   std::vector<ipc::ConnectionId> registered(bool answers_as_events) const;
-  void tell_all(const std::string& text);
+  void tell_all(const xml::Document& event);
 
   Executor executor_;
   std::map<ClientId, Client> clients_;
   std::map<CallId, Request> pending_;
-  std::unique_ptr<ipc::Server> server_;  // Last: it must go before what its handlers use.
+  std::shared_ptr<Transport> transport_;  // Last: it must go before what its handlers use.
 };
 
 }  // namespace systole::executor

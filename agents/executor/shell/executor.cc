@@ -166,7 +166,9 @@ void Executor::take_up() {
 }
 
 base::Result<void> Executor::serve() {
-  if (base::Result<void> done = endpoint_.start(loop_, options_.endpoint); !done) return done;
+  std::shared_ptr<Transport> transport = std::move(options_.transport);
+  if (!transport) transport = local_transport(loop_, options_.endpoint);
+  if (base::Result<void> done = endpoint_.start(std::move(transport)); !done) return done;
   feed(Tick{});
   return {};
 }
@@ -227,6 +229,7 @@ void Executor::record(const base::Result<void>& written) {
   if (!written && !journal_fails_) {
     base::log(LogLevel::kError, written.error().message,
               "; operations go on, but a kill of this process would lose their results");
+    if (options_.on_journal_failure) options_.on_journal_failure();
   } else if (written && journal_fails_) {
     base::log(LogLevel::kNotice, "the journal is written again");
   }

@@ -11,6 +11,7 @@
 #include "agents/executor/shell/agent_runner.h"
 #include "agents/executor/shell/endpoint.h"
 #include "agents/executor/shell/journal.h"
+#include "agents/executor/shell/transport.h"
 #include "agents/executor/shell/watcher.h"
 #include "lib/daemon/event_loop.h"
 #include "lib/ocf/secrets.h"
@@ -23,6 +24,10 @@ struct ExecutorOptions {
   /// Of root, on a file system in memory: what is in it survives the process and not the machine.
   std::string state_folder = "/run/systole-executor";
   std::string endpoint = "lrmd";
+  /// If set, the clients come through this instead of the local endpoint.
+  std::shared_ptr<Transport> transport{};
+  /// Called when the journal begins to lack changes, before any client is told about them.
+  std::function<void()> on_journal_failure{};
   /// The folder of the activity marker (lib/daemon/activity_marker.h); empty for no marker.
   std::string marker_folder{};
   std::string keeper_path{};
@@ -54,6 +59,9 @@ class Executor {
   void end(std::function<void()> ended);
 
   const State& state() const { return state_; }
+
+  /// Whether the journal has every change, so that the next process could continue from it.
+  bool journal_is_current() const { return !journal_fails_; }
 
  private:
   Executor(daemon::EventLoop& loop, ExecutorOptions options, AgentRunner::Managers managers);

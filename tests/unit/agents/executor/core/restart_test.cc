@@ -1,3 +1,5 @@
+#include <functional>
+
 #include "tests/unit/agents/executor/core/core_bench.h"
 
 namespace systole::executor {
@@ -44,6 +46,46 @@ TEST_F(Restart, ResultsAreHeldUntilTheControllerConfirmsThem) {
   bench_.feed(Confirm{.client = ClientId(2), .results = {id}});
   bench_.connect(ClientId(3), true);
   EXPECT_THAT(delivered(), IsEmpty());
+}
+
+TEST_F(Restart, ControllerThatTakesOver_GetsNoEarlierResult_AndAloneConfirms) {
+  bench_.execute({.resource = "web", .action = "start"});
+  bench_.finish(bench_.only<StartAgent>().run);
+  bench_.feed(ClientRegistered{.client = ClientId(2), .confirms = true, .takes_over = true});
+  EXPECT_THAT(delivered(), IsEmpty());
+  const CallId stop = bench_.execute({.resource = "web", .action = "stop"}, ClientId(2));
+  bench_.finish(bench_.only<StartAgent>().run);
+  bench_.feed(Confirm{.client = kController, .results = {bench_.only<Deliver>().result.id}});
+  restart();
+  bench_.connect(ClientId(3), true);
+  EXPECT_THAT(delivered(), ElementsAre(stop));
+}
+
+TEST_F(Restart, NoResultIsHeld_AfterAControllerThatDoesNotConfirmTookOver) {
+  bench_.feed(ClientRegistered{.client = ClientId(2), .takes_over = true});
+  bench_.execute({.resource = "web", .action = "start"}, ClientId(2));
+  bench_.finish(bench_.only<StartAgent>().run);
+  EXPECT_THAT(bench_.state.held, IsEmpty());
+}
+
+TEST_F(Restart, MonitorStaysEnded_IfItWasStillRunning) {
+  const std::vector<std::function<void()>> endings = {
+      [this] { bench_.cancel("web", 10s); },
+      [this] { bench_.execute({.resource = "web", .action = "stop"}); },
+      [this] {
+        bench_.feed(UnregisterResource{kController, bench_.call(), "web"});
+      }};
+  for (const auto& end : endings) {
+    bench_.execute({.resource = "web", .action = "monitor", .interval = 10s});
+    const RunId run = bench_.only<StartAgent>().run;
+    end();
+    ASSERT_THAT(restart(), ElementsAre(run));
+    bench_.connect(kController, true);
+    bench_.finish(run, ExitCode::kNotRunning);
+    EXPECT_EQ(bench_.only<Deliver>().result.result.status, ExecutionStatus::kCancelled);
+    for (const StartAgent& stop : bench_.all<StartAgent>()) bench_.finish(stop.run);
+    ASSERT_THAT(bench_.state.actions, IsEmpty());
+  }
 }
 
 TEST_F(Restart, OperationsGoOn_WhileTheControllerIsAway) {
