@@ -57,6 +57,8 @@ systole_library(crmd_shell
     storage/stamp_file.cc
     adapters/timers.cc
     worker.cc
+    remote/request_log.cc
+    remote/resumable_connection.cc
   DEPS crmd_shell_history crmd_shell_protocol crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
        lib_ocf lib_process lib_remote policy_core
 )

@@ -101,7 +101,11 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
       agents_(loop),
       executor_(loop, {context_.self_name, std::to_string(context_.self.value())}, agents_,
                 [this](Event event) { deliver(std::move(event)); }),
-      remotes_(loop, agents_, [this](Event event) { deliver(std::move(event)); }),
+      remotes_(
+          loop, agents_, [this](Event event) { deliver(std::move(event)); },
+          [this](const std::string& node) {
+            return is_in_maintenance(controller_.document().root(), node);
+          }),
       fencer_(
           loop, [this](Event event) { deliver(std::move(event)); },
           [this](const model::FenceTest& test) { history_.record(test); }) {}

@@ -4,7 +4,6 @@
 
 #include "lib/base/duration.h"
 #include "lib/ipc/client.h"
-#include "lib/remote/client.h"
 
 namespace systole::client {
 namespace {
@@ -31,20 +30,6 @@ class LocalConnection final : public ExecutorConnection {
   std::unique_ptr<ipc::Client> client_;
 };
 
-class RemoteConnection final : public ExecutorConnection {
- public:
-  explicit RemoteConnection(std::unique_ptr<remote::Client> client) : client_(std::move(client)) {}
-
-  Result<void> attach(daemon::EventLoop& loop, Handlers handlers) override {
-    return client_->attach(loop, std::move(handlers.on_message), std::move(handlers.on_end));
-  }
-
-  Result<void> send(const std::string& text) override { return client_->post(text); }
-
- private:
-  std::unique_ptr<remote::Client> client_;
-};
-
 }  // namespace
 
 Result<std::unique_ptr<ExecutorConnection>> connect_to_executor(const std::string& endpoint) {
@@ -52,10 +37,6 @@ Result<std::unique_ptr<ExecutorConnection>> connect_to_executor(const std::strin
       ipc::Client::connect(endpoint, {.connect_timeout = kExecutorConnectTimeout});
   if (!client) return client.error();
   return std::unique_ptr<ExecutorConnection>(new LocalConnection(std::move(*client)));
-}
-
-std::unique_ptr<ExecutorConnection> remote_executor(std::unique_ptr<remote::Client> client) {
-  return std::make_unique<RemoteConnection>(std::move(client));
 }
 
 }  // namespace systole::client

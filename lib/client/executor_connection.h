@@ -9,9 +9,6 @@
 namespace systole::daemon {
 class EventLoop;
 }
-namespace systole::remote {
-class Client;
-}
 
 namespace systole::client {
 
@@ -34,8 +31,5 @@ class ExecutorConnection {
 
 /// To the executor of this node, which serves `endpoint`. Errors as of ipc::Client::connect().
 base::Result<std::unique_ptr<ExecutorConnection>> connect_to_executor(const std::string& endpoint);
-
-/// To the executor of a remote node, over an established connection.
-std::unique_ptr<ExecutorConnection> remote_executor(std::unique_ptr<remote::Client> client);
 
 }  // namespace systole::client

@@ -5,6 +5,7 @@ systole_library(lib_remote
     connection.cc
     frame.cc
     gnutls.cc
+    node_settings.cc
     plain_stream.cc
     tls.cc
   DEPS lib_base lib_daemon lib_ipc lib_process_child

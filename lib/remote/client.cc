@@ -141,17 +141,14 @@ Result<std::string> Client::receive(Duration timeout) {
 }
 
 void Client::expect_signs_of_life(std::chrono::seconds patience) {
-  constexpr int kProbes = 3;
-  const int interval = std::max(1, static_cast<int>(patience.count()) / (kProbes + 1));
-  const int on = 1;
-  const unsigned unanswered = static_cast<unsigned>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(patience).count());
-  const int socket = connection_->fd();
-  ::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
-  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPIDLE, &interval, sizeof interval);
-  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPINTVL, &interval, sizeof interval);
-  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPCNT, &kProbes, sizeof kProbes);
-  ::setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &unanswered, sizeof unanswered);
+  connection_->expect_signs_of_life(patience);
+}
+
+Client::Duration Client::silence() const {
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  if (::getsockopt(connection_->fd(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return {};
+  return Duration(std::min(info.tcpi_last_data_recv, info.tcpi_last_ack_recv));
 }
 
 Result<void> Client::attach(daemon::EventLoop& loop,

@@ -46,6 +46,10 @@ class Client {
   /// lost its power.
   void expect_signs_of_life(std::chrono::seconds patience);
 
+  /// The time since the peer's kernel last sent or acknowledged anything. After the end of the
+  /// connection, this tells a process that has died from a machine that has stopped answering.
+  Duration silence() const;
+
   /// Delivers messages, and once the end of the connection, through `loop`. Both callbacks may
   /// destroy this object. send() goes on to work.
   Result<void> attach(daemon::EventLoop& loop,

@@ -1,5 +1,10 @@
 #include "lib/remote/connection.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -16,7 +21,9 @@ Connection::Connection(process::UniqueFd socket, std::unique_ptr<Stream> stream,
       stream_(std::move(stream)),
       reader_(limits.text_max),
       backlog_max_(limits.backlog_max),
-      reads_ahead_(limits.reads_ahead) {}
+      reads_ahead_(limits.reads_ahead) {
+  if (limits.ordered) reader_.require_order();
+}
 
 Connection::~Connection() {
   if (established_ && !ended_ && flushed()) stream_->finish();
@@ -104,6 +111,20 @@ Result<void> Connection::send(std::string_view text, std::string_view replace_ke
   frame->erase(0, kHeaderSize);
   output_.push_back({std::move(*frame)});
   return established_ ? flush() : Result<void>();
+}
+
+void Connection::expect_signs_of_life(std::chrono::seconds patience) {
+  constexpr int kProbes = 3;
+  const int interval = std::max(1, static_cast<int>(patience.count()) / (kProbes + 1));
+  const int on = 1;
+  const unsigned unanswered = static_cast<unsigned>(
+      std::chrono::duration_cast<std::chrono::milliseconds>(patience).count());
+  const int socket = socket_.get();
+  ::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPIDLE, &interval, sizeof interval);
+  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPINTVL, &interval, sizeof interval);
+  ::setsockopt(socket, IPPROTO_TCP, TCP_KEEPCNT, &kProbes, sizeof kProbes);
+  ::setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &unanswered, sizeof unanswered);
 }
 
 daemon::Readiness Connection::interest() const {

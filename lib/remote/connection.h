@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -26,6 +27,7 @@ class Connection {
     /// Whether it reads on while a message waits for next(). Where it does not, a peer that sends
     /// more than is worked on has to wait, too.
     bool reads_ahead = true;
+    bool ordered = false;  ///< see FrameReader::require_order()
   };
 
   /// `stream` is over `socket`, which is non-blocking.
@@ -62,8 +64,17 @@ class Connection {
   /// Whether everything was sent.
   bool flushed() const { return output_.empty(); }
 
+  /// Bytes that wait to be sent.
+  std::size_t backlog() const { return backlog_; }
+
+  /// Bytes that were received and that next() has not returned yet.
+  std::size_t unread() const { return reader_.waiting(); }
+
   /// Another limit for a peer that is known by now.
   void set_text_max(std::size_t text_max) { reader_.set_text_max(text_max); }
+
+  /// Has the kernel end the connection when the peer's machine is silent for this long.
+  void expect_signs_of_life(std::chrono::seconds patience);
 
   int fd() const { return socket_.get(); }
 

@@ -38,6 +38,7 @@ Result<Header> read_header(std::string_view bytes) {
   std::memcpy(&header, bytes.data(), sizeof header);
   if (header.mark == swapped(kByteOrderMark)) {
     header.version = swapped(header.version);
+    header.id = swapped(header.id);
     header.size_total = swapped(header.size_total);
     header.payload_offset = swapped(header.payload_offset);
     header.size_packed = swapped(header.size_packed);
@@ -129,10 +130,14 @@ Result<std::optional<std::string>> FrameReader::next() {
   if (!complete) return complete.error();
   if (!*complete) return std::optional<std::string>();
   const Header& header = **complete;
+  if (ordered_ && last_id_ && header.id <= *last_id_) {
+    return {Errc::kProtocol, base::cat("message ", header.id, " came after message ", *last_id_)};
+  }
   const std::size_t stored = header.size_total - header.payload_offset;
   Result<std::string> text = unpack(header, rest.substr(header.payload_offset, stored));
   if (!text) return text.error();
   begin_ += header.size_total;
+  last_id_ = header.id;
   return std::optional<std::string>(std::move(*text));
 }
 

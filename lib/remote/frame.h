@@ -36,6 +36,9 @@ class FrameReader {
   /// The largest text accepted from now on.
   void set_text_max(std::size_t text_max) { text_max_ = text_max; }
 
+  /// From now on, a message whose number is not greater than that of the last one is kProtocol.
+  void require_order() { ordered_ = true; }
+
   void add(std::string_view bytes);
 
   /// The next message's text; nothing while it is incomplete. After an error there is no way to
@@ -53,6 +56,8 @@ class FrameReader {
   std::string bytes_;
   std::size_t begin_ = 0;
   std::size_t text_max_;
+  bool ordered_ = false;
+  std::optional<std::uint64_t> last_id_;
 };
 
 }  // namespace systole::remote

@@ -30,12 +30,19 @@ struct GnuTls {
   decltype(&gnutls_priority_init) priority_init = nullptr;
   decltype(&gnutls_priority_set) priority_set = nullptr;
   decltype(&gnutls_psk_allocate_client_credentials) psk_allocate_client_credentials = nullptr;
+  decltype(&gnutls_psk_allocate_server_credentials) psk_allocate_server_credentials = nullptr;
   decltype(&gnutls_psk_free_client_credentials) psk_free_client_credentials = nullptr;
+  decltype(&gnutls_psk_free_server_credentials) psk_free_server_credentials = nullptr;
   decltype(&gnutls_psk_set_client_credentials) psk_set_client_credentials = nullptr;
+  decltype(&gnutls_psk_set_server_credentials_function) psk_set_server_credentials_function =
+      nullptr;
+  decltype(&gnutls_psk_set_server_known_dh_params) psk_set_server_known_dh_params = nullptr;
   decltype(&gnutls_record_get_direction) record_get_direction = nullptr;
   decltype(&gnutls_record_recv) record_recv = nullptr;
   decltype(&gnutls_record_send) record_send = nullptr;
   decltype(&gnutls_sec_param_to_pk_bits) sec_param_to_pk_bits = nullptr;
+  decltype(&gnutls_session_get_ptr) session_get_ptr = nullptr;
+  decltype(&gnutls_session_set_ptr) session_set_ptr = nullptr;
   decltype(&gnutls_strerror) strerror = nullptr;
   decltype(&gnutls_transport_set_int2) transport_set_int2 = nullptr;
 };

@@ -16,6 +16,7 @@ struct Tls::State {
     if (client != nullptr) tls.anon_free_client_credentials(client);
     if (keyed != nullptr) tls.psk_free_client_credentials(keyed);
     if (server != nullptr) tls.anon_free_server_credentials(server);
+    if (keyed_server != nullptr) tls.psk_free_server_credentials(keyed_server);
   }
   State(const State&) = delete;
   State& operator=(const State&) = delete;
@@ -27,6 +28,8 @@ struct Tls::State {
   gnutls_anon_client_credentials_t client = nullptr;
   gnutls_anon_server_credentials_t server = nullptr;
   gnutls_psk_client_credentials_t keyed = nullptr;
+  gnutls_psk_server_credentials_t keyed_server = nullptr;
+  std::string server_key;
 };
 
 namespace {
@@ -71,14 +74,13 @@ class TlsStream final : public Stream {
   TlsStream& operator=(const TlsStream&) = delete;
 
   Result<std::optional<Wait>> handshake() override {
-    for (;;) {
-      const int code = tls_.handshake(session_);
-      if (code == GNUTLS_E_SUCCESS) return std::optional<Wait>();
-      if (is_pause(code)) return std::optional(direction());
-      // A warning that is no reason to end: GnuTLS wants to be called again.
-      if (tls_.error_is_fatal(code) == 0) continue;
-      return ended(tls_, session_, code);
-    }
+    const int code = tls_.handshake(session_);
+    if (code == GNUTLS_E_SUCCESS) return std::optional<Wait>();
+    if (is_pause(code)) return std::optional(direction());
+    // After a warning GnuTLS wants to be called again. Doing that in a loop here would let a peer
+    // that sends nothing but warnings occupy the thread.
+    if (tls_.error_is_fatal(code) == 0) return std::optional(Wait::kReadable);
+    return ended(tls_, session_, code);
   }
 
   Result<Transfer> read(std::span<char> buffer) override {
@@ -141,7 +143,45 @@ Result<std::shared_ptr<Tls::State>> make_state(Side side, std::string_view excha
   return state;
 }
 
+int find_server_key(gnutls_session_t session, const char* /*name*/, gnutls_datum_t* key) {
+  const GnuTls& tls = **load_gnutls();
+  const std::string& bytes = static_cast<Tls::State*>(tls.session_get_ptr(session))->server_key;
+  // GnuTLS releases the copy with free().
+  key->data = static_cast<unsigned char*>(std::malloc(bytes.size()));
+  if (key->data == nullptr) return -1;
+  std::copy(bytes.begin(), bytes.end(), key->data);
+  key->size = static_cast<unsigned>(bytes.size());
+  return 0;
+}
+
+int set_credentials(const Tls::State& state, gnutls_session_t session) {
+  const auto set = state.tls.credentials_set;
+  if (state.keyed != nullptr) return set(session, GNUTLS_CRD_PSK, state.keyed);
+  if (state.keyed_server != nullptr) return set(session, GNUTLS_CRD_PSK, state.keyed_server);
+  if (state.side == Side::kClient) return set(session, GNUTLS_CRD_ANON, state.client);
+  return set(session, GNUTLS_CRD_ANON, state.server);
+}
+
 }  // namespace
+
+Result<std::shared_ptr<const Tls>> Tls::create_server(const SharedKey& key) {
+  if (key.bytes.empty()) return {Errc::kInvalidArgument, "the shared key is empty"};
+  // The server computes its share before the client has proven anything, so a client must not be
+  // able to choose a group that takes long.
+  Result<std::shared_ptr<State>> made =
+      make_state(Side::kServer,
+                 ":+ECDHE-PSK:+DHE-PSK:+PSK:-GROUP-FFDHE4096:-GROUP-FFDHE6144:-GROUP-FFDHE8192");
+  if (!made) return made.error();
+  State& state = **made;
+  state.server_key = key.bytes;
+  int code = state.tls.psk_allocate_server_credentials(&state.keyed_server);
+  if (code == GNUTLS_E_SUCCESS) {
+    state.tls.psk_set_server_credentials_function(state.keyed_server, find_server_key);
+    code = state.tls.psk_set_server_known_dh_params(state.keyed_server, GNUTLS_SEC_PARAM_MEDIUM);
+  }
+  if (code != GNUTLS_E_SUCCESS) return tls_error(state.tls, "cannot prepare TLS", code);
+  return std::shared_ptr<const Tls>(new Tls(std::move(*made)));
+}
 
 Result<std::shared_ptr<const Tls>> Tls::create(const SharedKey& key) {
   Result<std::shared_ptr<State>> made = make_state(Side::kClient, ":+ECDHE-PSK:+DHE-PSK:+PSK");
@@ -183,13 +223,8 @@ Result<std::unique_ptr<Stream>> Tls::make_stream(int socket) const {
   if (code != GNUTLS_E_SUCCESS) return tls_error(tls, "cannot begin TLS", code);
   auto stream = std::make_unique<TlsStream>(state_, session);
   code = tls.priority_set(session, state_->priorities);
-  if (code == GNUTLS_E_SUCCESS) {
-    code = state_->keyed != nullptr ? tls.credentials_set(session, GNUTLS_CRD_PSK, state_->keyed)
-                                    : tls.credentials_set(session, GNUTLS_CRD_ANON,
-                                                          state_->side == Side::kClient
-                                                              ? static_cast<void*>(state_->client)
-                                                              : static_cast<void*>(state_->server));
-  }
+  tls.session_set_ptr(session, state_.get());
+  if (code == GNUTLS_E_SUCCESS) code = set_credentials(*state_, session);
   if (code != GNUTLS_E_SUCCESS) return tls_error(tls, "cannot begin TLS", code);
   if (state_->prime_bits_min != 0) tls.dh_set_prime_bits(session, state_->prime_bits_min);
   // Who may take how long is the caller's to say.

@@ -31,6 +31,9 @@ class Tls {
   /// The same for the client's side of connections with a shared key.
   static Result<std::shared_ptr<const Tls>> create(const SharedKey& key);
 
+  /// The same for the server's side. It accepts every client that proves that it has the key.
+  static Result<std::shared_ptr<const Tls>> create_server(const SharedKey& key);
+
   /// A stream over `socket`, which must outlive it. It shares this.
   Result<std::unique_ptr<Stream>> make_stream(int socket) const;
 

@@ -8,13 +8,11 @@
 #include "crmd/shell/adapters/agent_traits.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
-#include "lib/daemon/environment.h"
-#include "lib/process/file.h"
+#include "lib/remote/node_settings.h"
 
 namespace systole::crmd {
 namespace {
 
-using base::Errc;
 using base::log;
 using base::LogLevel;
 
@@ -23,15 +21,6 @@ constexpr std::chrono::seconds kAttemptMax{3};
 constexpr std::chrono::seconds kBetweenAttempts{1};
 /// With operations under way nothing is planned: they must not wait long for a node that is gone.
 constexpr std::chrono::seconds kPatience{12};
-constexpr const char* kDefaultKeyFile = "/etc/pacemaker/authkey";
-constexpr const char* kDefaultPort = "3121";
-/// The name by which pacemaker-remoted knows the key.
-constexpr const char* kKeyName = "lrmd";
-
-std::string setting(const char* name, const char* fallback) {
-  const std::string value = daemon::environment(name);
-  return value.empty() ? fallback : value;
-}
 
 std::string parameter(const Operation& operation, std::string_view name) {
   for (const auto& [key, value] : operation.parameters) {
@@ -48,24 +37,17 @@ remote::Address address_of(const Operation& operation) {
     if (address.host.empty()) address.host = host;
   }
   address.port = parameter(operation, "port");
-  if (address.port.empty()) address.port = setting("PCMK_remote_port", kDefaultPort);
+  if (address.port.empty()) address.port = remote::node_port();
   return address;
 }
 
-base::Result<remote::SharedKey> read_key() {
-  const std::string path = setting("PCMK_authkey_location", kDefaultKeyFile);
-  remote::SharedKey key{kKeyName, process::read_file(path).value_or("")};
-  if (key.bytes.empty()) {
-    return {Errc::kNoSuchFile, base::cat("no key for remote nodes can be read from ", path)};
-  }
-  return key;
-}
-
 base::Result<std::unique_ptr<remote::Client>> connect(remote::Address address) {
-  base::Result<remote::SharedKey> key = read_key();
+  base::Result<remote::SharedKey> key = remote::read_node_key();
   if (!key) return key.error();
   address.key = std::move(*key);
-  return remote::Client::connect(address, kAttemptMax);
+  auto client = remote::Client::connect(address, kAttemptMax);
+  if (client) (*client)->expect_signs_of_life(kPatience);
+  return client;
 }
 
 }  // namespace
@@ -108,12 +90,22 @@ void RemoteConnection::start(const Operation& operation) {
 
 void RemoteConnection::dial() {
   retry_.cancel();
+  ++attempt_;
+  connect_in_background(start_->address,
+                        [this](base::Result<std::unique_ptr<remote::Client>> client) {
+                          on_dialled(std::move(client));
+                        });
+}
+
+/// `done` is not called after a hang-up or a new attempt.
+void RemoteConnection::connect_in_background(const remote::Address& address,
+                                             const ResumableConnection::Dialled& done) {
   if (!dialler_) dialler_ = std::make_unique<Worker>();
   const std::weak_ptr<bool> alive = alive_;
-  dialler_->submit([this, alive, address = start_->address, attempt = ++attempt_] {
+  dialler_->submit([this, alive, address, done, attempt = attempt_] {
     auto client = std::make_shared<base::Result<std::unique_ptr<remote::Client>>>(connect(address));
-    loop_.post([this, alive, attempt, client] {
-      if (!alive.expired() && attempt == attempt_) on_dialled(std::move(*client));
+    loop_.post([this, alive, attempt, client, done] {
+      if (!alive.expired() && attempt == attempt_) done(std::move(*client));
     });
   });
 }
@@ -123,14 +115,14 @@ void RemoteConnection::on_dialled(base::Result<std::unique_ptr<remote::Client>> 
     try_again(client.error().message);
     return;
   }
-  (*client)->expect_signs_of_life(kPatience);
   const std::uint64_t attempt = attempt_;
   RemoteProxies::Handlers handlers{
       .send =
           [this, attempt](xml::Document message) {
             if (attempt == attempt_) executor_->forward(std::move(message));
           },
-      .on_shutdown = [this] { handlers_.deliver(event::ShutdownRequested{node_}); }};
+      .on_shutdown = [this] { handlers_.deliver(event::ShutdownRequested{node_}); },
+      .in_maintenance = [this] { return handlers_.in_maintenance(node_); }};
   clients_ = std::make_shared<RemoteProxies>(loop_, node_, std::move(handlers));
   executor_ = std::make_shared<ExecutorAdapter>(
       loop_, ExecutorPlace{node_, node_, true}, agents_,
@@ -138,7 +130,15 @@ void RemoteConnection::on_dialled(base::Result<std::unique_ptr<remote::Client>> 
         if (attempt == attempt_) on_event(std::move(event));
       },
       [clients = clients_](xml::Element message) { clients->on_message(message); });
-  executor_->adopt(client::remote_executor(std::move(*client)));
+  ResumableConnection::Options resumption{
+      .node = node_,
+      .dial =
+          [this, attempt, address = start_->address](const ResumableConnection::Dialled& done) {
+            if (attempt == attempt_) connect_in_background(address, done);
+          },
+      .on_interrupted = [clients = clients_] { clients->close(); }};
+  executor_->adopt(
+      std::make_unique<ResumableConnection>(std::move(*client), std::move(resumption)));
 }
 
 void RemoteConnection::try_again(const std::string& why) {

@@ -12,6 +12,7 @@
 #include "crmd/shell/adapters/agent_catalogue.h"
 #include "crmd/shell/adapters/executor_adapter.h"
 #include "crmd/shell/remote/remote_proxies.h"
+#include "crmd/shell/remote/resumable_connection.h"
 #include "crmd/shell/worker.h"
 #include "lib/base/result.h"
 #include "lib/daemon/event_loop.h"
@@ -23,14 +24,17 @@ namespace systole::crmd {
 /// `monitor` asks the executor behind it for a sign of life, `stop` ends it.
 ///
 /// A node that does not answer yet is tried again as long as the start may take. A connection that
-/// is lost stays lost: the failed monitor says so, and the cluster decides what has to be done
-/// first.
+/// is lost and cannot be resumed (resumable_connection.h) stays lost: the failed monitor says so,
+/// and the cluster decides what has to be done first.
 class RemoteConnection {
  public:
+  using InMaintenance = std::function<bool(const std::string& node)>;
+
   /// Takes results, and what the executor tells.
   struct Handlers {
     std::function<void(OperationResult)> on_result;
     ExecutorAdapter::Deliver deliver;
+    InMaintenance in_maintenance;
   };
 
   /// `loop` and `agents` outlive this.
@@ -61,6 +65,8 @@ class RemoteConnection {
 
   void start(const Operation& operation);
   void dial();
+  void connect_in_background(const remote::Address& address,
+                             const ResumableConnection::Dialled& done);
   void on_dialled(base::Result<std::unique_ptr<remote::Client>> client);
   void on_event(Event event);
   void try_again(const std::string& why);

@@ -15,10 +15,12 @@ std::int64_t seconds_since_epoch() {
 }  // namespace
 
 RemoteConnections::RemoteConnections(daemon::EventLoop& loop, AgentCatalogue& agents,
-                                     ExecutorAdapter::Deliver deliver)
+                                     ExecutorAdapter::Deliver deliver,
+                                     RemoteConnection::InMaintenance in_maintenance)
     : loop_(loop),
       agents_(agents),
       deliver_(std::move(deliver)),
+      in_maintenance_(std::move(in_maintenance)),
       results_(
           loop,
           [this](const ocf::AgentName& agent, AgentCatalogue::Known known) {
@@ -38,7 +40,8 @@ void RemoteConnections::execute(const Operation& operation) {
                                          result.last_rc_change = result.last_run;
                                          results_.push({.receipt = 0, .result = std::move(result)});
                                        },
-                                   .deliver = deliver_});
+                                   .deliver = deliver_,
+                                   .in_maintenance = in_maintenance_});
   }
   connection->execute(operation);
 }

@@ -20,7 +20,8 @@ class RemoteConnections {
  public:
   /// `loop` and `agents` outlive this.
   RemoteConnections(daemon::EventLoop& loop, AgentCatalogue& agents,
-                    ExecutorAdapter::Deliver deliver);
+                    ExecutorAdapter::Deliver deliver,
+                    RemoteConnection::InMaintenance in_maintenance);
 
   /// Does an operation of a connection.
   void execute(const Operation& operation);
@@ -38,6 +39,7 @@ class RemoteConnections {
   daemon::EventLoop& loop_;
   AgentCatalogue& agents_;
   ExecutorAdapter::Deliver deliver_;
+  RemoteConnection::InMaintenance in_maintenance_;
   ResultQueue results_;
   int calls_ = 0;
   std::map<std::string, std::unique_ptr<RemoteConnection>> connections_;  ///< by resource

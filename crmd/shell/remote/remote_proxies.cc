@@ -24,6 +24,12 @@ constexpr std::size_t kClientsMax = 200;
 
 }  // namespace
 
+bool is_in_maintenance(xml::Element cib, const std::string& node) {
+  const xml::Element status = cib.first_child("status");
+  const xml::Element state = status ? status.first_child("node_state", node) : status;
+  return state && state.attribute("node_in_maintenance") == "1";
+}
+
 void RemoteProxies::on_message(xml::Element message) {
   const std::string id(message.attribute_or("lrmd_ipc_session", ""));
   const std::string_view what = message.attribute_or("lrmd_ipc_op", "");
@@ -47,11 +53,14 @@ void RemoteProxies::on_message(xml::Element message) {
 /// Its daemon waits for the answer, and then until the connection is ended, which is when the
 /// cluster has stopped its services. That of Pacemaker 2.1.5 waits for neither: its node is lost.
 void RemoteProxies::shut_down() {
-  log(LogLevel::kNotice, "Remote node ", node_, " wants to leave");
+  // In maintenance mode no service is stopped, so the daemon would wait without end.
+  const bool declined = handlers_.in_maintenance && handlers_.in_maintenance();
+  log(LogLevel::kNotice, "Remote node ", node_, " wants to leave",
+      declined ? "; it is in maintenance mode, so its resources keep running" : "");
   xml::Document answer = xml::Document::create(client::executor_wire::kProxy);
-  answer.root().set_attribute("lrmd_ipc_op", "shutdown_ack");
+  answer.root().set_attribute("lrmd_ipc_op", declined ? "shutdown_nack" : "shutdown_ack");
   handlers_.send(std::move(answer));
-  handlers_.on_shutdown();
+  if (!declined) handlers_.on_shutdown();
 }
 
 void RemoteProxies::open(const std::string& id, const std::string& service) {

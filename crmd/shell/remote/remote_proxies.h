@@ -11,6 +11,9 @@
 
 namespace systole::crmd {
 
+/// Whether the status section of `cib` shows the remote node in maintenance mode.
+bool is_in_maintenance(xml::Element cib, const std::string& node);
+
 /// The clients on one remote node. They find the cluster's services there as on any other node;
 /// what they say comes through the connection, and the daemons of this node answer it.
 class RemoteProxies : public std::enable_shared_from_this<RemoteProxies> {
@@ -18,6 +21,7 @@ class RemoteProxies : public std::enable_shared_from_this<RemoteProxies> {
   struct Handlers {
     std::function<void(xml::Document)> send;  ///< tells the remote node something
     std::function<void()> on_shutdown;        ///< the remote node wants to leave in good order
+    std::function<bool()> in_maintenance{};
   };
 
   /// `loop` outlives this.

@@ -19,13 +19,15 @@ class RemoteProxiesTest : public testing::Test {
   void receive(const xml::Document& message) { proxies_->on_message(message.root()); }
 
   int shutdowns_ = 0;
+  xml::Document cib_ = xml::Document::create("cib");
   std::vector<xml::Document> sent_;
   daemon::EventLoop loop_;
   std::shared_ptr<RemoteProxies> proxies_ = std::make_shared<RemoteProxies>(
       loop_, "far",
       RemoteProxies::Handlers{
           .send = [this](xml::Document message) { sent_.push_back(std::move(message)); },
-          .on_shutdown = [this] { ++shutdowns_; }});
+          .on_shutdown = [this] { ++shutdowns_; },
+          .in_maintenance = [this] { return is_in_maintenance(cib_.root(), "far"); }});
 };
 
 TEST_F(RemoteProxiesTest, WishToLeave_IsAcknowledged_AndPassedOn) {
@@ -34,6 +36,16 @@ TEST_F(RemoteProxiesTest, WishToLeave_IsAcknowledged_AndPassedOn) {
   ASSERT_EQ(sent_.size(), 1U);
   EXPECT_EQ(sent_[0].root().name(), "lrmd_ipc_proxy");
   EXPECT_EQ(sent_[0].root().attribute_or("lrmd_ipc_op", ""), "shutdown_ack");
+}
+
+TEST_F(RemoteProxiesTest, WishToLeave_IsDeclined_InMaintenance) {
+  xml::Element state = cib_.root().append("status").append("node_state");
+  state.set_attribute("id", "far");
+  state.set_attribute("node_in_maintenance", "1");
+  receive(proxy_message("shutdown_req"));
+  EXPECT_EQ(shutdowns_, 0);
+  ASSERT_EQ(sent_.size(), 1U);
+  EXPECT_EQ(sent_[0].root().attribute_or("lrmd_ipc_op", ""), "shutdown_nack");
 }
 
 TEST_F(RemoteProxiesTest, ClientOfUnknownService_IsSentAway) {
