@@ -1,6 +1,7 @@
 # Sub-folders of agents/, lowest first.
 add_subdirectory(alerts)
 add_subdirectory(executor)
+add_subdirectory(remote)
 add_subdirectory(ocf)
 add_subdirectory(native)
 add_subdirectory(command)

@@ -3,6 +3,7 @@
 usage: python3 -m tests.bench.failover --stage DIR [--baseline DIR] [--runs N] [CASE...]
 
   faults   a process is killed, an address is deleted, a mount is removed; Debian's agents with 10 s monitors
+  remote   a process on a remote node is killed; the limit for Systole's daemon is 50 ms
   node     the node that has an address is killed; token 300 ms, fencing included
   overlap  the same recoveries, with and without an unrelated start of 25 s in flight
   agent    start, monitor and stop of ocf:systole:ip and of IPaddr2
@@ -10,7 +11,7 @@ usage: python3 -m tests.bench.failover --stage DIR [--baseline DIR] [--runs N] [
   lvs      one of 500 real servers dies while 20 others hang; ocf:systole:lvs and ldirectord
 
 Debian's Pacemaker must be installed (`./dev deps reference`). The exit status is 1 for a regression: a time that
-is worse than the baseline's, a recovery that waits for the unrelated start, or wake-ups that watching adds.
+is worse than the baseline's or its limit, a recovery that waits for the unrelated start, or wake-ups that watching adds.
 """
 
 import argparse
@@ -41,6 +42,7 @@ MONITOR_SECONDS = 10
 IDLE_RESOURCES = 200
 SLOW_SECONDS = 25
 OVERLAP_NOISE_SECONDS = 0.1
+REMOTE_LIMIT_SECONDS = 0.05
 
 
 def status_of(node):
@@ -117,12 +119,15 @@ def fail_count(node, resource):
                     check=False).stdout
 
 
+def fault_delays(args):
+    """A fault can come at any time between two monitors. The median run has it in the middle."""
+    return [(MONITOR_SECONDS - 2) * (run + 0.5) / args.runs for run in range(args.runs)]
+
+
 def measure_faults(args, side):
     """Returns the results of all runs for each fault."""
     parameters = {"web": {"configfile": "/srv/nginx.conf"}, "address": ADDRESS,
                   "data": {"device": "tmpfs", "fstype": "tmpfs", "directory": "/run/data"}}
-    # A fault can come at any time between two monitors. The median run has it in the middle.
-    delays = [(MONITOR_SECONDS - 2) * (run + 0.5) / args.runs for run in range(args.runs)]
     results, resources, constraints = {}, "", ""
     with running_cluster(args, side, token=3000) as lab:
         node = lab.nodes[1]
@@ -132,7 +137,7 @@ def measure_faults(args, side):
             resources += primitive(resource, f"ocf:heartbeat:{agent}", parameters[resource], f"{MONITOR_SECONDS}s")
             constraints += f'<rsc_location id="{resource}-home" rsc="{resource}" node="{node.name}" score="INFINITY"/>'
             configure(lab, resources, constraints)
-            results[fault] = [measure_fault(node, fault, agent_file, delay) for delay in delays]
+            results[fault] = [measure_fault(node, fault, agent_file, delay) for delay in fault_delays(args)]
     return results
 
 
@@ -147,6 +152,26 @@ def faults(args):
         return {side: [run[index] for run in each[fault]] for side, each in results.items()}
     held = [show_times(f"{fault}: the monitor starts", column(fault, 0)) for fault in FAULTS]
     return all([*held, show_times("address deleted: IPaddr2 has it back", column("address deleted", 1))])
+
+
+def measure_remote_fault(args, debian_remotes):
+    """Kills a process on a remote node of a Systole cluster. Returns the seconds until the next monitor in each run."""
+    resource, agent, _ = FAULTS["process killed"]
+    with running_cluster(args, SYSTOLE, token=3000, remotes=1, debian_remotes=debian_remotes) as lab:
+        node = lab.remotes[0]
+        shutil.copytree(lab.nodes[0].directory / "srv", node.directory / "srv", dirs_exist_ok=True)
+        agent_file = probes.make_agent_observable(node, agent)
+        configure(lab, primitive(node.name, "ocf:pacemaker:remote", {"server": node.address}, "30s") +
+                  primitive(resource, f"ocf:heartbeat:{agent}", {"configfile": "/srv/nginx.conf"}, f"{MONITOR_SECONDS}s"),
+                  f'<rsc_location id="home" rsc="{resource}" node="{node.name}" score="INFINITY"/>')
+        return [measure_fault(node, "process killed", agent_file, delay)[0] for delay in fault_delays(args)]
+
+
+def remote(args):
+    """A fault of a resource on a remote node, with either daemon there."""
+    samples = {SYSTOLE: measure_remote_fault(args, []), "Debian's daemon": measure_remote_fault(args, ["remote1"])}
+    return show("remote process killed: the monitor starts", milliseconds(samples),
+                statistics.median(samples[SYSTOLE]) > REMOTE_LIMIT_SECONDS)
 
 
 def begin_slow_start(node):
@@ -330,7 +355,8 @@ def lvs(args):
     return lvs_checks.main(["--stage", str(args.stage), "--runs", str(args.runs), *baseline]) == 0
 
 
-CASES = {"faults": faults, "node": node_loss, "overlap": overlap, "agent": agent_actions, "idle": idle, "lvs": lvs}
+CASES = {"faults": faults, "remote": remote, "node": node_loss, "overlap": overlap, "agent": agent_actions, "idle": idle,
+         "lvs": lvs}
 
 
 def main():

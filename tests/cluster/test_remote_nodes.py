@@ -1,5 +1,9 @@
-"""Machines without Corosync are nodes, too: Debian's pacemaker-remoted runs on them, unmodified."""
+"""Machines without Corosync are nodes, too: our pacemaker-remoted runs on them, or Debian's, unmodified."""
 
+import os
+import unittest
+
+from tests.cluster.watched import primitive
 from tests.harness import lab as labs
 from tests.harness.cluster import SETTLE_SECONDS, ClusterTest, configuration, dummy
 
@@ -20,9 +24,8 @@ def connection(name, address):
             f'<operations><op id="{name}-monitor" name="monitor" interval="2s" timeout="10s"/></operations></primitive>')
 
 
-class RemoteNodes(ClusterTest):
-
-    lab_options = {"remotes": 2}
+class RemoteTest(ClusterTest):
+    """A cluster whose service `web` runs on the remote node `self.far`."""
 
     def setUp(self):
         self.far = self.lab.node("remote1")
@@ -50,6 +53,17 @@ class RemoteNodes(ClusterTest):
     def holder(self):
         places = self.where("remote1", self.running()[-1])
         return self.lab.node(places[0]) if places else None
+
+    def change(self, *command):
+        self.running()[0].run(*command)
+        self.settle()
+
+    def failures(self):
+        return [failure.attrib for failure in self.monitor().findall("failures/failure")]
+
+
+class EitherDaemonMixin:
+    """The tests that both daemons must pass. The guest is remote2."""
 
     def test_it_runs_services_and_is_shown_as_remote(self):
         self.assertEqual(self.node_kind("remote1"), "remote")
@@ -124,9 +138,10 @@ class RemoteNodes(ClusterTest):
         self.wait_where("web", ["remote1"])
         self.assertEqual(self.node_kind("remote1"), "remote")
 
-    def change(self, *command):
-        self.running()[0].run(*command)
-        self.settle()
+    def replace_daemon(self):
+        """Kills the daemon so that the next one knows nothing."""
+        self.far.run("rm", "-rf", "/run/systole-remote")
+        self.far.run("kill", "-9", *self.far.pids("pacemaker-remoted"))
 
     def test_a_connection_outlasts_a_change_that_it_can_reload(self):
         before = self.started_at(), self.peers_of_far()
@@ -142,12 +157,12 @@ class RemoteNodes(ClusterTest):
     def lose_in_maintenance(self, lose):
         self.change("crm_attribute", "--name", "maintenance-mode", "--update", "true")
         lose()
-        labs.wait_until(lambda: self.node_kind("remote1") is None, SETTLE_SECONDS, "the node is missed")
+        labs.wait_until(lambda: self.where("remote1") == [], SETTLE_SECONDS, "the connection has ended")
         self.running()[0].run("crm_attribute", "--name", "maintenance-mode", "--delete")
 
     def test_its_daemon_is_restarted_in_maintenance_and_the_service_goes_on(self):
         before = self.started_at(), len(self.fence_events("remote1"))
-        self.lose_in_maintenance(lambda: self.far.run("kill", "-9", *self.far.pids("pacemaker-remoted")))
+        self.lose_in_maintenance(self.replace_daemon)
         self.settle()
         self.assertEqual(self.node_kind("remote1"), "remote")
         self.assertEqual((self.started_at(), len(self.fence_events("remote1"))), before)
@@ -156,7 +171,7 @@ class RemoteNodes(ClusterTest):
         self.change("cibadmin", "--modify", "--xml-text", '<rsc_location id="web-there" resource-discovery="never"/>')
 
         def restart():
-            self.far.run("kill", "-9", *self.far.pids("pacemaker-remoted"))
+            self.replace_daemon()
             self.running()[0].run("cibadmin", "--modify", "--xml-text", '<rsc_location id="web-there" score="-1000"/>')
 
         self.lose_in_maintenance(restart)
@@ -191,3 +206,52 @@ class RemoteNodes(ClusterTest):
         status = self.far.run("cibadmin", "--query", "--scope", "status").stdout
         self.assertIn('id="status-remote1-master-web"', status)
         self.assertIn("remote1", self.far.run("crm_mon", "--one-shot").stdout)
+
+
+class RemoteNodes(EitherDaemonMixin, RemoteTest):
+    """Our daemon on the remote node, and Debian's in the guest."""
+
+    lab_options = {"remotes": 2, "debian_remotes": ["remote2"]}
+
+    def test_a_crash_of_the_daemon_loses_neither_a_start_nor_a_watch(self):
+        self.change("crm_resource", "--cleanup")
+        before = self.started_at(), len(self.fence_events("remote1"))
+        self.far.install("service", "#!/bin/sh\necho started >>/srv/starts\nexec sleep infinity\n")
+        starts = self.far.directory / "srv/starts"
+        service = primitive("service", "ocf:heartbeat:anything", {"binfile": "/srv/service", "pidfile": "/run/service.pid"})
+        slow = primitive("slow", "ocf:pacemaker:Dummy", {"op_sleep": 1}).replace('interval="1h"', 'interval="1h" enabled="false"')
+        there = "".join(f'<rsc_location id="{name}-there" rsc="{name}" node="remote1" score="INFINITY"/>'
+                        for name in ("service", "slow"))
+        order = '<rsc_order id="service-first" first="service" then="slow" kind="Optional"/>'
+        self.load(configuration(FENCING + connection("remote1", self.far.address) + dummy("web") + service + slow,
+                                PREFERENCE + there + order))
+        self.far.run("until pgrep -f 'pacemaker/Dummy [s]tart'; do sleep 0.05; done")
+        self.far.run("kill", "-9", *self.far.pids("pacemaker-remoted"))
+        self.wait_where("slow", ["remote1"])
+        self.settle()
+        self.assertEqual(self.failures(), [])
+        self.assertEqual(starts.read_text().split(), ["started"])
+        self.assertEqual(self.far.run("crm_node", "--name").stdout.strip(), "remote1")
+        # Its monitor is hourly, so only a watch notices this.
+        self.far.run("kill -9 $(cat /run/service.pid)")
+        labs.wait_until(lambda: len(starts.read_text().split()) == 2, SETTLE_SECONDS, "the killed service is restarted")
+        self.assertEqual((self.started_at(), len(self.fence_events("remote1"))), before)
+
+    def test_its_daemon_stops_only_after_the_service_has_moved(self):
+        fenced = len(self.fence_events("remote1"))
+        self.far.run("kill", *self.far.pids("pacemaker-remoted"))
+        labs.wait_until(lambda: not self.far.pids("pacemaker-remoted"), SETTLE_SECONDS, "the daemon has ended")
+        self.far.run("test ! -e /run/resource-agents/Dummy-web.state")
+        labs.wait_until(lambda: self.where("web") not in (None, [], ["remote1"]), SETTLE_SECONDS, "the service runs elsewhere")
+        self.far.kill()
+        self.far.start()
+        self.change("crm_attribute", "--name", "stonith-timeout", "--update", "61s")
+        self.wait_where("web", ["remote1"])
+        self.assertEqual(len(self.fence_events("remote1")), fenced)
+
+
+@unittest.skipUnless(os.environ.get("LAB_LONG"), "repeats the tests with the other daemon: ./dev test --long")
+class DebiansRemoteNodes(EitherDaemonMixin, RemoteTest):
+    """Debian's daemon on the remote node, and ours in the guest."""
+
+    lab_options = {"remotes": 2, "debian_remotes": ["remote1"]}

@@ -39,6 +39,8 @@ systole_fuzzer(cib_rewrite_fuzz SEEDED SOURCES cib_rewrite_fuzz.cc DEPS lib_cib)
 systole_fuzzer(ipc_frame_fuzz SOURCES ipc_frame_fuzz.cc DEPS lib_ipc)
 systole_fuzzer(ipc_parts_fuzz SOURCES ipc_parts_fuzz.cc DEPS lib_ipc)
 systole_fuzzer(remote_frame_fuzz SEEDED SOURCES remote_frame_fuzz.cc DEPS lib_remote crmd_shell)
+# Each input costs a TLS handshake: fewer runs.
+systole_fuzzer(remote_listener_fuzz SEEDED RUNS 500 SOURCES remote_listener_fuzz.cc DEPS agents_remote)
 systole_fuzzer(cpg_fragment_fuzz SOURCES cpg_fragment_fuzz.cc DEPS lib_cluster)
 systole_fuzzer(supervisor_request_fuzz SOURCES supervisor_request_fuzz.cc DEPS crmd_supervisor)
 systole_fuzzer(agent_output_fuzz SOURCES agent_output_fuzz.cc DEPS lib_ocf)

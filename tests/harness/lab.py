@@ -239,14 +239,15 @@ class Node:
 
 
 class RemoteNode(Node):
-    """A node without Corosync, on which Debian's pacemaker-remoted runs unmodified."""
+    """A node without Corosync. It runs the pacemaker-remoted of the lab's stage, or Debian's with Debian's tools."""
 
     def __init__(self, lab, number):
         super().__init__(lab, REMOTE_NUMBERS + number)
         self.rename(f"remote{number}")
 
     def programs(self):
-        return {**super().programs(), "LAB_STAGE": str(REMOTE_STAGE), "LAB_MANAGER": "pacemaker-remoted", "LAB_COROSYNC": "no"}
+        stage = {"LAB_STAGE": str(REMOTE_STAGE)} if self.name in self.lab.debian_remotes else {}
+        return {**super().programs(), **stage, "LAB_MANAGER": self.lab.remote_manager, "LAB_COROSYNC": "no"}
 
 
 class Lab:
@@ -254,12 +255,12 @@ class Lab:
 
     A node has this machine's root with the programs of `stage` over it, or one of its own: `root` lists the folders of which
     that consists, the uppermost first. `quorum` is the text of the quorum options in corosync.conf; without `named`, the
-    nodelist has only addresses."""
+    nodelist has only addresses. The remote nodes that `debian_remotes` names run Debian's daemon."""
 
     node_class = Node
 
     def __init__(self, name, stage=None, root=(), count=3, token=1000, coefficient=0, manager="pacemakerd", cluster_name=None,
-                 remotes=0, quorum=None, named=True):
+                 remotes=0, quorum=None, named=True, debian_remotes=(), remote_manager="pacemaker-remoted"):
         self.name = name
         self.stage = stage and pathlib.Path(stage)
         self.root = [str(layer) for layer in root]
@@ -268,6 +269,8 @@ class Lab:
         self.manager = manager
         self.quorum = quorum
         self.named = named
+        self.debian_remotes = list(debian_remotes)
+        self.remote_manager = remote_manager
         self.cluster_name = cluster_name or name
         self.switch = f"{name}-switch"
         self.directory = STATE_ROOT / name
@@ -320,7 +323,7 @@ class Lab:
             {"name": self.name, "stage": self.stage and str(self.stage), "root": self.root, "count": len(self.nodes),
              "token": self.token, "coefficient": self.coefficient, "manager": self.manager,
              "cluster_name": self.cluster_name, "remotes": len(self.remotes), "quorum": self.quorum, "named": self.named,
-             **self.more_options()}))
+             "debian_remotes": self.debian_remotes, "remote_manager": self.remote_manager, **self.more_options()}))
 
     def more_options(self):
         """What a derived class wants to be made with, besides."""

@@ -60,6 +60,7 @@ LAYERS = {
     "agents/command": ["lib", "agents/native/common"],
     "agents/native": ["lib"],
     "agents/tester": ["lib", "agents/executor"],
+    "agents/remote": ["lib", "agents/executor"],
     "agents/executor/core": ["lib/base", "lib/model"],
     "agents/executor/keeper": ["lib/base", "lib/process"],
     "agents/executor/shell": ["lib", "agents/executor/core", "agents/executor/keeper"],
