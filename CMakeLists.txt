@@ -4,6 +4,7 @@ project(systole VERSION 0.3.0 LANGUAGES C CXX)
 option(SYSTOLE_SANITIZE "AddressSanitizer and UndefinedBehaviorSanitizer in everything built" OFF)
 option(SYSTOLE_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 
+include(cmake/install_paths.cmake)
 include(cmake/systole.cmake)
 enable_testing()
 

@@ -25,6 +25,7 @@ add_custom_command(
   COMMAND ${CMAKE_COMMAND} -E rm -rf ${output}
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/manual/generate.py
           --version ${PROJECT_VERSION} --output ${output}
+          --daemon-directory ${CMAKE_INSTALL_PREFIX}/${SYSTOLE_DAEMON_DIRECTORY} --settings-directory ${SYSTOLE_SETTINGS_DIRECTORY}
           --daemons ${CMAKE_BINARY_DIR}/bin
           --fence-agents ${CMAKE_SOURCE_DIR}/fencing/agents
           --native-agents ${agent_files}

@@ -8,6 +8,6 @@ systole_executable(agents_executor
   OUTPUT pacemaker-execd
   SOURCES main.cc
   DEPS agents_executor_shell lib_daemon
-  INSTALL lib/pacemaker
+  INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
 )
 add_dependencies(agents_executor agents_executor_finder agents_executor_keeper)

@@ -14,6 +14,7 @@
 
 #include "agents/remote/environment_file.h"
 #include "agents/remote/paths.h"
+#include "lib/base/install_paths.h"
 #include "lib/process/file.h"
 
 namespace systole::remoted {
@@ -63,7 +64,7 @@ DaemonEnd wait_for_daemon(pid_t daemon, const sigset_t& signals) {
 
 void load_container_environment() {
   load_settings(kContainerSettings);
-  load_settings(kNodeSettings);
+  load_settings((std::string(base::kSettingsDirectory) + "/pacemaker").c_str());
   setenv("PCMK_logfile", kContainerLog, 0);
   setenv("PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", 0);
 }

@@ -18,6 +18,7 @@
 #include "agents/remote/container_init.h"
 #include "agents/remote/paths.h"
 #include "agents/remote/remote_daemon.h"
+#include "lib/base/install_paths.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cli/command_line.h"
@@ -93,8 +94,8 @@ DaemonOptions daemon_options(std::uint16_t port) {
                        endpoint::kAttributes,  endpoint::kController,   endpoint::kFencer,
                        endpoint::kSupervisor};
   options.executor.state_folder = kStateFolder;
-  options.executor.keeper_path = base::cat(kHelperFolder, "/systole-agent-keeper");
-  options.executor.finder_path = base::cat(kHelperFolder, "/systole-watch-finder");
+  options.executor.keeper_path = base::cat(base::kDaemonDirectory, "/systole-agent-keeper");
+  options.executor.finder_path = base::cat(base::kDaemonDirectory, "/systole-watch-finder");
   for (char** variable = environ; *variable != nullptr; ++variable) {
     options.executor.environment.emplace_back(*variable);
   }

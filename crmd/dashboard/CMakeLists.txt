@@ -24,6 +24,6 @@ systole_library(crmd_dashboard_what_if
 systole_executable(crmd_dashboard_main OUTPUT systole-dashboard
   SOURCES main.cc
   DEPS crmd_dashboard crmd_dashboard_metrics crmd_dashboard_what_if
-  INSTALL lib/pacemaker
+  INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
 )
 install(DIRECTORY page/ DESTINATION share/systole/dashboard OPTIONAL)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "lib/base/install_paths.h"
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
 
@@ -96,6 +97,10 @@ std::optional<SbdHeader> parse_sbd_header(std::string_view device, std::string_v
   const auto msgwait = timeout("Timeout (msgwait)");
   if (!watchdog || !msgwait) return std::nullopt;
   return SbdHeader{std::string(device), *watchdog, *msgwait};
+}
+
+std::string sbd_path() {
+  return base::cat(base::kSettingsDirectory, "/sbd");
 }
 
 }  // namespace systole::crmd::facts

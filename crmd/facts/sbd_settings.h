@@ -10,7 +10,8 @@
 
 namespace systole::crmd::facts {
 
-inline constexpr const char* kSbdPath = "/etc/default/sbd";
+/// The settings file of sbd, such as /etc/default/sbd.
+std::string sbd_path();
 
 /// The timeouts in the header of an sbd disk. They override those of the settings file.
 struct SbdHeader {

@@ -110,7 +110,7 @@ Result<Fact<corosync_conf::Settings>> Source::corosync() const {
 
 Result<Fact<SbdSettings>> Source::sbd() const {
   if (sbd_config) return as_fact(read_sbd_file(*sbd_config), true);
-  if (is_local()) return as_fact(read_sbd_file(kSbdPath), false);
+  if (is_local()) return as_fact(read_sbd_file(sbd_path()), false);
   return Fact<SbdSettings>{.why_missing = "give --sbd-config FILE"};
 }
 

@@ -68,12 +68,12 @@ foreach(daemon based attrd schedulerd)
   systole_executable(crmd_stand_in_${daemon} OUTPUT pacemaker-${daemon}
     SOURCES stand_in_main.cc
     DEPS crmd_shell_protocol
-    INSTALL lib/pacemaker
+    INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
   )
 endforeach()
 
 systole_executable(crmd_controller OUTPUT pacemaker-controld
   SOURCES main.cc
   DEPS crmd_shell lib_cli policy_core
-  INSTALL lib/pacemaker
+  INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
 )

@@ -21,6 +21,7 @@
 #include "crmd/shell/storage/checkpoint_file.h"
 #include "crmd/shell/storage/persistence.h"
 #include "lib/base/end_code.h"
+#include "lib/base/install_paths.h"
 #include "lib/base/result.h"
 #include "lib/cib/schemas.h"
 #include "lib/daemon/event_loop.h"
@@ -36,7 +37,7 @@ struct Settings {
   bool respawned = false;     ///< the supervisor has started this process in place of a dead one
   bool records_history = true;
   base::ProtocolRange protocol = base::kSupportedProtocol;
-  std::string remote_login = "/usr/lib/pacemaker/systole-remote-login";
+  std::string remote_login = std::string(base::kDaemonDirectory) + "/systole-remote-login";
 };
 
 /// The controller in its process: the state machine between the event loop's adapters. One event is

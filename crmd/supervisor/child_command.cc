@@ -7,6 +7,7 @@
 #include <map>
 
 #include "crmd/supervisor/process_finder.h"
+#include "lib/base/install_paths.h"
 #include "lib/base/strings.h"
 #include "lib/daemon/log_sink.h"
 #include "lib/daemon/process_setup.h"
@@ -42,7 +43,7 @@ void set_option(std::map<std::string, std::string>& variables, const std::string
 
 std::string daemon_folder() {
   const char* folder = std::getenv("SYSTOLE_DAEMON_DIR");
-  return folder != nullptr && *folder == '/' ? folder : "/usr/lib/pacemaker";
+  return folder != nullptr && *folder == '/' ? folder : base::kDaemonDirectory;
 }
 
 std::string program_path(Child child, const std::string& folder) {

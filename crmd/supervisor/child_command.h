@@ -15,7 +15,7 @@ struct ChildOptions {
   bool watchdog = false;  ///< sbd guards this node
 };
 
-/// The daemons' folder: /usr/lib/pacemaker, or SYSTOLE_DAEMON_DIR where that is set.
+/// The daemons' folder: base::kDaemonDirectory, or SYSTOLE_DAEMON_DIR where that is set.
 std::string daemon_folder();
 
 /// The full path of the child's program, which is its argv[0] too: clients look for it there.

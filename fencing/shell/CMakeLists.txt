@@ -23,5 +23,5 @@ systole_library(fencing_shell
 systole_executable(pacemaker_fenced OUTPUT pacemaker-fenced
   SOURCES main.cc
   DEPS fencing_shell
-  INSTALL lib/pacemaker
+  INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
 )

@@ -1,4 +1,6 @@
 configure_file(release.cc.in release.cc @ONLY)
+configure_file(install_paths.cc.in install_paths.cc @ONLY)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/install_paths.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 systole_core_library(lib_base
   SOURCES
     check.cc
@@ -18,4 +20,5 @@ systole_core_library(lib_base
     printable.cc
     written_time.cc
     ${CMAKE_CURRENT_BINARY_DIR}/release.cc
+    ${CMAKE_CURRENT_BINARY_DIR}/install_paths.cc
 )

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "lib/base/install_paths.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cli/error_codes.h"
@@ -193,10 +194,11 @@ std::string helper_path(std::string_view name) {
   std::error_code error;
   const std::filesystem::path own =
       std::filesystem::read_symlink("/proc/self/exe", error).parent_path();
-  for (const std::filesystem::path& folder : {own, own.parent_path() / "lib/pacemaker"}) {
+  for (const std::filesystem::path& folder :
+       {own, own.parent_path() / base::kRelativeDaemonDirectory}) {
     if (folder.is_absolute() && std::filesystem::exists(folder / name, error)) return folder / name;
   }
-  return cat("/usr/lib/pacemaker/", name);
+  return cat(base::kDaemonDirectory, "/", name);
 }
 
 }  // namespace systole::cli

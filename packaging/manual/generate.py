@@ -48,6 +48,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--version", required=True)
     parser.add_argument("--output", type=pathlib.Path, required=True)
+    parser.add_argument("--daemon-directory", required=True, help="where the daemons will be installed")
+    parser.add_argument("--settings-directory", required=True, help="where the environment files will be installed")
     parser.add_argument("--daemons", type=pathlib.Path, required=True, help="the folder with the daemons")
     parser.add_argument("--fence-agents", type=pathlib.Path, required=True, help="the folder with the fence agents")
     parser.add_argument("--resource-agents", type=pathlib.Path, required=True, help="the folder with the resource agents")
@@ -84,6 +86,9 @@ def main():
         metadata = output_of(arguments.daemons / name, "metadata") if has_metadata else None
         file_name, text = man_page.daemon(name, metadata, release)
         (man / "man7" / file_name).write_text(text)
+    for page in man.glob("*/*"):
+        page.write_text(page.read_text().replace("@DAEMON_DIRECTORY@", man_page.escape(arguments.daemon_directory))
+                        .replace("@SETTINGS_DIRECTORY@", man_page.escape(arguments.settings_directory)))
 
 
 def add_commands(page, name, pages):

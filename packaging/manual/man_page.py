@@ -229,7 +229,7 @@ def daemon(name, metadata, release):
     """The man page of a daemon, with the options that its metadata lists."""
     summary, _, description = topics.DAEMONS[name]
     lines = header(name, 7, release)
-    lines += [".SH NAME", f"{escape(name)} \\- {summary}", ".SH SYNOPSIS", f"\\fB/usr/lib/pacemaker/{escape(name)}\\fR"]
+    lines += [".SH NAME", f"{escape(name)} \\- {summary}", ".SH SYNOPSIS", f"\\fB@DAEMON_DIRECTORY@/{escape(name)}\\fR"]
     if metadata:
         lines[-1] += " [\\fBmetadata\\fR]"
     lines.append(".SH DESCRIPTION")

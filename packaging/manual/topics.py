@@ -64,7 +64,7 @@ RESOURCE_AGENTS = {
 
 FILES = {
     "pacemakerd": {
-        "/etc/default/pacemaker": "Settings of the daemons.",
+        "@SETTINGS_DIRECTORY@/pacemaker": "Settings of the daemons.",
         "/var/lib/pacemaker/cib": "The configuration of the cluster as this node has it.",
         "/var/log/pacemaker/pacemaker.log": "The log of all daemons of this node.",
     },

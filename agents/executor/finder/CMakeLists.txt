@@ -10,5 +10,5 @@ systole_executable(agents_executor_finder
   OUTPUT systole-watch-finder
   SOURCES main.cc
   DEPS agents_executor_finder_lib
-  INSTALL lib/pacemaker
+  INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
 )

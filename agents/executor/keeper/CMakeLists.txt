@@ -4,7 +4,7 @@ systole_executable(agents_executor_keeper
   OUTPUT systole-agent-keeper
   SOURCES main.cc
   DEPS agents_executor_run_file
-  INSTALL lib/pacemaker
+  INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
 )
 if(NOT SYSTOLE_SANITIZE)
   # One runs with each agent: without a dynamic linker it starts three times as fast.

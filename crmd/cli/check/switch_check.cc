@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "crmd/cli/check/switch_rules.h"
+#include "lib/base/install_paths.h"
 #include "lib/base/strings.h"
 #include "lib/cib/schemas.h"
 #include "lib/cib/upgrade/tree.h"
@@ -22,8 +23,6 @@
 
 namespace systole::crmd::check_command {
 namespace {
-
-constexpr const char* kPacemakerSettings = "/etc/default/pacemaker";
 
 /// A program of one of the two cluster managers.
 struct Tool {
@@ -152,8 +151,9 @@ base::Result<Report> check_switch(const facts::Source& source) {
   append_findings(find_unsupported_resources(cib->root()), report);
   append_findings(find_ignored_properties(cib->root()), report);
   if (source.is_local()) {
-    const std::string settings = process::read_file(kPacemakerSettings).value_or("");
-    append_findings(find_unsupported_settings(kPacemakerSettings, settings), report);
+    const std::string path = std::string(base::kSettingsDirectory) + "/pacemaker";
+    const std::string settings = process::read_file(path).value_or("");
+    append_findings(find_unsupported_settings(path, settings), report);
   }
   if (is_refused) return report;
   // An unfinished comparison must not pass for one that found nothing.

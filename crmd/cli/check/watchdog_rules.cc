@@ -18,7 +18,7 @@ std::int64_t in_seconds(Milliseconds length) {
 
 /// The last assignment wins, so appending works whether or not the file has the setting.
 std::string set_sbd_setting(std::string_view name, std::string_view value) {
-  return cat("sed -i -e '$a ", name, "=", value, "' -e '/^", name, "=/d' ", facts::kSbdPath);
+  return cat("sed -i -e '$a ", name, "=", value, "' -e '/^", name, "=/d' ", facts::sbd_path());
 }
 
 }  // namespace
