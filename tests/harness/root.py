@@ -8,11 +8,14 @@ import hashlib
 import os
 import pathlib
 import shutil
+import sys
 
 from tests.harness import lab as labs
 
 NO_SERVICES = "#!/bin/sh\nexit 101\n"
 DEBIANS = ("pacemaker", "pacemaker-cli-utils", "pacemaker-common")
+# The supported releases of Debian. "testing" is a root of the newest one that takes its packages from testing.
+CODENAMES = {"12": "bookworm", "13": "trixie", "testing": "trixie"}
 
 
 def run(*command, timeout=1800, **options):
@@ -20,10 +23,25 @@ def run(*command, timeout=1800, **options):
     return labs.run(*command, timeout=timeout, **options)
 
 
-def host_release():
-    """The codename of this machine's Debian, whose packages are the ones that were built against."""
-    lines = pathlib.Path("/etc/os-release").read_text().splitlines()
+def codename_of(root):
+    """The codename of the Debian in a folder."""
+    lines = (root / "usr/lib/os-release").read_text().splitlines()
     return next(line.split("=", 1)[1].strip('"') for line in lines if line.startswith("VERSION_CODENAME="))
+
+
+def host_release():
+    """The codename of this machine's Debian."""
+    return codename_of(pathlib.Path("/"))
+
+
+def host_debian():
+    """The key of CODENAMES for this machine, or None if it runs another system."""
+    return next((debian for debian, codename in CODENAMES.items() if codename == host_release()), None)
+
+
+def work_folder(work, debian):
+    """Where the roots of a release are kept: in `work` for this machine's release, and below it for the others."""
+    return work if CODENAMES[debian] == host_release() else work / CODENAMES[debian]
 
 
 def host_mirror(release):
@@ -37,8 +55,15 @@ def host_mirror(release):
     raise labs.LabError(f"apt on this machine has no source of {release} main")
 
 
+def add_source(root, suite):
+    """Lets apt in a root install from a suite on this machine's mirror."""
+    (root / "etc/apt/sources.list.d").mkdir(exist_ok=True)
+    (root / f"etc/apt/sources.list.d/{suite}.list").write_text(f"deb {host_mirror(host_release())} {suite} main\n")
+
+
 def copy_apt_settings(root):
-    """The sources, keys, proxies and preferences of this machine, but nothing that deletes downloads."""
+    """The sources, keys, proxies and preferences of this machine, but nothing that deletes downloads. A root of another
+    release gets that release from this machine's mirror instead."""
     for name in ("sources.list", "sources.list.d", "keyrings", "trusted.gpg.d", "auth.conf.d", "apt.conf.d"):
         source, target = pathlib.Path("/etc/apt") / name, root / "etc/apt" / name
         if source.is_dir():
@@ -50,8 +75,13 @@ def copy_apt_settings(root):
             shutil.copy(source, target)
         elif target.is_file():
             target.unlink()
-    for key in pathlib.Path("/usr/share/keyrings").glob("debian-archive-*"):
-        shutil.copy(key, root / "usr/share/keyrings")
+    if codename_of(root) == host_release():
+        for key in pathlib.Path("/usr/share/keyrings").glob("debian-archive-*"):
+            shutil.copy(key, root / "usr/share/keyrings")
+    else:
+        shutil.rmtree(root / "etc/apt/sources.list.d")
+        (root / "etc/apt/sources.list").write_text("")
+        add_source(root, codename_of(root))
     (root / "etc/apt/apt.conf.d/99keep").write_text('APT::Keep-Downloaded-Packages "true";\n')
     for name in ("resolv.conf", "hosts"):
         shutil.copy(f"/etc/{name}", root / "etc" / name)
@@ -115,14 +145,15 @@ class Root:
         return self.output(f"stat -c '%a %U:%G' {path}")
 
 
-def make_base(folder):
-    """A minimal root of this machine's release, made once."""
+def make_base(folder, debian=None):
+    """A minimal root of a release, by default this machine's, made once."""
     base = folder / "base"
     if (base / "etc/debian_version").exists() and not (base / "debootstrap").exists():
         return base
     shutil.rmtree(base, ignore_errors=True)
-    release = host_release()
-    run("debootstrap", "--variant=minbase", "--include=ca-certificates", release, base, host_mirror(release))
+    folder.mkdir(parents=True, exist_ok=True)
+    release = CODENAMES[debian] if debian else host_release()
+    run("debootstrap", "--variant=minbase", "--include=ca-certificates", release, base, host_mirror(host_release()))
     return base
 
 
@@ -141,6 +172,13 @@ def made(work, name, layers, inputs, fill):
             root.unmount()
         stamp.write_text(digest)
     return [upper, *layers]
+
+
+def enter_mount_namespace():
+    """Executes this program again in a mount namespace of its own, so that its mounts end with it."""
+    if "SYSTOLE_OWN_MOUNTS" not in os.environ:
+        os.environ["SYSTOLE_OWN_MOUNTS"] = "1"
+        os.execvp("unshare", ["unshare", "--mount", "--propagation", "private", sys.executable, *sys.orig_argv[1:]])
 
 
 def switch(root, packages):
