@@ -2,6 +2,7 @@
 
 import difflib
 import re
+from xml.etree import ElementTree
 
 from tests.tools.newer_xml import as_api_2_25
 
@@ -35,6 +36,8 @@ MASKS = [
     (r"MIXED-VERSION (?=partition)", ""),
     (r"(\bdc-uuid=\")\d", "N"),
 ]
+# The version of the product, and the time of the last cleanup.
+OWN_PROPERTIES = ("dc-version", "last-lrm-refresh")
 TAGS_AS_SET = re.compile(r"<(cib|node_state)( [\w-]+=\"[^\"]*\")+")
 
 
@@ -65,6 +68,27 @@ def comparable(answer, step, flow):
     lines = mask("\n".join(part.rstrip("\n") for part in parts), step.mask + flow.mask).splitlines()
     lines = [line for line in lines if not any(re.search(pattern, line) for pattern in step.drop)]
     return "\n".join(sorted(lines) if step.compare == "sorted" else lines)
+
+
+def configuration_lines(element, depth=0):
+    """An element as indented lines, with its attributes sorted and without what only says which product runs."""
+    if element.tag == "nvpair" and element.get("name") in OWN_PROPERTIES:
+        return []
+    children = list(element)
+    # These come in the order in which the nodes joined and the daemons wrote them.
+    if element.tag in ("nodes", "cluster_property_set"):
+        children.sort(key=lambda child: child.get("id", ""))
+    attributes = "".join(f' {name}="{value}"' for name, value in sorted(element.attrib.items()))
+    return [f"{'  ' * depth}<{element.tag}{attributes}>",
+            *(line for child in children for line in configuration_lines(child, depth + 1))]
+
+
+def outcome(answer, step, flow):
+    """Like `comparable`, for a Pacemaker with another wording: the exit code and the configuration after the step."""
+    lines = [] if step.compare == "none" else [f"exit {answer.exit}"]
+    if answer.configuration:
+        lines += configuration_lines(ElementTree.fromstring(answer.configuration))
+    return mask("\n".join(lines), flow.mask)
 
 
 def difference(ours, debians):

@@ -3,13 +3,15 @@
 A flow is `title`, optional `mask` (more patterns that hide a value in all its steps), optional `fresh = true` (it begins
 on a new cluster), optional `kills_daemons = true` (a node of Debian's that does not recover is booted) and `steps`.
 A client is a folder with client.toml (Client below) and a file for each flow; `alone` in
-its client.toml says why Debian's Pacemaker cannot do this, and that it runs on our daemons only. A step has
+its client.toml says why Debian's Pacemaker cannot do this, and that it runs on our daemons only. `releases` there lists
+the releases of Debian on which it is tried: "12" (default), "13" and "testing". A step has
 
-    run       a shell command (required, unless `power` is given)
+    run       a shell command (required, unless `power` or `link` is given)
     node      where: "node1" (default), "node2", "node3"
     input     text for its standard input
     files     { "/srv/x.xml" = "text" }: files that are written on the node before it runs
     power     "off" or "on": presses the node's power button instead of running something
+    link      "down" or "up": cuts or restores the node's network link instead of running something
     exit      its exit code on every side: a number (default 0), or "any" when only the sides must agree
     compare   how the sides' answers are compared: "text" (default), "sorted" (lines in any order), "stdout" (without the
               messages), "exit" (the exit code alone), "none"
@@ -20,6 +22,8 @@ its client.toml says why Debian's Pacemaker cannot do this, and that it runs on 
     drop      patterns of lines that are not compared
     settle    false when the next step must not wait until the cluster has nothing left to do
     differs   why the answers may differ: a sentence, shown in the report
+    from_13   { run = "...", exit = 1 }: values that replace the above on Debian 13 and testing, whose clients are newer
+    from_testing   the same for testing alone
 """
 
 import dataclasses
@@ -41,6 +45,7 @@ class Step:
     input: str = ""
     files: dict = dataclasses.field(default_factory=dict)
     power: str = ""
+    link: str = ""
     exit: int | str = 0
     compare: str = "text"
     match: list = dataclasses.field(default_factory=list)
@@ -54,7 +59,7 @@ class Step:
 
     @property
     def name(self):
-        return f"{self.node}: {self.run}" if not self.power else f"{self.node}: power {self.power}"
+        return f"{self.node}: " + (self.run or (f"power {self.power}" if self.power else f"link {self.link}"))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -85,6 +90,14 @@ class Client:
     debian: Party
     alone: str
     flows: list
+    releases: list
+
+
+def for_release(values, debian):
+    """A step's values with those that replace them on a release."""
+    general = {name: value for name, value in values.items() if name not in ("from_13", "from_testing")}
+    return (general | (values.get("from_13", {}) if debian != "12" else {})
+            | (values.get("from_testing", {}) if debian == "testing" else {}))
 
 
 def make_step(values, place):
@@ -95,29 +108,33 @@ def make_step(values, place):
     step = Step(**values)
     if step.compare not in COMPARISONS:
         raise FlowError(f"{place}: compare = '{step.compare}' is none of {', '.join(COMPARISONS)}")
-    if bool(step.run) == bool(step.power):
-        raise FlowError(f"{place}: either 'run' or 'power'")
+    if bool(step.run) + bool(step.power) + bool(step.link) != 1:
+        raise FlowError(f"{place}: exactly one of 'run', 'power' and 'link' is required")
     return step
 
 
-def load_flow(path):
+def load_flow(path, debian):
     try:
         values = tomllib.loads(path.read_text())
     except tomllib.TOMLDecodeError as error:
         raise FlowError(f"{path.name}: {error}") from error
-    steps = [make_step(step, f"{path.name}, step {number}") for number, step in enumerate(values["steps"], 1)]
+    steps = [make_step(for_release(step, debian), f"{path.name}, step {number}")
+             for number, step in enumerate(values["steps"], 1)]
     return Flow(path.stem, values["title"], steps, values.get("mask", []), values.get("fresh", False),
                 values.get("kills_daemons", False))
 
 
-def load_client(folder):
+def load_client(folder, debian):
     values = tomllib.loads((folder / "client.toml").read_text())
     both = {"daemons": "ours", "tools": "ours"}, {"daemons": "debian", "tools": "debian"}
     steps = folder.parent / values.get("flows_of", folder.name)
     return Client(folder.name, values.get("packages", []), Party(**values.get("ours", both[0])),
                   Party(**values.get("debian", both[1])), values.get("alone", ""),
-                  [load_flow(path) for path in sorted(steps.glob("*.toml")) if path.name != "client.toml"])
+                  [load_flow(path, debian) for path in sorted(steps.glob("*.toml")) if path.name != "client.toml"],
+                  values.get("releases", ["12"]))
 
 
-def load_clients():
-    return [load_client(path.parent) for path in sorted(FLOWS.glob("*/client.toml"))]
+def load_clients(debian):
+    """The clients that are tried on a release of Debian, with the steps for that release."""
+    clients = [load_client(path.parent, debian) for path in sorted(FLOWS.glob("*/client.toml"))]
+    return [client for client in clients if debian in client.releases]

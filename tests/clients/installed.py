@@ -37,15 +37,18 @@ class Installed:
         raise labs.LabError(f"{name} is not installed for '{party}'")
 
 
-def install(packages, clients, work):
+def install(packages, clients, work, release):
     """Installs what is not installed yet. `packages`: this project's .deb files; `work` is kept between runs."""
-    base = roots.make_base(work)
+    work = roots.work_folder(work, release)
+    base = roots.make_base(work, release)
+    prefix = "testing" if release == "testing" else "clients"
     wanted = sorted({*PACKAGES, *roots.DEBIANS, *(package for client in clients for package in client.packages)})
     agents = [SOURCE / "fencing/agents" / name for name in FENCE_AGENTS]
-    image = make_image(work, base)
+    image = make_image(work, base) if "podman" in wanted else None
     inputs = [" ".join([*wanted, *IN_CONTAINER]).encode(), *(agent.read_bytes() for agent in agents)]
-    debian = roots.made(work, "clients-debian", [base], inputs, lambda root: install_debian(root, wanted, agents, image))
-    ours = roots.made(work, "clients-ours", debian, [package.read_bytes() for package in packages],
+    debian = roots.made(work, f"{prefix}-debian", [base], inputs,
+                        lambda root: install_debian(root, release, wanted, agents, image))
+    ours = roots.made(work, f"{prefix}-ours", debian, [package.read_bytes() for package in packages],
                       lambda root: roots.switch(root, packages))
     return Installed(debian, ours)
 
@@ -66,10 +69,13 @@ def make_image(work, base):
     return image
 
 
-def install_debian(root, packages, agents, image):
+def install_debian(root, release, packages, agents, image):
     roots.copy_apt_settings(root.path)
+    if release == "testing":
+        roots.add_source(root.path, release)
     root.run("apt-get update -q")
     root.install(*packages)
     for agent in agents:
         shutil.copy(agent, root.file("/usr/sbin"))
-    shutil.copy(image, root.file(IMAGE))
+    if image:
+        shutil.copy(image, root.file(IMAGE))

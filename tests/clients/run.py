@@ -1,12 +1,15 @@
 """Runs real clients, unmodified, as Debian packages them, on three-node clusters of namespaces, and compares the answers
 with those that Debian's Pacemaker gives to the same steps.
 
-usage: python3 -m tests.clients.run [--packages DIR] [--against ours|debian|both] [CLIENT[/FLOW]...]
+usage: python3 -m tests.clients.run [--debian 12|13|testing] [--packages DIR] [--against ours|debian|both] [CLIENT[/FLOW]...]
 
   both     (default) every flow runs on a cluster of our daemons and on one of Debian's; a step passes when both meet its
            expectations and their answers are equal once times, versions and durations are hidden
   ours     our daemons alone: a step passes when it meets its expectations
   debian   Debian's alone, to see whether the expectations are right
+
+Debian 13 and testing have Pacemaker 3, whose wording Systole does not follow. There, the exit codes and the cluster's
+configuration after each step are compared instead of the answers.
 
 Each node has a Debian of its own with the packages installed (installed.py). The flows are tables: see flow.py for what a
 step can say and flows/ for all of them. The last lines count, for each client, the steps that passed of all that were
@@ -22,6 +25,7 @@ import time
 from tests.clients import compare, installed
 from tests.clients import flow as flows
 from tests.clients import side as sides
+from tests.harness import root
 
 
 class Tally:
@@ -35,7 +39,7 @@ class Tally:
         return f"{client}: {self.passed} of {tried} steps passed, {len(self.reasons)} differ for a reason, {len(self.failed)} failed"
 
 
-def judge(step, flow, answers):
+def judge(step, flow, answers, comparable):
     """(verdict, text): "passed", "differs" or "failed" and why. `answers` maps a side's name to its answer."""
     for name, answer in answers.items():
         wrong = compare.unexpected(answer, step) or (None if answer.settled else "the cluster did not settle")
@@ -43,7 +47,7 @@ def judge(step, flow, answers):
             return "failed", f"{name}: {wrong}\n{answer.out}{answer.err}".rstrip()
     if len(answers) < 2:
         return "passed", ""
-    ours, debians = (compare.comparable(answers[name], step, flow) for name in ("ours", "debian"))
+    ours, debians = (comparable(answers[name], step, flow) for name in ("ours", "debian"))
     if ours == debians:
         return "passed", ""
     return ("differs" if step.differs else "failed"), compare.difference(ours, debians)
@@ -53,10 +57,11 @@ def run_flow(client, flow, running, arguments):
     """Runs a flow on all sides and prints what is worth it; returns its Tally."""
     began = time.monotonic()
     results = sides.together(*[lambda side=side: side.run_flow(flow) for side in running])
+    comparable = compare.comparable if arguments.debian == "12" else compare.outcome
     tally = Tally()
     for number, step in enumerate(flow.steps):
         answers = {side.name: answers[number] for side, answers in zip(running, results)}
-        verdict, text = judge(step, flow, answers)
+        verdict, text = judge(step, flow, answers, comparable)
         if verdict == "passed":
             tally.passed += 1
         elif verdict == "differs":
@@ -76,7 +81,8 @@ def write_transcript(folder, number, step, answers):
     folder.mkdir(parents=True, exist_ok=True)
     for name, answer in answers.items():
         (folder / f"{number + 1:03}.{name}").write_text(
-            f"# {step.name}\n# exit {answer.exit}, {answer.seconds:.2f} s\n{answer.out}--- messages\n{answer.err}")
+            f"# {step.name}\n# exit {answer.exit}, {answer.seconds:.2f} s\n{answer.out}--- messages\n{answer.err}"
+            f"--- configuration\n{answer.configuration}")
 
 
 def run_client(client, chosen, roots, arguments):
@@ -85,7 +91,7 @@ def run_client(client, chosen, roots, arguments):
     names = list(parties) if arguments.against == "both" else [arguments.against]
     if client.alone:
         names = ["ours"]
-    running = [sides.Side(name, parties[name], roots, arguments.prefix) for name in names]
+    running = [sides.Side(name, parties[name], roots, arguments.prefix, arguments.debian != "12") for name in names]
     total = Tally()
     try:
         sides.together(*[side.start for side in running])
@@ -108,6 +114,8 @@ def chosen_flows(client, names):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--debian", choices=list(root.CODENAMES), default=root.host_debian(),
+                        help="the nodes' release (default: this machine's); testing takes the packages for Debian 13")
     parser.add_argument("--packages", type=pathlib.Path, default="build/package", help="where this project's .deb files are")
     parser.add_argument("--work", type=pathlib.Path, default="build/roots", help="keeps the nodes' roots between runs")
     parser.add_argument("--against", choices=["ours", "debian", "both"], default="both")
@@ -122,8 +130,8 @@ def main():
     packages = sorted(arguments.packages.resolve().glob("systole*.deb"))
     if not packages:
         sys.exit(f"run.py: no packages in {arguments.packages}: ./dev package builds them")
-    clients = flows.load_clients()
-    roots = installed.install(packages, clients, arguments.work.resolve())
+    clients = flows.load_clients(arguments.debian)
+    roots = installed.install(packages, clients, arguments.work.resolve(), arguments.debian)
     lines, reasons, failed, passed = [], [], 0, 0
     for client in clients:
         chosen = chosen_flows(client, arguments.names)

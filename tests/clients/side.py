@@ -34,7 +34,13 @@ ONLINE = "/usr/sbin/crm_mon -1 2>/dev/null | grep -q 'Online: \\[.* %s .*\\]'"
 FORMED = "/usr/sbin/crm_mon -1 2>/dev/null | grep -v MIXED-VERSION | grep -c 'with quorum$\\|Online: \\[ node1 node2 node3 \\]' | grep -qx 2"
 BEGIN = """
 /usr/sbin/crm_attribute -t crm_config -n stonith-enabled -v false &&
-/usr/sbin/cibadmin -Q -o configuration >/srv/begin.xml
+/usr/sbin/cibadmin -Q -o configuration >/srv/begin.xml &&
+/usr/sbin/cibadmin -Q | xmllint --xpath /cib/@validate-with - >/srv/begin.schema
+"""
+# A flow may have upgraded the schema.
+RESET = """
+/usr/sbin/cibadmin -R --force -o configuration -x /srv/begin.xml
+/usr/sbin/cibadmin -M -X "<cib $(cat /srv/begin.schema)/>"
 """
 
 
@@ -45,12 +51,14 @@ class Answer:
     err: str
     seconds: float
     settled: bool
+    configuration: str = ""
 
 
 class Side:
     """One lab. `name` is shown in reports; `party` says whose daemons and tools; `installed` has the nodes' roots."""
 
-    def __init__(self, name, party, installed, prefix):
+    def __init__(self, name, party, installed, prefix, reads_configuration):
+        self.reads_configuration = reads_configuration
         self.name = name
         self.party = party
         self.installed = installed
@@ -104,7 +112,7 @@ class Side:
         for node in self.lab.nodes:
             node.start()
         first = self.lab.nodes[0]
-        self.shell(first, "/usr/sbin/cibadmin -R --force -o configuration -x /srv/begin.xml")
+        self.shell(first, RESET)
         self.shell(first, SETTLE)
         self.sort_states()
 
@@ -127,6 +135,9 @@ class Side:
         if step.power:
             node.start() if step.power == "on" else node.kill()
             return Answer(0, "", "", 0, True)
+        if step.link:
+            node.link(step.link == "up")
+            return Answer(0, "", "", 0, True)
         for path, text in step.files.items():
             (node.directory / path.lstrip("/")).write_text(text)
         end = time.monotonic() + step.seconds
@@ -139,7 +150,10 @@ class Side:
             return answer
         asked = next((each for each in self.lab.nodes if each.init_pid is not None), None)
         settled = asked is None or self.shell(asked, SETTLE).exit == 0
-        return dataclasses.replace(answer, settled=settled)
+        configuration = ""
+        if asked and self.reads_configuration:
+            configuration = self.shell(asked, "/usr/sbin/cibadmin -Q -o configuration").out
+        return dataclasses.replace(answer, settled=settled, configuration=configuration)
 
     def run_flow(self, flow):
         """The answers to the flow's steps, in order."""
@@ -156,7 +170,7 @@ class Side:
         node = self.lab.node(step.node)
         if step.until:
             self.run_step(dataclasses.replace(step, seconds=10, settle=False))
-            if "Not respawning" in node.log().rpartition("Starting Pacemaker 2")[2]:
+            if "Not respawning" in node.log().rpartition("Starting Pacemaker ")[2]:
                 node.kill()
                 labs.wait_until(lambda: node.unshare_pid is None, 10, f"{node.name} is off")
                 node.start()

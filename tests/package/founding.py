@@ -10,13 +10,19 @@ from tests.package import scenarios
 SERVICE = "/run/Dummy-web.state"
 
 
-@contextlib.contextmanager
 def new_machines(lab, count, packages):
     """Running machines on which ours and these packages have just been installed."""
     root = lab.root("founding")
     root.install(f"/packages/systole*.deb systemd-sysv dbus iproute2 {packages}")
-    root.file("/usr/sbin/policy-rc.d").unlink()
-    made = [machines.Machine(copy, number) for number, copy in enumerate(lab.copies(root, count), 1)]
+    return booted(lab.copies(root, count))
+
+
+@contextlib.contextmanager
+def booted(copies):
+    """A running machine for each of these roots."""
+    for copy in copies:
+        copy.file("/usr/sbin/policy-rc.d").unlink()
+    made = [machines.Machine(copy, number) for number, copy in enumerate(copies, 1)]
     with contextlib.ExitStack() as stack:
         for machine in made:
             stack.callback(machine.stop)

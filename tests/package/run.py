@@ -2,13 +2,12 @@
 of a stopped node and of a running one under systemd. Then pcs and crmsh each make a cluster of such machines,
 and units of systemd run as resources.
 
-Usage: python3 -m tests.package.run --packages DIR --work DIR [TEST...].
+Usage: python3 -m tests.package.run --packages DIR --work DIR [--debian 12|13] [TEST...].
 DIR of --packages has the .deb files; --work keeps the base system and
 downloads between runs. Needs root and the mirror that apt on this machine uses.
 """
 
 import argparse
-import os
 import pathlib
 import sys
 import time
@@ -16,28 +15,25 @@ import traceback
 
 from tests.harness import lab as labs
 from tests.harness import root as roots
-from tests.package import founding, live, scenarios, units
+from tests.package import founding, live, pair, remote, scenarios, units
 
-TESTS = {**scenarios.TESTS, "live": live.live, "pcs": founding.with_pcs, "crmsh": founding.with_crmsh, "units": units.units}
+TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
+         "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote}
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--packages", type=pathlib.Path, required=True)
     parser.add_argument("--work", type=pathlib.Path, required=True)
+    parser.add_argument("--debian", choices=["12", "13"], default=roots.host_debian(), help="default: this machine's release")
     parser.add_argument("tests", nargs="*", help="of: " + ", ".join(TESTS))
     arguments = parser.parse_args()
-    if "SYSTOLE_PACKAGE_TEST" not in os.environ:
-        # Mounts and network of the test are its own, and go with it.
-        os.environ["SYSTOLE_PACKAGE_TEST"] = "1"
-        os.execvp("unshare", ["unshare", "--mount", "--propagation", "private", sys.executable, *sys.orig_argv[1:]])
+    roots.enter_mount_namespace()
     packages = sorted(arguments.packages.resolve().glob("systole*.deb"))
     if not packages:
         sys.exit(f"no packages in {arguments.packages}: ./dev package builds them")
-    work = arguments.work.resolve()
-    work.mkdir(parents=True, exist_ok=True)
-    base = roots.make_base(work)
-    lab = scenarios.Lab(work, base, packages)
+    work = roots.work_folder(arguments.work.resolve(), arguments.debian)
+    lab = scenarios.Lab(work, roots.make_base(work, arguments.debian), packages, arguments.debian)
     failed = 0
     for name in arguments.tests or TESTS:
         started = time.monotonic()

@@ -24,8 +24,8 @@ CONFIGURATION = """\
 class Lab:
     """The roots of a run, which are all unmounted at its end."""
 
-    def __init__(self, work, base, packages):
-        self.work, self.base, self.packages = work, base, packages
+    def __init__(self, work, base, packages, debian):
+        self.work, self.base, self.packages, self.debian = work, base, packages, debian
         self.mounted = []
 
     def unmount(self):
