@@ -70,12 +70,7 @@ void add_listed_option(const ClusterOption& option, cli::Element& parameters) {
   parameter.set("name", option.name)
       .set("advanced", option.advanced ? "1" : "0")
       .set("generated", option.generated ? "1" : "0");
-  if (option.deprecated) {
-    cli::Element& deprecated = parameter.add("deprecated");
-    if (!option.replaced_with.empty()) {
-      deprecated.add("replaced-with").set("name", option.replaced_with);
-    }
-  }
+  if (option.deprecated) parameter.add("deprecated");
   add_descriptions(option.summary, option.detail, parameter);
   cli::Element& content = parameter.add("content").set("type", option.type);
   if (option.default_value) content.set("default", *option.default_value);
@@ -99,7 +94,6 @@ void print_listed_option(const ClusterOption& option, cli::Output& output) {
                         option.generated ? " (set by the cluster)" : "",
                         option.deprecated ? " (deprecated)" : "", ": ", option.summary));
   if (!option.detail.empty()) output.line("  " + option.detail);
-  if (!option.replaced_with.empty()) output.line("  Newer name: " + option.replaced_with);
   output.line(option.choices.empty() ? "  Type: " + option.type : "  Values: " + option.choices);
   if (!option.default_value.value_or("").empty()) {
     output.line("  Default: " + option.default_value.value_or(""));
@@ -118,11 +112,14 @@ OptionListing cluster_option_listing() {
   for (const model::Property& property : model::properties()) {
     ClusterOption option = option_of_property(property);
     if (!property.newer_name.empty()) {
-      // The shells refuse a name that is not listed, so each spelling has an entry.
+      // The shells refuse a name that is not listed, so each spelling has an entry. The older one
+      // is not marked as replaced: crmsh would then write the newer one in its place, which
+      // Pacemaker before 3.0.2 ignores after a switch back.
       listing.options.push_back(option);
       listing.options.back().name = property.newer_name;
-      option.deprecated = true;
-      option.replaced_with = property.newer_name;
+      listing.options.back().detail =
+          base::cat("Another name for ", property.name, ". If both are set, this one applies. ",
+                    "Pacemaker before 3.0.2 ignores it.");
     }
     listing.options.push_back(std::move(option));
   }

@@ -17,7 +17,6 @@ struct ClusterOption {
   bool advanced = false;   ///< clients hide it from beginners
   bool generated = false;  ///< the cluster sets it, not the user
   bool deprecated = false;
-  std::string replaced_with{};  ///< the newer name of a deprecated option, if it has one
 };
 
 }  // namespace systole::ocf

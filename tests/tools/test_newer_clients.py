@@ -54,11 +54,10 @@ class Listings(XmlTest):
 
     def test_both_names_of_a_renamed_property_are_listed(self):
         listed = self.listing("crm_attribute --list-options=cluster --all")
-        renamed = {name: each.find("deprecated/replaced-with").get("name")
-                   for name, each in listed.items() if each.find("deprecated/replaced-with") is not None}
-        self.assertEqual(renamed["stonith-enabled"], "fencing-enabled")
-        for old, new in renamed.items():
+        for old, new in (("stonith-enabled", "fencing-enabled"), ("stop-orphan-actions", "cancel-removed-actions")):
             self.assertEqual(listed[old].find("content").attrib, listed[new].find("content").attrib)
+            # crmsh would replace a deprecated name by one that Pacemaker 3.0.1 ignores.
+            self.assertIsNone(listed[old].find("deprecated"))
             self.assertIsNone(listed[new].find("deprecated"))
 
     def test_meta_attributes(self):
