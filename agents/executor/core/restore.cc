@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <map>
 
 #include "agents/executor/core/action.h"
@@ -39,6 +40,13 @@ struct Restorer {
   }
 };
 
+/// The last process died after it had recorded the result, and before it had removed the operation.
+bool has_ended(const State& state, const OperationRecord& record) {
+  return !record.operation.recurring() &&
+         std::any_of(state.held.begin(), state.held.end(),
+                     [&](const auto& held) { return held.second.call == record.call; });
+}
+
 /// Numbers that occur in records were given out, whatever the counters say.
 void pass_known_numbers(State& state) {
   for (const auto& [call, action] : state.actions) {
@@ -63,7 +71,7 @@ std::vector<RunId> restore(State& state, const std::vector<Record>& records, Now
   std::vector<RunId> runs;
   for (const auto& [call, record] : operations) {
     const auto resource = state.resources.find(record.operation.resource);
-    if (resource == state.resources.end()) continue;
+    if (resource == state.resources.end() || has_ended(state, record)) continue;
     Action& action = state.actions[call] = action_of(record);
     if (record.run != RunId() && !resource->second.running) {
       action.phase = Action::Phase::kRunning;

@@ -152,6 +152,13 @@ base::Result<void> Executor::open_journal() {
 void Executor::take_up() {
   const std::vector<Record> records = journal_->take_records();
   const std::vector<RunId> runs = restore(state_, records, read_clocks());
+  // The record of an operation that has ended would bring it back once its result is confirmed.
+  for (const Record& each : records) {
+    const auto* operation = std::get_if<OperationRecord>(&each);
+    if (operation != nullptr && !state_.actions.contains(operation->call)) {
+      record(journal_->forget(operation->call));
+    }
+  }
   agents_.clean_up_except(runs);
   for (const RunId run : runs) {
     const Action& action = state_.actions.at(state_.runs.at(run));

@@ -68,6 +68,17 @@ TEST_F(Restart, NoResultIsHeld_AfterAControllerThatDoesNotConfirmTookOver) {
   EXPECT_THAT(bench_.state.held, IsEmpty());
 }
 
+TEST_F(Restart, OperationIsNotTakenUp_IfItsResultWasRecordedJustBeforeTheKill) {
+  bench_.execute({.resource = "web", .action = "start"});
+  std::vector<Record> records = bench_.records();
+  bench_.finish(bench_.only<StartAgent>().run);
+  records.emplace_back(ResultRecord{bench_.only<Deliver>().result});
+  State next;
+  EXPECT_THAT(restore(next, records, bench_.now), IsEmpty());
+  EXPECT_THAT(next.actions, IsEmpty());
+  EXPECT_THAT(next.held, SizeIs(1));
+}
+
 TEST_F(Restart, MonitorStaysEnded_IfItWasStillRunning) {
   const std::vector<std::function<void()>> endings = {
       [this] { bench_.cancel("web", 10s); },
