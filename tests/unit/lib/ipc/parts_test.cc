@@ -83,7 +83,7 @@ class PartsClient {
 
 TEST(Parts, HaveTheLayoutOfTheProtocol) {
   const std::string single = make_part(7, kExpectsResponse, "<a/>", 0);
-  EXPECT_EQ(single.substr(40), std::string("<a/>", 5));
+  EXPECT_EQ(single.substr(40), std::string("<a/>") + '\0');
   EXPECT_EQ(field_at<std::int32_t>(single, 0), 7);
   EXPECT_EQ(field_at<std::int32_t>(single, 8), 45);
   EXPECT_EQ(single.substr(24, 16), std::string("\5\0\0\0\0\2\0\0\1\0\0\0\0\0\0\0", 16));

@@ -45,14 +45,15 @@ TEST(SwitchRules, NameACertificate_OnlyIfItIsSet) {
 }
 
 TEST(SwitchRules, CompareOnlyActionsThatDisturb) {
+  const char* const migration =
+      "<rsc_op operation='migrate_to' on_node='n'><primitive id='v'/>"
+      "<attributes CRM_meta_migrate_target='m'/></rsc_op>";
   std::string graph;
   for (const char* action :
        {"<rsc_op operation='start' on_node='n'><primitive id='a:1'/></rsc_op>",
         "<rsc_op operation='start' on_node='n'><primitive id='a:2'/></rsc_op>",
         "<rsc_op operation='monitor' on_node='n'><primitive id='a'/></rsc_op>",
-        "<pseudo_event operation='stop'/>",
-        "<rsc_op operation='migrate_to' on_node='n'><primitive id='v'/>"
-        "<attributes CRM_meta_migrate_target='m'/></rsc_op>",
+        "<pseudo_event operation='stop'/>", migration,
         "<crm_event operation='stonith' on_node='o'><attributes/></crm_event>"}) {
     graph += base::cat("<synapse><action_set>", action, "</action_set></synapse>");
   }
