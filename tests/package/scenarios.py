@@ -122,7 +122,7 @@ def install(lab):
     expect_no_traces_of_the_build(root)
     expect_rotation(root)
     use_tools(root)
-    expect_grammars_for_libraries(root)
+    expect_grammars_for_libraries(root, lab.debian)
     before = load_configuration(root)
     expect_kept(root, before, "as written by cibadmin")
 
@@ -183,11 +183,11 @@ def expect_rotation(root):
     expect(root.mode(f"{log} {log}.1"), "660 hacluster:haclient\n660 hacluster:haclient", "owner of the logs")
 
 
-def expect_grammars_for_libraries(root):
+def expect_grammars_for_libraries(root, debian):
     """Debian's cluster libraries, by which sbd and others read the CIB, take our grammars."""
-    root.install("libpacemaker1")
+    root.install("libpacemaker1" if debian == "12" else "libpacemaker30")
     root.run("cd /root && apt-get download -q pacemaker-cli-utils && dpkg-deb -x pacemaker-cli-utils_*.deb theirs")
-    for version in ("1.2", "2.10", "3.0", "3.9", "3.10"):
+    for version in ("1.2", "2.10", "3.0", "3.9", "3.10", *(() if debian == "12" else ("4.0",))):
         root.file("/root/cib.xml").write_text(CONFIGURATION.replace("pacemaker-3.9", f"pacemaker-{version}"))
         root.run("/root/theirs/usr/sbin/crm_verify -V --xml-file /root/cib.xml")
 
