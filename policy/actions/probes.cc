@@ -161,9 +161,12 @@ bool Planner::may_probe_guest(RscId id, NodeId node) {
     }
     return false;
   }
+  // A live migration ends nothing that runs in the machine.
+  const bool restarts_elsewhere = placed_launcher.node && !launcher.allow_migrate &&
+                                  !is_active_on(launcher, *placed_launcher.node);
   const bool leaves = status_.node(node).needs_reset || plan_.node(node).unclean ||
                       launcher.failed || placed_launcher.next_role == Role::kStopped ||
-                      (placed_launcher.node && !is_active_on(launcher, *placed_launcher.node));
+                      restarts_elsewhere;
   if (!leaves) return true;
   store(*container, Task::kStop, top, Task::kStart, effect::kOrder);
   return false;
