@@ -43,6 +43,25 @@ class ManagedRemote(test_remote_nodes.RemoteTest):
 
 
 @LONG
+class Shutdown(test_remote_nodes.RemoteTest):
+    """The daemon is stopped while a service takes longer to stop than the daemon waits for an answer of the cluster."""
+
+    lab_options = {"remotes": 1}
+
+    def test_a_reset_of_the_connection_does_not_cut_the_stop_short(self):
+        self.far.install("slow", '#!/bin/sh\n[ "$1" != stop ] || { touch /srv/stopping; sleep 25; }\nexit 0\n')
+        self.far.run("mount --bind /srv/slow /usr/lib/ocf/resource.d/heartbeat/Dummy")
+        self.change("cibadmin", "--create", "--scope", "op_defaults", "--xml-text",
+                    '<meta_attributes id="patience"><nvpair id="long" name="timeout" value="90s"/></meta_attributes>')
+        self.far.run("kill", *self.far.pids("pacemaker-remoted"))
+        labs.wait_until((self.far.directory / "srv/stopping").exists, SETTLE_SECONDS, "the stop has begun")
+        self.far.run("ss -K -t state established sport = :3121")
+        labs.wait_until(lambda: self.where("web") not in (None, [], ["remote1"]), 90, "the service runs elsewhere")
+        self.assertIn("resumed its session", self.far.log())
+        self.assertEqual(self.fence_events("remote1"), [])
+
+
+@LONG
 class Container(ManagedRemote):
     """The daemon is process 1 of a PID namespace."""
 

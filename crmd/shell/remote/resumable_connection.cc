@@ -70,7 +70,10 @@ base::Result<void> ResumableConnection::send(const std::string& text) {
     }
     unanswered_.add(request->root(), text);
   }
-  return phase_ == Phase::kConnected ? post(text) : base::Result<void>();
+  // Requests are repeated when the session has been resumed, but proxy messages are not.
+  const bool is_open = phase_ == Phase::kReregistering || phase_ == Phase::kListing;
+  const bool sends = phase_ == Phase::kConnected || (is_open && is_proxy_message(text));
+  return sends ? post(text) : base::Result<void>();
 }
 
 /// A broken connection is no error here: on_end() follows, and decides.
