@@ -75,6 +75,14 @@ class LaterCib(ClusterTest):
         node.run(*capacity, "--delete", "--wait=cluster")
         self.assertEqual(other.run(*capacity, "--query", check=False).returncode, 105)
 
+    def test_a_transient_capacity_and_an_attribute_can_have_one_name(self) -> None:
+        node = self.lab.node("node2")
+        attribute = ("crm_attribute", "--node", "node2", "--lifetime", "reboot", "--name", "disks")
+        node.run(*attribute, "--utilization", "--update", "4")
+        node.run(*attribute, "--update", "9", "--wait=local")
+        self.assertEqual(node.run(*attribute, "--utilization", "--query", "--quiet").stdout, "4\n")
+        self.assertEqual(node.run(*attribute, "--query", "--quiet").stdout, "9\n")
+
     def test_crm_mon_names_its_node_and_the_state_of_the_supervisor(self) -> None:
         status = self.lab.node("node2").run("crm_mon", "--output-as=xml").stdout
         self.assertRegex(status, '<last_update [^>]*origin="node2"')

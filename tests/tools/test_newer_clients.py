@@ -162,6 +162,7 @@ class Changes(XmlTest):
 
     def test_a_pattern_changes_properties_only_if_they_are_named(self):
         self.shell("crm_attribute --pattern . -D", 64)
+        self.shell("crm_attribute --pattern . -D --type ''", 64)
         self.shell("crm_attribute --type crm_config --pattern ^stonith -v true")
         self.assertEqual(self.shell("crm_attribute -n stonith-enabled -q"), "true\n")
 

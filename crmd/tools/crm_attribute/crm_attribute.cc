@@ -210,7 +210,8 @@ ExitCode run(const CommandLine& line, Output& output) {
   task.scope = scope;
   // An omitted --node must not let a pattern change or delete the cluster's properties.
   const bool is_of_node = scope == Scope::kStatus || scope == Scope::kNodes;
-  if (task.kind != Task::Kind::kQuery && !task.pattern.empty() && !is_of_node && !line.has(kType)) {
+  if (task.kind != Task::Kind::kQuery && !task.pattern.empty() && !is_of_node &&
+      line.value(kType).value_or("").empty()) {
     return usage(output,
                  "Error: an update or deletion by pattern needs --node, --lifetime or --type");
   }

@@ -41,7 +41,10 @@ class Performer {
   ExitCode tell_attribute_service();
   ExitCode refuse_to_choose(const std::vector<Found>& found);
   bool goes_to_attribute_service() const {
-    return cib_->is_live() && selection_.scope == Scope::kStatus && selection_.id.empty();
+    // The service knows attributes by name alone, and daemons before 0.3 know no capacities.
+    const bool waits = task_.wait != client::AttributeUpdate::Wait::kAccepted;
+    return cib_->is_live() && selection_.scope == Scope::kStatus && selection_.id.empty() &&
+           (!selection_.utilization || waits);
   }
 
   const Task& task_;
