@@ -17,6 +17,7 @@
 #include "lib/daemon/event_loop.h"
 #include "lib/ipc/connect_error.h"
 #include "lib/ipc/credentials.h"
+#include "lib/ipc/endpoints.h"
 
 namespace systole::ipc {
 
@@ -30,6 +31,15 @@ constexpr Client::Duration kResponseWait{100};
 // A full ring mostly means that the server is just about to be done with the previous request.
 constexpr std::chrono::microseconds kFullRingWaitFirst{20};
 constexpr std::chrono::microseconds kFullRingWaitMax{1000};
+
+// One answer can hold the whole CIB. Pacemaker's clients ask for the same size.
+constexpr std::size_t kCibBufferSize = std::size_t{512} << 10;
+
+std::size_t usual_buffer_size(std::string_view service) {
+  const bool serves_cib = service == endpoint::kCibReadOnly || service == endpoint::kCibReadWrite ||
+                          service == endpoint::kCibDaemon;
+  return std::max(default_buffer_size(), serves_cib ? kCibBufferSize : 0);
+}
 
 // Shared by all connections of the process, as the protocol's clients do it.
 std::int32_t next_request_id() {
@@ -91,7 +101,8 @@ class Client::Impl {
 };
 
 Result<void> Client::Impl::connect(const Options& options) {
-  const std::size_t wanted = options.buffer_size != 0 ? options.buffer_size : default_buffer_size();
+  const std::size_t wanted =
+      options.buffer_size != 0 ? options.buffer_size : usual_buffer_size(name_);
   int connect_fd = -1;
   errno = 0;
   qb_ipcc_connection_t* pending = qb_ipcc_connect_async(name_.c_str(), wanted, &connect_fd);
