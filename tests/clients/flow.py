@@ -21,7 +21,8 @@ the releases of Debian on which it is tried: "12" (default), "13" and "testing".
     mask      more patterns that hide a value in this step
     drop      patterns of lines that are not compared
     settle    false when the next step must not wait until the cluster has nothing left to do
-    differs   why the answers may differ: a sentence, shown in the report
+    differs   why the answers may differ: a sentence, shown in the report. It holds for Debian 12 alone, unless it is
+              given in `from_13` or `from_testing`
     from_13   { run = "...", exit = 1 }: values that replace the above on Debian 13 and testing, whose clients are newer
     from_testing   the same for testing alone
 """
@@ -96,8 +97,11 @@ class Client:
 def for_release(values, debian):
     """A step's values with those that replace them on a release."""
     general = {name: value for name, value in values.items() if name not in ("from_13", "from_testing")}
-    return (general | (values.get("from_13", {}) if debian != "12" else {})
-            | (values.get("from_testing", {}) if debian == "testing" else {}))
+    if debian == "12":
+        return general
+    # A reason for another wording must not excuse another exit code or configuration.
+    general.pop("differs", None)
+    return general | values.get("from_13", {}) | (values.get("from_testing", {}) if debian == "testing" else {})
 
 
 def make_step(values, place):

@@ -91,7 +91,7 @@ def run_client(client, chosen, roots, arguments):
     names = list(parties) if arguments.against == "both" else [arguments.against]
     if client.alone:
         names = ["ours"]
-    running = [sides.Side(name, parties[name], roots, arguments.prefix, arguments.debian != "12") for name in names]
+    running = [sides.Side(name, parties[name], roots, arguments.prefix, arguments.debian) for name in names]
     total = Tally()
     try:
         sides.together(*[side.start for side in running])

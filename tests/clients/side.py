@@ -42,6 +42,14 @@ RESET = """
 /usr/sbin/cibadmin -R --force -o configuration -x /srv/begin.xml
 /usr/sbin/cibadmin -M -X "<cib $(cat /srv/begin.schema)/>"
 """
+# A lab has no systemd. crmsh 5 asks it whether the cluster runs, and otherwise edits the CIB's file.
+SYSTEMCTL = """#!/bin/sh
+case "$1 ${2%.service}" in
+    "is-active pacemaker") pgrep -x pacemakerd >/dev/null || exit 3 ;;
+    "is-active corosync") pgrep -x corosync >/dev/null || exit 3 ;;
+    *) exit 1 ;;
+esac
+"""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,10 +63,11 @@ class Answer:
 
 
 class Side:
-    """One lab. `name` is shown in reports; `party` says whose daemons and tools; `installed` has the nodes' roots."""
+    """One lab. `name` is shown in reports; `party` says whose daemons and tools; `installed` has the nodes' roots,
+    which are of the release `debian`."""
 
-    def __init__(self, name, party, installed, prefix, reads_configuration):
-        self.reads_configuration = reads_configuration
+    def __init__(self, name, party, installed, prefix, debian):
+        self.has_pacemaker_3 = debian != "12"
         self.name = name
         self.party = party
         self.installed = installed
@@ -96,8 +105,13 @@ class Side:
         self.shell(first, SETTLE)
 
     def prepare(self, node):
-        """The node's own /srv: a home, and the tools of the other party if those are wanted."""
+        """The node's own files: a home, `systemctl`, and the tools of the other party if those are wanted."""
         (node.directory / "srv/home").mkdir(parents=True)
+        if self.has_pacemaker_3:
+            systemctl = node.directory / "disk/upper/usr/bin/systemctl"
+            systemctl.parent.mkdir(parents=True, exist_ok=True)
+            systemctl.write_text(SYSTEMCTL)
+            systemctl.chmod(0o755)
         if self.party.tools != self.party.daemons:
             tools = node.directory / "srv/tools"
             tools.mkdir()
@@ -151,7 +165,7 @@ class Side:
         asked = next((each for each in self.lab.nodes if each.init_pid is not None), None)
         settled = asked is None or self.shell(asked, SETTLE).exit == 0
         configuration = ""
-        if asked and self.reads_configuration:
+        if asked and self.has_pacemaker_3:
             configuration = self.shell(asked, "/usr/sbin/cibadmin -Q -o configuration").out
         return dataclasses.replace(answer, settled=settled, configuration=configuration)
 

@@ -142,7 +142,9 @@ class Node:
                 part.parent.mkdir(parents=True, exist_ok=True)
                 part.symlink_to(pathlib.Path("disk/upper") / path)
         if self.lab.root:
-            (self.directory / "disk/upper/etc/corosync").mkdir(parents=True, exist_ok=True)
+            # From Corosync 3.1.10 on, the state folder is created by the unit and not by the package.
+            for path in ("etc/corosync", "var/lib/corosync"):
+                (self.directory / "disk/upper" / path).mkdir(parents=True, exist_ok=True)
 
     def programs(self):
         """What the node runs: our programs over the machine's, Corosync and the manager."""

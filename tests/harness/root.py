@@ -83,6 +83,8 @@ def copy_apt_settings(root):
         (root / "etc/apt/sources.list").write_text("")
         add_source(root, codename_of(root))
     (root / "etc/apt/apt.conf.d/99keep").write_text('APT::Keep-Downloaded-Packages "true";\n')
+    # A root that a power cut damages is made again, so dpkg need not wait for the disk.
+    (root / "etc/dpkg/dpkg.cfg.d/unsafe-io").write_text("force-unsafe-io\n")
     for name in ("resolv.conf", "hosts"):
         shutil.copy(f"/etc/{name}", root / "etc" / name)
     policy = root / "usr/sbin/policy-rc.d"

@@ -10,9 +10,11 @@ from tests.package import scenarios
 SERVICE = "/run/Dummy-web.state"
 
 
-def new_machines(lab, count, packages):
-    """Running machines on which ours and these packages have just been installed."""
+def new_machines(lab, count, packages, earlier=""):
+    """Running machines on which ours and these packages have just been installed, after the packages `earlier`."""
     root = lab.root("founding")
+    if earlier:
+        root.install(earlier)
     root.install(f"/packages/systole*.deb systemd-sysv dbus iproute2 {packages}")
     return booted(lab.copies(root, count))
 
@@ -94,9 +96,11 @@ def with_pcs(lab):
 
 def with_crmsh(lab):
     """Of one node: `crm cluster join` of Debian 12 looks for the files of csync2 where `init` does not write them."""
-    with new_machines(lab, 1, "crmsh openssh-server csync2") as (machine,):
+    # crmsh 5 requires that dpkg knows a package named pacemaker. As the manual says, one that was replaced is enough.
+    earlier, options = ("", "--unicast") if lab.debian == "12" else ("pacemaker", "")
+    with new_machines(lab, 1, "crmsh openssh-server csync2", earlier) as (machine,):
         machine.run("echo 10.99.9.1 node1 >>/etc/hosts && systemctl stop corosync")
-        machine.run("crm cluster init --yes --name shop --interface eth0 --unicast")
+        machine.run(f"crm cluster init --yes --name shop --interface eth0 {options}")
         machine.run("crm configure primitive web ocf:pacemaker:Dummy")
         expect_status(machine, "web.*Started node1")
         machine.run(f"test -e {SERVICE} && crm cluster stop && test ! -e {SERVICE}")

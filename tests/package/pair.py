@@ -21,7 +21,7 @@ pcs constraint location second prefers node2
 pcs resource enable first second
 pcs resource create state ocf:pacemaker:Stateful promotable
 """
-STATUS = (r"Online: \[ node1 node2 \]", "power.*Started", "first.*Started node1", "second.*Started node2",
+STATUS = (r"Online: \[ node1 node2 \]", "first.*Started node1", "second.*Started node2",
           r"\* Promoted|Promoted node", r"Unpromoted")
 CHECK = "dpkg-deb -x /packages/systole-cli-utils_*.deb new && dpkg-deb -x /packages/systole-common_*.deb new && " \
         "new/usr/sbin/systole check --switch"
@@ -33,10 +33,10 @@ def services(pair):
              machine.output("stat -c '%i %y' /run/Stateful-state*.state")) for machine in pair]
 
 
-def expect_settled(pair, product):
+def expect_settled(pair, product, device="Started"):
     """Both nodes run the product, which shows every resource in its place and has nothing left to do."""
     for machine in pair:
-        founding.expect_status(machine, *STATUS)
+        founding.expect_status(machine, *STATUS, f"power.*{device}")
         live.expect_unit(machine, product)
     pair[0].run("crm_resource --wait --timeout 120s")
     status = pair[0].output("crm_mon -1")
@@ -54,7 +54,8 @@ def switch(pair, packages, product):
     live.maintenance(pair[0], True)
     for machine in pair:
         machine.run(f"apt-get install -y -q --no-install-recommends {packages}")
-    expect_settled(pair, product)
+    # A fence device runs only in the fencer's memory, and maintenance mode does not start it again.
+    expect_settled(pair, product, device="(Started|Stopped)")
     live.maintenance(pair[0], False)
     expect_settled(pair, product)
     scenarios.expect((services(pair), versions(pair[0])), before, f"services and versions after the switch to {product}")
