@@ -14,6 +14,16 @@ std::string take_assignment(std::string_view& text, int& lines) {
   std::string out;
   char quote = 0;
   bool in_value = false;
+  // The first and the last character of `out` that are not blanks. Trimming `out` at each step
+  // would take quadratic time.
+  char first = 0;
+  char last = 0;
+  const auto append = [&](char c) {
+    out += c;
+    if (base::trim(std::string_view(&c, 1)).empty()) return;
+    last = c;
+    if (first == 0) first = c;
+  };
   while (!text.empty()) {
     const char c = text.front();
     text.remove_prefix(1);
@@ -21,17 +31,15 @@ std::string take_assignment(std::string_view& text, int& lines) {
     if ((c == '\n' || c == '\r') && quote == 0) break;
     if (c == '\\' && quote != '\'' && in_value && !text.empty()) {
       if (text.front() == '\n') ++lines;
-      if (text.front() != '\n') out += text.front();
+      if (text.front() != '\n') append(text.front());
       text.remove_prefix(1);
     } else if (c == quote) {
       quote = 0;
-    } else if ((c == '"' || c == '\'') && quote == 0 && base::trim(out).ends_with('=') &&
-               in_value) {
+    } else if ((c == '"' || c == '\'') && quote == 0 && last == '=' && in_value) {
       quote = c;
     } else {
-      out += c;
-      const std::string_view line = base::trim(out);
-      in_value = in_value || (c == '=' && !line.starts_with('#') && !line.starts_with(';'));
+      append(c);
+      in_value = in_value || (c == '=' && first != '#' && first != ';');
     }
   }
   return out;

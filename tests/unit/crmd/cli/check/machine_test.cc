@@ -36,6 +36,12 @@ TEST(SbdSettings, NamesTheLine_BadInput) {
   }
 }
 
+TEST(SbdSettings, ReadsVeryLongLines) {
+  const std::string blanks(500000, ' ');
+  const auto settings = parse_sbd_settings(blanks + "SBD_WATCHDOG_TIMEOUT=" + blanks + "'7'");
+  EXPECT_EQ(settings.value().watchdog_timeout, 7s);
+}
+
 TEST(SbdSettings, ReadsADump) {
   const SbdHeader header =
       parse_sbd_header("d",
