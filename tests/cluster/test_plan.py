@@ -19,7 +19,7 @@ CRMSH = labs.SOURCE / "build/crmsh"  # Debian's package, unpacked by ./dev deps
 AGENT = """#!/bin/sh
 name=${OCF_RESOURCE_INSTANCE%%:*}
 state=/srv/active-$name
-score() { [ -z "$OCF_RESKEY_CRM_meta_promotable" ] || crm_attribute --promotion "$name" "$@" >/dev/null; }
+score() { [ -z "$OCF_RESKEY_CRM_meta_promoted_max" ] || crm_attribute --promotion "$name" "$@" >/dev/null; }
 case $1 in
     start)
         while [ -e "/srv/held-$name" ]; do sleep 0.1; done
@@ -375,9 +375,11 @@ class PlanAndApply(PlanTest):
         self.node.run("crm_diff --original /srv/old.xml --new /var/lib/pacemaker/cib/shadow.next >/srv/patch.xml", check=False)
         self.assertEqual(self.systole(3, "plan", "--shadow", "next").stdout.splitlines()[-1],
                          self.systole(3, "plan", "/srv/patch.xml").stdout.splitlines()[-1])
+        self.assertNotIn("older configuration", self.systole(3, "plan", "--shadow", "next").stdout)
         self.assertEqual([self.apply("/srv/patch.xml")["changed"] for _ in range(2)], [True, False])
         self.apply(self.file(self.web(port=82)))
         self.assertIn("the patch was made for version", self.systole(1, "plan", "/srv/patch.xml").stderr)
+        self.assertIn("older configuration", self.systole(3, "plan", "--shadow", "next").stdout)
         self.assertEqual([self.apply("--shadow", "next")["changed"] for _ in range(2)], [True, False])
         self.assertIn('value="81"', self.current())
 
@@ -390,13 +392,15 @@ class PlanAndApply(PlanTest):
                          'pcmk_host_list="node1 node2 node3"\n'
                          "primitive app ocf:systole:Logged params password=hunter2\n"
                          "location app-on-node2 app 100: node2\n", "new.crm")
-        self.systole(0, "apply", "--yes", "--allow-interruption", path, **options)
+        self.assertNotIn("does not exist", self.systole(0, "apply", "--yes", "--allow-interruption", path, **options).stdout)
         self.assertEqual(self.active(), [("app", "node2", False)])
         self.assertEqual(self.online(), ["node1", "node2", "node3"])
         self.node.run("sed", "-i", "s/hunter2/******/", path)  # as crm configure show prints it
         self.systole(0, "plan", path, **options)
         self.systole(0, "apply", "--yes", "--merge", self.file("primitive more ocf:systole:Logged\n", "more.crm"), **options)
         self.assertEqual([entry[0] for entry in self.active()], ["app", "more"])
+        accent = self.file("primitive more ocf:systole:Logged meta description=café\n", "more.crm")
+        self.assertIn("outside ASCII", self.systole(2, "plan", "--merge", accent, **options).stdout)
         self.assertIn("crm refused the file", self.systole(1, "plan", self.file("\nprimitiv x\n", "bad.crm"), **options).stderr)
 
     def test_access_control(self):

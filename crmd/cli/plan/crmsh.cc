@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "crmd/cli/plan/deferred_signals.h"
 #include "lib/base/strings.h"
 #include "lib/cib/store/durable_file.h"
@@ -42,6 +44,28 @@ std::vector<std::string> message_lines(const process::Outcome& outcome) {
   return lines;
 }
 
+/// "push" removes the nodes that a file does not list, but the plan keeps them.
+bool denies_known_node(std::string_view line, const xml::Document& cib) {
+  constexpr std::string_view kBefore = "referenced node ";
+  const std::size_t begin = line.find(kBefore);
+  if (begin == std::string_view::npos || !line.ends_with(" does not exist")) return false;
+  line.remove_prefix(begin + kBefore.size());
+  return static_cast<bool>(
+      find_node(cib.root().first_child("configuration"), line.substr(0, line.find(' '))));
+}
+
+/// crm stores an accented letter as six characters, such as "&#233;".
+bool has_new_character_references(std::string_view before, std::string_view text,
+                                  std::string_view after) {
+  const auto count = [](std::string_view xml) {
+    std::size_t found = 0;
+    for (std::size_t at = 0; (at = xml.find("&amp;#", at)) != std::string_view::npos; ++at) ++found;
+    return found;
+  };
+  const auto is_ascii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
+  return !std::ranges::all_of(text, is_ascii) && count(after) > count(before);
+}
+
 }  // namespace
 
 base::Result<xml::Document> load_with_crmsh(const xml::Document& cib, std::string_view text,
@@ -56,7 +80,8 @@ base::Result<xml::Document> load_with_crmsh(const xml::Document& cib, std::strin
   if (!folder.exists()) return cib::file_error("create", folder.path());
   const std::string cib_file = folder.path() + "/cib.xml";
   const std::string input_file = folder.path() + "/input.crm";
-  base::Result<void> written = cib::write_file(cib_file, cib.indented());
+  const std::string before = cib.indented();
+  base::Result<void> written = cib::write_file(cib_file, before);
   if (written) written = cib::write_file(input_file, text);
   if (!written) return written.error();
 
@@ -74,9 +99,16 @@ base::Result<xml::Document> load_with_crmsh(const xml::Document& cib, std::strin
   if (outcome->end != process::End::kExited || outcome->code != 0) {
     return {Errc::kInvalidArgument, cat("crm refused the file:\n  ", base::join(lines, "\n  "))};
   }
-  for (const std::string& line : lines) warnings.push_back("crm: " + line);
+  for (const std::string& line : lines) {
+    if (!denies_known_node(line, cib)) warnings.push_back("crm: " + line);
+  }
   const auto result = client::read_input_file(cib_file);
   if (!result) return result.error();
+  if (has_new_character_references(before, text, result->text)) {
+    warnings.emplace_back(
+        "crm has replaced characters outside ASCII with text such as &#233;, which agents get "
+        "literally. Use XML for these values.");
+  }
   return xml::Document::parse(result->text);
 }
 

@@ -1,6 +1,7 @@
 #include "crmd/cli/plan/proposal.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "crmd/cli/plan/masked_values.h"
 #include "crmd/cli/plan/operations.h"
@@ -59,6 +60,17 @@ void drop_references_to_hidden_elements(std::vector<xml::Violation>& violations,
   });
 }
 
+/// An edit of a copy raises its epoch, possibly beyond the cluster's, but leaves the time at which
+/// the cluster last wrote it. A template has no such time, and its epoch means nothing.
+bool is_outdated_copy(xml::Element copy, xml::Element cib) {
+  const auto written = copy.attribute("cib-last-written");
+  if (!written) return false;
+  const cib::Version own = cib::read_version(copy);
+  const cib::Version current = cib::read_version(cib);
+  return written != cib.attribute_or("cib-last-written", *written) ||
+         std::tie(own.admin_epoch, own.epoch) < std::tie(current.admin_epoch, current.epoch);
+}
+
 /// Builds the new configuration inside a CIB of its own.
 class Draft {
  public:
@@ -91,7 +103,10 @@ class Draft {
       if (applied) accept_removed_remote_entries();
       return applied;
     }
-    if (top.is("cib")) return load_cib(top);
+    if (top.is("cib")) {
+      is_outdated_ = is_outdated_copy(top, current_.root());
+      return load_cib(top);
+    }
     if (!top.is("configuration")) {
       return {Errc::kInvalidArgument, cat("line ", top.line(), ": element ", top.name(),
                                           ": expected <cib>, <configuration> or <diff>")};
@@ -140,7 +155,15 @@ class Draft {
     return {Errc::kSchema, message};
   }
 
-  Proposal finish() && { return {xml::Document::copy_of(configuration()), std::move(warnings_)}; }
+  Proposal finish() && {
+    if (is_outdated_ &&
+        !xml::same_content(configuration(), current_.root().first_child("configuration"))) {
+      warnings_.emplace_back(
+          "The file is a copy of an older configuration. The plan also undoes what was changed "
+          "since the copy was made; see systole history changes.");
+    }
+    return {xml::Document::copy_of(configuration()), std::move(warnings_)};
+  }
 
  private:
   /// The entry of a remote node only holds its attributes, so a patch or a revert may remove it.
@@ -186,6 +209,7 @@ class Draft {
   xml::Document draft_;
   Warnings warnings_;
   bool uses_newer_schema_ = false;
+  bool is_outdated_ = false;
 };
 
 Result<void> apply_operations(xml::Element configuration, const ChangeRequest& change) {
