@@ -37,6 +37,12 @@ void append_hex_escape(std::string& out, std::string_view prefix, char32_t value
   while (digits-- > 0) out.push_back(kHexDigits[(value >> (4 * digits)) & 0xfU]);
 }
 
+/// The characters with Unicode's property Bidi_Control, which change the order of what follows.
+bool sets_direction(char32_t value) {
+  return value == 0x061c || value == 0x200e || value == 0x200f ||
+         (value >= 0x202a && value <= 0x202e) || (value >= 0x2066 && value <= 0x2069);
+}
+
 void append_printable(std::string& out, char32_t value, std::string_view encoded) {
   if (value == '\n') {
     out.append("\\n");
@@ -46,7 +52,8 @@ void append_printable(std::string& out, char32_t value, std::string_view encoded
     out.append("\\t");
   } else if (value < 0x20 || value == 0x7f) {
     append_hex_escape(out, "\\x", value, 2);
-  } else if ((value >= 0x80 && value < 0xa0) || value == 0x2028 || value == 0x2029) {
+  } else if ((value >= 0x80 && value < 0xa0) || value == 0x2028 || value == 0x2029 ||
+             sets_direction(value)) {
     append_hex_escape(out, "\\u", value, 4);
   } else {
     out.append(encoded);

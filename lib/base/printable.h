@@ -10,7 +10,8 @@ namespace systole::base {
 ///
 /// - a line feed, a carriage return and a tab become `\n`, `\r` and `\t`;
 /// - other C0 controls, DEL and each byte of invalid UTF-8 become `\xNN`;
-/// - C1 controls and the Unicode line and paragraph separators become `\uNNNN`.
+/// - C1 controls, the Unicode line and paragraph separators, and the characters that change the
+///   direction of text become `\uNNNN`.
 ///
 /// Everything else is kept, backslashes too. Applying the function twice therefore changes nothing
 /// more, but the result is for people to read and cannot be converted back.

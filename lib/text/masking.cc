@@ -17,6 +17,10 @@ constexpr std::array<std::string_view, 11> kSecretParts = {
 /// These count at the end of a word: "rootpw" and "api_key", but not "keystone".
 constexpr std::array<std::string_view, 6> kSecretEndings = {"pass", "pwd", "pw",
                                                             "key",  "psk", "auth"};
+/// These count as the last word: IPMI's "hexadecimal_kg" and "erlang_cookie", not "cookie_file".
+constexpr std::array<std::string_view, 2> kSecretLastWords = {"kg", "cookie"};
+/// The digests are hashes of secrets. The SNMP alert agent's options have "-A PASSPHRASE".
+constexpr std::array<std::string_view, 2> kSecretNames = {"#digests-all", "trap_options"};
 
 bool is_name_character(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';
@@ -63,9 +67,7 @@ std::pair<std::size_t, std::size_t> secret_after(std::string_view text, std::siz
 }
 
 /// Plans depend on these attributes, and a resource may be named "token-service".
-bool is_resource_counter(xml::Element element) {
-  const std::string_view name = element.attribute_or("name", "");
-  const std::string_view value = element.attribute_or("value", "");
+bool is_resource_counter(std::string_view name, std::string_view value) {
   return (name.starts_with("fail-count-") || name.starts_with("last-failure-") ||
           name.starts_with("master-")) &&
          (value.ends_with("INFINITY") || base::parse_integer<std::int64_t>(value));
@@ -73,8 +75,10 @@ bool is_resource_counter(xml::Element element) {
 
 void mask_attributes(xml::Element element) {
   std::vector<std::pair<std::string, std::string>> masked;
-  const bool holds_secret =
-      is_secret_name(element.attribute_or("name", "")) && !is_resource_counter(element);
+  const std::string_view pair_name =
+      element.attribute_or("name", element.attribute_or("attribute", ""));
+  const bool holds_secret = is_secret_name(pair_name) &&
+                            !is_resource_counter(pair_name, element.attribute_or("value", ""));
   for (const xml::Attribute attribute : element.attributes()) {
     if (attribute.name == "value" && holds_secret) {
       masked.emplace_back(attribute.name, kMask);
@@ -96,8 +100,15 @@ bool is_secret_name(std::string_view name) {
     const auto ends = [&](std::string_view ending) { return word.ends_with(ending); };
     return word == "pin" || (word != "bypass" && std::ranges::any_of(kSecretEndings, ends));
   };
-  return std::ranges::any_of(kSecretParts, is_part) ||
-         std::ranges::any_of(base::split(lower, "_-. "), is_word) || lower == "#digests-all";
+  const std::vector<std::string_view> words = base::split(lower, "_-. ");
+  return std::ranges::any_of(kSecretParts, is_part) || std::ranges::any_of(words, is_word) ||
+         (!words.empty() && std::ranges::count(kSecretLastWords, words.back()) > 0) ||
+         std::ranges::count(kSecretNames, lower) > 0;
+}
+
+std::string mask_value(std::string_view name, std::string_view value) {
+  const bool is_secret = is_secret_name(name) && !is_resource_counter(name, value);
+  return is_secret ? std::string(kMask) : mask_text(value);
 }
 
 std::string mask_text(std::string_view text) {

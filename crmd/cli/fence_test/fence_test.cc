@@ -7,6 +7,7 @@
 #include "lib/cli/command.h"
 #include "lib/client/fence_test_message.h"
 #include "lib/client/fencer_connection.h"
+#include "lib/text/masking.h"
 
 namespace systole::crmd::fence_test_command {
 namespace {
@@ -113,8 +114,11 @@ base::Result<model::FenceTest> run_test(cli::Call& call) {
 }
 
 base::Result<int> run(cli::Call& call) {
-  const auto test = run_test(call);
+  auto test = run_test(call);
   if (!test) return test.error();
+  for (model::FenceTestTarget& target : test->targets) {
+    for (model::FencePath& path : target.paths) path.reason = text::mask_text(path.reason);
+  }
   call.print(call.wants_json() ? result_json(*test) : result_text(*test, call.terminal()));
   Verdict worst = Verdict::kWorking;
   for (const model::FenceTestTarget& target : test->targets)

@@ -16,6 +16,7 @@ TEST(Printable, EscapesLineBreaksAndControls) {
   EXPECT_EQ(printable("a\nb\r\tc"), "a\\nb\\r\\tc");
   EXPECT_EQ(printable(std::string_view("\0\x1b[2J\x7f", 6)), "\\x00\\x1b[2J\\x7f");
   EXPECT_EQ(printable("\xc2\x85|\xc2\x9b|\u2028|\u2029"), "\\u0085|\\u009b|\\u2028|\\u2029");
+  EXPECT_EQ(printable("\xe2\x80\xae|\xe2\x80\xac|\xd8\x9c"), "\\u202e|\\u202c|\\u061c");
 }
 
 TEST(Printable, EscapesEachByte_InvalidUtf8) {
