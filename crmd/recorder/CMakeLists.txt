@@ -14,6 +14,6 @@ systole_library(crmd_recorder
 
 systole_executable(crmd_recorder_main OUTPUT systole-recorder
   SOURCES main.cc
-  DEPS crmd_recorder lib_cluster
+  DEPS crmd_recorder lib_client lib_cluster
   INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
 )

@@ -60,7 +60,7 @@ base::Result<ask::Reply> past_state(history::Source& source, history::Time time,
 
 }  // namespace
 
-base::Result<ask::Reply> answer(history::Database& database, xml::Element cib,
+base::Result<ask::Reply> answer(history::Database& database, bool recording, xml::Element cib,
                                 const cib::Subject& subject, const ask::Request& request) {
   std::optional<AccessFilter> access;
   if (!cib::is_exempt(subject.user)) {
@@ -78,7 +78,7 @@ base::Result<ask::Reply> answer(history::Database& database, xml::Element cib,
   if (const auto* events = std::get_if<ask::Events>(&request)) {
     return events_page(database, *events, access);
   }
-  history::DatabaseSource source(database, true);
+  history::DatabaseSource source(database, recording);
   if (const auto* state = std::get_if<ask::State>(&request)) {
     return past_state(source, state->time, access);
   }

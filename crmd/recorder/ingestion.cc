@@ -123,7 +123,10 @@ void Ingestion::add_event(const feed::NewEvent& content, bool in_stream, Outcome
   history::Record record = history::to_record(*event, content.record.from_dc);
   if (!history::store_record(database_, record)) return;
   outcome.events_added = true;
-  if (record.from_dc || event->as<history::Notice>() != nullptr) {
+  const bool local = event->as<history::Notice>() != nullptr ||
+                     event->as<history::QuorumChange>() != nullptr ||
+                     record.subset == history::Subset::kNetwork;
+  if (record.from_dc || local) {
     outcome.for_peers.push_back(std::move(record));
   }
 }

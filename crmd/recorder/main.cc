@@ -11,6 +11,7 @@
 #include "lib/base/end_code.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/client/cib_client.h"
 #include "lib/cluster/cmap.h"
 #include "lib/cluster/corosync_group.h"
 #include "lib/daemon/process_setup.h"
@@ -59,6 +60,10 @@ EndCode run() {
   const auto cmap = cluster::Cmap::open(std::chrono::seconds(10));
   if (!cmap) return fail(cmap.error());
   settings.detection_time = [&] { return detection_time(**cmap); };
+  settings.query_cib = [] {
+    const auto cib = client::open_cib({.client_name = "systole-recorder"});
+    return cib ? (*cib)->query() : cib.error();
+  };
 
   daemon::EventLoop loop;
   std::unique_ptr<cluster::Group> group;

@@ -144,13 +144,24 @@ base::Result<history::ask::Reply> Recorder::answer_query(const cib::Subject& sub
   const auto restore = [&](Store& store) {
     if (!cib::is_exempt(subject.user)) cib = store.ingestion.current_cib();
   };
-  if (!transact(restore)) {
-    return {base::Errc::kIo, "the recorder cannot use its database: " + last_error_};
-  }
+  if (!transact(restore)) return answer_without_store(subject, request);
   schedule_settling();
-  auto reply = answer(*store_->database, cib, subject, request);
+  auto reply = answer(*store_->database, true, cib, subject, request);
   if (!reply && reply.error().code == history::kCorrupt) fail(reply.error());
   return reply;
+}
+
+base::Result<history::ask::Reply> Recorder::answer_without_store(
+    const cib::Subject& subject, const history::ask::Request& request) const {
+  const auto database =
+      history::Database::open(settings_.paths.database(), history::Database::Mode::kReadIdle);
+  if (!database) return {base::Errc::kIo, "the recorder cannot use its database: " + last_error_};
+  // The stored CIB is out of date, and might allow what the current one denies.
+  std::optional<xml::Document> cib;
+  if (!cib::is_exempt(subject.user) && settings_.query_cib) {
+    if (auto current = settings_.query_cib()) cib = std::move(*current);
+  }
+  return answer(**database, false, cib ? cib->root() : xml::Element(), subject, request);
 }
 
 void Recorder::schedule_inventory(bool wants_answer) {

@@ -17,7 +17,7 @@ namespace systole::recorder {
 /// peers, and answers queries. It has no timer while the cluster is idle, but for a daily cleanup.
 ///
 /// While the database cannot be written, the recorder leaves the feed with the controller and tries
-/// again every few seconds.
+/// again every few seconds. It still answers queries.
 class Recorder {
  public:
   struct Settings {
@@ -26,6 +26,8 @@ class Recorder {
     peer::Id id = 1;
     Ingestion::DetectionTime detection_time;
     std::function<void(std::string)> multicast;  ///< to all recorders, this one included
+    /// Asks the cluster for its CIB. It has the access rules while the feed cannot be stored.
+    std::function<base::Result<xml::Document>()> query_cib{};
   };
 
   /// `loop` outlives this.
@@ -59,6 +61,8 @@ class Recorder {
   void on_items(std::span<const history::feed::Item> items);
   base::Result<history::ask::Reply> answer_query(const cib::Subject& subject,
                                                  const history::ask::Request& request);
+  base::Result<history::ask::Reply> answer_without_store(
+      const cib::Subject& subject, const history::ask::Request& request) const;
   void schedule_inventory(bool wants_answer);
   void schedule_request();
   void schedule_settling();

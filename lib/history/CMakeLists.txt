@@ -30,13 +30,20 @@ systole_library(lib_history
   SOURCES
     availability.cc
     event_filter.cc
+    event_order.cc
     event_text.cc
     incident_summary.cc
     incidents.cc
+    instance_log.cc
     json.cc
     json_writer.cc
+    layout.cc
     outages.cc
     query.cc
+    resource_edits.cc
+    service_log.cc
+    sightings.cc
+    warnings.cc
   DEPS lib_history_store lib_model
 )
 # The JSON library takes longer to compile than all the rest.

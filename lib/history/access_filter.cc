@@ -80,6 +80,7 @@ struct AccessFilter::Visitor {
   bool operator()(NodeChange& change) const {
     std::erase_if(change.resources,
                   [&](const HostedResource& hosted) { return !filter.sees_resource(hosted.id); });
+    std::erase_if(change.members, [&](const std::string& node) { return !filter.sees_node(node); });
     return filter.sees_node(change.node);
   }
   bool operator()(QuorumChange& change) const {
@@ -124,6 +125,10 @@ struct AccessFilter::Visitor {
     if (!sees_root()) change.user = change.client = change.node = "";
     return sees_root() || !change.hunks.empty();
   }
+  bool operator()(const LinkChange& change) const {
+    return filter.sees_node(change.node) && filter.sees_node(change.peer);
+  }
+  bool operator()(const NearMiss& miss) const { return filter.sees_node(miss.node); }
   /// Its text may contain the value of any attribute.
   bool operator()(const Notice& /*notice*/) const { return filter.sees_everything_; }
 };

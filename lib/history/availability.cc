@@ -4,86 +4,130 @@
 #include <map>
 #include <utility>
 
+#include "lib/history/event_order.h"
+#include "lib/history/periods.h"
+#include "lib/xml/document.h"
+
 namespace systole::history {
 namespace {
 
-using Subject = std::pair<std::string, bool>;
+/// What one row of the report is made of. The periods may overlap.
+struct Times {
+  std::vector<Period> configured;
+  std::vector<Period> outages;  ///< the unplanned ones, with the unknown time in them
+  std::vector<Period> unplanned;
+  std::vector<Period> planned;
+  std::vector<Period> unknown;
+  bool down = false;
+};
 
-constexpr std::size_t kPageSize = 10'000;
-
-/// Notes since when each subject is observed: from its first start or promotion if that is its
-/// first event, and otherwise from the beginning.
-void note_subjects(const Event& event, std::map<Subject, Time>& observed_since) {
-  const auto note = [&](const std::string& resource, const Presence& presence) {
-    if (presence.active) observed_since.try_emplace({resource, false}, kEarliest);
-    if (presence.promoted) observed_since.try_emplace({resource, true}, kEarliest);
+void add_service(Times& times, const ServiceLog& log, Period period, const EventFilter& filter) {
+  const Period known{std::max(log.instances().known_since().value_or(kLatest), period.begin),
+                     period.end};
+  if (known.end < known.begin) return;
+  const ServiceLog::Summary summary = log.summary();
+  const auto append = [](std::vector<Period>& to, const std::vector<Period>& more) {
+    to.insert(to.end(), more.begin(), more.end());
   };
-  if (const auto* change = event.as<NodeChange>()) {
-    for (const HostedResource& hosted : change->resources) note(hosted.id, hosted.presence);
-  }
-  const auto* action = event.as<Action>();
-  if (action == nullptr || action->fence_device) return;
-  note(action->resource, action->presence);
-  const bool promotes = action->operation == "promote";
-  if (!action->failed && (promotes || action->operation == "start")) {
-    observed_since.try_emplace({action->resource, promotes}, event.time);
+  append(times.configured, uncovered(known, merged(summary.deleted), {}));
+  if (known.begin == known.end && !summary.is_deleted()) times.configured.push_back(known);
+  append(times.unknown, without(summary.unknown, merged(summary.deleted)));
+  for (const Outage& outage : summary.outages) {
+    const Time end = outage.end.value_or(kLatest);
+    if (end < period.begin || outage.begin > period.end || !filter.is_node(outage.node)) continue;
+    times.down = times.down || end > period.end;
+    const Period part{std::max(outage.begin, period.begin), std::min(end, period.end)};
+    if (!outage.planned) times.outages.push_back(part);
+    append(outage.planned ? times.planned : times.unplanned, uncovered(part, summary.unknown, {}));
   }
 }
 
-void add_outage(Availability& entry, const Outage& outage, Period period) {
-  const Time end = std::min(outage.end.value_or(period.end), period.end);
-  if (end < period.begin) return;
-  const Milliseconds length = std::max(end - std::max(outage.begin, period.begin), Milliseconds{});
-  entry.down = entry.down || !outage.end;
-  if (outage.planned) {
-    entry.planned += length;
-    return;
+/// Time in a gap is unknown, even if an outage began before it and ended after it.
+void sum_up(Availability& entry, Times times, const Coverage& gaps) {
+  const Coverage configured = merged(std::move(times.configured));
+  const Coverage recorded = without(configured, gaps);
+  const Coverage not_failed = without(recorded, merged(std::move(times.unplanned)));
+  const Coverage failed = without(recorded, not_failed);
+  const Coverage not_down = without(not_failed, merged(std::move(times.planned)));
+  const Coverage up = without(not_down, merged(std::move(times.unknown)));
+  entry.unplanned = total_length(failed);
+  entry.planned = total_length(not_failed) - total_length(not_down);
+  entry.observed = total_length(up) + entry.planned + entry.unplanned;
+  entry.unknown = total_length(configured) - entry.observed;
+  entry.down = times.down;
+  for (const Period& outage : merged(std::move(times.outages))) {
+    ++entry.outages;
+    entry.longest = std::max(
+        entry.longest, outage.end - outage.begin - total_length(uncovered(outage, failed, {})));
   }
-  entry.unplanned += length;
-  entry.longest = std::max(entry.longest, length);
-  ++entry.outages;
 }
 
 }  // namespace
 
 double Availability::ratio() const {
-  if (observed <= Milliseconds::zero()) return down ? 0 : 1;
+  if (observed <= Milliseconds::zero()) return down || unknown > Milliseconds::zero() ? 0 : 1;
   return 1 - std::min(1.0, static_cast<double>(unplanned.count()) /
                                static_cast<double>(observed.count()));
 }
 
+base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tracker) {
+  const auto coverage = source.coverage();
+  if (!coverage) return coverage.error();
+  const Coverage gaps = coverage->empty()
+                            ? Coverage()
+                            : uncovered({coverage->front().begin, now}, *coverage, kShortestGap);
+  auto gap = gaps.begin();
+  Time chain_broken_at = kEarliest;
+  const auto pass_gaps = [&](Time time) {
+    for (; gap != gaps.end() && gap->end < time; ++gap) {
+      // A clock that was set makes gaps too, but they hide no event.
+      if (chain_broken_at < gap->begin) continue;
+      const auto cib = xml::Document::parse(source.state_at(gap->end).value_or(""));
+      tracker.add_gap(*gap, cib ? cib->root() : xml::Element());
+    }
+  };
+  EventId last;
+  const auto read = read_in_order(source, now, [&](const Event& event) {
+    if (last != EventId() && event.previous != last) chain_broken_at = event.time;
+    pass_gaps(event.time);
+    tracker.add(event);
+    last = event.id;
+  });
+  if (!read) return read.error();
+  chain_broken_at = now;
+  pass_gaps(now);
+  tracker.finish();
+  return gaps;
+}
+
 base::Result<std::vector<Availability>> measure_availability(Source& source, Period period,
-                                                             const EventFilter& filter) {
-  OutageTracker tracker;
-  std::map<Subject, Time> observed_since;
-  Selection selection{.end = Position{period.end + Milliseconds(1)},
-                      .subset = Subset::kSignificant,
-                      .limit = kPageSize};
-  for (bool more = true; more;) {
-    const auto events = source.events(selection);
-    if (!events) return events.error();
-    for (const Event& event : *events) {
-      tracker.add(event);
-      note_subjects(event, observed_since);
-    }
-    more = events->size() == kPageSize;
-    if (more) selection.begin = position_of(events->back()).next();
+                                                             Time now, const EventFilter& filter) {
+  const Layout layout(source);
+  OutageTracker tracker(layout);
+  const auto gaps = track_history(source, now, tracker);
+  if (!gaps) return gaps.error();
+  std::map<std::string, std::string, std::less<>> group_of;
+  for (const auto& [group, members] : layout.groups()) {
+    for (const std::string& member : members) group_of.emplace(member, group);
   }
-  std::map<Subject, Availability> entries;
-  for (const auto& [subject, since] : observed_since) {
-    if (!filter.is_resource(subject.first)) continue;
-    entries[subject] = {subject.first, subject.second, period.end - std::max(since, period.begin)};
-  }
-  for (const Outage& outage : tracker.outages()) {
-    const auto entry = entries.find({outage.resource, outage.promoted_role});
-    if (entry != entries.end() && filter.is_node(outage.node)) {
-      add_outage(entry->second, outage, period);
+  std::map<OutageTracker::Subject, Times> rows;
+  for (const auto& [subject, log] : tracker.services()) {
+    if (filter.is_resource(subject.first)) add_service(rows[subject], log, period, filter);
+    // Each instance of a globally unique clone is a service of its own, so it is not found here.
+    const auto group = group_of.find(subject.first);
+    if (group != group_of.end() && filter.is_resource(group->second)) {
+      add_service(rows[{group->second, subject.second}], log, period, filter);
     }
   }
-  std::vector<Availability> sorted;
-  sorted.reserve(entries.size());
-  for (auto& [subject, entry] : entries) sorted.push_back(std::move(entry));
-  return sorted;
+  std::vector<Availability> entries;
+  for (auto& [subject, times] : rows) {
+    if (times.configured.empty()) continue;
+    Availability& entry = entries.emplace_back(Availability{subject.first, subject.second});
+    const auto group = layout.groups().find(subject.first);
+    if (group != layout.groups().end()) entry.members = group->second;
+    sum_up(entry, std::move(times), *gaps);
+  }
+  return entries;
 }
 
 }  // namespace systole::history

@@ -4,8 +4,11 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "lib/base/strings.h"
@@ -43,6 +46,21 @@ Errc errc_of(int code) {
     default:
       return Errc::kIo;
   }
+}
+
+/// SQLite ignores the write-ahead log of an immutable file, so a file that has one is read in the
+/// usual way.
+std::string uri_of(const std::string& file, Database::Mode mode) {
+  std::string uri = file.starts_with('/') ? "file://" : "file:./";
+  for (const char c : file) {
+    const std::size_t special = std::string_view("%?#").find(c);
+    uri += special == std::string_view::npos ? std::string(1, c)
+                                             : std::array{"%25", "%3F", "%23"}[special];
+  }
+  if (mode != Database::Mode::kReadIdle) return uri;
+  std::error_code error;
+  const std::string log = std::filesystem::canonical(file, error).string() + "-wal";
+  return error || access(log.c_str(), F_OK) == 0 ? uri : uri + "?immutable=1";
 }
 
 }  // namespace
@@ -85,17 +103,16 @@ base::Result<std::unique_ptr<Database>> Database::open(const std::string& file, 
 
 base::Result<std::unique_ptr<Database>> Database::open(const std::string& file, Mode mode,
                                                        std::span<const char* const> steps) {
-  if (mode == Mode::kRead && access(file.c_str(), R_OK) != 0) {
+  if (mode != Mode::kWrite && access(file.c_str(), R_OK) != 0) {
     const int number = errno;
     return {number == EACCES ? Errc::kPermission : Errc::kNoSuchFile,
             base::cat("cannot read ", file, ": ", std::strerror(number))};
   }
   sqlite3* handle = nullptr;
   const int flags =
-      mode == Mode::kRead ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
-  // Debian's SQLite takes a name that begins with "file:" for a URI.
-  const std::string name = file.starts_with('/') ? file : "./" + file;
-  const int code = sqlite3_open_v2(name.c_str(), &handle, flags | SQLITE_OPEN_NOMUTEX, nullptr);
+      mode == Mode::kWrite ? SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE : SQLITE_OPEN_READONLY;
+  const int code = sqlite3_open_v2(uri_of(file, mode).c_str(), &handle,
+                                   flags | SQLITE_OPEN_URI | SQLITE_OPEN_NOMUTEX, nullptr);
   std::unique_ptr<Database> database(new Database(handle, file));
   database->note(code);
   if (code == SQLITE_OK) {
@@ -114,16 +131,16 @@ base::Result<void> Database::prepare_schema(Mode mode, std::span<const char* con
   const bool empty = number("SELECT count(*) FROM sqlite_schema") == 0;
   if (auto read = take_error(); !read) return read;
   const auto newest = static_cast<std::int64_t>(steps.size());
-  if (empty && mode == Mode::kRead) return {Errc::kNoSuchFile, base::cat(file_, " is empty")};
+  if (empty && mode != Mode::kWrite) return {Errc::kNoSuchFile, base::cat(file_, " is empty")};
   if (version < 0 || (!empty && application != kApplicationId)) {
     return {kCorrupt, base::cat(file_, " is not a history database")};
   }
-  if (version > newest || (version < newest && mode == Mode::kRead)) {
+  if (version > newest || (version < newest && mode != Mode::kWrite)) {
     return {Errc::kVersion,
             base::cat(file_, " has schema version ", version, ", and this release uses version ",
                       newest, version > newest ? "" : "; the recorder migrates it when it starts")};
   }
-  if (mode == Mode::kRead) return {};
+  if (mode != Mode::kWrite) return {};
   script(kWriterSettings);
   if (version == newest) return take_error();
   return transaction([&] {

@@ -68,7 +68,12 @@ class Rows {
 /// statement of the transaction does nothing, so callers check once, in transaction().
 class Database {
  public:
-  enum class Mode : std::uint8_t { kRead, kWrite };
+  enum class Mode : std::uint8_t {
+    kRead,
+    kWrite,
+    /// For a file that nobody writes. It creates no other file, so the folder may be read-only.
+    kReadIdle,
+  };
 
   /// kWrite creates a missing file, and migrates an older schema by `steps`: entry N is the SQL
   /// that turns version N into N + 1. Errors: kNoSuchFile, kPermission, kNoSpace, kCorrupt, and

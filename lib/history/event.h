@@ -64,6 +64,9 @@ struct NodeChange {
   Milliseconds detection{};
   std::vector<HostedResource> resources{};  ///< active on the node, without fence devices
   EventId membership{};  ///< equal for all changes of one Corosync membership; it is no event
+  /// The cluster nodes in the partition that saw the change. Empty for a remote node, and in the
+  /// records of release 0.2.
+  std::vector<std::string> members{};
 };
 
 struct QuorumChange {
@@ -111,6 +114,8 @@ struct Action {
   std::string exit_reason{};
   bool fence_device = false;
   Presence presence{};  ///< filled in only for failures, stops and demotions
+  /// Of a start or promotion: the status showed no instance in that role on another node.
+  bool first_instance = false;
 };
 
 struct Fencing {
@@ -171,15 +176,39 @@ struct FenceTest {
   std::vector<TestedPath> paths{};
 };
 
+/// One of Corosync's links between two nodes went down or came up, as one of them saw it.
+struct LinkChange {
+  std::string node;  ///< that saw it
+  std::string peer;
+  std::int64_t link = 0;  ///< its number in corosync.conf
+  bool up = false;
+};
+
+/// A silence that the cluster survived. One that reaches `limit` makes Corosync give a node up.
+struct NearMiss {
+  enum class Kind : std::uint8_t {
+    kTokenDelay,       ///< Corosync's token came late
+    kSchedulingPause,  ///< Corosync did not get the processor
+  };
+  Kind kind = Kind::kTokenDelay;
+  std::string node;  ///< that measured it
+  Milliseconds silence{};
+  Milliseconds limit{};
+};
+
 /// Visit it without a catch-all, so that a new kind does not compile until all code handles it.
 using Details = std::variant<NodeChange, QuorumChange, DcChange, Decision, Action, Fencing,
-                             ConfigurationChange, Notice, FenceTest>;
+                             ConfigurationChange, Notice, FenceTest, LinkChange, NearMiss>;
 
 struct Event {
   EventId id;
-  Time time;  ///< by the clock of the node that reported it
+  Time time;  ///< by the clock of the node that recorded it
   EventId cause;
   Details details;
+  /// The last event that the recording controller had applied from the message stream, and the
+  /// time since then by its monotonic clock. Unlike `time`, they do not depend on a wall clock.
+  EventId previous{};
+  Milliseconds elapsed{};
 
   template <typename T>
   const T* as() const {
@@ -201,6 +230,9 @@ struct IsProblem {
     return it.kind == Notice::Kind::kConflict || it.kind == Notice::Kind::kDiskFailed;
   }
   bool operator()(const FenceTest&) const { return false; }
+  // These are warnings. They begin no incident, but one that follows names them.
+  bool operator()(const LinkChange&) const { return false; }
+  bool operator()(const NearMiss&) const { return false; }
 };
 
 /// Whether the event is something that went wrong.

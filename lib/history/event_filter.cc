@@ -22,14 +22,16 @@ bool collect_members(xml::Element element, std::string_view id, bool inside,
   return found;
 }
 
-bool has_node(xml::Element element, std::string_view name) {
+/// The `node` or `node_state` element with this name; null if there is none.
+xml::Element find_node(xml::Element element, std::string_view name) {
   if (element.is("node") || element.is("node_state")) {
-    return base::equal_ignoring_case(element.attribute_or("uname", ""), name);
+    const bool same = base::equal_ignoring_case(element.attribute_or("uname", ""), name);
+    return same ? element : xml::Element();
   }
   for (const xml::Element child : element.children()) {
-    if (has_node(child, name)) return true;
+    if (const xml::Element found = find_node(child, name)) return found;
   }
-  return false;
+  return {};
 }
 
 /// Whether a hunk's path or lines contain `name` as the whole value of an attribute.
@@ -63,10 +65,13 @@ struct AboutResource {
   }
   bool operator()(const Notice&) const { return false; }
   bool operator()(const FenceTest& it) const { return any(it.paths, &TestedPath::device); }
+  bool operator()(const LinkChange&) const { return false; }
+  bool operator()(const NearMiss&) const { return false; }
 };
 
 struct AboutNode {
   const std::string& node;
+  const std::string& path_step;
 
   bool is(std::string_view name) const { return base::equal_ignoring_case(name, node); }
   bool operator()(const NodeChange& it) const { return is(it.node); }
@@ -81,9 +86,16 @@ struct AboutNode {
   }
   bool operator()(const Action& it) const { return is(it.node); }
   bool operator()(const Fencing& it) const { return is(it.target); }
-  bool operator()(const ConfigurationChange& it) const { return is(it.node) || mentions(it, node); }
+  bool operator()(const ConfigurationChange& it) const {
+    const auto in_entry = [&](const DiffHunk& hunk) {
+      return !path_step.empty() && hunk.path.find(path_step) != std::string::npos;
+    };
+    return is(it.node) || mentions(it, node) || std::ranges::any_of(it.hunks, in_entry);
+  }
   bool operator()(const Notice& it) const { return is(it.node); }
   bool operator()(const FenceTest& it) const { return is(it.target); }
+  bool operator()(const LinkChange& it) const { return is(it.node) || is(it.peer); }
+  bool operator()(const NearMiss& it) const { return is(it.node); }
 };
 
 }  // namespace
@@ -104,7 +116,12 @@ EventFilter::EventFilter(Source& source, const std::string& resource, std::strin
   if (!resource.empty() && !collect_members(configuration, resource, false, resources_)) {
     unknown_ = base::cat("resource '", resource, "'");
   }
-  if (!node_.empty() && !has_node(cib->root(), node_)) unknown_ = base::cat("node '", node_, "'");
+  if (node_.empty()) return;
+  if (const xml::Element entry = find_node(cib->root(), node_)) {
+    node_step_ = base::cat("/node[@id='", entry.id(), "']");
+  } else {
+    unknown_ = base::cat("node '", node_, "'");
+  }
 }
 
 bool EventFilter::is_resource(std::string_view id) const {
@@ -121,7 +138,7 @@ bool EventFilter::about_resource(const Event& event) const {
 }
 
 bool EventFilter::about_node(const Event& event) const {
-  return node_.empty() || std::visit(AboutNode{node_}, event.details);
+  return node_.empty() || std::visit(AboutNode{node_, node_step_}, event.details);
 }
 
 }  // namespace systole::history

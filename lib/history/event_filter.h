@@ -29,6 +29,7 @@ class EventFilter {
  private:
   std::set<std::string, std::less<>> resources_;
   std::string node_;
+  std::string node_step_;  ///< in the path of the node's entry, which has its id and not its name
   std::string unknown_;
 };
 

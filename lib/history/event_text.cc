@@ -67,6 +67,16 @@ struct Describer {
     }
     return text;
   }
+  std::string operator()(const LinkChange& change) const {
+    return cat("link ", change.link, " from ", change.node, " to ", change.peer,
+               change.up ? " came up" : " went down");
+  }
+  std::string operator()(const NearMiss& miss) const {
+    const bool paused = miss.kind == NearMiss::Kind::kSchedulingPause;
+    return cat(paused ? "Corosync was not scheduled on " : "the token did not reach ", miss.node,
+               " for ", text::duration_text(miss.silence), " (the limit is ",
+               text::duration_text(miss.limit), ")");
+  }
 };
 
 struct KindName {
@@ -79,6 +89,8 @@ struct KindName {
   std::string_view operator()(const ConfigurationChange&) const { return "configuration"; }
   std::string_view operator()(const Notice&) const { return "notice"; }
   std::string_view operator()(const FenceTest&) const { return "fence_test"; }
+  std::string_view operator()(const LinkChange&) const { return "link"; }
+  std::string_view operator()(const NearMiss&) const { return "near_miss"; }
 };
 
 }  // namespace

@@ -8,7 +8,7 @@
 /// Words for events. The results contain text from agents and the CIB: a renderer must escape them.
 namespace systole::history {
 
-/// "node", "quorum", "dc", "decision", "action", "failure", "fencing", "configuration" or "notice".
+/// The event's `kind` in the JSON, such as "node", "failure" or "near_miss".
 std::string_view kind_name(const Event& event);
 
 /// One sentence without a full stop: "start of web on node3 succeeded in 0.28 s".

@@ -8,6 +8,8 @@
 
 #include "lib/base/strings.h"
 #include "lib/history/event_text.h"
+#include "lib/history/resource_edits.h"
+#include "lib/history/warnings.h"
 #include "lib/text/time_text.h"
 
 namespace systole::history {
@@ -42,43 +44,37 @@ std::string failure_text(const Action& action) {
              action.exit_reason.empty() ? result_text(action) : action.exit_reason, ")");
 }
 
-/// The value of an attribute in a line of a diff; empty if it has none.
-std::string_view attribute_in(std::string_view line, std::string_view name) {
-  const std::string start = cat(" ", name, "=\"");
-  const std::size_t begin = line.find(start);
-  if (begin == std::string_view::npos) return {};
-  line.remove_prefix(begin + start.size());
-  return line.substr(0, line.find('"'));
-}
-
-/// "set standby=on for node 2" or "added rsc_location cli-ban-web"; empty for anything else.
-std::string hunk_text(const DiffHunk& hunk) {
-  // The steps are cib, configuration, a section, and the object.
-  const std::vector<std::string_view> steps = base::split(hunk.path, "/");
+/// "set standby=on for node node2" or "added rsc_location cli-ban-web"; empty for anything else.
+std::string hunk_text(const DiffHunk& hunk, const Layout& layout) {
+  // The steps are cib, configuration, a section, and the object or the resources around it.
+  const std::vector<PathStep> steps = path_steps(hunk.path);
   if (steps.size() < 4 || hunk.lines.empty()) return {};
-  const std::vector<std::string_view> parts = base::split(steps[3], "['");
-  const std::string object = parts.size() > 2 ? cat(parts[0], " ", parts[2]) : cat(steps[3]);
+  std::size_t last = 3;
+  while (last + 1 < steps.size() && is_resource_tag(steps[last + 1].tag)) ++last;
+  const auto& [tag, id] = steps[last];
+  const std::string object =
+      cat(tag, id.empty() ? "" : " ", tag == "node" ? layout.node_name(id) : std::string(id));
   const bool deletes = hunk.lines.back().starts_with('-');
-  if (steps.size() == 4 && (deletes || hunk.lines.front().starts_with('+'))) {
+  if (last + 1 == steps.size() && (deletes || hunk.lines.front().starts_with('+'))) {
     return cat(deletes ? "deleted " : "added ", object);
   }
   const auto pair = std::find_if(hunk.lines.rbegin(), hunk.lines.rend(), [](const auto& line) {
     return line.find("<nvpair ") != std::string::npos;
   });
   if (pair == hunk.lines.rend() || hunk.lines.size() > 3) return cat("changed ", object);
-  const std::string owner = steps[2] == "crm_config" ? "" : cat(" for ", object);
+  const std::string owner = steps[2].tag == "crm_config" ? "" : cat(" for ", object);
   if (deletes) return cat("unset ", attribute_in(*pair, "name"), owner);
   return cat("set ", attribute_in(*pair, "name"), "=", attribute_in(*pair, "value"), owner);
 }
 
-std::string change_text(const ConfigurationChange& change) {
-  const std::string what = change.hunks.size() == 1 ? hunk_text(change.hunks.front()) : "";
+std::string change_text(const ConfigurationChange& change, const Layout& layout) {
+  const std::string what = change.hunks.size() == 1 ? hunk_text(change.hunks.front(), layout) : "";
   return cat(change.user.empty() ? "somebody" : change.user, " ",
              what.empty() ? "changed the configuration" : what);
 }
 
 /// Empty for an event that is a consequence.
-std::string cause_text(const Event& event, bool failure) {
+std::string cause_text(const Event& event, bool failure, const Layout& layout) {
   if (const auto* action = event.as<Action>()) {
     return action->failed && event.cause == EventId() ? failure_text(*action) : "";
   }
@@ -96,7 +92,7 @@ std::string cause_text(const Event& event, bool failure) {
   const auto* edit = event.as<ConfigurationChange>();
   // The DC adds its own properties again after somebody has replaced the configuration.
   if (failure || (edit != nullptr && edit->client == "crmd")) return "";
-  return edit != nullptr ? change_text(*edit) : describe(event);
+  return edit != nullptr ? change_text(*edit, layout) : describe(event);
 }
 
 /// What happened to one resource.
@@ -122,7 +118,7 @@ struct Fate {
 
 class Story {
  public:
-  explicit Story(const Incident& incident) {
+  Story(const Incident& incident, const Layout& layout) {
     for (const Event& event : incident.events) {
       if (event.as<QuorumChange>() != nullptr && is_problem(event)) causes_.add(describe(event));
     }
@@ -130,9 +126,11 @@ class Story {
     // The cause of a failed start is the change that asked for it.
     const auto first_problem = std::ranges::find_if(incident.events, is_problem);
     for (auto event = incident.events.begin(); event != incident.events.end(); ++event) {
-      const std::string cause = cause_text(*event, event > first_problem);
-      if (!cause.empty()) causes_.add(cause);
-      if (const auto* change = event->as<NodeChange>()) add(*change);
+      const bool effect = follows_fencing(incident, *event);
+      const std::string cause = effect ? "" : cause_text(*event, event > first_problem, layout);
+      const bool early = fencings_.empty() || event->as<QuorumChange>() != nullptr;
+      if (!cause.empty()) (early ? causes_ : later_failures_).add(cause);
+      if (const auto* change = event->as<NodeChange>()) add(*change, effect);
       if (const auto* fencing = event->as<Fencing>()) add(*fencing);
       if (const auto* action = event->as<Action>()) add(*action, event->cause != EventId());
       if (const auto* decision = event->as<Decision>()) last_decision_ = decision;
@@ -141,7 +139,7 @@ class Story {
 
   std::string text() const {
     std::vector<std::string> parts;
-    for (const Items& items : {causes_, fencings_, failures_}) {
+    for (const Items& items : {causes_, failures_, fencings_, later_failures_}) {
       if (!items.empty()) parts.push_back(items.text());
     }
     if (const Items items = results(); !items.empty()) parts.push_back(items.text("; "));
@@ -149,9 +147,9 @@ class Story {
   }
 
  private:
-  void add(const NodeChange& change) {
+  void add(const NodeChange& change, bool follows_fencing) {
     if (change.kind == NodeChange::Kind::kJoined || change.kind == NodeChange::Kind::kLeft) return;
-    if (change.kind != NodeChange::Kind::kFenced) lost_.insert(change.node);
+    if (change.kind != NodeChange::Kind::kFenced && !follows_fencing) lost_.insert(change.node);
     if (!change.quorate) return;
     for (const HostedResource& hosted : change.resources)
       fates_[hosted.id].left.insert(change.node);
@@ -169,7 +167,9 @@ class Story {
   }
 
   void add(const Action& action, bool ordered) {
-    if (action.failed && ordered) failures_.add(failure_text(action));
+    if (action.failed && ordered) {
+      (fencings_.empty() ? failures_ : later_failures_).add(failure_text(action));
+    }
     const std::string& operation = action.operation;
     if (action.failed || action.fence_device || operation == "monitor" || operation == "notify") {
       return;
@@ -214,8 +214,9 @@ class Story {
 
   bool quorate_ = true;
   Items causes_;
+  Items failures_;  ///< of actions, before the first fencing
   Items fencings_;
-  Items failures_;
+  Items later_failures_;
   std::set<std::string> lost_;
   std::map<std::string, Fate> fates_;
   std::vector<std::string> order_;  ///< of the resources' first actions
@@ -231,6 +232,7 @@ std::string outage_text(const Outage& outage) {
   std::string text = cat("; ", outage.resource,
                          outage.promoted_role ? " had no promoted instance for " : " was down ",
                          text::duration_text(*outage.end - outage.begin));
+  if (outage.given_up) return outage.planned ? "" : cat(text, ", until it was disabled or deleted");
   const Phases& phases = outage.phases;
   if (phases.start == *outage.end - outage.begin) return text;
   text += cat(" (detect ", text::seconds_text(phases.detect), ", decide ",
@@ -242,11 +244,12 @@ std::string outage_text(const Outage& outage) {
 
 }  // namespace
 
-std::string summarize(const Incident& incident) {
-  std::string text = Story(incident).text();
+std::string summarize(const Incident& incident, const Layout& layout) {
+  std::string text = Story(incident, layout).text();
   if (text.empty()) text = describe(incident.events.front());
-  const Outage* longest = longest_outage(incident);
-  return longest == nullptr ? text : text + outage_text(*longest);
+  if (const Outage* longest = longest_outage(incident)) text += outage_text(*longest);
+  const std::string warnings = warnings_text(incident);
+  return warnings.empty() ? text : cat(text, "; ", warnings);
 }
 
 }  // namespace systole::history

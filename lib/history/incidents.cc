@@ -76,9 +76,7 @@ struct SignificanceOf {
   }
   Significance operator()(const QuorumChange&) const { return {problem ? kQuorumLost : kOther}; }
   Significance operator()(const DcChange&) const { return {}; }
-  Significance operator()(const Decision& decision) const {
-    return {kOther, std::ranges::any_of(decision.steps, &DecisionStep::blocked)};
-  }
+  Significance operator()(const Decision&) const { return {}; }
   Significance operator()(const Action& action) const {
     return {problem ? kResourceFailed : kOther,
             !action.fence_device && action.operation != "monitor" && action.operation != "notify"};
@@ -92,6 +90,8 @@ struct SignificanceOf {
     return {problem ? kStorage : kOther};
   }
   Significance operator()(const FenceTest&) const { return {}; }
+  Significance operator()(const LinkChange&) const { return {}; }
+  Significance operator()(const NearMiss&) const { return {}; }
 };
 
 Significance significance(const Event& event) {
@@ -132,25 +132,46 @@ class Milestones {
   std::vector<Time> fencings_;
 };
 
-void complete(Incident& incident) {
+/// For the first event of each group, whether the group is an incident.
+std::vector<bool> find_incidents(const std::vector<Event>& events, Groups& groups) {
+  std::vector<bool> wanted(events.size());
+  // A node that starts before it has found the others plans without quorum, and all is blocked.
+  std::vector<bool> alone(events.size());
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const std::size_t first = groups.first(i);
+    if (const auto* change = events[i].as<NodeChange>()) alone[first] = !change->quorate;
+    const auto* decision = events[i].as<Decision>();
+    const bool blocked = decision != nullptr && !alone[first] &&
+                         std::ranges::any_of(decision->steps, &DecisionStep::blocked);
+    if (blocked || is_problem(events[i]) || significance(events[i]).matters) wanted[first] = true;
+  }
+  return wanted;
+}
+
+void complete(Incident& incident, const Layout& layout) {
   incident.end = incident.events.back().time;
-  for (const Event& event : incident.events)
-    incident.kind = std::min(incident.kind, significance(event).kind);
+  for (const Event& event : incident.events) {
+    const IncidentKind kind =
+        follows_fencing(incident, event) ? IncidentKind::kFencing : significance(event).kind;
+    incident.kind = std::min(incident.kind, kind);
+  }
+  // An attribute such as pingd has reported the failure.
+  if (incident.kind == IncidentKind::kOther &&
+      !std::ranges::all_of(incident.outages, &Outage::planned)) {
+    incident.kind = IncidentKind::kResourceFailed;
+  }
   const Milestones milestones(incident.events);
   for (Outage& outage : incident.outages)
     outage.phases = milestones.phases_of(outage, incident.end);
-  incident.summary = summarize(incident);
+  incident.summary = summarize(incident, layout);
 }
 
 }  // namespace
 
-std::vector<Incident> group_incidents(std::vector<Event> events,
-                                      const std::vector<Outage>& outages) {
+std::vector<Incident> group_incidents(std::vector<Event> events, const std::vector<Outage>& outages,
+                                      const Layout& layout) {
   Groups groups = link_events(events);
-  std::vector<bool> wanted(events.size());
-  for (std::size_t i = 0; i < events.size(); ++i) {
-    if (is_problem(events[i]) || significance(events[i]).matters) wanted[groups.first(i)] = true;
-  }
+  const std::vector<bool> wanted = find_incidents(events, groups);
   std::vector<Incident> incidents;
   std::unordered_map<std::size_t, std::size_t> incident_of;
   for (std::size_t i = 0; i < events.size(); ++i) {
@@ -166,15 +187,24 @@ std::vector<Incident> group_incidents(std::vector<Event> events,
     const std::optional<std::size_t> first = groups.first(outage.event);
     if (first && wanted[*first]) incidents[incident_of[*first]].outages.push_back(outage);
   }
-  for (Incident& incident : incidents) complete(incident);
+  for (Incident& incident : incidents) complete(incident, layout);
   return incidents;
+}
+
+bool follows_fencing(const Incident& incident, const Event& event) {
+  const auto* change = event.as<NodeChange>();
+  if (change == nullptr || !is_problem(event) || event.cause == EventId()) return false;
+  const auto cause = std::ranges::find(incident.events, event.cause, &Event::id);
+  return cause != incident.events.end() && (cause->as<Decision>() || cause->as<Fencing>());
 }
 
 const Outage* longest_outage(const Incident& incident) {
   const auto rank = [](const Outage& outage) {
     // A resource that was stopped on purpose is not worth naming.
     const Milliseconds unended = outage.planned ? Milliseconds(-1) : Milliseconds::max();
-    return outage.end ? *outage.end - outage.begin : unended;
+    const bool stopped = outage.planned && (!outage.end || outage.given_up);
+    return std::pair(!outage.planned,
+                     outage.end && !stopped ? *outage.end - outage.begin : unended);
   };
   const auto found = std::ranges::max_element(incident.outages, {}, rank);
   return found == incident.outages.end() ? nullptr : &*found;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "lib/history/event.h"
+#include "lib/history/layout.h"
 #include "lib/history/outages.h"
 
 namespace systole::history {
@@ -38,15 +39,21 @@ struct Incident {
   std::string summary{};
   std::vector<Event> events{};    ///< ascending
   std::vector<Outage> outages{};  ///< that began in it
+  /// Before the loss of a node: its links that were down, and the near misses of the last day.
+  std::vector<Event> warnings{};
+  Position position{};  ///< where its first event is stored; set by run_query()
 };
 
 /// Groups `events`, which are ascending. `outages` are those that OutageTracker found in them, and
 /// may end after the last of them. The result is ascending.
-std::vector<Incident> group_incidents(std::vector<Event> events,
-                                      const std::vector<Outage>& outages);
+std::vector<Incident> group_incidents(std::vector<Event> events, const std::vector<Outage>& outages,
+                                      const Layout& layout = {});
 
-/// The longest outage of an incident. One that has not ended counts as the longest if it is
-/// unplanned, and as the shortest otherwise. Null without outages.
+/// Whether `event` is the loss of a node that the cluster had already decided to fence.
+bool follows_fencing(const Incident& incident, const Event& event);
+
+/// The longest outage of an incident; unplanned ones come first. One that has not ended counts as
+/// the longest if it is unplanned, and as the shortest otherwise. Null without outages.
 const Outage* longest_outage(const Incident& incident);
 
 }  // namespace systole::history

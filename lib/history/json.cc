@@ -127,6 +127,19 @@ struct DetailWriter {
       json.end_object();
     });
   }
+  void operator()(const LinkChange& change) const {
+    out.key("node").text(change.node);
+    out.key("peer").text(change.peer);
+    out.key("link").integer(change.link);
+    out.key("up").boolean(change.up);
+  }
+  void operator()(const NearMiss& miss) const {
+    constexpr std::array<std::string_view, 2> kNames = {"token_delay", "scheduling_pause"};
+    out.key("node").text(miss.node);
+    out.key("topic").text(name_of(miss.kind, kNames));
+    out.key("silence_seconds").number(seconds(miss.silence));
+    out.key("limit_seconds").number(seconds(miss.limit));
+  }
 };
 
 void write_event(JsonWriter& out, const Event& event) {
@@ -172,6 +185,7 @@ void write_incident(JsonWriter& out, const Incident& incident) {
   out.key("summary").text(incident.summary);
   out.key("outages").list(incident.outages, write_outage);
   out.key("events").list(incident.events, write_event);
+  out.key("warnings").list(incident.warnings, write_event);
   out.end_object();
 }
 
@@ -185,6 +199,8 @@ void write_availability(JsonWriter& out, const Availability& entry) {
   out.key("longest_seconds").number(seconds(entry.longest));
   out.key("planned_seconds").number(seconds(entry.planned));
   out.key("observed_seconds").number(seconds(entry.observed));
+  out.key("unknown_seconds").number(seconds(entry.unknown));
+  out.key("members").list(entry.members, write_text);
   out.key("down").boolean(entry.down);
   out.end_object();
 }

@@ -123,6 +123,11 @@ base::Result<std::unique_ptr<Source>> ask_recorder(const Paths& paths) {
 
 base::Result<std::unique_ptr<Source>> open_source(const Paths& paths) {
   auto database = Database::open(paths.database(), Database::Mode::kRead);
+  // On a full disk, SQLite cannot create the index that readers share with a writer.
+  if (!database &&
+      (database.error().code == Errc::kIo || database.error().code == Errc::kNoSpace)) {
+    database = Database::open(paths.database(), Database::Mode::kReadIdle);
+  }
   if (database) {
     return std::unique_ptr<Source>(std::make_unique<FileSource>(std::move(*database), paths));
   }
@@ -133,7 +138,7 @@ base::Result<std::unique_ptr<Source>> open_source(const Paths& paths) {
 }
 
 base::Result<std::unique_ptr<Source>> open_file(const std::string& file) {
-  auto database = Database::open(file, Database::Mode::kRead);
+  auto database = Database::open(file, Database::Mode::kReadIdle);
   if (!database) return database.error();
   return std::unique_ptr<Source>(std::make_unique<FileSource>(std::move(*database), std::nullopt));
 }

@@ -1,11 +1,23 @@
 #include "lib/history/outages.h"
 
 #include <algorithm>
+#include <set>
 
+#include "lib/history/activity.h"
 #include "lib/model/execution.h"
 
 namespace systole::history {
 namespace {
+
+using Turn = ServiceLog::Turn;
+
+/// A node reports its status when it joins, and that may lack the results of the last moment.
+constexpr Milliseconds kStatusAge = std::chrono::seconds(3);
+/// The events of one change of members are recorded within this time.
+constexpr Milliseconds kMembershipTime{100};
+constexpr Milliseconds kLongestStart = std::chrono::minutes(10);
+/// How long the monitor of a remote connection may take to fail.
+constexpr Milliseconds kConnectionTimeout = std::chrono::minutes(1);
 
 bool exits_with(const Action& action, model::ExitCode code) {
   return action.status == static_cast<int>(model::ExecutionStatus::kDone) &&
@@ -25,94 +37,435 @@ bool shows_running(const Action& action) {
                                            exits_with(action, model::ExitCode::kDegraded));
 }
 
+bool shows_stopped(const Action& action) {
+  return action.operation == "monitor" && exits_with(action, model::ExitCode::kNotRunning);
+}
+
+/// What the status of `cib` shows on the nodes that are online: by node, then by resource.
+std::map<std::string, std::map<std::string, Activity>> activities_in(xml::Element cib) {
+  std::map<std::string, std::map<std::string, Activity>> activities;
+  const xml::Element status = cib.first_child("status");
+  if (!status) return activities;
+  for (const xml::Element node : status.children("node_state")) {
+    if (node.attribute("in_ccm") != "true") continue;
+    auto& on_node = activities[std::string(node.attribute_or("uname", node.id()))];
+    const xml::Element lrm = node.first_child("lrm");
+    const xml::Element resources = lrm ? lrm.first_child("lrm_resources") : xml::Element();
+    if (!resources) continue;
+    for (const xml::Element resource : resources.children("lrm_resource")) {
+      if (resource.attribute("class") != "stonith") {
+        on_node.emplace(resource.id(), activity_of(resource));
+      }
+    }
+  }
+  return activities;
+}
+
 }  // namespace
 
+ServiceLog& OutageTracker::service(const Subject& subject) {
+  const auto known = services_.find(subject);
+  if (known != services_.end()) return known->second;
+  const auto added = additions_.find(std::string(without_instance(subject.first)));
+  const Time since = added == additions_.end() ? kEarliest : added->second;
+  return services_.try_emplace(subject, subject.first, subject.second, since).first->second;
+}
+
+template <typename Visit>
+void OutageTracker::for_each_of(const std::string& id, Visit visit) {
+  auto entry = services_.lower_bound({id, false});
+  for (; entry != services_.end() && entry->first.first.starts_with(id); ++entry) {
+    if (id.empty() || entry->first.first == id || without_instance(entry->first.first) == id) {
+      visit(entry->first, entry->second);
+    }
+  }
+}
+
 void OutageTracker::add(const Event& event) {
+  settle_members(event.time);
+  if (const auto* quorum = event.as<QuorumChange>(); quorum != nullptr && quorum->quorate) {
+    note_members(quorum->members, true, event.time);
+  }
   if (const auto* change = event.as<NodeChange>()) add_node_change(event, *change);
   if (const auto* action = event.as<Action>()) add_action(event, *action);
-  const auto* decision = event.as<Decision>();
-  if (decision != nullptr && decision->recovery) recoveries_.insert(event.id);
+  if (const auto* decision = event.as<Decision>()) add_decision(event, *decision);
+  if (const auto* change = event.as<ConfigurationChange>()) {
+    // The change may withdraw a start, but the next decision does not list one that has begun.
+    std::erase_if(expected_, [&](const auto& entry) {
+      return event.time - entry.second.ordered_at > kLongestStart;
+    });
+    for (const ResourceEdit& edit : resource_edits(*change)) add_edit(event, edit);
+  }
 }
 
 void OutageTracker::add_node_change(const Event& event, const NodeChange& change) {
   using Kind = NodeChange::Kind;
-  // A partition without quorum loses the nodes on which the services go on running. Services also
-  // go on without their node's controller, until the node is fenced.
-  const bool down = change.kind == Kind::kFenced || (change.kind == Kind::kLost && change.quorate);
-  for (const HostedResource& hosted : change.resources) {
-    if (change.kind == Kind::kJoined) {
-      end({hosted.id, false}, change.node, event.time);
-      if (hosted.presence.promoted) end({hosted.id, true}, change.node, event.time);
-    } else if (down) {
-      lose_instance({.resource = hosted.id,
-                     .node = change.node,
-                     .event = event.id,
-                     .begin = event.time - change.detection},
-                    hosted.presence);
-      lost_with_[{hosted.id, false}] = change.node;
-      if (hosted.presence.promoted) lost_with_[{hosted.id, true}] = change.node;
+  if (nodes_.is_out_of_place(change)) return;
+  if (change.membership != EventId()) nodes_[change.node].is_remote = false;
+  if (change.kind == Kind::kJoined) {
+    add_join(event, change);
+  } else if (change.kind == Kind::kFenced) {
+    add_fencing(event, change);
+  } else if (change.kind == Kind::kLost) {
+    add_loss(event, change);
+  } else {
+    // Services go on without their node's controller, but nobody hears of them.
+    presume_hosted(change, event.time);
+    doubt_node(change.node, {event.id, event.time});
+  }
+  for (const std::string& member : change.members) {
+    const bool vouches = nodes_.vouches_for(change, member);
+    for (auto& [subject, log] : services_) {
+      if (vouches) log.instances().vouch(member, change.quorate);
+      if (change.quorate && change.kind == Kind::kJoined) {
+        log.instances().note_back(member, event.time);
+      }
     }
   }
-  if (change.kind != Kind::kJoined || !change.quorate) return;
-  std::erase_if(lost_with_, [&](const auto& entry) {
-    if (entry.second != change.node) return false;
-    replaced_.erase(entry.first);
-    return true;
-  });
+  if (change.kind == Kind::kJoined) note_members(change.members, change.quorate, event.time);
+  nodes_.add(change, event.time);
+  for (const auto& [name, node] : nodes_.all()) {
+    if (node.is_remote && name != change.node) follow_connection(name, event.time);
+  }
+}
+
+void OutageTracker::note_life(const std::string& node, bool quorate) {
+  if (nodes_[node].is_remote || !std::exchange(nodes_[node].is_sought, false)) return;
+  for (auto& [subject, log] : services_) log.instances().vouch(node, quorate);
+  for (const auto& [name, remote] : nodes_.all()) {
+    if (remote.is_remote) follow_connection(name, nodes_[node].seen);
+  }
+}
+
+void OutageTracker::note_members(const std::vector<std::string>& members, bool quorate, Time time) {
+  for (const std::string& member : members) unsettled_members_[member] = {time, quorate};
+}
+
+void OutageTracker::settle_members(Time time) {
+  for (auto entry = unsettled_members_.begin(); entry != unsettled_members_.end();) {
+    const auto [seen, quorate] = entry->second;
+    if (time - seen <= kMembershipTime) {
+      ++entry;
+      continue;
+    }
+    Sightings::Node& node = nodes_[entry->first];
+    node.seen = std::max(node.seen, seen);
+    note_life(entry->first, quorate);
+    entry = unsettled_members_.erase(entry);
+  }
+}
+
+void OutageTracker::add_join(const Event& event, const NodeChange& change) {
+  const Sightings::Node& node = nodes_[change.node];
+  for (const std::string& name : nodes_.left_behind(change)) {
+    doubt_node(
+        name,
+        {.event = event.id, .since = nodes_[name].seen, .reason = Doubt::Reason::kUnreachable});
+  }
+  std::set<Subject> hosted;
+  for (const HostedResource& resource : change.resources) {
+    hosted.insert({resource.id, false});
+    if (resource.presence.promoted) hosted.insert({resource.id, true});
+  }
+  for (const Subject& subject : hosted) {
+    InstanceLog& instances = service(subject).instances();
+    if (instances.has_ended_since(change.node, event.time - kStatusAge)) continue;
+    instances.found(change.node, event.time, event.time);
+  }
+  // What the node does not report has ended with a reboot, or will be found by a probe.
+  for (auto& [subject, log] : services_) {
+    if (hosted.contains(subject)) continue;
+    const Doubt* before = log.instances().doubt_of(change.node);
+    const bool was_sure = before == nullptr || before->guess == Doubt::Guess::kRunning;
+    log.instances().doubt(change.node, {event.id, was_sure ? node.seen : event.time, event.time});
+    if (change.quorate) log.instances().note_back(change.node, event.time);
+  }
+}
+
+void OutageTracker::add_loss(const Event& event, const NodeChange& change) {
+  const Time failed_at = event.time - change.detection;
+  const bool works = nodes_.works_elsewhere(change);
+  presume_hosted(change, failed_at);
+  // A partition without quorum cannot tell whether the other nodes are down, or it is cut off.
+  doubt_node(change.node, {event.id, failed_at, failed_at,
+                           change.quorate ? Doubt::Guess::kEnded : Doubt::Guess::kUnknown,
+                           Doubt::Reason::kUnreachable});
+  for (auto& [subject, log] : services_) {
+    if (works) log.instances().vouch(change.node, nodes_[change.node].is_quorate);
+  }
+  for (const auto& [subject, expectation] : expected_) {
+    if (!works && expectation.node == change.node) {
+      service(subject).add(Turn::kFails, {change.node, event.id, event.time});
+    }
+  }
+}
+
+void OutageTracker::add_fencing(const Event& event, const NodeChange& change) {
+  const Occasion occasion{change.node, event.id, event.time};
+  const Sightings::Node& node = nodes_[change.node];
+  const Time sure_until = last_sure_of(change.node, event.time);
+  presume_hosted(change, event.time);
+  for (auto& [subject, log] : services_) {
+    InstanceLog& instances = log.instances();
+    if (instances.doubt_of(change.node) == nullptr) {
+      instances.doubt(change.node, {event.id, node.is_watched() ? sure_until : node.seen});
+    }
+    instances.is_gone(occasion, true);
+    // Of two partitions with quorum, the other one has survived.
+    for (const std::string& other : instances.nodes()) {
+      const Doubt* doubt = instances.doubt_of(other);
+      if (doubt != nullptr && doubt->guess == Doubt::Guess::kRunning) {
+        instances.found(other, event.time, event.time);
+      }
+    }
+  }
+  for (const auto& [subject, expectation] : expected_) {
+    if (expectation.node == change.node) service(subject).add(Turn::kFails, occasion);
+  }
+}
+
+void OutageTracker::presume_hosted(const NodeChange& change, Time time) {
+  for (const auto& [id, presence] : change.resources) {
+    for (const bool role : {false, true}) {
+      if (role && !presence.promoted) continue;
+      InstanceLog& instances = service({id, role}).instances();
+      instances.presume(change.node);
+      instances.note_others(role ? presence.promoted_elsewhere : presence.active_elsewhere, time);
+    }
+  }
+}
+
+void OutageTracker::doubt_node(const std::string& node, const Doubt& doubt) {
+  unsettled_members_.erase(node);
+  if (!nodes_[node].is_remote) nodes_[node].is_sought = true;
+  for (auto& [subject, log] : services_) log.instances().doubt(node, doubt);
+}
+
+Time OutageTracker::last_sure_of(const std::string& node, Time time) {
+  if (!nodes_[node].is_remote || !services_.contains({node, false})) return time;
+  const Time unnoticed = time - monitor_intervals_[node] - kConnectionTimeout;
+  return std::min(time, std::max(unnoticed, nodes_[node].seen));
+}
+
+void OutageTracker::follow_connection(const std::string& node, Time time) {
+  const auto connection = services_.find({node, false});
+  if (connection == services_.end() || !connection->second.instances().known_since()) return;
+  const bool runs = connection->second.instances().is_up();
+  if (std::exchange(nodes_[node].is_sought, !runs) == !runs) return;
+  const Doubt end = connection->second.instances().last_end();
+  const Time since = last_sure_of(node, end.since);
+  for (auto& [subject, log] : services_) {
+    const Doubt* doubt = log.instances().doubt_of(node);
+    if (!runs && doubt == nullptr) {
+      log.instances().doubt(node, {end.event, since, end.down_since, Doubt::Guess::kUnknown,
+                                   Doubt::Reason::kConnection});
+    } else if (runs && doubt != nullptr && doubt->reason == Doubt::Reason::kConnection) {
+      log.instances().found(node, time, time);
+    }
+  }
 }
 
 void OutageTracker::add_action(const Event& event, const Action& action) {
-  if (action.fence_device) return;
-  const Outage outage{.resource = action.resource,
-                      .planned = !action.failed && !recoveries_.contains(event.cause),
-                      .node = action.node,
-                      .event = event.id,
-                      .begin = event.time - action.duration};
-  const bool runs = shows_running(action);
-  if (runs) end({action.resource, false}, action.node, event.time);
-  if (shows_promoted(action)) {
-    end({action.resource, true}, action.node, event.time);
-  } else if ((action.operation == "demote" && !action.failed) || (runs && action.failed)) {
-    // In the second case a monitor has found a promoted instance running unpromoted.
-    Presence role_only = action.presence;
-    role_only.active_elsewhere = true;
-    lose_instance(outage, role_only);
-  } else if (action.operation == "stop" || action.failed) {
-    lose_instance(outage, action.presence);
+  if (action.fence_device || action.operation == "notify") return;
+  Sightings::Node& node = nodes_[action.node];
+  // The operations on a remote node also fail if it is dead.
+  if (!action.failed || !node.is_remote) node.seen = event.time;
+  note_life(action.node, node.is_quorate);
+  follow_migration(event, action);
+  if (action.interval != Milliseconds()) monitor_intervals_[action.resource] = action.interval;
+  const bool starts = action.operation == "start" || action.operation == "promote";
+  if (starts) add_start(event, action);
+  for (const bool role : {false, true}) {
+    const Subject subject{action.resource, role};
+    const bool ends = action.failed || action.operation == "stop";
+    // A monitor that finds a promoted instance unpromoted fails, although the instance runs.
+    if (role ? shows_promoted(action) : shows_running(action)) {
+      service(subject).instances().found(action.node, event.time, node.joined);
+    } else if (ends || (role && action.operation == "demote")) {
+      add_end(subject, event, action);
+    } else if (const auto known = services_.find(subject); known != services_.end() &&
+                                                           action.operation == "monitor" &&
+                                                           (role || shows_stopped(action))) {
+      known->second.instances().is_gone({action.node, event.id, event.time}, true);
+    }
+  }
+  if (action.failed && !shows_running(action)) add_failure(event, action);
+  // After the start of a connection, its node joins and reports what it runs.
+  const auto remote = nodes_.all().find(action.resource);
+  if (remote != nodes_.all().end() && remote->second.is_remote && (!starts || action.failed)) {
+    follow_connection(action.resource, event.time);
   }
 }
 
-void OutageTracker::lose_instance(Outage outage, const Presence& presence) {
-  if (presence.active && !presence.active_elsewhere) begin(outage);
-  outage.promoted_role = true;
-  if (presence.promoted && !presence.promoted_elsewhere) begin(std::move(outage));
+void OutageTracker::follow_migration(const Event& event, const Action& action) {
+  const auto migration = migrations_.find(action.resource);
+  if (migration == migrations_.end() || action.failed) return;
+  const DecisionStep& step = migration->second;
+  InstanceLog& instances = service({action.resource, false}).instances();
+  if (action.operation == "migrate_to" && action.node == step.from) {
+    // The service arrives before its target says so.
+    instances.presume(step.from);
+    instances.found(step.to, event.time, event.time);
+    instances.doubt(step.to, {.since = event.time});
+  } else if (action.operation == "migrate_from" && action.node == step.to) {
+    instances.ended({step.from, event.id, event.time}, true, event.time);
+  }
 }
 
-void OutageTracker::begin(Outage outage) {
-  const Subject subject{outage.resource, outage.promoted_role};
-  // Without fencing, a partition may stop its copy after the other one has started a new one.
-  const auto lost = lost_with_.find(subject);
-  if (lost != lost_with_.end() && lost->second == outage.node && replaced_.contains(subject)) {
-    return;
+void OutageTracker::add_start(const Event& event, const Action& action) {
+  const Subject subject{action.resource, action.operation == "promote"};
+  const Occasion begin{action.node, event.id, event.time - action.duration};
+  ServiceLog& log = service(subject);
+  InstanceLog& instances = log.instances();
+  instances.note_start(event.time);
+  // Release 0.2 has no Action::first_instance, but a start shows that its doubt was justified.
+  if (action.first_instance || (event.previous == EventId() && !instances.is_up())) {
+    instances.note_others(false, begin.time);
+    end_others(instances, {action.node, event.id, event.time}, true);
   }
-  if (!open_.try_emplace(subject, outages_.size()).second) return;
-  replaced_.erase(subject);
-  lost_with_.erase(subject);
-  outages_.push_back(std::move(outage));
+  const bool was_expected = expected_.erase(subject) > 0;
+  if (action.failed) return;
+  const Occasion end{action.node, event.id, event.time};
+  if (was_expected && !recoveries_.contains(event.cause)) log.add(Turn::kReprieved, end);
+  log.add(Turn::kStarted, end);
+  instances.started(begin, event.time);
 }
 
-void OutageTracker::end(const Subject& subject, const std::string& node, Time time) {
-  const auto lost = lost_with_.find(subject);
-  if (lost != lost_with_.end() && lost->second == node) {
-    lost_with_.erase(lost);
-    replaced_.erase(subject);
+void OutageTracker::add_end(const Subject& subject, const Event& event, const Action& action) {
+  const Presence& presence = action.presence;
+  const bool was_active = subject.second ? presence.promoted : presence.active;
+  const bool elsewhere = subject.second ? presence.promoted_elsewhere : presence.active_elsewhere;
+  const bool fails_to_start = action.operation == (subject.second ? "promote" : "start");
+  if (!was_active && !services_.contains(subject)) return;
+  InstanceLog& instances = service(subject).instances();
+  // A service goes on running while its migration fails.
+  const bool at_end = fails_to_start || action.operation == "migrate_to";
+  const Occasion occasion{action.node, event.id,
+                          at_end ? event.time : event.time - action.duration};
+  if (was_active) instances.presume(action.node);
+  if (!instances.known_since()) return;
+  if (was_active || fails_to_start) instances.note_others(elsewhere, occasion.time);
+  instances.ended(occasion, !action.failed && !recoveries_.contains(event.cause), event.time);
+  if (was_active && !elsewhere) end_others(instances, {action.node, {}, event.time}, false);
+}
+
+void OutageTracker::end_others(InstanceLog& log, const Occasion& occasion, bool has_started) {
+  for (const std::string& node : log.nodes()) {
+    const Doubt* doubt = log.doubt_of(node);
+    const bool is_given_up = doubt != nullptr && doubt->guess == Doubt::Guess::kEnded;
+    if (node == occasion.node || !(is_given_up || nodes_.sees(occasion.node, node))) continue;
+    if (has_started) {
+      log.is_gone({node, occasion.event, occasion.time}, is_given_up);
+    } else if (doubt == nullptr) {
+      // A refresh may have erased its record, and then a probe follows.
+      log.doubt(node, {{}, occasion.time, occasion.time});
+    }
   }
-  const auto found = open_.find(subject);
-  if (found == open_.end()) return;
-  Outage& outage = outages_[found->second];
-  outage.end = std::max(time, outage.begin);
-  if (lost_with_.contains(subject)) replaced_.insert(subject);
-  open_.erase(found);
+}
+
+void OutageTracker::add_failure(const Event& event, const Action& action) {
+  const Occasion occasion{action.node, event.id, event.time};
+  if (action.operation == "start" || action.operation == "promote") {
+    service({action.resource, action.operation == "promote"}).add(Turn::kFails, occasion);
+  }
+  // What the same decision has yet to start may depend on this action.
+  for (const auto& [subject, expectation] : expected_) {
+    if (expectation.decision == event.cause) service(subject).add(Turn::kMayFail, occasion);
+  }
+}
+
+void OutageTracker::add_decision(const Event& event, const Decision& decision) {
+  if (decision.recovery) recoveries_.insert(event.id);
+  Sightings::Node& dc = nodes_[decision.dc];
+  dc.seen = event.time;
+  note_life(decision.dc, dc.is_quorate);
+  for (const DecisionStep& step : decision.steps) {
+    const std::string id(without_instance(step.subject));
+    const std::string& resource = services_.contains({step.subject, false}) ? step.subject : id;
+    if (step.verb == "Migrate") migrations_[resource] = step;
+    const bool promotes = step.verb == "Promote";
+    const bool restarts = step.verb == "Move" || step.verb == "Restart";
+    const bool stops = restarts || step.verb == "Stop" || step.verb == "Recover";
+    const bool demotes = step.verb == "Demote" || step.verb == "Re-promote";
+    for (const bool role : {false, true}) {
+      const auto known = services_.find({resource, role});
+      if (known == services_.end() || step.blocked || !(stops || (role && demotes))) continue;
+      known->second.instances().expect_stop(step.from, event.time);
+    }
+    if (decision.recovery) continue;
+    if (step.verb == "Stop" && resource == step.subject) expected_.erase({resource, false});
+    if (step.blocked || !(promotes || restarts || step.verb == "Start")) continue;
+    const Expectation expectation{event.id, event.time, step.to.empty() ? step.from : step.to};
+    expected_[{resource, promotes}] = expectation;
+    // The promotion that follows a start is left to a later decision.
+    if (services_.contains({resource, true})) expected_[{resource, true}] = expectation;
+  }
+}
+
+void OutageTracker::add_edit(const Event& event, const ResourceEdit& edit) {
+  using Kind = ResourceEdit::Kind;
+  const Occasion occasion{edit.id, event.id, event.time};
+  if (edit.kind == Kind::kAdded) additions_[edit.id] = event.time;
+  const bool existence = edit.kind == Kind::kDeleted || edit.kind == Kind::kAdded;
+  if (existence && edit.id.empty()) return;
+  // The layout is expensive, and only needed for a container.
+  const bool direct = layout_ == nullptr || existence || services_.contains({edit.id, false});
+  for (const std::string& id : direct ? std::vector{edit.id} : layout_->primitives_of(edit.id)) {
+    for_each_of(id, [&](const Subject& subject, ServiceLog& log) {
+      if (existence) {
+        return log.add(edit.kind == Kind::kDeleted ? Turn::kDeleted : Turn::kAdded, occasion);
+      }
+      const bool disables =
+          edit.kind == Kind::kDisabled || (edit.kind == Kind::kUnpromoted && subject.second);
+      log.add(disables ? Turn::kDisabled : Turn::kEnabled, occasion);
+    });
+  }
+}
+
+void OutageTracker::add_gap(Period gap, xml::Element cib) {
+  settle_members(gap.begin);
+  if (!cib) return nodes_.forget(gap.end);
+  const auto activities = activities_in(cib);
+  for (auto& [subject, log] : services_) {
+    for (const std::string& node : log.instances().nodes()) {
+      log.instances().doubt(node, {{}, last_sure_of(node, gap.begin), gap.end});
+      if (activities.contains(node) && cib.attribute("have-quorum") == "1") {
+        log.instances().note_back(node, gap.end);
+      }
+    }
+  }
+  nodes_.forget(gap.end);
+  for (const auto& [node, resources] : activities) {
+    for (const auto& [id, activity] : resources) {
+      for (const bool role : {false, true}) {
+        if (role ? activity == Activity::kPromoted : activity != Activity::kInactive) {
+          service({id, role}).instances().found(node, gap.end, gap.begin);
+        } else if (const auto known = services_.find({id, role}); known != services_.end()) {
+          known->second.instances().is_gone({node, {}, gap.end}, true);
+        }
+      }
+    }
+  }
+}
+
+void OutageTracker::finish() {
+  settle_members(kLatest);
+  for (auto& [subject, log] : services_) {
+    const InstanceLog& instances = log.instances();
+    if (layout_ == nullptr || !instances.known_since() || instances.is_up()) continue;
+    if (layout_->lacks_resource(subject.first)) {
+      log.add(Turn::kDeleted, {.time = instances.last_end().since});
+    }
+  }
+}
+
+std::vector<Outage> OutageTracker::outages() const {
+  std::vector<Outage> all;
+  for (const auto& [subject, log] : services_) {
+    for (Outage& outage : log.summary().outages) all.push_back(std::move(outage));
+  }
+  std::ranges::stable_sort(all, {}, &Outage::begin);
+  return all;
 }
 
 }  // namespace systole::history

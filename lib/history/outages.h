@@ -1,64 +1,91 @@
 #pragma once
 
-#include <cstddef>
 #include <map>
-#include <optional>
-#include <set>
 #include <string>
 #include <unordered_set>
 #include <utility>
 #include <vector>
 
 #include "lib/history/event.h"
+#include "lib/history/layout.h"
+#include "lib/history/resource_edits.h"
+#include "lib/history/service_log.h"
+#include "lib/history/sightings.h"
+#include "lib/xml/element.h"
 
 namespace systole::history {
-
-/// Where the time of an outage went. The phases of an outage that has ended add up to its length.
-struct Phases {
-  Milliseconds detect{};  ///< until the cluster knew of the failure
-  Milliseconds decide{};  ///< until the DC had a plan
-  Milliseconds fence{};   ///< until the last fencing had succeeded
-  Milliseconds start{};   ///< until the resource ran again; this includes stops and dependencies
-};
-
-/// A time in which a resource ran nowhere, or in which no instance of it was promoted.
-struct Outage {
-  std::string resource;
-  bool promoted_role = false;  ///< it is about the promoted role only
-  bool planned = false;        ///< an administrator or a rule caused it, rather than a failure
-  std::string node{};          ///< where the resource ran before
-  EventId event{};             ///< with which it began
-  Time begin{};
-  std::optional<Time> end{};  ///< absent while it lasts
-  Phases phases{};            ///< set by group_incidents()
-};
 
 /// Derives outages from events. It needs no initial state, because each event that can begin an
 /// outage says where the resource was active.
 class OutageTracker {
  public:
-  /// Events must be added in ascending order.
-  void add(const Event& event);
-
-  /// In the order of the events that began them.
-  const std::vector<Outage>& outages() const { return outages_; }
-  bool any_open() const { return !open_.empty(); }
-
- private:
   using Subject = std::pair<std::string, bool>;  ///< a resource, and Outage::promoted_role
 
-  void add_node_change(const Event& event, const NodeChange& change);
-  void add_action(const Event& event, const Action& action);
-  /// Begins the outages that follow if the instance with `presence` stops running.
-  void lose_instance(Outage outage, const Presence& presence);
-  void begin(Outage outage);
-  void end(const Subject& subject, const std::string& node, Time time);
+  OutageTracker() = default;
+  /// With `layout`, which outlives this, disabling a group or a clone counts for its members.
+  explicit OutageTracker(const Layout& layout) : layout_(&layout) {}
 
-  std::vector<Outage> outages_;
-  std::map<Subject, std::size_t> open_;       ///< positions in outages_
-  std::map<Subject, std::string> lost_with_;  ///< a node that has not come back yet
-  std::set<Subject> replaced_;                ///< those of lost_with_ that run on another node now
-  std::unordered_set<EventId> recoveries_;    ///< decisions that followed a failure
+  /// Events must be added in their order (event_order.h).
+  void add(const Event& event);
+  /// Nothing was recorded in `gap`. `cib` is the state at its end, and may be null.
+  void add_gap(Period gap, xml::Element cib);
+  /// Call it after the newest event of the history. It ends the outages of resources that have left
+  /// the configuration without an event, as they do when partitions merge.
+  void finish();
+
+  /// In the order in which they began.
+  std::vector<Outage> outages() const;
+  const std::map<Subject, ServiceLog>& services() const { return services_; }
+
+ private:
+  /// A start that a planned decision has ordered.
+  struct Expectation {
+    EventId decision;
+    Time ordered_at{};
+    std::string node;
+  };
+
+  ServiceLog& service(const Subject& subject);
+  /// Calls `visit` for both roles of a resource and of its instances; for all if `id` is empty.
+  template <typename Visit>
+  void for_each_of(const std::string& id, Visit visit);
+
+  void add_node_change(const Event& event, const NodeChange& change);
+  void add_join(const Event& event, const NodeChange& change);
+  void add_loss(const Event& event, const NodeChange& change);
+  void add_fencing(const Event& event, const NodeChange& change);
+  /// The node works, and has not joined anew since it was missed.
+  void note_life(const std::string& node, bool quorate);
+  /// A member that has no join of its own in the same change of members has been there all along.
+  void note_members(const std::vector<std::string>& members, bool quorate, Time time);
+  void settle_members(Time time);
+  void presume_hosted(const NodeChange& change, Time time);
+  void doubt_node(const std::string& node, const Doubt& doubt);
+  /// A remote node that seemed well until `time` may have failed since its last monitor.
+  Time last_sure_of(const std::string& node, Time time);
+  /// What runs on a remote node is known only while its connection runs.
+  void follow_connection(const std::string& node, Time time);
+
+  void add_action(const Event& event, const Action& action);
+  void add_start(const Event& event, const Action& action);
+  void add_end(const Subject& subject, const Event& event, const Action& action);
+  void add_failure(const Event& event, const Action& action);
+  /// The status in the partition of `occasion.node` shows no instance on another node.
+  void end_others(InstanceLog& log, const Occasion& occasion, bool has_started);
+  void follow_migration(const Event& event, const Action& action);
+  void add_decision(const Event& event, const Decision& decision);
+  void add_edit(const Event& event, const ResourceEdit& edit);
+
+  const Layout* layout_ = nullptr;
+  std::map<Subject, ServiceLog> services_;
+  Sightings nodes_;
+  /// By resource. The failure of a connection may be that much older than its report.
+  std::map<std::string, Milliseconds> monitor_intervals_;
+  std::unordered_set<EventId> recoveries_;  ///< decisions that followed a failure
+  std::map<Subject, Expectation> expected_;
+  std::map<std::string, Time> additions_;
+  std::map<std::string, DecisionStep> migrations_;                  ///< the latest of each resource
+  std::map<std::string, std::pair<Time, bool>> unsettled_members_;  ///< with the quorum
 };
 
 }  // namespace systole::history

@@ -23,12 +23,27 @@ std::vector<Period> uncovered(Period period, const Coverage& coverage, Milliseco
   const auto add = [&](Time end) {
     if (end > period.begin && end - period.begin >= shortest) out.push_back({period.begin, end});
   };
-  for (const Period& covered : coverage) {
-    add(std::min(covered.begin, period.end));
-    period.begin = std::max(period.begin, covered.end);
+  auto covered = std::ranges::lower_bound(coverage, period.begin, {}, &Period::end);
+  for (; covered != coverage.end() && covered->begin < period.end; ++covered) {
+    add(covered->begin);
+    period.begin = std::max(period.begin, covered->end);
   }
   add(period.end);
   return out;
+}
+
+Coverage without(const Coverage& periods, const Coverage& removed) {
+  Coverage rest;
+  for (const Period& period : periods) {
+    for (const Period& part : uncovered(period, removed, {})) rest.push_back(part);
+  }
+  return rest;
+}
+
+Milliseconds total_length(const Coverage& periods) {
+  Milliseconds sum{};
+  for (const Period& period : periods) sum += period.end - period.begin;
+  return sum;
 }
 
 }  // namespace systole::history

@@ -3,15 +3,19 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <functional>
 #include <iterator>
+#include <unordered_map>
 #include <utility>
 
 #include "lib/base/strings.h"
 #include "lib/history/availability.h"
 #include "lib/history/event_filter.h"
+#include "lib/history/event_order.h"
 #include "lib/history/event_text.h"
 #include "lib/history/incident_summary.h"
 #include "lib/history/periods.h"
+#include "lib/history/warnings.h"
 
 namespace systole::history {
 namespace {
@@ -19,8 +23,6 @@ namespace {
 constexpr std::array<std::string_view, 4> kViewNames = {"incidents", "events", "changes",
                                                         "availability"};
 constexpr std::size_t kEventsPerRead = 2000;
-/// Shorter interruptions are restarts of a controller, during which nothing is decided.
-constexpr Milliseconds kShortestGap = std::chrono::seconds(1);
 /// How far around a period the events of its incidents are looked for.
 constexpr Milliseconds kMargin = std::chrono::hours(1);
 
@@ -32,10 +34,10 @@ struct Range {
 
 /// Drops the oldest entries beyond the limit, and returns the cursor for them.
 template <typename Entry>
-std::optional<Position> cut_page(std::vector<Entry>& entries, std::size_t limit) {
+std::optional<Position> cut_page(std::vector<Entry>& entries, std::size_t limit, auto position) {
   if (limit == 0 || entries.size() <= limit) return std::nullopt;
   entries.erase(entries.begin(), entries.end() - static_cast<std::ptrdiff_t>(limit));
-  return Position{entries.front().time, entries.front().id};
+  return std::invoke(position, entries.front());
 }
 
 base::Result<std::vector<Event>> newest_events(Source& source, const Query& query, Range range,
@@ -57,35 +59,53 @@ base::Result<std::vector<Event>> newest_events(Source& source, const Query& quer
   return found;
 }
 
-/// Reads on from `from` until the unplanned outages that the tracker has now have ended.
+/// Whether a service is still down after a failure, or in doubt, since before `time`.
+bool is_unresolved(const OutageTracker& tracker, Time time) {
+  return std::ranges::any_of(tracker.services(), [&](const auto& entry) {
+    const InstanceLog& instances = entry.second.instances();
+    if (instances.is_up() || instances.last_end().since >= time) return false;
+    const std::vector<Outage> outages = entry.second.summary().outages;
+    return instances.is_unknown() ||
+           (!outages.empty() && !outages.back().end && !outages.back().planned);
+  });
+}
+
+/// Reads on from `from` until the unplanned outages that began before it have ended.
 base::Result<void> follow_outages(Source& source, Position from, OutageTracker& tracker) {
-  const std::size_t count = tracker.outages().size();
-  const auto unresolved = [](const Outage& outage) { return !outage.end && !outage.planned; };
   Selection selection{.begin = from, .subset = Subset::kSignificant, .limit = kEventsPerRead};
-  while (std::any_of(tracker.outages().begin(),
-                     tracker.outages().begin() + static_cast<std::ptrdiff_t>(count), unresolved)) {
-    const auto events = source.events(selection);
+  while (is_unresolved(tracker, from.time)) {
+    auto events = source.events(selection);
     if (!events) return events.error();
+    const bool more = events->size() == kEventsPerRead;
+    if (more) selection.begin = position_of(events->back()).next();
+    put_in_order(*events);
     for (const Event& event : *events) tracker.add(event);
-    if (events->size() < kEventsPerRead) break;
-    selection.begin = position_of(events->back()).next();
+    if (more) continue;
+    tracker.finish();
+    break;
   }
   return {};
 }
 
 /// The incidents that begin in `range`.
 base::Result<std::vector<Incident>> incidents_in(Source& source, Range range,
-                                                 const EventFilter& filter) {
+                                                 const EventFilter& filter, const Layout& layout) {
   const Position end{std::min(range.end.time + kMargin, kLatest)};
   auto events =
       source.events({.begin = {std::max(range.begin.time - kMargin, kEarliest)}, .end = end});
   if (!events) return events.error();
-  OutageTracker tracker;
+  // Corrected times depend on the range that was read, so only the stored ones can divide pages.
+  std::unordered_map<EventId, Time> stored;
+  for (const Event& event : *events) stored.emplace(event.id, event.time);
+  put_in_order(*events);
+  OutageTracker tracker(layout);
   for (const Event& event : *events) tracker.add(event);
   if (auto followed = follow_outages(source, end, tracker); !followed) return followed.error();
-  std::vector<Incident> incidents = group_incidents(std::move(*events), tracker.outages());
+  std::vector<Incident> incidents = group_incidents(std::move(*events), tracker.outages(), layout);
+  for (Incident& incident : incidents) incident.position = {stored[incident.id], incident.id};
+  std::ranges::sort(incidents, {}, &Incident::position);
   std::erase_if(incidents, [&](const Incident& incident) {
-    const Position position{incident.time, incident.id};
+    const Position& position = incident.position;
     const auto any = [&](bool (EventFilter::*about)(const Event&) const) {
       return std::ranges::any_of(incident.events,
                                  [&](const Event& event) { return (filter.*about)(event); });
@@ -95,7 +115,7 @@ base::Result<std::vector<Incident>> incidents_in(Source& source, Range range,
   });
   for (Incident& incident : incidents) {
     const auto other = [&](const Outage& outage) { return !filter.is_resource(outage.resource); };
-    if (std::erase_if(incident.outages, other) > 0) incident.summary = summarize(incident);
+    if (std::erase_if(incident.outages, other) > 0) incident.summary = summarize(incident, layout);
   }
   return incidents;
 }
@@ -103,7 +123,8 @@ base::Result<std::vector<Incident>> incidents_in(Source& source, Range range,
 /// Goes back a day at a time, so that a page of a long history is quick, and so that the events of
 /// incidents that the filter rejects are never in memory together.
 base::Result<std::vector<Incident>> newest_incidents(Source& source, const Query& query,
-                                                     Range range, const EventFilter& filter) {
+                                                     Range range, const EventFilter& filter,
+                                                     const Layout& layout) {
   std::vector<Incident> found;
   while (query.limit == 0 || found.size() <= query.limit) {
     const auto newest = source.events({range.begin, range.end, Subset::kAll, 1, true});
@@ -112,7 +133,7 @@ base::Result<std::vector<Incident>> newest_incidents(Source& source, const Query
     const Time last = newest->front().time;
     const Range day{std::max(range.begin, Position{last - std::chrono::days(1)}),
                     position_of(newest->front()).next()};
-    auto incidents = incidents_in(source, day, filter);
+    auto incidents = incidents_in(source, day, filter, layout);
     if (!incidents) return incidents.error();
     std::move(incidents->rbegin(), incidents->rend(), std::back_inserter(found));
     range.end = day.begin;
@@ -121,7 +142,7 @@ base::Result<std::vector<Incident>> newest_incidents(Source& source, const Query
   return found;
 }
 
-base::Result<void> fill(Report& report, Source& source, const Query& query) {
+base::Result<void> fill(Report& report, Source& source, const Query& query, Time now) {
   const EventFilter filter(source, query.resource, query.node);
   Range range{{query.since.value_or(kEarliest)},
               {query.until ? *query.until + Milliseconds(1) : kLatest}};
@@ -129,19 +150,24 @@ base::Result<void> fill(Report& report, Source& source, const Query& query) {
   if (query.view == View::kAvailability) {
     const Time begin = std::max(report.period.begin, report.recorded_since.value_or(kEarliest));
     auto entries = measure_availability(
-        source, {std::min(begin, report.period.end), report.period.end}, filter);
+        source, {std::min(begin, report.period.end), report.period.end}, now, filter);
     if (!entries) return entries.error();
     report.availability = std::move(*entries);
   } else if (query.view == View::kIncidents) {
-    auto incidents = newest_incidents(source, query, range, filter);
+    const Layout layout(source);
+    auto incidents = newest_incidents(source, query, range, filter, layout);
     if (!incidents) return incidents.error();
     report.incidents = std::move(*incidents);
-    report.next = cut_page(report.incidents, query.limit);
+    report.next = cut_page(report.incidents, query.limit, &Incident::position);
+    if (auto added = add_warnings(source, report.incidents); !added) return added;
+    for (Incident& incident : report.incidents) {
+      if (!incident.warnings.empty()) incident.summary = summarize(incident, layout);
+    }
   } else {
     auto events = newest_events(source, query, range, filter);
     if (!events) return events.error();
     report.events = std::move(*events);
-    report.next = cut_page(report.events, query.limit);
+    report.next = cut_page(report.events, query.limit, position_of);
   }
   // A mistyped name must not look like a resource that never had a problem.
   if (!filter.unknown().empty() && report.incidents.empty() && report.events.empty() &&
@@ -168,11 +194,14 @@ base::Result<Report> run_query(Source& source, const Query& query, Time now) {
   const auto coverage = source.coverage();
   if (!coverage) return coverage.error();
   Report report{.view = query.view};
-  if (!coverage->empty()) report.recorded_since = coverage->front().begin;
+  if (!coverage->empty()) {
+    report.recorded_since = coverage->front().begin;
+    report.recorded_until = coverage->back().end;
+  }
   Period& period = report.period;
   period.end = std::min({query.until.value_or(now), now, query.cursor ? query.cursor->time : now});
   period.begin = std::min(query.since.value_or(report.recorded_since.value_or(now)), period.end);
-  if (auto filled = fill(report, source, query); !filled) return filled.error();
+  if (auto filled = fill(report, source, query, now); !filled) return filled.error();
   if (report.next) period.begin = std::min(report.next->time, period.end);
   // The time before the history began is no gap in it.
   const Time first = report.recorded_since.value_or(period.end);

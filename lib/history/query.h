@@ -31,18 +31,23 @@ struct Query {
   std::optional<Position> cursor{};
 };
 
-/// The downtime of one resource, or of its promoted role, in the period of a query.
+/// The downtime of one resource or group, or of its promoted role, in the period of a query.
 struct Availability {
   std::string resource;
   bool promoted_role = false;
-  Milliseconds observed{};  ///< from the start of the period, or from the resource's first start
+  /// The part of the period in which the resource was configured and its state was known. It begins
+  /// with the first start.
+  Milliseconds observed{};
   Milliseconds unplanned{};
   Milliseconds planned{};
-  Milliseconds longest{};   ///< of the unplanned outages
-  std::size_t outages = 0;  ///< unplanned ones
-  bool down = false;        ///< at the end of the period
+  Milliseconds longest{};              ///< of the unplanned outages
+  std::size_t outages = 0;             ///< unplanned ones
+  bool down = false;                   ///< at the end of the period
+  Milliseconds unknown{};              ///< the time in which nobody could tell whether it ran
+  std::vector<std::string> members{};  ///< of a group, which is down while any of them is
 
-  /// The share of the observed time without unplanned downtime, from 0 to 1.
+  /// The share of the observed time without unplanned downtime, from 0 to 1. It is 0 if all
+  /// the time is unknown.
   double ratio() const;
 };
 
@@ -54,8 +59,10 @@ struct Report {
   std::vector<Incident> incidents{};
   std::vector<Event> events{};  ///< of kEvents and kChanges
   std::vector<Availability> availability{};
-  std::vector<Period> gaps{};      ///< parts of `period` in which no node was recording
+  std::vector<Period> gaps{};      ///< parts of `period` of which this history has no record
   std::optional<Position> next{};  ///< present if there are older entries
+  /// The end of the last recording. For a gap after it, other nodes may have a record.
+  Time recorded_until{};
 };
 
 /// Errors are those of the source, and kNotFound for a resource or node that is unknown.

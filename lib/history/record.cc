@@ -13,7 +13,7 @@ void fields(auto& archive, HostedResource& v) {
   archive(v.id, v.presence);
 }
 void fields(auto& archive, NodeChange& v) {
-  archive(v.kind, v.node, v.quorate, v.detection, v.resources, v.membership);
+  archive(v.kind, v.node, v.quorate, v.detection, v.resources, v.membership, v.members);
 }
 void fields(auto& archive, QuorumChange& v) {
   archive(v.quorate, v.members);
@@ -29,7 +29,7 @@ void fields(auto& archive, Decision& v) {
 }
 void fields(auto& archive, Action& v) {
   archive(v.node, v.resource, v.operation, v.interval, v.duration, v.exit_code, v.status, v.failed,
-          v.exit_reason, v.fence_device, v.presence);
+          v.exit_reason, v.fence_device, v.presence, v.first_instance);
 }
 void fields(auto& archive, Fencing& v) {
   archive(v.target, v.action, v.executor, v.origin, v.client, v.succeeded, v.reason);
@@ -49,23 +49,24 @@ void fields(auto& archive, TestedPath& v) {
 void fields(auto& archive, FenceTest& v) {
   archive(v.target, v.origin, v.verdict, v.succeeded, v.paths);
 }
+void fields(auto& archive, LinkChange& v) {
+  archive(v.node, v.peer, v.link, v.up);
+}
+void fields(auto& archive, NearMiss& v) {
+  archive(v.kind, v.node, v.silence, v.limit);
+}
 /// The id and the time are in the record's position.
 void fields(auto& archive, Event& v) {
-  archive(v.cause, v.details);
+  archive(v.cause, v.details, v.previous, v.elapsed);
 }
 
 namespace {
 
 Subset subset_of(const Event& event) {
   if (event.as<ConfigurationChange>() != nullptr) return Subset::kConfiguration;
+  if (event.as<LinkChange>() || event.as<NearMiss>()) return Subset::kNetwork;
   const auto* action = event.as<Action>();
-  if (action == nullptr || action->failed) return Subset::kSignificant;
-  constexpr int kNotRunning = 7;
-  const bool finds_it_active = action->interval == Milliseconds::zero()
-                                   ? action->exit_code != kNotRunning
-                                   : event.cause == EventId();
-  const bool routine =
-      action->operation == "notify" || (action->operation == "monitor" && !finds_it_active);
+  const bool routine = action != nullptr && !action->failed && action->operation == "notify";
   return routine ? Subset::kAll : Subset::kSignificant;
 }
 
@@ -76,9 +77,7 @@ Time current_time() {
 }
 
 Record to_record(const Event& event, bool from_dc) {
-  // All nodes make the same record of an action, so their digests agree without an exchange.
-  return {position_of(event), subset_of(event), from_dc && event.as<Action>() == nullptr,
-          encode(event)};
+  return {position_of(event), subset_of(event), from_dc, encode(event)};
 }
 
 base::Result<Event> to_event(const Position& position, std::string_view body) {

@@ -23,6 +23,8 @@ struct EventMasker {
   void operator()(QuorumChange&) const {}
   void operator()(DcChange&) const {}
   void operator()(Decision&) const {}
+  void operator()(LinkChange&) const {}
+  void operator()(NearMiss&) const {}
 };
 
 }  // namespace

@@ -34,8 +34,9 @@ inline Position position_of(const Event& event) {
 /// Which events to read. The numbers are stored.
 enum class Subset : std::uint8_t {
   kAll = 0,
-  kSignificant = 1,  ///< all but notifications and monitors that found what they expected
+  kSignificant = 1,  ///< all but notifications, and the routine monitors of release 0.2
   kConfiguration = 2,
+  kNetwork = 3,  ///< changes of links, and near misses
 };
 
 struct Selection {

@@ -237,6 +237,24 @@ class Faults(HistoryTest):
         self.assert_recorded(leader, survivor)
         self.assertIn("Cannot record the history", survivor.log())
 
+    def test_low_disk(self):
+        """What is stored can still be read through the recorder, under access rules that it could not store."""
+        folder = "/var/lib/pacemaker/history"
+        _, (node,) = self.run_service_on_dc()
+        with open(node.directory / "etc/passwd", "a", encoding="utf-8") as file:
+            file.write("eve:x:4002:4000::/:/bin/sh\n")
+
+        def read():
+            return node.run("setpriv", "--reuid=4002", "--regid=haclient", "--clear-groups", "systole", "history", check=False)
+        node.run(f"mount -t tmpfs -o size=20m,mode=700,uid=$(id -u hacluster) tmpfs {folder}; "
+                 "pkill -KILL -f ^/usr/lib/pacemaker/systole-recorder")
+        self.until(lambda: "service started" in read().stdout, "the small disk has the history")
+        node.run(f"head -c 8M /dev/zero >{folder}/filler")
+        self.until(lambda: "this history ends here" in read().stdout, "the recorder has stopped writing")
+        self.assertIn("service started", read().stdout)
+        node.run("crm_attribute", "--name", "enable-acl", "--update", "true")
+        self.assertEqual(read().returncode, 77)
+
     def test_corrupt_database_and_gap(self):
         """A damaged file is set aside and rebuilt from the peer. Time that nobody recorded is a gap."""
         leader, (other,) = self.run_service_on_dc()
@@ -255,5 +273,5 @@ class Faults(HistoryTest):
         stopped = history.now(leader)
         (gap,) = self.until(lambda: history.report(leader, "--since", running)["gaps"], "the time since the shutdown is a gap")
         self.assertLess(gap["begin"], stopped)
-        self.assertIn("gap: no node was recording", leader.run("systole", "history").stdout)
+        self.assertIn("gap: this history ends here", leader.run("systole", "history").stdout)
         self.assertEqual(leader.run("systole", "status", "--at", stopped, check=False).returncode, 105)

@@ -94,6 +94,8 @@ class ThreeNodes(OperatedTest):
         if self.release != RELEASE_1:
             events = self.lab.nodes[0].run("systole", "history", "events", "--limit=0", "--resource", "service").stdout
             self.assertRegex(events, r"(?s)start.*stop.*start")
+            availability = self.lab.nodes[0].run("systole", "history", "availability", "--resource", "service").stdout
+            self.assertRegex(availability, r"service +0 .*100(\.0+)? ?%")
 
     def test_a_node_that_needs_a_higher_level_stays_out(self):
         """The new node must leave before it is taken for a member, also by release 1, which cannot negotiate."""

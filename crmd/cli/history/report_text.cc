@@ -37,6 +37,8 @@ std::string place_text(std::string_view path) {
 
 /// It is rounded down, so that a resource with an outage never shows 100.
 std::string percent_text(const history::Availability& entry) {
+  const bool unobserved = entry.observed == history::Milliseconds::zero();
+  if (unobserved && entry.unknown > history::Milliseconds::zero()) return "unknown";
   if (entry.unplanned == history::Milliseconds::zero()) return "100 %";
   const auto thousandths = std::min(static_cast<int>(entry.ratio() * 100'000), 99'999);
   return cat(thousandths / 1000, ".", std::to_string(1000 + thousandths % 1000).substr(1), " %");
@@ -47,14 +49,16 @@ std::vector<cli::Row> availability_table(const std::vector<history::Availability
     return time == history::Milliseconds::zero() ? "-" : text::duration_text(time);
   };
   std::vector<cli::Row> rows = {
-      {"RESOURCE", "AVAILABLE", "OUTAGES", "DOWNTIME", "LONGEST", "PLANNED"}};
+      {"RESOURCE", "AVAILABLE", "OUTAGES", "DOWNTIME", "LONGEST", "PLANNED", "UNKNOWN"}};
   for (const history::Availability& entry : entries) {
-    rows.push_back({subject_text(entry.resource, entry.promoted_role),
+    rows.push_back({cat(subject_text(entry.resource, entry.promoted_role),
+                        entry.members.empty() ? "" : " (group)"),
                     percent_text(entry),
                     std::to_string(entry.outages),
                     length(entry.unplanned),
                     length(entry.longest),
                     length(entry.planned),
+                    length(entry.unknown),
                     {entry.down ? "not running" : "", cli::Tone::kBad}});
   }
   return rows;
@@ -71,8 +75,8 @@ std::string availability_text(const history::Report& report, const cli::Terminal
   history::Milliseconds unrecorded{};
   for (const history::Period& gap : report.gaps) unrecorded += gap.end - gap.begin;
   if (report.gaps.empty()) return out;
-  return cat(out, "\nNo node was recording for ", text::duration_text(unrecorded),
-             " of this time; outages in those gaps are unknown.\n");
+  return cat(out, "\nThis history has no record of ", text::duration_text(unrecorded),
+             " of this time. Unknown time counts neither as available nor as downtime.\n");
 }
 
 }  // namespace
@@ -88,8 +92,12 @@ void ReportText::add_day(Time time) {
   day_ = std::move(day);
 }
 
-void ReportText::add_gap(const history::Period& gap) {
+void ReportText::add_gap(const history::Period& gap, bool lasts) {
   add_day(gap.begin);
+  if (lasts) {
+    return add_line(cat(text::local_clock(gap.begin),
+                        " gap: this history ends here; other nodes may have recorded more"));
+  }
   const bool same_day = text::local_date(gap.end) == day_;
   add_line(cat(text::local_clock(gap.begin), " gap: no node was recording until ",
                same_day ? text::local_clock(gap.end) : date_and_clock(gap.end), " (",
@@ -115,6 +123,9 @@ void ReportText::add_event(const history::Event& event, std::string_view indent,
 void ReportText::add_incident(const history::Incident& incident) {
   add_line(cat(text::local_clock(incident.time), " ", incident.summary));
   if (!detailed_) return;
+  for (const history::Event& event : incident.warnings) {
+    add_line(cat("  earlier, at ", date_and_clock(event.time), ": ", history::describe(event)));
+  }
   for (const history::Event& event : incident.events) add_event(event, "  ", true);
   for (const history::Outage& outage : incident.outages) {
     add_line(cat("  ", outage.planned ? "planned outage of " : "outage of ",
@@ -127,7 +138,9 @@ void ReportText::add_incident(const history::Incident& incident) {
 std::string ReportText::entries(const history::Report& report) {
   auto gap = report.gaps.begin();
   const auto advance_to = [&](Time time) {
-    for (; gap != report.gaps.end() && gap->begin < time; ++gap) add_gap(*gap);
+    for (; gap != report.gaps.end() && gap->begin < time; ++gap) {
+      add_gap(*gap, gap->begin >= report.recorded_until);
+    }
     if (time != history::kLatest) add_day(time);
   };
   for (const history::Incident& incident : report.incidents) {
@@ -154,8 +167,8 @@ std::string ReportText::whole(const history::Report& report, const history::Quer
   }
   out += entries(report);
   if (!report.incidents.empty() || !report.events.empty()) return out;
-  return cat(out, "No ", name, " from ", date_and_clock(report.period.begin), " to ",
-             date_and_clock(report.period.end), ".\n");
+  return cat(out, "No ", name, report.gaps.empty() ? "" : " were recorded here", " from ",
+             date_and_clock(report.period.begin), " to ", date_and_clock(report.period.end), ".\n");
 }
 
 }  // namespace systole::crmd::history_command

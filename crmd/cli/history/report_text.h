@@ -25,7 +25,8 @@ class ReportText {
  private:
   void add_line(std::string_view text);
   void add_day(history::Time time);
-  void add_gap(const history::Period& gap);
+  /// `lasts`: nothing was recorded or copied after it.
+  void add_gap(const history::Period& gap, bool lasts);
   void add_event(const history::Event& event, std::string_view indent, bool with_diff);
   void add_incident(const history::Incident& incident);
 

@@ -7,7 +7,6 @@
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/wire/transition_key.h"
-#include "lib/base/release.h"
 #include "lib/cib/sections.h"
 #include "lib/model/execution.h"
 
@@ -117,8 +116,8 @@ void alert_of_result(const ReplicaContext& state, NodeNumber sender,
 
 void alert_of_attribute(const ReplicaContext& state, const std::string& node,
                         const std::string& name, const std::optional<std::string>& value) {
-  // Alert agents are written for Pacemaker, which has no such attribute.
-  if (!has_alerts(state.replica) || name == base::kVersionAttribute) return;
+  // Alert agents are written for Pacemaker, which has no such attributes.
+  if (!has_alerts(state.replica) || name.starts_with("#systole-")) return;
   tell(state,
        AttributeAlert{node, attribute_node_id(state.replica, node), name, value.value_or("")});
 }

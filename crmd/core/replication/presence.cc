@@ -1,48 +1,15 @@
 #include "crmd/core/replication/presence.h"
 
-#include <cstdint>
 #include <unordered_map>
 
 #include "crmd/core/replication/node_state.h"
-#include "lib/base/strings.h"
-#include "lib/model/execution.h"
+#include "lib/history/activity.h"
 
 namespace systole::crmd {
 namespace {
 
-enum class Activity : std::uint8_t { kInactive, kActive, kPromoted };
-
-Activity activity_after(xml::Element entry) {
-  using model::ExitCode;
-  const std::string_view operation = entry.attribute_or("operation", "");
-  const auto code = static_cast<ExitCode>(
-      base::parse_integer<int>(entry.attribute_or("rc-code", "")).value_or(1));
-  if (code == ExitCode::kRunningPromoted || code == ExitCode::kDegradedPromoted) {
-    return Activity::kPromoted;
-  }
-  if (operation == "stop" || (code != ExitCode::kOk && code != ExitCode::kDegraded)) {
-    return Activity::kInactive;
-  }
-  return operation == "promote" ? Activity::kPromoted : Activity::kActive;
-}
-
-Activity activity_of(xml::Element lrm_resource) {
-  xml::Element newest;
-  std::int64_t newest_call = -1;
-  for (const xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
-    const std::int64_t call =
-        base::parse_integer<std::int64_t>(entry.attribute_or("call-id", "")).value_or(-1);
-    // A pending operation has replaced the result of the start or the promotion before it.
-    const std::string_view operation = call < 0 ? entry.attribute_or("operation", "") : "";
-    if (operation == "demote") return Activity::kPromoted;
-    if (operation == "stop" || operation == "promote") return Activity::kActive;
-    if (call > newest_call) {
-      newest = entry;
-      newest_call = call;
-    }
-  }
-  return newest ? activity_after(newest) : Activity::kInactive;
-}
+using history::Activity;
+using history::activity_of;
 
 /// The `lrm_resources` of the online nodes other than `node_id`. For a partition without quorum,
 /// the nodes that it has lost are more likely the ones that go on running.

@@ -43,6 +43,9 @@ void record_membership(const ReplicaContext& state, const Agreement& agreement,
   if (auto* node = std::get_if<NodeChange>(&change)) {
     node->membership = event_id(membership);
     key += base::cat(" ", node->node);
+    for (const NodeNumber member : agreement.view) {
+      node->members.push_back(node_name(state.replica, member));
+    }
   }
   state.out.push_back(effect::Record{{event_id(key), time_of(state.now), {}, std::move(change)}});
 }
@@ -64,6 +67,12 @@ history::EventId record_action(const ReplicaContext& state, const message::Resul
   const bool ends_service = operation.task == "stop" || operation.task == "demote";
   if (ends_service || (action.failed && !is_notification(operation))) {
     action.presence = presence_of(state.replica, operation.node_id, operation.resource);
+  }
+  if (operation.task == "start" || operation.task == "promote") {
+    const history::Presence others =
+        presence_of(state.replica, operation.node_id, operation.resource);
+    action.first_instance =
+        !(operation.task == "start" ? others.active_elsewhere : others.promoted_elsewhere);
   }
   const std::optional<TransitionKey> key = parse_transition_key(operation.transition_key);
   const history::EventId cause = ordered && key && key->transition >= 0

@@ -1,9 +1,10 @@
 #include "crmd/shell/history/cause_tracker.h"
 
 #include <algorithm>
+#include <set>
+#include <string_view>
 #include <utility>
 
-#include "crmd/shell/history/status_notice.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -18,18 +19,34 @@ constexpr std::size_t kTriggersMax = 256;
 constexpr std::size_t kDecisionsMax = 256;
 /// A plan that follows a result within this time continues the work of the previous one.
 constexpr history::Milliseconds kContinuation = std::chrono::seconds(2);
+constexpr history::Milliseconds kLongestFencing = std::chrono::minutes(10);
+
+/// "web" for the instance "web:1".
+std::string primitive_of(const std::string& subject) {
+  return subject.substr(0, subject.find(':'));
+}
+
+const std::string& node_of(const history::DecisionStep& step) {
+  return step.to.empty() ? step.from : step.to;
+}
 
 }  // namespace
 
 void CauseTracker::link(Event& event) {
   const auto trouble_of = [&](const std::string& node) {
     const auto found = troubles_.find(node);
-    return found == troubles_.end() ? EventId() : found->second;
+    if (found != troubles_.end()) return found->second;
+    // Only the DC knows its decision to fence, and it may be the one that is fenced.
+    const auto stop = failed_stops_.find(node);
+    const bool is_recent =
+        stop != failed_stops_.end() && event.time - stop->second.time < kLongestFencing;
+    return is_recent ? stop->second.id : EventId();
   };
   EventId cause;
   if (const auto* change = event.as<NodeChange>()) {
     if (change->kind == NodeChange::Kind::kJoined || change->kind == NodeChange::Kind::kLeft) {
       troubles_.erase(change->node);
+      failed_stops_.erase(change->node);
     } else {
       cause = trouble_of(change->node);
       troubles_.try_emplace(change->node, event.id);
@@ -45,13 +62,29 @@ void CauseTracker::link(Event& event) {
     if (last_node_change_ && last_node_change_->time == event.time) cause = last_node_change_->id;
   }
   if (event.cause == EventId()) event.cause = cause;
+  if (const auto* action = event.as<history::Action>()) {
+    event.cause = origin_of(*action, event.cause);
+    if (action->failed && action->operation == "stop") {
+      failed_stops_[action->node] = history::position_of(event);
+    }
+  }
 }
 
-void CauseTracker::observe(Event& event, bool is_dc, history::Time now) {
+EventId CauseTracker::origin_of(const history::Action& action, EventId decision) const {
+  const auto found = std::find_if(decisions_.rbegin(), decisions_.rend(),
+                                  [&](const auto& past) { return past.trigger.id == decision; });
+  if (found == decisions_.rend()) return decision;
+  const auto step = found->inherited.find({primitive_of(action.resource), action.node});
+  return step == found->inherited.end() ? decision : step->second;
+}
+
+void CauseTracker::observe(Event& event, bool is_dc, history::Milliseconds now) {
   link(event);
   if (!is_dc) {
     triggers_.clear();
     previous_.reset();
+    change_.reset();
+    open_steps_.clear();
     return;
   }
   const auto* change = event.as<NodeChange>();
@@ -63,7 +96,10 @@ void CauseTracker::observe(Event& event, bool is_dc, history::Time now) {
   // A remote node joins through an action.
   const bool connected =
       change != nullptr && change->membership == EventId() && !fenced && !problem;
-  if (ordered || connected) last_result_ = now;
+  if (ordered || connected) {
+    last_result_ = now;
+    result_after_change_ = true;
+  }
   if (ordered) last_result_cause_ = event.cause;
   if (((ordered || connected) && !problem) || triggers_.size() >= kTriggersMax) return;
   const bool joined = change != nullptr && change->kind == NodeChange::Kind::kJoined;
@@ -74,36 +110,58 @@ void CauseTracker::observe(Event& event, bool is_dc, history::Time now) {
 }
 
 void CauseTracker::note_patch(const std::string& patchset) {
-  if (shutdown_requested_) return;
-  last_patch_ = patchset;
-  shutdown_requested_ = patchset.find(R"(name="shutdown")") != std::string::npos;
+  std::optional<StatusChange> change = status_change(patchset);
+  if (!change || (change_ && change->weight < change_->weight)) return;
+  change_ = std::move(change);
+  result_after_change_ = false;
 }
 
-std::vector<Event> CauseTracker::decide(Event event, const std::vector<std::string>& waiting) {
-  auto& decision = std::get<Decision>(event.details);
+std::vector<CauseTracker::Trigger> CauseTracker::take_triggers(
+    const std::vector<std::string>& waiting) {
   std::vector<Trigger> triggers;
   for (Trigger& trigger : std::exchange(triggers_, {})) {
     const bool waits = std::ranges::any_of(waiting, [&](const std::string& subject) {
-      return subject == trigger.resource ||
-             subject.substr(0, subject.find(':')) == trigger.resource;
+      return subject == trigger.resource || primitive_of(subject) == trigger.resource;
     });
     (waits ? triggers_ : triggers).push_back(std::move(trigger));
   }
-  const std::string patch = std::exchange(last_patch_, {});
-  const bool continues = previous_ && continues_transition(event.time - decision.duration);
-  const bool shutdown = std::exchange(shutdown_requested_, false);
-  last_result_.reset();
-  const bool repeats = previous_ && *previous_ == decision.steps;
-  if (decision.actions == 0 && (decision.steps.empty() || repeats)) return {};
-  std::vector<Event> events;
+  return triggers;
+}
+
+std::optional<Event> CauseTracker::explain(const Event& decision, bool continues,
+                                           std::vector<Trigger>& triggers) {
+  using Weight = StatusChange::Weight;
+  std::optional<StatusChange> change = std::exchange(change_, std::nullopt);
+  const bool shutdown = change && change->weight == Weight::kShutdown;
+  const bool unexplained = triggers.empty();
   if (continues && !shutdown && std::ranges::all_of(triggers, &Trigger::incidental)) {
-    triggers.insert(triggers.begin(), continued_decision());
-  } else if (auto notice = triggers.empty() || shutdown ? status_notice(patch) : std::nullopt) {
-    triggers.push_back({history::event_id(base::cat("notice ", event.id.value()))});
-    // It must sort before its decision.
-    const history::Time time = event.time - std::max(decision.duration, history::Milliseconds(1));
-    events.push_back({triggers.back().id, time, {}, std::move(*notice)});
+    const bool routine = !change || change->weight == Weight::kRoutine;
+    if (routine || result_after_change_ || !unexplained) {
+      triggers.insert(triggers.begin(), continued_decision());
+    }
+    if (routine) return std::nullopt;
   }
+  if (!change || !(unexplained || shutdown)) return std::nullopt;
+  const bool problem = change->reports_health && triggers.empty();
+  triggers.push_back({history::event_id(base::cat("notice ", decision.id.value())), problem});
+  const history::Time time = decision.time - std::get<Decision>(decision.details).duration;
+  return Event{triggers.back().id, time, {}, std::move(change->notice)};
+}
+
+std::vector<Event> CauseTracker::decide(Event event, const std::vector<std::string>& waiting,
+                                        history::Milliseconds planned) {
+  auto& decision = std::get<Decision>(event.details);
+  std::vector<Trigger> triggers = take_triggers(waiting);
+  const bool continues = previous_ && last_result_ && planned - *last_result_ < kContinuation;
+  last_result_.reset();
+  forget_finished_steps(decision, waiting);
+  const bool repeats = previous_ && *previous_ == decision.steps;
+  if (decision.actions == 0 && (decision.steps.empty() || repeats)) {
+    if (waiting.empty()) change_.reset();
+    return {};
+  }
+  std::vector<Event> events;
+  if (auto notice = explain(event, continues, triggers)) events.push_back(std::move(*notice));
   std::stable_partition(triggers.begin(), triggers.end(),
                         [](const Trigger& trigger) { return trigger.problem; });
   for (const Trigger& trigger : triggers) {
@@ -114,25 +172,51 @@ std::vector<Event> CauseTracker::decide(Event event, const std::vector<std::stri
       decision.other_causes.push_back(trigger.id);
     }
   }
-  for (const history::DecisionStep& step : decision.steps) {
-    if (step.verb.starts_with("Fence")) troubles_[step.subject] = event.id;
-  }
-  previous_ = decision.steps;
-  if (decisions_.size() == kDecisionsMax) decisions_.pop_front();
-  decisions_.push_back({event.id, decision.recovery});
+  remember(event, triggers);
   events.push_back(std::move(event));
   return events;
 }
 
-CauseTracker::Trigger CauseTracker::continued_decision() const {
-  const auto found =
-      std::find_if(decisions_.begin(), decisions_.end(),
-                   [&](const Trigger& decision) { return decision.id == last_result_cause_; });
-  return found == decisions_.end() ? decisions_.back() : *found;
+void CauseTracker::forget_finished_steps(const Decision& decision,
+                                         const std::vector<std::string>& waiting) {
+  std::set<std::string_view> open(waiting.begin(), waiting.end());
+  for (const history::DecisionStep& step : decision.steps) {
+    if (!step.blocked) open.insert(step.subject);
+  }
+  std::erase_if(open_steps_, [&](const auto& entry) { return !open.contains(entry.first); });
 }
 
-bool CauseTracker::continues_transition(history::Time planned) const {
-  return last_result_ && planned - *last_result_ < kContinuation;
+void CauseTracker::remember(const Event& event, const std::vector<Trigger>& triggers) {
+  const auto& decision = std::get<Decision>(event.details);
+  // A failure gives a step a new reason if it concerns the step's resource, or a whole node.
+  std::set<std::string> failed;
+  for (const Trigger& trigger : triggers) {
+    if (trigger.problem && !trigger.continued) failed.insert(trigger.resource);
+  }
+  PastDecision past{{.id = event.id, .problem = decision.recovery, .continued = true}};
+  for (const history::DecisionStep& step : decision.steps) {
+    if (step.verb.starts_with("Fence")) troubles_[step.subject] = event.id;
+    if (step.blocked) continue;
+    const std::string primitive = primitive_of(step.subject);
+    OpenStep& open = open_steps_[step.subject];
+    const bool same =
+        (open.step.verb == step.verb || (step.verb == "Start" && open.step.verb != "Stop")) &&
+        node_of(open.step) == node_of(step);
+    if (!same || failed.contains("") || failed.contains(primitive)) {
+      open = {step, event.id};
+      continue;
+    }
+    past.inherited[{primitive, step.from}] = past.inherited[{primitive, step.to}] = open.decision;
+  }
+  previous_ = decision.steps;
+  if (decisions_.size() == kDecisionsMax) decisions_.pop_front();
+  decisions_.push_back(std::move(past));
+}
+
+CauseTracker::Trigger CauseTracker::continued_decision() const {
+  const auto found = std::ranges::find(decisions_, last_result_cause_,
+                                       [](const PastDecision& past) { return past.trigger.id; });
+  return (found == decisions_.end() ? decisions_.back() : *found).trigger;
 }
 
 }  // namespace systole::crmd

@@ -4,8 +4,10 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "crmd/shell/history/status_notice.h"
 #include "lib/history/source.h"
 
 namespace systole::crmd {
@@ -17,8 +19,8 @@ namespace systole::crmd {
 class CauseTracker {
  public:
   /// Notes an event other than a decision, and sets its cause if it has none and one is known.
-  /// `now` is by this node's clock, which the time of the event need not be.
-  void observe(history::Event& event, bool is_dc, history::Time now);
+  /// `now` is by the monotonic clock.
+  void observe(history::Event& event, bool is_dc, history::Milliseconds now);
 
   /// Notes a change of the CIB, which explains a decision for which no event is known.
   void note_patch(const std::string& patchset);
@@ -26,8 +28,10 @@ class CauseTracker {
   /// Returns the events to record for a decision: none if it does nothing new, and otherwise the
   /// decision with its causes, after a notice of the change that caused it where there is no event.
   /// The failure of a resource in `waiting` remains the cause of the decision that recovers it.
+  /// `planned` is when the plan was requested, by the monotonic clock.
   std::vector<history::Event> decide(history::Event decision,
-                                     const std::vector<std::string>& waiting);
+                                     const std::vector<std::string>& waiting,
+                                     history::Milliseconds planned);
 
  private:
   struct Trigger {
@@ -35,24 +39,47 @@ class CauseTracker {
     bool problem = false;
     bool incidental = false;  ///< a join or a new DC, which may merely fall into a recovery
     std::string resource{};   ///< that has failed
+    bool continued = false;   ///< it is an earlier decision
+  };
+
+  struct PastDecision {
+    Trigger trigger;
+    /// The steps that it only took over from earlier decisions, by resource and node.
+    std::map<std::pair<std::string, std::string>, history::EventId> inherited{};
+  };
+  /// A step that is not done yet, and the decision that first planned it.
+  struct OpenStep {
+    history::DecisionStep step;
+    history::EventId decision;
   };
 
   void link(history::Event& event);
-  bool continues_transition(history::Time planned) const;
+  history::EventId origin_of(const history::Action& action, history::EventId decision) const;
+  std::vector<Trigger> take_triggers(const std::vector<std::string>& waiting);
+  /// Adds the causes for which there is no event yet. Returns the notice, if one is among them.
+  std::optional<history::Event> explain(const history::Event& decision, bool continues,
+                                        std::vector<Trigger>& triggers);
+  void forget_finished_steps(const history::Decision& decision,
+                             const std::vector<std::string>& waiting);
+  void remember(const history::Event& event, const std::vector<Trigger>& triggers);
   /// The decision of the last result. It need not be the latest, since transitions run side by
   /// side.
   Trigger continued_decision() const;
 
   std::vector<Trigger> triggers_;
-  std::string last_patch_;
-  bool shutdown_requested_ = false;  ///< by last_patch_, which is then kept until the next plan
+  /// The most telling change of the status since the last plan.
+  std::optional<StatusChange> change_;
+  bool result_after_change_ = false;  ///< so an agent may have made that change
   /// The steps of the last decision that was recorded.
   std::optional<std::vector<history::DecisionStep>> previous_;
-  std::optional<history::Time> last_result_;  ///< of an action or fencing since the last plan
+  /// The time of the last result of an action or a fencing since the last plan.
+  std::optional<history::Milliseconds> last_result_;
   history::EventId last_result_cause_;
-  std::deque<Trigger> decisions_;  ///< the latest that were recorded, the newest last
+  std::deque<PastDecision> decisions_;          ///< the latest that were recorded, the newest last
+  std::map<std::string, OpenStep> open_steps_;  ///< by subject
   /// For each node in trouble, the decision to fence it, or else its loss.
   std::map<std::string, history::EventId> troubles_;
+  std::map<std::string, history::Position> failed_stops_;  ///< the latest of each node
   std::optional<history::Position> last_node_change_;
 };
 

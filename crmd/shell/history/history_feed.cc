@@ -1,5 +1,6 @@
 #include "crmd/shell/history/history_feed.h"
 
+#include <chrono>
 #include <utility>
 
 #include "crmd/shell/identity.h"
@@ -14,7 +15,10 @@ using history::Notice;
 
 HistoryFeed::HistoryFeed(daemon::EventLoop& loop, const Controller& controller, NodeNumber self,
                          std::string self_name)
-    : loop_(loop), controller_(controller), self_(self), self_name_(std::move(self_name)) {}
+    : loop_(loop),
+      controller_(controller),
+      self_name_(std::move(self_name)),
+      maker_(controller, self, self_name_) {}
 
 void HistoryFeed::start(const std::string& run) {
   const auto snapshot = [this]() -> std::optional<history::feed::Begin> {
@@ -33,42 +37,16 @@ void HistoryFeed::start(const std::string& run) {
 
 void HistoryFeed::record(effect::Record record) {
   if (!server_) return;
-  history::Event& event = record.event;
-  if (event.as<history::Decision>() != nullptr) return record_decision(std::move(event));
-  // The core reports every partition without quorum, also that of a node that starts alone.
-  const auto* quorum = event.as<history::QuorumChange>();
-  if (quorum != nullptr && !quorum->quorate && !had_quorum_) return;
-  causes_.observe(event, is_dc(), history::current_time());
-  send(event, std::move(record.patchset));
-}
-
-void HistoryFeed::record_decision(history::Event event) {
-  auto& decision = std::get<history::Decision>(event.details);
-  decision.dc = self_name_;
-  decision.steps = std::exchange(steps_, {});
-  decision.duration =
-      std::chrono::ceil<Milliseconds>(std::chrono::steady_clock::now() - plan_requested_);
-  std::vector<history::Event> events =
-      causes_.decide(std::move(event), std::exchange(waiting_, {}));
-  for (history::Event& each : events) {
-    auto* notice = std::get_if<Notice>(&each.details);
-    if (notice != nullptr && !notice->node.empty()) {
-      notice->node = node_name(notice->node);
-      notice->text += notice->node;
-    }
-    send(each);
+  const bool decides = record.event.as<history::Decision>() != nullptr;
+  for (history::Record& each : maker_.make(std::move(record.event))) {
+    send(std::move(each), std::exchange(record.patchset, {}));
+    // Only this node knows the decision, and the plan may be the last thing that it does.
+    if (decides) server_->hurry();
   }
-  // Only this node knows the decision, and the plan may be the last thing that it does.
-  if (!events.empty()) server_->hurry();
 }
 
 void HistoryFeed::record(const event::FenceObserved& fencing) {
-  record(effect::Record{
-      {history::event_id(base::cat("fencing ", fencing.id)),
-       history::current_time(),
-       {},
-       history::Fencing{fencing.target, fencing.action, fencing.executor, fencing.origin,
-                        fencing.client, fencing.succeeded, fencing.reason}}});
+  if (server_) send(maker_.make(fencing));
 }
 
 void HistoryFeed::record(const ConfigurationAlert& alert) {
@@ -76,10 +54,7 @@ void HistoryFeed::record(const ConfigurationAlert& alert) {
   Notice::Kind kind = Notice::Kind::kConflict;
   if (alert.task == "disk-failed") kind = Notice::Kind::kDiskFailed;
   if (alert.task == "disk-recovered") kind = Notice::Kind::kDiskRecovered;
-  const history::Time now = history::current_time();
-  const std::string key =
-      base::cat(alert.node, " ", now.time_since_epoch().count(), " ", alert.description);
-  send({history::event_id(key), now, {}, Notice{kind, alert.node, alert.description}});
+  record_local(alert.description, Notice{kind, alert.node, alert.description});
 }
 
 void HistoryFeed::record(const model::FenceTest& test) {
@@ -96,32 +71,43 @@ void HistoryFeed::record(const model::FenceTest& test) {
         history::Time(Milliseconds(test.time_ms)),
         {},
         std::move(details)};
-    send(event);
+    send(history::to_record(event, maker_.is_dc()));
   }
+}
+
+void HistoryFeed::record(history::LinkChange change) {
+  const std::string key = base::cat("link ", change.link, " ", change.peer, change.up ? "+" : "-");
+  record_local(key, std::move(change));
+}
+
+void HistoryFeed::record(history::NearMiss miss) {
+  const std::string key =
+      base::cat("near miss ", static_cast<int>(miss.kind), " ", miss.silence.count());
+  record_local(key, std::move(miss));
+}
+
+void HistoryFeed::record_local(std::string_view key, history::Details details) {
+  if (!server_) return;
+  const Now now{.steady = std::chrono::floor<Milliseconds>(
+                    std::chrono::steady_clock::now().time_since_epoch()),
+                .wall = history::current_time().time_since_epoch()};
+  send(maker_.make_local(key, std::move(details), now));
 }
 
 void HistoryFeed::note_patch(const std::string& patchset) {
   if (!server_) return;
-  if (is_dc()) causes_.note_patch(patchset);
+  maker_.note_patch(patchset);
   server_->add(history::feed::Patch{patchset});
 }
 
 void HistoryFeed::end_step() {
   if (!server_) return;
-  if (controller_.synchronized()) {
-    had_quorum_ = controller_.document().root().attribute("have-quorum") == "1";
-  }
+  if (auto record = maker_.end_step()) send(*std::move(record));
   server_->begin_if_due();
 }
 
-void HistoryFeed::send(const history::Event& event, std::string patchset) {
-  server_->add(history::feed::NewEvent{history::to_record(event, is_dc()), std::move(patchset)});
-}
-
-std::string HistoryFeed::node_name(const std::string& id) const {
-  const xml::Element status = controller_.document().root().first_child("status");
-  const xml::Element node = status ? status.first_child("node_state", id) : xml::Element();
-  return node ? std::string(node.attribute_or("uname", id)) : id;
+void HistoryFeed::send(history::Record record, std::string patchset) {
+  server_->add(history::feed::NewEvent{std::move(record), std::move(patchset)});
 }
 
 }  // namespace systole::crmd

@@ -1,12 +1,11 @@
 #pragma once
 
-#include <chrono>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "crmd/core/controller.h"
-#include "crmd/shell/history/cause_tracker.h"
+#include "crmd/shell/history/event_maker.h"
 #include "crmd/shell/history/feed_server.h"
 #include "lib/model/fence_test.h"
 
@@ -26,34 +25,31 @@ class HistoryFeed {
   void record(const event::FenceObserved& fencing);
   void record(const ConfigurationAlert& alert);
   void record(const model::FenceTest& test);
+  /// Records what this node has just seen of the network. Its recorder tells the other nodes.
+  void record(history::LinkChange change);
+  void record(history::NearMiss miss);
   void note_patch(const std::string& patchset);
 
   /// A plan was requested; its duration counts from now.
-  void note_plan_request() { plan_requested_ = std::chrono::steady_clock::now(); }
+  void note_plan_request() { maker_.note_plan_request(); }
   /// The steps of the plan that is about to be delivered to the controller.
   void note_steps(std::vector<history::DecisionStep> steps, std::vector<std::string> waiting) {
-    steps_ = std::move(steps);
-    waiting_ = std::move(waiting);
+    maker_.note_steps(std::move(steps), std::move(waiting));
   }
 
+  /// Call it before each step of the controller.
+  void begin_step(const Now& now) { maker_.begin_step(now); }
   /// Call it when the effects of a step have been carried out.
   void end_step();
 
  private:
-  bool is_dc() const { return controller_.coordinator() == self_; }
-  void record_decision(history::Event event);
-  void send(const history::Event& event, std::string patchset = {});
-  std::string node_name(const std::string& id) const;
+  void record_local(std::string_view key, history::Details details);
+  void send(history::Record record, std::string patchset = {});
 
   daemon::EventLoop& loop_;
   const Controller& controller_;
-  NodeNumber self_;
   std::string self_name_;
-  CauseTracker causes_;
-  std::chrono::steady_clock::time_point plan_requested_;
-  std::vector<history::DecisionStep> steps_;
-  std::vector<std::string> waiting_;
-  bool had_quorum_ = false;  ///< after the previous step
+  EventMaker maker_;
   std::unique_ptr<FeedServer> server_;
 };
 

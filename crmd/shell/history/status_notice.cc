@@ -1,6 +1,7 @@
 #include "crmd/shell/history/status_notice.h"
 
 #include <string>
+#include <utility>
 
 #include "lib/base/strings.h"
 #include "lib/text/masking.h"
@@ -11,6 +12,7 @@ namespace {
 
 using base::cat;
 using history::Notice;
+using Weight = StatusChange::Weight;
 
 /// The id in the step `tag[@id='ID']` of a path; empty without such a step.
 std::string id_in_path(std::string_view path, std::string_view tag) {
@@ -29,26 +31,46 @@ xml::Element first_below(xml::Element element, std::string_view tag) {
   return {};
 }
 
-std::optional<Notice> notice_of(xml::Element change) {
+/// `name` may come from an id, in which '#' has become '.'.
+std::optional<StatusChange> attribute_change(std::string_view name, Notice notice) {
+  // No plan depends on the attributes that carry warnings.
+  if (name.starts_with("#systole-") || name.starts_with(".systole-")) return std::nullopt;
+  const bool routine = name.starts_with("master-") || name.starts_with('#') ||
+                       name.starts_with('.') || name.starts_with("fail-count-") ||
+                       name.starts_with("last-failure-") || name == "shutdown";
+  if (routine && !name.starts_with("#health"))
+    return StatusChange{std::move(notice), Weight::kRoutine};
+  const bool command = name == "standby" || name == "maintenance" || name == "terminate";
+  return StatusChange{std::move(notice), Weight::kExternal, !command};
+}
+
+std::optional<StatusChange> change_of(xml::Element change) {
   const std::string_view path = change.attribute_or("path", "");
   if (!path.starts_with("/cib/status")) return std::nullopt;
   const std::string node = id_in_path(path, "node_state");
   if (const xml::Element ticket = first_below(change, "ticket_state")) {
     const bool granted = base::parse_bool(ticket.attribute_or("granted", "")).value_or(false);
     const bool standby = base::parse_bool(ticket.attribute_or("standby", "")).value_or(false);
-    return Notice{Notice::Kind::kTicket, "",
-                  cat("ticket ", ticket.id(),
-                      granted ? (standby ? " put in standby" : " granted") : " revoked")};
+    return StatusChange{{Notice::Kind::kTicket, "",
+                         cat("ticket ", ticket.id(),
+                             granted ? (standby ? " put in standby" : " granted") : " revoked")}};
   }
   if (const xml::Element pair = first_below(change, "nvpair"); pair && !node.empty()) {
     const std::string_view name = pair.attribute_or("name", "");
-    if (name == "shutdown") return Notice{Notice::Kind::kShutdown, node, "shutdown requested on "};
-    return Notice{Notice::Kind::kAttribute, node,
-                  cat("attribute ", name, " set to ", pair.attribute_or("value", ""), " on ")};
+    const std::string_view value = pair.attribute_or("value", "");
+    if (name == "shutdown" && value != "0") {
+      return StatusChange{{Notice::Kind::kShutdown, node, "shutdown requested on "},
+                          Weight::kShutdown};
+    }
+    return attribute_change(
+        name, {Notice::Kind::kAttribute, node, cat("attribute ", name, " set to ", value, " on ")});
   }
   if (change.attribute("operation") != "delete" || node.empty()) return std::nullopt;
   if (const std::string resource = id_in_path(path, "lrm_resource"); !resource.empty()) {
-    return Notice{Notice::Kind::kCleanup, node, cat(resource, " cleaned up on ")};
+    // The cluster deletes single entries itself, for example that of a cancelled monitor.
+    const bool whole = id_in_path(path, "lrm_rsc_op").empty();
+    return StatusChange{{Notice::Kind::kCleanup, node, cat(resource, " cleaned up on ")},
+                        whole ? Weight::kExternal : Weight::kRoutine};
   }
   // The ids of transient attributes are "status-NODE-NAME".
   std::string name = id_in_path(path, "nvpair");
@@ -57,21 +79,32 @@ std::optional<Notice> notice_of(xml::Element change) {
   }
   if (name.empty()) return std::nullopt;
   if (name.starts_with("fail-count-") || name.starts_with("last-failure-")) {
-    return Notice{Notice::Kind::kCleanup, node, "failures cleared on "};
+    return StatusChange{{Notice::Kind::kCleanup, node, "failures cleared on "}};
   }
-  return Notice{Notice::Kind::kAttribute, node, cat("attribute ", name, " deleted on ")};
+  return attribute_change(
+      name, {Notice::Kind::kAttribute, node, cat("attribute ", name, " deleted on ")});
 }
 
 }  // namespace
 
-std::optional<Notice> status_notice(std::string_view patchset) {
+std::optional<StatusChange> status_change(std::string_view patchset) {
+  // Most patches are results of operations, and the DC must not parse each of them.
+  const auto has = [&](std::string_view text) {
+    return patchset.find(text) != std::string_view::npos;
+  };
+  if (!has("\"/cib/status") ||
+      !(has("nvpair") || has("ticket_state") || has("operation=\"delete\""))) {
+    return std::nullopt;
+  }
   auto patch = xml::Document::parse(patchset);
   if (!patch) return std::nullopt;
   text::mask_xml(patch->root());
+  std::optional<StatusChange> best;
   for (const xml::Element change : patch->root().children("change")) {
-    if (auto notice = notice_of(change)) return notice;
+    std::optional<StatusChange> found = change_of(change);
+    if (found && (!best || found->weight > best->weight)) best = std::move(found);
   }
-  return std::nullopt;
+  return best;
 }
 
 }  // namespace systole::crmd

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string_view>
 
@@ -7,9 +8,23 @@
 
 namespace systole::crmd {
 
-/// Describes a patch of the status section that can lead to a decision: a node attribute, a
-/// shutdown request, a cleanup or a ticket. Nothing for other patches. Secrets are masked. The node
-/// is named by its id in the CIB, and the text ends where the node's name belongs.
-std::optional<history::Notice> status_notice(std::string_view patchset);
+/// A change of the status section that may be the cause of a decision.
+struct StatusChange {
+  /// Of several changes before one plan, the last with the greatest weight is its cause.
+  enum class Weight : std::uint8_t {
+    kRoutine,  ///< the cluster's own work makes such changes, as it does to promotion scores
+    kExternal,
+    kShutdown,
+  };
+  /// Its node is the id in the CIB, and its text lacks the node's name at the end.
+  history::Notice notice;
+  Weight weight = Weight::kExternal;
+  /// It is an attribute such as `pingd`, with which agents and monitors report a fault.
+  bool reports_health = false;
+};
+
+/// Describes an attribute, a shutdown request, a ticket or a cleanup in a patchset, with secrets
+/// masked. Nothing for any other change.
+std::optional<StatusChange> status_change(std::string_view patchset);
 
 }  // namespace systole::crmd

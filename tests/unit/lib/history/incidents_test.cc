@@ -77,8 +77,8 @@ TEST(Incidents, IgnoreALateStop_OfAPartitionThatWasNotFenced) {
   timeline.add(900, action("stop", "web", "node2", kAlone));
   OutageTracker tracker;
   for (const Event& event : timeline.events) tracker.add(event);
-  EXPECT_EQ(tracker.outages().size(), 1U);
-  EXPECT_FALSE(tracker.any_open());
+  ASSERT_EQ(tracker.outages().size(), 1U);
+  EXPECT_TRUE(tracker.outages().front().end);
 }
 
 TEST(Incidents, NameTheChangeThatMovedAResource) {

@@ -13,11 +13,12 @@ using text::mask_text;
 using text::mask_xml;
 
 TEST(Secrets, AreKnownByName_InAnyCase) {
-  for (const char* name : {"Password", "snmp_priv_passwd", "API_KEY", "db-pass", "secretKey",
-                           "rootpw", "sshkey", "auth", "master-token"}) {
+  for (const char* name :
+       {"Password", "snmp_priv_passwd", "API_KEY", "db-pass", "secretKey", "rootpw", "sshkey",
+        "auth", "master-token", "hexadecimal_kg", "erlang_cookie", "trap_options"}) {
     EXPECT_TRUE(is_secret_name(name)) << name;
   }
-  for (const char* name : {"ip", "bypass", "keystone"}) {
+  for (const char* name : {"ip", "bypass", "keystone", "pkg", "cookie_file", "use_cookies"}) {
     EXPECT_FALSE(is_secret_name(name)) << name;
   }
 }
@@ -45,6 +46,7 @@ TEST(Secrets, LeaveNoTraceInAPatch) {
       <change-list><change-attr name="value" value="hunter2"/></change-list>
       <change-result><nvpair name="Passwd" value="hunter2"/></change-result></change>
       <change><lrm_rsc_op op-digest="hunter2" exit-reason="bad pw=hunter2"/></change>
+      <change><expression attribute="ipmi_password" operation="eq" value="hunter2"/></change>
       <change><group><!-- password=hunter2 --></group></change></diff>)");
   mask_xml(patch->root());
   EXPECT_THAT(patch->compact(), ::testing::Not(::testing::HasSubstr("hunter2")));

@@ -2,6 +2,7 @@
 
 #include "lib/history/codec.h"
 #include "lib/history/database_source.h"
+#include "lib/history/open_source.h"
 #include "lib/history/query.h"
 #include "lib/history/retention.h"
 #include "lib/history/state_table.h"
@@ -40,6 +41,38 @@ TEST(HistoryCodec, SurvivesEveryTruncationAndChangedByte) {
   }
 }
 
+/// The loss of a node, with the fields that release 0.2 writes and reads.
+struct EarlierChange {
+  NodeChange::Kind kind = NodeChange::Kind::kJoined;
+  std::string node;
+  bool quorate = false;
+  Milliseconds detection{};
+  std::vector<std::string> resources;  ///< always empty here
+  EventId membership;
+};
+struct EarlierEvent {
+  EventId cause;
+  std::variant<EarlierChange> details;
+};
+void fields(auto& archive, EarlierChange& v) {
+  archive(v.kind, v.node, v.quorate, v.detection, v.resources, v.membership);
+}
+void fields(auto& archive, EarlierEvent& v) {
+  archive(v.cause, v.details);
+}
+
+TEST(HistoryCodec, ExchangesEvents_WithThePreviousRelease) {
+  const EarlierEvent earlier{
+      EventId(3),
+      EarlierChange{NodeChange::Kind::kLost, "node2", true, Milliseconds(2200), {}, EventId(5)}};
+  Event event = to_event({at(0), EventId(9)}, encode(earlier)).value();
+  EXPECT_EQ(event.as<NodeChange>()->detection, Milliseconds(2200));
+  EXPECT_EQ(event.previous, EventId());
+  event.previous = EventId(7);
+  std::get<NodeChange>(event.details).members = {"node1", "node3"};
+  EXPECT_EQ(encode(decode<EarlierEvent>(to_record(event, true).body).value()), encode(earlier));
+}
+
 TEST(HistoryDatabase, MigratesAnOlderSchema_AndRefusesANewerOne) {
   const Folder folder;
   store(*folder.open(), failures(1, 1).events);
@@ -54,6 +87,22 @@ TEST(HistoryDatabase, MigratesAnOlderSchema_AndRefusesANewerOne) {
   EXPECT_EQ(Database::open(folder.file(), Database::Mode::kWrite).error().code,
             base::Errc::kVersion);
   EXPECT_EQ(later_sum(), 10);
+}
+
+TEST(HistoryDatabase, IsReadAsACopy_WithoutCreatingOtherFiles) {
+  const Folder folder;
+  store(*folder.open(), failures(1, 1).events);
+  const std::string copy = folder.path() + "/what? 100%41 #1.db";
+  std::filesystem::rename(folder.file(), copy);
+  EXPECT_EQ(open_file(copy).value()->events({}).value().size(), 2U);
+  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder.path()), {}), 1);
+}
+
+TEST(HistoryDatabase, IsReadAsACopy_WithTheLogOfItsWriter) {
+  const Folder folder;
+  const auto writer = folder.open();
+  store(*writer, failures(1, 1).events);
+  EXPECT_EQ(open_file(folder.file()).value()->events({}).value().size(), 2U);
 }
 
 TEST(HistoryDatabase, ReportsAnotherFileAsCorrupt) {
@@ -109,7 +158,8 @@ TEST(HistoryQuery, ShowsGapsAndDowntime) {
   EXPECT_EQ(report.gaps, std::vector<Period>({{at(40'000), at(45'000)}}));
   ASSERT_EQ(report.availability.size(), 2U);
   EXPECT_EQ(report.availability[1].outages, 2U);
-  EXPECT_DOUBLE_EQ(report.availability[1].ratio(), 0.98);
+  EXPECT_EQ(report.availability[1].unknown, Milliseconds(5000));
+  EXPECT_DOUBLE_EQ(report.availability[1].ratio(), 1 - 2.0 / 95);
 }
 
 }  // namespace

@@ -1,0 +1,162 @@
+#include "lib/history/service_log.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace systole::history {
+namespace {
+
+using Turn = ServiceLog::Turn;
+
+/// Divides downtimes into planned and unplanned outages. It takes everything in the order of time.
+class OutageList {
+ public:
+  explicit OutageList(Outage pattern) : pattern_(std::move(pattern)) {}
+
+  void go_down(const Occasion& occasion, bool planned) {
+    is_down_ = true;
+    begin(occasion, planned);
+  }
+
+  void go_up(Time time) {
+    is_down_ = false;
+    end(time);
+  }
+
+  void take(Turn turn, const Occasion& occasion) {
+    switch (turn) {
+      case Turn::kStarted:
+        return start(occasion.time);
+      case Turn::kFails:
+        return fail(occasion);
+      case Turn::kMayFail:
+        if (is_open() && disablers_.empty() && outages_.back().planned && !threat_)
+          threat_ = occasion;
+        return;
+      case Turn::kReprieved:
+        return threat_.reset();
+      case Turn::kDisabled:
+        return disable(occasion);
+      case Turn::kEnabled:
+        disablers_.erase(occasion.node);
+        if (disablers_.empty() && std::exchange(disabled_after_failure_, false)) fail(occasion);
+        return;
+      case Turn::kDeleted:
+        return remove(occasion.time);
+      case Turn::kAdded:
+        return add(occasion);
+    }
+  }
+
+  ServiceLog::Summary finish(Coverage unknown) && {
+    if (threat_) fail(*threat_);
+    return {std::move(outages_), std::move(unknown), std::move(deleted_)};
+  }
+
+ private:
+  bool is_open() const { return !outages_.empty() && !outages_.back().end; }
+  bool is_deleted() const { return !deleted_.empty() && deleted_.back().end == kLatest; }
+
+  void begin(const Occasion& occasion, bool planned) {
+    if (is_open() || is_deleted()) return;
+    const Time earliest = outages_.empty() ? kEarliest : outages_.back().end.value_or(kEarliest);
+    Outage& outage = outages_.emplace_back(pattern_);
+    outage.planned = planned || !disablers_.empty();
+    outage.node = occasion.node;
+    outage.event = occasion.event;
+    outage.begin = std::max(occasion.time, earliest);
+  }
+
+  void close(Time time) { outages_.back().end = std::max(time, outages_.back().begin); }
+
+  void end(Time time) {
+    if (threat_) fail(*threat_);
+    if (is_open()) close(time);
+  }
+
+  void fail(Occasion occasion) {
+    if (threat_) occasion = *std::exchange(threat_, std::nullopt);
+    if (!disablers_.empty() || !is_open() || !outages_.back().planned) return;
+    occasion.node = outages_.back().node;
+    close(occasion.time);
+    begin(occasion, false);
+  }
+
+  /// The change that adds or enables a resource may have come with the configuration of another
+  /// partition, for which there is no event.
+  void start(Time time) {
+    if (is_deleted()) deleted_.back().end = std::max(time, deleted_.back().begin);
+    disablers_.clear();
+    disabled_after_failure_ = false;
+  }
+
+  void disable(const Occasion& occasion) {
+    if (threat_) fail(*threat_);
+    disablers_.insert(occasion.node);
+    if (!is_open() || outages_.back().planned) return;
+    disabled_after_failure_ = true;
+    close(occasion.time);
+    outages_.back().given_up = true;
+    begin({outages_.back().node, occasion.event, occasion.time}, true);
+  }
+
+  void remove(Time time) {
+    if (is_deleted()) return;
+    if (is_open()) {
+      end(time);
+      outages_.back().given_up = true;
+    }
+    deleted_.push_back({time, kLatest});
+  }
+
+  void add(const Occasion& occasion) {
+    if (!is_deleted()) return;
+    const Time since = deleted_.back().begin;
+    deleted_.back().end = std::max(occasion.time, since);
+    Outage* last = outages_.empty() ? nullptr : &outages_.back();
+    if (last != nullptr && last->given_up && last->end == since && since == occasion.time) {
+      // One change has moved it, for example into a group.
+      last->given_up = false;
+      last->end.reset();
+    } else if (is_down_) {
+      begin({{}, occasion.event, occasion.time}, true);
+    }
+  }
+
+  Outage pattern_;
+  std::vector<Outage> outages_;
+  std::vector<Period> deleted_;
+  std::optional<Occasion> threat_;  ///< of Turn::kMayFail
+  bool is_down_ = false;
+  std::set<std::string> disablers_;
+  bool disabled_after_failure_ = false;
+};
+
+}  // namespace
+
+ServiceLog::Summary ServiceLog::summary() const {
+  InstanceLog::Summary instances = instances_.summary();
+  OutageList list({.resource = resource_, .promoted_role = promoted_role_});
+  auto turn = turns_.begin();
+  const auto take_turns = [&](Time until) {
+    for (; turn != turns_.end() && turn->second.time <= until; ++turn) {
+      list.take(turn->first, turn->second);
+    }
+  };
+  for (const auto& [begin, end, failure] : instances.downtimes) {
+    take_turns(begin.time - Milliseconds(1));
+    const bool planned = !failure || failure->time > begin.time;
+    list.go_down(planned ? begin : Occasion{failure->node, failure->event, begin.time}, planned);
+    if (failure && planned) {
+      take_turns(failure->time);
+      list.take(Turn::kFails, *failure);
+    }
+    take_turns(end.value_or(kLatest));
+    if (end) list.go_up(*end);
+  }
+  take_turns(kLatest);
+  return std::move(list).finish(std::move(instances.unknown));
+}
+
+}  // namespace systole::history

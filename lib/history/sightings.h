@@ -1,0 +1,53 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "lib/history/event.h"
+#include "lib/history/source.h"
+
+namespace systole::history {
+
+/// The last thing that the history knows of each node. A history has the events of all partitions,
+/// which contradict each other; this says whose word counts for which node.
+class Sightings {
+ public:
+  struct Node {
+    Time seen = kEarliest;    ///< when it last showed that it works
+    Time joined = kLatest;    ///< when it last joined a partition
+    bool is_remote = true;    ///< no event has named it as a member of Corosync
+    bool is_quorate = true;   ///< its partition has quorum
+    bool is_missing = false;  ///< it was lost, and no partition has had it since
+    bool is_sought = false;   ///< its services are in doubt until it shows that it works
+    std::vector<std::string> partition{};  ///< empty if that is not known
+    std::vector<std::string> lost_by{};    ///< the partition that has lost it, until it joins
+
+    /// Whether another node would report its loss at once.
+    bool is_watched() const { return is_quorate && !is_missing && partition.size() != 1; }
+  };
+
+  Node& operator[](const std::string& name) { return nodes_[name]; }
+  const std::map<std::string, Node>& all() const { return nodes_; }
+
+  /// Call it after the change has been applied to the services.
+  void add(const NodeChange& change, Time time);
+  /// Nothing is known of the nodes after a gap that ends at `time`.
+  void forget(Time time);
+
+  /// A node that starts alone is linked to no other event, so its clock may put that anywhere.
+  bool is_out_of_place(const NodeChange& change);
+  /// Whether the node that `change` has lost is known to work in another partition.
+  bool works_elsewhere(const NodeChange& change);
+  /// Whether `change` shows that its member has been working. One that it has lost is only back.
+  bool vouches_for(const NodeChange& change, const std::string& member);
+  /// The nodes that were with the node that joins in `change`, and have not noticed it go.
+  std::vector<std::string> left_behind(const NodeChange& change) const;
+  /// Whether the status in the partition of `reporter` is current for `node`.
+  bool sees(const std::string& reporter, const std::string& node);
+
+ private:
+  std::map<std::string, Node> nodes_;
+};
+
+}  // namespace systole::history

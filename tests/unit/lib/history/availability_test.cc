@@ -1,0 +1,381 @@
+#include "lib/history/availability.h"
+
+#include <gmock/gmock.h>
+
+#include "lib/base/strings.h"
+#include "lib/history/event_order.h"
+#include "tests/unit/lib/history/timeline.h"
+
+namespace systole::history::testing {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::EndsWith;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+using ::testing::StartsWith;
+using Kind = NodeChange::Kind;
+
+constexpr Presence kOnlyInstance{.active = true};
+constexpr std::int64_t kOneHour = 3'600'000;
+
+/// A history that was recorded from 0 to 100 s, unless a test changes that.
+class HistoryOfACluster : public ::testing::Test, public Source, public Timeline {
+ protected:
+  base::Result<std::vector<Event>> events(const Selection& selection) override {
+    std::vector<Event> found;
+    for (const Event& event : Timeline::events) {
+      const Record record = to_record(event, true);
+      if (record.position >= selection.begin && record.position < selection.end &&
+          record.subset >= selection.subset) {
+        found.push_back(to_event(record.position, record.body).value());
+      }
+    }
+    std::ranges::sort(found, {}, position_of);
+    if (selection.newest && found.size() > selection.limit) {
+      found.erase(found.begin(), found.end() - static_cast<std::ptrdiff_t>(selection.limit));
+    }
+    return found;
+  }
+  base::Result<Coverage> coverage() override { return coverage_; }
+  base::Result<std::string> state_at(Time /*time*/) override {
+    return base::cat(R"(<cib><configuration><nodes><node id="2" uname="node2"/></nodes><resources>
+        <primitive id="web"/><group id="site"><primitive id="ip"/><primitive id="app"/></group>
+        </resources></configuration><status>)",
+                     status_, "</status></cib>");
+  }
+
+  Report report(const Query& query) {
+    return run_query(*this, query, coverage_.back().end).value();
+  }
+  Availability row(const std::string& resource, std::optional<Time> since = {}) {
+    for (const Availability& entry : report({View::kAvailability, since}).availability) {
+      if (entry.resource == resource) return entry;
+    }
+    return {};
+  }
+  std::vector<std::string> lines() {
+    std::vector<std::string> found;
+    for (const Incident& incident : report({}).incidents) found.push_back(incident.summary);
+    return found;
+  }
+
+  EventId start(std::int64_t time, const std::string& resource, const std::string& node,
+                EventId cause = {}) {
+    Action started = action("start", resource, node);
+    started.first_instance = true;
+    return add(time, started, cause);
+  }
+  EventId fail(std::int64_t time, const std::string& operation, const std::string& resource,
+               const std::string& node, EventId cause = {}) {
+    Action failed = action(operation, resource, node, {.active = operation == "monitor"});
+    failed.failed = true;
+    failed.exit_code = 1;
+    return add(time, failed, cause);
+  }
+  EventId probe(std::int64_t time, const std::string& resource, const std::string& node,
+                bool runs) {
+    Action probed = action("monitor", resource, node);
+    probed.exit_code = runs ? 0 : 7;
+    return add(time, probed);
+  }
+  EventId change(std::int64_t time, Kind kind, const std::string& node, bool quorate,
+                 std::vector<std::string> members, std::vector<HostedResource> resources = {}) {
+    return add(time, NodeChange{kind, node, quorate, Milliseconds(kind == Kind::kLost ? 2000 : 0),
+                                std::move(resources), EventId(time + 1), std::move(members)});
+  }
+  EventId edit(std::int64_t time, const std::string& path, std::vector<std::string> diff) {
+    return add(
+        time,
+        ConfigurationChange{
+            "node1", "ann", "crm", "0.5.0", {{"/cib/configuration/" + path, std::move(diff)}}});
+  }
+  EventId set_role(std::int64_t time, const std::string& owner, const std::string& role) {
+    return edit(time, "resources/" + owner + "/meta_attributes[@id='m']/nvpair[@id='r']",
+                {R"(+ <nvpair id="r" name="target-role" value=")" + role + R"("/>)"});
+  }
+  /// Links the events as a controller does, and then sets the clock from the event `first` on.
+  void link_and_shift(std::size_t first, std::int64_t offset) {
+    std::vector<Event>& all = Timeline::events;
+    for (std::size_t i = 1; i < all.size(); ++i) {
+      all[i].previous = all[i - 1].id;
+      all[i].elapsed = all[i].time - all[i - 1].time;
+    }
+    for (std::size_t i = first; i < all.size(); ++i) all[i].time += Milliseconds(offset);
+  }
+
+  Coverage coverage_{{at(0), at(100'000)}};
+  std::string status_;
+};
+
+TEST_F(HistoryOfACluster, HasAnOutage_WhenAServiceOfANodeLostWithoutQuorumIsStartedAgain) {
+  start(0, "web", "node2");
+  change(12'000, Kind::kLost, "node2", false, {"node1"}, {{"web", kOnlyInstance}});
+  EXPECT_EQ(row("web").unknown, Milliseconds(90'000));
+  EXPECT_EQ(row("web").observed, Milliseconds(10'000));
+  change(30'000, Kind::kJoined, "node2", true, {"node1", "node2"});
+  probe(30'200, "web", "node2", false);
+  start(33'000, "web", "node1");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(23'000));
+  EXPECT_EQ(row("web").unknown, Milliseconds(0));
+  EXPECT_THAT(lines(), ::testing::Contains(StartsWith("node2 unreachable; web was down 23")));
+}
+
+TEST_F(HistoryOfACluster, HasNoOutage_WhenOnlyAMinorityLostTheNode) {
+  start(0, "web", "node2");
+  // Either side may notice the split first.
+  change(12'000, Kind::kLost, "node2", false, {"node1"}, {{"web", kOnlyInstance}});
+  change(12'100, Kind::kLost, "node1", true, {"node2", "node3"});
+  change(20'000, Kind::kJoined, "node1", true, {"node1", "node2", "node3"});
+  change(32'000, Kind::kLost, "node1", true, {"node2", "node3"});
+  change(32'100, Kind::kLost, "node2", false, {"node1"}, {{"web", kOnlyInstance}});
+  EXPECT_EQ(row("web").observed, Milliseconds(100'000));
+  EXPECT_EQ(row("web").outages, 0U);
+}
+
+TEST_F(HistoryOfACluster, CountsAGapAsUnknown_AndTheTimeUntilTheNextStartAsAnOutage) {
+  coverage_ = {{at(0), at(10'000)}, {at(50'000), at(100'000)}};
+  start(0, "web", "node2");
+  start(60'000, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(40'000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(10'000));
+  EXPECT_EQ(row("web").observed, Milliseconds(60'000));
+}
+
+TEST_F(HistoryOfACluster, HasAnOutage_WhenTwoPartitionsWithoutQuorumStopAClone) {
+  start(0, "web", "node1");
+  add(0, action("start", "web", "node2"));
+  const Presence beside{.active = true, .active_elsewhere = true};
+  change(12'000, Kind::kLost, "node2", false, {"node1"}, {{"web", beside}});
+  change(12'000, Kind::kLost, "node1", false, {"node2"}, {{"web", beside}});
+  const EventId plan = add(12'010, Decision{.dc = "node1", .recovery = true});
+  add(12'200, action("stop", "web", "node1", beside), plan);
+  add(13'100, action("stop", "web", "node2", beside), plan);
+  EXPECT_EQ(row("web").unplanned, Milliseconds(87'000));
+}
+
+TEST_F(HistoryOfACluster, BelievesTheSurvivor_OfTwoPartitionsWithQuorum) {
+  start(0, "web", "node1");
+  start(0, "app", "node2");
+  change(12'000, Kind::kLost, "node2", true, {"node1"}, {{"app", kOnlyInstance}});
+  change(12'100, Kind::kLost, "node1", true, {"node2"}, {{"web", kOnlyInstance}});
+  change(14'000, Kind::kFenced, "node2", true, {}, {{"app", kOnlyInstance}});
+  start(15'000, "app", "node1");
+  EXPECT_EQ(row("web").outages, 0U);
+  EXPECT_EQ(row("web").observed, Milliseconds(100'000));
+  EXPECT_EQ(row("app").unplanned, Milliseconds(5000));
+}
+
+TEST_F(HistoryOfACluster, CountsAStopAsUnknown_WhenItsNodeIsLostBeforeTheResult) {
+  start(0, "web", "node2");
+  add(5000, Decision{.dc = "node1", .steps = {{"Move", "web", "node2", "node1", ""}}});
+  change(22'000, Kind::kLost, "node2", true, {"node1", "node3"}, {{"web", kOnlyInstance}});
+  start(25'000, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(15'000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(5000));
+}
+
+TEST_F(HistoryOfACluster, HasAnOutage_WhenOnlyAProbeFindsTheServiceGone) {
+  start(0, "web", "node2");
+  probe(40'000, "web", "node2", false);
+  EXPECT_EQ(row("web").unplanned, Milliseconds(60'000));
+}
+
+TEST_F(HistoryOfACluster, CountsTheTimeUntilASlowProbeAsUnknown) {
+  start(0, "web", "node2");
+  change(12'000, Kind::kLost, "node2", false, {"node1"}, {{"web", kOnlyInstance}});
+  change(30'000, Kind::kJoined, "node2", true, {"node1", "node2"});
+  probe(40'000, "web", "node2", false);
+  start(41'000, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(10'000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(21'000));
+  EXPECT_EQ(row("web").outages, 1U);
+}
+
+TEST_F(HistoryOfACluster, HasAnOutageOnAGuest_FromTheLossOfItsHost) {
+  start(0, "guest", "node2");
+  start(1000, "web", "guest");
+  change(12'000, Kind::kLost, "node2", false, {"node1"}, {{"guest", kOnlyInstance}});
+  change(30'000, Kind::kFenced, "guest", true, {}, {{"web", kOnlyInstance}});
+  start(31'000, "web", "node1");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(21'000));
+  // The guest may have failed unnoticed since it last reported anything.
+  EXPECT_EQ(row("web").unknown, Milliseconds(9000));
+}
+
+TEST_F(HistoryOfACluster, IgnoresTheOldStatus_OfANodeThatJoinsJustAfterAStop) {
+  start(0, "web", "node2");
+  add(10'100, action("stop", "web", "node2", kOnlyInstance));
+  change(10'100, Kind::kJoined, "node2", true, {"node1", "node2"}, {{"web", kOnlyInstance}});
+  EXPECT_EQ(row("web").planned, Milliseconds(90'000));
+}
+
+TEST_F(HistoryOfACluster, EndsAnOutage_WhoseStartFellIntoAGap) {
+  coverage_ = {{at(0), at(10'000)}, {at(50'000), at(100'000)}};
+  status_ = R"(<node_state id="2" uname="node2" in_ccm="true"><lrm><lrm_resources>
+      <lrm_resource id="web"><lrm_rsc_op operation="start" call-id="3" rc-code="0"/></lrm_resource>
+      </lrm_resources></lrm></node_state>)";
+  start(0, "web", "node2");
+  fail(9100, "monitor", "web", "node2");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(1000));
+  EXPECT_FALSE(row("web").down);
+}
+
+TEST_F(HistoryOfACluster, HasAnUnplannedOutage_FromAFailedStartOn_AlsoForDependents) {
+  const EventId plan = add(1000, Decision{.dc = "node1",
+                                          .steps = {{"Move", "ip", "node1", "node2", ""},
+                                                    {"Move", "app", "node1", "node2", ""},
+                                                    {"Move", "web", "node1", "node2", ""}}});
+  for (const char* id : {"app", "ip", "web"})
+    add(2100, action("stop", id, "node1", kOnlyInstance), plan);
+  fail(3000, "start", "ip", "node2", plan);
+  start(4000, "web", "node2", plan);
+  for (const char* id : {"app", "ip"}) {
+    EXPECT_EQ(row(id).planned, Milliseconds(1000)) << id;
+    EXPECT_EQ(row(id).unplanned, Milliseconds(97'000)) << id;
+  }
+  EXPECT_EQ(row("web").unplanned, Milliseconds(0));
+  EXPECT_THAT(lines(), ElementsAre(EndsWith(" is still down")));
+}
+
+TEST_F(HistoryOfACluster, EndsAnOutage_WhenTheResourceIsDeletedOrItsGroupDisabled) {
+  fail(10'100, "monitor", "old", "node1");
+  fail(10'100, "monitor", "app", "node1");
+  edit(20'000, "resources/primitive[@id='old']", {R"(- <primitive id="old"/>)"});
+  set_role(30'000, "group[@id='site']", "Stopped");
+  EXPECT_EQ(row("old").unplanned, Milliseconds(10'000));
+  EXPECT_FALSE(row("old").down);
+  EXPECT_EQ(row("old", at(40'000)).resource, "");
+  EXPECT_EQ(row("app").unplanned, Milliseconds(20'000));
+  EXPECT_EQ(row("app").planned, Milliseconds(70'000));
+  EXPECT_THAT(lines(), ::testing::Each(EndsWith("until it was disabled or deleted")));
+  edit(40'000, "crm_config", {R"(+ <nvpair id="s" name="stop-all-resources" value="false"/>)"});
+  EXPECT_EQ(row("app").unplanned, Milliseconds(20'000));
+  set_role(90'000, "group[@id='site']", "Started");
+  EXPECT_EQ(row("app").unplanned, Milliseconds(30'000));
+}
+
+TEST_F(HistoryOfACluster, CountsAServiceThatAlreadyRuns_FromItsAddition) {
+  edit(70'000, "resources", {R"(+ <primitive id="web"/>)"});
+  probe(70'100, "web", "node1", true);
+  EXPECT_EQ(row("web").observed, Milliseconds(30'000));
+}
+
+TEST_F(HistoryOfACluster, BelievesANode_ThatActsAfterOnlyAMinorityHasLostIt) {
+  start(0, "web", "node2");
+  change(12'000, Kind::kLost, "node2", false, {"node1"}, {{"web", kOnlyInstance}});
+  add(20'000, QuorumChange{true, {"node1", "node2", "node3"}});
+  EXPECT_EQ(row("web").observed, Milliseconds(100'000));
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowOfAMigratingService_WhoseSourceIsLost) {
+  start(0, "web", "node2");
+  add(5000, Decision{.dc = "node1", .steps = {{"Migrate", "web", "node2", "node1", ""}}});
+  add(6000, action("migrate_to", "web", "node2"));
+  change(12'000, Kind::kLost, "node2", true, {"node1", "node3"}, {{"web", kOnlyInstance}});
+  add(20'000, action("migrate_from", "web", "node1"));
+  EXPECT_EQ(row("web").outages, 0U);
+  EXPECT_EQ(row("web").unknown, Milliseconds(10'000));
+}
+
+TEST_F(HistoryOfACluster, HasARowForAGroup_WhichIsDownWhileAnyMemberIs) {
+  fail(10'100, "monitor", "ip", "node1");
+  fail(12'100, "monitor", "app", "node1");
+  start(15'000, "ip", "node1");
+  start(16'000, "app", "node1");
+  EXPECT_EQ(row("site").unplanned, Milliseconds(6000));
+  EXPECT_EQ(row("site").outages, 1U);
+  EXPECT_THAT(row("site").members, ElementsAre("ip", "app"));
+}
+
+TEST_F(HistoryOfACluster, MeasuresAnOutage_WhateverTheClockOfTheNewDcSays) {
+  coverage_ = {{at(-2 * kOneHour), at(2 * kOneHour)}};
+  for (const std::int64_t offset : {std::int64_t{-300}, std::int64_t{-90'000}, kOneHour / 2}) {
+    Timeline::events.clear();
+    const EventId failure = fail(10'100, "monitor", "web", "node1");
+    start(10'300, "web", "node2", add(10'110, Decision{.dc = "node2", .recovery = true}, failure));
+    link_and_shift(1, offset);
+    EXPECT_EQ(row("web").unplanned, Milliseconds(300)) << offset;
+    EXPECT_THAT(lines(), ElementsAre(HasSubstr("web was down 0.30 s"))) << offset;
+  }
+}
+
+TEST_F(HistoryOfACluster, KeepsTheStoredTimes_BeforeALongPause) {
+  start(0, "web", "node1");
+  start(5 * kOneHour, "app", "node1");
+  link_and_shift(1, kOneHour);
+  put_in_order(Timeline::events);
+  EXPECT_EQ(Timeline::events.front().time, at(0));
+}
+
+TEST_F(HistoryOfACluster, OrdersTheEventsOfThePreviousRelease_ByTheirCauses) {
+  const EventId failure = fail(10'100, "monitor", "web", "node1");
+  const EventId plan = add(10'110, Decision{.dc = "node1", .recovery = true}, failure);
+  add(10'300, action("stop", "web", "node1"), plan);
+  add(9400, action("start", "web", "node2"), plan);
+  EXPECT_FALSE(row("web").down);
+  EXPECT_THAT(lines(), ElementsAre(HasSubstr("web moved to node2; web was down 0.40 s")));
+}
+
+TEST_F(HistoryOfACluster, IsRead_EvenIfItsLinksFormACycle) {
+  start(0, "web", "node1");
+  start(10, "app", "node1");
+  link_and_shift(2, 0);
+  Timeline::events[0].previous = Timeline::events[0].cause = Timeline::events[1].id;
+  EXPECT_EQ(report({View::kAvailability}).availability.size(), 3U);
+}
+
+TEST_F(HistoryOfACluster, TellsAFailedStop_BeforeTheFencingThatItCaused) {
+  const EventId failure = fail(1000, "monitor", "web", "node2");
+  const EventId stop =
+      fail(1200, "stop", "web", "node2", add(1010, Decision{.dc = "node1"}, failure));
+  const EventId plan = add(1210, Decision{.dc = "node1", .recovery = true}, stop);
+  add(1500, Fencing{"node2", "off", "node1", "node1", "", true}, plan);
+  change(5000, Kind::kLost, "node2", true, {"node1"});
+  Timeline::events.back().cause = plan;
+  start(5200, "web", "node1", plan);
+  EXPECT_THAT(lines(),
+              ElementsAre(::testing::ContainsRegex(
+                  "^web failed on node2 [^>]*-> stop of web failed [^>]*-> node2 fenced")));
+  EXPECT_THAT(lines(), ElementsAre(Not(HasSubstr("lost"))));
+  EXPECT_EQ(report({}).incidents.front().kind, IncidentKind::kResourceFailed);
+}
+
+TEST_F(HistoryOfACluster, NamesTheMemberAndTheNode_ThatAChangeConcerns) {
+  const EventId member = set_role(1000, "group[@id='site']/primitive[@id='app']", "Stopped");
+  add(1200, action("stop", "app", "node2", kOnlyInstance), member);
+  const EventId standby =
+      edit(5000, "nodes/node[@id='2']/instance_attributes[@id='i']/nvpair[@id='p']",
+           {R"(+ <nvpair id="p" name="standby" value="on"/>)"});
+  add(5200, action("stop", "ip", "node2", kOnlyInstance), standby);
+  EXPECT_THAT(lines(), ElementsAre(StartsWith("ann set target-role=Stopped for primitive app ->"),
+                                   StartsWith("ann set standby=on for node node2 ->")));
+  EXPECT_THAT(report({.view = View::kEvents, .resource = "", .node = "node2"}).events,
+              ::testing::Contains(::testing::Field(&Event::id, standby)));
+}
+
+TEST_F(HistoryOfACluster, HasNoIncident_ForANodeThatStartsAlone) {
+  add(1010, Decision{.dc = "node1", .steps = {{"Start", "web", "", "node1", "", true}}},
+      change(1000, Kind::kJoined, "node1", false, {"node1"}));
+  EXPECT_THAT(lines(), IsEmpty());
+}
+
+TEST_F(HistoryOfACluster, SaysWhatPrecededALoss) {
+  coverage_ = {{at(0), at(80 * kOneHour)}};
+  add(0, LinkChange{"node1", "node2", 0, false});
+  add(10, LinkChange{"node1", "node2", 2, false});
+  add(20, LinkChange{"node2", "node1", 2, true});
+  add(30, LinkChange{"node1", "node3", 3, false});
+  add(kOneHour,
+      NearMiss{NearMiss::Kind::kTokenDelay, "node1", Milliseconds(2900), Milliseconds(3000)});
+  add(70 * kOneHour,
+      NearMiss{NearMiss::Kind::kTokenDelay, "node1", Milliseconds(1600), Milliseconds(3000)});
+  add(73 * kOneHour - 500, LinkChange{"node1", "node2", 1, false});
+  change(73 * kOneHour + 2000, Kind::kLost, "node2", true, {"node1", "node3"});
+  EXPECT_THAT(lines(), ElementsAre("node2 lost; link 0 of node2 had been down for 3 d 1 h; a "
+                                   "silence of 1.6 s was survived in the 24 h before"));
+}
+
+}  // namespace
+}  // namespace systole::history::testing
