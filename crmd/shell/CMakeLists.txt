@@ -21,6 +21,19 @@ systole_library(crmd_shell_history
   DEPS lib_history_feed
 )
 
+# Finds lost links, near misses, a nearly full disk and clocks that differ.
+systole_library(crmd_shell_warnings
+  SOURCES
+    warnings/clock_check.cc
+    warnings/clock_offsets.cc
+    warnings/disk_space.cc
+    warnings/link_watch.cc
+    warnings/observer.cc
+    warnings/silence_watch.cc
+  DEPS lib_cluster_statistics lib_model lib_process
+  SYSTEM PkgConfig::COROSYNC Threads::Threads
+)
+
 systole_library(crmd_shell
   SOURCES
     adapters/agent_catalogue.cc
@@ -36,6 +49,7 @@ systole_library(crmd_shell
     endpoints/endpoint_context.cc
     adapters/executor_adapter.cc
     adapters/fencer_adapter.cc
+    history/event_maker.cc
     history/history_feed.cc
     identity.cc
     storage/persistence.cc
@@ -56,10 +70,11 @@ systole_library(crmd_shell
     shell.cc
     storage/stamp_file.cc
     adapters/timers.cc
+    warnings/node_warnings.cc
     worker.cc
     remote/request_log.cc
     remote/resumable_connection.cc
-  DEPS crmd_shell_history crmd_shell_protocol crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
+  DEPS crmd_shell_history crmd_shell_protocol crmd_shell_warnings crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
        lib_ocf lib_process lib_remote policy_core
 )
 

@@ -19,6 +19,7 @@
 #include "lib/daemon/environment.h"
 #include "lib/daemon/own_node.h"
 #include "lib/daemon/reset_demand.h"
+#include "lib/history/paths.h"
 #include "lib/process/processor.h"
 
 namespace systole::crmd {
@@ -108,7 +109,14 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
           }),
       fencer_(
           loop, [this](Event event) { deliver(std::move(event)); },
-          [this](const model::FenceTest& test) { history_.record(test); }) {}
+          [this](const model::FenceTest& test) { history_.record(test); }),
+      warnings_({.loop = loop,
+                 .controller = controller_,
+                 .history = history_,
+                 .cluster = cluster_.cluster(),
+                 .folders = {settings_.cib, history::Paths().folder},
+                 .deliver = [this](Event event) { deliver(std::move(event)); },
+                 .alert = [this](const LinkAlert& alert) { alert_of_link(alert); }}) {}
 
 Shell::~Shell() = default;
 
@@ -170,6 +178,7 @@ Result<void> Shell::start() {
   if (auto joined = cluster_.start(); !joined) return joined;
   executor_.start();
   fencer_.start();
+  warnings_.start();
   return {};
 }
 
@@ -220,8 +229,10 @@ void Shell::deliver(Event event) {
   while (!events_.empty()) {
     const Event next = std::move(events_.front());
     events_.pop_front();
+    const Now moment = now();
+    history_.begin_step(moment);
     if (const auto* fencing = std::get_if<event::FenceObserved>(&next)) history_.record(*fencing);
-    for (Effect& effect : controller_.step(next, now())) {
+    for (Effect& effect : controller_.step(next, moment)) {
       std::visit([this](auto& each) { carry_out(std::move(each)); }, effect);
     }
     history_.end_step();
@@ -297,6 +308,7 @@ void Shell::carry_out(const effect::ReplyPing& effect) {
 void Shell::carry_out(const effect::NotifyCib& effect) {
   if (cib_endpoint_) cib_endpoint_->notify(effect);
   history_.note_patch(effect.patchset);
+  warnings_.note_change();
 }
 
 void Shell::carry_out(const effect::ArmTimer& effect) {
@@ -372,6 +384,13 @@ void Shell::carry_out(const effect::Alert& effect) {
   if (const auto* alert = std::get_if<ConfigurationAlert>(&effect.event)) history_.record(*alert);
   for (client::AlertRequest& call :
        alert_calls(controller_.document().root(), effect.event, alert_time_now())) {
+    executor_.alert(std::move(call));
+  }
+}
+
+void Shell::alert_of_link(const LinkAlert& alert) {
+  for (client::AlertRequest& call :
+       link_alert_calls(controller_.document().root(), alert, alert_time_now())) {
     executor_.alert(std::move(call));
   }
 }

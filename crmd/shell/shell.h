@@ -20,6 +20,7 @@
 #include "crmd/shell/remote/remote_connections.h"
 #include "crmd/shell/storage/checkpoint_file.h"
 #include "crmd/shell/storage/persistence.h"
+#include "crmd/shell/warnings/node_warnings.h"
 #include "lib/base/end_code.h"
 #include "lib/base/install_paths.h"
 #include "lib/base/result.h"
@@ -65,6 +66,7 @@ class Shell {
   void stop(base::EndCode code);
   void open_when_ready();
   void take_start_state();
+  void alert_of_link(const LinkAlert& alert);
   base::Result<event::Started> make_started();
   /// Runs on the planner's thread.
   model::TransitionGraph calculate(const model::Snapshot& snapshot);
@@ -118,6 +120,7 @@ class Shell {
   ExecutorAdapter executor_;
   RemoteConnections remotes_;
   FencerAdapter fencer_;
+  NodeWarnings warnings_;
   std::unique_ptr<CibEndpoint> cib_endpoint_;
   std::unique_ptr<AttributeEndpoint> attribute_endpoint_;
   std::unique_ptr<SchedulerEndpoint> scheduler_endpoint_;

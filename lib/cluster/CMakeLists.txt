@@ -9,3 +9,9 @@ systole_library(lib_cluster
   DEPS lib_base lib_daemon
   SYSTEM PkgConfig::COROSYNC
 )
+
+systole_library(lib_cluster_statistics
+  SOURCES statistics.cc
+  DEPS lib_cluster
+  SYSTEM PkgConfig::COROSYNC
+)

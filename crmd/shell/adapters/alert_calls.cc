@@ -68,8 +68,15 @@ struct VariablesOf {
   }
 };
 
-bool names_attribute(xml::Element selection, const AlertEvent& event) {
-  const auto* changed = std::get_if<AttributeAlert>(&event);
+/// An event of any kind, as agents see it.
+struct Occurrence {
+  Kind kind;
+  Variables variables;
+  const AttributeAlert* attribute = nullptr;
+};
+
+bool names_attribute(xml::Element selection, const Occurrence& event) {
+  const AttributeAlert* changed = event.attribute;
   if (changed == nullptr || !selection.first_child("attribute")) return true;
   for (const xml::Element wanted : selection.children("attribute")) {
     if (wanted.attribute_or("name", "") == changed->name) return true;
@@ -77,8 +84,8 @@ bool names_attribute(xml::Element selection, const AlertEvent& event) {
   return false;
 }
 
-bool is_selected(xml::Element alert, const AlertEvent& event) {
-  const Kind kind = std::visit(KindOf{}, event);
+bool is_selected(xml::Element alert, const Occurrence& event) {
+  const Kind& kind = event.kind;
   const xml::Element select = alert.first_child("select");
   if (!select || !select.first_child()) return kind.by_default;
   const xml::Element selection = select.first_child(kind.selected_by);
@@ -93,7 +100,7 @@ struct Settings {
 
 class Calls {
  public:
-  Calls(xml::Element configuration, const AlertEvent& event, const AlertTime& time)
+  Calls(xml::Element configuration, const Occurrence& event, const AlertTime& time)
       : references_(configuration), reader_(pool_, references_), event_(event), time_(time) {
     context_.now = {.seconds = time.seconds, .utc_offset = time.utc_offset};
   }
@@ -144,8 +151,8 @@ class Calls {
     for (const auto& [name, value] : settings.parameters) {
       out.environment.emplace_back(name, value);
     }
-    Variables told = std::visit(VariablesOf{}, event_);
-    told.emplace_back("kind", std::visit(KindOf{}, event_).name);
+    Variables told = event_.variables;
+    told.emplace_back("kind", event_.kind.name);
     told.emplace_back("version", cli::kCompatibleVersion);
     told.emplace_back("recipient", recipient);
     add_time(settings, told);
@@ -174,21 +181,42 @@ class Calls {
   model::TextPool pool_;
   cib_model::References references_;
   cib_model::Reader reader_;
-  const AlertEvent& event_;
+  const Occurrence& event_;
   const AlertTime& time_;
   policy::RuleContext context_;
   std::vector<client::AlertRequest> calls_;
 };
 
-}  // namespace
-
-std::vector<client::AlertRequest> alert_calls(xml::Element cib, const AlertEvent& event,
-                                              const AlertTime& time) {
+std::vector<client::AlertRequest> calls_for(xml::Element cib, const Occurrence& event,
+                                            const AlertTime& time) {
   const xml::Element alerts = cib::find_section(cib, *cib::section_named("alerts"));
   if (!alerts) return {};
   Calls calls(alerts.parent(), event, time);
   for (const xml::Element alert : alerts.children("alert")) calls.add(alert);
   return calls.take();
+}
+
+}  // namespace
+
+std::vector<client::AlertRequest> alert_calls(xml::Element cib, const AlertEvent& event,
+                                              const AlertTime& time) {
+  return calls_for(cib,
+                   {std::visit(KindOf{}, event), std::visit(VariablesOf{}, event),
+                    std::get_if<AttributeAlert>(&event)},
+                   time);
+}
+
+std::vector<client::AlertRequest> link_alert_calls(xml::Element cib, const LinkAlert& alert,
+                                                   const AlertTime& time) {
+  return calls_for(cib,
+                   {.kind = {"link", "select_nodes"},
+                    .variables = {{"node", alert.node},
+                                  {"nodeid", alert.node_id},
+                                  {"peer", alert.peer},
+                                  {"link", std::to_string(alert.link)},
+                                  {"task", alert.up ? "link-up" : "link-down"},
+                                  {"desc", alert.description}}},
+                   time);
 }
 
 }  // namespace systole::crmd

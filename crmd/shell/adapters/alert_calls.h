@@ -30,4 +30,16 @@ std::string format_alert_time(const AlertTime& time, const std::string& format);
 std::vector<client::AlertRequest> alert_calls(xml::Element cib, const AlertEvent& event,
                                               const AlertTime& time);
 
+/// A link of Corosync went down or came up. The controller's core does not know of links.
+struct LinkAlert {
+  std::string node;  ///< that saw it
+  std::string node_id;
+  std::string peer;
+  std::uint32_t link = 0;
+  bool up = false;
+  std::string description;
+};
+std::vector<client::AlertRequest> link_alert_calls(xml::Element cib, const LinkAlert& alert,
+                                                   const AlertTime& time);
+
 }  // namespace systole::crmd

@@ -23,6 +23,7 @@ class ClusterAdapter {
       : cluster_(std::move(cluster)), deliver_(std::move(deliver)), lost_(std::move(lost)) {}
 
   const cluster::Cluster& cluster() const { return *cluster_; }
+  cluster::Cluster& cluster() { return *cluster_; }
   std::vector<ConfiguredNode> nodes() const;
 
   /// Joins the group and begins with the events.

@@ -24,3 +24,16 @@ systole_test(crmd_shell_test
     worker_test.cc
   DEPS crmd_shell
 )
+systole_test(crmd_shell_history_test
+  SOURCES history/cause_tracker_test.cc
+  DEPS crmd_shell_history
+)
+
+systole_test(crmd_shell_warnings_test
+  SOURCES
+    warnings/clock_offsets_test.cc
+    warnings/disk_space_test.cc
+    warnings/link_watch_test.cc
+    warnings/silence_watch_test.cc
+  DEPS crmd_shell_warnings
+)

@@ -1,0 +1,151 @@
+#include "crmd/shell/warnings/observer.h"
+
+#include <poll.h>
+#include <sys/eventfd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <utility>
+
+#include "crmd/shell/warnings/disk_space.h"
+#include "lib/base/strings.h"
+#include "lib/cluster/statistics.h"
+
+namespace systole::crmd {
+namespace {
+
+using SteadyTime = std::chrono::steady_clock::time_point;
+
+constexpr std::chrono::milliseconds kIdleInterval{5000};
+constexpr std::chrono::milliseconds kUndecidedInterval{200};
+/// A reload can change the timeouts without any change in the statistics.
+constexpr std::chrono::minutes kRingFactsAge{10};
+constexpr std::chrono::minutes kToleratedFailure{1};
+constexpr std::chrono::milliseconds kLeastClockJump{100};
+
+/// Feeds Corosync's statistics to the two watches.
+class NetworkReader {
+ public:
+  explicit NetworkReader(const Observer::Handlers& handlers) : handlers_(handlers) {}
+
+  int fd() const { return statistics_ ? statistics_->fd() : -1; }
+
+  /// Returns the time after which it must be called again.
+  std::chrono::milliseconds step(SteadyTime now) {
+    const base::Result<void> done = read(now);
+    if (done) {
+      failing_since_.reset();
+      failure_reported_ = false;
+      return links_.is_undecided() ? kUndecidedInterval : kIdleInterval;
+    }
+    failing_since_ = failing_since_.value_or(now);
+    // Corosync is busy for a moment whenever it forms a ring.
+    if (now - *failing_since_ < kToleratedFailure) return std::chrono::seconds(1);
+    if (!std::exchange(failure_reported_, true)) handlers_.failed(done.error());
+    return kIdleInterval;
+  }
+
+ private:
+  base::Result<void> collect() {
+    if (!statistics_) {
+      auto opened = cluster::Statistics::open();
+      if (!opened) return opened.error();
+      statistics_ = *std::move(opened);
+      unread_.changed = true;
+    }
+    const auto news = statistics_->take_news();
+    if (!news) {
+      statistics_.reset();
+      return news.error();
+    }
+    // Old samples could no longer be related to the changes of the members.
+    if (failure_reported_) unread_.samples.clear();
+    unread_.samples.insert(unread_.samples.end(), news->samples.begin(), news->samples.end());
+    unread_.changed = unread_.changed || news->changed;
+    return {};
+  }
+
+  base::Result<void> read(SteadyTime now) {
+    if (auto collected = collect(); !collected) return collected;
+    if (unread_.changed || silences_.needs_ring(unread_.samples) || now >= ring_due_) {
+      auto ring = cluster::read_ring_facts();
+      if (!ring) return ring.error();
+      silences_.set_ring(*std::move(ring), now);
+      ring_due_ = now + kRingFactsAge;
+    }
+    if (unread_.changed || links_.is_undecided()) {
+      const auto counters = statistics_->links();
+      if (!counters) return counters.error();
+      for (const SteadyTime found : links_.update(*counters, now)) {
+        silences_.add_interruption(found, now);
+      }
+      if (std::vector<LinkState> states = links_.states(); states != reported_) {
+        reported_ = states;
+        handlers_.links(std::move(states));
+      }
+    }
+    const auto silence = silences_.add_samples(std::exchange(unread_, {}).samples, now);
+    if (silence) handlers_.silence(*silence);
+    return {};
+  }
+
+  const Observer::Handlers& handlers_;
+  std::unique_ptr<cluster::Statistics> statistics_;
+  cluster::Statistics::News unread_;
+  LinkWatch links_;
+  std::optional<std::vector<LinkState>> reported_;
+  SilenceWatch silences_;
+  SteadyTime ring_due_;
+  std::optional<SteadyTime> failing_since_;
+  bool failure_reported_ = false;
+};
+
+std::chrono::nanoseconds wall_clock_lead() {
+  return std::chrono::system_clock::now().time_since_epoch() -
+         std::chrono::steady_clock::now().time_since_epoch();
+}
+
+void observe_node(int stop, const std::vector<std::string>& folders,
+                  std::optional<model::LowDisk> disk, const Observer::Handlers& handlers) {
+  NetworkReader network(handlers);
+  std::chrono::nanoseconds lead = wall_clock_lead();
+  while (true) {
+    const std::chrono::milliseconds wait = network.step(std::chrono::steady_clock::now());
+    if (auto low = find_low_disk(read_disk_space(folders), disk); low != disk) {
+      disk = low;
+      handlers.disk(std::move(low));
+    }
+    if (std::chrono::abs(wall_clock_lead() - lead) >= kLeastClockJump) {
+      lead = wall_clock_lead();
+      handlers.clock_jumped();
+    }
+    std::array<pollfd, 2> fds = {{{stop, POLLIN, 0}, {network.fd(), POLLIN, 0}}};
+    if (poll(fds.data(), fds.size(), static_cast<int>(wait.count())) > 0 && fds[0].revents != 0) {
+      return;
+    }
+  }
+}
+
+}  // namespace
+
+base::Result<std::unique_ptr<Observer>> Observer::start(std::vector<std::string> folders,
+                                                        std::optional<model::LowDisk> shown,
+                                                        Handlers handlers) {
+  std::unique_ptr<Observer> observer(new Observer());
+  observer->stop_ = process::UniqueFd(eventfd(0, EFD_CLOEXEC));
+  if (!observer->stop_) {
+    return {base::Errc::kIo, base::cat("cannot create an eventfd: ", std::strerror(errno))};
+  }
+  observer->thread_ = std::thread(observe_node, observer->stop_.get(), std::move(folders),
+                                  std::move(shown), std::move(handlers));
+  return observer;
+}
+
+Observer::~Observer() {
+  if (!thread_.joinable()) return;
+  eventfd_write(stop_.get(), 1);
+  thread_.join();
+}
+
+}  // namespace systole::crmd
