@@ -1,5 +1,7 @@
 #include "crmd/facts/source.h"
 
+#include <unistd.h>
+
 #include <utility>
 #include <vector>
 
@@ -10,8 +12,12 @@
 #include "lib/cli/local_time.h"
 #include "lib/client/file_input.h"
 #include "lib/corosync_conf/source.h"
+#include "lib/history/access_filter.h"
 #include "lib/history/open_source.h"
+#include "lib/ipc/credentials.h"
+#include "lib/text/masking.h"
 #include "lib/text/time_text.h"
+#include "policy/status/queries.h"
 #include "policy/view/build_view.h"
 
 namespace systole::crmd::facts {
@@ -67,6 +73,17 @@ Result<Source> choose_past(const cli::Call& call, const std::string& at, Source 
   return source;
 }
 
+bool hides_configuration_from(const std::string& user, xml::Element cib) {
+  // Of an element that the user may not read, the cluster shows at most the id.
+  const xml::Element configuration = cib.first_child("configuration");
+  if (!configuration) return true;
+  const bool unfiltered = cib.attribute("epoch") && configuration.first_child("crm_config") &&
+                          !cib::access_control_enabled(cib);
+  if (unfiltered) return false;
+  return !configuration.first_child("acls") ||
+         !history::AccessFilter({user, ipc::groups_listing(user)}, cib).sees_all_configuration();
+}
+
 }  // namespace
 
 Origin Source::origin() const {
@@ -97,9 +114,52 @@ cib_model::ReadOptions Source::read_options() const {
 Result<Cib> Source::read_cib() const {
   auto document = read_document(*this);
   if (!document) return document.error();
-  auto snapshot = cib_model::read_snapshot(document->root(), read_options());
+  const bool partial = is_partial(document->root());
+  auto snapshot = read_snapshot(document->root(), partial);
   if (!snapshot) return snapshot.error();
-  return Cib{*std::move(document), std::make_unique<model::Snapshot>(*std::move(snapshot))};
+  return Cib{*std::move(document), std::make_unique<model::Snapshot>(*std::move(snapshot)),
+             partial};
+}
+
+std::string Source::reading_user() const {
+  if (past) return database ? std::string() : ipc::user_name(geteuid());
+  if (is_saved) return {};
+  // Only a privileged user can ask on behalf of another.
+  std::string other = client::user_of({});
+  if (!is_cluster()) return other;
+  const std::string user = cib.remote ? cib.remote->user : ipc::user_name(geteuid());
+  return cib::is_exempt(user) && !other.empty() ? other : user;
+}
+
+bool Source::hides_configuration(xml::Element root) const {
+  const std::string user = reading_user();
+  if (cib::is_exempt(user)) return false;
+  if (!past) return hides_configuration_from(user, root);
+  // Today's rules apply to the past.
+  const auto present = read_document(Source());
+  return !present || hides_configuration_from(user, present->root());
+}
+
+bool Source::is_partial(xml::Element root) const {
+  // A user who may read the root and has no rule that denies sees the status too.
+  return hides_configuration(root) || (!root.attribute("epoch") && !cib::is_exempt(reading_user()));
+}
+
+Result<model::Snapshot> Source::read_snapshot(xml::Element root, bool is_partial) const {
+  auto snapshot = cib_model::read_snapshot(root, read_options());
+  if (!snapshot) return snapshot;
+  // A plan takes the mask for a matching digest, but only in a saved state.
+  if (is_partial) snapshot->from_file = true;
+  for (model::NodeState& state : snapshot->states) {
+    for (model::HistoryResource& resource : state.history) {
+      for (model::HistoryOperation& operation : resource.operations) {
+        if (is_partial) operation.digest = text::kMask;
+        if (operation.exit_reason.empty()) continue;
+        operation.exit_reason = snapshot->pool->keep(text::mask_text(operation.exit_reason));
+      }
+    }
+  }
+  return snapshot;
 }
 
 Result<Fact<corosync_conf::Settings>> Source::corosync() const {
@@ -168,7 +228,8 @@ Result<xml::Document> read_xml_file(const std::string& path) {
   return {document.error().code, cat("'", path, "': ", document.error().message)};
 }
 
-policy::view::View status_view(const policy::Plan& plan, xml::Element cib) {
+policy::view::View status_view(const policy::Plan& plan, xml::Element cib, bool is_partial,
+                               const std::function<FailedFencings()>& failed_fencings) {
   std::vector<policy::view::NodeStorage> storage;
   if (const xml::Element status = cib.first_child("status")) {
     for (const xml::Element node : status.children("node_state")) {
@@ -176,7 +237,23 @@ policy::view::View status_view(const policy::Plan& plan, xml::Element cib) {
       storage.push_back({std::string(node.id()), notices.conflict_files, notices.disk_error});
     }
   }
-  return policy::view::build_view(plan, storage, cib_model::read_waits(cib));
+  policy::view::View view = policy::view::build_view(plan, storage, cib_model::read_waits(cib));
+  for (policy::view::Node& node : view.nodes) {
+    for (auto& [name, value] : node.attributes) value = text::mask_value(name, value);
+  }
+  if (failed_fencings && awaits_fencing(view)) add_failed_fencings(failed_fencings(), view);
+  if (is_partial) mark_as_partial(view);
+  return view;
+}
+
+std::optional<policy::RscId> find_explained_resource(const policy::Status& status,
+                                                     std::string_view name) {
+  if (const auto found = policy::find_resource(status, name)) return found;
+  for (std::uint32_t index = 0; index < status.resources.size(); ++index) {
+    if (status.resources[index].base_id != name) continue;
+    return policy::top_of(status, policy::RscId(index), true);
+  }
+  return std::nullopt;
 }
 
 }  // namespace systole::crmd::facts

@@ -1,9 +1,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "crmd/facts/sbd_settings.h"
 #include "lib/base/calendar.h"
@@ -52,6 +54,7 @@ struct Fact {
 struct Cib {
   xml::Document document;
   std::unique_ptr<model::Snapshot> snapshot;
+  bool is_partial = false;  ///< see Source::is_partial()
 };
 
 /// The default is this node's cluster, now. Making a source reads nothing.
@@ -78,6 +81,16 @@ struct Source {
   cib_model::ReadOptions read_options() const;
   /// Errors: kNoSuchFile, those of connect() and of the history, and those of an invalid CIB.
   base::Result<Cib> read_cib() const;
+  /// The user by whose permissions the CIB is filtered; empty for a saved state.
+  std::string reading_user() const;
+  /// Whether access control may hide a part of the configuration in `root`, which was read from
+  /// this source.
+  bool hides_configuration(xml::Element root) const;
+  /// The same for any part of the CIB.
+  bool is_partial(xml::Element root) const;
+  /// A snapshot for showing: the agents' exit reasons are masked, and in a partial CIB no
+  /// parameters count as changed, because some of them may be hidden.
+  base::Result<model::Snapshot> read_snapshot(xml::Element root, bool is_partial) const;
 
   /// These two fail only for a file that the user has named.
   base::Result<Fact<corosync_conf::Settings>> corosync() const;
@@ -98,7 +111,16 @@ base::Result<std::unique_ptr<client::CibClient>> connect(const client::CibSource
 /// Parses a file, or standard input for "-". kNoSuchFile if it cannot be read.
 base::Result<xml::Document> read_xml_file(const std::string& path);
 
-/// The status that `systole status` and the dashboard show. `plan` was made for `cib`.
-policy::view::View status_view(const policy::Plan& plan, xml::Element cib);
+using FailedFencings = std::vector<policy::view::FailedFencing>;
+
+/// The status that `systole status` and the dashboard show, with secrets masked. `plan` was made
+/// for `cib`. `failed_fencings` is called only while a node has to be fenced.
+policy::view::View status_view(const policy::Plan& plan, xml::Element cib, bool is_partial = false,
+                               const std::function<FailedFencings()>& failed_fencings = {});
+
+/// The resource that a user means by `name`. For the primitive or group inside a clone whose
+/// instances have other names, that is the clone.
+std::optional<policy::RscId> find_explained_resource(const policy::Status& status,
+                                                     std::string_view name);
 
 }  // namespace systole::crmd::facts

@@ -179,6 +179,7 @@ std::string view_json(const view::View& view) {
   document["version"] = kJsonVersion;
   document["time"] = json_value(view.time);
   document["health"] = json_value(view.health);
+  document["partial"] = view.partial;
   document["problems"] = json_objects(view.problems, view);
   document["cluster"] = json_object(view.cluster);
   document["nodes"] = json_objects(view.nodes);

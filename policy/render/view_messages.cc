@@ -1,5 +1,7 @@
 #include "policy/render/view_messages.h"
 
+#include <cstdlib>
+
 #include "lib/base/strings.h"
 #include "policy/render/times.h"
 #include "policy/render/view_names.h"
@@ -51,6 +53,35 @@ std::string resource_message(const view::Resource& resource, ProblemKind kind) {
   }
 }
 
+std::string low_disk_message(const std::string& node, const model::LowDisk& disk) {
+  return base::cat("The disk of ", node, " is nearly full: less than ", disk.below_mib,
+                   " MiB are free for ", disk.path);
+}
+
+std::string clock_message(const model::ClockOffset& clock) {
+  const std::int64_t tenths = (std::abs(clock.offset_ms) / 50 + 1) / 2;
+  return base::cat("The clock of ", clock.node, " is ", tenths / 10, ".", tenths % 10, " s",
+                   clock.offset_ms < 0 ? " behind" : " ahead of", " that of ", clock.other,
+                   " (check the time synchronization)");
+}
+
+std::string fencing_message(const view::FailedFencing& failure) {
+  const std::string reason = failure.reason.empty() ? "" : ": " + failure.reason;
+  if (failure.action == "on") {
+    return base::cat("Unfencing of ", failure.node, " failed", reason,
+                     " (repair the fence device)");
+  }
+  return base::cat("Fencing of ", failure.node, " failed", reason,
+                   " (repair the fence device, or power the node off and only then run "
+                   "stonith_admin --confirm ",
+                   failure.node, ")");
+}
+
+std::string link_message(const view::LostLink& lost) {
+  return base::cat("Corosync link ", lost.link, " is down between ", lost.node, " and ",
+                   base::join(lost.peers, ", "));
+}
+
 std::string node_message(const view::Node& node, ProblemKind kind) {
   switch (kind) {
     case ProblemKind::kNodeUnclean:
@@ -72,6 +103,10 @@ std::string node_message(const view::Node& node, ProblemKind kind) {
     case ProblemKind::kDiskError:
       return base::cat("Node ", node.name,
                        " cannot write the configuration to disk: ", node.disk_error.value_or(""));
+    case ProblemKind::kDiskLow:
+      return low_disk_message(node.name, node.low_disk.value_or(model::LowDisk()));
+    case ProblemKind::kClockOffset:
+      return clock_message(node.clock_offset.value_or(model::ClockOffset()));
     default:
       return base::cat("Node ", node.name, " is offline");
   }
@@ -131,6 +166,10 @@ std::string problem_message(const view::View& view, const view::Problem& problem
       return failure_message(view.failures[problem.subject]);
     case ProblemKind::kThresholdReached:
       return threshold_message(view.fail_counts[problem.subject]);
+    case ProblemKind::kFencingFailed:
+      return fencing_message(view.failed_fencings[problem.subject]);
+    case ProblemKind::kLinkDown:
+      return link_message(view.lost_links[problem.subject]);
     default:
       return problem.resource ? resource_message(view.resources[problem.subject], problem.kind)
                               : node_message(view.nodes[problem.subject], problem.kind);

@@ -138,6 +138,14 @@ std::string_view name_of(view::ProblemKind kind) {
       return "operation_failed";
     case view::ProblemKind::kThresholdReached:
       return "threshold_reached";
+    case view::ProblemKind::kFencingFailed:
+      return "fencing_failed";
+    case view::ProblemKind::kLinkDown:
+      return "link_down";
+    case view::ProblemKind::kDiskLow:
+      return "disk_low";
+    case view::ProblemKind::kClockOffset:
+      return "clock_offset";
   }
   return {};
 }

@@ -53,7 +53,9 @@ std::string problems_text(const view::View& view, const cli::Terminal& terminal)
     std::string line = base::cat("  * ", problem.severity == view::Health::kDown ? "DOWN: " : "",
                                  problem_message(view, problem));
     if (problem.since) {
-      line += base::cat(problem.kind == view::ProblemKind::kOperationFailed ? ", at " : ", since ",
+      const bool is_event = problem.kind == view::ProblemKind::kOperationFailed ||
+                            problem.kind == view::ProblemKind::kFencingFailed;
+      line += base::cat(is_event ? ", at " : ", since ",
                         cli::sortable_time_text(problem.since->time_since_epoch().count()));
     }
     text += base::cat(terminal.paint(tone_of(problem.severity), line), "\n");
@@ -62,7 +64,7 @@ std::string problems_text(const view::View& view, const cli::Terminal& terminal)
 }
 
 std::string next_actions_text(const view::View& view) {
-  if (view.pending_operations.empty() && view.planned_actions.empty()) {
+  if (view.pending_operations.empty() && view.planned_actions.empty() && !view.partial) {
     return view.problems.empty() ? "" : "\nNext: the cluster plans no changes.\n";
   }
   std::string text = "\nNext:\n";
@@ -73,6 +75,11 @@ std::string next_actions_text(const view::View& view) {
   }
   for (const view::PlannedAction& action : view.planned_actions) {
     text += base::cat("  * ", base::printable(action_message(action)), "\n");
+  }
+  if (view.partial) {
+    text +=
+        "  * The plan is unknown, because access control hides a part of the CIB from you. The\n"
+        "    problems and resources may be incomplete.\n";
   }
   return text;
 }

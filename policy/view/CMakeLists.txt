@@ -7,5 +7,6 @@ systole_core_library(policy_view
     intent.cc
     problems.cc
     resources.cc
+    warnings.cc
   DEPS policy_core lib_model lib_base
 )

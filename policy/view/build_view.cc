@@ -1,6 +1,7 @@
 #include "policy/view/build_view.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "lib/base/release.h"
 #include "lib/model/scalars.h"
@@ -91,6 +92,23 @@ void add_storage(const policy::Node& source, const std::vector<NodeStorage>& sto
   if (source.online) node.disk_error = unless_empty(found->disk_error);
 }
 
+void judge(View& view) {
+  view.problems = find_problems(view);
+  view.health = view.problems.empty() ? Health::kHealthy : view.problems.front().severity;
+}
+
+bool is_to_be_fenced(const View& view, const std::string& name, bool unfencing) {
+  const auto is_unclean = [&](const Node& node) {
+    return node.name == name && node.state == NodeState::kUnclean;
+  };
+  const auto fences = [&](const PlannedAction& action) {
+    return action.kind == ActionKind::kFence && action.node == name &&
+           (action.fence_action == "on") == unfencing;
+  };
+  return (!unfencing && std::ranges::any_of(view.nodes, is_unclean)) ||
+         std::ranges::any_of(view.planned_actions, fences);
+}
+
 }  // namespace
 
 View build_view(const Plan& plan, const std::vector<NodeStorage>& storage,
@@ -116,9 +134,39 @@ View build_view(const Plan& plan, const std::vector<NodeStorage>& storage,
   view.pending_operations = list_pending_operations(status);
   view.planned_actions = list_planned_actions(plan, waits);
   view.tickets = list_tickets(status);
-  view.problems = find_problems(view);
-  if (!view.problems.empty()) view.health = view.problems.front().severity;
+  add_node_warnings(status, view);
+  judge(view);
   return view;
+}
+
+bool awaits_fencing(const View& view) {
+  return std::ranges::count(view.nodes, NodeState::kUnclean, &Node::state) > 0 ||
+         std::ranges::count(view.planned_actions, ActionKind::kFence, &PlannedAction::kind) > 0;
+}
+
+void add_failed_fencings(const std::vector<FailedFencing>& failures, View& view) {
+  for (const FailedFencing& failure : failures) {
+    if (is_to_be_fenced(view, failure.node, failure.action == "on")) {
+      view.failed_fencings.push_back(failure);
+    }
+  }
+  if (!view.failed_fencings.empty()) judge(view);
+}
+
+void mark_as_partial(View& view) {
+  view.partial = true;
+  view.planned_actions.clear();
+  const bool hides_devices = std::exchange(view.cluster.lacks_fence_device, false);
+  for (Resource& resource : view.resources) {
+    if (hides_devices) resource.managed = !resource.maintenance;
+    if (resource.stop_reason != StopReason::kRemoved || resource.nodes.empty()) continue;
+    resource.stop_reason.reset();
+    resource.health = Health::kHealthy;
+  }
+  for (Node& node : view.nodes) {
+    if (hides_devices) node.can_be_fenced = view.cluster.quorate;
+  }
+  judge(view);
 }
 
 }  // namespace systole::policy::view

@@ -21,4 +21,15 @@ struct NodeStorage {
 View build_view(const Plan& plan, const std::vector<NodeStorage>& storage = {},
                 const model::Waits& waits = {});
 
+/// Whether a node is unclean, or is about to be fenced or unfenced.
+bool awaits_fencing(const View& view);
+
+/// Adds those of the failures that concern such a node, and their problems. The CIB does not have
+/// them.
+void add_failed_fencings(const std::vector<FailedFencing>& failures, View& view);
+
+/// For a view of a CIB of which access control hides a part: withdraws the plan, and everything
+/// that was concluded from the absence of an element.
+void mark_as_partial(View& view);
+
 }  // namespace systole::policy::view

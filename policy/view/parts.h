@@ -36,6 +36,9 @@ std::optional<Time> state_since(const Status& status, RscId id, ResourceState st
 std::vector<PendingOperation> list_pending_operations(const Status& status);
 std::vector<PlannedAction> list_planned_actions(const Plan& plan, const model::Waits& waits);
 
+/// Adds what the online nodes say about their links, disks and clocks. `view` has its nodes.
+void add_node_warnings(const Status& status, View& view);
+
 /// The problems of a view whose other lists are complete, the most severe first.
 std::vector<Problem> find_problems(const View& view);
 

@@ -30,6 +30,26 @@ void add_node_problems(const View& view, std::size_t index, std::vector<Problem>
   }
   if (!node.conflict_files.empty()) add(ProblemKind::kConfigurationConflict);
   if (node.disk_error) add(ProblemKind::kDiskError);
+  if (node.low_disk) add(ProblemKind::kDiskLow);
+  if (node.clock_offset) add(ProblemKind::kClockOffset);
+}
+
+void add_fencing_problems(const View& view, std::vector<Problem>& problems) {
+  for (std::size_t i = 0; i < view.failed_fencings.size(); ++i) {
+    const FailedFencing& failure = view.failed_fencings[i];
+    problems.push_back({.kind = ProblemKind::kFencingFailed,
+                        .node = failure.node,
+                        .since = failure.time,
+                        .subject = i});
+  }
+}
+
+void add_link_problems(const View& view, std::vector<Problem>& problems) {
+  for (std::size_t i = 0; i < view.lost_links.size(); ++i) {
+    const LostLink& lost = view.lost_links[i];
+    problems.push_back(
+        {.kind = ProblemKind::kLinkDown, .node = lost.node, .since = lost.since, .subject = i});
+  }
 }
 
 /// Reports a group through its members, and an anonymous clone or a bundle as a whole.
@@ -100,7 +120,9 @@ void add_failure_problems(const View& view, std::vector<Problem>& problems) {
 std::vector<Problem> find_problems(const View& view) {
   std::vector<Problem> problems;
   add_cluster_problems(view.cluster, problems);
+  add_fencing_problems(view, problems);
   for (std::size_t i = 0; i < view.nodes.size(); ++i) add_node_problems(view, i, problems);
+  add_link_problems(view, problems);
   for (std::size_t i = 0; i < view.resources.size(); ++i) add_resource_problems(view, i, problems);
   add_failure_problems(view, problems);
   std::ranges::stable_sort(problems, std::greater(), &Problem::severity);

@@ -11,6 +11,7 @@
 #include "lib/base/score.h"
 #include "lib/model/configuration.h"
 #include "lib/model/execution.h"
+#include "lib/model/node_warnings.h"
 #include "lib/model/waits.h"
 #include "policy/status/options.h"
 #include "policy/status/types.h"
@@ -76,6 +77,9 @@ struct Node {
   std::vector<std::string> conflict_files;
   /// Why the node cannot write the configuration. Absent while the node is offline.
   std::optional<std::string> disk_error;
+  /// These two are absent while the node is offline.
+  std::optional<model::LowDisk> low_disk;
+  std::optional<model::ClockOffset> clock_offset;
 };
 
 enum class ResourceState : std::uint8_t {
@@ -200,6 +204,24 @@ struct Ticket {
   bool standby = false;
 };
 
+/// The latest attempt to fence or unfence a node, which has failed.
+struct FailedFencing {
+  std::string node;
+  std::string action;  ///< "reboot", "off" or "on"
+  std::string reason;
+  std::optional<Time> time;
+
+  bool operator==(const FailedFencing&) const = default;
+};
+
+/// One of Corosync's links is down between a node and some others, which another link reaches.
+struct LostLink {
+  std::uint32_t link = 0;
+  std::string node;
+  std::vector<std::string> peers;
+  std::optional<Time> since;
+};
+
 enum class ProblemKind : std::uint8_t {
   kResourceDown,
   kNotPromoted,  ///< a promotable clone has fewer promoted instances than expected
@@ -223,6 +245,10 @@ enum class ProblemKind : std::uint8_t {
   kResourceNotStopped,  ///< it should not run, but it is active
   kOperationFailed,
   kThresholdReached,
+  kFencingFailed,
+  kLinkDown,
+  kDiskLow,
+  kClockOffset,
 };
 
 /// One reason why the cluster is not healthy.
@@ -233,8 +259,9 @@ struct Problem {
   std::optional<std::string> node = {};
   std::optional<Time> since = {};
   /// The position of its subject in View::resources; for a node's problem in View::nodes, for
-  /// kOperationFailed in View::failures, and for kThresholdReached in View::fail_counts. Unused
-  /// for a problem of the whole cluster.
+  /// kOperationFailed in View::failures, for kThresholdReached in View::fail_counts, for
+  /// kFencingFailed in View::failed_fencings, and for kLinkDown in View::lost_links. Unused for a
+  /// problem of the whole cluster.
   std::size_t subject = 0;
 };
 
@@ -252,6 +279,10 @@ struct View {
   std::vector<PendingOperation> pending_operations;
   std::vector<PlannedAction> planned_actions;  ///< fencing first, shutdowns last
   std::vector<Ticket> tickets;
+  std::vector<FailedFencing> failed_fencings;  ///< of the nodes that still need it
+  std::vector<LostLink> lost_links;
+  /// Access control hides a part of the CIB. There are no planned actions then.
+  bool partial = false;
 };
 
 }  // namespace systole::policy::view

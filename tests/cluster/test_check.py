@@ -61,6 +61,7 @@ DRBD = promotable(primitive("r0", "ocf:linbit:drbd", drbd_resource="r0")) + prim
     "data", "ocf:heartbeat:Filesystem", device="/dev/drbd0", directory="/data", fstype="ext4")
 SAME_INTERVAL = '<op id="%-m" name="monitor" interval="10s"/><op id="%-p" name="monitor" interval="10s" role="Promoted"/>'
 LEVEL = '<fencing-topology><fencing-level id="l" index="1" target="node2" devices="power"/></fencing-topology>'
+STICKY = f'<rsc_defaults>{pairs("meta_attributes", "defaults", resource__stickiness="1")}</rsc_defaults>'
 IN_MAINTENANCE = f'uname="node1">{pairs("instance_attributes", "n1", maintenance="on")}</node>'
 
 # Each entry is a rule, a CIB that triggers it, and optionally corosync.conf and the settings of sbd.
@@ -90,6 +91,7 @@ BROKEN = (
     ("misspelled-meta", cib(more=f'<rsc_defaults>{pairs("meta_attributes", "d", resource_stickiness="1")}</rsc_defaults>')),
     ("leftover-constraint", cib(dummy("a"),
                                 constraints='<rsc_location id="cli-prefer-a" rsc="a" node="node1" score="INFINITY"/>')),
+    ("no-stickiness", cib(dummy("a") + dummy("b"))),
     ("drbd-constraints", cib(DRBD)),
     ("maintenance", cib(dummy("a", meta=[("is-managed", "false")]),
                         maintenance__mode="true").replace('uname="node1"/>', IN_MAINTENANCE)),
@@ -157,13 +159,14 @@ class Files(unittest.TestCase):
                 self.assertNotIn(rule, [each["id"] for each in self.check_files(*words)["findings"]], script)
 
     def test_the_examples_of_the_manual_are_clean(self):
-        """A page that shows only resources gets two nodes and a fence device."""
+        """A page that shows only resources gets two nodes, a fence device and a default stickiness."""
         pages = [page for folder in ("admin", "agents") for page in sorted((labs.SOURCE / "doc" / folder).glob("*.md"))
                  if statements(page)]
         self.assertIn(PAGE, pages)
         for page in pages:
             with self.subTest(page=page.name):
-                self.write(cib(fencing="" if page == PAGE else device("node1 node2 remote1", pcmk_delay_max="5s")))
+                self.write(cib(fencing="") if page == PAGE else
+                           cib(fencing=device("node1 node2 remote1", pcmk_delay_max="5s"), more=STICKY))
                 (self.node.directory / "srv/page.crm").write_text("\n".join(statements(page)) + "\n")
                 self.node.run_script("CIB_file=/srv/cib.xml crm --force configure load update /srv/page.crm")
                 self.assertIn(statements(page)[-1].split()[1], (self.node.directory / "srv/cib.xml").read_text())
@@ -244,4 +247,9 @@ class Running(ClusterTest):
         report = check(self.node, before=user(4002))
         self.assertEqual((ids(report), report["failover"]), (["single-link"], None))
         self.assertIn("may not read the whole configuration", report["not_checked"][0])
+        for words in (["status"], ["status", "--at", "now"], ["explain", "service"]):
+            text = self.node.run(*user(4002), "systole", *words, check=False).stdout
+            self.assertRegex(text, "(?i)access control hides", words)
+            self.assertNotRegex(text, "no longer configured|Stop |no fence device|unmanaged", words)
+            self.assertNotRegex(self.node.run(*user(4001), "systole", *words).stdout, "(?i)access control", words)
         self.assertEqual(self.node.run(*user(4003), "systole", "check", check=False).returncode, 77)

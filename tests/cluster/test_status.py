@@ -2,6 +2,7 @@
 
 import json
 
+from tests.cluster.node_dashboard import NodeDashboard
 from tests.harness import flaky
 from tests.harness.cluster import dummy
 from tests.harness.operated import OperatedTest
@@ -23,7 +24,9 @@ class StatusTest(OperatedTest):
         node.run("cibadmin --query >/srv/saved.xml")
         saved = node.run("systole", "status", "-x", "/srv/saved.xml", "--output-as=json", check=False)
         self.assertEqual(saved.returncode, code)
-        self.assertEqual(json.loads(saved.stdout)["problems"], status["problems"])
+        # Only the fencer knows of a failed fencing.
+        self.assertEqual(json.loads(saved.stdout)["problems"],
+                         [problem for problem in status["problems"] if problem["kind"] != "fencing_failed"])
         text = node.run("systole", "status", check=False)
         self.assertEqual(text.returncode, code)
         for problem in status["problems"]:
@@ -64,9 +67,17 @@ class StatusTest(OperatedTest):
         minority.link(False)
         status = self.expect(minority, 2, {"no_quorum", "node_unclean", "resource_down"})
         self.assertEqual([node["state"] for node in status["nodes"]], ["unclean", "unclean", "online"])
-        status = self.expect(majority, 2, {"node_unclean", "resource_down"})
+        status = self.expect(majority, 2, {"node_unclean", "resource_down", "fencing_failed"})
+        for words in (["status"], ["status", "--at", "now"], ["explain", "service"]):
+            self.assertRegex(majority.run("systole", *words, check=False).stdout,
+                             "Fencing of node3 failed: .+ stonith_admin --confirm node3")
         self.assertTrue(status["cluster"]["quorate"])
         self.assertEqual([(action["kind"], action["node"]) for action in status["planned_actions"]][0], ("fence", "node3"))
+        dashboard = NodeDashboard(majority)
+        self.until(lambda: "fencing_failed" in json.dumps(dashboard.get("/api/v1/status")), "the dashboard shows the failure")
+        minority.kill()
+        majority.run("stonith_admin --confirm node3")
+        self.expect(majority, 1, {"node_offline"})
 
     def test_unreachable(self):
         """A node on which the cluster does not run reports an error, and not a health."""

@@ -13,6 +13,7 @@ systole_library(crmd_cli_check_rules
     operation_rules.cc
     rules.cc
     switch_rules.cc
+    stability_rules.cc
     watchdog_rules.cc
   DEPS crmd_facts lib_ocf
 )

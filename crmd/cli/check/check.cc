@@ -64,6 +64,10 @@ base::Result<Report> make_report(const cli::Call& call) {
   Report report{run_rules(facts, *suppressions), std::nullopt, *std::move(gaps)};
   if (facts.whole_cib && facts.fencing.fencers().size() > 1)
     report.failover = estimate_failover(facts);
+  report.silences = facts.silences;
+  if (facts.corosync && facts.corosync->nodes.size() > 1) {
+    report.silence_limit = facts.corosync->token + facts.corosync->consensus;
+  }
   return report;
 }
 

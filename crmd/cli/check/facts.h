@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "crmd/facts/fence_routes.h"
+#include "crmd/facts/near_misses.h"
 #include "lib/corosync_conf/settings.h"
 #include "lib/history/event.h"
 #include "lib/ocf/agent.h"
@@ -24,6 +25,12 @@ using base::Milliseconds;
 struct Durations {
   Milliseconds longest{};
   Milliseconds latest{};
+};
+
+/// What the history says about near misses.
+struct Silences {
+  bool are_recorded = false;  ///< the history could be read
+  std::optional<facts::SurvivedSilence> longest{};
 };
 
 /// The resource, the operation and its interval in milliseconds.
@@ -47,6 +54,7 @@ struct Facts {
   std::map<OperationKey, Durations> durations;
   /// From the loss of a node until it was fenced, the last time that this happened, by node name.
   std::map<std::string, Milliseconds> fencing_times;
+  Silences silences;
 
   // From the machine, or from files on the command line.
   std::optional<corosync_conf::Settings> corosync;

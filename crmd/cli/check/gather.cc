@@ -8,8 +8,6 @@
 #include "crmd/cli/check/fence_paths.h"
 #include "crmd/cli/check/rules.h"
 #include "lib/base/strings.h"
-#include "lib/history/access_filter.h"
-#include "lib/ipc/credentials.h"
 #include "lib/ocf/metadata_source.h"
 #include "lib/process/child.h"
 #include "policy/status/queries.h"
@@ -24,26 +22,9 @@ using Gaps = std::vector<std::string>;
 constexpr std::size_t kMostEvents = 50000;
 constexpr std::chrono::days kHistoryAge{90};
 
-/// The user to whom a cluster has shown its CIB; empty for a file.
-std::string reading_user(const Source& source) {
-  if (!source.is_cluster()) return {};
-  const std::string user = source.cib.remote ? source.cib.remote->user : ipc::user_name(geteuid());
-  // Only a privileged user can ask on behalf of another.
-  const std::string other = client::user_of({});
-  return cib::is_exempt(user) && !other.empty() ? other : user;
-}
-
-void gather_access(const std::string& user, xml::Element cib, Facts& facts, Gaps& gaps) {
-  if (cib::is_exempt(user)) return;
-  // Of an element that the user may not read, the cluster shows at most the id.
-  const xml::Element configuration = cib.first_child("configuration");
-  const xml::Element acls = configuration ? configuration.first_child("acls") : xml::Element();
-  const bool unfiltered = cib.attribute("epoch") && configuration &&
-                          configuration.first_child("crm_config") &&
-                          !cib::access_control_enabled(cib);
-  if (unfiltered) return;
-  const cib::Subject subject{user, ipc::groups_listing(user)};
-  if (acls && history::AccessFilter(subject, cib).sees_all_configuration()) return;
+void gather_access(const Source& source, xml::Element cib, Facts& facts, Gaps& gaps) {
+  if (!source.hides_configuration(cib)) return;
+  const std::string user = source.reading_user();
   facts.whole_cib = false;
   std::vector<std::string> skipped;
   for (const Rule& rule : all_rules()) {
@@ -148,6 +129,8 @@ base::Result<void> gather_history(const Source& source, Facts& facts, Gaps& gaps
   const auto events = opened ? (*opened)->events(selection) : opened.error();
   if (events) {
     add_history(*events, facts);
+    const auto silence = facts::read_longest_silence(**opened, history::current_time());
+    if (silence) facts.silences = {.are_recorded = true, .longest = *silence};
     return {};
   }
   if (source.database) return events.error();
@@ -159,7 +142,7 @@ base::Result<void> gather_history(const Source& source, Facts& facts, Gaps& gaps
 
 base::Result<Gaps> gather(const Source& source, xml::Element cib, Facts& facts) {
   Gaps gaps;
-  gather_access(reading_user(source), cib, facts, gaps);
+  gather_access(source, cib, facts, gaps);
   if (const auto done = gather_fencing(source, cib, facts, gaps); !done) return done.error();
   if (const auto done = gather_history(source, facts, gaps); !done) return done.error();
   gather_agents(source, facts, gaps);

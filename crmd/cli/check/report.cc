@@ -58,6 +58,25 @@ std::string failover_text(const Failover& failover, const cli::Terminal& termina
   return out + "\n";
 }
 
+std::string silence_text(const Silences& silences, Milliseconds limit) {
+  const auto& longest = silences.longest;
+  return cat("Longest silence survived in the last ", facts::kNearMissAge.count(), " days: ",
+             longest ? cat(text::duration_text(longest->miss.silence), " on ",
+                           printable(longest->miss.node), ", ", text::local_date(longest->time),
+                           " ", text::local_clock(longest->time))
+                     : "none recorded",
+             "\n  A node is considered lost after ", text::duration_text(limit), ".\n\n");
+}
+
+Json silence_json(const Report& report) {
+  if (!report.silences.are_recorded || !report.silence_limit) return {};
+  const auto& longest = report.silences.longest;
+  return {{"limit_ms", report.silence_limit->count()},
+          {"longest_ms", longest ? Json(longest->miss.silence.count()) : Json()},
+          {"node", longest ? Json(longest->miss.node) : Json()},
+          {"time", longest ? Json(text::utc_text(longest->time)) : Json()}};
+}
+
 std::string counted(int count, std::string_view noun) {
   return cat(count, " ", noun, count == 1 ? "" : "s");
 }
@@ -104,6 +123,9 @@ std::string report_text(const Report& report, const cli::Terminal& terminal) {
     if (!finding.suppressed) out += finding_text(finding, terminal);
   }
   if (report.failover) out += failover_text(*report.failover, terminal);
+  if (report.silences.are_recorded && report.silence_limit) {
+    out += silence_text(report.silences, *report.silence_limit);
+  }
   if (!report.not_checked.empty()) {
     out += "Not checked:\n";
     for (const std::string& gap : report.not_checked) out += cat("  ", printable(gap), "\n");
@@ -120,6 +142,7 @@ std::string report_json(const Report& report) {
                          {"warnings", report.count(Severity::kWarning)},
                          {"findings", cli::json_array(report.findings, finding_json)},
                          {"failover", report.failover ? failover_json(*report.failover) : Json()},
+                         {"silence", silence_json(report)},
                          {"not_checked", report.not_checked}});
 }
 

@@ -14,6 +14,9 @@ struct Report {
   Findings findings;
   std::optional<Failover> failover;
   std::vector<std::string> not_checked;
+  Silences silences{};
+  /// The silence after which a node is lost; absent without Corosync's settings or a second node.
+  std::optional<Milliseconds> silence_limit{};
 
   /// Of the findings that are not suppressed.
   int count(Severity severity) const;

@@ -21,6 +21,8 @@ constexpr Rule kRules[] = {
     {"fence-race", Severity::kWarning, find_fence_race, true},
     {"quorum-ignored", Severity::kWarning, find_ignored_quorum, false},
     {"single-link", Severity::kWarning, find_single_link, false},
+    {"near-miss", Severity::kWarning, find_near_miss, false},
+    {"no-stickiness", Severity::kWarning, find_missing_stickiness, true},
     {"watchdog-timeout-short", Severity::kWarning, find_short_watchdog_timeout, false},
     {"no-monitor", Severity::kWarning, find_missing_monitors, true},
     {"no-role-monitor", Severity::kWarning, find_missing_role_monitors, true},

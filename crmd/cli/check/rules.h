@@ -77,6 +77,9 @@ Findings find_timeouts_near_durations(const Facts& facts);
 Findings find_unknown_parameters(const Facts& facts);
 Findings find_missing_parameters(const Facts& facts);
 Findings find_misspelled_meta(const Facts& facts);
+// stability_rules.cc
+Findings find_near_miss(const Facts& facts);
+Findings find_missing_stickiness(const Facts& facts);
 // drbd_rule.cc
 Findings find_unconstrained_drbd_mounts(const Facts& facts);
 

@@ -1,9 +1,14 @@
+#include <algorithm>
+
+#include "crmd/facts/failed_fencings.h"
 #include "crmd/facts/source.h"
 #include "lib/base/strings.h"
 #include "lib/cli/command.h"
+#include "lib/cli/printable_line.h"
 #include "policy/explain/explanation.h"
 #include "policy/render/explain/explain_text.h"
 #include "policy/render/explain/explain_tree.h"
+#include "policy/render/view_messages.h"
 #include "policy/status/node_named.h"
 #include "policy/status/queries.h"
 
@@ -70,7 +75,7 @@ base::Result<Question> read_question(const std::vector<std::string>& arguments,
                                      const Status& status) {
   Question out;
   const std::string& name = arguments.front();
-  const auto rsc = find_resource(status, name);
+  const auto rsc = facts::find_explained_resource(status, name);
   if (!rsc) {
     return {base::Errc::kNotFound,
             base::cat("there is no resource '", name, "'; there are: ", known_resources(status))};
@@ -90,6 +95,22 @@ base::Result<Question> read_question(const std::vector<std::string>& arguments,
   return out;
 }
 
+/// Without this, a resource seems to wait for a fencing that is about to happen.
+void print_failed_fencings(const facts::Source& source, const facts::Cib& cib,
+                           const policy::Plan& plan, cli::Output& output) {
+  const auto is_fencing = [](const policy::SummaryLine& line) {
+    return line.verb.starts_with("Fence");
+  };
+  if (std::none_of(plan.summary.begin(), plan.summary.end(), is_fencing)) return;
+  const auto view = facts::status_view(plan, cib.document.root(), cib.is_partial,
+                                       [&] { return facts::read_failed_fencings(source); });
+  for (const policy::view::Problem& problem : view.problems) {
+    if (problem.kind != policy::view::ProblemKind::kFencingFailed) continue;
+    output.line();
+    cli::print_line(output, policy::render::problem_message(view, problem));
+  }
+}
+
 base::Result<int> run(cli::Call& call) {
   if (call.arguments().empty())
     return {base::Errc::kUsage, "give a resource, and at most one node"};
@@ -97,16 +118,23 @@ base::Result<int> run(cli::Call& call) {
   if (!source) return source.error();
   const auto cib = source->read_cib();
   if (!cib) return cib.error();
+  if (cib->is_partial) {
+    // The fence devices may be hidden. Without a way to fence, every resource would seem unmanaged.
+    model::AttributeSets& sets = cib->snapshot->cluster_properties;
+    sets.insert(sets.begin(), {"cib-bootstrap-options", {}, {}, {{"have-watchdog", "true"}}});
+  }
   const policy::Plan plan = policy::plan(*cib->snapshot, 1, policy::Reasons::kKept);
   const auto question = read_question(call.arguments(), *plan.status);
   if (!question) return question.error();
   const auto explanation = policy::explain::explain(plan, question->resource);
-  const policy::ExplainView view{plan, explanation, question->node, call.has(kDetailed)};
+  const policy::ExplainView view{plan, explanation, question->node, call.has(kDetailed),
+                                 cib->is_partial};
   if (call.output().is_structured()) {
     add_explanation(view, call.output().root().add("explanation"));
   } else {
     call.print(source->heading());
     print_explanation(view, call.output());
+    print_failed_fencings(*source, *cib, plan, call.output());
   }
   return 0;
 }

@@ -1,3 +1,4 @@
+#include "crmd/facts/failed_fencings.h"
 #include "crmd/facts/source.h"
 #include "lib/cli/command.h"
 #include "policy/render/view_json.h"
@@ -29,7 +30,9 @@ base::Result<int> run(cli::Call& call) {
   if (!source) return source.error();
   const auto cib = source->read_cib();
   if (!cib) return cib.error();
-  const auto view = facts::status_view(policy::plan(*cib->snapshot), cib->document.root());
+  const auto view =
+      facts::status_view(policy::plan(*cib->snapshot), cib->document.root(), cib->is_partial,
+                         [&] { return facts::read_failed_fencings(*source); });
   call.print(call.wants_json()
                  ? policy::render::view_json(view)
                  : source->heading() + policy::render::view_text(view, call.terminal()));

@@ -49,12 +49,22 @@ class Writer {
     } else {
       print_collective(explanation);
     }
-    print_fencing();
+    if (view_.partial) {
+      title(
+          "Access control hides a part of the CIB from you, so the plan is unknown, and the "
+          "scores may be incomplete.");
+    } else {
+      print_fencing();
+    }
   }
 
  private:
   std::string name(NodeId node) const { return std::string(words::node_name(plan_, node)); }
   std::string name(RscId rsc) const { return std::string(words::resource_name(plan_, rsc)); }
+
+  std::string planned(const Explanation& explanation) const {
+    return view_.partial ? "unknown" : words::planned(plan_, explanation);
+  }
 
   void field(std::string_view title, const std::string& text) {
     cli::print_line(output_, base::cat("  ", padded(std::string(title), 9), text));
@@ -82,7 +92,7 @@ class Writer {
     for (const std::string& text : words::failures(plan_, explanation.resource)) {
       field("Failed", text);
     }
-    field("Planned", words::planned(plan_, explanation));
+    field("Planned", planned(explanation));
     std::string_view heading = "Place";
     for (const std::string& text : words::choice(plan_, explanation)) {
       field(heading, text);
@@ -273,7 +283,7 @@ class Writer {
   }
 
   void print_actions(const Explanation& explanation) {
-    if (explanation.actions.empty()) return;
+    if (explanation.actions.empty() || view_.partial) return;
     title("Actions in the plan:");
     for (const std::string& text : words::actions(plan_, explanation.actions)) {
       cli::print_line(output_, base::cat("  ", text));
@@ -332,8 +342,8 @@ class Writer {
     }
     output_.line("  Planned");
     for (const Explanation& part : explanation.parts) {
-      cli::print_line(output_, base::cat("    ", padded(name(part.resource), width), "  ",
-                                         words::planned(plan_, part)));
+      cli::print_line(output_,
+                      base::cat("    ", padded(name(part.resource), width), "  ", planned(part)));
       for (const std::string& text : words::failures(plan_, part.resource)) {
         cli::print_line(output_, base::cat("      failed: ", text));
       }
@@ -399,8 +409,8 @@ class Writer {
         continue;
       }
       if (view_.node && part->node != view_.node) continue;
-      cli::print_line(output_, base::cat("  ", padded(name(part->resource), width), "  ",
-                                         words::planned(plan_, *part)));
+      cli::print_line(output_,
+                      base::cat("  ", padded(name(part->resource), width), "  ", planned(*part)));
       for (const std::string& text : words::failures(plan_, part->resource)) {
         cli::print_line(output_, base::cat("      failed: ", text));
       }

@@ -13,6 +13,8 @@ struct ExplainView {
   const explain::Explanation& explanation;
   std::optional<NodeId> node;  ///< one node only
   bool detailed = false;       ///< instances that are like others, summands of 0
+  /// Access control hides a part of the CIB, so the plan's actions are not the cluster's.
+  bool partial = false;
 };
 
 /// Tells it as text.

@@ -47,11 +47,13 @@ class TreeWriter {
       add_node(out, explanation, verdict);
     }
     for (const Promotion& promotion : explanation.promotions) add_promotion(out, promotion);
-    for (const FailedOperation& failure : status_.failures) {
-      if (failure.resource == explanation.resource) add_failure(out, failure);
+    for (const FailedOperation* failure : words::distinct_failures(plan_, explanation.resource)) {
+      add_failure(out, *failure);
     }
-    for (const SummaryLine* line : explanation.summary) add_summary(out, *line);
-    for (const explain::ActionNote& note : explanation.actions) add_action(out, note);
+    if (!view_.partial) {
+      for (const SummaryLine* line : explanation.summary) add_summary(out, *line);
+      for (const explain::ActionNote& note : explanation.actions) add_action(out, note);
+    }
     for (const Explanation& part : explanation.parts) add(out, part);
   }
 
@@ -131,7 +133,6 @@ class TreeWriter {
   }
 
   void add_failure(Element& parent, const FailedOperation& failure) const {
-    if (failure.operation == nullptr) return;
     const model::HistoryOperation& op = *failure.operation;
     Element& out = parent.add("failure");
     out.set("operation", op.operation).set_number("interval_ms", op.interval_ms);
@@ -170,6 +171,7 @@ class TreeWriter {
 }  // namespace
 
 void add_explanation(const ExplainView& view, cli::Element& parent) {
+  if (view.partial) parent.set_boolean("partial", true);
   TreeWriter(view).add(parent, view.explanation);
 }
 

@@ -209,11 +209,26 @@ std::string_view resource_name(const Plan& plan, RscId rsc) {
   return plan.status->resource(rsc).id;
 }
 
-std::vector<std::string> failures(const Plan& plan, RscId rsc) {
-  std::vector<std::string> out;
+std::vector<const FailedOperation*> distinct_failures(const Plan& plan, RscId rsc) {
+  std::vector<const FailedOperation*> out;
   for (const FailedOperation& failure : plan.status->failures) {
     if (failure.resource != rsc || failure.operation == nullptr) continue;
-    out.push_back(operation_words(*failure.operation, node_name(plan, failure.node)));
+    const model::HistoryOperation& op = *failure.operation;
+    const auto is_same = [&](const FailedOperation* known) {
+      const model::HistoryOperation& other = *known->operation;
+      return known->node == failure.node && other.operation == op.operation &&
+             other.interval_ms == op.interval_ms && other.rc == op.rc &&
+             other.last_change == op.last_change;
+    };
+    if (std::none_of(out.begin(), out.end(), is_same)) out.push_back(&failure);
+  }
+  return out;
+}
+
+std::vector<std::string> failures(const Plan& plan, RscId rsc) {
+  std::vector<std::string> out;
+  for (const FailedOperation* failure : distinct_failures(plan, rsc)) {
+    out.push_back(operation_words(*failure->operation, node_name(plan, failure->node)));
   }
   return out;
 }

@@ -19,6 +19,8 @@ std::string now(const Plan& plan, const explain::Explanation& explanation);
 std::string planned(const Plan& plan, const explain::Explanation& explanation);
 /// The recorded operations of `rsc` that failed: "recurring monitor on alpha answered ...".
 std::vector<std::string> failures(const Plan& plan, RscId rsc);
+/// The CIB has a failure twice, as the result of the operation and as the last failure.
+std::vector<const FailedOperation*> distinct_failures(const Plan& plan, RscId rsc);
 /// How its node was chosen, as sentences.
 std::vector<std::string> choice(const Plan& plan, const explain::Explanation& explanation);
 

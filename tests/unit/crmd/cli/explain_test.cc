@@ -53,6 +53,28 @@ TEST(SystoleExplain, OfOneNode_TriesTheChange) {
   EXPECT_THAT(run.out, Not(HasSubstr("\n  b:")));
 }
 
+TEST(SystoleExplain, ListsAFailureOnce_WithoutItsSecrets) {
+  std::string failure = done("web", "monitor", 2, 1, 0, 1000);
+  failure.insert(failure.find("/>"), " exit-reason='bad password=hunter2'");
+  std::string copy = failure;
+  copy.replace(copy.find("id='") + 4, 0, "web_last_failure_0-");
+  Cluster cluster = banned();
+  cluster.constraints.clear();
+  cluster.history_a = history("web", done("web", "start", 1) + failure + copy);
+  for (const char* format : {"--output-as=text", "--output-as=json"}) {
+    const std::string out = explained(cluster, {format, "web"}).out;
+    EXPECT_THAT(out, HasSubstr("bad password=****"));
+    EXPECT_EQ(out.find("bad password"), out.rfind("bad password")) << out;
+  }
+}
+
+TEST(SystoleExplain, OfThePrimitiveInAUniqueClone_ExplainsTheClone) {
+  Cluster cluster;
+  cluster.resources =
+      "<clone id='c'>" + meta("globally-unique", "true") + primitive("r0") + "</clone>";
+  EXPECT_THAT(explained(cluster, {"r0"}).out, testing::StartsWith("c (clone)"));
+}
+
 TEST(SystoleExplain, AsJson_HasNumbers) {
   const ToolRun run = explained(banned(), {"--output-as=json", "web"});
   EXPECT_THAT(run.out, HasSubstr("\"amount\": -1000000"));

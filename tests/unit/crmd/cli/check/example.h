@@ -63,6 +63,7 @@ struct Example {
   std::string resources = primitive("web", "ocf:test:web", "port=80");
   std::string constraints;
   std::string sections;  ///< further children of <configuration>
+  bool sticky = true;    ///< there is a default stickiness, unless `sections` has the defaults
   std::string status;
   corosync_conf::Settings corosync = two_nodes();
   std::optional<facts::SbdSettings> sbd;
@@ -71,6 +72,7 @@ struct Example {
       .actions = {{.name = "start", .timeout = 20s}}};
   std::map<std::string, std::string> enabled_units;
   std::vector<history::Event> events;
+  std::optional<facts::SurvivedSilence> silence;
   bool whole_cib = true;
 
   static corosync_conf::Settings two_nodes() {
@@ -92,12 +94,17 @@ struct Example {
 
   template <typename Use>
   auto with_facts(Use use) const {
+    const std::string defaults =
+        sticky && sections.find("rsc_defaults") == std::string::npos
+            ? cat("<rsc_defaults>", pairs("meta_attributes", "sticky", "resource-stickiness=1"),
+                  "</rsc_defaults>")
+            : "";
     const xml::Document cib =
         xml::Document::parse(
             cat("<cib validate-with='pacemaker-3.9' have-quorum='1'><configuration>",
                 "<crm_config>", pairs("cluster_property_set", "options", properties),
                 "</crm_config><nodes>", nodes, "</nodes><resources>", devices, resources,
-                "</resources><constraints>", constraints, "</constraints>", sections,
+                "</resources><constraints>", constraints, "</constraints>", sections, defaults,
                 "</configuration><status>", status, "</status></cib>"))
             .value();
     const model::Snapshot snapshot = cib_model::read_snapshot(cib.root(), {}).value();
@@ -107,6 +114,7 @@ struct Example {
     facts.agents = {{"ocf:test:web", agent}, {"stonith:fence_described", agent}};
     facts.enabled_units = enabled_units;
     facts.whole_cib = whole_cib;
+    facts.silences.longest = silence;
     add_fencing(cib.root(), facts);
     add_history(events, facts);
     return use(facts);

@@ -77,6 +77,30 @@ TEST_F(Rules, SingleLink) {
   EXPECT_EQ(found(), "");
 }
 
+TEST_F(Rules, NearMiss_FromHalfOfThePresentLimit) {
+  silence = facts::SurvivedSilence{{}, {history::NearMiss::Kind::kTokenDelay, "a", 3200ms, 2200ms}};
+  EXPECT_EQ(found(), "");
+  silence->miss.silence = 3300ms;
+  EXPECT_EQ(found(), "near-miss");
+}
+
+TEST_F(Rules, NoStickiness_OnlyForServicesThatCanBeBalanced) {
+  sticky = false;
+  EXPECT_EQ(found(), "");
+  resources += primitive("mail", "ocf:test:web", "port=25");
+  EXPECT_EQ(found(), "no-stickiness");
+  constraints = "<rsc_colocation id='c' rsc='mail' with-rsc='web' score='INFINITY'/>";
+  EXPECT_EQ(found(), "");
+  constraints =
+      "<rsc_location id='l' rsc='mail' node='a' score='5'/>"
+      "<rsc_location id='m' rsc='web' node='b' score='5'/>";
+  EXPECT_EQ(found(), "");
+  constraints = "";
+  sections = cat("<rsc_defaults>", pairs("meta_attributes", "d", "resource-stickiness=0"),
+                 "</rsc_defaults>");
+  EXPECT_EQ(found(), "");
+}
+
 TEST_F(Rules, WatchdogTimeouts) {
   use_watchdog("70", 35s);
   EXPECT_EQ(found(), "");
