@@ -10,9 +10,10 @@ systole_library(crmd_dashboard_http
 set_source_files_properties(http.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 systole_library(crmd_dashboard
-  SOURCES assets.cc cluster_feed.cc cluster_state.cc event_hub.cc queries.cc router.cc
+  SOURCES assets.cc cluster_feed.cc cluster_state.cc event_hub.cc queries.cc router.cc silence.cc
   DEPS crmd_dashboard_http crmd_facts policy_render_explain policy_render_view
 )
+set_source_files_properties(silence.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_subdirectory(metrics)
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/facts/failed_fencings.h"
 #include "lib/cli/local_time.h"
 
 namespace systole::crmd::dashboard {
@@ -14,17 +15,33 @@ ClusterFeed::ClusterFeed(daemon::EventLoop& loop, ViewObserver observer, Publish
       observer_(std::move(observer)),
       publish_(std::move(publish)),
       watcher_(loop, "systole-dashboard",
-               {.changed =
-                    [this](const xml::Document&, xml::Element) {
-                      if (refresh_.pending()) return;
-                      refresh_ = loop_.call_after(kBatchTime, [this] { refresh(); });
-                    },
-                .lost = [this](const base::Error& why) { lost(why); }}) {
+               {.changed = [this](const xml::Document&, xml::Element) { refresh_soon(); },
+                .lost = [this](const base::Error& why) { lost(why); }}),
+      fencer_(loop, "systole-dashboard",
+              {.on_connected = [this] { read_fencings(); },
+               .on_history_changed = [this] { read_fencings(); }}) {
   watcher_.start();
+  fencer_.start();
+}
+
+void ClusterFeed::refresh_soon() {
+  if (!refresh_.pending()) refresh_ = loop_.call_after(kBatchTime, [this] { refresh(); });
+}
+
+void ClusterFeed::read_fencings() {
+  fencer_.history("", [this](const base::Result<std::vector<client::FenceEvent>>& history) {
+    // The fencer is asked again when it is back.
+    if (!history) return;
+    facts::FailedFencings failures = facts::failed_fencings_in(*history);
+    if (failures == failed_fencings_) return;
+    failed_fencings_ = std::move(failures);
+    if (watcher_.cib()) refresh_soon();
+  });
 }
 
 void ClusterFeed::refresh() {
-  SharedState state = evaluate(watcher_.cib()->root(), facts::Source(), observer_);
+  SharedState state =
+      evaluate(watcher_.cib()->root(), facts::Source(), observer_, failed_fencings_);
   recheck_.cancel();
   if (const auto due = state ? (*state)->recheck_by : std::nullopt) {
     const auto seconds = std::clamp<std::int64_t>(*due - cli::local_now().seconds, 1, 3600);

@@ -4,10 +4,11 @@
 
 #include "crmd/dashboard/cluster_state.h"
 #include "lib/client/cib_watcher.h"
+#include "lib/client/fencer_client.h"
 
 namespace systole::crmd::dashboard {
 
-/// Follows the local CIB on an event loop, and evaluates it after each change.
+/// Follows the local CIB and the fencer on an event loop, and evaluates the CIB after each change.
 class ClusterFeed {
  public:
   /// Gets each new state, and an error when the controller cannot be reached.
@@ -16,13 +17,17 @@ class ClusterFeed {
   ClusterFeed(daemon::EventLoop& loop, ViewObserver observer, Publisher publish);
 
  private:
+  void refresh_soon();
   void refresh();
+  void read_fencings();
   void lost(const base::Error& why);
 
   daemon::EventLoop& loop_;
   ViewObserver observer_;
   Publisher publish_;
   client::CibWatcher watcher_;
+  facts::FailedFencings failed_fencings_;
+  client::FencerClient fencer_;
   daemon::Timer refresh_;
   daemon::Timer recheck_;
 };

@@ -18,6 +18,7 @@ namespace systole::crmd::dashboard {
 struct ClusterState {
   model::Snapshot snapshot;
   std::string status_json{};  ///< as `systole status --output-as=json` prints it
+  bool is_partial = false;    ///< access control hides a part of the CIB
   /// When a rule or a failure timeout can change the state, in seconds since the epoch.
   std::optional<std::int64_t> recheck_by{};
 };
@@ -29,6 +30,7 @@ using SharedState = base::Result<std::shared_ptr<const ClusterState>>;
 using ViewObserver =
     std::function<void(xml::Element cib, const policy::Plan&, const policy::view::View&)>;
 
-SharedState evaluate(xml::Element cib, const facts::Source& source, const ViewObserver& observer);
+SharedState evaluate(xml::Element cib, const facts::Source& source, const ViewObserver& observer,
+                     const facts::FailedFencings& failed_fencings = {});
 
 }  // namespace systole::crmd::dashboard

@@ -15,6 +15,7 @@ struct Request {
   std::map<std::string, std::string> query{};
   std::map<std::string, std::string> cookies{};
   std::string authorization{};
+  std::string accept{};
 };
 
 /// Blocks until the next piece of an endless response is ready. Returns nothing at the end.

@@ -120,7 +120,8 @@ struct HttpServer::Callbacks {
     Response response = server.handler_({.path = path,
                                          .query = values_of(connection, MHD_GET_ARGUMENT_KIND),
                                          .cookies = values_of(connection, MHD_COOKIE_KIND),
-                                         .authorization = header_of(connection, "Authorization")});
+                                         .authorization = header_of(connection, "Authorization"),
+                                         .accept = header_of(connection, "Accept")});
     if (response.stream) server.deadlines_.clear(socket_of(connection));
     return queue_response(connection, std::move(response));
   }

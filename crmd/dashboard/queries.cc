@@ -9,7 +9,6 @@
 #include "lib/text/time_text.h"
 #include "policy/render/explain/explain_tree.h"
 #include "policy/status/node_named.h"
-#include "policy/status/queries.h"
 
 namespace systole::crmd::dashboard {
 namespace {
@@ -101,7 +100,7 @@ Response answer_explain(const Request& request, const std::string& resource,
     node_name = value;
   }
   const policy::Plan plan = policy::plan(state.snapshot, 1, policy::Reasons::kKept);
-  const auto id = policy::find_resource(*plan.status, resource);
+  const auto id = facts::find_explained_resource(*plan.status, resource);
   if (!id) return error_response(404, cat("there is no resource '", resource, "'"));
   const auto node = node_name.empty() ? std::nullopt : policy::node_named(*plan.status, node_name);
   if (!node && !node_name.empty()) {
@@ -110,7 +109,7 @@ Response answer_explain(const Request& request, const std::string& resource,
   const policy::explain::Explanation explanation = policy::explain::explain(plan, *id);
   const std::string command =
       cat("systole explain --output-as=json ", resource, node ? " " : "", node_name);
-  return {.body = explanation_json({plan, explanation, node}, command)};
+  return {.body = explanation_json({plan, explanation, node, false, state.is_partial}, command)};
 }
 
 }  // namespace systole::crmd::dashboard

@@ -11,6 +11,9 @@ namespace systole::crmd::dashboard {
 /// /api/v1/history. It blocks while the recorder answers.
 Response answer_history(const Request& request);
 
+/// /api/v1/silence
+Response answer_silence();
+
 /// /api/v1/explain/RESOURCE. It computes a plan.
 Response answer_explain(const Request& request, const std::string& resource,
                         const ClusterState& state);

@@ -14,11 +14,38 @@ namespace {
 constexpr std::string_view kBearer = "Bearer ";
 constexpr std::string_view kExplainPath = "/api/v1/explain/";
 
-Response unauthorized() {
+/// It has no style sheet, because every other file needs the token.
+Response token_form(bool was_wrong) {
+  return {.status = 401,
+          .content_type = "text/html; charset=utf-8",
+          .body = base::cat(R"(<!DOCTYPE html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>Systole</title>
+<h1>Systole</h1>
+)",
+                            was_wrong ? "<p role=\"alert\"><b>The token is wrong.</b></p>\n" : "",
+                            R"(<form action="./">
+<label>Token <input id="token" name="token" type="password" size="40" required autofocus></label>
+<button>Open the dashboard</button>
+</form>
+<p>The token is in the URL that <code>systole dashboard</code> prints. The service keeps it in
+<code>/var/lib/systole-dashboard/token</code>.</p>
+</html>
+)")};
+}
+
+Response unauthorized(const Request& request) {
+  const bool is_browser =
+      request.path == "/" && request.accept.find("text/html") != std::string::npos;
   Response response =
-      error_response(401,
-                     "the token is missing or wrong; open the URL that systole dashboard printed "
-                     "(/?token=TOKEN), or send the header 'Authorization: Bearer TOKEN'");
+      is_browser ? token_form(request.query.contains("token"))
+                 : error_response(
+                       401,
+                       "the token is missing or wrong; open the URL that systole dashboard printed "
+                       "(/?token=TOKEN), or send the header 'Authorization: Bearer TOKEN'");
   response.headers.emplace_back("WWW-Authenticate", "Bearer");
   return response;
 }
@@ -28,10 +55,11 @@ Response unauthorized() {
 Response Router::answer(const Request& request) {
   if (const auto token = request.query.find("token");
       request.path == "/" && token != request.query.end()) {
-    return log_in(token->second);
+    return token_matches(access_.token, base::trim(token->second)) ? log_in()
+                                                                   : unauthorized(request);
   }
   const bool is_public = access_.public_metrics && request.path == "/metrics";
-  return is_public || is_authorized(request) ? route(request) : unauthorized();
+  return is_public || is_authorized(request) ? route(request) : unauthorized(request);
 }
 
 bool Router::is_authorized(const Request& request) const {
@@ -44,15 +72,15 @@ bool Router::is_authorized(const Request& request) const {
   return cookie != request.cookies.end() && token_matches(access_.token, cookie->second);
 }
 
-/// The redirection takes the token out of the address bar.
-Response Router::log_in(const std::string& token) const {
-  if (!token_matches(access_.token, token)) return unauthorized();
-  const std::string cookie =
-      base::cat(access_.cookie_name, "=", access_.token, "; Path=/; HttpOnly; SameSite=Strict",
-                access_.tls ? "; Secure" : "");
+/// The redirection takes the token out of the address bar. Neither it nor the cookie names a path,
+/// so both work below the prefix of a proxy. With SameSite=Strict, a browser that came from another
+/// site would withhold the cookie after the redirection; Lax is safe while the server only reads.
+Response Router::log_in() const {
+  const std::string cookie = base::cat(access_.cookie_name, "=", access_.token,
+                                       "; HttpOnly; SameSite=Lax", access_.tls ? "; Secure" : "");
   return {.status = 303,
           .content_type = "text/plain",
-          .headers = {{"Set-Cookie", cookie}, {"Location", "/"}}};
+          .headers = {{"Set-Cookie", cookie}, {"Location", "./"}}};
 }
 
 Response Router::route(const Request& request) {
@@ -60,6 +88,7 @@ Response Router::route(const Request& request) {
   if (path == "/metrics") return scrape_();
   if (path == "/api/v1/what-if") return what_if_();
   if (path == "/api/v1/history") return answer_history(request);
+  if (path == "/api/v1/silence") return answer_silence();
   if (path == "/api/v1/events") {
     return {.content_type = "text/event-stream",
             .headers = {{"X-Accel-Buffering", "no"}},

@@ -33,7 +33,7 @@ class Router {
 
  private:
   bool is_authorized(const Request& request) const;
-  Response log_in(const std::string& token) const;
+  Response log_in() const;
   Response route(const Request& request);
 
   Access access_;

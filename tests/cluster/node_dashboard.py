@@ -1,5 +1,7 @@
 """Runs `systole dashboard` on a lab node so that programs of the host can reach it."""
 
+import http.client
+import json
 import pathlib
 import socket
 import subprocess
@@ -39,6 +41,15 @@ class NodeDashboard:
         if self.process.poll() is not None:
             raise labs.LabError(f"the dashboard ended with {self.process.returncode}: {self.output()}")
         return next((line for line in self.output().splitlines() if line.startswith("http")), None)
+
+    def get(self, path):
+        """The JSON that the server answers with, whatever the HTTP status."""
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
+        try:
+            connection.request("GET", path, headers={"Authorization": f"Bearer {self.token}"})
+            return json.load(connection.getresponse())
+        finally:
+            connection.close()
 
     def stop(self):
         """Sends SIGTERM, and returns the exit status."""

@@ -170,9 +170,9 @@ class DashboardApi(DashboardTest):
         for path in ("/", "/index.html", "/?token=", "/?token=wrong", f"/api/v1/status?token={self.dashboard.token}"):
             self.assertEqual(self.get(path, {}).status, 401, path)
         response = self.get(f"/?token={self.dashboard.token}", {})
-        self.assertEqual((response.status, response.headers["Location"]), (303, "/"))
+        self.assertEqual((response.status, response.headers["Location"]), (303, "./"))
         cookie, *attributes = response.headers["Set-Cookie"].split("; ")
-        self.assertEqual(attributes, ["Path=/", "HttpOnly", "SameSite=Strict"])
+        self.assertEqual(attributes, ["HttpOnly", "SameSite=Lax"])
         self.described("/api/v1/status", headers={"Cookie": cookie})
         self.described("/api/v1/status", 401, headers={"Cookie": cookie + "0"})
 

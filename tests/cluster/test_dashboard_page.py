@@ -1,6 +1,8 @@
 """The dashboard's page in headless Chromium, on a running cluster."""
 
+import os
 import signal
+import unittest
 import xml.etree.ElementTree as ET
 
 from tests.cluster.node_dashboard import NodeDashboard
@@ -16,6 +18,9 @@ RESOURCES = (f'<group id="web">{dummy("address")}{dummy("service")}</group>'
 CONSTRAINTS = ('<rsc_location id="first-choice" rsc="web" node="node2" score="100"/>'
                '<rsc_location id="second-choice" rsc="web" node="node3" score="50"/>'
                '<rsc_location id="primary" rsc="db" role="Promoted" node="node1" score="100"/>')
+PROXY = """events {{}}
+pid /srv/nginx.pid;
+http {{ server {{ listen 127.0.0.1:8080; location /cluster/ {{ proxy_pass http://127.0.0.1:{port}/; }} }} }}"""
 LARGE_NODES, LARGE_RESOURCES = 32, 1000
 
 
@@ -86,7 +91,8 @@ class PageTest(OperatedTest):
         page.wait_for(cell("service", "node2"), "Started")
         page.wait_for(cell("db", "node1"), "Promoted")
         page.wait_for(cell("db", "node3"), "Unpromoted")
-        self.assertEqual(page.text("#stale, #no-quorum, #failures"), "")
+        self.assertEqual(page.text("#stale, #no-quorum, #failures, #partial"), "")
+        page.wait_for("#silence", "A node is considered lost after")
         self.assertEqual(self.rows(), ["fencing", "web", "address", "service", "db"])
         page.press(2 * browsers.DOWN + browsers.LEFT)
         self.assertEqual(self.rows(), ["fencing", "web", "db"])
@@ -123,6 +129,8 @@ class PageTest(OperatedTest):
         self.node.run("crm_attribute", "--node", "node1", "--name", "note", "--update", HOSTILE)
         page.click('#grid [data-node="node1"]')
         self.assert_hostile_text("#drawer table")
+        self.node.run("crm_attribute", "--node", "node1", "--name", "turned", "--update", "a\u202eb")
+        page.wait_for("#drawer table", "a\\u202eb")
         page.press(browsers.ESCAPE + "5")
         self.assert_hostile_text("#entries .event")
         page.press("3")
@@ -174,6 +182,38 @@ class PageTest(OperatedTest):
         self.dashboard.stop()
         self.browser.wait_for("#stale", "This page is stale")
         self.browser.wait_for("#connection", "Stale")
+
+    @unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
+    def test_a_link_a_form_a_proxy_and_many_tabs(self):
+        """All of it happens below a path of nginx."""
+        self.form()
+        with browsers.network_of(self.node):
+            self.dashboard = NodeDashboard(self.node)
+        self.node.install("nginx.conf", PROXY.format(port=self.dashboard.port))
+        self.node.run("nginx -c /srv/nginx.conf >/dev/null 2>&1")
+        url = "http://127.0.0.1:8080/cluster/"
+        page = browsers.Browser(self.node)
+        self.addCleanup(page.close)
+        page.open(f'data:text/html,<a id="link" href="{url}?token={self.dashboard.token}">the cluster</a>')
+        page.click("#link")
+        page.wait_for("#connection", "Live")
+        page.call("/goog/cdp/execute", {"cmd": "Network.clearBrowserCookies", "params": {}})
+        page.open(url)
+        for token, selector, text in (("wrong", "[role=alert]", "The token is wrong"),
+                                      (self.dashboard.token, "#connection", "Live")):
+            page.click("#token")
+            page.press(token + browsers.ENTER)
+            page.wait_for(selector, text)
+        self.assertEqual(page.run("return location.href"), url)
+        first = page.call("/window")
+        for _ in range(7):
+            page.call("/window", {"handle": page.call("/window/new", {"type": "tab"})["handle"]})
+            page.open(url + "#changes")
+            page.wait_for("#entries", "cibadmin")
+        self.node.run("crm_standby --node node2 --update on")
+        page.wait_for("#banner h1", "Degraded")
+        page.call("/window", {"handle": first})
+        page.wait_for("#banner h1", "Degraded")
 
     def test_a_large_cluster_without_history(self):
         """The node's cluster manager has never run, so only a saved CIB can be shown."""

@@ -113,6 +113,19 @@ class MetricsTest(OperatedTest):
         self.assertEqual(checked.returncode, 0, checked.stdout + checked.stderr)
         return samples(texts["ours"])
 
+    def assert_grafana_has_data(self, prometheus):
+        """Each query of the installed Grafana dashboard returns a series, with Grafana's variables replaced."""
+        board = json.loads((self.lab.stage / "usr/share/systole/prometheus/grafana-dashboard.json").read_text())
+        queries = [target["expr"] for panel in board["panels"] for target in panel["targets"]]
+        queries += [each["query"].removeprefix("label_values(").rpartition(",")[0]
+                    for each in board["templating"]["list"] if each["type"] == "query"]
+        for name, value in (("$job", "lab"), ("$cluster", ".*"), ("$__rate_interval", "10m"), ("$__range", "10m")):
+            queries = [query.replace(name, value) for query in queries]
+
+        def empty():
+            return [query for query in queries if not prometheus.query(query)]
+        labs.wait_until(lambda: not empty(), SETTLE_SECONDS, lambda: f"these queries return data: {empty()}", 0.5)
+
     def test_failover(self):
         """node3 dies with a service, and then a resource fails on node1."""
         node, dashboard = self.start(RESOURCES, CONSTRAINTS)
@@ -130,6 +143,7 @@ class MetricsTest(OperatedTest):
                            "Prometheus has scraped the attribute")
         self.assertEqual(found[0]["value"], AWKWARD)
 
+        node.run("systole", "fence-test", "node2")
         self.lab.node("node3").kill()
         self.wait_for_move("service", ["node1", "node2"])
         self.settle()
@@ -150,6 +164,9 @@ class MetricsTest(OperatedTest):
                                 'systole_operation_failures_total{operation="monitor"}': 1})
         self.settle()
         self.assert_like_exporter(dashboard)
+        self.assert_grafana_has_data(prometheus)
+        node.run("crm_attribute", "--node", "node2", "--name", "ipmi_password", "--update", "hunter2")
+        self.expect(dashboard, {'ha_cluster_pacemaker_node_attributes{name="ipmi_password",node="node2",value="****"}': 1})
 
     def test_faults(self):
         """A second link fails, and then the sources of the metrics stop."""
@@ -164,7 +181,8 @@ class MetricsTest(OperatedTest):
         link = 'systole_corosync_link_up{link="1",peer="node2"}'
         self.expect(dashboard, {link: 1, "ha_cluster_corosync_ring_errors": 0})
         self.lab.node("node2").run("ip address del 10.99.1.2/24 dev eth0")
-        self.expect(dashboard, {link: 0, "ha_cluster_corosync_ring_errors": 1})
+        self.expect(dashboard, {link: 0, "ha_cluster_corosync_ring_errors": 1,
+                                'systole_problem{health="degraded",kind="link_down",node="node2",resource=""}': 1})
 
         node.stop_manager()
         corosync = 'ha_cluster_scrape_success{collector="corosync"}'

@@ -13,7 +13,7 @@ systole_library(crmd_dashboard_metrics
   SYSTEM PkgConfig::COROSYNC Threads::Threads
 )
 
-install(FILES alerts.yml DESTINATION share/systole/prometheus)
+install(FILES alerts.yml grafana-dashboard.json DESTINATION share/systole/prometheus)
 
 set(tests ${CMAKE_SOURCE_DIR}/tests/unit/crmd/dashboard/metrics)
 systole_test(crmd_dashboard_metrics_test SOURCES ${tests}/metrics_test.cc DEPS crmd_dashboard_metrics)

@@ -90,6 +90,26 @@ groups:
         annotations:
           summary: "Corosync link {{ $labels.link }} from {{ $labels.instance }} to {{ $labels.peer }} is down"
           description: "Run `corosync-cfgtool -n`, and check that network."
+      - alert: SystoleNearMiss
+        expr: max by (job, cluster) (increase(systole_near_misses_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Corosync's token was delayed; a longer delay would have caused a fencing"
+          description: "Run `systole check` to compare the delay with the limit."
+      - alert: SystoleDiskLow
+        expr: max by (job, cluster, node) (systole_problem{kind="disk_low"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.node }} is nearly full"
+          description: "Run `systole status` to see the folder."
+      - alert: SystoleClockOffset
+        expr: max by (job, cluster, node) (systole_problem{kind="clock_offset"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.node }} differs from the others"
+          description: "Check its time synchronization."
       - alert: SystoleConfigurationConflict
         expr: max by (job, cluster, node) (systole_configuration_conflicts) > 0
         labels: {severity: warning}

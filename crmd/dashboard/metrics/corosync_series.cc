@@ -116,6 +116,12 @@ class CorosyncSeries::Connection {
     std::string out;
     append_votes(out, local, nodes);
     append_links(out, nodes);
+    const auto token = cmap_->number("runtime.config.totem.token");
+    const auto consensus = token ? cmap_->number("runtime.config.totem.consensus") : token;
+    if (!consensus) return consensus.error();
+    Family(out, "systole_silence_limit_seconds", MetricType::kGauge,
+           "How long a node may be silent before Corosync considers it lost.")
+        .add({}, (static_cast<double>(token->value_or(0)) + consensus->value_or(0)) / 1000);
     return out;
   }
 

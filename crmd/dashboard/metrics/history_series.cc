@@ -2,8 +2,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <unordered_map>
+#include <utility>
 #include <vector>
 
+#include "crmd/facts/near_misses.h"
+#include "lib/history/event_order.h"
 #include "lib/history/incidents.h"
 #include "lib/history/outages.h"
 
@@ -65,6 +70,9 @@ base::Result<void> HistorySeries::read(history::Source& source, Time now) {
     forget_old_events();
   }
   if (auto older = fence_tests_.read_older(source); !older) return older;
+  const auto longest = facts::read_longest_silence(source, now);
+  if (!longest) return longest.error();
+  longest_silence_ = longest->value_or(facts::SurvivedSilence()).miss.silence;
   if (coverage->empty() || recorded < now) {
     return {base::Errc::kNotConnected, "the recorder on this node is not recording"};
   }
@@ -85,24 +93,41 @@ void HistorySeries::count(const Event& event) {
     plans_.observe(decision->duration);
   } else if (const auto* fencing = event.as<history::Fencing>()) {
     ++fencings_[{fencing->action, fencing->succeeded}];
+  } else if (const auto* link = event.as<history::LinkChange>()) {
+    if (!link->up) ++link_failures_;
+  } else if (event.as<history::NearMiss>() != nullptr) {
+    ++near_misses_;
   }
 }
 
 void HistorySeries::count_failovers() {
   std::vector<Event> events;
-  history::OutageTracker tracker;
+  std::unordered_map<history::EventId, Time> stored_times;
   for (const auto& [position, event] : recent_) {
     events.push_back(event);
-    tracker.add(event);
+    stored_times.emplace(event.id, event.time);
   }
+  history::put_in_order(events);
+  history::OutageTracker tracker;
+  // A later event can change the corrected times, so an outage is known by its stored end.
+  std::map<std::pair<Time, std::string>, Time> stored_ends;
+  for (const Event& event : events) {
+    tracker.add(event);
+    const auto* action = event.as<history::Action>();
+    if (action != nullptr) stored_ends[{event.time, action->resource}] = stored_times[event.id];
+  }
+  const auto is_new = [&](const history::Outage& outage, Time end) {
+    const auto stored = stored_ends.find({end, outage.resource});
+    if (stored != stored_ends.end()) end = stored->second;
+    return counted_outages_.emplace(end, outage.resource, outage.promoted_role).second;
+  };
   down_since_ = history::kLatest;
   for (const auto& incident : history::group_incidents(std::move(events), tracker.outages())) {
     for (const history::Outage& outage : incident.outages) {
-      if (outage.planned) continue;
+      if (outage.planned || outage.given_up) continue;
       if (!outage.end) {
-        down_since_ = std::min(down_since_, outage.begin);
-      } else if (counted_outages_.emplace(*outage.end, outage.resource, outage.promoted_role)
-                     .second) {
+        down_since_ = std::min({down_since_, outage.begin, stored_times[outage.event]});
+      } else if (is_new(outage, *outage.end)) {
         failovers_.observe(*outage.end - outage.begin);
         const auto& [detect, decide, fence, start] = outage.phases;
         const std::array durations = {detect, decide, fence, start};
@@ -152,6 +177,15 @@ std::string HistorySeries::text() const {
     fencings.add({{"action", key.first}, {"outcome", key.second ? "succeeded" : "failed"}},
                  static_cast<double>(total));
   }
+  Family(out, "systole_link_failures_total", MetricType::kCounter,
+         "How often a node found one of its Corosync links to a peer down.")
+      .add({}, static_cast<double>(link_failures_));
+  Family(out, "systole_near_misses_total", MetricType::kCounter,
+         "How often a node survived a long time without Corosync's token.")
+      .add({}, static_cast<double>(near_misses_));
+  Family(out, "systole_longest_silence_seconds", MetricType::kGauge,
+         "The longest near miss of the last 30 days; 0 if there was none.")
+      .add({}, std::chrono::duration<double>(longest_silence_).count());
   return out + fence_tests_.text();
 }
 

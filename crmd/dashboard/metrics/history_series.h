@@ -55,6 +55,9 @@ class HistorySeries {
   Histogram plans_;
   std::map<std::string, Operation> operations_;
   std::map<std::pair<std::string, bool>, std::int64_t> fencings_;  ///< by action and success
+  std::int64_t link_failures_ = 0;
+  std::int64_t near_misses_ = 0;
+  history::Milliseconds longest_silence_{};
   FenceTestSeries fence_tests_;
 };
 

@@ -9,6 +9,7 @@
 #include "lib/base/strings.h"
 #include "lib/cli/element.h"
 #include "lib/model/execution.h"
+#include "lib/text/masking.h"
 #include "policy/render/node_attributes.h"
 #include "policy/render/node_xml.h"
 #include "policy/render/resource_text.h"
@@ -61,9 +62,10 @@ void append_node_attributes(std::string& out, const policy::Status& status) {
   if (root.children().empty()) return;
   for (const cli::Element& node : root.children().front().children()) {
     for (const cli::Element& attribute : node.children()) {
-      family.add({{"name", attribute_of(attribute, "name")},
+      const std::string_view name = attribute_of(attribute, "name");
+      family.add({{"name", name},
                   {"node", attribute_of(node, "name")},
-                  {"value", attribute_of(attribute, "value")}},
+                  {"value", text::mask_value(name, attribute_of(attribute, "value"))}},
                  1);
     }
   }

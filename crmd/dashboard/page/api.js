@@ -1,5 +1,7 @@
 // Talks to the server: requests, and the event stream with its watchdog.
 
+import { openStream } from "./stream.js";
+
 const SILENCE_MS = 12000; // The server sends a ping every 5 s.
 const REQUEST_MS = 20000;
 const RETRY_MS = 2000;
@@ -20,7 +22,7 @@ export async function get(path) {
 
 /** Follows the cluster, and reconnects for ever. Calls on.status(json), on.history(), on.whatIf() and on.stale(reason, lastContact). */
 export function follow(on) {
-  let source;
+  let close;
   let timer;
   let current = false;
   let refused = false;
@@ -32,10 +34,10 @@ export function follow(on) {
   }
 
   function drop(reason) {
-    source.close();
+    close();
     clearTimeout(timer);
     timer = setTimeout(connect, RETRY_MS);
-    stale(refused ? "The server refused the token. Open the URL that “systole dashboard” printed." : reason);
+    stale(refused ? "The server refused the token. Reload the page to enter the new one." : reason);
   }
 
   function expectMore() {
@@ -43,40 +45,37 @@ export function follow(on) {
     timer = setTimeout(() => drop("The dashboard server has stopped answering."), SILENCE_MS);
   }
 
-  function listen(name, handle) {
-    source.addEventListener(name, (event) => {
-      refused = false;
-      expectMore();
-      handle(event.data);
-      if (current) lastContact = Date.now();
-    });
+  function showStatus(data) {
+    try {
+      on.status(JSON.parse(data));
+    } catch (error) {
+      stale("The page cannot show what the server sent; reload it.");
+      throw error;
+    }
+    if (!current) on.history(); // Events may have been added in the meantime.
+    if (!current) on.whatIf();
+    current = true;
+  }
+
+  function handle(event) {
+    if (event.name === "error") {
+      // EventSource hides the HTTP status, so a request has to find out whether the token was refused.
+      if (event.refused) get("status").catch((error) => { refused = error.status === 401 || error.status === 403; });
+      drop("The connection to the dashboard server is lost.");
+      return;
+    }
+    refused = false;
+    expectMore();
+    if (event.name === "status") showStatus(event.data);
+    else if (event.name === "history") on.history();
+    else if (event.name === "what-if") on.whatIf();
+    else if (event.name === "unavailable") stale(`The server cannot read the cluster's state: ${JSON.parse(event.data).error}`);
+    if (current) lastContact = Date.now();
   }
 
   function connect() {
-    source = new EventSource("api/v1/events?what-if=1");
+    close = openStream(handle);
     expectMore();
-    listen("ping", () => {});
-    listen("history", () => on.history());
-    listen("what-if", () => on.whatIf());
-    listen("unavailable", (data) => stale(`The server cannot read the cluster's state: ${JSON.parse(data).error}`));
-    listen("status", (data) => {
-      try {
-        on.status(JSON.parse(data));
-      } catch (error) {
-        stale("The page cannot show what the server sent; reload it.");
-        throw error;
-      }
-      if (!current) on.history(); // Events may have been added in the meantime.
-      if (!current) on.whatIf();
-      current = true;
-    });
-    source.onerror = () => {
-      // EventSource hides the HTTP status, so a request has to find out whether the token was refused.
-      if (source.readyState === EventSource.CLOSED) {
-        get("status").catch((error) => { refused = error.status === 401 || error.status === 403; });
-      }
-      drop("The connection to the dashboard server is lost.");
-    };
   }
 
   connect();

@@ -2,6 +2,10 @@
 
 export const byId = (id) => document.getElementById(id);
 
+/** Shows the characters that change the direction of text as escapes, so that a value cannot reorder what follows it. */
+export const printable = (text) =>
+  text.replaceAll(/\p{Bidi_Control}/gu, (each) => `\\u${each.codePointAt(0).toString(16).padStart(4, "0")}`);
+
 const present = (children) => children.flat(Infinity).filter((child) => child || child === 0);
 
 /** Creates an element from "tag.class.class", optional attributes, and children. It skips empty children. */
@@ -11,10 +15,10 @@ export function el(selector, ...children) {
   if (classes.length) element.className = classes.join(" ");
   if (children[0]?.constructor === Object) {
     for (const [name, value] of Object.entries(children.shift())) {
-      if (value !== null && value !== undefined) element.setAttribute(name, value);
+      if (value !== null && value !== undefined) element.setAttribute(name, name === "title" ? printable(String(value)) : value);
     }
   }
-  for (const child of present(children)) element.append(child);
+  for (const child of present(children)) element.append(typeof child === "string" ? printable(child) : child);
   return element;
 }
 

@@ -78,7 +78,7 @@ export const refreshDrawerHistory = () => incidents.refresh();
 function open(kind, name) {
   if (!status) return;
   subject = { kind, name };
-  byId("drawer-title").textContent = name;
+  fill(byId("drawer-title"), name);
   fill(why, kind === "resource" && section("Why", el("p.empty", "Loading…")));
   pastSection.hidden = kind !== "resource";
   incidents.select(kind === "resource" ? { view: "incidents", resource: name } : null);

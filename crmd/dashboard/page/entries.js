@@ -78,10 +78,11 @@ export function availabilityTable(entries) {
   const length = (seconds) => (seconds ? duration(seconds) : "–");
   // Rounded down, so that an outage never shows as 100 %.
   const percent = (ratio) => `${(Math.floor(ratio * 1e5) / 1e3).toFixed(3)} %`;
-  return table(["Resource", "Availability", "Outages", "Unplanned downtime", "Longest outage", "Planned downtime", "Observed"],
+  return table(["Resource", "Availability", "Outages", "Unplanned downtime", "Longest outage", "Planned downtime", "Observed", "Unknown"],
     entries.toSorted((a, b) => a.availability - b.availability).map((each) => [
-      [opener("resource", each.resource), each.role === "promoted" && el("span.tag", "promoted"), " ",
+      [opener("resource", each.resource), each.role === "promoted" && el("span.tag", "promoted"),
+        each.members?.length > 0 && el("span.tag", "group"), " ",
         each.down && badge({ tone: "bad", icon: "cross", text: "Down" })],
       el("b", percent(each.availability)), each.outages, length(each.unplanned_seconds), length(each.longest_seconds),
-      length(each.planned_seconds), length(each.observed_seconds)]));
+      length(each.planned_seconds), length(each.observed_seconds), length(each.unknown_seconds)]));
 }

@@ -110,9 +110,15 @@ function onKey(event) {
 }
 
 export function showGrid(status) {
+  const isFirst = grid.tree.length === 0;
   grid = buildGrid(status);
   dc = status.cluster.dc;
+  // A long grid opens with its healthy groups collapsed, and at its first problem.
+  const isLong = isFirst && visibleRows(grid.tree, { collapsed: new Set() }).length > WHOLE_UP_TO;
+  const isTroubled = (row) => row.troubled || row.children.some(isTroubled);
+  if (isLong) filter.collapsed = new Set(grid.tree.filter((row) => row.children.length && !isTroubled(row)).map((row) => row.id));
   draw();
+  if (isLong) viewport.scrollTop = Math.max(0, rows.findIndex(isTroubled)) * ROW_HEIGHT;
 }
 
 export function searchGrid(query) {

@@ -1,12 +1,13 @@
 // Connects the event stream, the navigation and the keyboard to the views.
 
 import { follow } from "./api.js";
-import { badge, byId, el, fill, icon } from "./dom.js";
+import { badge, byId, el, fill, icon, printable } from "./dom.js";
 import { refreshDrawerHistory, updateDrawer } from "./drawer.js";
 import { clock, sentence } from "./format.js";
 import { focusRow, searchGrid, showGrid } from "./grid.js";
 import { HistoryList } from "./history.js";
 import { showBanner, showOverview } from "./overview.js";
+import { refreshSilence } from "./silence.js";
 import { refreshWhatIf, showWhatIf } from "./what_if.js";
 
 const VIEWS = {
@@ -27,7 +28,7 @@ function showConnection(reason, lastContact) {
   const name = status?.cluster.name;
   let state = reason ? "Stale" : sentence(status.health);
   if (!reason && !status.cluster.quorate) state = "No quorum";
-  document.title = [state, name, "Systole"].filter(Boolean).join(" · ");
+  document.title = printable([state, name, "Systole"].filter(Boolean).join(" · "));
   document.body.classList.toggle("is-stale", Boolean(reason));
   fill(byId("connection"), badge(reason ? { tone: "bad", icon: "warning", text: "Stale" } : { tone: "good", icon: "pulse", text: "Live" }));
   byId("stale").hidden = !reason;
@@ -51,6 +52,7 @@ function navigate() {
   view = Object.hasOwn(VIEWS, wanted) ? wanted : "overview";
   for (const link of document.querySelectorAll("nav a")) link.ariaCurrent = link.hash === `#${view}` ? "page" : null;
   const listsHistory = view !== "overview" && view !== "what-if";
+  document.body.classList.toggle("is-overview", view === "overview");
   byId("history").hidden = !listsHistory;
   byId("history-title").textContent = VIEWS[view];
   recent.select(view === "overview" ? { view: "incidents" } : null);
@@ -95,7 +97,7 @@ navigate();
 follow({
   status(latest) {
     status = latest;
-    byId("cluster-name").textContent = status.cluster.name ?? "";
+    fill(byId("cluster-name"), status.cluster.name);
     byId("overview").hidden = view !== "overview";
     showConnection(null);
     showBanner(status);
@@ -107,6 +109,7 @@ follow({
     recent.refresh();
     entries.refresh();
     refreshDrawerHistory();
+    refreshSilence();
   },
   whatIf: refreshWhatIf,
   stale: showConnection,

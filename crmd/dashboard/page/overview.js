@@ -62,6 +62,7 @@ export function showBanner(status) {
     status.problems.length > 0 && el("div.problems", shortList("problems", causesFirst(status.problems), problemLine)));
 
   const members = status.nodes.filter((node) => node.kind === "cluster" && node.state === "online").map((node) => node.name);
+  byId("partial").hidden = !status.partial;
   byId("no-quorum").hidden = status.cluster.quorate;
   fill(byId("no-quorum"), !status.cluster.quorate && [icon("warning"), el("p", el("b", "This node has no quorum. "),
     members.length > 0 && `It sees only ${members.join(", ")}. `, WITHOUT_QUORUM[status.cluster.no_quorum_policy],

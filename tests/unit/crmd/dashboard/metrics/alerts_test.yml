@@ -89,3 +89,17 @@ tests:
           - {labels: '{alertname="SystoleNoQuorum", instance="a"}', value: 1}
           - {labels: '{alertname="SystoleHistoryUnavailable", instance="a"}', value: 1}
           - {labels: '{alertname="SystoleClusterUnreachable", instance="b"}', value: 1}
+
+  - name: a near miss, a low disk and a wrong clock raise warnings
+    interval: 1m
+    input_series:
+      - {series: 'systole_near_misses_total{instance="a"}', values: 0x5 1x20}
+      - {series: 'systole_problem{instance="a", kind="disk_low", node="b"}', values: 1x20}
+      - {series: 'systole_problem{instance="a", kind="clock_offset", node="b"}', values: 1x20}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SystoleNearMiss"}', value: 1}
+          - {labels: '{alertname="SystoleDiskLow"}', value: 1}
+          - {labels: '{alertname="SystoleClockOffset"}', value: 1}

@@ -80,9 +80,14 @@ class HistoryCounters : public testing::Test {
   }
   void TearDown() override { std::filesystem::remove_all(folder_); }
 
-  history::EventId record(Milliseconds at, history::Details details, history::EventId cause = {}) {
-    const history::Event event{history::event_id(std::to_string(++events_)), kStart + at, cause,
-                               std::move(details)};
+  history::EventId record(Milliseconds at, history::Details details, history::EventId cause = {},
+                          history::EventId previous = {}, Milliseconds elapsed = {}) {
+    const history::Event event{history::event_id(std::to_string(++events_)),
+                               kStart + at,
+                               cause,
+                               std::move(details),
+                               previous,
+                               elapsed};
     EXPECT_TRUE(database_->transaction([&] { store_record(*database_, to_record(event, true)); }));
     return event.id;
   }
@@ -163,6 +168,29 @@ TEST_F(HistoryCounters, FailoverIsCounted_OutageLastsForHours) {
   record(5h, action("start"), decision);
   scrape(6h);
   expect("failover_seconds_sum 17992");
+}
+
+TEST_F(HistoryCounters, FailoverKeepsItsLengthAndIsCountedOnce_ClocksDiffer) {
+  history::Action failure = action("monitor", true);
+  failure.failed = true;
+  failure.exit_code = 7;
+  failure.duration = {};
+  const auto failed = record(100s, failure);
+  const auto started = record(10s, action("start"), failed, failed, 3s);
+  scrape(101s);
+  record(102s, history::DcChange{"node2"}, {}, started, 1s);
+  scrape(103s);
+  expect("failover_seconds_count 1");
+  expect("failover_seconds_sum 3");
+}
+
+TEST_F(HistoryCounters, DeletingAFailedResourceIsNoFailover) {
+  lose_node();
+  const history::DiffHunk deletion{"/cib/configuration/resources/primitive[@id='web']",
+                                   {"- (deleted)"}};
+  record(20s, history::ConfigurationChange{"node1", "root", "cibadmin", "0.2.0", {deletion}});
+  scrape(21s);
+  expect("failover_seconds_count 0");
 }
 
 TEST_F(HistoryCounters, PlannedMoveIsNoFailover) {
