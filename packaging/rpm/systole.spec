@@ -245,6 +245,7 @@ getent passwd systole-dashboard >/dev/null ||
 %config(noreplace) %{_sysconfdir}/logrotate.d/pacemaker
 %{_tmpfilesdir}/pacemaker.conf
 %{_datadir}/pacemaker
+%{_datadir}/snmp
 %dir %{_datadir}/systole
 %{_datadir}/systole/schemas
 %dir %attr(0750,root,haclient) %{_sysconfdir}/pacemaker
