@@ -5,13 +5,15 @@
 systole_library(simulation_shell_parts
   SOURCES
     ${CMAKE_SOURCE_DIR}/crmd/shell/adapters/group_views.cc
+    ${CMAKE_SOURCE_DIR}/crmd/shell/adapters/plan_calculation.cc
+    ${CMAKE_SOURCE_DIR}/crmd/shell/history/event_maker.cc
     ${CMAKE_SOURCE_DIR}/crmd/shell/storage/stamp_file.cc
     ${CMAKE_SOURCE_DIR}/fencing/shell/cib_reader.cc
     ${CMAKE_SOURCE_DIR}/fencing/shell/codec.cc
     ${CMAKE_SOURCE_DIR}/fencing/shell/node_rule.cc
     ${CMAKE_SOURCE_DIR}/lib/cluster/cluster.cc
     ${CMAKE_SOURCE_DIR}/lib/cluster/fragments.cc
-  DEPS crmd_core fencing_core lib_cib lib_cib_store
+  DEPS crmd_core crmd_shell_history fencing_core lib_cib lib_cib_store policy_core
 )
 systole_library(simulation
   SOURCES
@@ -29,11 +31,13 @@ systole_library(simulation
 
     controller_clients.cc
     controller_daemon.cc
+    controller_history.cc
     executor_daemon.cc
     fencer_daemon.cc
     guest.cc
     installation.cc
     machine.cc
+    recorders.cc
     remote_link.cc
     remote_machine.cc
 
@@ -46,16 +50,19 @@ systole_library(simulation
     audit_permissions.cc
     fencing_checks.cc
     group_checks.cc
+    history_checks.cc
     liveness.cc
     node_changes.cc
     saboteur.cc
     saboteur_dimensions.cc
+    service_truth.cc
     services.cc
 
     cluster.cc
     system_calls.cc
-  DEPS simulation_shell_parts agents_executor_core lib_cib_model policy_core
+  DEPS simulation_shell_parts agents_executor_core lib_cib_model lib_history policy_core
 )
+set_source_files_properties(history_checks.cc service_truth.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # The storage code runs unchanged on a simulated file system; see system_calls.cc.
 foreach(call access close fsync link mkstemp open read rename stat unlink write)
   target_link_options(simulation INTERFACE LINKER:--wrap=${call})

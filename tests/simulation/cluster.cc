@@ -7,6 +7,7 @@
 #include "tests/simulation/fencing_checks.h"
 #include "tests/simulation/group_checks.h"
 #include "tests/simulation/guest.h"
+#include "tests/simulation/history_checks.h"
 #include "tests/simulation/installation.h"
 #include "tests/simulation/liveness.h"
 #include "tests/simulation/saboteur.h"
@@ -28,10 +29,12 @@ class Cluster : private Surroundings {
         saboteur_(at_, administrator_),
         checks_(at_),
         fencing_checks_(at_),
-        guest_(at_) {
+        guest_(at_),
+        truth_(at_) {
     at_.after_event = [this] {
       guest_.follow_machine();
       checks_.check();
+      truth_.follow();
     };
   }
 
@@ -74,6 +77,7 @@ class Cluster : private Surroundings {
   GroupChecks checks_;
   FencingChecks fencing_checks_;
   Guest guest_;
+  ServiceTruth truth_;
   Verdict verdict_;
   std::chrono::seconds plan_second_{};  ///< the second in which plans are being counted
   int plans_in_second_ = 0;
@@ -203,7 +207,8 @@ Verdict Cluster::run() {
     const Microseconds drawn = world.between(5s, world.chance(85) ? 30s : 90s);
     at_.run_for(options_.faulty ? *options_.faulty : drawn);
     saboteur_.end();
-    if (heal() && options_.liveness) {
+    if (heal() && options_.history) verdict_.history = check_history(at_, truth_);
+    if (!world.violation() && options_.liveness) {
       verdict_.liveness_checked = check_recovery_does_not_wait(at_);
     }
   }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -9,6 +10,17 @@
 #include "tests/simulation/options.h"
 
 namespace systole::simulation {
+
+/// How the history compares with the truth, summed over the services.
+struct HistoryTotals {
+  std::uint64_t incidents = 0;
+  std::uint64_t outages = 0;  ///< real ones
+  std::chrono::microseconds downtime{};
+  std::chrono::microseconds
+      reported{};  ///< the part of `downtime` that the history calls an outage
+  std::chrono::microseconds uptime{};
+  std::chrono::microseconds unknown{};  ///< the part of `uptime` that it calls unknown
+};
 
 /// What a run showed.
 struct Verdict {
@@ -20,6 +32,7 @@ struct Verdict {
   std::uint64_t conflicts = 0;
   bool liveness_checked = false;
   PerFault<std::uint64_t> faults;
+  HistoryTotals history;
   Dimensions dimensions;
   Exceptions exceptions;    ///< those that the run has used
   std::string fingerprint;  ///< equal for equal runs

@@ -3,10 +3,11 @@
 #include <utility>
 
 #include "crmd/core/wire/message.h"
+#include "crmd/shell/adapters/plan_calculation.h"
 #include "lib/cib_model/snapshot_reader.h"
-#include "policy/plan.h"
 #include "tests/simulation/audit.h"
 #include "tests/simulation/machine.h"
+#include "tests/simulation/recorders.h"
 
 namespace systole::simulation {
 
@@ -51,6 +52,7 @@ void ControllerDaemon::nodes_changed() {
 void ControllerDaemon::start() {
   process_.begin();
   controller_ = std::make_unique<crmd::Controller>(nullptr);
+  history_ = std::make_unique<ControllerHistory>(machine_, *controller_);
   views_ = {};
   configuration_ = {-1, -1, 0};
   event::Started started;
@@ -77,6 +79,9 @@ void ControllerDaemon::end(cluster::LeaveReason reason) {
   if (!process_.alive()) return;
   process_.end();
   link_.leave(reason);
+  machine_.site().recorders.controller_ended(machine_.name(),
+                                             history::Time(machine_.clock().wall()),
+                                             reason == cluster::LeaveReason::kLeft);
   disk_.end_process();
   timers_.clear();
   cancels_.clear();
@@ -99,9 +104,12 @@ void ControllerDaemon::step(const crmd::Event& event) {
     generation_brought_ = controller_->generation();
   }
   const Clock& clock = machine_.clock();
-  for (crmd::Effect& effect : controller_->step(event, {clock.steady(), clock.wall(), 0})) {
+  const crmd::Now now{clock.steady(), clock.wall(), 0};
+  history_->begin_step(event, now);
+  for (crmd::Effect& effect : controller_->step(event, now)) {
     if (process_.may_continue(id)) carry_out(effect);
   }
+  if (process_.id() == id) history_->end_step();
   follow_configuration();
 }
 
@@ -147,6 +155,10 @@ void ControllerDaemon::carry_out(crmd::Effect& effect) {
     change_checkpoint(*checkpoint);
   } else if (auto* handover = std::get_if<effect::Handover>(&effect)) {
     handover_ = std::move(handover->record);
+  } else if (const auto* record = std::get_if<effect::Record>(&effect)) {
+    history_->record(*record);
+  } else if (const auto* notice = std::get_if<effect::NotifyCib>(&effect)) {
+    history_->note_patch(notice->patchset);
   } else if (const auto* exit = std::get_if<effect::Exit>(&effect)) {
     machine_.controller_exits(*exit);
   }
@@ -183,15 +195,19 @@ void ControllerDaemon::plan(const effect::Plan& order) {
     return;
   }
   snapshot->limited_status = order.limited_status;
-  model::TransitionGraph graph = policy::plan(*snapshot).graph;
+  history_->maker().note_plan_request();
+  crmd::CalculatedPlan plan = crmd::calculate_plan(*snapshot);
   if (world_.verbose()) {
     std::string text = base::cat(machine_.name(), " plans ", order.id.value(), ":");
-    for (const model::Synapse& synapse : graph.synapses) {
+    for (const model::Synapse& synapse : plan.graph.synapses) {
       text += base::cat(" ", synapse.action.key, "@", synapse.action.node);
     }
     world_.show(text);
   }
-  post(event::PlanReady{order.id, std::move(graph)}, world_.between(500us, 20ms));
+  process_.later(world_.between(500us, 20ms), [this, id = order.id, plan = std::move(plan)] {
+    history_->maker().note_steps(plan.steps, plan.waiting);
+    step(event::PlanReady{id, plan.graph});
+  });
 }
 
 void ControllerDaemon::arm(const effect::ArmTimer& order) {

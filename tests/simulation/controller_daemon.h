@@ -11,6 +11,7 @@
 #include "crmd/core/controller.h"
 #include "crmd/shell/adapters/group_views.h"
 #include "fencing/core/history.h"
+#include "tests/simulation/controller_history.h"
 #include "tests/simulation/disk.h"
 #include "tests/simulation/group_link.h"
 #include "tests/simulation/process.h"
@@ -86,6 +87,7 @@ class ControllerDaemon {
   std::string handover_;
   bool respawned_ = false;  ///< the next start replaces a controller that has just died
   std::unique_ptr<crmd::Controller> controller_;
+  std::unique_ptr<ControllerHistory> history_;
   crmd::GroupViews views_;
   std::uint64_t generation_brought_ = 0;
   std::map<crmd::TimerId, std::uint64_t> timers_;

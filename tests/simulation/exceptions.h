@@ -28,16 +28,18 @@ enum class Exception : std::uint8_t {
   kMigrationSwap,
   kUnseenAddition,
   kTicketLost,
+  kUnlinkedClocks,
+  kUnrecorded,
 };
 
 /// In the order of the enumerators.
-inline constexpr std::array<std::string_view, 17> kExceptionNames = {
+inline constexpr std::array<std::string_view, 19> kExceptionNames = {
     "two-quorums",      "dc-without-quorum", "no-record",       "edited-order",
     "clone-instance",   "promotion-order",   "old-level",       "owed-work-lost",
     "probed-parameter", "demoted-parameter", "minority-worked", "renamed",
     "unseen-stop",      "unmanaged",         "migration-swap",  "unseen-addition",
-    "ticket-lost"};
-static_assert(static_cast<std::size_t>(Exception::kTicketLost) + 1 == kExceptionNames.size());
+    "ticket-lost",      "unlinked-clocks",   "unrecorded"};
+static_assert(static_cast<std::size_t>(Exception::kUnrecorded) + 1 == kExceptionNames.size());
 
 using Exceptions = std::bitset<kExceptionNames.size()>;
 

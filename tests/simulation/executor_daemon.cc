@@ -257,6 +257,7 @@ OperationFinished ExecutorDaemon::translate(const executor::OperationResult& res
   finished.result.rc = static_cast<int>(result.result.code);
   finished.result.status = static_cast<crmd::OpStatus>(result.result.status);
   finished.result.reason = result.result.exit_reason;
+  finished.result.exec_time = result.result.run_time;
   finished.result.last_run = result.last_run.count();
   finished.result.last_rc_change = result.last_change.count();
   // A change of the parameter `p` needs a restart; any other can be reloaded.

@@ -11,7 +11,8 @@ Installation::Installation(const Options& options, Surroundings& surroundings)
       blueprint(draw_blueprint(options, world.random(), world.extra())),
       network(world, blueprint.quorum, blueprint.nodes),
       audit(world, blueprint, network),
-      site{world, blueprint, network, audit, surroundings, {}} {
+      recorders(world, options.seed, blueprint.nodes),
+      site{world, blueprint, network, audit, recorders, surroundings, {}} {
   for (std::uint32_t i = 1; i <= blueprint.nodes; ++i) {
     machines.push_back(std::make_unique<Machine>(site, NodeNumber(i)));
   }

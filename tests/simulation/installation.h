@@ -5,6 +5,7 @@
 
 #include "tests/simulation/audit.h"
 #include "tests/simulation/machine.h"
+#include "tests/simulation/recorders.h"
 #include "tests/simulation/remote_machine.h"
 
 namespace systole::simulation {
@@ -29,6 +30,7 @@ struct Installation {
   const Blueprint blueprint;
   Network network;
   Audit audit;
+  Recorders recorders;
   Site site;
   std::vector<std::unique_ptr<RemoteMachine>> remotes;  ///< before those who connect to them
   std::vector<std::unique_ptr<Machine>> machines;  ///< those of the node list; node1 stays first

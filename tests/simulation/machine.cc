@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "lib/base/check.h"
+#include "tests/simulation/recorders.h"
 
 namespace systole::simulation {
 namespace {
@@ -70,6 +71,7 @@ void Machine::on_power_loss() {
   controller_.end(cluster::LeaveReason::kProcessDown);
   fencer_.end(cluster::LeaveReason::kProcessDown);
   controller_.disk().lose_power();
+  site_.recorders.power_lost(name());
   site_.network.stop_node(number_);
   first_start_.reset();
   if (watchdog() == 0s) return;

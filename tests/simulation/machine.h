@@ -16,12 +16,15 @@
 
 namespace systole::simulation {
 
+class Recorders;
+
 /// What all machines of one cluster share.
 struct Site {
   World& world;
   const Blueprint& blueprint;
   Network& network;
   Audit& audit;
+  Recorders& recorders;
   Surroundings& surroundings;
   std::vector<cluster::ConfiguredNode> nodes;  ///< the node list of corosync.conf
 };

@@ -34,6 +34,7 @@ Runs one simulated cluster for each seed, and ends with 1 if one of them breaks 
   --verbose            print the trace of each run
   --plan-inputs DIR    keep the input of each plan in this folder
   --no-liveness        do not check that recoveries overtake unrelated operations
+  --no-history         do not compare the history with what really happened
 Each seed draws its own cluster. These options fix parts of it:
   --nodes N  --remotes N (each up to 32)  --resources N  --seconds N (of faults)  --watchdogs
   --protocol 1|mixed|current
@@ -63,6 +64,8 @@ bool parse_flag(std::string_view word, Arguments& out) {
     out.options.watchdogs = true;
   } else if (word == "--liveness" || word == "--no-liveness") {
     out.options.liveness = word == "--liveness";
+  } else if (word == "--no-history") {
+    out.options.history = false;
   } else if (word == "--basic") {
     out.options.basic = true;
   } else if (word == "--help") {
@@ -190,6 +193,12 @@ struct Totals {
     sum.acknowledged += verdict.acknowledged;
     sum.fencings += verdict.fencings;
     sum.conflicts += verdict.conflicts;
+    sum.history.incidents += verdict.history.incidents;
+    sum.history.outages += verdict.history.outages;
+    sum.history.downtime += verdict.history.downtime;
+    sum.history.reported += verdict.history.reported;
+    sum.history.uptime += verdict.history.uptime;
+    sum.history.unknown += verdict.history.unknown;
     for (std::size_t i = 0; i < kFaultNames.size(); ++i) {
       sum.faults.values.at(i) += verdict.faults.values.at(i);
     }
@@ -209,6 +218,15 @@ void print_counts(std::string_view title, const std::array<std::string_view, Siz
   std::puts(line.c_str());
 }
 
+void print_history(const systole::simulation::HistoryTotals& history) {
+  const auto seconds = [](std::chrono::microseconds time) { return time.count() / 1000000; };
+  std::puts(cat("history: ", history.incidents, " incidents; ", history.outages,
+                " real outages of ", seconds(history.downtime), " s, of which ",
+                seconds(history.reported), " s are reported as outages; ", seconds(history.uptime),
+                " s of service, of which ", seconds(history.unknown), " s are reported as unknown")
+                .c_str());
+}
+
 /// Returns whether the run as a whole has passed.
 bool summarize(const Totals& totals, const Options& options) {
   // Options that fix a part of the cluster rule some faults out.
@@ -223,6 +241,7 @@ bool summarize(const Totals& totals, const Options& options) {
   std::printf("%s seeds in %.1f s of processor time: %s\n", cat(totals.seeds).c_str(),
               processor_seconds(),
               cat(counts_of(totals.sum), ", ", totals.liveness_checks, " liveness checks").c_str());
+  print_history(totals.sum.history);
   print_counts("faults", kFaultNames, totals.sum.faults.values);
   print_counts("runs with a dimension", kDimensionNames, totals.dimensions);
   print_counts("runs that used an exception", kExceptionNames, totals.exceptions);

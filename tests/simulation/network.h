@@ -52,6 +52,8 @@ class Network {
   void stall(Microseconds time);
   /// Everybody reaches everybody, and has had the time to notice.
   bool is_whole() const;
+  /// The node has no ring that delivers messages.
+  bool is_broken(NodeNumber node) const { return !at(node).ring || at(node).ring->broken; }
   bool connected(NodeNumber a, NodeNumber b) const;
 
   /// `client` is called until it leaves or its node stops.

@@ -31,6 +31,7 @@ struct Options {
   std::string plan_inputs{};
   /// Ends with a recovery while an unrelated operation is in flight.
   bool liveness = true;
+  bool history = true;                           ///< compares the history with what really happened
   std::optional<std::chrono::seconds> faulty{};  ///< how long things go wrong
   bool basic = false;                            ///< no dimension is drawn
   Dimensions with{};                             ///< the run has these, even if it is basic

@@ -30,6 +30,7 @@ class RemoteMachine : public Host {
   void disconnect(Session session) { clients_.erase(session); }
   /// What a client says over a dead connection is not heard, and it learns that late.
   bool hears(Session session) const { return clients_.contains(session); }
+  bool is_connected() const { return !clients_.empty(); }
 
  private:
   void on_boot() override;

@@ -45,6 +45,7 @@ void Services::power_off() {
   for (auto& [primitive, instance] : instances_) {
     instance.awaits_fencing = instance.awaits_fencing || instance.active;
     end_service(instance);
+    set_seeming(primitive, false, false, true);
   }
   busy_.clear();
   if (std::exchange(reported_dead_, false)) note_fenced();
@@ -62,6 +63,9 @@ bool Services::is_idle() const {
 
 void Services::abort(const Run& run) {
   busy_.erase(run.operation.resource);
+  if (run.operation.action == "stop" || run.operation.action == "demote") {
+    failed_runs_.push_back({service_of(run.operation.resource), run.begin, world_.now()});
+  }
   failed_stop_ = failed_stop_ || run.operation.action == "stop";
 }
 
@@ -69,6 +73,27 @@ void Services::kill(const std::string& primitive) {
   world_.trace(primitive, " dies on ", host_);
   world_.count(Fault::kServiceDies);
   end_service(at(primitive));
+  ++changes_;
+}
+
+void Services::set_seeming(const std::string& id, bool started, bool promoted, bool by_fault) {
+  Instance& instance = at(id);
+  const End end{world_.now(), by_fault};
+  if (instance.seems_started && !started) ends_[{service_of(id), false}] = end;
+  if (instance.seems_promoted && !promoted) ends_[{service_of(id), true}] = end;
+  if (instance.seems_started != started || instance.seems_promoted != promoted) ++changes_;
+  instance.seems_started = started;
+  instance.seems_promoted = promoted;
+}
+
+void Services::note_result(const executor::Operation& operation, ExitCode code) {
+  const std::string& action = operation.action;
+  if (!operation.recurring()) ++changes_;
+  const bool ok = code == ExitCode::kOk || code == ExitCode::kRunningPromoted;
+  const bool shows_health =
+      action == "start" || action == "monitor" || action == "promote" || action == "migrate_from";
+  if (action == "notify" || (ok && !shows_health)) return;
+  set_seeming(operation.resource, ok, ok && at(operation.resource).counts_as_promoted, true);
 }
 
 void Services::delay_next(std::string action, std::string primitive, Microseconds time) {
@@ -101,7 +126,7 @@ void Services::draw_faults(Run& run) {
 }
 
 Services::Run Services::begin(const executor::Operation& operation) {
-  Run run{.operation = operation};
+  Run run{.operation = operation, .begin = world_.now()};
   draw_faults(run);
   audit_.agent_begins(*this, operation);
   Instance& instance = at(operation.resource);
@@ -121,6 +146,8 @@ Services::Run Services::begin(const executor::Operation& operation) {
   } else if (action == "stop" || action == "demote") {
     instance.counts_as_promoted = false;
     instance.counts_as_started = instance.counts_as_started && action == "demote";
+    set_seeming(operation.resource, instance.seems_started && action == "demote", false, false);
+    ++changes_;
   } else if (action == "notify") {
     // An agent that fails or is killed has still been notified.
     audit_.notified(instance, operation);
@@ -145,6 +172,13 @@ executor::AgentResult Services::finish(const Run& run) {
   } else if (operation.action != "monitor" && operation.action != "migrate_to") {
     instance.healthy = false;
     failed_stop_ = failed_stop_ || operation.action == "stop";
+  }
+  result.run_time = std::chrono::floor<base::Milliseconds>(run.duration);
+  const bool was_running = instance.seems_started;
+  note_result(operation, result.code);
+  if (was_running && operation.action != "notify" && result.code != ExitCode::kOk &&
+      result.code != ExitCode::kRunningPromoted) {
+    failed_runs_.push_back({service_of(operation.resource), run.begin, world_.now()});
   }
   audit_.agent_ended(*this, operation, result);
   return result;

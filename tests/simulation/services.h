@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
@@ -7,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "agents/executor/core/types.h"
 #include "lib/base/ids.h"
@@ -43,6 +45,11 @@ struct Instance {
   std::optional<Microseconds> unmanaged_at;
   bool was_demoted = false;  ///< since its start
 
+  // What the agents have last said of it. A loss of power, and the begin of a stop or a demotion,
+  // end that too.
+  bool seems_started = false;
+  bool seems_promoted = false;
+
   // Notifications, by the names of operations.
   /// When it got the pre-notifications for which it has had no post-notification yet.
   std::map<std::string, Microseconds> announced;
@@ -56,6 +63,7 @@ class Services {
   /// An agent that runs.
   struct Run {
     executor::Operation operation;
+    Microseconds begin{};
     Microseconds duration{};
     bool fails = false;
     bool times_out = false;
@@ -108,6 +116,22 @@ class Services {
   /// When a recurring monitor last began, by the id of its resource.
   const std::map<std::string, Microseconds>& monitored_ids() const { return monitored_ids_; }
 
+  /// How an instance, or its promoted role, last ceased to seem active.
+  struct End {
+    Microseconds at{};
+    bool by_fault = false;
+  };
+  const std::map<std::pair<std::string, bool>, End>& ends() const { return ends_; }
+  /// An agent that failed or was killed. Nobody can tell when its service ended in that time.
+  struct FailedRun {
+    std::string primitive;
+    Microseconds begin{};
+    Microseconds end{};
+  };
+  const std::vector<FailedRun>& failed_runs() const { return failed_runs_; }
+  /// Grows whenever an instance may have changed.
+  std::uint64_t changes() const { return changes_; }
+
   /// The service dies by itself.
   void kill(const std::string& primitive);
   /// The next such action of the primitive takes so long.
@@ -120,6 +144,8 @@ class Services {
 
  private:
   void draw_faults(Run& run);
+  void set_seeming(const std::string& id, bool started, bool promoted, bool by_fault);
+  void note_result(const executor::Operation& operation, model::ExitCode code);
   model::ExitCode complete(const Run& run, Instance& instance);
   model::ExitCode monitor(const executor::Operation& operation, Instance& instance);
   model::ExitCode migrate(const Run& run, Instance& instance);
@@ -136,6 +162,9 @@ class Services {
   int boots_ = 0;
   Microseconds connected_at_{};
   std::map<std::string, Instance> instances_;
+  std::map<std::pair<std::string, bool>, End> ends_;
+  std::vector<FailedRun> failed_runs_;
+  std::uint64_t changes_ = 0;
   std::set<std::string> busy_;
   std::map<std::string, Microseconds> monitored_ids_;
   std::set<std::string, std::less<>> access_;

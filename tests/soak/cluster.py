@@ -1,6 +1,8 @@
 """A lab that runs the workload, with the waits and audits that follow each step."""
 
 import contextlib
+import functools
+import json
 import pathlib
 import shutil
 import socket
@@ -12,7 +14,7 @@ from collections.abc import Callable, Collection, Iterator
 from tests.cluster.test_quorum_device import QUORUM, START_DEVICE
 from tests.harness import lab as labs
 from tests.harness import operated
-from tests.soak import audits, observe, workload
+from tests.soak import audits, downtime, observe, workload
 from tests.soak.steps import MANAGER_DAEMONS
 
 SIZES = {"two": 2, "five": 5}
@@ -31,14 +33,24 @@ fi
 class Cluster:
     """The nodes, what was asked of them, and the state of the audits."""
 
-    def __init__(self, lab: operated.OperatedLab) -> None:
+    def __init__(self, lab: operated.OperatedLab, token: int) -> None:
         self.lab = lab
-        self.nodes = lab.nodes
-        self.shared = lab.directory / "power/soak"  # /run/power/soak on every node
         self.intent = workload.Intent()
         self.addresses = audits.AddressWatch(self.nodes)
         self.growth = audits.Growth()
+        self.downtime = downtime.DowntimeWatch(self.services)
+        self.detection_seconds = 2.2 * token / 1000  # Corosync's token and consensus timeouts
         self.patience: float = PATIENCE_SECONDS
+
+    @property
+    def nodes(self) -> list[labs.Node]:
+        """The cluster nodes of the lab."""
+        return self.lab.nodes
+
+    @property
+    def shared(self) -> pathlib.Path:
+        """The folder that is /run/power/soak on every node."""
+        return self.lab.directory / "power/soak"
 
     def form(self) -> None:
         """Boots the nodes of a new lab and starts the workload."""
@@ -55,6 +67,8 @@ class Cluster:
         (self.nodes[0].directory / "srv/load.xml").write_text(workload.configuration(len(self.nodes)))
         self.nodes[0].run("cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/srv/load.xml")
         self.settle()
+        self.downtime.sample()
+        self.downtime.start()
 
     def check_overlaps(self) -> None:
         """Raises Violation if a service has ever run twice or out of order."""
@@ -69,6 +83,23 @@ class Cluster:
                     (audits.crash_findings, audits.conflict_findings, self.growth.sample_node) for finding in check(node)]
         if findings:
             raise audits.Violation("\n".join(findings))
+
+    def audit_history(self, troubled: Collection[str]) -> None:
+        """Raises Violation unless every node reports the downtime that was seen since the last call.
+
+        The cluster must be settled. It may have lost the `troubled` nodes for a while."""
+        samples = self.downtime.take()
+        query = ("systole", "history", "availability", "--output-as=json", "--since", downtime.time_text(samples[0].time),
+                 "--until", downtime.time_text(samples[-1].time))
+
+        def findings(node: labs.Node) -> list[str]:
+            text = self.ask(node, *query)
+            found = downtime.findings(samples, json.loads(text)["availability"], troubled,
+                                      self.detection_seconds) if text else ["systole history fails"]
+            return [f"on {node.name}, {finding}" for finding in found]
+        # A node that was down has to copy the events first.
+        for node in self.nodes:
+            self.wait(functools.partial(findings, node))
 
     def wait(self, obstacles: Callable[[], list[str]]) -> None:
         """Waits until there are no obstacles; raises Violation with the last ones if they stay."""
@@ -199,6 +230,7 @@ def created(name: str, stage: pathlib.Path, size: str, token: int = 1000) -> Ite
         if lab.quorum:
             stack.callback(stack.enter_context(start_quorum_server(lab)).terminate)
             labs.wait_until((lab.directory / "qnetd.sock").exists, PATIENCE_SECONDS, "corosync-qnetd listens")
-        cluster = Cluster(lab)
+        cluster = Cluster(lab, token)
         stack.callback(cluster.addresses.finished.set)
+        stack.callback(cluster.downtime.finished.set)
         yield cluster

@@ -54,6 +54,10 @@ class Action:
                 raise audits.Violation(f"{' and '.join(booted)} went down without a reason")
             if step.kind in steps.HARMLESS and self._steady_services() != services:
                 raise audits.Violation(f"services were restarted: {sorted(services ^ self._steady_services())}")
+        # If the overloaded machine has made Corosync miss the token, any node may have been lost.
+        everywhere = step.kind == "isolate-all" or (step.kind not in steps.NODE_FAULTS and self._lost_tokens() != lost_tokens)
+        troubled = [*booted, *(self.names if step.kind in (*steps.NODE_FAULTS, "hang-daemon") else ())]
+        cluster.audit_history([node.name for node in cluster.nodes] if everywhere else troubled)
         return booted
 
     def _lost_tokens(self) -> int:

@@ -9,7 +9,7 @@ import unittest
 from unittest import mock
 
 from tests.harness import lab as labs
-from tests.soak import audits, faults, observe, steps
+from tests.soak import audits, downtime, faults, observe, steps
 from tests.soak import cluster as clusters
 
 AGENT = "/usr/lib/ocf/resource.d/soak/Service"
@@ -26,6 +26,21 @@ class WithoutCluster(unittest.TestCase):
         self.assertEqual(run(1), run(1))
         self.assertNotEqual(run(1), run(2))
         self.assertEqual({step.kind for step in run(1)}, set(steps.WEIGHTS))
+
+    def test_the_history_must_have_the_downtime_that_was_seen(self):
+        names = {name for members in downtime.SUBJECTS.values() for name in members}
+        samples = [downtime.Sample(second, {name: frozenset(() if name == "writer" and 10 <= second <= 30 else ["node1"])
+                                            for name in names}) for second in range(60)]
+
+        def findings(troubled=(), **writer):
+            rows = [{"resource": resource, "role": role, "unplanned_seconds": 0, "planned_seconds": 0, "unknown_seconds": 0,
+                     "down": False, **(writer if resource == "writer" else {})} for resource, role in downtime.SUBJECTS]
+            return " ".join(downtime.findings(samples, rows, troubled, 2.2))
+        self.assertEqual(findings(unplanned_seconds=12, unknown_seconds=8), "")
+        self.assertIn("was down for 20.0 s", findings())
+        self.assertIn("was down or out of reach for 22.0 s", findings(unplanned_seconds=40))
+        self.assertEqual(findings(["node1"], unplanned_seconds=40), "")
+        self.assertIn("but it runs", findings(unplanned_seconds=20, down=True))
 
     def growth_after(self, statement):
         """The findings after a process has run the statement before each of 20 samples."""
