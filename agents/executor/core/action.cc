@@ -17,6 +17,7 @@ void start(Step& step, ResourceState& resource, Action& action) {
   state.next_run = RunId(state.next_run.value() + 1);
   action.phase = Action::Phase::kRunning;
   action.queue_time = step.now.steady - action.queued_at;
+  if (!action.lost_before) action.began_at = step.now.steady;
   action.last_run = step.now.epoch;
   action.again = false;
   action.stale_run = false;

@@ -120,7 +120,7 @@ void cancel_idle(Step& step, CallId call, bool resource_removed) {
   report(step, action, cancelled_result(action), resource_removed);
 }
 
-void on_run_ended(Step& step, RunId run, const AgentResult& result) {
+void on_run_ended(Step& step, RunId run, const AgentResult& ended) {
   const auto found = step.state.runs.find(run);
   if (found == step.state.runs.end()) return;  // It was given up before.
   const CallId call = found->second;
@@ -128,7 +128,11 @@ void on_run_ended(Step& step, RunId run, const AgentResult& result) {
   const std::string resource = action.operation.resource;
   const bool removed = step.state.resources.at(resource).removed;
   release(step, action);
-  action.lost_before = false;
+  AgentResult result = ended;
+  // The lost run may already have stopped the service, so the operation began with it.
+  if (std::exchange(action.lost_before, false) && action.began_at) {
+    result.run_time = step.now.steady - *action.began_at;
+  }
   if (action.cancelled || (removed && action.operation.recurring())) {
     cancel_idle(step, call, removed);
   } else if (action.stale_run) {

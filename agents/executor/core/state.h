@@ -48,6 +48,8 @@ struct Action {
   bool stale_run = false;  ///< what runs now was started for parameters that were replaced since
   bool reported = false;   ///< at least one result was sent
   bool lost_before = false;
+  /// When the run began, or the lost run that it repeats. It is not persisted.
+  std::optional<Milliseconds> began_at{};
   /// No early run starts before `next_early`, which is `early_pause` after the last one. Neither is
   /// persisted.
   Milliseconds next_early{0};

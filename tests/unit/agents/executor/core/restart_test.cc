@@ -228,6 +228,17 @@ TEST_F(Restart, RunsOnceMore_WhenTheResultOfARepeatableActionIsLost) {
   EXPECT_THAT(bench_.started(), ElementsAre("web monitor"));
 }
 
+TEST_F(Restart, CountsTheLostRunInTheDurationOfAnOperation) {
+  bench_.execute({.resource = "web", .action = "stop"});
+  const RunId lost = bench_.only<StartAgent>().run;
+  bench_.pass(7s);
+  bench_.feed(RunLost{lost});
+  const RunId repeated = bench_.only<StartAgent>().run;
+  bench_.pass(1s);
+  bench_.finish(repeated);
+  EXPECT_EQ(bench_.only<Deliver>().result.result.run_time, 8s);
+}
+
 TEST_F(Restart, RunsOnceMore_WhenTheResultOfANotificationIsLost) {
   bench_.execute({.resource = "web", .action = "notify"});
   bench_.feed(RunLost{bench_.only<StartAgent>().run});
