@@ -24,6 +24,14 @@ bool Planner::may_migrate(RscId id, const Course& course) const {
   return !plan_.node(*course.current).unclean && !plan_.node(*course.target).unclean;
 }
 
+/// A guest that restarts would take along what has just migrated into it, without a record.
+void Planner::wait_for_guest(ActionId migrate_to, NodeId target) {
+  const Node& node = status_.node(target);
+  if (!node.connection || !container_of_node(status_, target)) return;
+  plan_.store({ResourceTask{*node.connection, Task::kStart}, migrate_to,
+               effect::kGuestAllowed | effect::kUnrunnableBlocks});
+}
+
 void Planner::create_migration(RscId id, const Course& course) {
   const std::string source(status_.node(*course.current).name);
   const std::string target(status_.node(*course.target).name);
@@ -46,6 +54,7 @@ void Planner::create_migration(RscId id, const Course& course) {
     mark(*to);
     // The resource may already need the disk that the target is being unfenced for.
     if (needs_unfencing(id)) plan_.order(unfence(*course.target), *to, effect::kOrder);
+    wait_for_guest(*to, *course.target);
     if (!rsc(id).is_remote_connection) {
       plan_.action(*to).meta.emplace_back("record-pending", "true");
     }

@@ -96,6 +96,7 @@ class Planner {
   // migration.cc
   bool may_migrate(RscId rsc, const Course& course) const;
   bool is_redefined(RscId rsc, NodeId source) const;
+  void wait_for_guest(ActionId migrate_to, NodeId target);
   void create_migration(RscId rsc, const Course& course);
 
   // collective.cc

@@ -29,9 +29,12 @@ void Planner::plan_multiple_active(RscId id, Course& course) {
       status_, id, [&](NodeId node) { return is_online(node) && !plan_.node(node).unclean; });
   course.current = current.node;
   if (course.partial_source) {
-    const bool goes_on =
-        resource.allow_migrate && current.active == 2 && course.current == course.partial_source &&
-        course.target == course.partial_target && !is_redefined(id, *course.partial_source);
+    // A machine also counts as failed if its guest is to be fenced, which needs a stop at both
+    // ends.
+    const bool goes_on = resource.allow_migrate && !resource.failed && current.active == 2 &&
+                         course.current == course.partial_source &&
+                         course.target == course.partial_target &&
+                         !is_redefined(id, *course.partial_source);
     if (goes_on) return;
     course.need_stop = true;
     course.partial_source.reset();

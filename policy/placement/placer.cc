@@ -98,7 +98,14 @@ void Placer::assign_all() {
     for_each_primitive(status_, id, [&](RscId part) {
       stays = stays || (!out_.resource(part).managed && !status_.resource(part).active_on.empty());
     });
-    if (stays) assign(id, std::nullopt);
+    if (!stays) continue;
+    assign(id, std::nullopt);
+    for_each_primitive(status_, id, [&](RscId part) {
+      if (out_.resource(part).managed) return;
+      for (const NodeId node : status_.resource(part).active_on) {
+        if (node != out_.resource(part).node) take_capacity(part, node, -1);
+      }
+    });
   }
   for (const RscId id : order) {
     if (!goes_first(id)) assign(id, std::nullopt);

@@ -168,13 +168,31 @@ void Placer::keep_off_bundle_nodes(RscId id) {
   }
 }
 
+/// The partition with quorum can take a remote node over without fencing it. It would not know what
+/// a frozen partition has moved there.
+void Placer::keep_off_remote_nodes(RscId id) {
+  const Resource& rsc = status_.resource(id);
+  if (rsc.active_on.empty()) return;
+  for (const NodeId node : status_.node_order) {
+    const bool is_remote = status_.node(node).kind == NodeKind::kRemote;
+    if (is_remote && cell(id, node).present && !is_active_on(rsc, node)) {
+      ban(id, node, {ScoreCause::kNodeKind, "quorum"});
+    }
+  }
+}
+
 void Placer::add_implied_constraints() {
+  const bool frozen =
+      !status_.quorate && status_.options.no_quorum_policy == NoQuorumPolicy::kFreeze;
   for (std::size_t i = 0; i < status_.resources.size(); ++i) {
     const Resource& rsc = status_.resources[i];
     if (rsc.is_primitive()) {
       if (!out_.resources[i].managed) continue;
       if (rsc.launcher) imply_for_launched(nth(i));
-      if (!rsc.is_remote_connection && !rsc.is_fence_device()) continue;
+      if (!rsc.is_remote_connection && !rsc.is_fence_device()) {
+        if (frozen) keep_off_remote_nodes(nth(i));
+        continue;
+      }
       for (std::size_t n = 0; n < out_.nodes.size(); ++n) {
         const NodeId node(static_cast<std::uint32_t>(n));
         if (!status_.node(node).is_remote_kind() || !cell(nth(i), node).present) continue;

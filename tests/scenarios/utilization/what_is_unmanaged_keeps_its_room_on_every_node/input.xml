@@ -1,0 +1,48 @@
+<!-- db is active on both nodes, and nobody may stop it. -->
+<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="alpha">
+  <configuration>
+    <crm_config>
+      <cluster_property_set id="cib-bootstrap-options">
+        <nvpair id="o-stonith_enabled" name="stonith-enabled" value="true"/>
+        <nvpair id="o-placement-strategy" name="placement-strategy" value="balanced"/>
+      </cluster_property_set>
+    </crm_config>
+    <nodes>
+      <node id="alpha" uname="alpha"><utilization id="alpha-room"><nvpair id="alpha-room-cpu" name="cpu" value="2"/></utilization></node>
+      <node id="beta" uname="beta"><utilization id="beta-room"><nvpair id="beta-room-cpu" name="cpu" value="2"/></utilization></node>
+    </nodes>
+    <resources>
+      <primitive id="fencer" class="stonith" type="fence_test"/>
+      <primitive id="db" class="ocf" provider="test" type="Agent"><utilization id="db-load"><nvpair id="db-load-cpu" name="cpu" value="2"/></utilization><meta_attributes id="db-meta"><nvpair id="db-meta-is_managed" name="is-managed" value="false"/></meta_attributes></primitive>
+      <primitive id="web" class="ocf" provider="test" type="Agent"><utilization id="web-load"><nvpair id="web-load-cpu" name="cpu" value="2"/></utilization></primitive>
+    </resources>
+    <constraints>
+    </constraints>
+  </configuration>
+  <status>
+    <node_state id="alpha" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="alpha">
+        <lrm_resources>
+          <lrm_resource id="db" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="db_start_0" operation_key="db_start_0" operation="start" transition-key="1:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" transition-magic="0:0;1:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" call-id="1" rc-code="0" op-status="0" interval="0" last-rc-change="1001" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="web" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="web_monitor_0" operation_key="web_monitor_0" operation="monitor" transition-key="2:1:7:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" transition-magic="0:7;2:1:7:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" call-id="2" rc-code="7" op-status="0" interval="0" last-rc-change="1002" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <node_state id="beta" uname="beta" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="beta">
+        <lrm_resources>
+          <lrm_resource id="db" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="db_start_0" operation_key="db_start_0" operation="start" transition-key="1:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" transition-magic="0:0;1:1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" call-id="1" rc-code="0" op-status="0" interval="0" last-rc-change="1001" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="web" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="web_monitor_0" operation_key="web_monitor_0" operation="monitor" transition-key="2:1:7:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" transition-magic="0:7;2:1:7:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" call-id="2" rc-code="7" op-status="0" interval="0" last-rc-change="1002" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+  </status>
+</cib>
