@@ -15,6 +15,7 @@ systole_core_library(crmd_core
     dispatch.cc
     handover.cc
     image.cc
+    late_refresh.cc
     node_changes.cc
     node_events.cc
     renumbering.cc

@@ -4,6 +4,7 @@
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/attributes/node_lifecycle.h"
 #include "crmd/core/calls.h"
+#include "crmd/core/late_refresh.h"
 #include "crmd/core/membership/condemnation.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/naming.h"
@@ -72,6 +73,7 @@ struct Applier {
       shut_down_condemned(state.attribute_context(), m);
   }
   void operator()(const message::Resource& m) const {
+    keep_own_records(state);
     if (const auto asked = on_resource(state.operation_context(), sender, m))
       state.questions[m.token] = {*asked, m.request};
   }

@@ -4,6 +4,7 @@
 
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/attributes/node_lifecycle.h"
+#include "crmd/core/late_refresh.h"
 #include "crmd/core/membership/member_states.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/pending_nodes.h"
@@ -88,6 +89,7 @@ void handle_leave(ControllerState& state, NodeNumber sender, const message::Leav
     // The group waits until the node has left Corosync, not only until its controller has ended.
     if (state.agreement.level >= 4) return;
   }
+  if (is_valid && message.target == state.self()) restore_own_records(state);
   on_leave_order(state.membership_context(), sender, message);
 }
 

@@ -77,6 +77,26 @@ TEST_F(UnknownState, OfOneResource_DoesNotDelayAnUnrelatedStop) {
   EXPECT_EQ(finished_, Names{"stop web node3"});
 }
 
+TEST_F(UnknownState, OfAnUnmanagedResource_IsKnownAgainWhenItsNodeLeavesBeforeTheProbe) {
+  configure(primitive("web"), prefer("web", 2));
+  set_attribute("node2", "maintenance", "true");
+  group_.handle(2, event::ShutdownRequested{});
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kCollected, 0}});
+  group_.pass(std::chrono::seconds(1));
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kPlan, 0}});
+  const effect::Plan request = group_.effects<effect::Plan>(1).back();
+  const auto snapshot = cib_model::read_snapshot(group_[1].document().root(), {.now = request.now});
+  // The order to leave is planned before the refresh, and delivered after it.
+  group_.hold_messages();
+  erase_history("web", "node2");
+  group_.handle(1, event::PlanReady{request.id, policy::plan(*snapshot).graph});
+  group_.release_messages();
+  ASSERT_FALSE(group_.effects<effect::Exit>(2).empty());
+  const xml::Element last = xml::find(group_.node_state(1, 2), "lrm_rsc_op", "web_last_0");
+  ASSERT_TRUE(last);
+  EXPECT_EQ(last.attribute("operation"), "start");
+}
+
 TEST_F(UnknownState, DependentOfAPromotion_WaitsForTheOneThatFollowsARestart) {
   const std::string clone =
       base::cat("<clone id='all'>", meta("promotable"), primitive("db"), "</clone>");

@@ -1,0 +1,54 @@
+#include "crmd/core/late_refresh.h"
+
+#include <string>
+#include <utility>
+
+#include "crmd/core/operations/history.h"
+#include "crmd/core/operations/history_entry.h"
+#include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_names.h"
+#include "crmd/core/replication/node_state.h"
+
+namespace systole::crmd {
+namespace {
+
+bool has_any_result(xml::Element lrm_resource) {
+  for (const xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
+    if (!is_pending(entry)) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+void keep_own_records(ControllerState& state) {
+  if (!state.shutdown.wished) return;
+  const xml::Element records = recorded_resources(state.replica, node_id(state.self()));
+  if (!records) return;
+  for (const xml::Element record : records.children("lrm_resource")) {
+    const std::string id(record.id());
+    if (is_recorded_as_active(record)) {
+      state.shutdown.kept_records[id] = xml::Document::copy_of(record).compact();
+    } else if (has_any_result(record)) {
+      state.shutdown.kept_records.erase(id);
+    }
+  }
+}
+
+void restore_own_records(ControllerState& state) {
+  const std::string self = node_id(state.self());
+  const xml::Document status = xml::Document::create("status");
+  xml::Element entry = status.root().append("node_state");
+  entry.set_attribute("id", self);
+  xml::Element lrm = entry.append("lrm");
+  lrm.set_attribute("id", self);
+  xml::Element records = lrm.append("lrm_resources");
+  for (const auto& [id, text] : std::exchange(state.shutdown.kept_records, {})) {
+    const xml::Element current = recorded_resource(state.replica, self, id);
+    if (current && has_any_result(current)) continue;
+    if (const auto kept = xml::Document::parse(text)) records.append_copy(kept->root());
+  }
+  if (records.first_child()) request_status_change(state.operation_context(), status);
+}
+
+}  // namespace systole::crmd

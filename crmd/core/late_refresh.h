@@ -1,0 +1,16 @@
+#pragma once
+
+#include "crmd/core/state.h"
+
+/// A node may get its order to leave between a refresh and the probe that follows it. It leaves its
+/// unmanaged resources running, and without their records they would be started elsewhere too.
+namespace systole::crmd {
+
+/// Call it before a request erases records. A node that shuts down keeps those of its active
+/// resources.
+void keep_own_records(ControllerState& state);
+
+/// Asks the group to store the kept records again, unless a result has replaced them.
+void restore_own_records(ControllerState& state);
+
+}  // namespace systole::crmd
