@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string_view>
 
@@ -28,23 +29,31 @@ inline Activity activity_after(xml::Element entry) {
   return operation == "promote" ? Activity::kPromoted : Activity::kActive;
 }
 
+/// How a stop or demotion without a result counts.
+enum class Pending : std::uint8_t { kIgnored, kDone };
+
 /// By the newest result in an `lrm_resource`.
-inline Activity activity_of(xml::Element lrm_resource) {
+inline Activity activity_of(xml::Element lrm_resource, Pending pending = Pending::kIgnored) {
+  bool demotes = false;
   xml::Element newest;
   std::int64_t newest_call = -1;
   for (const xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
     const std::int64_t call =
         base::parse_integer<std::int64_t>(entry.attribute_or("call-id", "")).value_or(-1);
-    // A pending operation has replaced the result of the start or the promotion before it.
+    // A pending operation has replaced the result of the operation before it.
     const std::string_view operation = call < 0 ? entry.attribute_or("operation", "") : "";
-    if (operation == "demote") return Activity::kPromoted;
+    if (pending == Pending::kDone && operation == "stop") return Activity::kInactive;
+    if (operation == "start") return Activity::kInactive;
+    demotes = demotes || operation == "demote";
+    if (demotes && pending == Pending::kIgnored) return Activity::kPromoted;
     if (operation == "stop" || operation == "promote") return Activity::kActive;
     if (call > newest_call) {
       newest = entry;
       newest_call = call;
     }
   }
-  return newest ? activity_after(newest) : Activity::kInactive;
+  if (!newest) return demotes ? Activity::kActive : Activity::kInactive;
+  return std::min(activity_after(newest), demotes ? Activity::kActive : Activity::kPromoted);
 }
 
 }  // namespace systole::history

@@ -87,8 +87,13 @@ base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tr
     }
   };
   EventId last;
+  EventId before_last;
   const auto read = read_in_order(source, now, [&](const Event& event) {
-    if (last != EventId() && event.previous != last) chain_broken_at = event.time;
+    // No event is linked to a decision or a fencing, so the next one has the same link.
+    const bool follows =
+        event.previous != EventId() && (event.previous == last || event.previous == before_last);
+    if (last != EventId() && !follows) chain_broken_at = event.time;
+    before_last = event.previous;
     pass_gaps(event.time);
     tracker.add(event);
     last = event.id;

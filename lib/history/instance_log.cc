@@ -14,6 +14,8 @@ using Guess = Doubt::Guess;
 constexpr Milliseconds kShortestDoubt = std::chrono::seconds(1);
 /// An older order has been withdrawn, or its result would have been recorded.
 constexpr Milliseconds kLongestStop = std::chrono::minutes(10);
+/// A node that seemed to have been working may turn out to have rebooted within this time.
+constexpr Milliseconds kProbation = std::chrono::minutes(1);
 
 Guess guess_of(const std::optional<Doubt>& doubt) {
   return doubt ? doubt->guess : Guess::kRunning;
@@ -51,12 +53,18 @@ void InstanceLog::note_start(Time time) {
 }
 
 void InstanceLog::started(const Occasion& begin, Time time) {
-  if (doubt_of(begin.node) != nullptr) is_gone(begin, true);
-  instances_.try_emplace(begin.node, Instance{time}).first->second.stop_ordered_at.reset();
+  const auto entry = instances_.find(begin.node);
+  if (entry != instances_.end() && (entry->second.doubt || entry->second.stop_ordered_at)) {
+    is_gone(begin, true);
+  }
+  instances_.try_emplace(begin.node, Instance{time});
 }
 
 void InstanceLog::found(const std::string& node, Time time, Time unseen_since) {
-  if (!known_since_) return presume(node);
+  if (!known_since_) {
+    if (added_at_ == kEarliest) return presume(node);
+    known_since_ = unseen_since = time;
+  }
   const auto [entry, is_news] = instances_.try_emplace(node, Instance{time});
   Instance& instance = entry->second;
   if (is_news) {
@@ -79,6 +87,7 @@ void InstanceLog::found(const std::string& node, Time time, Time unseen_since) {
   }
   if (guess_of(instance.doubt) != Guess::kRunning) instance.since = time;
   instance.doubt.reset();
+  instance.vouched.reset();
 }
 
 void InstanceLog::ended(const Occasion& occasion, bool planned, Time reported_at) {
@@ -108,7 +117,10 @@ void InstanceLog::is_gone(const Occasion& occasion, bool certain) {
 void InstanceLog::presume(const std::string& node) {
   if (complete_ || absences_.contains(node)) return;
   if (!known_since_) known_since_ = added_at_;
-  instances_.try_emplace(node, Instance{*known_since_});
+  Instance instance{*known_since_};
+  // The resource is younger than the history, so the record of its start is missing.
+  if (added_at_ != kEarliest && !node.empty()) instance.doubt = Doubt{.since = instance.since};
+  instances_.try_emplace(node, instance);
 }
 
 void InstanceLog::note_others(bool exist, Time time) {
@@ -128,6 +140,9 @@ void InstanceLog::doubt(const std::string& node, Doubt doubt) {
   const auto entry = instances_.find(node);
   if (entry == instances_.end()) return;
   Instance& instance = entry->second;
+  if (instance.vouched && doubt.since - instance.vouched->end < kProbation) {
+    doubt.since = std::min(doubt.since, instance.vouched->begin);
+  }
   doubt.since = sure_until(doubt.since, instance.stop_ordered_at);
   if (!instance.doubt || instance.doubt->guess == Guess::kRunning) {
     instance.doubt = doubt;
@@ -144,12 +159,13 @@ void InstanceLog::doubt(const std::string& node, Doubt doubt) {
   }
 }
 
-void InstanceLog::vouch(const std::string& node, bool quorate) {
+void InstanceLog::vouch(const std::string& node, bool quorate, Time time) {
   const auto entry = instances_.find(node);
   if (entry == instances_.end()) return;
   std::optional<Doubt>& doubt = entry->second.doubt;
   if (!doubt || doubt->reason != Doubt::Reason::kUnreachable) return;
   if (doubt->guess == Guess::kUnknown) {
+    entry->second.vouched = Period{doubt->since, time};
     doubt.reset();
   } else if (quorate) {
     // Both partitions have quorum. If this one is fenced, the other one was right.

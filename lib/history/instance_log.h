@@ -76,7 +76,7 @@ class InstanceLog {
 
   void doubt(const std::string& node, Doubt doubt);
   /// The node has been working in a partition of its own.
-  void vouch(const std::string& node, bool quorate);
+  void vouch(const std::string& node, bool quorate, Time time);
   /// The node is in the partition with quorum again.
   void note_back(const std::string& node, Time time);
 
@@ -100,6 +100,7 @@ class InstanceLog {
     Time since{};
     std::optional<Doubt> doubt{};
     std::optional<Time> stop_ordered_at{};
+    std::optional<Period> vouched{};  ///< the last doubt that only its node's membership has ended
   };
   struct End {
     Occasion occasion;

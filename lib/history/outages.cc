@@ -41,6 +41,22 @@ bool shows_stopped(const Action& action) {
   return action.operation == "monitor" && exits_with(action, model::ExitCode::kNotRunning);
 }
 
+/// The agent has not said that it failed, for example because nobody got its result.
+bool lacks_result(const Action& action) {
+  return action.status == static_cast<int>(model::ExecutionStatus::kError);
+}
+
+bool times_out(const Action& action) {
+  return action.status == static_cast<int>(model::ExecutionStatus::kTimedOut);
+}
+
+/// Whether the service is likely to run after this failure, until the recovery stops it.
+bool may_survive(const Action& action) {
+  const bool leaves_it_running =
+      action.operation == "promote" || action.operation.starts_with("reload");
+  return action.operation == "migrate_to" || (leaves_it_running && lacks_result(action));
+}
+
 /// What the status of `cib` shows on the nodes that are online: by node, then by resource.
 std::map<std::string, std::map<std::string, Activity>> activities_in(xml::Element cib) {
   std::map<std::string, std::map<std::string, Activity>> activities;
@@ -54,7 +70,7 @@ std::map<std::string, std::map<std::string, Activity>> activities_in(xml::Elemen
     if (!resources) continue;
     for (const xml::Element resource : resources.children("lrm_resource")) {
       if (resource.attribute("class") != "stonith") {
-        on_node.emplace(resource.id(), activity_of(resource));
+        on_node.emplace(resource.id(), activity_of(resource, Pending::kDone));
       }
     }
   }
@@ -100,7 +116,7 @@ void OutageTracker::add(const Event& event) {
 
 void OutageTracker::add_node_change(const Event& event, const NodeChange& change) {
   using Kind = NodeChange::Kind;
-  if (nodes_.is_out_of_place(change)) return;
+  if (nodes_.is_out_of_place(change)) return nodes_.suspect_partners(change.node);
   if (change.membership != EventId()) nodes_[change.node].is_remote = false;
   if (change.kind == Kind::kJoined) {
     add_join(event, change);
@@ -114,13 +130,11 @@ void OutageTracker::add_node_change(const Event& event, const NodeChange& change
     doubt_node(change.node, {event.id, event.time});
   }
   for (const std::string& member : change.members) {
-    const bool vouches = nodes_.vouches_for(change, member);
-    for (auto& [subject, log] : services_) {
-      if (vouches) log.instances().vouch(member, change.quorate);
-      if (change.quorate && change.kind == Kind::kJoined) {
-        log.instances().note_back(member, event.time);
-      }
+    if (nodes_.vouches_for(change, member)) {
+      unsettled_members_[member] = {event.time, change.quorate, true};
     }
+    if (!change.quorate || change.kind != Kind::kJoined) continue;
+    for (auto& [subject, log] : services_) log.instances().note_back(member, event.time);
   }
   if (change.kind == Kind::kJoined) note_members(change.members, change.quorate, event.time);
   nodes_.add(change, event.time);
@@ -131,25 +145,30 @@ void OutageTracker::add_node_change(const Event& event, const NodeChange& change
 
 void OutageTracker::note_life(const std::string& node, bool quorate) {
   if (nodes_[node].is_remote || !std::exchange(nodes_[node].is_sought, false)) return;
-  for (auto& [subject, log] : services_) log.instances().vouch(node, quorate);
+  for (auto& [subject, log] : services_) log.instances().vouch(node, quorate, nodes_[node].seen);
   for (const auto& [name, remote] : nodes_.all()) {
     if (remote.is_remote) follow_connection(name, nodes_[node].seen);
   }
 }
 
 void OutageTracker::note_members(const std::vector<std::string>& members, bool quorate, Time time) {
-  for (const std::string& member : members) unsettled_members_[member] = {time, quorate};
+  for (const std::string& name : members) {
+    Member& member = unsettled_members_[name];
+    member.seen = time;
+    member.quorate = quorate;
+  }
 }
 
 void OutageTracker::settle_members(Time time) {
   for (auto entry = unsettled_members_.begin(); entry != unsettled_members_.end();) {
-    const auto [seen, quorate] = entry->second;
+    const auto [seen, quorate, has_stayed] = entry->second;
     if (time - seen <= kMembershipTime) {
       ++entry;
       continue;
     }
     Sightings::Node& node = nodes_[entry->first];
     node.seen = std::max(node.seen, seen);
+    node.is_sought = node.is_sought || has_stayed;
     note_life(entry->first, quorate);
     entry = unsettled_members_.erase(entry);
   }
@@ -170,7 +189,11 @@ void OutageTracker::add_join(const Event& event, const NodeChange& change) {
   for (const Subject& subject : hosted) {
     InstanceLog& instances = service(subject).instances();
     if (instances.has_ended_since(change.node, event.time - kStatusAge)) continue;
-    instances.found(change.node, event.time, event.time);
+    if (node.is_remote && instances.doubt_of(change.node) != nullptr) {
+      reconnect(subject, change.node, event.time);
+    } else {
+      instances.found(change.node, event.time, event.time);
+    }
   }
   // What the node does not report has ended with a reboot, or will be found by a probe.
   for (auto& [subject, log] : services_) {
@@ -187,11 +210,11 @@ void OutageTracker::add_loss(const Event& event, const NodeChange& change) {
   const bool works = nodes_.works_elsewhere(change);
   presume_hosted(change, failed_at);
   // A partition without quorum cannot tell whether the other nodes are down, or it is cut off.
-  doubt_node(change.node, {event.id, failed_at, failed_at,
+  doubt_node(change.node, {event.id, last_sure_of(change.node, failed_at), failed_at,
                            change.quorate ? Doubt::Guess::kEnded : Doubt::Guess::kUnknown,
                            Doubt::Reason::kUnreachable});
   for (auto& [subject, log] : services_) {
-    if (works) log.instances().vouch(change.node, nodes_[change.node].is_quorate);
+    if (works) log.instances().vouch(change.node, nodes_[change.node].is_quorate, event.time);
   }
   for (const auto& [subject, expectation] : expected_) {
     if (!works && expectation.node == change.node) {
@@ -207,7 +230,10 @@ void OutageTracker::add_fencing(const Event& event, const NodeChange& change) {
   presume_hosted(change, event.time);
   for (auto& [subject, log] : services_) {
     InstanceLog& instances = log.instances();
-    if (instances.doubt_of(change.node) == nullptr) {
+    const Doubt* before = instances.doubt_of(change.node);
+    // The instance may have been the last one, after a planned stop of the others.
+    if (before != nullptr) log.add(Turn::kFails, occasion);
+    if (before == nullptr) {
       instances.doubt(change.node, {event.id, node.is_watched() ? sure_until : node.seen});
     }
     instances.is_gone(occasion, true);
@@ -242,6 +268,7 @@ void OutageTracker::doubt_node(const std::string& node, const Doubt& doubt) {
 }
 
 Time OutageTracker::last_sure_of(const std::string& node, Time time) {
+  if (nodes_[node].suspect_if_seen == nodes_[node].seen) return std::min(time, nodes_[node].seen);
   if (!nodes_[node].is_remote || !services_.contains({node, false})) return time;
   const Time unnoticed = time - monitor_intervals_[node] - kConnectionTimeout;
   return std::min(time, std::max(unnoticed, nodes_[node].seen));
@@ -265,6 +292,37 @@ void OutageTracker::follow_connection(const std::string& node, Time time) {
   }
 }
 
+void OutageTracker::reconnect(const Subject& subject, const std::string& node, Time time) {
+  InstanceLog& instances = service(subject).instances();
+  const Doubt* doubt = instances.doubt_of(node);
+  if (doubt == nullptr) return;
+  const bool is_monitored = monitor_intervals_.contains(subject.first);
+  if (is_monitored && doubt->guess == Doubt::Guess::kUnknown)
+    return instances.note_back(node, time);
+  instances.found(node, time, time);
+  if (is_monitored) instances.doubt(node, {.since = time});
+}
+
+void OutageTracker::follow_connection(const Event& event, const Action& action) {
+  const std::string& node = action.resource;
+  if (action.failed || action.operation == "stop" || action.operation == "monitor") {
+    return follow_connection(node, event.time);
+  }
+  // After a start, the node joins and reports what it runs.
+  for (auto& [subject, log] : services_) {
+    if (action.operation == "migrate_to") {
+      log.instances().doubt(node, {{},
+                                   last_sure_of(node, event.time),
+                                   event.time,
+                                   Doubt::Guess::kUnknown,
+                                   Doubt::Reason::kConnection});
+    } else if (action.operation == "migrate_from") {
+      nodes_[node].is_sought = false;
+      reconnect(subject, node, event.time);
+    }
+  }
+}
+
 void OutageTracker::add_action(const Event& event, const Action& action) {
   if (action.fence_device || action.operation == "notify") return;
   Sightings::Node& node = nodes_[action.node];
@@ -273,8 +331,7 @@ void OutageTracker::add_action(const Event& event, const Action& action) {
   note_life(action.node, node.is_quorate);
   follow_migration(event, action);
   if (action.interval != Milliseconds()) monitor_intervals_[action.resource] = action.interval;
-  const bool starts = action.operation == "start" || action.operation == "promote";
-  if (starts) add_start(event, action);
+  if (action.operation == "start" || action.operation == "promote") add_start(event, action);
   for (const bool role : {false, true}) {
     const Subject subject{action.resource, role};
     const bool ends = action.failed || action.operation == "stop";
@@ -290,11 +347,8 @@ void OutageTracker::add_action(const Event& event, const Action& action) {
     }
   }
   if (action.failed && !shows_running(action)) add_failure(event, action);
-  // After the start of a connection, its node joins and reports what it runs.
   const auto remote = nodes_.all().find(action.resource);
-  if (remote != nodes_.all().end() && remote->second.is_remote && (!starts || action.failed)) {
-    follow_connection(action.resource, event.time);
-  }
+  if (remote != nodes_.all().end() && remote->second.is_remote) follow_connection(event, action);
 }
 
 void OutageTracker::follow_migration(const Event& event, const Action& action) {
@@ -338,12 +392,17 @@ void OutageTracker::add_end(const Subject& subject, const Event& event, const Ac
   const bool fails_to_start = action.operation == (subject.second ? "promote" : "start");
   if (!was_active && !services_.contains(subject)) return;
   InstanceLog& instances = service(subject).instances();
-  // A service goes on running while its migration fails.
-  const bool at_end = fails_to_start || action.operation == "migrate_to";
-  const Occasion occasion{action.node, event.id,
-                          at_end ? event.time : event.time - action.duration};
+  // A monitor that hangs, or whose result is lost, says nothing about the time in which it ran.
+  const bool hangs = action.operation == "monitor" && times_out(action);
+  const bool is_lost = hangs || (action.operation == "monitor" && lacks_result(action));
+  const Time began = event.time - action.duration;
+  const Occasion occasion{action.node, event.id, fails_to_start || is_lost ? event.time : began};
   if (was_active) instances.presume(action.node);
   if (!instances.known_since()) return;
+  if (!fails_to_start && may_survive(action)) {
+    return instances.doubt(action.node, {event.id, event.time});
+  }
+  if (hangs) instances.doubt(action.node, {.since = began});
   if (was_active || fails_to_start) instances.note_others(elsewhere, occasion.time);
   instances.ended(occasion, !action.failed && !recoveries_.contains(event.cause), event.time);
   if (was_active && !elsewhere) end_others(instances, {action.node, {}, event.time}, false);
@@ -367,6 +426,13 @@ void OutageTracker::add_failure(const Event& event, const Action& action) {
   const Occasion occasion{action.node, event.id, event.time};
   if (action.operation == "start" || action.operation == "promote") {
     service({action.resource, action.operation == "promote"}).add(Turn::kFails, occasion);
+  }
+  // A slow monitor may report only after the other instances have been stopped as planned.
+  for (const bool role : {false, true}) {
+    const bool was_active = role ? action.presence.promoted : action.presence.active;
+    if (was_active && action.operation == "monitor") {
+      service({action.resource, role}).add(Turn::kFails, occasion);
+    }
   }
   // What the same decision has yet to start may depend on this action.
   for (const auto& [subject, expectation] : expected_) {
@@ -392,10 +458,17 @@ void OutageTracker::add_decision(const Event& event, const Decision& decision) {
       if (known == services_.end() || step.blocked || !(stops || (role && demotes))) continue;
       known->second.instances().expect_stop(step.from, event.time);
     }
-    if (decision.recovery) continue;
-    if (step.verb == "Stop" && resource == step.subject) expected_.erase({resource, false});
+    if (!decision.recovery && step.verb == "Stop" && resource == step.subject) {
+      expected_.erase({resource, false});
+    }
     if (step.blocked || !(promotes || restarts || step.verb == "Start")) continue;
     const Expectation expectation{event.id, event.time, step.to.empty() ? step.from : step.to};
+    // A recovery does not replace the reason for which a planned start is waiting.
+    if (decision.recovery) {
+      expected_.try_emplace({resource, promotes}, expectation).first->second.node =
+          expectation.node;
+      continue;
+    }
     expected_[{resource, promotes}] = expectation;
     // The promotion that follows a start is left to a later decision.
     if (services_.contains({resource, true})) expected_[{resource, true}] = expectation;

@@ -38,11 +38,18 @@ class OutageTracker {
   const std::map<Subject, ServiceLog>& services() const { return services_; }
 
  private:
-  /// A start that a planned decision has ordered.
+  /// A start that a decision has ordered.
   struct Expectation {
     EventId decision;
     Time ordered_at{};
     std::string node;
+  };
+
+  /// A node in a change of members whose other events may still follow.
+  struct Member {
+    Time seen{};
+    bool quorate = false;
+    bool has_stayed = false;  ///< it saw another node leave
   };
 
   ServiceLog& service(const Subject& subject);
@@ -61,10 +68,15 @@ class OutageTracker {
   void settle_members(Time time);
   void presume_hosted(const NodeChange& change, Time time);
   void doubt_node(const std::string& node, const Doubt& doubt);
-  /// A remote node that seemed well until `time` may have failed since its last monitor.
+  /// A node that seemed well until `time` may have failed earlier, as a remote node may have since
+  /// its last monitor.
   Time last_sure_of(const std::string& node, Time time);
   /// What runs on a remote node is known only while its connection runs.
   void follow_connection(const std::string& node, Time time);
+  /// `action` is an operation of a connection.
+  void follow_connection(const Event& event, const Action& action);
+  /// The status of a remote node is as old as its last connection, so only a monitor ends a doubt.
+  void reconnect(const Subject& subject, const std::string& node, Time time);
 
   void add_action(const Event& event, const Action& action);
   void add_start(const Event& event, const Action& action);
@@ -84,8 +96,8 @@ class OutageTracker {
   std::unordered_set<EventId> recoveries_;  ///< decisions that followed a failure
   std::map<Subject, Expectation> expected_;
   std::map<std::string, Time> additions_;
-  std::map<std::string, DecisionStep> migrations_;                  ///< the latest of each resource
-  std::map<std::string, std::pair<Time, bool>> unsettled_members_;  ///< with the quorum
+  std::map<std::string, DecisionStep> migrations_;  ///< the latest of each resource
+  std::map<std::string, Member> unsettled_members_;
 };
 
 }  // namespace systole::history

@@ -9,6 +9,9 @@ namespace {
 
 using Turn = ServiceLog::Turn;
 
+/// A resource that is deleted after a failure and added again within this time is being repaired.
+constexpr Milliseconds kLongestRepair = std::chrono::minutes(10);
+
 /// Divides downtimes into planned and unplanned outages. It takes everything in the order of time.
 class OutageList {
  public:
@@ -16,6 +19,7 @@ class OutageList {
 
   void go_down(const Occasion& occasion, bool planned) {
     is_down_ = true;
+    has_failed_ = !planned;
     begin(occasion, planned);
   }
 
@@ -120,7 +124,8 @@ class OutageList {
       last->given_up = false;
       last->end.reset();
     } else if (is_down_) {
-      begin({{}, occasion.event, occasion.time}, true);
+      begin({{}, occasion.event, occasion.time},
+            !has_failed_ || occasion.time - since > kLongestRepair);
     }
   }
 
@@ -129,6 +134,7 @@ class OutageList {
   std::vector<Period> deleted_;
   std::optional<Occasion> threat_;  ///< of Turn::kMayFail
   bool is_down_ = false;
+  bool has_failed_ = false;  ///< the current downtime began with a failure
   std::set<std::string> disablers_;
   bool disabled_after_failure_ = false;
 };

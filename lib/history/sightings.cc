@@ -46,6 +46,12 @@ bool Sightings::is_out_of_place(const NodeChange& change) {
          !node.partition.empty() && change.members.size() == 1;
 }
 
+void Sightings::suspect_partners(const std::string& node) {
+  for (const std::string& name : nodes_[node].partition) {
+    nodes_[name].suspect_if_seen = nodes_[name].seen;
+  }
+}
+
 bool Sightings::works_elsewhere(const NodeChange& change) {
   const std::vector<std::string>& partition = nodes_[change.node].partition;
   return !partition.empty() && !change.members.empty() &&

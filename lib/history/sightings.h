@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,8 @@ class Sightings {
     bool is_sought = false;   ///< its services are in doubt until it shows that it works
     std::vector<std::string> partition{};  ///< empty if that is not known
     std::vector<std::string> lost_by{};    ///< the partition that has lost it, until it joins
+    /// While `seen` has this value, the node may be gone although nobody has reported that.
+    std::optional<Time> suspect_if_seen{};
 
     /// Whether another node would report its loss at once.
     bool is_watched() const { return is_quorate && !is_missing && partition.size() != 1; }
@@ -37,6 +40,8 @@ class Sightings {
 
   /// A node that starts alone is linked to no other event, so its clock may put that anywhere.
   bool is_out_of_place(const NodeChange& change);
+  /// The node has started alone. If that event is in its place after all, its partners are gone.
+  void suspect_partners(const std::string& node);
   /// Whether the node that `change` has lost is known to work in another partition.
   bool works_elsewhere(const NodeChange& change);
   /// Whether `change` shows that its member has been working. One that it has lost is only back.

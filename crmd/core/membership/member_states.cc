@@ -127,7 +127,7 @@ void show_members(const MembershipContext& state, Cause cause) {
         history::NodeChange{.kind = kind,
                             .node = node_name(state.replica, node),
                             .quorate = state.replica.quorate,
-                            .resources = hosted_resources(state.replica, node_id(node))});
+                            .resources = hosted_resources(state.replica, node_id(node), kind)});
   }
   show_quorum(state, !changes.empty());
   show_coordinator(state);

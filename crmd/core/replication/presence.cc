@@ -10,6 +10,7 @@ namespace {
 
 using history::Activity;
 using history::activity_of;
+using history::Pending;
 
 /// The `lrm_resources` of the online nodes other than `node_id`. For a partition without quorum,
 /// the nodes that it has lost are more likely the ones that go on running.
@@ -30,8 +31,8 @@ void add_elsewhere(history::Presence& presence, xml::Element lrm_resource) {
   presence.promoted_elsewhere = presence.promoted_elsewhere || activity == Activity::kPromoted;
 }
 
-history::Presence own_presence(xml::Element lrm_resource) {
-  const Activity activity = lrm_resource ? activity_of(lrm_resource) : Activity::kInactive;
+history::Presence own_presence(xml::Element lrm_resource, Pending pending) {
+  const Activity activity = lrm_resource ? activity_of(lrm_resource, pending) : Activity::kInactive;
   return {.active = activity != Activity::kInactive, .promoted = activity == Activity::kPromoted};
 }
 
@@ -39,7 +40,8 @@ history::Presence own_presence(xml::Element lrm_resource) {
 
 history::Presence presence_of(const Replica& replica, std::string_view node_id,
                               std::string_view resource) {
-  history::Presence presence = own_presence(recorded_resource(replica, node_id, resource));
+  history::Presence presence =
+      own_presence(recorded_resource(replica, node_id, resource), Pending::kIgnored);
   for (const xml::Element list : resources_elsewhere(replica, node_id)) {
     if (const xml::Element other = list.first_child("lrm_resource", resource)) {
       add_elsewhere(presence, other);
@@ -49,13 +51,17 @@ history::Presence presence_of(const Replica& replica, std::string_view node_id,
 }
 
 std::vector<history::HostedResource> hosted_resources(const Replica& replica,
-                                                      std::string_view node_id) {
+                                                      std::string_view node_id,
+                                                      history::NodeChange::Kind kind) {
+  // What a node is stopping when it joins is down already, and may have failed long before.
+  const Pending pending =
+      kind == history::NodeChange::Kind::kJoined ? Pending::kDone : Pending::kIgnored;
   std::vector<history::HostedResource> hosted;
   const xml::Element own = recorded_resources(replica, node_id);
   if (!own) return hosted;
   std::unordered_map<std::string_view, std::size_t> positions;
   for (const xml::Element resource : own.children("lrm_resource")) {
-    const history::Presence presence = own_presence(resource);
+    const history::Presence presence = own_presence(resource, pending);
     if (!presence.active || resource.attribute("class") == "stonith") continue;
     positions.emplace(resource.id(), hosted.size());
     hosted.push_back({std::string(resource.id()), presence});

@@ -14,8 +14,9 @@ namespace systole::crmd {
 history::Presence presence_of(const Replica& replica, std::string_view node_id,
                               std::string_view resource);
 
-/// The resources that are active on a node, without fence devices.
+/// The resources that are active on a node at a change of that kind, without fence devices.
 std::vector<history::HostedResource> hosted_resources(const Replica& replica,
-                                                      std::string_view node_id);
+                                                      std::string_view node_id,
+                                                      history::NodeChange::Kind kind);
 
 }  // namespace systole::crmd

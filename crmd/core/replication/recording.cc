@@ -91,24 +91,26 @@ void record_connection(const ReplicaContext& state, const message::Result& messa
   const bool failed = is_failure(message.result);
   const bool lost = failed && is_recurring(operation);
   if (!lost && (failed || operation.task != "start")) return;
-  NodeChange change{.kind = lost ? NodeChange::Kind::kLost : NodeChange::Kind::kJoined,
+  const NodeChange::Kind kind = lost ? NodeChange::Kind::kLost : NodeChange::Kind::kJoined;
+  NodeChange change{.kind = kind,
                     .node = operation.resource,
                     .quorate = state.replica.quorate,
                     .detection = lost ? message.result.exec_time : Milliseconds::zero(),
-                    .resources = hosted_resources(state.replica, operation.resource)};
+                    .resources = hosted_resources(state.replica, operation.resource, kind)};
   state.out.push_back(effect::Record{{event_id(base::cat("connection ", action.value())),
                                       time_of(message.now), action, std::move(change)}});
 }
 
 effect::Record fenced_record(const Replica& replica, const message::Fenced& message) {
-  return {{event_id(base::cat("fenced ", message.target, " ", message.now.wall.count())),
-           time_of(message.now),
-           {},
-           NodeChange{.kind = NodeChange::Kind::kFenced,
-                      .node = message.target,
-                      .quorate = replica.quorate,
-                      .resources =
-                          hosted_resources(replica, attribute_node_id(replica, message.target))}}};
+  return {
+      {event_id(base::cat("fenced ", message.target, " ", message.now.wall.count())),
+       time_of(message.now),
+       {},
+       NodeChange{.kind = NodeChange::Kind::kFenced,
+                  .node = message.target,
+                  .quorate = replica.quorate,
+                  .resources = hosted_resources(replica, attribute_node_id(replica, message.target),
+                                                NodeChange::Kind::kFenced)}}};
 }
 
 effect::Record change_record(const message::CibChange& message, const cib::Request& request,

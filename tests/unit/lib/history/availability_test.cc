@@ -4,6 +4,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/history/event_order.h"
+#include "lib/model/execution.h"
 #include "tests/unit/lib/history/timeline.h"
 
 namespace systole::history::testing {
@@ -256,10 +257,10 @@ TEST_F(HistoryOfACluster, EndsAnOutage_WhenTheResourceIsDeletedOrItsGroupDisable
   EXPECT_EQ(row("app").unplanned, Milliseconds(30'000));
 }
 
-TEST_F(HistoryOfACluster, CountsAServiceThatAlreadyRuns_FromItsAddition) {
+TEST_F(HistoryOfACluster, CountsAServiceThatAlreadyRuns_FromItsFirstProbe) {
   edit(70'000, "resources", {R"(+ <primitive id="web"/>)"});
   probe(70'100, "web", "node1", true);
-  EXPECT_EQ(row("web").observed, Milliseconds(30'000));
+  EXPECT_EQ(row("web").observed, Milliseconds(29'900));
 }
 
 TEST_F(HistoryOfACluster, BelievesANode_ThatActsAfterOnlyAMinorityHasLostIt) {
@@ -277,6 +278,18 @@ TEST_F(HistoryOfACluster, DoesNotKnowOfAMigratingService_WhoseSourceIsLost) {
   add(20'000, action("migrate_from", "web", "node1"));
   EXPECT_EQ(row("web").outages, 0U);
   EXPECT_EQ(row("web").unknown, Milliseconds(10'000));
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowOfAService_WhileItsMonitorHangs) {
+  start(0, "web", "node1");
+  Action monitor = action("monitor", "web", "node1", kOnlyInstance);
+  monitor.failed = true;
+  monitor.status = static_cast<int>(model::ExecutionStatus::kTimedOut);
+  monitor.duration = Milliseconds(15'000);
+  add(20'000, monitor);
+  start(21'000, "web", "node2");
+  EXPECT_EQ(row("web").unknown, Milliseconds(15'000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(1000));
 }
 
 TEST_F(HistoryOfACluster, HasARowForAGroup_WhichIsDownWhileAnyMemberIs) {
@@ -353,6 +366,67 @@ TEST_F(HistoryOfACluster, NamesTheMemberAndTheNode_ThatAChangeConcerns) {
                                    StartsWith("ann set standby=on for node node2 ->")));
   EXPECT_THAT(report({.view = View::kEvents, .resource = "", .node = "node2"}).events,
               ::testing::Contains(::testing::Field(&Event::id, standby)));
+}
+
+TEST_F(HistoryOfACluster, HasNoUptime_ForALostNodeThatReturnsWhileAnotherOneLeaves) {
+  start(0, "web", "node1");
+  change(12'000, Kind::kLost, "node1", false, {"node2"}, {{"web", kOnlyInstance}});
+  change(14'000, Kind::kJoined, "node4", false, {"node2", "node4"});
+  change(30'000, Kind::kLost, "node2", false, {"node1", "node4"});
+  change(30'001, Kind::kJoined, "node1", false, {"node1", "node4"});
+  probe(30'100, "web", "node1", false);
+  EXPECT_EQ(row("web").unplanned, Milliseconds(90'000));
+}
+
+TEST_F(HistoryOfACluster, HasNoUptime_ForALostNodeThatIsAMemberShortlyBeforeItJoins) {
+  start(0, "web", "node2");
+  change(12'000, Kind::kLost, "node2", false, {"node1"}, {{"web", kOnlyInstance}});
+  add(30'000, QuorumChange{true, {"node1", "node2"}});
+  change(30'500, Kind::kJoined, "node2", true, {"node1", "node2"});
+  probe(30'600, "web", "node2", false);
+  EXPECT_EQ(row("web").observed - row("web").unplanned, Milliseconds(10'000));
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowTheTimeAfterAFailedMigration) {
+  start(0, "web", "node1");
+  Action failed = action("migrate_to", "web", "node1", kOnlyInstance);
+  failed.failed = true;
+  add(10'000, failed);
+  add(20'100, action("stop", "web", "node1", kOnlyInstance));
+  start(25'000, "web", "node2");
+  EXPECT_EQ(row("web").unknown, Milliseconds(10'000));
+  EXPECT_EQ(row("web").observed, Milliseconds(90'000));
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowTheTimeOfARestart_WhoseStopHasNoResult) {
+  start(0, "web", "node1");
+  add(10'000, Decision{.dc = "node1", .steps = {{"Restart", "web", "node1", "node1", ""}}});
+  start(20'100, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(10'000));
+}
+
+TEST_F(HistoryOfACluster, WaitsForAMonitorOnARemoteNode_AfterItsConnectionHasMoved) {
+  Action monitor = action("monitor", "web", "far");
+  monitor.interval = std::chrono::seconds(10);
+  start(0, "far", "node1");
+  add(0, NodeChange{Kind::kJoined, "far", true});
+  start(1000, "web", "far");
+  add(1000, monitor);
+  add(20'000, action("migrate_to", "far", "node1"));
+  add(20'100, action("migrate_from", "far", "node2"));
+  EXPECT_EQ(row("web").unknown, Milliseconds(99'000));
+  add(20'500, monitor);
+  EXPECT_EQ(row("web").unknown, Milliseconds(500));
+}
+
+TEST_F(HistoryOfACluster, GoesOnWithAnUnplannedOutage_WhenAFailedResourceIsAddedAgain) {
+  start(0, "web", "node1");
+  fail(10'100, "monitor", "web", "node1");
+  edit(20'000, "resources/primitive[@id='web']", {R"(- <primitive id="web"/>)"});
+  edit(25'000, "resources/primitive[@id='web']", {R"(+ <primitive id="web"/>)"});
+  start(30'000, "web", "node1");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(15'000));
+  EXPECT_EQ(row("web").planned, Milliseconds(0));
 }
 
 TEST_F(HistoryOfACluster, HasNoIncident_ForANodeThatStartsAlone) {
