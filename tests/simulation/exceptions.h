@@ -30,16 +30,17 @@ enum class Exception : std::uint8_t {
   kTicketLost,
   kUnlinkedClocks,
   kUnrecorded,
+  kLateRecords,
 };
 
 /// In the order of the enumerators.
-inline constexpr std::array<std::string_view, 19> kExceptionNames = {
+inline constexpr std::array<std::string_view, 20> kExceptionNames = {
     "two-quorums",      "dc-without-quorum", "no-record",       "edited-order",
     "clone-instance",   "promotion-order",   "old-level",       "owed-work-lost",
     "probed-parameter", "demoted-parameter", "minority-worked", "renamed",
     "unseen-stop",      "unmanaged",         "migration-swap",  "unseen-addition",
-    "ticket-lost",      "unlinked-clocks",   "unrecorded"};
-static_assert(static_cast<std::size_t>(Exception::kUnrecorded) + 1 == kExceptionNames.size());
+    "ticket-lost",      "unlinked-clocks",   "unrecorded",      "late-records"};
+static_assert(static_cast<std::size_t>(Exception::kLateRecords) + 1 == kExceptionNames.size());
 
 using Exceptions = std::bitset<kExceptionNames.size()>;
 

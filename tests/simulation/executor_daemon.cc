@@ -28,6 +28,11 @@ void ExecutorDaemon::start() {
   if (counters_) records.emplace_back(*counters_);
   for (const auto& [key, record] : journal_) records.push_back(record);
   const std::vector<executor::RunId> runs = executor::restore(state_, records, now());
+  // As the real shell does, so that an operation that has ended does not come back.
+  std::erase_if(journal_, [&](const auto& entry) {
+    const auto* operation = std::get_if<executor::OperationRecord>(&entry.second);
+    return operation != nullptr && !state_.actions.contains(operation->call);
+  });
   std::erase_if(keepers_, [&](const auto& entry) {
     return entry.second.result && !state_.runs.contains(entry.first);
   });

@@ -92,6 +92,12 @@ class HistoryChecks {
   void show(const std::string& name, const Claims& claims,
             const std::vector<ServiceTruth::Change>& changes) const;
 
+  /// A controller that hangs records late, which can move the earlier events by as much.
+  bool is_within(Microseconds error, Microseconds bound) {
+    return error <= bound ||
+           world_.excuses(Exception::kLateRecords, error <= bound + truth_.hang_time());
+  }
+
   template <typename... Parts>
   void violate(const Parts&... parts) {
     if (!world_.excuses(Exception::kUnlinkedClocks, clocks_jumped_ && is_unlinked_)) {
@@ -227,7 +233,7 @@ void HistoryChecks::check_outage(const std::string& name, const Claims& claims, 
   const std::string what =
       base::cat(name, " was down from ", seconds_of(outage.begin), " to ", seconds_of(outage.end));
   // A result that is held up makes the whole operation seem later.
-  if (missed > kBound + overlap_of({outage}, truth_.delays()))
+  if (!is_within(missed, kBound + overlap_of({outage}, truth_.delays())))
     violate_unless_lost(outage.end, what, ", and ", seconds_of(missed),
                         " of that count as available");
   // An administrator may disable the service later, so only the beginning must be unplanned.
@@ -271,7 +277,7 @@ void HistoryChecks::check_service(const ServiceTruth::Subject& subject,
   for (const Spans* outages : {&claims.planned, &claims.unplanned}) {
     for (const Span& outage : *outages) {
       const Microseconds invented = overlap_of(outside({outage}, claims.unknown), surely_up);
-      if (invented <= kBound) continue;
+      if (is_within(invented, kBound)) continue;
       violate_unless_lost(outage.end, name, " counts as down from ", seconds_of(outage.begin),
                           " to ", seconds_of(outage.end), ", and ran for ", seconds_of(invented),
                           " of that");
@@ -281,7 +287,9 @@ void HistoryChecks::check_service(const ServiceTruth::Subject& subject,
   const auto log = tracker_.services().find(subject);
   const bool settled = log != tracker_.services().end() && log->second.instances().is_up() &&
                        !log->second.summary().is_deleted();
-  if (changes.back().state == TrueState::kUp && !settled) {
+  // The audit judges a deleted resource that still runs.
+  if (changes.back().state == TrueState::kUp && !settled &&
+      !layout_.lacks_resource(subject.first)) {
     violate_unless_lost(world_.now(), name,
                         " runs in the healed cluster, and the history does not know that");
   }

@@ -65,6 +65,8 @@ ServiceTruth::Change ServiceTruth::state_of(const Subject& subject, const std::v
 void ServiceTruth::follow() {
   const Microseconds now = at_.world.now();
   extend(delays_, is_delayed(), now);
+  const auto hangs = [](const auto& machine) { return machine->daemon().process().hangs(); };
+  extend(hangs_, std::ranges::any_of(at_.machines, hangs), now);
   bool changed = in_touch_.size() != at_.hosts.size();
   in_touch_.resize(at_.hosts.size());
   std::uint64_t service_changes = 0;
@@ -88,6 +90,12 @@ void ServiceTruth::follow() {
       }
     }
   }
+}
+
+Microseconds ServiceTruth::hang_time() const {
+  Microseconds sum{};
+  for (const Span& span : hangs_) sum += std::min(span.end, at_.world.now()) - span.begin;
+  return sum;
 }
 
 std::vector<ServiceTruth::Span> ServiceTruth::troubles(const std::string& host) const {

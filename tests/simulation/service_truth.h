@@ -40,6 +40,8 @@ class ServiceTruth {
   const std::map<Subject, std::vector<Change>>& changes() const { return changes_; }
   /// The times in which results could be held up: a daemon was dead or hung, or a ring was broken.
   const std::vector<Span>& delays() const { return delays_; }
+  /// For how long controllers have hung, in all.
+  Microseconds hang_time() const;
   /// The times in which the host was off, cut off from some node, or without a working controller.
   std::vector<Span> troubles(const std::string& host) const;
 
@@ -53,6 +55,7 @@ class ServiceTruth {
   Installation& at_;
   std::map<Subject, std::vector<Change>> changes_;
   std::vector<Span> delays_;
+  std::vector<Span> hangs_;
   std::map<std::string, std::vector<Span>> troubles_;
   std::uint64_t service_changes_ = 0;
   std::vector<bool> in_touch_;  ///< by host

@@ -140,6 +140,7 @@ Services::Run Services::begin(const executor::Operation& operation) {
     instance.active = true;
     instance.activated_at = world_.now();
     instance.counts_as_started = false;
+    instance.counts_as_promoted = false;
     instance.parameter = parameter_of(operation, "p");
   } else if (action == "promote" && instance.healthy) {
     instance.promoted = true;
