@@ -23,6 +23,7 @@ the releases of Debian on which it is tried: "12" (default), "13" and "testing".
     settle    false when the next step must not wait until the cluster has nothing left to do
     differs   why the answers may differ: a sentence, shown in the report. It holds for Debian 12 alone, unless it is
               given in `from_13` or `from_testing`
+    alone     why Debian's Pacemaker cannot do this step: only our answer is judged, and the report shows the reason
     from_13   { run = "...", exit = 1 }: values that replace the above on Debian 13 and testing, whose clients are newer
     from_testing   the same for testing alone
 """
@@ -57,6 +58,7 @@ class Step:
     drop: list = dataclasses.field(default_factory=list)
     settle: bool = True
     differs: str = ""
+    alone: str = ""
 
     @property
     def name(self):

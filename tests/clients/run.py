@@ -41,12 +41,14 @@ class Tally:
 
 def judge(step, flow, answers, comparable):
     """(verdict, text): "passed", "differs" or "failed" and why. `answers` maps a side's name to its answer."""
+    if step.alone:
+        answers = {name: answer for name, answer in answers.items() if name == "ours"}
     for name, answer in answers.items():
         wrong = compare.unexpected(answer, step) or (None if answer.settled else "the cluster did not settle")
         if wrong:
             return "failed", f"{name}: {wrong}\n{answer.out}{answer.err}".rstrip()
     if len(answers) < 2:
-        return "passed", ""
+        return ("differs" if step.alone else "passed"), ""
     ours, debians = (comparable(answers[name], step, flow) for name in ("ours", "debian"))
     if ours == debians:
         return "passed", ""
@@ -65,7 +67,7 @@ def run_flow(client, flow, running, arguments):
         if verdict == "passed":
             tally.passed += 1
         elif verdict == "differs":
-            tally.reasons.append((flow.name, step.name, step.differs))
+            tally.reasons.append((flow.name, step.name, step.alone or step.differs))
         else:
             tally.failed.append((flow.name, step.name, text))
         if verdict == "failed" or arguments.verbose:
