@@ -54,7 +54,8 @@ const std::vector<Judges>& judges() {
       const std::string theirs = base::cat(kTheirs, "/", schema.name, ".rng");
       if (!schema.has_grammar || !is_oracle(theirs)) continue;
       // Debian 12 judges the versions that it has.
-      if (kOtherOracle != nullptr && !is_newer_than_debian_12(schema.name)) continue;
+      const bool is_pacemaker_3 = is_oracle(kTheirs + "/pacemaker-4.0.rng");
+      if (is_pacemaker_3 && !is_newer_than_debian_12(schema.name)) continue;
       auto our_grammar = xml::Schema::load(base::cat(kOurs, "/", schema.name, ".rng"));
       auto their_grammar = xml::Schema::load(theirs);
       EXPECT_TRUE(our_grammar.ok() && their_grammar.ok()) << schema.name;
