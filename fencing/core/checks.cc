@@ -15,8 +15,6 @@ namespace {
 /// How long an agent's list counts.
 constexpr milliseconds kListLife{60000};
 constexpr milliseconds kCheckTimeout{60000};
-/// What a fence agent's status exits with when the target is switched off.
-constexpr int kStatusOff = 2;
 
 enum class Verdict { kYes, kNo, kAskList, kAskStatus };
 
@@ -227,8 +225,7 @@ void status_known(Context& context, std::uint64_t check, const std::string& devi
   const auto found = context.state.checks.find(check);
   if (found == context.state.checks.end()) return;
   found->second.waiting_for.erase(device);
-  const bool answered =
-      result.ok() || (result.status == ExecutionStatus::kError && result.rc == kStatusOff);
+  const bool answered = result.ok() || reports_off(result);
   if (answered) found->second.capable.push_back(device);
   finish_if_complete(context, check);
 }

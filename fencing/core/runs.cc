@@ -112,6 +112,18 @@ void note_monitor(Context& context, const Run& run, const ActionResult& result) 
   if (found != context.state.devices.end()) found->second.verified = result.ok();
 }
 
+/// A node that is off cannot fence us, so there is no race to decide. The device is still asked to
+/// fence it, because only that result counts.
+void skip_delay(Context& context, RunId id) {
+  const auto found = context.state.runs.find(id);
+  if (found == context.state.runs.end() || found->second.phase != Run::Phase::kDelayed) return;
+  context.log(base::LogLevel::kNotice,
+              cat("skipping the fence delay, because device '", found->second.device,
+                  "' reports that ", found->second.target, " is off"));
+  context.emit(CancelTimer{delay_timer(id)});
+  run_delay_over(context, id);
+}
+
 void deliver(Context& context, const Run& run, const ActionResult& result) {
   note_monitor(context, run, result);
   if (const auto* attempt = std::get_if<RunForAttempt>(&run.purpose)) {
@@ -123,6 +135,8 @@ void deliver(Context& context, const Run& run, const ActionResult& result) {
     context.emit(ExecReply{.token = client->token, .device = run.device, .result = result});
   } else if (const auto* status = std::get_if<RunForStatus>(&run.purpose)) {
     status_known(context, status->check, run.device, result);
+  } else if (const auto* delay = std::get_if<RunForDelay>(&run.purpose)) {
+    if (reports_off(result)) skip_delay(context, delay->delayed);
   } else {
     list_known(context, run.device, result);
   }
@@ -152,9 +166,33 @@ void enqueue(Context& context, RunId id) {
                                      .wait = time_before(context, found->second)}});
 }
 
+void drop_status_run(Context& context, RunId delayed) {
+  std::erase_if(context.state.runs, [&](const auto& item) {
+    const auto* purpose = std::get_if<RunForDelay>(&item.second.purpose);
+    if (purpose == nullptr || purpose->delayed != delayed) return false;
+    if (item.second.phase == Run::Phase::kRunning) context.emit(KillAgent{.run = item.first});
+    return true;
+  });
+}
+
+void start_status_run(Context& context, const Run& delayed, milliseconds timeout) {
+  const auto found = context.state.devices.find(delayed.device);
+  if (found == context.state.devices.end() || delayed.action == Action::kOn) return;
+  const Device& device = found->second.device;
+  if (is_watchdog(device) || !device.capabilities.known || !device.capabilities.status) return;
+  start_run(context, {.purpose = RunForDelay{delayed.id},
+                      .device = delayed.device,
+                      .action = Action::kStatus,
+                      .target = delayed.target,
+                      .timeout = timeout,
+                      .definition = delayed.definition});
+}
+
 void erase_runs(Context& context, const std::vector<RunId>& ids) {
   for (const RunId id : ids) {
+    drop_status_run(context, id);
     const auto found = context.state.runs.find(id);
+    if (found == context.state.runs.end()) continue;
     if (found->second.phase == Run::Phase::kRunning) context.emit(KillAgent{.run = id});
     if (found->second.phase == Run::Phase::kDelayed) context.emit(CancelTimer{delay_timer(id)});
     context.state.runs.erase(found);
@@ -181,15 +219,22 @@ void start_run(Context& context, RunOrder order) {
                 cat("waiting ", order.delay.count(), " ms before fencing with device '",
                     order.device, "'"));
     context.emit(ArmTimer{.timer = delay_timer(id), .after = order.delay});
+    start_status_run(context, context.state.runs.at(id), order.timeout);
     return;
   }
   enqueue(context, id);
+}
+
+bool reports_off(const ActionResult& result) {
+  constexpr int kStatusOff = 2;  // Of the fence agents' API.
+  return result.status == ExecutionStatus::kError && result.rc == kStatusOff;
 }
 
 void run_delay_over(Context& context, RunId run) {
   const auto found = context.state.runs.find(run);
   if (found == context.state.runs.end() || found->second.phase != Run::Phase::kDelayed) return;
   found->second.phase = Run::Phase::kQueued;
+  drop_status_run(context, run);
   enqueue(context, run);
 }
 
@@ -198,7 +243,8 @@ void agent_finished(Context& context, const AgentFinished& event) {
   if (found == context.state.runs.end()) return;
   Run& run = found->second;
   if (run.phase != Run::Phase::kRunning) return;
-  if (!event.result.ok()) {
+  const bool is_answer = run.action == Action::kStatus && reports_off(event.result);
+  if (!event.result.ok() && !is_answer) {
     context.log(base::LogLevel::kWarning, event.result.reason);
   }
   if (try_again(context, run, event.result)) {

@@ -21,11 +21,15 @@ struct RunOrder {
 /// Takes a run: waits for its delay and for a free place at the device (pcmk_action_limit), tries
 /// again after failures (pcmk_<action>_retries). Its end goes to whom the purpose names. A run that
 /// changes power goes before others, and takes the place of a monitor or list that is running,
-/// which starts over afterwards: nobody's recovery waits for a status check.
+/// which starts over afterwards: nobody's recovery waits for a status check. The delay ends early
+/// if the device reports that the target is off.
 void start_run(Context& context, RunOrder order);
 
 /// The shell's result of a run.
 void agent_finished(Context& context, const AgentFinished& event);
+
+/// Whether this result of the action status says that the target is off.
+bool reports_off(const ActionResult& result);
 
 /// The delay of a run is over.
 void run_delay_over(Context& context, RunId run);

@@ -36,7 +36,11 @@ struct RunForList {};  ///< refresh the device's list of targets
 struct RunForStatus {
   std::uint64_t check = 0;
 };
-using RunPurpose = std::variant<RunForAttempt, RunForClient, RunForList, RunForStatus>;
+/// Asks whether the target of a delayed run is off already.
+struct RunForDelay {
+  RunId delayed;
+};
+using RunPurpose = std::variant<RunForAttempt, RunForClient, RunForList, RunForStatus, RunForDelay>;
 
 /// An agent's run on this node, from asking for it to its result: delay, queue, tries.
 struct Run {

@@ -49,6 +49,7 @@ class Cluster : private Surroundings {
                        std::function<void(bool)> done) override {
     saboteur_.run_fence_agent(order, std::move(runs), std::move(done));
   }
+  bool has_power(const std::string& host) override { return at_.host(host).powered(); }
   void plan_requested(Machine& from, crmd::PlanId plan) override;
   void fencing_requested(Machine& from, const crmd::effect::Fence& order) override {
     at_.world.note_activity();

@@ -214,7 +214,11 @@ void FencerDaemon::run_agent(const fencing::RunAgent& order) {
   world_.after(order.timeout, [finish] {
     finish(fencing::failure(fencing::ExecutionStatus::kTimeout, "the agent timed out"));
   });
-  machine_.site().surroundings.run_fence_agent(order, runs, [finish](bool succeeded) {
+  machine_.site().surroundings.run_fence_agent(order, runs, [this, order, finish](bool succeeded) {
+    if (succeeded && order.action == fencing::Action::kStatus &&
+        !machine_.site().surroundings.has_power(order.input.at("plug"))) {
+      return finish({fencing::ExecutionStatus::kError, 2, "the target is off", ""});
+    }
     finish(succeeded ? fencing::success()
                      : fencing::failure(fencing::ExecutionStatus::kDone, "the device failed"));
   });

@@ -25,6 +25,8 @@ class Surroundings {
   virtual void run_fence_agent(const fencing::RunAgent& order, std::function<bool()> runs,
                                std::function<void(bool succeeded)> done) = 0;
 
+  virtual bool has_power(const std::string& host) = 0;
+
   virtual void plan_requested(Machine& from, crmd::PlanId plan) = 0;
   virtual void fencing_requested(Machine& from, const crmd::effect::Fence& order) = 0;
   /// The cluster manager of the machine stops in good order.

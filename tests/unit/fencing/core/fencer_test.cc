@@ -188,6 +188,25 @@ TEST(Fencer, WaitsTheDelays_UnlessToldNotTo) {
   EXPECT_EQ(cluster.now, before + milliseconds(100));
 }
 
+TEST(Fencer, SkipsTheDelay_OnlyIfTheDeviceReportsTheTargetOff) {
+  const AgentBehaviour off{.result = {ExecutionStatus::kError, 2, "off", ""}};
+  const AgentBehaviour hangs{.duration = milliseconds(600000)};
+  for (const auto& [status, end] : {std::pair(off, 200), std::pair(AgentBehaviour(), 3100),
+                                    std::pair(fails(), 3100), std::pair(hangs, 3100)}) {
+    FakeCluster cluster(1);
+    cluster.start(1,
+                  make_configuration(2, {with(make_device("f", "n2"), "pcmk_delay_base", "3s")}));
+    cluster.run();
+    cluster.behave = [answer = status](unsigned, const RunAgent& run) {
+      return run.action == Action::kStatus ? answer : AgentBehaviour();
+    };
+    cluster.fence(1, "n2", Action::kOff);
+    cluster.run();
+    EXPECT_EQ(cluster.now, milliseconds(end));
+    EXPECT_THAT(cluster.runs, ElementsAre("n1 f status n2", "n1 f off n2"));
+  }
+}
+
 TEST(Fencer, FinishesWaitingRequests_WhenAPersonConfirms) {
   FakeCluster cluster(1);
   cluster.start(1, make_configuration(2, {make_device("f", "n2")}));
