@@ -17,10 +17,15 @@ struct CodeRule {
   std::optional<ExitCode> code;  ///< nothing for the code of Pacemaker's tools
 };
 
+constexpr std::string_view kApplying =
+    "apply cluster fence service config move drain resume start stop restart cleanup maintenance "
+    "undo";
+
 /// The first rule that applies decides. Those that name commands keep released codes, on which
-/// scripts depend. Do not add a new command to them.
+/// scripts depend. Add a new command only if it commits through `apply`.
 constexpr std::array kCodeRules = {
-    CodeRule{"plan apply", {}, ExitCode::kError},
+    CodeRule{kApplying, {}, ExitCode::kError},
+    CodeRule{"plan", {}, ExitCode::kError},
     CodeRule{"import", Errc::kNoSuchFile, ExitCode::kNoInput},
     CodeRule{"import", Errc::kExists, ExitCode::kCannotCreate},
     CodeRule{"fence-test", Errc::kBusy, ExitCode::kUnavailable},
@@ -52,13 +57,14 @@ int error_code(std::string_view command, Errc error) {
 }
 
 ExitCode bad_output_code(std::string_view command) {
-  if (is_among(command, "plan apply explain")) return ExitCode::kError;
+  if (is_among(command, kApplying) || is_among(command, "plan explain")) return ExitCode::kError;
   return command == "agent" ? ExitCode::kIoError : ExitCode::kUsage;
 }
 
 int lost_output_code(std::string_view command, int verdict) {
   // Their verdicts tell what was changed. Output::finish() still replaces a 0.
-  return is_among(command, "apply agent lvs") ? verdict : error_code(command, Errc::kIo);
+  const bool changes = is_among(command, kApplying) || is_among(command, "agent lvs sync");
+  return changes ? verdict : error_code(command, Errc::kIo);
 }
 
 }  // namespace systole::cli

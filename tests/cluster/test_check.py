@@ -99,8 +99,8 @@ BROKEN = (
 
 
 def check(node, *words, before=()):
-    """The JSON of `systole check`, with the exit status that belongs to it."""
-    done = node.run(*before, "systole", "check", "--output-as=json", *words, check=False)
+    """The JSON of `systole check`, with the exit status that belongs to it. The lab's nodes have no sshd."""
+    done = node.run(*before, "systole", "check", "--no-ssh", "--output-as=json", *words, check=False)
     if done.returncode > 2:
         raise labs.LabError(f"systole check exited with {done.returncode}: {done.stdout}")
     report = json.loads(done.stdout)

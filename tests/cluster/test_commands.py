@@ -19,6 +19,9 @@ ARGUMENTS = {
     "agent": "test ocf:heartbeat:Dummy",
     "import": "ldirectord /srv/ldirectord.cf",
 }
+# They need a change to make. test_verbs.py and tests/package/first_cluster.py have them.
+CHANGING = {"cluster", "fence", "service", "config", "sync", "move", "drain", "resume", "start", "stop", "restart", "cleanup",
+            "maintenance", "undo"}
 NEED_A_NODE = {"history", "fence-test"}
 # They work while no cluster answers. The dashboard then shows the error.
 NEED_NO_CLUSTER = {"history", "dashboard", "agent", "import"}
@@ -57,7 +60,8 @@ class CommandsTest(ClusterTest):
             labs.wait_until(lambda words=what: node.run(words, check=False).returncode == 0, 30, what)  # type: ignore[misc]
         names = re.findall(r"^  ([a-z][\w-]*) {2,}\S", node.run("systole --help").stdout, re.M)
         option = re.compile(r"^  (?:-., )?(--[\w-]+)=?(\S*)", re.M)
-        cls.options = {name: dict(option.findall(node.run(f"systole {name} --help-all").stdout)) for name in names}
+        cls.options = {name: dict(option.findall(node.run(f"systole {name} --help-all").stdout))
+                       for name in names if name not in CHANGING}
 
     def call(self, name: str, words: str = "", prefix: str = "") -> subprocess.CompletedProcess[str]:
         """Runs a command on the second node."""

@@ -40,12 +40,13 @@ class Machine:
                    lambda: "systemd is up: " + self.run("systemctl list-jobs --no-pager", check=False).stdout)
         return self
 
-    def connect(self, other):
-        """Plugs the cables of two running machines into a switch, and tells each the names."""
-        roots.run("nsenter", "-t", other.init, "-n", "ip", "link", "set", f"plug{other.number}", "netns", self.init)
+    def connect(self, *others):
+        """Plugs the cables of running machines into a switch, and tells each the names."""
+        for other in others:
+            roots.run("nsenter", "-t", other.init, "-n", "ip", "link", "set", f"plug{other.number}", "netns", self.init)
         self.run("ip link add switch up type bridge")
-        hosts = "127.0.0.1 localhost\n" + "".join(f"10.99.9.{each.number} node{each.number}\n" for each in (self, other))
-        for each in (self, other):
+        hosts = "127.0.0.1 localhost\n" + "".join(f"10.99.9.{each.number} node{each.number}\n" for each in (self, *others))
+        for each in (self, *others):
             self.run(f"ip link set plug{each.number} master switch up")
             each.root.file("/etc/hosts").write_text(hosts)
 

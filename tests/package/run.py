@@ -15,10 +15,11 @@ import traceback
 
 from tests.harness import lab as labs
 from tests.harness import root as roots
-from tests.package import founding, live, pair, remote, scenarios, units
+from tests.package import first_cluster, founding, live, pair, remote, scenarios, units
 
 TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
-         "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote}
+         "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote,
+         "setup": first_cluster.set_up_cluster, "qdevice": first_cluster.with_quorum_device}
 
 
 def main():

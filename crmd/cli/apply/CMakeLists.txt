@@ -1,4 +1,4 @@
 systole_library(crmd_cli_apply
-  SOURCES apply.cc commit.cc outcome.cc progress.cc
+  SOURCES application.cc apply.cc commit.cc outcome.cc progress.cc
   DEPS crmd_cli_plan
 )

@@ -14,11 +14,12 @@ systole_library(crmd_cli_check_rules
     rules.cc
     switch_rules.cc
     stability_rules.cc
+    standby_rules.cc
     watchdog_rules.cc
-  DEPS crmd_facts lib_ocf
+  DEPS crmd_cli_nodes crmd_facts lib_ocf
 )
 
 systole_library(crmd_cli_check
-  SOURCES boot_units.cc check.cc gather.cc report.cc switch_check.cc
+  SOURCES ask_nodes.cc boot_units.cc check.cc gather.cc report.cc switch_check.cc
   DEPS crmd_cli_check_rules lib_ipc lib_process
 )

@@ -1,6 +1,7 @@
 #include "crmd/cli/check/gather.h"
 #include "crmd/cli/check/report.h"
 #include "crmd/cli/check/switch_check.h"
+#include "crmd/cli/nodes/connector.h"
 #include "crmd/facts/source.h"
 #include "lib/base/strings.h"
 #include "lib/cli/command.h"
@@ -23,6 +24,7 @@ constexpr std::string_view kCheckHelp =
     "Reads the CIB, the settings of Corosync and sbd, the agents' metadata and the history. Each\n"
     "finding has an id, a severity, its consequence and a fix. The expected failover time "
     "follows.\n"
+    "As root, it also asks each node over ssh whether it has the same agents, units and files.\n"
     "The command changes nothing. The cluster property check-ignore works like --ignore.\n"
     "\n"
     "Examples:\n"
@@ -51,7 +53,7 @@ base::Result<Report> make_report(const cli::Call& call) {
   const auto input = source->read_cib();
   if (!input) return input.error();
   Facts facts = read_facts(*input->snapshot, input->document.root());
-  auto gaps = gather(*source, input->document.root(), facts);
+  auto gaps = gather(call, *source, input->document.root(), facts);
   if (!gaps) return gaps.error();
   // The property may name a rule of a later release, which must not disable the other entries.
   for (const auto word : base::split(facts.properties.value_or(kIgnoreProperty, ""), ", \t\n")) {
@@ -85,7 +87,7 @@ cli::Command command() {
   return {.name = "check",
           .summary = "find risks in the configuration, and estimate the failover time",
           .options = {facts::kLive, facts::kFile, facts::kCorosyncConf, facts::kSbdConfig,
-                      kDatabase, kIgnore, kSwitch},
+                      kDatabase, kIgnore, kSwitch, kNoSsh, nodes::kSshUser},
           .help = kCheckHelp,
           .run = run};
 }

@@ -5,6 +5,7 @@
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
+#include "lib/ocf/unit_name.h"
 #include "policy/status/queries.h"
 
 namespace systole::crmd::check_command {
@@ -144,10 +145,21 @@ Findings find_leftover_constraints(const Facts& facts) {
 
 Findings find_enabled_units(const Facts& facts) {
   Findings findings;
-  for (const auto& [resource, unit] : facts.enabled_units) {
+  for (const policy::RscId id : facts.primitives) {
+    const std::string resource(facts.status.resource(id).base_id);
+    const auto here = facts.enabled_units.find(resource);
+    std::string node = here == facts.enabled_units.end() ? "" : "this node";
+    for (const auto& [name, answers] : facts.standby) {
+      const auto report = answers.agents.find(resource);
+      if (node.empty() && report != answers.agents.end() && report->second.is_enabled) node = name;
+    }
+    if (node.empty()) continue;
+    const std::string unit = here == facts.enabled_units.end()
+                                 ? ocf::unit_name(facts.status.resource(id).agent.type)
+                                 : here->second;
     findings.push_back({.subject = resource,
-                        .problem = cat("The cluster manages ", unit, " as ", resource,
-                                       ", but this node also starts it at boot."),
+                        .problem = cat("The cluster manages ", unit, " as ", resource, ", but ",
+                                       node, " also starts it at boot."),
                         .consequence =
                             "After a boot the service runs outside the cluster's control, possibly "
                             "on two nodes at once.",

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "crmd/cli/check/standby.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/near_misses.h"
 #include "lib/corosync_conf/settings.h"
@@ -61,6 +62,9 @@ struct Facts {
   std::optional<facts::SbdSettings> sbd;
   std::map<std::string, ocf::Metadata> agents;       ///< by ocf::to_string() of the name
   std::map<std::string, std::string> enabled_units;  ///< the unit by resource id
+
+  /// From the nodes that could be asked, by name.
+  std::map<std::string, NodeAnswers> standby;
 
   facts::FenceRoutes fencing;  ///< see add_fencing()
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "crmd/cli/check/ask_nodes.h"
 #include "crmd/cli/check/boot_units.h"
 #include "crmd/cli/check/fence_paths.h"
 #include "crmd/cli/check/rules.h"
@@ -85,7 +86,7 @@ base::Result<void> gather_fencing(const Source& source, xml::Element cib, Facts&
   return {};
 }
 
-void gather_agents(const Source& source, Facts& facts, Gaps& gaps) {
+void gather_agents(const Source& source, bool asks_nodes, Facts& facts, Gaps& gaps) {
   std::set<std::string> asked;
   std::vector<std::string> environment;
   for (char** variable = environ; *variable != nullptr; ++variable) {
@@ -115,7 +116,7 @@ void gather_agents(const Source& source, Facts& facts, Gaps& gaps) {
           cat("The parameters and timeouts of ", name, ": ", metadata.error().message, "."));
     }
   }
-  if (has_units) {
+  if (has_units && !asks_nodes) {
     gaps.push_back(cat("Units that are enabled at boot", source.is_local() ? " on other nodes" : "",
                        ": run the command on each node."));
   }
@@ -140,12 +141,21 @@ base::Result<void> gather_history(const Source& source, Facts& facts, Gaps& gaps
 
 }  // namespace
 
-base::Result<Gaps> gather(const Source& source, xml::Element cib, Facts& facts) {
+base::Result<Gaps> gather(const cli::Call& call, const Source& source, xml::Element cib,
+                          Facts& facts) {
   Gaps gaps;
   gather_access(source, cib, facts, gaps);
   if (const auto done = gather_fencing(source, cib, facts, gaps); !done) return done.error();
   if (const auto done = gather_history(source, facts, gaps); !done) return done.error();
-  gather_agents(source, facts, gaps);
+  const bool may_ask = source.is_local() && !call.has(kNoSsh);
+  const bool asks_nodes = may_ask && ::geteuid() == 0 && facts.whole_cib;
+  gather_agents(source, asks_nodes, facts, gaps);
+  if (asks_nodes) {
+    const Gaps more = ask_nodes(call, facts);
+    gaps.insert(gaps.end(), more.begin(), more.end());
+  } else if (may_ask) {
+    gaps.emplace_back("The agents and files on each node: run the command as root.");
+  }
   return gaps;
 }
 

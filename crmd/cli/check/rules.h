@@ -80,6 +80,10 @@ Findings find_misspelled_meta(const Facts& facts);
 // stability_rules.cc
 Findings find_near_miss(const Facts& facts);
 Findings find_missing_stickiness(const Facts& facts);
+// standby_rules.cc
+Findings find_missing_agents(const Facts& facts);
+Findings find_invalid_agents(const Facts& facts);
+Findings find_differing_files(const Facts& facts);
 // drbd_rule.cc
 Findings find_unconstrained_drbd_mounts(const Facts& facts);
 

@@ -1,13 +1,11 @@
 #include <algorithm>
 
+#include "crmd/cli/fence_test/ask_fencer.h"
 #include "crmd/cli/fence_test/result_text.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/source.h"
 #include "lib/base/strings.h"
 #include "lib/cli/command.h"
-#include "lib/client/fence_test_message.h"
-#include "lib/client/fencer_connection.h"
-#include "lib/text/masking.h"
 
 namespace systole::crmd::fence_test_command {
 namespace {
@@ -72,28 +70,6 @@ model::FenceTest list_paths(const facts::Cib& input, const std::vector<std::stri
   return test;
 }
 
-base::Result<model::FenceTest> ask_fencer(const std::vector<std::string>& targets,
-                                          std::chrono::seconds timeout) {
-  const auto fencer = client::FencerConnection::open("systole");
-  if (!fencer) {
-    return {fencer.error().code, cat("could not reach the fencer: ", fencer.error().message)};
-  }
-  const xml::Document input = xml::Document::create(client::fencer_wire::kFenceTest);
-  client::write_fence_test_targets(input.root(), targets);
-  const auto reply =
-      (*fencer)->call({.op = client::fencer_wire::kFenceTest, .timeout = timeout}, &input);
-  if (!reply)
-    return {Errc::kNotConnected, cat("the fencer did not answer: ", reply.error().message)};
-  const client::FencerResult result = client::read_fencer_result(reply->root());
-  if (result.ok()) return client::read_fence_test(reply->root());
-  const auto code = static_cast<cli::ExitCode>(result.code);
-  if (code == cli::ExitCode::kInsufficientPrivileges) return {Errc::kPermission, result.reason};
-  if (code != cli::ExitCode::kProtocol) return {Errc::kBusy, result.reason};
-  return {Errc::kUnsupported,
-          "the fencer of this node is of a release without fence tests; restart the cluster "
-          "services here, or run the command on an upgraded node"};
-}
-
 base::Result<model::FenceTest> run_test(cli::Call& call) {
   using std::chrono::seconds;
   const auto timeout = call.duration(kTimeout, seconds(20), seconds(1), std::chrono::hours(1));
@@ -114,11 +90,8 @@ base::Result<model::FenceTest> run_test(cli::Call& call) {
 }
 
 base::Result<int> run(cli::Call& call) {
-  auto test = run_test(call);
+  const auto test = run_test(call);
   if (!test) return test.error();
-  for (model::FenceTestTarget& target : test->targets) {
-    for (model::FencePath& path : target.paths) path.reason = text::mask_text(path.reason);
-  }
   call.print(call.wants_json() ? result_json(*test) : result_text(*test, call.terminal()));
   Verdict worst = Verdict::kWorking;
   for (const model::FenceTestTarget& target : test->targets)

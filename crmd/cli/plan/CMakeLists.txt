@@ -6,6 +6,7 @@ systole_library(crmd_cli_plan
     crmsh.cc
     difference.cc
     downtime.cc
+    editing.cc
     masked_values.cc
     operations.cc
     options.cc

@@ -9,6 +9,7 @@
 #include "lib/cib/store/durable_file.h"
 #include "lib/client/file_input.h"
 #include "lib/process/child.h"
+#include "lib/process/file.h"
 #include "lib/process/find_program.h"
 #include "lib/process/private_folder.h"
 #include "lib/text/masking.h"
@@ -110,6 +111,25 @@ base::Result<xml::Document> load_with_crmsh(const xml::Document& cib, std::strin
         "literally. Use XML for these values.");
   }
   return xml::Document::parse(result->text);
+}
+
+base::Result<std::string> show_with_crmsh(const xml::Document& cib) {
+  const std::string crm = process::find_program("crm");
+  if (crm.empty()) return {Errc::kNoSuchFile, "crm is not installed; install crmsh, or use XML"};
+  const DeferredSignals signals;
+  const process::PrivateFolder folder("systole-show");
+  if (!folder.exists()) return cib::file_error("create", folder.path());
+  const std::string cib_file = folder.path() + "/cib.xml";
+  if (auto written = cib::write_file(cib_file, cib.indented()); !written) return written.error();
+  const auto outcome = process::run(
+      {.argv = {crm, "--display=plain", "configure", "show"},
+       .environment = crm_environment(cib_file),
+       .umask = 077},
+      {.timeout = kCrmTimeout, .head_bytes = process::kDefaultSizeMax}, signals.descriptor());
+  if (!outcome) return outcome.error();
+  if (outcome->end == process::End::kExited && outcome->code == 0) return outcome->out.complete();
+  return {Errc::kInvalidArgument, cat("crm cannot show the configuration; use --syntax xml:\n  ",
+                                      base::join(message_lines(*outcome), "\n  "))};
 }
 
 }  // namespace systole::crmd::plan_command

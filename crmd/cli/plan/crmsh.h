@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "crmd/cli/plan/cluster_parts.h"
@@ -17,5 +18,8 @@ enum class Unmentioned : std::uint8_t { kRemove, kKeep };
 /// if it refuses the text.
 base::Result<xml::Document> load_with_crmsh(const xml::Document& cib, std::string_view text,
                                             Unmentioned unmentioned, Warnings& warnings);
+
+/// The configuration of `cib` in crmsh's syntax. Errors: kNoSuchFile if crm is not installed.
+base::Result<std::string> show_with_crmsh(const xml::Document& cib);
 
 }  // namespace systole::crmd::plan_command

@@ -1,6 +1,7 @@
 #include "crmd/cli/plan/operations.h"
 
 #include "crmd/cli/plan/cluster_parts.h"
+#include "crmd/cli/plan/editing.h"
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
 
@@ -23,14 +24,6 @@ bool defines_remote_node(xml::Element element, std::string_view name) {
   }
   for (const xml::Element child : element.children()) {
     if (defines_remote_node(child, name)) return true;
-  }
-  return false;
-}
-
-bool has_resource(xml::Element configuration, std::string_view id) {
-  const xml::Element resources = configuration.first_child("resources");
-  for (const std::string_view tag : {"primitive", "group", "clone", "master", "bundle"}) {
-    if (resources && !id.empty() && xml::find(resources, tag, id)) return true;
   }
   return false;
 }
@@ -59,7 +52,7 @@ xml::Element standby_pair(xml::Element configuration, xml::Element node) {
 
 }  // namespace
 
-base::Result<void> put_in_standby(xml::Element configuration, std::string_view node) {
+base::Result<xml::Element> node_entry(xml::Element configuration, std::string_view node) {
   xml::Element entry = find_node(configuration, node);
   if (!entry) {
     const xml::Element nodes = configuration.first_child("nodes");
@@ -68,7 +61,17 @@ base::Result<void> put_in_standby(xml::Element configuration, std::string_view n
     entry.set_attribute("uname", node);
     entry.set_attribute("type", "remote");
   }
-  xml::Element pair = standby_pair(configuration, entry);
+  return entry;
+}
+
+bool has_node(xml::Element configuration, std::string_view node) {
+  return find_node(configuration, node) || defines_remote_node(configuration, node);
+}
+
+base::Result<void> put_in_standby(xml::Element configuration, std::string_view node) {
+  const auto entry = node_entry(configuration, node);
+  if (!entry) return entry.error();
+  xml::Element pair = standby_pair(configuration, *entry);
   if (!base::parse_bool(pair.attribute_or("value", "")).value_or(false)) {
     pair.set_attribute("value", "on");
   }
@@ -78,7 +81,7 @@ base::Result<void> put_in_standby(xml::Element configuration, std::string_view n
 base::Result<void> move_resource(xml::Element configuration, std::string_view resource,
                                  std::string_view node) {
   const xml::Element constraints = configuration.first_child("constraints");
-  if (!constraints || !has_resource(configuration, resource)) {
+  if (!constraints || !find_resource(configuration, resource)) {
     return {base::Errc::kNotFound, cat("the configuration has no resource '", resource, "'")};
   }
   const xml::Element entry = find_node(configuration, node);

@@ -9,6 +9,12 @@
 /// crm_resource --move write, so those tools can undo them. Errors: kNotFound for an unknown name.
 namespace systole::crmd::plan_command {
 
+/// Whether there is a node of any kind with this name.
+bool has_node(xml::Element configuration, std::string_view node);
+
+/// The entry in `<nodes>`, which is created for a remote or guest node. Errors: kNotFound.
+base::Result<xml::Element> node_entry(xml::Element configuration, std::string_view node);
+
 base::Result<void> put_in_standby(xml::Element configuration, std::string_view node);
 
 base::Result<void> move_resource(xml::Element configuration, std::string_view resource,

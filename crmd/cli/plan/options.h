@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,6 +24,8 @@ struct ChangeRequest {
   std::string revert{};
   std::vector<std::string> standby_nodes{};
   std::vector<std::pair<std::string, std::string>> moves{};  ///< resource and node
+  /// The last operation. It gets the `<configuration>` of a CIB that has no status.
+  std::function<base::Result<void>(xml::Element)> edit{};
 };
 
 struct Invocation {

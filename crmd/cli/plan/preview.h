@@ -24,8 +24,15 @@ struct Preview {
   Warnings warnings{};
   /// Why access control would refuse the change.
   std::optional<std::string> refusal{};
+  /// The command also works on the nodes, as the warnings say, and that may interrupt a service.
+  bool has_work = false;
+  bool interrupts_otherwise = false;
+  /// The command takes the change back by itself.
+  bool is_temporary = false;
 
-  bool interrupts() const { return !changes.empty() && prediction.interrupts(); }
+  bool interrupts() const {
+    return interrupts_otherwise || (!changes.empty() && prediction.interrupts());
+  }
 };
 
 /// Reads the whole CIB. Errors: kPermission if access control hides what a prediction needs.

@@ -171,7 +171,7 @@ std::string preview_text(const Preview& preview, const cli::Terminal& terminal) 
     for (const std::string& line : lines) text += cat("  ", terminal.paint(tone, line), "\n");
     text += "\n";
   };
-  if (preview.changes.empty()) {
+  if (preview.changes.empty() && !preview.has_work) {
     add_section("Warnings", preview.warnings, Tone::kWarning);
     text += "No changes: the configuration is already as requested.\n";
     const std::size_t pending = interruptions.size() + others.size();

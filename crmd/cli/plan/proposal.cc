@@ -219,7 +219,7 @@ Result<void> apply_operations(xml::Element configuration, const ChangeRequest& c
   for (const auto& [resource, node] : change.moves) {
     if (auto done = move_resource(configuration, resource, node); !done) return done;
   }
-  return {};
+  return change.edit ? change.edit(configuration) : Result<void>();
 }
 
 base::Error about(const ChangeRequest& change, const base::Error& error) {

@@ -128,7 +128,7 @@ class Frame(unittest.TestCase):
         """The help has one line for each row of commands.txt."""
         rows = (RELEASED.parents[4] / "crmd/cli/commands.txt").read_text(encoding="utf-8")
         self.assertEqual(re.findall(r"^  ([a-z][\w-]*) {2,}\S", run("--help").stdout, re.M),
-                         re.findall(r"^[a-z].*", rows.replace("_", "-"), re.M))
+                         re.findall(r"^[a-z]\S*", rows.replace("_", "-"), re.M))
         self.assertIn("no command 'frobnicate'", run("frobnicate").stderr)
 
     def test_new_command(self) -> None:

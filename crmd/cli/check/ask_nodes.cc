@@ -1,0 +1,103 @@
+#include "crmd/cli/check/ask_nodes.h"
+
+#include <algorithm>
+#include <future>
+
+#include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/cli/nodes/watched_paths.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::check_command {
+namespace {
+
+using Paths = std::map<std::string, nodes::Depth>;
+
+base::Result<void> ask_agents(nodes::Session& node, const NodeQuestions& questions,
+                              NodeAnswers& answers) {
+  using State = nodes::AgentReport::State;
+  for (const nodes::AgentRequest& request : questions.agents) {
+    auto report = node.check_agent(request);
+    if (!report) return report.error();
+    const bool is_excused =
+        questions.only_installed.contains(request.resource) ||
+        (report->state == State::kInvalid && questions.cloned.contains(request.resource));
+    const bool was_validated = request.agent.standard == "ocf" && report->state != State::kMissing;
+    if (is_excused && was_validated) report->state = State::kReady;
+    if (!report->program.empty()) answers.asked.try_emplace(report->program, nodes::Depth::kItself);
+    answers.agents.emplace(request.resource, *std::move(report));
+  }
+  return {};
+}
+
+base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::Node& machine,
+                                   const NodeQuestions& questions) {
+  const auto node = nodes::Connector(call, nodes::Prompts::kNever).connect(machine);
+  if (!node) return node.error();
+  NodeAnswers answers{.asked = questions.paths};
+  if (auto asked = ask_agents(**node, questions, answers); !asked) return asked.error();
+  for (const auto& [path, depth] : answers.asked) {
+    const auto files = (*node)->list(path, depth);
+    if (!files) return files.error();
+    for (const nodes::FileInfo& file : *files) {
+      // A folder that a parameter names holds the service's data, and need not exist before it
+      // starts.
+      if (depth == nodes::Depth::kTree || !file.digest.empty())
+        answers.files.emplace(file.path, file);
+    }
+  }
+  return answers;
+}
+
+/// What all nodes that run Corosync must have alike.
+Paths cluster_paths(const cli::Call& call, const Facts& facts, std::vector<std::string>& gaps) {
+  Paths paths = {{nodes::kConfPath, nodes::Depth::kItself},
+                 {nodes::kKeyPath, nodes::Depth::kItself}};
+  if (facts.sbd) paths.emplace(facts::sbd_path(), nodes::Depth::kItself);
+  auto cluster = nodes::RunningCluster::open(call);
+  const auto own = cluster ? cluster->own_session() : cluster.error();
+  const auto watched = own ? nodes::read_watched_paths(**own) : own.error();
+  if (!watched)
+    gaps.push_back(base::cat("The paths of systole sync: ", watched.error().message, "."));
+  for (const std::string& path : watched.value_or({})) paths[path] = nodes::Depth::kTree;
+  return paths;
+}
+
+std::string on_one_line(const std::string& message) {
+  std::vector<std::string> lines;
+  for (const std::string_view line : base::split(message, "\n"))
+    lines.emplace_back(base::trim(line));
+  std::string text = base::join(lines, " ");
+  if (text.ends_with('.')) text.pop_back();
+  return text;
+}
+
+}  // namespace
+
+std::vector<std::string> ask_nodes(const cli::Call& call, Facts& facts) {
+  std::vector<std::string> gaps;
+  const Paths common = cluster_paths(call, facts, gaps);
+  const std::vector<corosync_conf::Node> members =
+      facts.corosync ? facts.corosync->nodes : std::vector<corosync_conf::Node>();
+  std::map<std::string, std::future<base::Result<NodeAnswers>>> pending;
+  for (auto& [name, questions] : standby_questions(facts)) {
+    const auto member = std::ranges::find(members, name, &corosync_conf::Node::name);
+    for (const auto& [path, depth] : member != members.end() ? common : Paths())
+      questions.paths[path] = depth;
+    pending[name] =
+        std::async(std::launch::async, ask_node, std::cref(call),
+                   member != members.end() ? *member : corosync_conf::Node{0, name, 1, {}},
+                   std::move(questions));
+  }
+  for (auto& [name, future] : pending) {
+    auto answers = future.get();
+    if (answers) {
+      facts.standby.emplace(name, *std::move(answers));
+    } else {
+      gaps.push_back(
+          base::cat("The agents and files on ", on_one_line(answers.error().message), "."));
+    }
+  }
+  return gaps;
+}
+
+}  // namespace systole::crmd::check_command

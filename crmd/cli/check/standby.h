@@ -1,0 +1,34 @@
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "crmd/cli/nodes/agent_check.h"
+#include "crmd/cli/nodes/files.h"
+
+/// Whether each node could take over: what it is asked, and what it has answered.
+namespace systole::crmd::check_command {
+
+struct Facts;
+
+struct NodeQuestions {
+  std::vector<nodes::AgentRequest> agents{};
+  /// These resources lie on a file system that the cluster mounts, or need what it tells a clone.
+  /// A failed validation says nothing about the node then.
+  std::set<std::string> only_installed{};
+  std::set<std::string> cloned{};
+  std::map<std::string, nodes::Depth> paths{};
+};
+
+/// By node name. A node is asked about the resources that no location constraint keeps from it.
+std::map<std::string, NodeQuestions> standby_questions(const Facts& facts);
+
+struct NodeAnswers {
+  std::map<std::string, nodes::AgentReport> agents{};  ///< by resource
+  std::map<std::string, nodes::Depth> asked{};
+  std::map<std::string, nodes::FileInfo> files{};  ///< by path
+};
+
+}  // namespace systole::crmd::check_command

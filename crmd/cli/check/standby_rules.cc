@@ -1,0 +1,207 @@
+#include <algorithm>
+
+#include "crmd/cli/check/rules.h"
+#include "lib/base/shell_quote.h"
+#include "lib/base/strings.h"
+#include "lib/ocf/unit_name.h"
+#include "policy/status/queries.h"
+
+namespace systole::crmd::check_command {
+namespace {
+
+using base::cat;
+using AgentState = nodes::AgentReport::State;
+
+/// Files in these folders, or with these endings, are written while a service runs.
+constexpr std::string_view kVolatileFolders = "/run /var /tmp /dev /proc /sys";
+constexpr std::string_view kVolatileEndings = ".pid .log .lock .state .sock .img .qcow2 .raw";
+
+bool is_below(std::string_view path, std::string_view folder) {
+  return path == folder || path.starts_with(cat(folder, "/"));
+}
+
+bool is_banned(const Facts& facts, policy::RscId id, const policy::Node& node) {
+  bool is_allowed = facts.status.options.symmetric;
+  for (const model::Constraint& constraint : facts.snapshot().constraints) {
+    const auto* location = std::get_if<model::LocationConstraint>(&constraint);
+    if (location == nullptr || location->role == "Promoted" || location->role == "Master") continue;
+    const auto named = policy::find_resource(facts.status, location->resource);
+    // A constraint on one member of a group holds for all of them.
+    if (!named || policy::top_of(facts.status, *named) != policy::top_of(facts.status, id))
+      continue;
+    if (!location->rule && !base::equal_ignoring_case(location->node, node.name)) continue;
+    if (!location->rule && location->score == "-INFINITY") return true;
+    is_allowed = true;
+  }
+  return !is_allowed;
+}
+
+std::vector<std::string> mounted_folders(const Facts& facts) {
+  std::vector<std::string> folders;
+  for (const policy::RscId id : facts.primitives) {
+    if (base::to_lower(facts.status.resource(id).agent.type) != "filesystem") continue;
+    const auto folder = policy::parameters_on(facts.status, id, std::nullopt).find("directory");
+    if (folder && !folder->empty()) folders.emplace_back(*folder);
+  }
+  return folders;
+}
+
+bool follows_mount(const Facts& facts, const policy::Resource& resource) {
+  if (!resource.parent) return false;
+  for (const policy::RscId sibling : facts.status.resource(*resource.parent).children) {
+    if (&facts.status.resource(sibling) == &resource) break;
+    if (base::to_lower(facts.status.resource(sibling).agent.type) == "filesystem") return true;
+  }
+  return false;
+}
+
+/// The values that the agent uses, with the defaults of its metadata.
+std::vector<std::string> values_of(const nodes::AgentRequest& request,
+                                   const ocf::Metadata* metadata) {
+  std::vector<std::string> values;
+  for (const auto& [name, value] : request.parameters) values.push_back(value);
+  for (const auto& parameter :
+       metadata != nullptr ? metadata->parameters : ocf::Metadata().parameters) {
+    if (!request.parameters.contains(parameter.name))
+      values.push_back(parameter.default_value.value_or(""));
+  }
+  return values;
+}
+
+void add_question(const Facts& facts, policy::RscId id, policy::NodeId node,
+                  const std::vector<std::string>& mounted, NodeQuestions& questions) {
+  const policy::Resource& resource = facts.status.resource(id);
+  nodes::AgentRequest request{agent_name(resource), std::string(resource.base_id)};
+  for (const model::NameValue& pair : policy::parameters_on(facts.status, id, node)) {
+    request.parameters.emplace(pair.name, pair.value);
+  }
+  if (follows_mount(facts, resource)) questions.only_installed.insert(request.resource);
+  if (policy::clone_of(facts.status, id)) questions.cloned.insert(request.resource);
+  for (const std::string& path : values_of(request, facts.metadata(resource))) {
+    const auto contains = [&](std::string_view folder) { return is_below(path, folder); };
+    const auto ends = [&](std::string_view ending) { return path.ends_with(ending); };
+    if (std::ranges::any_of(mounted, contains)) {
+      if (base::to_lower(request.agent.type) != "filesystem")
+        questions.only_installed.insert(request.resource);
+    } else if (path.starts_with('/') &&
+               std::ranges::none_of(base::split(kVolatileFolders, " "), contains) &&
+               std::ranges::none_of(base::split(kVolatileEndings, " "), ends)) {
+      questions.paths.try_emplace(path, nodes::Depth::kItself);
+    }
+  }
+  if (request.agent.standard != "ocf" && request.agent.standard != "stonith") {
+    // A unit names no files, but by convention its settings are here.
+    const std::string unit = ocf::unit_name(request.agent.type);
+    const std::string name = unit.substr(0, std::min(unit.find('@'), unit.rfind('.')));
+    for (const std::string& path :
+         {"/etc/" + name, cat("/etc/", name, ".conf"), "/etc/default/" + name,
+          cat("/etc/systemd/system/", unit, ".d")}) {
+      if (!name.empty()) questions.paths[path] = nodes::Depth::kTree;
+    }
+  }
+  questions.agents.push_back(std::move(request));
+}
+
+/// One finding for each resource that has one of `states` on some node.
+Findings find_agents(const Facts& facts, const std::vector<AgentState>& states,
+                     std::string_view fix) {
+  std::map<std::string, std::vector<std::string>> problems;
+  for (const auto& [node, answers] : facts.standby) {
+    for (const auto& [resource, report] : answers.agents) {
+      if (std::ranges::count(states, report.state) == 0) continue;
+      problems[resource].push_back(cat(node, " cannot run ", resource, ": ", report.reason, "."));
+    }
+  }
+  Findings findings;
+  for (const auto& [resource, sentences] : problems) {
+    findings.push_back({.subject = resource,
+                        .problem = base::join(sentences, " "),
+                        .consequence = cat("A failover of ", resource, " to that node fails."),
+                        .fix = std::string(fix)});
+  }
+  return findings;
+}
+
+bool was_asked_for(const NodeAnswers& answers, const std::string& path) {
+  return std::ranges::any_of(answers.asked, [&](const auto& question) {
+    return question.second == nodes::Depth::kTree ? is_below(path, question.first)
+                                                  : path == question.first;
+  });
+}
+
+/// How `other` differs from a file that `node` has; empty if it does not, or was not asked.
+std::string sentence_on(const std::string& node, const nodes::FileInfo& file,
+                        const std::string& name, const NodeAnswers& other) {
+  const auto found = other.files.find(file.path);
+  if (found == other.files.end()) {
+    const std::string folder = file.path.substr(0, file.path.rfind('/'));
+    // One finding is enough for a folder that is missing.
+    const bool lacks_folder = was_asked_for(other, folder) && !other.files.contains(folder);
+    const bool is_missing = was_asked_for(other, file.path) && !lacks_folder;
+    return is_missing ? cat(file.path, " exists on ", node, ", but not on ", name, ".") : "";
+  }
+  std::string difference = nodes::difference_of(file, found->second);
+  if (difference.empty() && file.digest != found->second.digest)
+    difference = "the content behind the link";
+  return difference.empty() ? ""
+                            : cat(file.path, " on ", name, " differs from that on ", node, " in ",
+                                  difference, ".");
+}
+
+}  // namespace
+
+std::map<std::string, NodeQuestions> standby_questions(const Facts& facts) {
+  std::map<std::string, NodeQuestions> questions;
+  const std::vector<std::string> mounted = mounted_folders(facts);
+  for (const policy::NodeId node_id : facts.status.node_order) {
+    const policy::Node& node = facts.status.node(node_id);
+    if (node.is_guest()) continue;
+    NodeQuestions& asked = questions[std::string(node.name)];
+    for (const policy::RscId id : facts.primitives) {
+      const policy::Resource& resource = facts.status.resource(id);
+      const bool has_program =
+          !resource.is_remote_connection && !resource.agent.type.empty() &&
+          !policy::bundle_of(facts.status, id) &&
+          (!resource.is_fence_device() ||
+           (resource.agent.type.starts_with("fence_") && !node.is_remote_kind()));
+      if (has_program && !is_banned(facts, id, node))
+        add_question(facts, id, node_id, mounted, asked);
+    }
+  }
+  return questions;
+}
+
+Findings find_missing_agents(const Facts& facts) {
+  return find_agents(facts, {AgentState::kMissing, AgentState::kIncomplete},
+                     "Install the package there, or ban the resource from that node.");
+}
+
+Findings find_invalid_agents(const Facts& facts) {
+  return find_agents(facts, {AgentState::kInvalid}, "Correct the node or the parameters.");
+}
+
+Findings find_differing_files(const Facts& facts) {
+  std::map<std::string, std::string> problems;
+  for (const auto& [node, answers] : facts.standby) {
+    for (const auto& [path, file] : answers.files) {
+      for (const auto& [name, other] : facts.standby) {
+        std::string sentence = sentence_on(node, file, name, other);
+        if (!sentence.empty()) problems.try_emplace(path, std::move(sentence));
+      }
+    }
+  }
+  Findings findings;
+  for (const auto& [path, sentence] : problems) {
+    const bool is_packaged = is_below(path, "/usr") || is_below(path, "/lib");
+    findings.push_back(
+        {.subject = path,
+         .problem = sentence,
+         .consequence = "After a failover, the service may behave differently or fail to start.",
+         .fix = is_packaged ? "Install the same version of its package on all nodes."
+                            : "Copy it from the node that has the right version, or delete it."});
+    if (!is_packaged) findings.back().commands = {cat("systole sync ", base::shell_quote(path))};
+  }
+  return findings;
+}
+
+}  // namespace systole::crmd::check_command

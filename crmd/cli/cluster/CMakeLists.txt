@@ -1,0 +1,12 @@
+systole_library(crmd_cli_cluster
+  SOURCES
+    cluster.cc
+    create.cc
+    lifecycle.cc
+    membership.cc
+    new_conf.cc
+    new_node.cc
+    quorum_device.cc
+    tune.cc
+  DEPS crmd_cli_apply crmd_cli_fence crmd_cli_nodes
+)

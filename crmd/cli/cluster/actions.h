@@ -1,0 +1,37 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "crmd/cli/nodes/steps.h"
+#include "lib/cli/command.h"
+
+/// The actions of `systole cluster`. Each returns the exit code.
+namespace systole::crmd::cluster_command {
+
+inline constexpr cli::CommandOption kTolerate{
+    "tolerate", 0, "DURATION",
+    "create, tune: how long a node may be silent before\nit is fenced (default: 3s)"};
+inline constexpr cli::CommandOption kName{"name", 0, "NAME", "create: the name of the cluster"};
+inline constexpr cli::CommandOption kQdevice{
+    "qdevice", 0, "HOST", "create: use corosync-qnetd on this host as the\nquorum device"};
+inline constexpr cli::CommandOption kAll{"all", 'a', "", "start, stop: all nodes"};
+inline constexpr cli::CommandOption kRolling{"rolling", 0, "",
+                                             "restart: one node after the other, while the\n"
+                                             "services run on the others"};
+
+struct Invocation {
+  cli::Call& call;
+  std::vector<std::string> words;  ///< the arguments after the action
+  nodes::Steps& steps;
+};
+
+base::Result<int> create(const Invocation& invocation);
+base::Result<int> add(const Invocation& invocation);
+base::Result<int> remove(const Invocation& invocation);
+base::Result<int> tune(const Invocation& invocation);
+base::Result<int> start(const Invocation& invocation);
+base::Result<int> stop(const Invocation& invocation);
+base::Result<int> restart(const Invocation& invocation);
+
+}  // namespace systole::crmd::cluster_command

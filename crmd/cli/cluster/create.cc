@@ -1,0 +1,134 @@
+#include <sys/random.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/cluster/actions.h"
+#include "crmd/cli/cluster/new_conf.h"
+#include "crmd/cli/cluster/new_node.h"
+#include "crmd/cli/cluster/quorum_device.h"
+#include "crmd/cli/nodes/timeouts.h"
+#include "lib/base/strings.h"
+#include "lib/corosync_conf/parse.h"
+#include "lib/process/file.h"
+#include "lib/text/time_text.h"
+
+namespace systole::crmd::cluster_command {
+namespace {
+
+/// As corosync-keygen makes it. getrandom() never returns less of up to this many bytes.
+constexpr std::size_t kKeySize = 256;
+
+/// One run of `cluster create`.
+class Creation {
+ public:
+  Creation(const Invocation& invocation, std::string text, corosync_conf::Settings settings)
+      : steps_(invocation.steps),
+        connector_(invocation.call),
+        text_(std::move(text)),
+        settings_(std::move(settings)) {}
+
+  /// Changes nothing, and returns the objections.
+  base::Result<std::vector<std::string>> check() {
+    for (const corosync_conf::Node& node : settings_.nodes) {
+      steps_.say(base::cat("Checking ", node.name, "."));
+      auto session = connector_.connect(node);
+      const auto state = session ? inspect(**session, text_, settings_) : session.error();
+      if (!state) return state.error();
+      machines_.push_back({node, session->get(), *state});
+      sessions_.push_back(*std::move(session));
+    }
+    // A machine from an earlier run has the key and the certificate for the others.
+    std::ranges::stable_sort(machines_, std::greater(), &Machine::state);
+    if (settings_.device && machines_.front().state == Machine::State::kUnused) {
+      steps_.say(base::cat("Checking the quorum device ", settings_.device->host, "."));
+      auto qnetd = connect_to_qnetd(connector_, settings_.device->host);
+      if (!qnetd) return qnetd.error();
+      qnetd_ = *std::move(qnetd);
+    }
+    return check_machines(machines_);
+  }
+
+  base::Result<void> carry_out() {
+    const auto key = choose_key();
+    if (!key) return key.error();
+    std::vector<nodes::Session*> all;
+    for (const Machine& machine : machines_) {
+      all.push_back(machine.session);
+      base::Result<void> done = machine.state == Machine::State::kUnused ? prepare(*machine.session)
+                                                                         : base::Result<void>();
+      if (done && machine.state != Machine::State::kRunning) {
+        done = install_cluster_files(*machine.session, *key, text_, settings_);
+      }
+      if (!done) return done;
+    }
+    base::Result<void> done = nodes::start_nodes(all, settings_, steps_);
+    for (nodes::Session* node : all) {
+      if (done && settings_.device) done = await_quorum_device(*node);
+    }
+    return done;
+  }
+
+ private:
+  base::Result<std::string> choose_key() {
+    if (machines_.front().state != Machine::State::kUnused) {
+      const auto key = machines_.front().session->read(nodes::kKeyPath);
+      if (!key) return key.error();
+      if (key->has_value()) return key->value_or("");
+    }
+    std::string key(kKeySize, '\0');
+    if (::getrandom(key.data(), key.size(), 0) != std::ssize(key)) {
+      return process::system_error("make a key", errno);
+    }
+    return key;
+  }
+
+  base::Result<void> prepare(nodes::Session& node) {
+    steps_.change(base::cat("Writing the key and corosync.conf on ", node.name(), "."));
+    if (auto cleared = clear_machine(node); !cleared || !settings_.device) return cleared;
+    nodes::Session& first = *machines_.front().session;
+    return &node == &first ? issue_certificate(*qnetd_, node, settings_.cluster_name)
+                           : copy_certificate(first, node);
+  }
+
+  nodes::Steps& steps_;
+  nodes::Connector connector_;
+  std::string text_;
+  corosync_conf::Settings settings_;
+  std::vector<std::unique_ptr<nodes::Session>> sessions_;
+  std::unique_ptr<nodes::Session> qnetd_;
+  std::vector<Machine> machines_;
+};
+
+}  // namespace
+
+base::Result<int> create(const Invocation& invocation) {
+  cli::Call& call = invocation.call;
+  const auto tolerance = call.duration(kTolerate, nodes::kUsualTolerance, nodes::kLeastTolerance,
+                                       nodes::kMostTolerance);
+  if (!tolerance) return tolerance.error();
+  if (call.value(kQdevice) == "") return {base::Errc::kUsage, "the host of --qdevice is empty"};
+  const auto conf = make_conf({call.value(kName).value_or(""), invocation.words,
+                               call.value(kQdevice).value_or(""), *tolerance});
+  const auto settings = conf ? corosync_conf::parse(conf->text()) : conf.error();
+  if (!settings) return settings.error();
+  if (call.has(apply_command::kDryRun)) {
+    if (call.wants_json()) return {base::Errc::kUsage, "--dry-run prints a file, and has no JSON"};
+    call.print(conf->text());
+    return 0;
+  }
+  Creation creation(invocation, conf->text(), *settings);
+  const auto objections = creation.check();
+  if (!objections) return objections.error();
+  nodes::Steps& steps = invocation.steps;
+  if (!objections->empty() && !call.has(apply_command::kForce)) return steps.refuse(*objections);
+  if (auto done = creation.carry_out(); !done) return done.error();
+  steps.say(base::cat("The cluster ", settings->cluster_name, " is running."));
+  steps.say(base::cat("A node that is silent for ", text::duration_text(*tolerance),
+                      " is fenced, even if it has only paused; see --tolerate."));
+  steps.say("Services start only when the cluster can fence; see systole fence --help.");
+  return steps.finish();
+}
+
+}  // namespace systole::crmd::cluster_command

@@ -1,0 +1,311 @@
+// systole cluster add and remove.
+
+#include <algorithm>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/cluster/actions.h"
+#include "crmd/cli/cluster/new_conf.h"
+#include "crmd/cli/cluster/new_node.h"
+#include "crmd/cli/cluster/quorum_device.h"
+#include "crmd/cli/fence/devices.h"
+#include "crmd/cli/fence/race.h"
+#include "crmd/cli/nodes/sbd.h"
+#include "crmd/cli/nodes/timeouts.h"
+#include "crmd/cli/plan/operations.h"
+#include "crmd/facts/fence_routes.h"
+#include "lib/base/strings.h"
+#include "lib/corosync_conf/parse.h"
+#include "lib/ocf/unit_name.h"
+
+namespace systole::crmd::cluster_command {
+namespace {
+
+using base::cat;
+using base::Errc;
+using base::Result;
+using nodes::RunningCluster;
+using nodes::Session;
+
+/// A corosync.conf, and what it says.
+struct Revision {
+  nodes::ConfSection conf;
+  corosync_conf::Settings settings;
+};
+
+/// `conf` with the timeouts that keep the cluster's tolerance.
+Result<Revision> revise(const RunningCluster& cluster, nodes::ConfSection conf) {
+  if (conf.text() != cluster.conf().text()) {
+    const auto set = nodes::set_timeouts(conf, nodes::tolerance_of(cluster.settings()));
+    if (!set) return set.error();
+  }
+  auto settings = corosync_conf::parse(conf.text());
+  if (!settings) return settings.error();
+  return Revision{std::move(conf), *std::move(settings)};
+}
+
+Result<Revision> with_node(const RunningCluster& cluster, const corosync_conf::Node& node) {
+  nodes::ConfSection conf = cluster.conf();
+  const corosync_conf::Node* known = cluster.find(node.name);
+  const auto same_address = [](const auto& a, const auto& b) { return a.second == b.second; };
+  if (known == nullptr || !std::ranges::equal(known->links, node.links, same_address)) {
+    if (auto added = append_node(conf, node); !added) return added.error();
+  }
+  return revise(cluster, std::move(conf));
+}
+
+Result<void> copy_sbd(Session& from, Session& to) {
+  const auto sbd = nodes::read_enabled_sbd(from);
+  if (!sbd || !sbd->has_value()) return sbd ? Result<void>() : sbd.error();
+  const auto text = from.read(facts::sbd_path());
+  const auto written = text ? to.update({facts::sbd_path()}, text->value_or("")) : text.error();
+  const auto enabled = written ? to.run({{"systemctl", "enable", "sbd"}}) : written.error();
+  return enabled ? Result<void>() : enabled.error();
+}
+
+Result<void> check_sbd_installed(Session& member, Session& newcomer) {
+  const auto sbd = nodes::read_enabled_sbd(member);
+  if (!sbd) return sbd.error();
+  const auto report = newcomer.check_agent({{"systemd", "", "sbd"}, "sbd"});
+  if (!report) return report.error();
+  if (!sbd->has_value() || report->state == nodes::AgentReport::State::kReady) return {};
+  return {Errc::kNoSuchFile,
+          cat(newcomer.name(), " needs the package sbd, as the other nodes have")};
+}
+
+/// A unit that its package has started would run twice as soon as the node joins.
+Result<void> disable_managed_units(Session& newcomer, const nodes::Observation& seen,
+                                   nodes::Steps& steps) {
+  for (const policy::view::Resource& resource : seen.view.resources) {
+    const auto agent = ocf::parse_agent_name(resource.agent.value_or(""));
+    if (!agent || (agent->standard != "systemd" && agent->standard != "service")) continue;
+    const auto report = newcomer.check_agent({*agent, resource.configured_id});
+    if (!report) return report.error();
+    if (!report->is_enabled && !report->is_active) continue;
+    const std::string unit = ocf::unit_name(agent->type);
+    steps.change(cat("Stopping and disabling ", unit, " on ", newcomer.name(), "."));
+    const auto done = newcomer.run({{"systemctl", "disable", "--now", "--", unit}});
+    if (!done) return done.error();
+  }
+  return {};
+}
+
+Result<void> equip(Session& member, const Machine& newcomer, const Revision& revision,
+                   nodes::Steps& steps) {
+  if (newcomer.state == Machine::State::kRunning) return {};
+  Session& session = *newcomer.session;
+  const auto key = member.read(nodes::kKeyPath);
+  if (!key) return key.error();
+  steps.change(cat("Writing the key and corosync.conf on ", session.name(), "."));
+  Result<void> done;
+  if (newcomer.state == Machine::State::kUnused) done = clear_machine(session);
+  if (done && revision.settings.device) done = copy_certificate(member, session);
+  if (done) done = copy_sbd(member, session);
+  return done ? install_cluster_files(session, key->value_or(""), revision.conf.text(),
+                                      revision.settings)
+              : done;
+}
+
+Result<void> advise_on_fencing(Session& member, const std::string& name, nodes::Steps& steps) {
+  const auto seen = nodes::observe(member);
+  if (!seen) return seen.error();
+  const facts::FenceRoutes fencing(seen->cib.document.root(),
+                                   facts::cluster_nodes(*seen->cib.snapshot), {});
+  if (seen->view.cluster.fencing_enabled && fencing.routes(name).empty()) {
+    steps.say(cat("The cluster cannot fence ", name, " yet. Next, run: systole fence add AGENT ",
+                  name, "=ADDRESS"));
+  }
+  steps.say("To see whether it can run the services, run: systole check");
+  return {};
+}
+
+/// Stops the node for good, if it can be reached. Its files stay in its backup folder.
+Result<void> retire(Session& node, const corosync_conf::Settings& settings, nodes::Steps& steps) {
+  if (auto stopped = nodes::stop_nodes({&node}, steps); !stopped) return stopped;
+  steps.change(
+      cat("Moving the cluster's files on ", node.name(), " to ", node.backup_folder(), "."));
+  for (const std::string unit : {"sbd", "corosync-qdevice"}) {
+    if (unit != "sbd" && !settings.device) continue;
+    // The unit need not be installed.
+    if (auto done = node.attempt({{"systemctl", "disable", unit}}); !done) return done.error();
+  }
+  Result<void> done = clear_machine(node);
+  if (done) done = node.set_aside("/etc/corosync", "authkey");
+  return done ? node.set_aside("/etc/corosync", "corosync.conf") : done;
+}
+
+/// One run of `cluster remove`.
+class Removal {
+ public:
+  Removal(const Invocation& invocation, RunningCluster& cluster, Revision revision,
+          std::string name)
+      : steps_(invocation.steps),
+        cluster_(cluster),
+        revision_(std::move(revision)),
+        name_(std::move(name)) {}
+
+  /// Changes nothing.
+  Result<void> check() {
+    auto seen = cluster_.require_online(name_);
+    auto others = seen ? cluster_.sessions(name_) : seen.error();
+    if (!others) return others.error();
+    others_ = *std::move(others);
+    const auto node = std::ranges::find(seen->view.nodes, name_, &policy::view::Node::name);
+    has_entry_ = node != seen->view.nodes.end();
+    if (has_entry_ && node->kind != policy::NodeKind::kCluster) {
+      return {Errc::kUsage, cat(name_, " is a remote or guest node; remove its resource instead")};
+    }
+    if (has_entry_ && node->state == policy::view::NodeState::kUnclean) {
+      return {Errc::kBusy, cat(name_, " has not been fenced yet. If it is off, run: stonith_admin ",
+                               "--confirm ", name_)};
+    }
+    if (cluster_.find(name_) != nullptr) {
+      const auto session = cluster_.session(name_);
+      if (!session && seen->is_online(name_)) return session.error();
+      target_ = session.value_or(nullptr);
+    }
+    const facts::FenceRoutes fencing(seen->cib.document.root(),
+                                     facts::cluster_nodes(*seen->cib.snapshot), {});
+    loses_watchdog_ = revision_.settings.two_node && fencing.watchdog() == facts::Watchdog::kWorks;
+    if (fence_command::has_race(revision_.settings) && cluster_.find(name_) != nullptr) {
+      delay_ = fence_command::measure_race_delay(revision_.settings);
+    }
+    return {};
+  }
+
+  /// The node gives up its services, and the delay is in place before the others are only two.
+  apply_command::Change drain(const facts::Source& source) {
+    const auto edit = [this](xml::Element configuration) -> Result<void> {
+      if (delay_) fence_command::prevent_race(configuration, revision_.settings, *delay_);
+      return has_entry_ ? plan_command::put_in_standby(configuration, name_) : Result<void>();
+    };
+    const auto review = [this, &source](plan_command::Preview& preview,
+                                        apply_command::Review& found) {
+      found.has_work = has_entry_ || cluster_.find(name_) != nullptr;
+      if (found.has_work) preview.warnings.push_back(description());
+      if (loses_watchdog_) {
+        found.objections.emplace_back("the watchdog cannot fence in a cluster of two nodes");
+      }
+      return apply_command::object_to_outages(preview, source, found);
+    };
+    return {.request = {.edit = edit}, .review = review, .must_settle = true};
+  }
+
+  Result<void> take_out() {
+    if (target_ != nullptr) {
+      if (auto retired = retire(*target_, cluster_.settings(), steps_); !retired) return retired;
+    }
+    if (auto done = cluster_.publish(revision_.conf, others_, steps_); !done || !has_entry_) {
+      return done;
+    }
+    steps_.change(cat("Removing ", name_, " from the configuration."));
+    const auto forgotten = others_.back()->run({{"crm_node", "--force", "--remove", name_}});
+    return forgotten ? Result<void>() : forgotten.error();
+  }
+
+ private:
+  std::string description() const {
+    const std::string fate =
+        target_ != nullptr ? " is then stopped and removed, with its fence devices and constraints."
+                           : cat(" cannot be reached. It is removed with its fence devices and "
+                                 "constraints; delete ",
+                                 nodes::kConfPath, " there before it starts again.");
+    return name_ + fate;
+  }
+
+  nodes::Steps& steps_;
+  RunningCluster& cluster_;
+  Revision revision_;
+  std::string name_;
+  std::vector<Session*> others_;
+  Session* target_ = nullptr;  ///< null if it is off
+  bool has_entry_ = false;
+  bool loses_watchdog_ = false;
+  std::optional<base::Milliseconds> delay_;
+};
+
+Result<void> forget_references(xml::Element configuration, const std::string& name) {
+  fence_command::remove_target(configuration, name);
+  const auto locations = configuration.first_child("constraints").children("rsc_location");
+  for (xml::Element location : std::vector<xml::Element>(locations.begin(), locations.end())) {
+    if (base::equal_ignoring_case(location.attribute_or("node", ""), name)) location.remove();
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<int> add(const Invocation& invocation) {
+  if (invocation.words.size() != 1)
+    return {Errc::kUsage, "name one node, such as node3=192.0.2.13"};
+  const auto node = parse_node(invocation.words.front());
+  auto cluster = node ? RunningCluster::open(invocation.call) : node.error();
+  const auto revision = cluster ? with_node(*cluster, *node) : cluster.error();
+  if (!revision) return revision.error();
+  if (invocation.call.has(apply_command::kDryRun)) {
+    if (invocation.call.wants_json())
+      return {Errc::kUsage, "--dry-run prints a file, and has no JSON"};
+    invocation.call.print(revision->conf.text());
+    return 0;
+  }
+  nodes::Steps& steps = invocation.steps;
+  steps.say(cat("Checking the cluster and ", node->name, "."));
+  const auto seen = cluster->require_online(node->name);
+  const auto members = seen ? cluster->sessions(node->name) : seen.error();
+  if (members && members->empty()) return {Errc::kUsage, "run this on another node of the cluster"};
+  const auto session = members ? cluster->connector().connect(*node) : members.error();
+  const auto state =
+      session ? inspect(**session, revision->conf.text(), revision->settings) : session.error();
+  if (!state) return state.error();
+  std::vector<Machine> machines;
+  for (const corosync_conf::Node& each : revision->settings.nodes) {
+    const auto member = std::ranges::find(*members, each.name, &Session::name);
+    machines.push_back(member != members->end() ? Machine{each, *member, Machine::State::kRunning}
+                                                : Machine{each, session->get(), *state});
+  }
+  const auto installed = check_sbd_installed(*members->back(), **session);
+  const auto objections = installed ? check_machines(machines) : installed.error();
+  if (!objections) return objections.error();
+  if (!objections->empty() && !invocation.call.has(apply_command::kForce)) {
+    return steps.refuse(*objections);
+  }
+  Result<void> done;
+  if (*state != Machine::State::kRunning) done = disable_managed_units(**session, *seen, steps);
+  if (done) done = equip(*members->back(), {*node, session->get(), *state}, *revision, steps);
+  if (done) done = cluster->publish(revision->conf, *members, steps);
+  if (done) done = nodes::start_nodes({members->back(), session->get()}, revision->settings, steps);
+  if (!done) return done.error();
+  steps.say(cat(node->name, " is online."));
+  if (done = advise_on_fencing(*members->back(), node->name, steps); !done) return done.error();
+  return steps.finish();
+}
+
+Result<int> remove(const Invocation& invocation) {
+  if (invocation.words.size() != 1 || !is_plain_name(invocation.words.front())) {
+    return {Errc::kUsage, "name one node"};
+  }
+  auto application = apply_command::Application::open(invocation.call);
+  auto cluster = application ? RunningCluster::open(invocation.call) : application.error();
+  if (!cluster) return cluster.error();
+  const corosync_conf::Node* node = cluster->find(invocation.words.front());
+  const std::string name = node != nullptr ? node->name : invocation.words.front();
+  if (node != nullptr && nodes::is_this_machine(*node)) {
+    return {Errc::kUsage, cat("this machine is ", name, "; run the command on a node that stays")};
+  }
+  nodes::ConfSection conf = cluster->conf();
+  if (node != nullptr) erase_node(conf, *node);
+  auto revision = revise(*cluster, std::move(conf));
+  if (!revision) return revision.error();
+  Removal removal(invocation, *cluster, *std::move(revision), name);
+  if (auto checked = removal.check(); !checked) return checked.error();
+  const auto drained = application->run(removal.drain(application->source()));
+  if (!drained) return drained.error();
+  if (!*drained) return application->finish();
+  if (!invocation.call.has(apply_command::kDryRun)) {
+    if (auto done = removal.take_out(); !done) return done.error();
+  }
+  return application->complete({.request = {.edit = [&](xml::Element configuration) {
+                                  return forget_references(configuration, name);
+                                }}});
+}
+
+}  // namespace systole::crmd::cluster_command

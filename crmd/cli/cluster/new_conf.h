@@ -1,0 +1,33 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "crmd/cli/nodes/conf_file.h"
+#include "lib/corosync_conf/settings.h"
+
+/// From the words of a command line to the text of a corosync.conf.
+namespace systole::crmd::cluster_command {
+
+/// Whether `text` can be the name of a cluster, a node or a host.
+bool is_plain_name(std::string_view text);
+
+/// Reads NAME=ADDRESS[,ADDRESS]... The id is left at 0. Errors: kUsage.
+base::Result<corosync_conf::Node> parse_node(const std::string& word);
+
+/// Appends a node with the id after the highest. Errors: kUsage if its name or an address is in
+/// use, or if its links do not match those of the other nodes.
+base::Result<void> append_node(nodes::ConfSection& conf, const corosync_conf::Node& node);
+
+void erase_node(nodes::ConfSection& conf, const corosync_conf::Node& node);
+
+struct NewCluster {
+  std::string name;                ///< empty for the default
+  std::vector<std::string> nodes;  ///< for parse_node()
+  std::string quorum_device{};
+  base::Milliseconds tolerance{};
+};
+
+base::Result<nodes::ConfSection> make_conf(const NewCluster& cluster);
+
+}  // namespace systole::crmd::cluster_command

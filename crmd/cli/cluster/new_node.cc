@@ -1,0 +1,196 @@
+#include "crmd/cli/cluster/new_node.h"
+
+#include <algorithm>
+#include <set>
+#include <thread>
+
+#include "crmd/cli/nodes/network.h"
+#include "lib/base/md5.h"
+#include "lib/base/strings.h"
+#include "lib/client/cib_file.h"
+#include "lib/text/time_text.h"
+
+namespace systole::crmd::cluster_command {
+namespace {
+
+using base::cat;
+using base::Errc;
+using base::Result;
+using nodes::Session;
+
+constexpr std::uint32_t kFirstPort = 5405;
+constexpr base::Milliseconds kLargestClockOffset = std::chrono::seconds(2);
+constexpr int kProbeRounds = 10;
+
+/// Whether this is corosync.conf as the package installs it.
+bool is_package_example(Session& session, const std::string& text) {
+  const auto files =
+      session.run({{"dpkg-query", "--show", "--showformat=${Conffiles}", "corosync"}});
+  return files && files->find(cat(nodes::kConfPath, " ", base::md5_hex(text))) != std::string::npos;
+}
+
+Result<bool> has_resources(Session& session) {
+  const auto text = session.read(cat(client::kCibDirectory, "/cib.xml"));
+  if (!text) return text.error();
+  const std::string cib = text->value_or("");
+  return cib.find("<primitive") != std::string::npos || cib.find("<bundle") != std::string::npos;
+}
+
+Result<base::Milliseconds> clock_offset(Session& session) {
+  const auto before = std::chrono::system_clock::now();
+  const auto answer = session.call({"time"});
+  const auto middle = before + (std::chrono::system_clock::now() - before) / 2;
+  if (!answer) return answer.error();
+  const auto time = base::parse_integer<std::int64_t>(answer->empty() ? "" : answer->front());
+  return base::Milliseconds(time.value_or(0)) -
+         std::chrono::floor<base::Milliseconds>(middle.time_since_epoch());
+}
+
+std::string_view short_name(std::string_view host) {
+  return host.substr(0, host.find('.'));
+}
+
+Result<std::vector<std::string>> compare_machines(const std::vector<Machine>& machines) {
+  std::vector<std::string> objections;
+  Session& first = *machines.front().session;
+  const auto reference = clock_offset(first);
+  if (!reference) return reference.error();
+  for (const Machine& machine : machines) {
+    const std::string& name = machine.node.name;
+    const nodes::Message& greeting = machine.session->greeting();
+    if (machine.state == Machine::State::kUnused &&
+        !base::equal_ignoring_case(short_name(greeting[2]), short_name(name))) {
+      objections.push_back(cat("the host name of ", name, " is ", greeting[2],
+                               ", and sbd and DRBD need the two to be equal"));
+    }
+    if (greeting[1] != first.greeting()[1]) {
+      objections.push_back(cat(name, " has Systole ", greeting[1], ", but ", first.name(), " has ",
+                               first.greeting()[1]));
+    }
+    const auto offset = clock_offset(*machine.session);
+    if (!offset) return offset.error();
+    if (const auto apart = std::chrono::abs(*offset - *reference); apart > kLargestClockOffset) {
+      objections.push_back(cat("the clocks of ", first.name(), " and ", name, " are ",
+                               text::duration_text(apart), " apart"));
+    }
+  }
+  return objections;
+}
+
+/// Sends a datagram from each other machine to each link of `receiver`. Returns the senders.
+Result<std::set<std::string>> send_probes(const std::vector<Machine>& machines,
+                                          const Machine& receiver) {
+  std::set<std::string> senders;
+  for (const Machine& sender : machines) {
+    for (const auto& [link, address] : receiver.node.links) {
+      if (&sender == &receiver || !sender.node.links.contains(link)) continue;
+      const std::vector<std::string> own = nodes::resolve(sender.node.links.at(link));
+      if (own.empty()) continue;
+      const auto sent =
+          sender.session->call({"probe", own.front(), address, cat(kFirstPort + link)});
+      if (!sent) return sent.error();
+      senders.insert(own.front());
+    }
+  }
+  return senders;
+}
+
+Result<void> check_reachable(const std::vector<Machine>& machines, const Machine& receiver) {
+  std::set<std::string> heard;
+  for (int round = 1;; ++round) {
+    auto silent = send_probes(machines, receiver);
+    const auto received = silent ? receiver.session->call({"received"}) : silent.error();
+    if (!received) return received.error();
+    heard.insert(received->begin(), received->end());
+    std::erase_if(*silent, [&](const std::string& sender) { return heard.contains(sender); });
+    if (silent->empty()) return {};
+    if (round == kProbeRounds) {
+      return {Errc::kUnreachable, cat(receiver.node.name, " gets no UDP packets from ",
+                                      *silent->begin(), ". Open UDP port ", kFirstPort,
+                                      " in its firewall, and the next for each more link")};
+    }
+    std::this_thread::sleep_for(round * base::Milliseconds(20));
+  }
+}
+
+Result<void> check_ports(const std::vector<Machine>& machines) {
+  std::vector<const Machine*> receivers;
+  for (const Machine& machine : machines) {
+    if (machine.state == Machine::State::kRunning) continue;
+    receivers.push_back(&machine);
+    for (const auto& [link, address] : machine.node.links) {
+      const auto bound = machine.session->call({"listen", address, cat(kFirstPort + link)});
+      if (!bound) return bound.error();
+    }
+  }
+  for (const Machine* receiver : receivers) {
+    if (auto reachable = check_reachable(machines, *receiver); !reachable) return reachable;
+    if (auto closed = receiver->session->call({"unlisten"}); !closed) return closed.error();
+  }
+  return {};
+}
+
+std::vector<std::string> units_of(const corosync_conf::Settings& settings) {
+  std::vector<std::string> units = {"corosync", "pacemaker"};
+  if (settings.device) units.emplace_back("corosync-qdevice");
+  return units;
+}
+
+}  // namespace
+
+Result<Machine::State> inspect(Session& session, const std::string& text,
+                               const corosync_conf::Settings& settings) {
+  for (const std::string& unit : units_of(settings)) {
+    const auto report = session.check_agent({{"systemd", "", unit}, unit});
+    if (!report) return report.error();
+    if (report->state == nodes::AgentReport::State::kReady) continue;
+    return {Errc::kNoSuchFile, cat(session.name(), ": ", report->reason, "; it needs the package ",
+                                   unit == "pacemaker" ? "systole" : unit)};
+  }
+  const auto present = session.read(nodes::kConfPath);
+  if (!present) return present.error();
+  if (*present == text) {
+    const auto runs = nodes::is_active(session, "corosync");
+    if (!runs) return runs.error();
+    return *runs ? Machine::State::kRunning : Machine::State::kPrepared;
+  }
+  if (present->has_value() && !is_package_example(session, present->value_or(""))) {
+    return {Errc::kExists,
+            cat(session.name(), " already belongs to a cluster. To change that one, use 'systole ",
+                "cluster add' or 'tune'. To give it up, stop it and remove ", nodes::kConfPath,
+                " and ", client::kCibDirectory, "/* there")};
+  }
+  const auto is_used = has_resources(session);
+  if (!is_used) return is_used.error();
+  if (!*is_used) return Machine::State::kUnused;
+  return {Errc::kExists, cat(session.name(), " has a configuration with resources. To give it up, ",
+                             "stop the cluster and remove ", client::kCibDirectory, "/* there")};
+}
+
+Result<std::vector<std::string>> check_machines(const std::vector<Machine>& machines) {
+  if (auto open = check_ports(machines); !open) return open.error();
+  return compare_machines(machines);
+}
+
+Result<void> clear_machine(Session& session) {
+  // Disabled units keep a reboot from making a new state before corosync.conf is replaced.
+  const auto stopped = session.run({{"systemctl", "disable", "--now", "pacemaker", "corosync"}});
+  if (!stopped) return stopped.error();
+  Result<void> done = session.set_aside(std::string(client::kCibDirectory));
+  if (done) done = session.set_aside("/var/lib/pacemaker/history");
+  return done ? session.set_aside("/run/crm", "systole-*") : done;
+}
+
+Result<void> install_cluster_files(Session& session, const std::string& key,
+                                   const std::string& text,
+                                   const corosync_conf::Settings& settings) {
+  auto written = session.update({.path = nodes::kKeyPath, .mode = 0400}, key);
+  if (written) written = session.update({nodes::kConfPath}, text);
+  if (!written) return written.error();
+  nodes::Job enable{units_of(settings)};
+  enable.argv.insert(enable.argv.begin(), {"systemctl", "enable"});
+  const auto enabled = session.run(enable);
+  return enabled ? Result<void>() : enabled.error();
+}
+
+}  // namespace systole::crmd::cluster_command

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "crmd/cli/nodes/running_cluster.h"
+
+/// Checks machines before they become nodes, and installs Corosync's files on them.
+namespace systole::crmd::cluster_command {
+
+struct Machine {
+  enum class State : std::uint8_t {
+    kUnused,    ///< it has no cluster, or the example of Debian's package
+    kPrepared,  ///< it has the new corosync.conf, from an earlier run
+    kRunning,   ///< Corosync runs there with this cluster's configuration
+  };
+  corosync_conf::Node node;
+  nodes::Session* session = nullptr;
+  State state = State::kUnused;
+};
+
+/// Finds the state of a machine that is to get the corosync.conf `text`. Errors: kExists if it
+/// belongs to another cluster, and kNoSuchFile if it lacks a package.
+base::Result<Machine::State> inspect(nodes::Session& session, const std::string& text,
+                                     const corosync_conf::Settings& settings);
+
+/// Checks that the machines have their addresses, and can reach each other's ports. Returns what
+/// --force may override, as clauses: wrong host names, different releases, and wrong clocks.
+base::Result<std::vector<std::string>> check_machines(const std::vector<Machine>& machines);
+
+/// Stops the example cluster of an unused machine, and sets its state aside.
+base::Result<void> clear_machine(nodes::Session& session);
+
+/// Writes the key and then corosync.conf, and enables the cluster services at boot.
+base::Result<void> install_cluster_files(nodes::Session& session, const std::string& key,
+                                         const std::string& text,
+                                         const corosync_conf::Settings& settings);
+
+}  // namespace systole::crmd::cluster_command

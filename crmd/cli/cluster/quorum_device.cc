@@ -1,0 +1,83 @@
+#include "crmd/cli/cluster/quorum_device.h"
+
+#include <thread>
+
+#include "lib/base/strings.h"
+
+namespace systole::crmd::cluster_command {
+namespace {
+
+constexpr const char* kNodeDatabase = "/etc/corosync/qdevice/net/nssdb";
+constexpr const char* kNodeCertutil = "corosync-qdevice-net-certutil";
+constexpr int kConnectionLooks = 150;
+
+/// Greets with the certificate of the CA, and answers one request, which has a cluster's name and
+/// its certificate request, with the certificate. "b2s=" is "ok".
+constexpr const char* kQnetdScript =
+    R"sh(set -e; db=/etc/corosync/qnetd/nssdb; )sh"
+    R"sh(answer() { printf "\036b2s= %s\n" "$(base64 -w0 "$1")"; }; )sh"
+    R"sh([ -e $db/qnetd-cacert.crt ] || )sh"
+    R"sh({ echo "Install corosync-qnetd, and run corosync-qnetd-certutil -i."; exit 1; }; )sh"
+    R"sh(answer $db/qnetd-cacert.crt; read -r verb name request; )sh"
+    R"sh(name=$(echo "$name" | base64 -d); file=$(mktemp); echo "$request" | base64 -d >"$file"; )sh"
+    R"sh(corosync-qnetd-certutil -s -c "$file" -n "$name"; rm "$file"; )sh"
+    R"sh(systemctl enable --now corosync-qnetd; answer "$db/cluster-$name.crt")sh";
+
+/// Writes `content` beside the database and gives it to the tool.
+base::Result<void> import_file(nodes::Session& node, const std::string& option,
+                               const std::string& name, const std::string& content) {
+  const std::string path = base::cat(kNodeDatabase, "/", name);
+  auto written = node.write({kNodeDatabase, nodes::FileInfo::Kind::kFolder, 0700}, "");
+  if (written) written = node.write({path}, content);
+  const auto imported = written ? node.run({{kNodeCertutil, option, "-c", path}}) : written.error();
+  return imported ? base::Result<void>() : imported.error();
+}
+
+}  // namespace
+
+base::Result<std::unique_ptr<nodes::Session>> connect_to_qnetd(nodes::Connector& connector,
+                                                               const std::string& host) {
+  auto session = connector.connect_to_script(host, kQnetdScript);
+  if (!session || !(*session)->greeting().empty()) return session;
+  return {base::Errc::kProtocol, host + ": the certificate of corosync-qnetd is empty"};
+}
+
+base::Result<void> issue_certificate(nodes::Session& qnetd, nodes::Session& node,
+                                     const std::string& cluster_name) {
+  base::Result<void> done = node.set_aside(kNodeDatabase);
+  if (done) done = import_file(node, "-i", "qnetd-cacert.crt", qnetd.greeting().front());
+  const auto asked = done ? node.run({{kNodeCertutil, "-r", "-n", cluster_name}}) : done.error();
+  const auto request =
+      asked ? node.read(base::cat(kNodeDatabase, "/qdevice-net-node.crq")) : asked.error();
+  const auto answer =
+      request ? qnetd.call({"sign", cluster_name, request->value_or("")}) : request.error();
+  if (!answer) return answer.error();
+  return import_file(node, "-M", "cluster.crt", answer->empty() ? "" : answer->front());
+}
+
+base::Result<void> copy_certificate(nodes::Session& from, nodes::Session& to) {
+  const auto files = from.list(kNodeDatabase, nodes::Depth::kTree);
+  if (!files) return files.error();
+  for (const nodes::FileInfo& file : *files) {
+    const auto content = file.kind == nodes::FileInfo::Kind::kFile ? from.read(file.path)
+                                                                   : std::optional<std::string>();
+    if (!content) return content.error();
+    if (auto written = to.write(file, content->value_or("")); !written) return written;
+  }
+  return {};
+}
+
+base::Result<void> await_quorum_device(nodes::Session& node) {
+  for (int look = 0; look < kConnectionLooks; ++look) {
+    const auto status = node.attempt({{"corosync-qdevice-tool", "-s"}});
+    if (!status) return status.error();
+    if (status->out.find("\tConnected") != std::string::npos) return {};
+    std::this_thread::sleep_for(base::Milliseconds(200));
+  }
+  return {
+      base::Errc::kTimeout,
+      base::cat(node.name(), " cannot reach the quorum device. Check its TCP port 5403, and run ",
+                "on the node: journalctl -u corosync-qdevice")};
+}
+
+}  // namespace systole::crmd::cluster_command

@@ -1,0 +1,175 @@
+#include <algorithm>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/cluster/actions.h"
+#include "crmd/cli/cluster/quorum_device.h"
+#include "crmd/cli/fence/race.h"
+#include "crmd/cli/nodes/sbd.h"
+#include "crmd/cli/nodes/timeouts.h"
+#include "crmd/cli/plan/editing.h"
+#include "crmd/facts/fence_routes.h"
+#include "lib/base/cib_duration.h"
+#include "lib/base/strings.h"
+#include "lib/corosync_conf/parse.h"
+#include "lib/text/time_text.h"
+
+namespace systole::crmd::cluster_command {
+namespace {
+
+/// One run of `cluster tune`. Whatever waits for a timeout grows before that timeout, and shrinks
+/// after it: the cluster waits for the watchdog, and the watchdog for Corosync.
+class Tuning {
+ public:
+  Tuning(nodes::RunningCluster& cluster, nodes::Steps& steps, base::Milliseconds tolerance)
+      : cluster_(cluster),
+        steps_(steps),
+        tolerance_(tolerance),
+        timeouts_(nodes::derive_timeouts(tolerance, cluster.settings())),
+        conf_(cluster.conf()) {}
+
+  /// Changes nothing.
+  base::Result<void> check() {
+    if (auto set = nodes::set_timeouts(conf_, tolerance_); !set) return set;
+    auto wanted = corosync_conf::parse(conf_.text());
+    const auto seen = wanted ? cluster_.require_online() : wanted.error();
+    auto all = seen ? cluster_.sessions() : seen.error();
+    const auto sbd = all ? nodes::read_enabled_sbd(*all->back()) : all.error();
+    if (!sbd) return sbd.error();
+    wanted_ = *std::move(wanted);
+    all_ = *std::move(all);
+    if (fence_command::has_race(wanted_) && wanted_.token > cluster_.settings().token) {
+      delay_ = fence_command::measure_race_delay(wanted_);
+    }
+    const std::optional<facts::SbdSettings>& settings = *sbd;
+    if (!settings) return {};
+    if (!settings->devices.empty()) return check_disks(*settings);
+    const facts::FenceRoutes fencing(seen->cib.document.root(),
+                                     facts::cluster_nodes(*seen->cib.snapshot), {});
+    fences_by_watchdog_ = fencing.watchdog() == facts::Watchdog::kWorks;
+    // This machine is changed last, so its value is the old one until all is done.
+    raises_watchdog_ = timeouts_.watchdog > settings->watchdog_timeout;
+    auto lacking = nodes::nodes_lacking(all_, watchdog_setting());
+    if (!lacking) return lacking.error();
+    restarted_ = *std::move(lacking);
+    objections_ = cluster_.objections_to_restart(*seen, restarted_);
+    return {};
+  }
+
+  apply_command::Change first_change() {
+    const auto edit = [this](xml::Element configuration) -> base::Result<void> {
+      if (delay_) fence_command::lengthen_race_delay(configuration, wanted_, *delay_);
+      return raises_watchdog_ ? set_reset_time(configuration) : base::Result<void>();
+    };
+    const auto review = [this](plan_command::Preview& preview, apply_command::Review& found) {
+      found.objections = objections_;
+      found.interrupts = !restarted_.empty();
+      found.has_work = found.interrupts || conf_.text() != cluster_.conf().text();
+      if (found.has_work) describe(preview.warnings);
+      return base::Result<void>();
+    };
+    return {.request = {.edit = edit}, .review = review, .must_settle = true};
+  }
+
+  base::Result<void> change_nodes() {
+    const auto roll_out = [this] {
+      return nodes::roll_out_sbd(cluster_, restarted_, watchdog_setting(), steps_);
+    };
+    base::Result<void> done = raises_watchdog_ ? roll_out() : base::Result<void>();
+    const bool changes_device = wanted_.device != cluster_.settings().device;
+    if (done) done = cluster_.publish(conf_, all_, steps_);
+    for (nodes::Session* node : all_) {
+      if (done && changes_device) done = restart_quorum_device(*node);
+    }
+    return done && !raises_watchdog_ ? roll_out() : done;
+  }
+
+  base::Result<void> set_reset_time(xml::Element configuration) const {
+    if (!fences_by_watchdog_) return {};
+    plan_command::set_property(configuration, "stonith-watchdog-timeout",
+                               base::cib_duration(timeouts_.reset));
+    return {};
+  }
+
+ private:
+  nodes::Assignments watchdog_setting() const {
+    return {{"SBD_WATCHDOG_TIMEOUT", base::cat(timeouts_.watchdog.count())}};
+  }
+
+  /// A running sbd has read the header, so it cannot be changed now.
+  base::Result<void> check_disks(const facts::SbdSettings& sbd) const {
+    for (const facts::SbdHeader& header : sbd.headers) {
+      if (header.watchdog >= timeouts_.watchdog) continue;
+      return {
+          base::Errc::kUnsafe,
+          base::cat("the watchdog timeout on the sbd disk ", header.device, " is too short for ",
+                    "that. Stop the cluster on all nodes, run 'sbd -d ", header.device, " -1 ",
+                    timeouts_.watchdog.count(), " -4 ", timeouts_.reset.count(),
+                    " create', start it, and run 'systole fence add sbd' with the disks again")};
+    }
+    return {};
+  }
+
+  /// It reads its timeouts only when it starts. All nodes are online, so quorum holds without it.
+  base::Result<void> restart_quorum_device(nodes::Session& node) {
+    steps_.change(base::cat("Restarting corosync-qdevice on ", node.name(), "."));
+    const auto done = node.run({{"systemctl", "restart", "corosync-qdevice"}});
+    return done ? await_quorum_device(node) : done.error();
+  }
+
+  void describe(std::vector<std::string>& warnings) const {
+    const base::Milliseconds before = nodes::tolerance_of(cluster_.settings());
+    warnings.push_back(base::cat("A node will be fenced after ", text::duration_text(tolerance_),
+                                 " of silence instead of ", text::duration_text(before),
+                                 ". corosync.conf gets token: ", timeouts_.token.count(),
+                                 " and consensus: ", timeouts_.consensus.count(), "."));
+    if (tolerance_ < before) {
+      warnings.emplace_back(
+          "Failovers become faster, but a shorter pause of a healthy node or of the network is "
+          "then enough to get the node fenced.");
+    }
+    if (restarted_.empty()) return;
+    warnings.push_back(base::cat("sbd gets a watchdog timeout of ", timeouts_.watchdog.count(),
+                                 " s. For that, one node after the other is restarted, and its "
+                                 "services move."));
+  }
+
+  nodes::RunningCluster& cluster_;
+  nodes::Steps& steps_;
+  base::Milliseconds tolerance_;
+  nodes::Timeouts timeouts_;
+  nodes::ConfSection conf_;
+  corosync_conf::Settings wanted_;
+  std::vector<nodes::Session*> all_;
+  std::vector<nodes::Session*> restarted_;  ///< for a new watchdog timeout
+  std::vector<std::string> objections_;
+  std::optional<base::Milliseconds> delay_;
+  bool fences_by_watchdog_ = false;
+  bool raises_watchdog_ = false;
+};
+
+}  // namespace
+
+base::Result<int> tune(const Invocation& invocation) {
+  cli::Call& call = invocation.call;
+  if (!call.has(kTolerate) || !invocation.words.empty()) {
+    return {base::Errc::kUsage, "give --tolerate DURATION, and no node"};
+  }
+  const auto tolerance =
+      call.duration(kTolerate, {}, nodes::kLeastTolerance, nodes::kMostTolerance);
+  auto application = tolerance ? apply_command::Application::open(call) : tolerance.error();
+  auto cluster = application ? nodes::RunningCluster::open(call) : application.error();
+  if (!cluster) return cluster.error();
+  Tuning tuning(*cluster, invocation.steps, *tolerance);
+  if (auto checked = tuning.check(); !checked) return checked.error();
+  const auto begun = application->run(tuning.first_change());
+  if (!begun) return begun.error();
+  if (!*begun) return application->finish();
+  if (!call.has(apply_command::kDryRun)) {
+    if (auto changed = tuning.change_nodes(); !changed) return changed.error();
+  }
+  return application->complete({.request = {.edit = [&](xml::Element configuration) {
+                                  return tuning.set_reset_time(configuration);
+                                }}});
+}
+
+}  // namespace systole::crmd::cluster_command

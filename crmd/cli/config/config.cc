@@ -1,0 +1,151 @@
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/nodes/foreground.h"
+#include "lib/base/shell_quote.h"
+#include "lib/base/strings.h"
+#include "lib/process/file.h"
+#include "lib/process/find_program.h"
+#include "lib/process/unique_fd.h"
+#include "lib/text/masking.h"
+
+namespace systole::crmd::config_command {
+namespace {
+
+using apply_command::Application;
+using base::cat;
+using base::Errc;
+using base::Result;
+
+constexpr cli::CommandOption kSyntax{
+    "syntax", 's', "SYNTAX",
+    "xml or crmsh. 'show' prints XML by default; 'edit'\nuses crmsh if it is installed"};
+
+constexpr std::string_view kConfigHelp =
+    "'show' prints the configuration in a form that 'systole plan' and 'systole apply' read.\n"
+    "Secrets appear as asterisks, and keep their values when the text is loaded again.\n"
+    "\n"
+    "'edit' opens that text in $VISUAL or $EDITOR, shows the plan and asks. If the change is not\n"
+    "made, the command keeps the edited file and prints its name.\n"
+    "\n"
+    "Examples:\n"
+    "  Keep the configuration in a file, and compare the cluster with it later:\n"
+    "    systole config show >cluster.xml; systole plan cluster.xml\n"
+    "  Edit the configuration:\n"
+    "    systole config edit\n"
+    "\n"
+    "The options, the exit status and the JSON of 'edit' are those of 'systole apply'.";
+
+/// The configuration as it was read, and as people get it.
+struct Export {
+  xml::Document configuration;
+  std::string text;
+};
+
+Result<Export> export_configuration(const facts::Source& source, bool in_crmsh) {
+  const auto cib = source.read_cib();
+  if (!cib) return cib.error();
+  const xml::Element configuration = cib->document.root().first_child("configuration");
+  if (!configuration) return {Errc::kPermission, "the CIB has no configuration that you may read"};
+  Export result{xml::Document::copy_of(configuration), ""};
+  text::mask_xml(cib->document.root());
+  const auto text = in_crmsh ? plan_command::show_with_crmsh(cib->document)
+                             : xml::Document::copy_of(configuration).indented();
+  if (!text) return text.error();
+  result.text = *text;
+  return result;
+}
+
+std::string variable_or(const char* name, const std::string& fallback) {
+  const char* value = std::getenv(name);
+  return value != nullptr && *value != '\0' ? value : fallback;
+}
+
+Result<void> run_editor(const std::string& path) {
+  const std::string usual = process::find_program("editor").empty() ? "vi" : "editor";
+  const std::string editor = variable_or("VISUAL", variable_or("EDITOR", usual));
+  // The variable may contain options.
+  const auto code = nodes::run_in_foreground({"/bin/sh", "-c", editor + " \"$1\"", "sh", path});
+  if (!code) return code.error();
+  if (*code == 0) return {};
+  return {Errc::kCancelled, cat("nothing was changed, because ", editor, " exited with ", *code)};
+}
+
+Result<int> apply_edited(Application& application, const Export& before, const std::string& path) {
+  const auto text = process::read_file(path);
+  if (!text) return text.error();
+  const auto review = [&](plan_command::Preview& preview,
+                          apply_command::Review& found) -> Result<void> {
+    if (!preview.changes.empty() &&
+        !plan_command::same_but_for_maintained_properties(
+            preview.cib.root().first_child("configuration"), before.configuration.root())) {
+      found.objections.emplace_back(
+          "somebody changed the configuration while you were editing, and your text would take "
+          "that back");
+    }
+    return apply_command::object_to_outages(preview, application.source(), found);
+  };
+  return application.complete(
+      {.request = {.file = *text == before.text ? "" : path}, .review = review});
+}
+
+Result<int> edit(cli::Call& call, bool in_crmsh) {
+  auto application = Application::open(call);
+  if (!application) return application.error();
+  const auto before = export_configuration(application->source(), in_crmsh);
+  if (!before) return before.error();
+  std::string path =
+      cat(variable_or("TMPDIR", "/tmp"), "/systole-XXXXXX", in_crmsh ? ".crm" : ".xml");
+  const process::UniqueFd file(::mkostemps(path.data(), 4, O_CLOEXEC));
+  if (!file || !process::write_all(file.get(), before->text)) {
+    return process::system_error(cat("write ", path), errno);
+  }
+  const Result<void> edited = run_editor(path);
+  auto code = edited ? apply_edited(*application, *before, path) : edited.error();
+  using apply_command::Verdict;
+  const Verdict verdict = application->verdict();
+  const bool is_unused = !code || verdict == Verdict::kRefused || verdict == Verdict::kPlanned;
+  if (!is_unused || process::read_file(path).value_or("") == before->text) {
+    ::unlink(path.c_str());
+    return code;
+  }
+  const int status = code ? *code : call.report(code.error());
+  call.warn(
+      cat("your text is kept; to go on, edit it and run: systole apply ", base::shell_quote(path)));
+  return status;
+}
+
+Result<int> run(cli::Call& call) {
+  const std::string action = call.arguments().empty() ? "" : call.arguments().front();
+  if (action != "show" && action != "edit") return {Errc::kUsage, "say 'show' or 'edit'"};
+  const bool prefers_crmsh = action == "edit" && !process::find_program("crm").empty();
+  const std::string syntax = call.value(kSyntax).value_or(prefers_crmsh ? "crmsh" : "xml");
+  if (syntax != "xml" && syntax != "crmsh") {
+    return {Errc::kUsage, cat("--syntax takes xml or crmsh, not '", syntax, "'")};
+  }
+  if (action == "edit") return edit(call, syntax == "crmsh");
+  if (call.wants_json()) return {Errc::kUsage, "'show' has no JSON; choose a form with --syntax"};
+  const auto source = facts::choose_source(call);
+  const auto shown = source ? export_configuration(*source, syntax == "crmsh") : source.error();
+  if (!shown) return shown.error();
+  call.print(shown->text);
+  return 0;
+}
+
+}  // namespace
+
+cli::Command command() {
+  return {.name = "config",
+          .summary = "show or edit the whole configuration",
+          .usage = "show|edit",
+          .max_arguments = 1,
+          .options = apply_command::with_verb_options({kSyntax}),
+          .help = kConfigHelp,
+          .run = run};
+}
+
+}  // namespace systole::crmd::config_command

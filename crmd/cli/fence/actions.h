@@ -1,0 +1,37 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/nodes/steps.h"
+#include "lib/ocf/metadata.h"
+
+/// The two kinds of `systole fence add`.
+namespace systole::crmd::fence_command {
+
+inline constexpr cli::CommandOption kPasswordFile{
+    "password-file", 0, "FILE", "Read the password from this file (\"-\": standard\ninput)"};
+inline constexpr cli::CommandOption kSecret{
+    "secret", 0, "PARAMETER[=FILE]",
+    "Ask for another secret, such as a token, or read\nit from a file"};
+inline constexpr cli::CommandOption kDelay{
+    "delay", 0, "DURATION",
+    "On two nodes: the delay against the fence race,\ninstead of the measured one"};
+
+struct Addition {
+  cli::Call& call;
+  apply_command::Application& application;
+  nodes::Steps& steps;
+  std::vector<std::string> words;  ///< the arguments after the agent
+};
+
+// These return the change, which may refer to `addition`. They change nothing themselves.
+base::Result<apply_command::Change> add_power_device(const Addition& addition,
+                                                     const std::string& agent);
+base::Result<apply_command::Change> add_sbd(const Addition& addition);
+
+/// Reads the metadata of a fence agent on this machine.
+base::Result<ocf::Metadata> read_fence_metadata(const std::string& agent);
+
+}  // namespace systole::crmd::fence_command

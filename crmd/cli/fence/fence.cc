@@ -1,0 +1,83 @@
+#include "crmd/cli/fence/actions.h"
+#include "crmd/cli/fence_test/ask_fencer.h"
+#include "crmd/cli/fence_test/result_text.h"
+#include "crmd/cli/nodes/connector.h"
+#include "crmd/facts/fence_routes.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::fence_command {
+namespace {
+
+constexpr std::string_view kFenceHelp =
+    "AGENT is a fence agent, with or without 'fence_'. NODE=VALUE gives a node a device of its\n"
+    "own: VALUE is the device's address, or the node's plug if ip= is given. Without such words,\n"
+    "one device fences all nodes. The other words are parameters of the agent.\n"
+    "\n"
+    "The command asks for the password, tries the devices, and runs 'systole fence-test' in the\n"
+    "end. On two nodes it delays the fencing of the first, so that they cannot fence each other.\n"
+    "\n"
+    "Examples:\n"
+    "  An IPMI device for each node:\n"
+    "    systole fence add ipmilan node1=198.51.100.11 node2=198.51.100.12 username=admin\n"
+    "  One power switch with a plug for each node:\n"
+    "    systole fence add apc_snmp ip=198.51.100.5 node1=1 node2=2\n"
+    "  sbd with a shared disk, and with the watchdog alone:\n"
+    "    systole fence add sbd /dev/disk/by-id/DISK\n"
+    "    systole fence add sbd watchdog=/dev/watchdog0\n"
+    "\n"
+    "The options, the exit status and the JSON are those of 'systole apply'. The exit status is\n"
+    "also 4 if the test finds a device that does not work.";
+
+base::Result<void> test_fencing(cli::Call& call, apply_command::Application& application) {
+  const auto cib = application.source().read_cib();
+  if (!cib) return cib.error();
+  const auto test = fence_test_command::ask_fencer(facts::cluster_nodes(*cib->snapshot),
+                                                   std::chrono::seconds(20));
+  if (!test) return {test.error().code, "the device is configured, but " + test.error().message};
+  if (call.wants_text()) call.print("\n" + fence_test_command::result_text(*test, call.terminal()));
+  for (const model::FenceTestTarget& target : test->targets) {
+    for (const model::FencePath& path : target.paths) {
+      if (path.works() || path.result == model::FencePath::Result::kSkipped) continue;
+      application.add_difference(base::cat(path.executor, " cannot fence ", path.target, " with ",
+                                           path.device, ": ", path.reason));
+    }
+  }
+  return {};
+}
+
+base::Result<int> run_fence(cli::Call& call) {
+  const std::vector<std::string>& arguments = call.arguments();
+  if (arguments.size() < 2 || arguments[0] != "add") {
+    return {base::Errc::kUsage,
+            "say 'add' and an agent; to fence a node now, use stonith_admin --reboot NODE"};
+  }
+  auto application = apply_command::Application::open(call);
+  if (!application) return application.error();
+  nodes::Steps steps(call);
+  const Addition addition{call, *application, steps, {arguments.begin() + 2, arguments.end()}};
+  const std::string agent = (arguments[1].starts_with("fence_") ? "" : "fence_") + arguments[1];
+  const auto change = agent == "fence_sbd" ? add_sbd(addition) : add_power_device(addition, agent);
+  const auto done = change ? application->run(*change) : change.error();
+  if (!done) return steps.explain(done.error());
+  const bool has_waited = application->verdict() != apply_command::Verdict::kCommitted;
+  if (*done && has_waited && application->source().is_local() &&
+      !call.has(apply_command::kDryRun)) {
+    if (auto tested = test_fencing(call, *application); !tested) return tested.error();
+  }
+  return application->finish();
+}
+
+}  // namespace
+
+cli::Command command() {
+  return {.name = "fence",
+          .summary = "add a fence device, and test it",
+          .usage = "add AGENT [NODE=VALUE]... [PARAMETER=VALUE]...",
+          .max_arguments = cli::kAnyNumber,
+          .options =
+              apply_command::with_verb_options({kPasswordFile, kSecret, kDelay, nodes::kSshUser}),
+          .help = kFenceHelp,
+          .run = run_fence};
+}
+
+}  // namespace systole::crmd::fence_command

@@ -1,0 +1,236 @@
+#include <algorithm>
+#include <memory>
+
+#include "crmd/cli/fence/actions.h"
+#include "crmd/cli/fence/devices.h"
+#include "crmd/cli/fence/race.h"
+#include "crmd/cli/nodes/sbd.h"
+#include "crmd/cli/nodes/timeouts.h"
+#include "lib/base/cib_duration.h"
+#include "lib/base/shell_quote.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::fence_command {
+namespace {
+
+constexpr std::size_t kMostDisks = 3;
+/// sbd reads its disk once a second.
+constexpr base::Milliseconds kDiskLoop = std::chrono::seconds(1);
+/// blkid found no signature.
+constexpr int kBlank = 2;
+
+/// One run of `fence add sbd`.
+class SbdSetup {
+ public:
+  SbdSetup(nodes::RunningCluster cluster, nodes::Steps& steps)
+      : cluster_(std::move(cluster)),
+        steps_(steps),
+        timeouts_(nodes::derive_timeouts(nodes::tolerance_of(cluster_.settings()),
+                                         cluster_.settings())) {}
+
+  base::Result<void> read_words(const std::vector<std::string>& words) {
+    for (const std::string& word : words) {
+      const bool is_watchdog = word.starts_with("watchdog=");
+      const std::string path = is_watchdog ? word.substr(word.find('=') + 1) : word;
+      // The paths go into a file that both systemd and shells read.
+      if (!path.starts_with("/dev/") || base::shell_quote(path) != path ||
+          path.find(',') != std::string::npos || std::ranges::count(disks_, path) > 0) {
+        return {base::Errc::kUsage,
+                base::cat("'", word, "' is not another disk in /dev, or watchdog=DEVICE")};
+      }
+      (is_watchdog ? watchdog_ : disks_.emplace_back()) = path;
+    }
+    if (disks_.size() > kMostDisks) return {base::Errc::kUsage, "sbd takes at most three disks"};
+    if (disks_.empty() && (cluster_.settings().nodes.size() < 2 || has_race(cluster_.settings()))) {
+      return {base::Errc::kUnsafe,
+              "without a disk, sbd needs three nodes or a quorum device; name a shared disk"};
+    }
+    return {};
+  }
+
+  /// Changes nothing.
+  base::Result<void> check() {
+    const auto seen = cluster_.require_online();
+    auto all = seen ? cluster_.sessions() : seen.error();
+    if (!all) return all.error();
+    all_ = *std::move(all);
+    for (nodes::Session* node : all_) {
+      if (auto usable = check_node(*node); !usable) return usable;
+    }
+    for (const std::string& disk : disks_) {
+      if (auto usable = check_disk(disk); !usable) return usable;
+    }
+    auto metadata = disks_.empty() ? ocf::Metadata() : read_fence_metadata("fence_sbd");
+    auto lacking = metadata ? nodes::nodes_lacking(all_, settings()) : metadata.error();
+    if (!lacking) return lacking.error();
+    metadata_ = *std::move(metadata);
+    restarted_ = *std::move(lacking);
+    const std::vector<std::string> more = cluster_.objections_to_restart(*seen, restarted_);
+    objections_.insert(objections_.end(), more.begin(), more.end());
+    if (watchdog_ == "/dev/null")
+      objections_.emplace_back("no watchdog would reset a node that hangs");
+    return {};
+  }
+
+  base::Result<void> edit(xml::Element configuration) const {
+    enable_fencing(configuration);
+    if (disks_.empty()) {
+      plan_command::set_property(configuration, "stonith-watchdog-timeout",
+                                 base::cib_duration(timeouts_.reset));
+      return {};
+    }
+    // sbd(8) recommends twice msgwait.
+    const std::chrono::seconds limit = std::max(2 * timeouts_.reset, std::chrono::seconds(60));
+    DevicePlan device{"fence-sbd", "fence_sbd", {}, {{"devices", base::join(disks_, ",")}}};
+    device.parameters["power_timeout"] = base::cat(limit.count());
+    for (const char* name : {"pcmk_reboot_timeout", "pcmk_off_timeout"}) {
+      device.parameters[name] = base::cib_duration(limit);
+    }
+    for (const corosync_conf::Node& node : cluster_.settings().nodes)
+      device.targets.push_back(node.name);
+    if (auto put = put_device(configuration, device, metadata_); !put) return put;
+    prevent_race(configuration, cluster_.settings(), delay());
+    return {};
+  }
+
+  void review(plan_command::Preview& preview, apply_command::Review& found) const {
+    found.objections = objections_;
+    found.interrupts = !restarted_.empty();
+    found.has_work = found.interrupts || !blank_disks_.empty();
+    for (const std::string& disk : blank_disks_) {
+      preview.warnings.push_back(base::cat(disk, " is formatted for sbd."));
+    }
+    if (restarted_.empty()) return;
+    preview.warnings.push_back(base::cat("sbd starts with a watchdog timeout of ",
+                                         timeouts_.watchdog.count(),
+                                         " s. For that, one node after the other is restarted, and "
+                                         "its services move."));
+  }
+
+  base::Result<void> prepare() {
+    for (const std::string& disk : blank_disks_) {
+      steps_.change(base::cat("Formatting ", disk, "."));
+      const auto made =
+          all_.back()->run({{"sbd", "-d", disk, "-1", base::cat(timeouts_.watchdog.count()), "-4",
+                             base::cat(timeouts_.reset.count()), "create"}});
+      if (!made) return made.error();
+    }
+    for (const std::string& disk : disks_) {
+      if (auto shared = expect_shared(disk); !shared) return shared;
+    }
+    return nodes::roll_out_sbd(cluster_, restarted_, settings(), steps_);
+  }
+
+ private:
+  base::Milliseconds delay() const {
+    return nodes::race_delay(kDiskLoop, cluster_.settings().token);
+  }
+
+  nodes::Assignments settings() const {
+    return {{"SBD_DEVICE", base::join(disks_, ";")},
+            {"SBD_PACEMAKER", "yes"},
+            {"SBD_WATCHDOG_DEV", watchdog_},
+            {"SBD_WATCHDOG_TIMEOUT", base::cat(timeouts_.watchdog.count())}};
+  }
+
+  base::Result<void> check_node(nodes::Session& node) {
+    const auto unit = node.check_agent({{"systemd", "", "sbd"}, "sbd"});
+    if (!unit) return unit.error();
+    if (unit->state != nodes::AgentReport::State::kReady) {
+      return {base::Errc::kNoSuchFile, base::cat(node.name(), " needs the package sbd")};
+    }
+    if (const std::string& host = node.greeting()[2]; host != node.name() && !disks_.empty()) {
+      objections_.push_back(base::cat("sbd would know ", node.name(), " by its host name ", host));
+    }
+    std::vector<std::pair<std::string, std::string>> tests = {{"-c", watchdog_}};
+    for (const std::string& disk : disks_) tests.emplace_back("-b", disk);
+    for (const auto& [kind, path] : tests) {
+      const auto found = node.attempt({{"test", kind, path}});
+      if (!found) return found.error();
+      if (found->code == 0) continue;
+      return {base::Errc::kNoSuchFile,
+              base::cat(node.name(), " has no ", kind == "-b" ? "disk " : "watchdog ", path)};
+    }
+    return {};
+  }
+
+  /// A disk is either formatted for sbd, or blank on every node.
+  base::Result<void> check_disk(const std::string& disk) {
+    const auto dump = all_.back()->attempt({{"sbd", "-d", disk, "dump"}});
+    if (!dump) return dump.error();
+    if (const auto header = facts::parse_sbd_header(disk, dump->out)) {
+      if (header->watchdog < timeouts_.watchdog || header->msgwait < 2 * header->watchdog) {
+        objections_.push_back(base::cat("the timeouts in the header of ", disk, " are too short"));
+      }
+      timeouts_.reset =
+          std::max(timeouts_.reset, std::chrono::ceil<std::chrono::seconds>(header->msgwait));
+      return expect_shared(disk);
+    }
+    for (nodes::Session* node : all_) {
+      const auto probe = node->attempt({{"blkid", "--probe", disk}});
+      const auto start =
+          probe ? node->attempt({{"cmp", "--bytes=1048576", disk, "/dev/zero"}}) : probe;
+      if (!start) return start.error();
+      if (probe->code == kBlank && start->code == 0) continue;
+      return {base::Errc::kUnsafe,
+              base::cat(disk, " on ", node->name(),
+                        " is not blank. If its content is of no use, erase ",
+                        "it with wipefs --all, and fill its first MiB with zeros")};
+    }
+    blank_disks_.push_back(disk);
+    return {};
+  }
+
+  /// The header has a UUID, so equal headers mean one disk.
+  base::Result<void> expect_shared(const std::string& disk) {
+    const auto own = all_.back()->run({{"sbd", "-d", disk, "dump"}});
+    if (!own) return own.error();
+    for (nodes::Session* node : all_) {
+      if (node->run({{"sbd", "-d", disk, "dump"}}).value_or("") == *own) continue;
+      return {base::Errc::kInvalidArgument,
+              base::cat(disk, " is not the same disk on ", node->name(), " and ",
+                        all_.back()->name(), "; use a name in /dev/disk/by-id")};
+    }
+    return {};
+  }
+
+  nodes::RunningCluster cluster_;
+  nodes::Steps& steps_;
+  nodes::Timeouts timeouts_;
+  std::string watchdog_ = "/dev/watchdog";
+  std::vector<std::string> disks_;
+  std::vector<std::string> blank_disks_;
+  ocf::Metadata metadata_;
+  std::vector<nodes::Session*> all_;
+  std::vector<nodes::Session*> restarted_;
+  std::vector<std::string> objections_;
+};
+
+}  // namespace
+
+base::Result<apply_command::Change> add_sbd(const Addition& addition) {
+  if (!addition.application.source().is_local()) {
+    return {base::Errc::kUsage, "sbd can be set up only on a node of the running cluster"};
+  }
+  for (const cli::CommandOption& option : {kPasswordFile, kSecret, kDelay}) {
+    if (addition.call.has(option))
+      return {base::Errc::kUsage, base::cat("sbd does not take --", option.name)};
+  }
+  auto cluster = nodes::RunningCluster::open(addition.call);
+  if (!cluster) return cluster.error();
+  const auto setup = std::make_shared<SbdSetup>(*std::move(cluster), addition.steps);
+  base::Result<void> usable = setup->read_words(addition.words);
+  if (usable) usable = setup->check();
+  if (!usable) return usable.error();
+  return apply_command::Change{
+      .request = {.edit =
+                      [setup](xml::Element configuration) { return setup->edit(configuration); }},
+      .review =
+          [setup](plan_command::Preview& preview, apply_command::Review& found) {
+            setup->review(preview, found);
+            return base::Result<void>();
+          },
+      .prepare = [setup](const plan_command::Preview&) { return setup->prepare(); }};
+}
+
+}  // namespace systole::crmd::fence_command

@@ -1,0 +1,262 @@
+#include "crmd/cli/nodes/running_cluster.h"
+
+#include <algorithm>
+#include <thread>
+
+#include "crmd/prediction/new_outages.h"
+#include "lib/base/strings.h"
+#include "lib/corosync_conf/parse.h"
+#include "lib/process/file.h"
+#include "policy/view/build_view.h"
+
+namespace systole::crmd::nodes {
+namespace {
+
+using base::cat;
+using base::Errc;
+using base::Result;
+
+constexpr base::Milliseconds kJoinTimeout = std::chrono::seconds(90);
+/// As TimeoutStopSec of pacemaker.service.
+constexpr base::Milliseconds kServicesTimeout = std::chrono::minutes(30);
+constexpr base::Milliseconds kBetweenLooks{100};
+
+/// Repeats `attempt` until it succeeds, and otherwise returns its last error.
+Result<void> retry(base::Milliseconds timeout, const std::function<Result<void>()>& attempt) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  for (;;) {
+    Result<void> result = attempt();
+    if (result || result.error().code == Errc::kNotConnected) return result;
+    if (std::chrono::steady_clock::now() > deadline) return result;
+    std::this_thread::sleep_for(kBetweenLooks);
+  }
+}
+
+std::string names_of(const std::vector<Session*>& nodes) {
+  std::vector<std::string> names;
+  names.reserve(nodes.size());
+  for (const Session* node : nodes) names.push_back(node->name());
+  return base::join(names, ", ");
+}
+
+/// Those of `nodes` on which the unit is in the state `active`.
+Result<std::vector<Session*>> nodes_with(const std::vector<Session*>& nodes,
+                                         const std::string& unit, bool active) {
+  std::vector<Session*> found;
+  for (Session* node : nodes) {
+    const auto state = is_active(*node, unit);
+    if (!state) return state.error();
+    if (*state == active) found.push_back(node);
+  }
+  return found;
+}
+
+Result<void> expect_online(const std::vector<Session*>& nodes) {
+  const auto seen = observe(*nodes.front());
+  if (!seen) return seen.error();
+  for (const Session* node : nodes) {
+    if (seen->is_online(node->name())) continue;
+    return {Errc::kTimeout,
+            cat(node->name(), " has not joined ", nodes.front()->name(),
+                ". Check the UDP ports from 5405 up, and run there: journalctl -u corosync")};
+  }
+  return {};
+}
+
+/// Whether Corosync on `node` runs with the timeouts and the nodes of `wanted`.
+Result<void> expect_loaded(Session& node, const corosync_conf::Settings& wanted) {
+  const auto keys = node.run({{"corosync-cmapctl", "runtime.config.totem.", "nodelist.node."}});
+  if (!keys) return keys.error();
+  const std::vector<std::string_view> lines = base::split(*keys, "\n");
+  const auto is_node = [](std::string_view line) { return line.find(".nodeid ") != line.npos; };
+  const auto has = [&](std::string_view key, base::Milliseconds value) {
+    return std::ranges::count(lines, cat("runtime.config.totem.", key, " (u32) = ", value.count()));
+  };
+  if (has("token", wanted.token) > 0 && has("consensus", wanted.consensus) > 0 &&
+      std::ranges::count_if(lines, is_node) == std::ssize(wanted.nodes)) {
+    return {};
+  }
+  return {Errc::kInternal, cat(node.name(),
+                               ": Corosync has not loaded the new corosync.conf; run "
+                               "there: journalctl -u corosync")};
+}
+
+}  // namespace
+
+bool Observation::is_online(const std::string& node) const {
+  return std::ranges::any_of(view.nodes, [&](const policy::view::Node& each) {
+    return base::equal_ignoring_case(each.name, node) &&
+           each.state == policy::view::NodeState::kOnline;
+  });
+}
+
+Result<Observation> observe(Session& node) {
+  const auto text = node.run({{"cibadmin", "--query"}});
+  auto document = text ? xml::Document::parse(*text) : text.error();
+  if (!document) return document.error();
+  auto snapshot = facts::Source().read_snapshot(document->root(), false);
+  if (!snapshot) return snapshot.error();
+  facts::Cib cib{*std::move(document), std::make_unique<model::Snapshot>(*std::move(snapshot))};
+  policy::view::View view = policy::view::build_view(policy::plan(*cib.snapshot));
+  return Observation{std::move(cib), std::move(view)};
+}
+
+Result<bool> is_active(Session& node, const std::string& unit) {
+  const auto state = node.run({{"systemctl", "show", "--value", "--property=ActiveState", unit}});
+  if (!state) return state.error();
+  return base::trim(*state) != "inactive" && base::trim(*state) != "failed";
+}
+
+Result<void> start_nodes(const std::vector<Session*>& nodes,
+                         const corosync_conf::Settings& settings, Steps& steps) {
+  const auto stopped = nodes_with(nodes, "pacemaker", false);
+  if (!stopped) return stopped.error();
+  if (!stopped->empty()) steps.change(cat("Starting the cluster on ", names_of(*stopped), "."));
+  Job start{{"systemctl", "start", "corosync", "pacemaker"}, "", kServicesTimeout};
+  if (settings.device) start.argv.emplace_back("corosync-qdevice");
+  if (auto started = run_on_all(nodes, start); !started) return started;
+  return retry(kJoinTimeout + settings.token + settings.consensus,
+               [&] { return expect_online(nodes); });
+}
+
+Result<void> stop_nodes(const std::vector<Session*>& nodes, Steps& steps) {
+  const auto running = nodes_with(nodes, "corosync", true);
+  if (!running) return running.error();
+  if (running->empty()) return {};
+  steps.change(cat("Stopping the cluster on ", names_of(*running), "."));
+  // Corosync stays until the resources of all these nodes have stopped, so that they keep quorum.
+  for (const std::string unit : {"pacemaker", "corosync"}) {
+    auto stopped = run_on_all(*running, {{"systemctl", "stop", unit}, "", kServicesTimeout});
+    if (!stopped) return stopped;
+  }
+  return {};
+}
+
+Result<RunningCluster> RunningCluster::open(const cli::Call& call) {
+  const auto text = process::read_file(kConfPath);
+  if (!text) return {text.error().code, cat(text.error().message, "; run this on a cluster node")};
+  auto settings = corosync_conf::parse(*text);
+  auto conf = settings ? ConfSection::read(*text) : settings.error();
+  if (!conf) return {conf.error().code, cat(kConfPath, ": ", conf.error().message)};
+  RunningCluster cluster(call);
+  cluster.settings_ = *std::move(settings);
+  cluster.conf_ = *std::move(conf);
+  if (std::ranges::none_of(cluster.settings_.nodes, is_this_machine)) {
+    return {Errc::kNotFound, cat("this machine is not in the nodelist of ", kConfPath,
+                                 "; run this on a cluster node")};
+  }
+  return cluster;
+}
+
+const corosync_conf::Node* RunningCluster::find(const std::string& name) const {
+  const auto found = std::ranges::find_if(settings_.nodes, [&](const corosync_conf::Node& node) {
+    return base::equal_ignoring_case(node.name, name);
+  });
+  return found == settings_.nodes.end() ? nullptr : &*found;
+}
+
+Result<Session*> RunningCluster::session(const std::string& name) {
+  const corosync_conf::Node* node = find(name);
+  if (node == nullptr) return {Errc::kNotFound, cat(kConfPath, " has no node '", name, "'")};
+  std::unique_ptr<Session>& session = sessions_[node->name];
+  if (!session) {
+    auto opened = connector_.connect(*node);
+    if (!opened) return opened.error();
+    session = *std::move(opened);
+  }
+  return session.get();
+}
+
+Result<std::vector<Session*>> RunningCluster::sessions(const std::string& except) {
+  std::vector<corosync_conf::Node> nodes = settings_.nodes;
+  std::ranges::stable_partition(nodes, std::not_fn(is_this_machine));
+  std::vector<Session*> all;
+  for (const corosync_conf::Node& node : nodes) {
+    if (base::equal_ignoring_case(node.name, except)) continue;
+    const auto opened = session(node.name);
+    if (!opened) return opened.error();
+    all.push_back(*opened);
+  }
+  return all;
+}
+
+Result<Session*> RunningCluster::own_session() {
+  const auto own = std::ranges::find_if(settings_.nodes, is_this_machine);
+  return session(own == settings_.nodes.end() ? "" : own->name);
+}
+
+Result<Observation> RunningCluster::require_online(const std::string& except) {
+  const auto own = own_session();
+  auto seen = own ? observe(**own) : own.error();
+  if (!seen) return seen;
+  for (const corosync_conf::Node& node : settings_.nodes) {
+    if (base::equal_ignoring_case(node.name, except) || seen->is_online(node.name)) continue;
+    return {Errc::kBusy,
+            cat(node.name, " is not online; first run: systole cluster start ", node.name)};
+  }
+  return seen;
+}
+
+std::vector<std::string> RunningCluster::objections_to_stop(
+    const Observation& seen, const std::vector<std::string>& names) const {
+  prediction::ClusterModel model(*seen.cib.snapshot);
+  std::uint32_t votes = settings_.device ? settings_.device->votes : 0;
+  for (const corosync_conf::Node& node : settings_.nodes) {
+    if (!seen.is_online(node.name)) continue;
+    if (std::ranges::count(names, node.name) > 0) {
+      model.set_attribute(node.name, "standby", "on");
+    } else {
+      votes += node.votes;
+    }
+  }
+  if (seen.view.cluster.quorate && !settings_.two_node && 2 * votes <= settings_.expected_votes) {
+    return {"the remaining nodes would lose quorum"};
+  }
+  return prediction::new_outages(prediction::predict(model.snapshot()), *seen.cib.snapshot);
+}
+
+std::vector<std::string> RunningCluster::objections_to_restart(
+    const Observation& seen, const std::vector<Session*>& nodes) const {
+  std::vector<std::string> objections;
+  for (const Session* node : nodes) {
+    for (const std::string& clause : objections_to_stop(seen, {node->name()})) {
+      objections.push_back(cat("while ", node->name(), " restarts, ", clause));
+    }
+  }
+  return objections;
+}
+
+Result<void> RunningCluster::restart(Session& node, Steps& steps) {
+  if (auto stopped = stop_nodes({&node}, steps); !stopped) return stopped;
+  if (auto started = start_nodes({&node}, settings_, steps); !started) return started;
+  const auto settled = node.run({{"crm_resource", "--wait"}, "", kServicesTimeout});
+  return settled ? Result<void>() : settled.error();
+}
+
+Result<void> RunningCluster::publish(const ConfSection& conf, const std::vector<Session*>& nodes,
+                                     Steps& steps) {
+  const std::string text = conf.text();
+  auto wanted = corosync_conf::parse(text);
+  if (!wanted) return wanted.error();
+  bool is_loaded = true;
+  for (Session* node : nodes) {
+    const auto present = node->read(kConfPath);
+    if (!present) return present.error();
+    is_loaded = is_loaded && *present == text && expect_loaded(*node, *wanted);
+    if (*present == text) continue;
+    steps.change(cat("Writing corosync.conf on ", node->name(), "."));
+    if (auto written = node->write({kConfPath}, text); !written) return written;
+  }
+  conf_ = conf;
+  settings_ = *std::move(wanted);
+  if (is_loaded) return {};
+  steps.change("Reloading Corosync on all nodes.");
+  if (auto done = nodes.back()->run({{"corosync-cfgtool", "-R"}}); !done) return done.error();
+  for (Session* node : nodes) {
+    auto loaded = retry(std::chrono::seconds(10), [&] { return expect_loaded(*node, settings_); });
+    if (!loaded) return loaded;
+  }
+  return {};
+}
+
+}  // namespace systole::crmd::nodes

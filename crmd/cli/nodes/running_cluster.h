@@ -1,0 +1,83 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "crmd/cli/nodes/conf_file.h"
+#include "crmd/cli/nodes/connector.h"
+#include "crmd/cli/nodes/steps.h"
+#include "crmd/facts/source.h"
+#include "policy/view/view.h"
+
+namespace systole::crmd::nodes {
+
+inline constexpr const char* kConfPath = "/etc/corosync/corosync.conf";
+inline constexpr const char* kKeyPath = "/etc/corosync/authkey";
+
+/// The cluster as one node sees it.
+struct Observation {
+  facts::Cib cib;
+  policy::view::View view;
+
+  bool is_online(const std::string& node) const;
+};
+
+/// Fails while the cluster services do not run on that node.
+base::Result<Observation> observe(Session& node);
+
+/// Whether systemd has this unit running on the node.
+base::Result<bool> is_active(Session& node, const std::string& unit);
+
+/// Starts the cluster services where they do not run, and waits until these nodes are online.
+base::Result<void> start_nodes(const std::vector<Session*>& nodes,
+                               const corosync_conf::Settings& settings, Steps& steps);
+
+/// Stops the cluster services where they run, which first move or stop their resources.
+base::Result<void> stop_nodes(const std::vector<Session*>& nodes, Steps& steps);
+
+/// The cluster that this machine's corosync.conf describes. Nodes are connected on demand.
+class RunningCluster {
+ public:
+  static base::Result<RunningCluster> open(const cli::Call& call);
+
+  const corosync_conf::Settings& settings() const { return settings_; }
+  const ConfSection& conf() const { return conf_; }
+  Connector& connector() { return connector_; }
+
+  /// Null if corosync.conf has no such node.
+  const corosync_conf::Node* find(const std::string& name) const;
+  /// The sessions stay open as long as this object.
+  base::Result<Session*> session(const std::string& name);
+  /// Of all nodes, this machine last.
+  base::Result<std::vector<Session*>> sessions(const std::string& except = "");
+  base::Result<Session*> own_session();
+
+  /// An error unless all nodes but `except` are online.
+  base::Result<Observation> require_online(const std::string& except = "");
+
+  /// Why these nodes should not be stopped now, as clauses.
+  std::vector<std::string> objections_to_stop(const Observation& seen,
+                                              const std::vector<std::string>& names) const;
+  /// The same for restarting one of them after the other.
+  std::vector<std::string> objections_to_restart(const Observation& seen,
+                                                 const std::vector<Session*>& nodes) const;
+
+  /// Stops and starts a node, and waits until the cluster has settled.
+  base::Result<void> restart(Session& node, Steps& steps);
+
+  /// Writes corosync.conf on `nodes` in their order, and has Corosync load it unless it has.
+  base::Result<void> publish(const ConfSection& conf, const std::vector<Session*>& nodes,
+                             Steps& steps);
+
+ private:
+  explicit RunningCluster(const cli::Call& call) : connector_(call) {}
+
+  Connector connector_;
+  ConfSection conf_;
+  corosync_conf::Settings settings_;
+  std::map<std::string, std::unique_ptr<Session>> sessions_;
+};
+
+}  // namespace systole::crmd::nodes

@@ -1,0 +1,93 @@
+#include "crmd/cli/nodes/timeouts.h"
+
+#include <algorithm>
+
+#include "lib/base/strings.h"
+#include "lib/corosync_conf/parse.h"
+
+namespace systole::crmd::nodes {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// corosync.conf(5): with two nodes, any consensus between `join` (50 ms) and the token is safe.
+constexpr base::Milliseconds kConsensusOfTwo = 200ms;
+/// knet's timers have this resolution.
+constexpr base::Milliseconds kShortestPing = 200ms;
+/// The heartbeat of a quorum device is 0.8 times its timeout, and qnetd takes 1 s to 2 min.
+constexpr base::Milliseconds kShortestDeviceTimeout = 2s;
+constexpr base::Milliseconds kLongestDeviceTimeout = 120s;
+
+void set_link_timeouts(ConfSection& totem, std::uint32_t link, const Timeouts& timeouts) {
+  const std::string number = base::cat(link);
+  const std::vector<ConfSection*> known = totem.sections("interface");
+  const auto found = std::ranges::find_if(known, [&](const ConfSection* each) {
+    const std::string_view own = each->value("linknumber");
+    return (own.empty() ? each->value("ringnumber") : own) == number;
+  });
+  ConfSection& section = found == known.end() ? totem.append_section("interface") : **found;
+  if (found == known.end()) section.set("linknumber", number);
+  section.set("knet_ping_interval", base::cat(timeouts.ping_interval.count()));
+  section.set("knet_ping_timeout", base::cat(timeouts.ping_timeout.count()));
+}
+
+}  // namespace
+
+Timeouts derive_timeouts(base::Milliseconds tolerance, const corosync_conf::Settings& cluster) {
+  Timeouts timeouts{};
+  // With more nodes, the consensus must be at least 1.2 times the token.
+  timeouts.token = cluster.nodes.size() <= 2 ? tolerance - kConsensusOfTwo : tolerance * 5 / 11;
+  timeouts.consensus = tolerance - timeouts.token;
+  // A link that knet has given up needs two more pings before it carries the token again. By
+  // default that takes half a token timeout, so a pause of half the tolerance would be fatal.
+  timeouts.ping_interval = std::max(timeouts.token / 15, kShortestPing);
+  const bool has_spare = !cluster.nodes.empty() && cluster.nodes.front().links.size() > 1;
+  timeouts.ping_timeout = has_spare ? std::max(timeouts.token / 2, 2 * kShortestPing) : tolerance;
+  timeouts.device = std::clamp(tolerance, kShortestDeviceTimeout, kLongestDeviceTimeout);
+  timeouts.device_sync = 3 * timeouts.device;
+  // sbd gets no sign of quorum while Corosync forms a membership or waits for the device's vote.
+  const base::Milliseconds blind = cluster.device ? timeouts.device_sync + 3s : tolerance;
+  timeouts.watchdog = std::max(std::chrono::ceil<std::chrono::seconds>(blind) + 2s, 5s);
+  timeouts.reset = 2 * timeouts.watchdog;
+  return timeouts;
+}
+
+base::Milliseconds tolerance_of(const corosync_conf::Settings& cluster) {
+  return std::max(cluster.token + cluster.consensus, kLeastTolerance);
+}
+
+base::Result<void> set_timeouts(ConfSection& conf, base::Milliseconds tolerance) {
+  const auto cluster = corosync_conf::parse(conf.text());
+  if (!cluster) return cluster.error();
+  const Timeouts timeouts = derive_timeouts(tolerance, *cluster);
+  ConfSection& totem = conf.section("totem");
+  totem.set("token", base::cat(timeouts.token.count()));
+  totem.set("token_coefficient", "0");
+  totem.set("consensus", base::cat(timeouts.consensus.count()));
+  if (cluster->transport == "knet" && !cluster->nodes.empty()) {
+    for (const auto& [link, address] : cluster->nodes.front().links) {
+      set_link_timeouts(totem, link, timeouts);
+    }
+  }
+  ConfSection& quorum = conf.section("quorum");
+  const bool two_node =
+      cluster->nodes.size() == 2 && !cluster->device && !cluster->auto_tie_breaker;
+  // A running Corosync keeps the old value of a key that has disappeared.
+  if (two_node || !quorum.value("two_node").empty()) quorum.set("two_node", two_node ? "1" : "0");
+  if (cluster->device) {
+    ConfSection& device = quorum.section("device");
+    device.set("timeout", base::cat(timeouts.device.count()));
+    device.set("sync_timeout", base::cat(timeouts.device_sync.count()));
+  }
+  return {};
+}
+
+base::Milliseconds race_delay(base::Milliseconds device_time, base::Milliseconds token) {
+  // An agent asks for the status before it cuts the power, and the machine takes a moment to go
+  // off. The nodes also notice the split at different times, because one of them holds the token
+  // for up to a fifth of its timeout.
+  using Tenths = std::chrono::duration<std::int64_t, std::deci>;
+  return std::chrono::ceil<Tenths>(2 * device_time + 1s + token / 4);
+}
+
+}  // namespace systole::crmd::nodes

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <chrono>
+
+#include "crmd/cli/nodes/conf_file.h"
+#include "lib/corosync_conf/settings.h"
+
+/// Derives all timeouts from one: how long a node may be silent before it is fenced.
+namespace systole::crmd::nodes {
+
+inline constexpr base::Milliseconds kUsualTolerance = std::chrono::seconds(3);
+inline constexpr base::Milliseconds kLeastTolerance = std::chrono::seconds(1);
+inline constexpr base::Milliseconds kMostTolerance = std::chrono::minutes(2);
+
+struct Timeouts {
+  base::Milliseconds token;
+  base::Milliseconds consensus;
+  base::Milliseconds ping_interval;
+  base::Milliseconds ping_timeout;
+  base::Milliseconds device;       ///< the quorum device's `timeout`
+  base::Milliseconds device_sync;  ///< and its `sync_timeout`
+  std::chrono::seconds watchdog;   ///< of sbd
+  /// After this, a node that sbd fences has been reset: msgwait, or stonith-watchdog-timeout.
+  std::chrono::seconds reset;
+};
+
+/// For the nodes, links and quorum device of `cluster`.
+Timeouts derive_timeouts(base::Milliseconds tolerance, const corosync_conf::Settings& cluster);
+
+/// The tolerance that a cluster has now.
+base::Milliseconds tolerance_of(const corosync_conf::Settings& cluster);
+
+/// Sets Corosync's timeouts and `two_node` for the nodes that `conf` lists.
+base::Result<void> set_timeouts(ConfSection& conf, base::Milliseconds tolerance);
+
+/// How much later than the other one a node of two must begin to fence, so that it is off before
+/// it can. `device_time` is how long the fence device takes to report the power status.
+base::Milliseconds race_delay(base::Milliseconds device_time, base::Milliseconds token);
+
+}  // namespace systole::crmd::nodes

@@ -1,0 +1,18 @@
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "crmd/cli/nodes/session.h"
+
+/// The paths that `systole sync` has copied, and that `systole check` therefore compares. Each node
+/// has them in a file: the line "systole-sync-paths 1", and then one path on each line.
+namespace systole::crmd::nodes {
+
+using WatchedPaths = std::set<std::string>;
+
+/// Errors: kVersion for a file of a later release.
+base::Result<WatchedPaths> read_watched_paths(Session& node);
+base::Result<void> write_watched_paths(Session& node, const WatchedPaths& paths);
+
+}  // namespace systole::crmd::nodes

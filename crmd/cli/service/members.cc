@@ -1,0 +1,186 @@
+#include "crmd/cli/service/members.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "crmd/cli/nodes/network.h"
+#include "lib/base/strings.h"
+#include "lib/ocf/unit_name.h"
+#include "lib/xml/name.h"
+
+namespace systole::crmd::service_command {
+namespace {
+
+using base::cat;
+using base::Errc;
+using base::Result;
+using plan_command::kInstance;
+
+Result<Member> mount_member(const std::string& text) {
+  const std::vector<std::string_view> parts = base::split(text, ",");
+  if (parts.size() < 3 || !parts[1].starts_with('/')) {
+    return {Errc::kUsage, "--mount takes DEVICE,DIRECTORY,TYPE, such as /dev/sdb1,/srv/data,ext4"};
+  }
+  Member member{"mount", {"ocf", "systole", "filesystem"}};
+  member.parameters = {{"device", std::string(parts[0])},
+                       {"directory", std::string(parts[1])},
+                       {"fstype", std::string(parts[2])}};
+  if (parts.size() > 3)
+    member.parameters["options"] = base::join({parts.begin() + 3, parts.end()}, ",");
+  return member;
+}
+
+Result<Member> address_member(const std::string& text) {
+  const std::size_t slash = text.find('/');
+  const auto address = nodes::canonical_address(text.substr(0, slash));
+  const std::string prefix = slash == std::string::npos ? "" : text.substr(slash + 1);
+  const int longest = text.find(':') == std::string::npos ? 32 : 128;
+  const int length = base::parse_integer<int>(prefix).value_or(0);
+  if (!address || (slash != std::string::npos && (length < 1 || length > longest))) {
+    return {Errc::kUsage,
+            cat("'", text, "' is not an address, such as 192.0.2.100 or 192.0.2.100/24")};
+  }
+  Member member{"address", {"ocf", "systole", "ip"}, {{"ip", *address}}};
+  if (!prefix.empty()) member.parameters["cidr_netmask"] = prefix;
+  return member;
+}
+
+Result<Member> agent_member(const std::string& text) {
+  const std::vector<std::string_view> parts = base::split(text, ",");
+  const std::string name(parts.empty() ? "" : parts.front());
+  const bool is_short = name.find(':') == std::string::npos;
+  const auto agent = ocf::parse_agent_name(is_short ? "ocf:heartbeat:" + name : name);
+  if (!agent || agent->standard == "stonith") {
+    return {Errc::kUsage,
+            cat("'", name, "' is not a resource agent, such as ocf:heartbeat:apache")};
+  }
+  Member member{agent->type, *agent};
+  std::string* value = nullptr;
+  for (std::size_t i = 1; i < parts.size(); ++i) {
+    const std::size_t equals = parts[i].find('=');
+    if (equals != std::string_view::npos) {
+      value = &(member.parameters[std::string(parts[i].substr(0, equals))] =
+                    parts[i].substr(equals + 1));
+    } else if (value != nullptr) {
+      *value += cat(",", parts[i]);
+    } else {
+      return {Errc::kUsage, cat("write the parameters of ", name, " as ", name, ",NAME=VALUE")};
+    }
+  }
+  return member;
+}
+
+Result<Member> unit_member(const std::string& text) {
+  std::string unit = ocf::unit_name(text);
+  if (unit.empty() || unit.starts_with('-')) {
+    return {Errc::kUsage, cat("'", text, "' is not the name of a unit")};
+  }
+  if (unit.ends_with(ocf::kServiceSuffix)) unit.resize(unit.size() - ocf::kServiceSuffix.size());
+  return Member{unit, {"systemd", "", unit}};
+}
+
+/// What only one resource may manage; empty if that is not known for the agent.
+std::string claim_of(const ocf::AgentName& agent, std::string_view address,
+                     std::string_view folder) {
+  if (agent.standard == "systemd" || agent.standard == "service") {
+    return "the unit " + ocf::unit_name(agent.type);
+  }
+  if (agent.type == "ip" || agent.type.starts_with("IPaddr")) return cat("the address ", address);
+  return base::to_lower(agent.type) == "filesystem" ? cat("the folder ", folder) : "";
+}
+
+Result<void> check_unclaimed(xml::Element configuration, const Member& member) {
+  plan_command::Parameters own = member.parameters;
+  const std::string claim = claim_of(member.agent, own["ip"], own["directory"]);
+  for (const xml::Element other : plan_command::elements_in(configuration)) {
+    if (claim.empty() || !other.is("primitive")) continue;
+    const auto value = [&](std::string_view name) {
+      return plan_command::value_of(other, kInstance, name).value_or("");
+    };
+    if (claim_of(plan_command::agent_of(other), value("ip"), value("directory")) != claim) continue;
+    return {Errc::kExists, cat("the resource ", other.id(), " already manages ", claim)};
+  }
+  return {};
+}
+
+bool is_as_planned(xml::Element primitive, const Member& member) {
+  return plan_command::agent_of(primitive) == member.agent &&
+         std::ranges::all_of(member.parameters, [&](const auto& parameter) {
+           return plan_command::value_of(primitive, kInstance, parameter.first) == parameter.second;
+         });
+}
+
+}  // namespace
+
+Result<std::vector<Member>> plan_members(const std::string& service,
+                                         const ServiceOptions& options) {
+  if (!xml::is_name(service)) {
+    return {Errc::kUsage,
+            cat("'", service, "' cannot be a name; begin with a letter, and use letters, ",
+                "digits, '-', '_' and '.'")};
+  }
+  std::vector<Member> members;
+  for (const auto& [texts, read] :
+       {std::pair(&options.mounts, &mount_member), std::pair(&options.addresses, &address_member),
+        std::pair(&options.agents, &agent_member), std::pair(&options.units, &unit_member)}) {
+    for (const std::string& text : *texts) {
+      auto member = read(text);
+      if (!member) return member.error();
+      const auto is_odd = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) == 0; };
+      std::ranges::replace_if(member->id, is_odd, '-');
+      member->id = cat(service, "-", member->id);
+      members.push_back(*std::move(member));
+    }
+  }
+  if (members.empty()) return {Errc::kUsage, "give --address, --mount, --unit or --agent"};
+  return members;
+}
+
+Result<void> check_parameters(const Member& member) {
+  const std::string agent = ocf::to_string(member.agent);
+  for (const auto& [name, value] : member.parameters) {
+    if (member.metadata.parameter(name) != nullptr) continue;
+    return {Errc::kUsage, cat(agent, " has no parameter '", name, "'")};
+  }
+  for (const ocf::ParameterMetadata& parameter : member.metadata.parameters) {
+    const bool has_default = !parameter.default_value.value_or("").empty();
+    if (!parameter.required || has_default || member.parameters.contains(parameter.name)) continue;
+    return {Errc::kUsage, cat(agent, " needs the parameter ", parameter.name)};
+  }
+  return {};
+}
+
+Result<void> put_service(xml::Element configuration, const std::string& service,
+                         const std::vector<Member>& members) {
+  if (plan_command::has_id(configuration, service)) {
+    const xml::Element known =
+        plan_command::find_resource(configuration, service).value_or(configuration);
+    const auto primitives = known.children("primitive");
+    if (std::equal(primitives.begin(), primitives.end(), members.begin(), members.end(),
+                   is_as_planned)) {
+      return {};
+    }
+    return {Errc::kExists,
+            cat("the name ", service, " is in use; to change a service, use systole ",
+                "config edit, or remove it first")};
+  }
+  const xml::Element group =
+      plan_command::append_with_id(configuration.first_child("resources"), "group", service);
+  // Without stickiness, the service would be interrupted again when a failed node returns.
+  plan_command::set_value(group, plan_command::kMeta, "resource-stickiness", "100");
+  for (const Member& member : members) {
+    if (auto free = check_unclaimed(configuration, member); !free) return free;
+    const xml::Element primitive =
+        plan_command::append_primitive(group, member.id, member.agent, member.metadata);
+    for (const auto& [name, value] : member.parameters) {
+      plan_command::set_value(primitive, kInstance, name, value);
+    }
+    // An address fails while a switch restarts, and must not ban the node for good.
+    if (member.agent == ocf::AgentName{"ocf", "systole", "ip"}) {
+      plan_command::set_value(primitive, plan_command::kMeta, "failure-timeout", "60s");
+    }
+  }
+  return {};
+}
+
+}  // namespace systole::crmd::service_command

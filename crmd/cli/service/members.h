@@ -1,0 +1,38 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "crmd/cli/plan/editing.h"
+
+/// The group that `systole service add` makes of its options.
+namespace systole::crmd::service_command {
+
+/// The values of the options, as they were typed.
+struct ServiceOptions {
+  std::vector<std::string> mounts{};
+  std::vector<std::string> addresses{};
+  std::vector<std::string> agents{};
+  std::vector<std::string> units{};
+};
+
+struct Member {
+  std::string id;
+  ocf::AgentName agent;
+  plan_command::Parameters parameters{};
+  ocf::Metadata metadata{};  ///< for the caller to fill in
+};
+
+/// In the order in which they start. Errors: kUsage.
+base::Result<std::vector<Member>> plan_members(const std::string& service,
+                                               const ServiceOptions& options);
+
+/// Refuses parameters that the agent does not have, and missing ones that it requires.
+base::Result<void> check_parameters(const Member& member);
+
+/// Adds the group, unless it is there with these members. Errors: kExists if the id is in use
+/// otherwise, or if another resource has one of the addresses, folders or units.
+base::Result<void> put_service(xml::Element configuration, const std::string& service,
+                               const std::vector<Member>& members);
+
+}  // namespace systole::crmd::service_command

@@ -1,0 +1,203 @@
+#include <algorithm>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/cli/service/members.h"
+#include "lib/base/strings.h"
+#include "lib/ocf/metadata_source.h"
+#include "lib/ocf/unit_name.h"
+
+namespace systole::crmd::service_command {
+namespace {
+
+using apply_command::Application;
+using apply_command::Review;
+using plan_command::Preview;
+
+constexpr cli::CommandOption kMount{"mount", 'm', "DEVICE,DIRECTORY,TYPE",
+                                    "Mount a file system; mount options may follow"};
+constexpr cli::CommandOption kAddress{"address", 'a', "ADDRESS[/PREFIX]", "Add an IP address"};
+constexpr cli::CommandOption kAgent{"agent", 0, "AGENT[,NAME=VALUE]...", "Run a resource agent"};
+constexpr cli::CommandOption kUnit{"unit", 'u', "UNIT", "Run a unit of systemd"};
+
+constexpr std::string_view kServiceHelp =
+    "'add' makes a group whose members run on one node. They start in this order: mounts,\n"
+    "addresses, agents, units. Each option may be repeated. Each member gets a monitor and the\n"
+    "timeouts that its agent advises. The command checks that all nodes can run the members, and\n"
+    "stops and disables the units there, because only the cluster may start them.\n"
+    "\n"
+    "'remove' stops a resource, and then deletes it with its constraints.\n"
+    "\n"
+    "Examples:\n"
+    "  A web server with its address:\n"
+    "    systole service add web --address 192.0.2.100 --unit nginx\n"
+    "  A database on a shared disk:\n"
+    "    systole service add db --mount /dev/sdb1,/srv/db,ext4 --agent mysql,datadir=/srv/db\n"
+    "\n"
+    "The options, the exit status and the JSON are those of 'systole apply'.";
+
+/// What the nodes say about a new service, and the work on them.
+class NodeWork {
+ public:
+  NodeWork(const cli::Call& call, nodes::Steps& steps) : call_(call), steps_(steps) {}
+
+  base::Result<void> review(const std::vector<Member>& members, Preview& preview, Review& found) {
+    auto cluster = nodes::RunningCluster::open(call_);
+    if (!cluster) return cluster.error();
+    nodes::RunningCluster& opened = cluster_.emplace(*std::move(cluster));
+    for (const corosync_conf::Node& node : opened.settings().nodes) {
+      const auto session = opened.session(node.name);
+      const auto asked = session ? ask(**session, members, preview, found) : session.error();
+      if (asked) continue;
+      found.objections.push_back(base::cat("a node could not be checked: ", asked.error().message));
+    }
+    return {};
+  }
+
+  base::Result<void> disable_units() {
+    for (const auto& [node, unit] : units_) {
+      steps_.change(base::cat("Disabling ", unit, " on ", node->name(), "."));
+      const auto done = node->run({{"systemctl", "disable", "--now", "--", unit}});
+      if (!done) return done.error();
+    }
+    return {};
+  }
+
+ private:
+  base::Result<void> ask(nodes::Session& node, const std::vector<Member>& members, Preview& preview,
+                         Review& found) {
+    using State = nodes::AgentReport::State;
+    bool follows_mount = false;
+    for (const Member& member : members) {
+      const auto report = node.check_agent({member.agent, member.id, member.parameters});
+      if (!report) return report.error();
+      // What lies on the file system cannot be validated before that is mounted.
+      if (report->state == State::kMissing || (report->state != State::kReady && !follows_mount)) {
+        found.objections.push_back(
+            base::cat(node.name(), " cannot run ", member.id, " (", report->reason, ")"));
+      }
+      follows_mount = follows_mount || member.agent.type == "filesystem";
+      if (!report->is_enabled && !report->is_active) continue;
+      const std::string unit = ocf::unit_name(member.agent.type);
+      units_.emplace_back(&node, unit);
+      found.interrupts = found.interrupts || report->is_active;
+      preview.warnings.push_back(base::cat(unit, report->is_active ? " is stopped and" : " is",
+                                           " disabled on ", node.name(), " first."));
+    }
+    return {};
+  }
+
+  const cli::Call& call_;
+  nodes::Steps& steps_;
+  std::optional<nodes::RunningCluster> cluster_;
+  std::vector<std::pair<nodes::Session*, std::string>> units_;
+};
+
+base::Result<std::vector<Member>> read_members(const cli::Call& call, const std::string& name) {
+  auto members = plan_members(
+      name, {call.values(kMount), call.values(kAddress), call.values(kAgent), call.values(kUnit)});
+  if (!members) return members;
+  for (Member& member : *members) {
+    const auto text = ocf::read_metadata_text(member.agent, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"});
+    auto metadata = text ? ocf::parse_metadata(*text) : text.error();
+    if (!metadata) {
+      return {metadata.error().code,
+              base::cat("cannot use the agent ", ocf::to_string(member.agent), ": ",
+                        metadata.error().message)};
+    }
+    member.metadata = *std::move(metadata);
+    if (auto valid = check_parameters(member); !valid) return valid.error();
+  }
+  return members;
+}
+
+base::Result<int> add_service(cli::Call& call, Application& application, const std::string& name) {
+  const auto members = read_members(call, name);
+  if (!members) return members.error();
+  nodes::Steps steps(call);
+  NodeWork work(call, steps);
+  const facts::Source& source = application.source();
+  const auto review = [&](Preview& preview, Review& found) -> base::Result<void> {
+    // The units of a service that exists are the cluster's, and must not be stopped.
+    if (preview.changes.empty()) return {};
+    if (preview.prediction.after.cluster.lacks_fence_device) {
+      found.objections.emplace_back(
+          "no service starts without a fence device; see systole fence --help");
+    } else if (auto done = apply_command::object_to_outages(preview, source, found); !done) {
+      return done;
+    }
+    if (source.is_local()) return work.review(*members, preview, found);
+    preview.warnings.emplace_back("The nodes are not checked. Disable the units on each of them.");
+    return {};
+  };
+  const auto code = application.complete(
+      {.request = {.edit = [&](xml::Element root) { return put_service(root, name, *members); }},
+       .review = review,
+       .prepare = [&](const Preview&) { return work.disable_units(); }});
+  return code ? code : steps.explain(code.error());
+}
+
+base::Result<int> remove_service(Application& application, const std::string& name) {
+  const auto cib = application.source().read_cib();
+  if (!cib) return cib.error();
+  const auto find = [&](xml::Element root) { return plan_command::find_resource(root, name); };
+  const auto present = find(cib->document.root().first_child("configuration"));
+  if (present && !present->parent().is("resources")) {
+    return {base::Errc::kUsage, base::cat(name, " is a part of ", present->parent().id(),
+                                          "; remove that, or use systole config edit")};
+  }
+  // Once they are deleted, the members would no longer stop in their order.
+  const auto stop = [&](xml::Element configuration) {
+    if (const auto resource = find(configuration)) plan_command::disable_resource(*resource);
+    return base::Result<void>();
+  };
+  const auto review = [&](Preview& preview, Review& found) {
+    preview.warnings.push_back(present ? base::cat(name, " is then deleted, with its constraints.")
+                                       : base::cat("There is no resource ", name, "."));
+    for (const policy::view::Resource& resource : preview.prediction.after.resources) {
+      if (resource.id != name || resource.nodes.empty()) continue;
+      found.objections.push_back(base::cat(name, " would keep running, outside of the cluster"));
+    }
+    return apply_command::object_to_outages(preview, application.source(), found);
+  };
+  const auto erase = [&](xml::Element configuration) {
+    if (const auto resource = find(configuration))
+      plan_command::remove_resource(configuration, *resource);
+    return base::Result<void>();
+  };
+  const auto stopped =
+      application.run({.request = {.edit = stop}, .review = review, .must_settle = true});
+  if (!stopped) return stopped.error();
+  if (!*stopped) return application.finish();
+  return application.complete({.request = {.edit = erase}, .review = review});
+}
+
+base::Result<int> run_service(cli::Call& call) {
+  const std::vector<std::string>& arguments = call.arguments();
+  if (arguments.size() != 2 || (arguments[0] != "add" && arguments[0] != "remove")) {
+    return {base::Errc::kUsage, "say 'add' or 'remove', and the name of the service"};
+  }
+  auto application = Application::open(call);
+  if (!application) return application.error();
+  if (arguments[0] == "add") return add_service(call, *application, arguments[1]);
+  for (const cli::CommandOption& option : {kMount, kAddress, kAgent, kUnit}) {
+    if (call.has(option))
+      return {base::Errc::kUsage, base::cat("'remove' does not take --", option.name)};
+  }
+  return remove_service(*application, arguments[1]);
+}
+
+}  // namespace
+
+cli::Command command() {
+  return {.name = "service",
+          .summary = "add or remove a service with its addresses and mounts",
+          .usage = "add|remove NAME",
+          .max_arguments = 2,
+          .options =
+              apply_command::with_verb_options({kAddress, kUnit, kMount, kAgent, nodes::kSshUser}),
+          .help = kServiceHelp,
+          .run = run_service};
+}
+
+}  // namespace systole::crmd::service_command

@@ -1,0 +1,237 @@
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/cli/nodes/watched_paths.h"
+#include "lib/base/printable.h"
+#include "lib/base/strings.h"
+#include "lib/process/child.h"
+#include "lib/process/file.h"
+#include "lib/process/find_program.h"
+#include "lib/text/masking.h"
+
+namespace systole::crmd::sync_command {
+namespace {
+
+using base::cat;
+using base::Errc;
+using base::Result;
+using nodes::FileInfo;
+using nodes::Session;
+using Kind = FileInfo::Kind;
+
+constexpr cli::CommandOption kForget{"forget", 0, "",
+                                     "Stop watching these paths, and copy nothing"};
+constexpr auto kOnlyShow = apply_command::kDryRun.with_help("Only show the differences");
+
+constexpr std::string_view kSyncHelp =
+    "Copies files and folders from this node to all others, with their owner and mode. It shows\n"
+    "the differences first, and asks. Each node keeps the replaced versions below\n"
+    "/var/lib/systole/replaced. No file is deleted. 'systole check' compares these paths from\n"
+    "then on. Without a path, the command copies those again. It needs root.\n"
+    "\n"
+    "Example:\n"
+    "  Give the standby the same web server configuration:\n"
+    "    systole sync /etc/nginx\n"
+    "\n"
+    "Exit status: 0 copied or nothing to copy, 2 --dry-run has found differences. Failures of\n"
+    "the command have codes from 64 up.";
+
+constexpr std::size_t kMostDiffLines = 60;
+/// These belong to one machine, so a copy would damage the others.
+constexpr std::string_view kOwnPaths =
+    "/dev /proc /sys /run /boot /etc/hostname /etc/machine-id /etc/fstab /etc/network /etc/ssh "
+    "/var/lib/pacemaker /var/lib/corosync /var/lib/systole";
+
+struct Copy {
+  Session* node;
+  FileInfo file;
+};
+
+bool lies_in(std::string_view path, std::string_view folder) {
+  return folder == "/" || path == folder || path.starts_with(cat(folder, "/"));
+}
+
+Result<std::string> absolute_path(const std::string& word, bool forced) {
+  std::error_code error;
+  std::string path = std::filesystem::absolute(word, error).lexically_normal();
+  if (path.size() > 1 && path.ends_with('/')) path.pop_back();
+  if (word.empty() || error || base::printable(path) != path) {
+    return {Errc::kUsage, cat("'", word, "' cannot be copied; a path must be one line of text")};
+  }
+  for (const std::string_view own : base::split(kOwnPaths, " ")) {
+    if (forced || (!lies_in(path, own) && !lies_in(own, path))) continue;
+    return {Errc::kUnsafe,
+            cat(own, " differs between machines; to copy ", path, " anyway, add --force")};
+  }
+  return path;
+}
+
+/// Whether every user may read the file, so that its content may be shown.
+bool is_public(const std::string& path) {
+  for (std::filesystem::path each = path; each.has_relative_path(); each = each.parent_path()) {
+    struct stat status {};
+    if (::stat(each.c_str(), &status) != 0) return false;
+    if ((status.st_mode & (each == path ? S_IROTH : S_IXOTH)) == 0) return false;
+  }
+  return true;
+}
+
+/// One run of the command.
+class Synchronization {
+ public:
+  Synchronization(cli::Call& call, nodes::Steps& steps) : call_(call), steps_(steps) {}
+
+  /// Shows how the node differs, and notes what has to be copied.
+  Result<void> compare(Session& node, const std::string& path, const std::vector<FileInfo>& own) {
+    auto theirs = node.list(path, nodes::Depth::kTree);
+    if (!theirs) return theirs.error();
+    for (const FileInfo& file : own) {
+      if (file.kind == Kind::kOther) continue;
+      const auto other = std::ranges::find(*theirs, file.path, &FileInfo::path);
+      const bool exists = other != theirs->end();
+      const std::string difference = exists ? nodes::difference_of(file, *other) : "";
+      if (exists && difference.empty()) continue;
+      steps_.say(exists ? cat(node.name(), ": ", file.path, " differs in ", difference, ".")
+                        : cat(node.name(), ": ", file.path, " is missing."));
+      copies_.push_back({&node, file});
+      if (exists && file.kind == Kind::kFile && other->kind == Kind::kFile &&
+          file.digest != other->digest && (other->mode & S_IROTH) != 0 && is_public(file.path)) {
+        show_changed_lines(node, file.path);
+      }
+    }
+    for (const FileInfo& other : *theirs) {
+      if (std::ranges::count(own, other.path, &FileInfo::path) > 0) continue;
+      steps_.say(cat(node.name(), ": ", other.path, " exists only there, and stays."));
+    }
+    return {};
+  }
+
+  bool has_copies() const { return !copies_.empty(); }
+
+  Result<void> copy() {
+    for (const auto& [node, file] : copies_) {
+      const auto content = file.kind == Kind::kFile
+                               ? process::read_file(file.path, nodes::kLargestFile)
+                               : std::string();
+      if (!content) return content.error();
+      steps_.change(cat("Writing ", file.path, " on ", node->name(), "."));
+      if (auto written = node->write(file, *content); !written) return written;
+    }
+    if (has_copies()) {
+      steps_.say(
+          cat("Each node keeps what was replaced in ", copies_.front().node->backup_folder(), "."));
+    }
+    return {};
+  }
+
+ private:
+  void show_changed_lines(Session& node, const std::string& path) {
+    const auto theirs = node.read(path);
+    if (!theirs || !call_.wants_text()) return;
+    const auto outcome =
+        process::run({.argv = {process::find_program("diff"), "--unified=1", "--label",
+                               cat(node.name(), ":", path), "--label", path, "-", path},
+                      .input = theirs->value_or("")},
+                     {.timeout = std::chrono::seconds(20)});
+    if (!outcome) return;
+    const std::vector<std::string_view> lines = base::split(outcome->out.head, "\n");
+    for (std::size_t i = 0; i < std::min(lines.size(), kMostDiffLines); ++i) {
+      std::string line = text::mask_text(lines[i]);
+      std::ranges::replace(line, '\t', ' ');
+      call_.print(cat("    ", base::printable(line), "\n"));
+    }
+    if (lines.size() > kMostDiffLines) call_.print("    ...\n");
+  }
+
+  cli::Call& call_;
+  nodes::Steps& steps_;
+  std::vector<Copy> copies_;
+};
+
+Result<nodes::WatchedPaths> named_paths(const cli::Call& call) {
+  nodes::WatchedPaths paths;
+  for (const std::string& word : call.arguments()) {
+    auto path = absolute_path(word, call.has(apply_command::kForce) || call.has(kForget));
+    if (!path) return path.error();
+    paths.insert(*std::move(path));
+  }
+  return paths;
+}
+
+Result<void> compare_all(Synchronization& work, const std::vector<Session*>& all,
+                         const nodes::WatchedPaths& paths) {
+  for (const std::string& path : paths) {
+    const auto contains = [&](const std::string& other) {
+      return other != path && lies_in(path, other);
+    };
+    const auto own = nodes::list_files(path, nodes::Depth::kTree);
+    if (!own) return own.error();
+    if (own->empty()) return {Errc::kNoSuchFile, cat(path, " does not exist on this node")};
+    if (std::ranges::any_of(paths, contains)) continue;
+    for (Session* node : all) {
+      if (auto done = node == all.back() ? Result<void>() : work.compare(*node, path, *own); !done)
+        return done;
+    }
+  }
+  return {};
+}
+
+Result<int> synchronize(cli::Call& call, nodes::Steps& steps) {
+  auto paths = named_paths(call);
+  auto cluster = paths ? nodes::RunningCluster::open(call) : paths.error();
+  const auto all = cluster ? cluster->sessions() : cluster.error();
+  auto watched = all ? nodes::read_watched_paths(*all->back()) : all.error();
+  if (!watched) return watched.error();
+  if (paths->empty() && (call.has(kForget) || watched->empty()))
+    return {Errc::kUsage, "name a path"};
+  Synchronization work(call, steps);
+  if (call.has(kForget)) {
+    std::erase_if(*watched, [&](const std::string& path) { return paths->contains(path); });
+  } else {
+    if (auto done = compare_all(work, *all, paths->empty() ? *watched : *paths); !done)
+      return done.error();
+    watched->merge(*paths);
+    if (!work.has_copies()) steps.say("There is nothing to copy.");
+  }
+  if (call.has(kOnlyShow)) return steps.finish() + (work.has_copies() ? 2 : 0);
+  if (work.has_copies() && !call.has(apply_command::kYes)) {
+    if (auto answer = apply_command::confirm("Copy these files?"); !answer) return answer.error();
+  }
+  if (auto copied = work.copy(); !copied) return copied.error();
+  for (Session* node : *all) {
+    if (auto written = nodes::write_watched_paths(*node, *watched); !written)
+      return written.error();
+  }
+  return steps.finish();
+}
+
+Result<int> run_sync(cli::Call& call) {
+  if (::geteuid() != 0)
+    return {Errc::kPermission, "only root may read and replace files on other nodes"};
+  if (!call.wants_text() && !call.has(apply_command::kYes) && !call.has(kOnlyShow)) {
+    return {Errc::kUsage, "cannot ask without text output; use --yes"};
+  }
+  nodes::Steps steps(call);
+  const auto code = synchronize(call, steps);
+  return code ? code : steps.explain(code.error());
+}
+
+}  // namespace
+
+cli::Command command() {
+  return {
+      .name = "sync",
+      .summary = "copy files to all nodes, and let 'systole check' watch them",
+      .usage = "[PATH...]",
+      .max_arguments = cli::kAnyNumber,
+      .options = {apply_command::kYes, kOnlyShow, kForget, apply_command::kForce, nodes::kSshUser},
+      .help = kSyncHelp,
+      .run = run_sync};
+}
+
+}  // namespace systole::crmd::sync_command

@@ -1,0 +1,146 @@
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/plan/editing.h"
+#include "crmd/cli/plan/operations.h"
+#include "lib/base/strings.h"
+#include "lib/process/child.h"
+#include "lib/process/find_program.h"
+
+namespace systole::crmd::cleanup_command {
+namespace {
+
+using base::cat;
+using base::Errc;
+using base::Result;
+using plan_command::Preview;
+
+constexpr std::string_view kCleanupHelp =
+    "Forgets the failures of RESOURCE, or of all resources, on NODE or on all nodes. The cluster\n"
+    "then probes the resources and tries them again.\n"
+    "\n"
+    "The options, the exit status and the JSON are those of 'systole apply'.";
+
+/// Whose failures to forget. An empty member stands for all.
+struct Scope {
+  std::set<std::string, std::less<>> resources;
+  std::string node;
+
+  bool has_resource(std::string_view id) const {
+    return resources.empty() || resources.contains(id.substr(0, id.find_first_of(":#")));
+  }
+};
+
+/// The resource of a fail count, or of a failed operation; empty for any other element.
+std::string_view failed_resource(xml::Element element) {
+  constexpr std::string_view kFailCount = "fail-count-";
+  if (element.is("lrm_rsc_op") && element.id().ends_with("_last_failure_0")) {
+    const bool is_probe =
+        element.attribute("operation") == "monitor" && element.attribute_or("interval", "0") == "0";
+    const std::string_view code = element.attribute_or("rc-code", "");
+    return is_probe && (code == "0" || code == "8") ? "" : element.parent().id();
+  }
+  const std::string_view name = element.is("nvpair") ? element.attribute_or("name", "") : "";
+  if (!name.starts_with(kFailCount)) return "";
+  return name.substr(kFailCount.size(), name.find('#') - kFailCount.size());
+}
+
+/// A history that ends with the failure is replaced by a probe; an older failure only disappears.
+void forget(xml::Element failure) {
+  xml::Element history = failure.parent();
+  const auto is_same_call = [&](xml::Element other) {
+    return other != failure && other.is("lrm_rsc_op") && other.id().ends_with("_last_0") &&
+           other.attribute("call-id") == failure.attribute("call-id");
+  };
+  const auto entries = history.children();
+  (std::any_of(entries.begin(), entries.end(), is_same_call) ? history : failure).remove();
+}
+
+/// Makes `preview` show the forgotten failures as its changes, and predicts what follows.
+Result<void> preview_cleanup(Preview& preview, const Scope& scope, const facts::Source& source) {
+  const xml::Document cleaned = preview.cib.clone();
+  std::set<std::string> names;
+  for (const xml::Element state : cleaned.root().first_child("status").children("node_state")) {
+    const std::string node(state.attribute_or("uname", state.id()));
+    if (!scope.node.empty() && !base::equal_ignoring_case(scope.node, node)) continue;
+    std::vector<xml::Element> failures = plan_command::elements_in(state);
+    std::erase_if(failures, [&](xml::Element element) {
+      return failed_resource(element).empty() || !scope.has_resource(failed_resource(element));
+    });
+    for (const xml::Element failure : failures) {
+      names.insert(cat(failed_resource(failure), " on ", node));
+      forget(failure);
+    }
+  }
+  for (const std::string& name : names) {
+    preview.changes.push_back({plan_command::ObjectChange::Kind::kRemoved, "failures", name});
+  }
+  const auto snapshot = cib_model::read_snapshot(cleaned.root(), source.read_options());
+  if (!snapshot) return snapshot.error();
+  preview.prediction = prediction::predict(*snapshot);
+  preview.downtimes.assign(preview.prediction.steps.size(), std::nullopt);
+  return {};
+}
+
+Result<void> run_crm_resource(const std::vector<std::string>& arguments) {
+  std::error_code error;
+  std::string tool =
+      std::filesystem::read_symlink("/proc/self/exe", error).replace_filename("crm_resource");
+  if (::access(tool.c_str(), X_OK) != 0) tool = process::find_program("crm_resource");
+  process::Command command{.argv = {tool, "--cleanup"}};
+  if (!arguments.empty()) {
+    command.argv.insert(command.argv.end(), {"--force", "--resource", arguments[0]});
+  }
+  if (arguments.size() > 1) command.argv.insert(command.argv.end(), {"--node", arguments[1]});
+  const auto outcome = process::run(command, {.timeout = std::chrono::minutes(5)});
+  if (!outcome) return outcome.error();
+  if (outcome->end == process::End::kExited && outcome->code == 0) return {};
+  return {Errc::kInternal, cat("crm_resource --cleanup failed: ", outcome->err.text())};
+}
+
+Result<int> run_cleanup(cli::Call& call) {
+  auto application = apply_command::Application::open(call);
+  if (!application) return application.error();
+  const facts::Source& source = application->source();
+  if (!source.is_local() && !call.has(apply_command::kDryRun)) {
+    return {Errc::kUsage,
+            "a cleanup works only on a node of the cluster; elsewhere, add --dry-run"};
+  }
+  const std::vector<std::string>& arguments = call.arguments();
+  const auto review = [&](Preview& preview, apply_command::Review& found) -> Result<void> {
+    const xml::Element configuration = preview.configuration.root();
+    Scope scope{{}, arguments.size() > 1 ? arguments[1] : ""};
+    if (arguments.size() > 1 && !plan_command::has_node(configuration, scope.node)) {
+      return {Errc::kNotFound, cat("the configuration has no node '", scope.node, "'")};
+    }
+    if (!arguments.empty()) {
+      const auto resource = plan_command::find_resource(configuration, arguments[0]);
+      if (!resource) return resource.error();
+      for (const xml::Element member : plan_command::elements_in(*resource)) {
+        if (!member.id().empty()) scope.resources.emplace(member.id());
+      }
+    }
+    if (auto made = preview_cleanup(preview, scope, source); !made) return made;
+    return apply_command::object_to_outages(preview, source, found);
+  };
+  return application->complete(
+      {.review = review, .perform = [&] { return run_crm_resource(arguments); }});
+}
+
+}  // namespace
+
+cli::Command command() {
+  return {.name = "cleanup",
+          .summary = "forget the failures of resources, so that the cluster tries them again",
+          .usage = "[RESOURCE [NODE]]",
+          .max_arguments = 2,
+          .options = apply_command::with_verb_options(),
+          .help = kCleanupHelp,
+          .run = run_cleanup};
+}
+
+}  // namespace systole::crmd::cleanup_command

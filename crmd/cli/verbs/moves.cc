@@ -1,0 +1,249 @@
+// systole move and systole restart, which steer a resource with a temporary constraint.
+
+#include <algorithm>
+
+#include "crmd/cli/verbs/temporary.h"
+#include "lib/base/strings.h"
+#include "policy/view/build_view.h"
+
+namespace systole::crmd::verbs {
+namespace {
+
+using apply_command::Application;
+using apply_command::Review;
+using base::cat;
+using base::Errc;
+using base::Result;
+using plan_command::Preview;
+using policy::view::View;
+
+constexpr std::string_view kMoveHelp =
+    "Moves a resource with its group to NODE, or away from its present node. For a promotable\n"
+    "clone, it moves the promoted role. No constraint stays behind, also if the command is\n"
+    "interrupted. It refuses a move that the cluster would take back.\n"
+    "\n"
+    "Example:\n"
+    "  Move a service to another node:\n"
+    "    systole move web node2\n"
+    "\n"
+    "The options, the exit status and the JSON are those of 'systole apply'.";
+
+constexpr std::string_view kRestartHelp =
+    "Stops a resource and what depends on it, and starts them again. They are started also if the\n"
+    "command is interrupted.\n"
+    "\n"
+    "Example:\n"
+    "  Restart a service without a question:\n"
+    "    systole restart web --yes --allow-interruption\n"
+    "\n"
+    "The options, the exit status and the JSON are those of 'systole apply'.";
+
+/// A resource as it runs now.
+struct Subject {
+  std::string id;
+  std::string top;  ///< the outermost group, clone or bundle around it, or itself
+  bool is_multiple = false;
+  bool is_promotable = false;
+  std::vector<std::string> nodes;
+};
+
+const policy::view::Resource& outermost(const View& view, const policy::view::Resource& resource) {
+  return resource.parent ? outermost(view, view.resources[*resource.parent]) : resource;
+}
+
+/// Where the primitives of `top` are active, or promoted.
+std::vector<std::string> nodes_of(const View& view, const std::string& top, bool promoted) {
+  std::vector<std::string> nodes;
+  for (const policy::view::Resource& resource : view.resources) {
+    if (!resource.agent || outermost(view, resource).id != top) continue;
+    if (promoted && resource.role != policy::Role::kPromoted) continue;
+    nodes.insert(nodes.end(), resource.nodes.begin(), resource.nodes.end());
+  }
+  std::ranges::sort(nodes);
+  nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
+  return nodes;
+}
+
+Result<View> read_view(const facts::Source& source) {
+  const auto cib = source.read_cib();
+  if (!cib) return cib.error();
+  return policy::view::build_view(policy::plan(*cib->snapshot));
+}
+
+Result<Subject> find_subject(const View& view, const std::string& id) {
+  const auto found = std::ranges::find(view.resources, id, &policy::view::Resource::configured_id);
+  if (found == view.resources.end()) {
+    return {Errc::kNotFound, cat("the configuration has no resource '", id, "'")};
+  }
+  const policy::view::Resource& top = outermost(view, *found);
+  const bool promotable =
+      top.instances && (top.instances->promoted > 0 || top.instances->promoted_expected > 0);
+  Subject subject{id, top.id, top.instances.has_value(), promotable, nodes_of(view, top.id, false)};
+  if (!subject.nodes.empty()) return subject;
+  return {Errc::kInvalidArgument, cat(id, " is not running; see systole explain ", id)};
+}
+
+Result<Application> open_on_cluster(cli::Call& call) {
+  if (call.arguments().empty()) return {Errc::kUsage, "name a resource"};
+  auto application = Application::open(call);
+  if (application && !application->source().is_cluster() && !call.has(apply_command::kDryRun)) {
+    return {Errc::kUsage, "this needs a running cluster; for a file, add --dry-run"};
+  }
+  return application;
+}
+
+/// Sets the constraints one after the other, and removes the last. True if the cluster did as
+/// predicted.
+Result<bool> steer(Application& application, const std::string& resource,
+                   const std::vector<TemporaryLocation>& locations,
+                   const std::function<Result<void>(Preview&, Review&)>& review) {
+  Guardian guardian;
+  for (std::size_t step = 0; step < locations.size(); ++step) {
+    const auto done = application.run(
+        {.request = set_temporary(application, resource, locations[step]),
+         .review = review,
+         .prepare =
+             [&](const Preview& preview) { return guardian.start(application, preview, resource); },
+         .must_settle = step + 1 < locations.size()});
+    if (!done) return done.error();
+    if (!*done) break;
+  }
+  using apply_command::Verdict;
+  const Verdict verdict = application.verdict();
+  // Without a settled cluster, the guardian removes the constraint later.
+  if (verdict == Verdict::kSettled || verdict == Verdict::kDiffers) {
+    application.say("Removing the temporary constraint.");
+    const auto removed = application.run(
+        {.request = set_temporary(application, resource, std::nullopt), .must_settle = true});
+    if (!removed) return removed.error();
+    guardian.dismiss();
+  }
+  return verdict == Verdict::kSettled;
+}
+
+bool has_arrived(const View& view, const Subject& subject, const TemporaryLocation& wanted) {
+  const std::vector<std::string> nodes = nodes_of(view, subject.top, wanted.promoted_role);
+  return !nodes.empty() && (std::ranges::count(nodes, wanted.node) > 0) != wanted.is_ban;
+}
+
+Result<TemporaryLocation> choose_destination(const View& view, const Subject& subject,
+                                             const std::vector<std::string>& arguments) {
+  if (subject.is_multiple && !subject.is_promotable) {
+    return {Errc::kInvalidArgument,
+            cat(subject.top,
+                " has several equal instances, so it cannot be moved; to free a node, "
+                "use systole drain")};
+  }
+  if (arguments.size() == 1) {
+    const std::vector<std::string> nodes = nodes_of(view, subject.top, subject.is_promotable);
+    if (nodes.size() != 1) return {Errc::kUsage, cat("name the node for ", subject.top)};
+    return TemporaryLocation{nodes.front(), true, subject.is_promotable};
+  }
+  for (const policy::view::Node& node : view.nodes) {
+    if (base::equal_ignoring_case(node.name, arguments[1])) {
+      return TemporaryLocation{node.name, false, subject.is_promotable};
+    }
+  }
+  return {Errc::kNotFound, cat("the configuration has no node '", arguments[1], "'")};
+}
+
+Result<void> review_move(Preview& preview, Review& review, const facts::Source& source,
+                         const Subject& subject, const TemporaryLocation& wanted) {
+  preview.is_temporary = true;
+  preview.warnings.emplace_back("The constraint is removed when the move is complete.");
+  const std::string advice = cat(" (see systole explain ", subject.top, ")");
+  if (!has_arrived(preview.prediction.after, subject, wanted)) {
+    review.objections.push_back(cat(
+        subject.top, wanted.is_ban ? " would not move to another node than " : " cannot run on ",
+        wanted.node, advice));
+  } else if (!wanted.promoted_role) {
+    // The agent changes the promotion scores, so the same cannot be predicted for that role.
+    const auto afterwards = predict_removal(preview, source);
+    if (!afterwards) return afterwards.error();
+    if (!has_arrived(afterwards->after, subject, wanted)) {
+      review.objections.push_back(cat(subject.top,
+                                      " would move back, because a constraint or the load "
+                                      "outweighs its resource-stickiness",
+                                      advice));
+    }
+  }
+  return apply_command::object_to_outages(preview, source, review);
+}
+
+Result<int> run_move(cli::Call& call) {
+  auto application = open_on_cluster(call);
+  if (!application) return application.error();
+  const facts::Source& source = application->source();
+  const auto view = read_view(source);
+  const auto subject = view ? find_subject(*view, call.arguments().front()) : view.error();
+  if (!subject) return subject.error();
+  const auto wanted = choose_destination(*view, *subject, call.arguments());
+  if (!wanted) return wanted.error();
+  if (has_arrived(*view, *subject, *wanted)) {
+    return application->complete({.request = set_temporary(*application, subject->top, {})});
+  }
+  const auto steered = steer(*application, subject->top, {*wanted}, [&](Preview& plan, Review& it) {
+    return review_move(plan, it, source, *subject, *wanted);
+  });
+  if (!steered) return steered.error();
+  if (const auto now = read_view(source);
+      *steered && now && !has_arrived(*now, *subject, *wanted)) {
+    application->add_difference(cat(subject->top, " has not stayed where it was moved"));
+  }
+  return application->finish();
+}
+
+Result<int> run_restart(cli::Call& call) {
+  auto application = open_on_cluster(call);
+  if (!application) return application.error();
+  const facts::Source& source = application->source();
+  const auto view = read_view(source);
+  const auto subject = view ? find_subject(*view, call.arguments().front()) : view.error();
+  if (!subject) return subject.error();
+  // A constraint cannot name a resource inside a clone.
+  const std::string& id = subject->is_multiple ? subject->top : subject->id;
+  std::vector<TemporaryLocation> steps = {{.is_ban = true}};
+  if (!subject->is_multiple) steps.push_back({.node = subject->nodes.front()});
+  const auto review = [&](Preview& preview, Review& found) -> Result<void> {
+    preview.is_temporary = true;
+    preview.warnings.emplace_back("The constraint is then removed, and everything starts again.");
+    if (preview.prediction.steps.empty()) {
+      found.objections.push_back(cat("the cluster would not stop ", id));
+    }
+    const auto afterwards = predict_removal(preview, source);
+    if (!afterwards) return afterwards.error();
+    // The outages of the first step are the purpose of the command.
+    preview.prediction.outages = afterwards->outages;
+    return apply_command::object_to_outages(*afterwards, preview, source, found);
+  };
+  const auto steered = steer(*application, id, steps, review);
+  if (!steered) return steered.error();
+  return application->finish();
+}
+
+}  // namespace
+}  // namespace systole::crmd::verbs
+
+namespace systole::crmd::move_command {
+cli::Command command() {
+  return {.name = "move",
+          .summary = "move a resource to another node, and leave no constraint behind",
+          .usage = "RESOURCE [NODE]",
+          .max_arguments = 2,
+          .options = apply_command::with_verb_options(),
+          .help = verbs::kMoveHelp,
+          .run = verbs::run_move};
+}
+}  // namespace systole::crmd::move_command
+
+namespace systole::crmd::restart_command {
+cli::Command command() {
+  return {.name = "restart",
+          .summary = "stop a resource and start it again",
+          .usage = "RESOURCE",
+          .max_arguments = 1,
+          .options = apply_command::with_verb_options(),
+          .help = verbs::kRestartHelp,
+          .run = verbs::run_restart};
+}
+}  // namespace systole::crmd::restart_command

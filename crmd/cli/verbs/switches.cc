@@ -1,0 +1,244 @@
+// The commands that set or remove one attribute: start, stop, drain, resume and maintenance.
+
+#include <algorithm>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/plan/editing.h"
+#include "crmd/cli/plan/operations.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::verbs {
+namespace {
+
+using apply_command::Application;
+using apply_command::Review;
+using base::cat;
+using base::Errc;
+using base::Result;
+using plan_command::is_disabled;
+using plan_command::kInstance;
+using plan_command::kMeta;
+using plan_command::Preview;
+
+/// Changes the configuration for one argument of the command.
+using Switch = std::function<Result<void>(xml::Element configuration, const std::string& name)>;
+/// Adds objections or warnings that concern one argument.
+using Scrutiny = std::function<void(Preview&, const std::string& name, Review&)>;
+
+Result<int> apply_switch(cli::Call& call, const std::vector<std::string>& names, const Switch& edit,
+                         const Scrutiny& scrutinize = {}) {
+  if (names.empty())
+    return {Errc::kUsage, cat("a name is missing; see ", call.program(), " --help")};
+  auto application = Application::open(call);
+  if (!application) return application.error();
+  const auto edit_all = [&](xml::Element configuration) -> Result<void> {
+    for (const std::string& name : names) {
+      if (auto edited = edit(configuration, name); !edited) return edited;
+    }
+    return {};
+  };
+  const auto review = [&](Preview& preview, Review& found) {
+    for (const std::string& name : names) {
+      if (scrutinize) scrutinize(preview, name, found);
+    }
+    return apply_command::object_to_outages(preview, application->source(), found);
+  };
+  return application->complete({.request = {.edit = edit_all}, .review = review});
+}
+
+Result<void> disable(xml::Element configuration, const std::string& id) {
+  const auto resource = plan_command::find_resource(configuration, id);
+  if (!resource) return resource.error();
+  plan_command::disable_resource(*resource);
+  return {};
+}
+
+Result<void> enable(xml::Element configuration, const std::string& id) {
+  const auto resource = plan_command::find_resource(configuration, id);
+  if (!resource) return resource.error();
+  std::vector<xml::Element> disabled = plan_command::elements_in(*resource);
+  std::erase_if(disabled, [](xml::Element element) { return !is_disabled(element); });
+  for (const xml::Element member : disabled)
+    plan_command::remove_value(member, kMeta, "target-role");
+  bool inherits = is_disabled(configuration.first_child("rsc_defaults"));
+  for (xml::Element above = resource->parent(); above; above = above.parent()) {
+    inherits = inherits || is_disabled(above);
+  }
+  if (inherits) plan_command::set_value(*resource, kMeta, "target-role", "Started");
+  return {};
+}
+
+void object_unless_running(const Preview& preview, const std::string& id, Review& review) {
+  for (const policy::view::Resource& resource : preview.prediction.after.resources) {
+    if (resource.id != id || resource.should_run()) continue;
+    review.objections.push_back(cat(id, " would stay stopped (see systole explain ", id, ")"));
+  }
+}
+
+void object_if_running(const Preview& preview, const std::string& id, Review& review) {
+  for (const policy::view::Resource& resource : preview.prediction.after.resources) {
+    if (resource.id != id || resource.nodes.empty()) continue;
+    review.objections.push_back(cat(id, " would keep running (see systole explain ", id, ")"));
+  }
+}
+
+void object_if_busy(const Preview& preview, const std::string& node, Review& review) {
+  for (const policy::view::Resource& resource : preview.prediction.after.resources) {
+    const auto is_node = [&](const std::string& name) {
+      return base::equal_ignoring_case(name, node);
+    };
+    if (!resource.agent || std::ranges::none_of(resource.nodes, is_node)) continue;
+    review.objections.push_back(cat(resource.id, " would stay on ", node));
+  }
+}
+
+Result<void> clear_node_value(xml::Element configuration, const std::string& node,
+                              std::string_view name) {
+  if (!plan_command::has_node(configuration, node)) {
+    return {Errc::kNotFound, cat("the configuration has no node '", node, "'")};
+  }
+  if (const xml::Element entry = plan_command::find_node(configuration, node)) {
+    plan_command::remove_value(entry, kInstance, name);
+  }
+  return {};
+}
+
+Result<int> run_resume(cli::Call& call) {
+  const auto edit = [](xml::Element configuration, const std::string& node) {
+    return clear_node_value(configuration, node, "standby");
+  };
+  const auto scrutinize = [](Preview& preview, const std::string& name, Review&) {
+    for (const policy::view::Node& node : preview.prediction.after.nodes) {
+      if (!node.standby || !base::equal_ignoring_case(node.name, name)) continue;
+      preview.warnings.push_back(
+          cat(name,
+              " stays in standby, because of a rule, a failure or a transient attribute. To "
+              "remove the last, run crm_standby --lifetime reboot --delete --node ",
+              name));
+    }
+  };
+  return apply_switch(call, call.arguments(), edit, scrutinize);
+}
+
+/// An empty name stands for the whole cluster.
+Result<void> set_maintenance(xml::Element configuration, const std::string& name, bool on) {
+  xml::Element owner = configuration.first_child("crm_config");
+  std::string_view set_tag = plan_command::kProperties;
+  const auto resource = plan_command::find_resource(configuration, name);
+  if (plan_command::has_node(configuration, name)) {
+    if (!on) return clear_node_value(configuration, name, "maintenance");
+    const auto entry = plan_command::node_entry(configuration, name);
+    if (!entry) return entry.error();
+    owner = *entry;
+    set_tag = kInstance;
+  } else if (resource) {
+    owner = *resource;
+    set_tag = kMeta;
+  } else if (!name.empty() || !owner) {
+    return {Errc::kNotFound, cat("the configuration has no node or resource '", name, "'")};
+  }
+  const std::string_view attribute = name.empty() ? "maintenance-mode" : "maintenance";
+  const auto value = plan_command::value_of(owner, set_tag, attribute);
+  if (base::parse_bool(value.value_or("")).value_or(false) == on) return {};
+  if (on) {
+    plan_command::set_value(owner, set_tag, attribute, "true");
+  } else {
+    plan_command::remove_value(owner, set_tag, attribute);
+  }
+  return {};
+}
+
+Result<int> run_maintenance(cli::Call& call) {
+  std::vector<std::string> names = call.arguments();
+  if (names.empty() || (names.front() != "on" && names.front() != "off")) {
+    return {Errc::kUsage, "the first argument is 'on' or 'off'"};
+  }
+  const bool on = names.front() == "on";
+  names.erase(names.begin());
+  // An unset shell variable must not put the whole cluster in maintenance.
+  if (std::ranges::count(names, "") > 0) return {Errc::kUsage, "a name is empty"};
+  if (names.empty()) names.emplace_back();
+  return apply_switch(call, names, [on](xml::Element configuration, const std::string& name) {
+    return set_maintenance(configuration, name, on);
+  });
+}
+
+cli::Command switch_command(std::string_view name, std::string_view summary, std::string_view usage,
+                            std::string_view help, Result<int> (*run)(cli::Call&)) {
+  return {.name = name,
+          .summary = summary,
+          .usage = usage,
+          .max_arguments = cli::kAnyNumber,
+          .options = apply_command::with_verb_options(),
+          .help = help,
+          .run = run};
+}
+
+}  // namespace
+}  // namespace systole::crmd::verbs
+
+namespace systole::crmd::start_command {
+cli::Command command() {
+  return verbs::switch_command(
+      "start", "start resources that were stopped", "RESOURCE...",
+      "Removes the target-role Stopped from each resource and its members.\n"
+      "\n"
+      "The options, the exit status and the JSON are those of 'systole apply'.",
+      [](cli::Call& call) {
+        return verbs::apply_switch(call, call.arguments(), verbs::enable,
+                                   verbs::object_unless_running);
+      });
+}
+}  // namespace systole::crmd::start_command
+
+namespace systole::crmd::stop_command {
+cli::Command command() {
+  return verbs::switch_command(
+      "stop", "stop resources until 'systole start'", "RESOURCE...",
+      "Sets the target-role Stopped. The plan shows what stops with them.\n"
+      "\n"
+      "The options, the exit status and the JSON are those of 'systole apply'.",
+      [](cli::Call& call) {
+        return verbs::apply_switch(call, call.arguments(), verbs::disable,
+                                   verbs::object_if_running);
+      });
+}
+}  // namespace systole::crmd::stop_command
+
+namespace systole::crmd::drain_command {
+cli::Command command() {
+  return verbs::switch_command(
+      "drain", "move all resources off nodes, until 'systole resume'", "NODE...",
+      "Puts each node in standby. It stays a member and keeps its vote. The command refuses if a\n"
+      "service could then run nowhere.\n"
+      "\n"
+      "The options, the exit status and the JSON are those of 'systole apply'.",
+      [](cli::Call& call) {
+        return verbs::apply_switch(call, call.arguments(), plan_command::put_in_standby,
+                                   verbs::object_if_busy);
+      });
+}
+}  // namespace systole::crmd::drain_command
+
+namespace systole::crmd::resume_command {
+cli::Command command() {
+  return verbs::switch_command(
+      "resume", "let drained nodes run resources again", "NODE...",
+      "Ends the standby of each node. Resources with stickiness stay where they are.\n"
+      "\n"
+      "The options, the exit status and the JSON are those of 'systole apply'.",
+      verbs::run_resume);
+}
+}  // namespace systole::crmd::resume_command
+
+namespace systole::crmd::maintenance_command {
+cli::Command command() {
+  return verbs::switch_command(
+      "maintenance", "stop or resume the management of resources", "on|off [NODE|RESOURCE]...",
+      "In maintenance, resources keep running, but the cluster neither monitors nor recovers\n"
+      "them. Without a name, the command applies to the whole cluster.\n"
+      "\n"
+      "The options, the exit status and the JSON are those of 'systole apply'.",
+      verbs::run_maintenance);
+}
+}  // namespace systole::crmd::maintenance_command

@@ -1,0 +1,141 @@
+#include "crmd/cli/verbs/temporary.h"
+
+#include <fcntl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <thread>
+
+#include "crmd/cli/apply/progress.h"
+#include "crmd/cli/plan/editing.h"
+#include "lib/base/strings.h"
+#include "lib/cib/schemas.h"
+#include "lib/process/file.h"
+#include "lib/text/time_text.h"
+
+namespace systole::crmd::verbs {
+namespace {
+
+using base::cat;
+using base::Result;
+using plan_command::append_with_id;
+
+/// The controller may be restarting when the guardian needs it.
+constexpr int kRemovalAttempts = 120;
+
+/// A full hour, so that the id of the plan stays the same for a while.
+std::string expiry_after(base::Milliseconds timeout) {
+  const auto end = std::chrono::ceil<std::chrono::hours>(history::current_time() + timeout);
+  const std::string text = text::utc_text(end);
+  return cat(text.substr(0, text.find('.')), "Z");
+}
+
+void append_location(xml::Element configuration, const std::string& resource,
+                     const TemporaryLocation& wanted, const std::string& expiry) {
+  xml::Element location = append_with_id(configuration.first_child("constraints"), "rsc_location",
+                                         cat(kTemporaryPrefix, resource));
+  location.set_attribute("rsc", resource);
+  xml::Element rule = append_with_id(location, "rule", cat(location.id(), "-rule"));
+  rule.set_attribute("score", wanted.is_ban ? "-INFINITY" : "INFINITY");
+  if (wanted.promoted_role) {
+    const auto schema = cib::schema_index(configuration.parent().attribute_or("validate-with", ""));
+    rule.set_attribute(
+        "role", schema && schema < cib::schema_index("pacemaker-3.7") ? "Master" : "Promoted");
+  }
+  xml::Element node = append_with_id(rule, "expression", cat(location.id(), "-node"));
+  node.set_attribute("attribute", "#uname");
+  node.set_attribute("operation", wanted.node.empty() ? "defined" : "eq");
+  if (!wanted.node.empty()) node.set_attribute("value", wanted.node);
+  xml::Element date = append_with_id(rule, "date_expression", cat(location.id(), "-expiry"));
+  date.set_attribute("operation", "lt");
+  date.set_attribute("end", expiry);
+}
+
+bool remove_now(const apply_command::Application& application, const std::string& resource) {
+  const facts::Source& source = application.source();
+  const auto preview =
+      plan_command::make_preview({set_temporary(application, resource, std::nullopt), source});
+  if (!preview || preview->changes.empty()) return preview.ok();
+  const auto cluster = facts::connect(source.cib);
+  return cluster &&
+         apply_command::commit(**cluster, *preview, [&] { return source.read_options(); });
+}
+
+[[noreturn]] void guard(int socket, const apply_command::Application& application,
+                        const plan_command::Preview& preview, const std::string& resource) {
+  ::setsid();
+  // Whoever reads the command's output must not wait for this process.
+  ::dup2(socket, STDIN_FILENO);
+  const int null = ::open("/dev/null", O_WRONLY);
+  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) ::dup2(null, stream);
+  ::closefrom(STDERR_FILENO + 1);
+  char dismissal = 0;
+  if (::read(STDIN_FILENO, &dismissal, 1) == 1) ::_exit(0);
+  const facts::Source& source = application.source();
+  apply_command::wait_until_settled(
+      source.cib, {preview.cib.clone(), {}}, application.timeout(),
+      [&] { return source.read_options(); }, [](const apply_command::Operation&) {});
+  for (int attempt = 0; attempt < kRemovalAttempts; ++attempt) {
+    if (remove_now(application, resource)) ::_exit(0);
+    std::this_thread::sleep_for(std::chrono::seconds(1));
+  }
+  ::_exit(1);
+}
+
+}  // namespace
+
+plan_command::ChangeRequest set_temporary(const apply_command::Application& application,
+                                          const std::string& resource,
+                                          const std::optional<TemporaryLocation>& location) {
+  const std::string expiry = expiry_after(application.timeout());
+  return {.edit = [=](xml::Element configuration) -> Result<void> {
+    const xml::Element constraints = configuration.first_child("constraints");
+    if (!constraints) return {base::Errc::kPermission, "you may not read the constraints"};
+    const auto locations = constraints.children("rsc_location");
+    for (xml::Element old : std::vector<xml::Element>(locations.begin(), locations.end())) {
+      if (old.id().starts_with(kTemporaryPrefix) && old.attribute("rsc") == resource) old.remove();
+    }
+    if (location) append_location(configuration, resource, *location, expiry);
+    return {};
+  }};
+}
+
+Result<prediction::Prediction> predict_removal(const plan_command::Preview& preview,
+                                               const facts::Source& source) {
+  const xml::Document changed = preview.cib.clone();
+  xml::Element old = changed.root().first_child("configuration");
+  changed.root().insert_copy(preview.configuration.root(), old);
+  old.remove();
+  const auto snapshot = cib_model::read_snapshot(changed.root(), source.read_options());
+  if (!snapshot) return snapshot.error();
+  prediction::ClusterModel cluster(*snapshot);
+  prediction::settle(cluster);
+  model::Snapshot afterwards = cluster.snapshot();
+  std::erase_if(afterwards.constraints, [](const model::Constraint& constraint) {
+    const auto* location = std::get_if<model::LocationConstraint>(&constraint);
+    return location != nullptr && location->id.starts_with(kTemporaryPrefix);
+  });
+  return prediction::predict(afterwards);
+}
+
+Result<void> Guardian::start(const apply_command::Application& application,
+                             const plan_command::Preview& preview, const std::string& resource) {
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
+    return process::system_error("create a socket", errno);
+  }
+  socket_ = process::UniqueFd(ends[0]);
+  const process::UniqueFd theirs(ends[1]);
+  const pid_t child = ::fork();
+  if (child < 0) return process::system_error("start a process", errno);
+  if (child == 0) guard(theirs.get(), application, preview, resource);
+  return {};
+}
+
+void Guardian::dismiss() {
+  if (socket_) ::send(socket_.get(), "d", 1, MSG_NOSIGNAL);
+}
+
+}  // namespace systole::crmd::verbs

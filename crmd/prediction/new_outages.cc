@@ -1,0 +1,35 @@
+#include "crmd/prediction/new_outages.h"
+
+#include <algorithm>
+
+#include "lib/base/strings.h"
+
+namespace systole::crmd::prediction {
+namespace {
+
+std::vector<Outage> service_outages(const Prediction& prediction) {
+  const std::vector<policy::view::Resource>& resources = prediction.after.resources;
+  std::vector<Outage> outages = prediction.outages;
+  std::erase_if(outages, [&](const Outage& outage) {
+    const auto found = std::ranges::find(resources, outage.resource, &policy::view::Resource::id);
+    return outage.cause == OutageCause::kIntended ||
+           (found != resources.end() && found->agent.value_or("").starts_with("stonith:"));
+  });
+  return outages;
+}
+
+}  // namespace
+
+std::vector<std::string> new_outages(const Prediction& outcome, const model::Snapshot& unchanged) {
+  std::vector<std::string> clauses;
+  const std::vector<Outage> outages = service_outages(outcome);
+  if (outages.empty()) return clauses;
+  const std::vector<Outage> known = service_outages(predict(unchanged));
+  for (const Outage& outage : outages) {
+    if (std::ranges::count(known, outage.resource, &Outage::resource) > 0) continue;
+    clauses.push_back(base::cat(outage.resource, " could run nowhere (", outage.reason, ")"));
+  }
+  return clauses;
+}
+
+}  // namespace systole::crmd::prediction

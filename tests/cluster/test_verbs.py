@@ -1,0 +1,86 @@
+"""The everyday commands of systole on a running cluster."""
+
+import json
+
+from tests.harness import lab as labs
+from tests.harness.cluster import SETTLE_SECONDS, ClusterTest, configuration
+
+FORCED = "--yes --allow-interruption"
+STATEFUL = """<clone id="db"><meta_attributes id="db-m"><nvpair id="db-p" name="promotable" value="true"/></meta_attributes>
+<primitive id="state" class="ocf" provider="heartbeat" type="Stateful"/></clone>"""
+
+
+class Verbs(ClusterTest):
+    """Two nodes, and the service web on the first."""
+
+    lab_options = {"count": 2}
+
+    def setUp(self):
+        self.node = self.lab.nodes[0]
+        self.load(configuration("", count=2))
+        self.settle()
+        self.systole("service add web --agent Dummy --agent Dummy,fake=2 --force")
+        self.systole("move web node1")
+
+    def systole(self, words, code=0):
+        """Runs a command that may interrupt services, and returns its output."""
+        done = self.node.run(f"systole {words} {FORCED}", check=False)
+        self.assertEqual(done.returncode, code, done.stdout)
+        return done.stdout
+
+    def constraints(self):
+        """The XML of all constraints."""
+        return self.node.run("cibadmin --query --scope constraints").stdout
+
+    def test_move_and_restart_leave_no_constraint(self):
+        """That also holds if the command returns before the move is complete."""
+        self.systole("move web")
+        self.assertEqual(self.where("web-Dummy"), ["node2"])
+        self.assertIn("start of web-Dummy on node2 succeeded", self.systole("restart web"))
+        self.assertNotIn("rsc_location", self.constraints())
+        self.assertEqual(json.loads(self.systole("move web node2 --output-as=json"))["result"], "unchanged")
+        self.systole("move web node1 --no-wait")
+        labs.wait_until(lambda: "rsc_location" not in self.constraints(), SETTLE_SECONDS, "the constraint is gone")
+        self.assertEqual(self.where("web-Dummy"), ["node1"])
+        self.node.run("crm_resource --move --resource web --node node2 && crm_resource --wait")
+        self.assertIn("nothing was changed", self.systole("move web node1", 3))
+
+    def test_drain_refuses_the_last_node_and_undo_takes_it_back_once(self):
+        """A second undo does not drain the node again."""
+        self.systole("drain node1")
+        self.assertIn("could run nowhere", self.systole("drain node2", 3))
+        self.systole("drain node2 --force")
+        self.assertEqual(self.where("web-Dummy"), [])
+        for _ in range(2):
+            self.systole("undo")
+            self.assertEqual(self.where("web-Dummy"), ["node2"])
+        self.systole("resume node1")
+        self.assertNotIn("standby", self.node.run("cibadmin --query --scope nodes").stdout)
+
+    def test_stop_start_maintenance_cleanup_edit_and_remove(self):
+        """The exported configuration is the same after each pair of commands."""
+        before = self.node.run("systole config show").stdout
+        self.systole("stop web")
+        self.assertEqual(self.where("web-Dummy"), [])
+        self.systole("start web")
+        self.systole("maintenance on web")
+        self.assertIn("would keep running", self.systole("stop web", 3))
+        self.systole("maintenance off web")
+        self.assertEqual(self.node.run("systole config show").stdout, before)
+        self.node.run("crm_resource --fail --resource web-Dummy --node node1 && crm_resource --wait")
+        self.assertIn("failures web-Dummy on node1", self.systole("cleanup web"))
+        self.assertIn("No changes", self.systole("cleanup"))
+        self.node.install("editor", """#!/bin/sh\nsed -i '/fake/s/value="2"/value="3"/' "$1"\n""")
+        self.node.run(f"EDITOR=/srv/editor systole config edit --syntax xml {FORCED}")
+        self.assertEqual(self.node.run("crm_resource --resource web-Dummy-2 --get-parameter fake").stdout.strip(), "3")
+        self.systole("service remove web")
+        self.assertNotIn("web", self.node.run("systole config show").stdout)
+
+    def test_move_switches_the_promoted_role(self):
+        """The role goes to each node in turn."""
+        self.load(configuration(STATEFUL, count=2))
+        self.settle()
+        for name in ("node1", "node2", "node1"):
+            self.systole(f"move db {name}")
+            self.assertRegex(self.node.run("crm_resource --locate --resource db").stdout, f"{name} (Promoted|Master)")
+        self.assertNotIn("rsc_location", self.constraints())

@@ -1,0 +1,67 @@
+#include <gmock/gmock.h>
+
+#include "crmd/cli/cluster/new_conf.h"
+#include "crmd/cli/fence/request.h"
+#include "crmd/cli/nodes/protocol.h"
+#include "crmd/cli/nodes/timeouts.h"
+#include "lib/corosync_conf/parse.h"
+
+namespace systole::crmd {
+namespace {
+
+using namespace std::chrono_literals;
+using ::testing::HasSubstr;
+
+TEST(NewCluster, HasTimeoutsWithinCorosyncsLimits) {
+  for (const base::Milliseconds tolerance : {1000ms, 3000ms, 4321ms, 120'000ms}) {
+    std::vector<std::string> words = {"a=192.0.2.1", "b=192.0.2.2"};
+    const auto two =
+        corosync_conf::parse(cluster_command::make_conf({"", words, "", tolerance})->text());
+    EXPECT_TRUE(two->two_node);
+    EXPECT_EQ(nodes::tolerance_of(*two), tolerance);
+    words.emplace_back("c=192.0.2.3");
+    const auto three =
+        corosync_conf::parse(cluster_command::make_conf({"", words, "", tolerance})->text());
+    EXPECT_FALSE(three->two_node);
+    EXPECT_EQ(nodes::tolerance_of(*three), tolerance);
+    EXPECT_GE(5 * three->consensus, 6 * three->token);
+  }
+}
+
+TEST(NewCluster, RefusesNodesThatDoNotFit) {
+  for (const char* word :
+       {"A=192.0.2.2", "b=192.0.2.1", "b=2001:db8::1", "b=192.0.2.2,10.0.0.2", "b",
+        "b=", "-b=192.0.2.2", "b;x=192.0.2.2", "b=10.1", "b=127.0.0.1", "b=host"}) {
+    EXPECT_FALSE(cluster_command::make_conf({"", {"a=192.0.2.1", word}, "", 3s}).ok()) << word;
+  }
+}
+
+TEST(ConfSection, KeepsTheLinesThatItDoesNotEdit) {
+  auto conf = nodes::ConfSection::read("# mine\r\ntotem {\r\n\ttoken: 5\r\n\t# why\r\n}\r\n");
+  conf->section("totem").set("consensus", "7");
+  EXPECT_EQ(conf->text(), "# mine\r\ntotem {\r\n\ttoken: 5\r\n\tconsensus: 7\n\t# why\r\n}\r\n");
+  EXPECT_FALSE(nodes::ConfSection::read("}\n").ok());
+}
+
+TEST(NodeProtocol, CarriesAnyBytes) {
+  const nodes::Message message = {"ok", "", "a", "ab", "abc", std::string("\0\n\x1e\xff -", 6)};
+  const std::string line = nodes::encode(message);
+  EXPECT_THAT(line, ::testing::StartsWith("\036b2s= - YQ== YWI= YWJj "));
+  EXPECT_EQ(*nodes::decode(line.substr(1, line.size() - 2)), message);
+  EXPECT_FALSE(nodes::decode("b2s= Y!==").ok());
+}
+
+TEST(FenceRequest, TakesAValueAsTheAddressOrThePlug_AndNoPassword) {
+  const ocf::Metadata metadata{.parameters = {{"ip"}, {"plug"}, {"password"}}};
+  const auto plan = [&](const std::vector<std::string>& words) {
+    return fence_command::plan_devices("fence_x", metadata, words, {"a", "b"});
+  };
+  EXPECT_EQ(plan({"a=192.0.2.1"})->front().parameters.at("ip"), "192.0.2.1");
+  EXPECT_EQ(plan({"a=3", "ip=192.0.2.9"})->front().parameters.at("plug"), "3");
+  EXPECT_THAT(plan({"password=hidden"}).error().message, ::testing::Not(HasSubstr("hidden")));
+  EXPECT_EQ(*fence_command::password_in("\xEF\xBB\xBFp w\r\n"), "p w");
+  EXPECT_FALSE(fence_command::password_in("one\naction=off\n").ok());
+}
+
+}  // namespace
+}  // namespace systole::crmd
