@@ -102,6 +102,20 @@ void add_question(const Facts& facts, policy::RscId id, policy::NodeId node,
   questions.agents.push_back(std::move(request));
 }
 
+/// Some agents refuse parameters with which they run well, as nginx does with its default URL. For
+/// a resource that runs, a refusal therefore counts only if another node accepts it.
+bool is_false_alarm(const Facts& facts, const std::string& resource) {
+  const auto accepts = [&](const auto& entry) {
+    const auto report = entry.second.agents.find(resource);
+    return report != entry.second.agents.end() && report->second.state == AgentState::kReady;
+  };
+  const auto runs = [&](const policy::Resource& each) {
+    return each.base_id == resource && !each.active_on.empty() && !each.failed;
+  };
+  return std::ranges::none_of(facts.standby, accepts) &&
+         std::any_of(facts.status.resources.begin(), facts.status.resources.end(), runs);
+}
+
 /// One finding for each resource that has one of `states` on some node.
 Findings find_agents(const Facts& facts, const std::vector<AgentState>& states,
                      std::string_view fix) {
@@ -109,6 +123,7 @@ Findings find_agents(const Facts& facts, const std::vector<AgentState>& states,
   for (const auto& [node, answers] : facts.standby) {
     for (const auto& [resource, report] : answers.agents) {
       if (std::ranges::count(states, report.state) == 0) continue;
+      if (report.state == AgentState::kInvalid && is_false_alarm(facts, resource)) continue;
       problems[resource].push_back(cat(node, " cannot run ", resource, ": ", report.reason, "."));
     }
   }

@@ -72,9 +72,14 @@ class NodeWork {
       const auto report = node.check_agent({member.agent, member.id, member.parameters});
       if (!report) return report.error();
       // What lies on the file system cannot be validated before that is mounted.
-      if (report->state == State::kMissing || (report->state != State::kReady && !follows_mount)) {
+      if (report->state == State::kMissing ||
+          (report->state == State::kIncomplete && !follows_mount)) {
         found.objections.push_back(
             base::cat(node.name(), " cannot run ", member.id, " (", report->reason, ")"));
+      } else if (report->state == State::kInvalid && !follows_mount) {
+        // Some agents refuse parameters with which they run well.
+        preview.warnings.push_back(
+            base::cat(member.id, " does not validate on ", node.name(), ": ", report->reason, "."));
       }
       follows_mount = follows_mount || member.agent.type == "filesystem";
       if (!report->is_enabled && !report->is_active) continue;
