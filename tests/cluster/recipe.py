@@ -87,7 +87,7 @@ class RecipeMixin:
     def assert_clean(self):
         """No operation has failed, and `systole check` has no finding, except that the lab has only one network."""
         self.assert_no_failure()
-        done = self.lab.nodes[0].run("systole", "check", "--ignore", "single-link", check=False, timeout=BLOCK_SECONDS)
+        done = self.lab.nodes[0].run("systole check --no-ssh --ignore single-link", check=False, timeout=BLOCK_SECONDS)
         self.assertEqual(done.returncode, 0, done.stdout)
 
 
