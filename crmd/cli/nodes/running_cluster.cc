@@ -169,7 +169,7 @@ Result<Session*> RunningCluster::session(const std::string& name) {
 
 Result<std::vector<Session*>> RunningCluster::sessions(const std::string& except) {
   std::vector<corosync_conf::Node> nodes = settings_.nodes;
-  std::ranges::stable_partition(nodes, std::not_fn(is_this_machine));
+  std::stable_partition(nodes.begin(), nodes.end(), std::not_fn(is_this_machine));
   std::vector<Session*> all;
   for (const corosync_conf::Node& node : nodes) {
     if (base::equal_ignoring_case(node.name, except)) continue;
