@@ -1,4 +1,4 @@
 systole_library(crmd_cli_fence
-  SOURCES devices.cc fence.cc power.cc race.cc request.cc sbd_setup.cc
+  SOURCES devices.cc fence.cc ipmi.cc power.cc race.cc request.cc sbd_setup.cc
   DEPS crmd_cli_apply crmd_cli_fence_test crmd_cli_nodes
 )

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "crmd/cli/fence/actions.h"
+#include "crmd/cli/fence/ipmi.h"
 #include "crmd/cli/fence/race.h"
 #include "crmd/cli/fence/request.h"
 #include "crmd/cli/nodes/running_cluster.h"
@@ -100,28 +101,26 @@ Result<base::Milliseconds> ask_status(nodes::Session& executor, const DevicePlan
 struct Trial {
   base::Milliseconds slowest{};
   std::vector<std::string> failures{};
+  IpmiProtocols protocols{};
 };
 
 void try_device(nodes::RunningCluster& cluster, DevicePlan& device, const ocf::Metadata& metadata,
                 const policy::view::View& view, Trial& trial) {
-  // Today's IPMI devices have turned off the old protocol, which is the agent's default.
-  const bool tries_lanplus = metadata.parameter("lanplus") != nullptr &&
-                             device.parameters.try_emplace("lanplus", "1").second;
   for (const std::string& target : device.targets) {
     const auto other = std::ranges::find_if(view.nodes, [&](const policy::view::Node& node) {
       return node.name != target && node.kind == policy::NodeKind::kCluster &&
              node.state == policy::view::NodeState::kOnline;
     });
     const auto executor = cluster.session(other == view.nodes.end() ? target : other->name);
-    auto duration = executor ? ask_status(**executor, device, target, metadata) : executor.error();
-    if (executor && !duration && tries_lanplus) {
-      DevicePlan older = device;
-      older.parameters.erase("lanplus");
-      if (auto second = ask_status(**executor, older, target, metadata)) {
-        duration = *second;
-        device.parameters = older.parameters;
-      }
-    }
+    const auto ask = [&](const plan_command::Parameters& parameters) {
+      DevicePlan tried = device;
+      tried.parameters = parameters;
+      return executor ? ask_status(**executor, tried, target, metadata) : executor.error();
+    };
+    // All targets of a device share its parameters, so only the first one chooses them.
+    const auto duration = target == device.targets.front()
+                              ? trial.protocols.choose(device.parameters, metadata, ask)
+                              : ask(device.parameters);
     if (duration) {
       trial.slowest = std::max(trial.slowest, *duration);
     } else {

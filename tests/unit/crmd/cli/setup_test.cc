@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "crmd/cli/cluster/new_conf.h"
+#include "crmd/cli/fence/ipmi.h"
 #include "crmd/cli/fence/request.h"
 #include "crmd/cli/nodes/protocol.h"
 #include "crmd/cli/nodes/timeouts.h"
@@ -37,9 +38,9 @@ TEST(NewCluster, RefusesNodesThatDoNotFit) {
 }
 
 TEST(ConfSection, KeepsTheLinesThatItDoesNotEdit) {
-  auto conf = nodes::ConfSection::read("# mine\r\ntotem {\r\n\ttoken: 5\r\n\t# why\r\n}\r\n");
+  auto conf = nodes::ConfSection::read("# mine\r\ntotem {\r\n\ttoken: 5000\r\n\t# why\r\n}\r\n");
   conf->section("totem").set("consensus", "7");
-  EXPECT_EQ(conf->text(), "# mine\r\ntotem {\r\n\ttoken: 5\r\n\tconsensus: 7\n\t# why\r\n}\r\n");
+  EXPECT_EQ(conf->text(), "# mine\r\ntotem {\r\n\ttoken: 5000\r\n\tconsensus: 7\n\t# why\r\n}\r\n");
   EXPECT_FALSE(nodes::ConfSection::read("}\n").ok());
 }
 
@@ -61,6 +62,27 @@ TEST(FenceRequest, TakesAValueAsTheAddressOrThePlug_AndNoPassword) {
   EXPECT_THAT(plan({"password=hidden"}).error().message, ::testing::Not(HasSubstr("hidden")));
   EXPECT_EQ(*fence_command::password_in("\xEF\xBB\xBFp w\r\n"), "p w");
   EXPECT_FALSE(fence_command::password_in("one\naction=off\n").ok());
+}
+
+TEST(IpmiProtocols, NameTheCipher_OnlyIfThatMakesASlowDeviceQuick) {
+  using plan_command::Parameters;
+  const ocf::Metadata metadata{.parameters = {{"lanplus"}, {"cipher"}}};
+  const auto chosen = [&](Parameters parameters, const std::map<Parameters, int>& seconds) {
+    const auto ask = [&](const Parameters& tried) -> base::Result<base::Milliseconds> {
+      if (!seconds.contains(tried)) return {base::Errc::kNoDevice, "no answer"};
+      return base::Milliseconds(1000 * seconds.at(tried));
+    };
+    EXPECT_TRUE(fence_command::IpmiProtocols().choose(parameters, metadata, ask).ok());
+    return parameters;
+  };
+  const Parameters plain = {{"lanplus", "1"}};
+  const Parameters named = {{"lanplus", "1"}, {"cipher", "3"}};
+  const Parameters own = {{"lanplus", "1"}, {"cipher", "17"}};
+  EXPECT_EQ(chosen({}, {{plain, 1}, {named, 0}}), plain);
+  EXPECT_EQ(chosen({}, {{plain, 14}, {named, 1}}), named);
+  EXPECT_EQ(chosen({}, {{plain, 14}, {named, 13}}), plain);
+  EXPECT_EQ(chosen({}, {{Parameters(), 1}}), Parameters());
+  EXPECT_EQ(chosen(own, {{own, 14}, {named, 1}}), own);
 }
 
 }  // namespace
