@@ -2,6 +2,10 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+#include <optional>
+#include <vector>
+
 #include "lib/base/strings.h"
 #include "lib/model/execution.h"
 #include "lib/ocf/answer.h"
@@ -19,6 +23,45 @@ using State = AgentReport::State;
 
 constexpr base::Milliseconds kValidationTimeout = std::chrono::seconds(20);
 
+/// A program elsewhere may be on a file system that only the active node has mounted.
+constexpr std::string_view kProgramFolders =
+    "/bin/ /sbin/ /lib/ /usr/bin/ /usr/sbin/ /usr/lib/ /usr/libexec/ /usr/local/bin/ "
+    "/usr/local/sbin/";
+
+/// The output of a program that succeeds, and otherwise nothing.
+std::string output_of(std::vector<std::string> argv) {
+  argv.front() = process::find_program(argv.front());
+  if (argv.front().empty()) return "";
+  const auto done = process::run({.argv = std::move(argv)}, {.timeout = kValidationTimeout});
+  return done && done->code == 0 ? std::string(base::trim(done->out.head)) : "";
+}
+
+/// Debian keeps the init script of a package that was removed. Such a script succeeds without
+/// starting anything.
+AgentReport check_init_script(const std::string& path) {
+  const std::string owner = output_of({"dpkg-query", "--search", path});
+  const std::string package = owner.substr(0, owner.find(": "));
+  if (package.empty() || output_of({"dpkg-query", "--show", "--showformat=${db:Status-Status}",
+                                    package}) != "config-files") {
+    return {.program = path};
+  }
+  return {State::kMissing, base::cat("the package ", package, " has been removed")};
+}
+
+/// The program of a line such as "ExecStart={ path=/usr/sbin/nginx ; argv[]=... }", if the unit
+/// needs it and it does not exist. A unit and its program are often in different packages.
+std::optional<std::string> missing_program(std::string_view line) {
+  constexpr std::string_view kBegin = "ExecStart={ path=";
+  if (!line.starts_with(kBegin) || line.find("ignore_errors=yes") != std::string_view::npos) {
+    return std::nullopt;
+  }
+  std::string path(line.substr(kBegin.size(), line.find(" ; ") - kBegin.size()));
+  const auto contains = [&](std::string_view folder) { return path.starts_with(folder); };
+  const bool is_missing = std::ranges::any_of(base::split(kProgramFolders, " "), contains) &&
+                          ::access(path.c_str(), F_OK) != 0;
+  return is_missing ? std::optional(std::move(path)) : std::nullopt;
+}
+
 /// Without a running systemd, only the files tell.
 AgentReport find_unit_file(const std::string& unit) {
   const std::size_t at = unit.find('@');
@@ -32,13 +75,14 @@ AgentReport find_unit_file(const std::string& unit) {
 }
 
 AgentReport check_unit(const std::string& unit) {
-  const auto shown = process::run(
-      {.argv = {process::find_program("systemctl"), "show",
-                "--property=LoadState,FragmentPath,UnitFileState,ActiveState", "--", unit}},
-      {.timeout = kValidationTimeout});
-  if (!shown || shown->code != 0) return find_unit_file(unit);
+  const std::string shown =
+      output_of({"systemctl", "show", "--property=LoadState,FragmentPath,UnitFileState,ActiveState",
+                 "--property=SourcePath,ExecStart,RootDirectory,RootImage", "--", unit});
+  if (shown.empty()) return find_unit_file(unit);
   std::map<std::string, std::string> values;
-  for (const std::string_view line : base::split(shown->out.head, "\n")) {
+  std::optional<std::string> missing;
+  for (const std::string_view line : base::split(shown, "\n")) {
+    if (!missing) missing = missing_program(line);
     const std::size_t equals = line.find('=');
     values.emplace(line.substr(0, equals), line.substr(equals + 1));
   }
@@ -47,6 +91,15 @@ AgentReport check_unit(const std::string& unit) {
     return {State::kMissing, base::cat("the unit ", unit, " is not installed")};
   }
   if (state != "loaded") return {State::kInvalid, base::cat("the unit ", unit, " is ", state)};
+  if (missing && values["RootDirectory"].empty() && values["RootImage"].empty()) {
+    return {State::kMissing,
+            base::cat("the unit ", unit, " runs ", *missing, ", which is not installed")};
+  }
+  if (const std::string& source = values["SourcePath"]; source.starts_with("/etc/init.d/")) {
+    if (AgentReport script = check_init_script(source); script.state != State::kReady) {
+      return script;
+    }
+  }
   return {.program = values["FragmentPath"],
           .is_enabled = values["UnitFileState"].starts_with("enabled"),
           .is_active = values["ActiveState"] != "inactive" && values["ActiveState"] != "failed"};
@@ -99,6 +152,7 @@ AgentReport check_agent(const AgentRequest& request) {
   if (::access(program->c_str(), X_OK) != 0) {
     return {State::kMissing, base::cat("the agent ", ocf::to_string(agent), " is not installed")};
   }
+  if (agent.standard == "lsb") return check_init_script(*program);
   return agent.standard == "ocf" ? validate(request, *program) : AgentReport{.program = *program};
 }
 

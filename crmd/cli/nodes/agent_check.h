@@ -18,7 +18,7 @@ struct AgentRequest {
 struct AgentReport {
   enum class State : std::uint8_t {
     kReady,
-    kMissing,     ///< the agent or the unit is not installed
+    kMissing,     ///< the agent, the unit or the unit's program is not installed
     kIncomplete,  ///< the agent says that something that it needs is not installed
     kInvalid,
   };
