@@ -2,6 +2,7 @@
 
 usage: python3 -m tests.bench.failover --stage DIR [--baseline DIR] [--runs N] [CASE...]
 
+  pair     one of two nodes loses power; as `systole cluster create` sets them up, beside keepalived
   faults   a process is killed, an address is deleted, a mount is removed; Debian's agents with 10 s monitors
   remote   a process on a remote node is killed; the limit for Systole's daemon is 50 ms
   node     the node that has an address is killed; token 300 ms, fencing included
@@ -22,19 +23,16 @@ import shlex
 import shutil
 import statistics
 import sys
-import tempfile
 import time
-import xml.etree.ElementTree as ET
 
-from tests.bench import comparison, lvs_checks
+from tests.bench import comparison, lvs_checks, two_nodes
 from tests.bench import failover_probes as probes
 from tests.bench.comparison import SYSTOLE, milliseconds, show, show_times
-from tests.cluster import bench, demo
+from tests.bench.failover_lab import PACEMAKER, configure, running_cluster, settle, status_of
+from tests.cluster import demo
 from tests.cluster.watched import WATCHED_PIDS, primitive
-from tests.harness import cluster
 from tests.harness import lab as labs
 
-PACEMAKER = "Pacemaker"
 OUR_IP, DEBIANS_IP = "ocf:systole:ip", "ocf:heartbeat:IPaddr2"
 ADDRESS = {"ip": demo.ADDRESS, "cidr_netmask": 24}
 NO_COLLISION_WAIT = {"run_arping": "false"}
@@ -43,49 +41,6 @@ IDLE_RESOURCES = 200
 SLOW_SECONDS = 25
 OVERLAP_NOISE_SECONDS = 0.1
 REMOTE_LIMIT_SECONDS = 0.05
-
-
-def status_of(node):
-    """The XML of crm_mon, or None while the node does not answer."""
-    done = node.run("crm_mon", "--output-as=xml", check=False)
-    return ET.fromstring(done.stdout) if done.returncode == 0 else None
-
-
-def wait_for_members(lab):
-    """Waits until every node sees all nodes online under a DC."""
-    def sees_all(node):
-        status = status_of(node) if bench.has_coordinator(node) else None
-        return status is not None and len(status.findall("nodes/node[@online='true'][@pending='false']")) == len(lab.nodes)
-    labs.wait_until(lambda: all(sees_all(node) for node in lab.nodes), 180, "all nodes are online", 0.5)
-
-
-def settle(node):
-    """Waits until the cluster has nothing left to do."""
-    node.run("crm_resource", "--wait", timeout=900)
-
-
-def configure(lab, resources, constraints="", options=()):
-    """Replaces the configuration and waits until it is in effect."""
-    node = lab.nodes[0]
-    text = cluster.configuration(resources, constraints, options, len(lab.nodes))
-    (node.directory / "srv" / "bench.xml").write_text(text)
-    node.run("cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/srv/bench.xml")
-    settle(node)
-
-
-@contextlib.contextmanager
-def running_cluster(args, side, **options):
-    """A lab that runs Systole, the baseline or Debian's Pacemaker. All use the same fence agent."""
-    with tempfile.TemporaryDirectory() as reference:
-        programs = pathlib.Path(reference) / "usr/sbin"
-        programs.mkdir(parents=True)
-        shutil.copy(args.stage / "usr/sbin/fence_netns", programs)
-        with labs.Lab(args.lab, comparison.stages(args).get(side, reference), **options) as lab:
-            demo.prepare_web_pages(lab)
-            lab.start()
-            wait_for_members(lab)
-            yield lab
-
 
 # The name of each fault, with its resource, its agent and the command that causes it.
 FAULTS = {
@@ -355,8 +310,8 @@ def lvs(args):
     return lvs_checks.main(["--stage", str(args.stage), "--runs", str(args.runs), *baseline]) == 0
 
 
-CASES = {"faults": faults, "remote": remote, "node": node_loss, "overlap": overlap, "agent": agent_actions, "idle": idle,
-         "lvs": lvs}
+CASES = {"pair": two_nodes.compare, "faults": faults, "remote": remote, "node": node_loss, "overlap": overlap,
+         "agent": agent_actions, "idle": idle, "lvs": lvs}
 
 
 def main():
@@ -376,9 +331,9 @@ def main():
         parser.error("the benchmark needs root, for namespaces")
     if not pathlib.Path("/usr/sbin/pacemakerd").exists():
         parser.error("Debian's Pacemaker is not installed: run ./dev deps reference")
-    needs_ip = {"node", "overlap", "agent"} & set(args.cases or CASES)
+    needs_ip = {"pair", "node", "overlap", "agent"} & set(args.cases or CASES)
     if needs_ip and not (args.stage / "usr/lib/ocf/resource.d/systole/ip").exists():
-        parser.error(f"the cases node, overlap and agent need {OUR_IP}, which is not installed in {args.stage}")
+        parser.error(f"the cases pair, node, overlap and agent need {OUR_IP}, which is not installed in {args.stage}")
     regressed = []
     for name in args.cases or CASES:
         print(f"-- {name}, medians of {args.runs}", flush=True)

@@ -16,7 +16,7 @@ import sys
 import tempfile
 import time
 
-from tests.bench import comparison, failover
+from tests.bench import comparison, failover, failover_lab
 from tests.harness import cluster
 from tests.harness import lab as labs
 from tests.harness.operated import OperatedLab
@@ -50,7 +50,7 @@ def start(lab, recording):
     for node in lab.nodes:
         node.install("before-manager", f"export SYSTOLE_HISTORY={'yes' if recording else 'no'}\n")
         node.boot()
-    failover.wait_for_members(lab)
+    failover_lab.wait_for_members(lab)
     if bool(lab.nodes[0].pids("systole-recorder")) != recording:
         raise labs.LabError("SYSTOLE_HISTORY had no effect")
 
@@ -71,9 +71,9 @@ def measure_idle(args, stage):
     """The recorder's proportional memory in MiB, and the context switches of all its threads."""
     with OperatedLab(args.lab, stage, manager="/srv/manager") as lab:
         start(lab, True)
-        failover.configure(lab, "".join(cluster.dummy(f"r{n}", interval="1h") for n in range(200)))
+        failover_lab.configure(lab, "".join(cluster.dummy(f"r{n}", interval="1h") for n in range(200)))
         node = lab.nodes[0]
-        failover.settle(node)
+        failover_lab.settle(node)
         # The recorder tidies its database 5 s after its last write.
         time.sleep(15)
         (pid,) = node.pids("systole-recorder")
