@@ -6,7 +6,7 @@ import re
 import subprocess
 import unittest
 
-from tests.cluster.test_first_cluster import PAGE, BareLab
+from tests.cluster.test_by_hand import PAGE, BareLab
 from tests.harness import lab as labs
 from tests.harness.cluster import SETTLE_SECONDS, ClusterTest, configuration, dummy
 

@@ -19,7 +19,7 @@ ARGUMENTS = {
     "agent": "test ocf:heartbeat:Dummy",
     "import": "ldirectord /srv/ldirectord.cf",
 }
-# They need a change to make. test_verbs.py and tests/package/first_cluster.py have them.
+# They need a change to make. test_verbs.py and tests/package/cluster_commands.py have them.
 CHANGING = {"cluster", "fence", "service", "config", "sync", "move", "drain", "resume", "start", "stop", "restart", "cleanup",
             "maintenance", "undo"}
 NEED_A_NODE = {"history", "fence-test"}

@@ -4,7 +4,7 @@ import os
 import unittest
 
 from tests.cluster import recipe
-from tests.cluster.test_first_cluster import CRMSH, BareLab, BareNode
+from tests.cluster.test_by_hand import CRMSH, BareLab, BareNode
 from tests.harness import lab as labs
 from tests.harness.cluster import SETTLE_SECONDS, ClusterTest
 

@@ -11,6 +11,8 @@ ip link set eth0 up
 hostname "node$number"
 echo "node$number" >"$root/etc/hostname"
 mount -t proc proc "$root/proc"
+# sbd resets its machine through this file, which would reset the host.
+[ ! -e /proc/sysrq-trigger ] || mount --bind /dev/null "$root/proc/sysrq-trigger"
 mount -t sysfs -o ro sysfs "$root/sys"
 mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
 mount -t tmpfs -o mode=755 tmpfs "$root/run"

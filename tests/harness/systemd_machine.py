@@ -27,7 +27,8 @@ class Machine:
         self.process = None
         self.init = None
 
-    def boot(self):
+    def start(self):
+        """Powers the machine on. Its network card exists when this returns."""
         self.groups.mkdir(exist_ok=True)
         roots.run("mount", "-t", "cgroup2", "cgroup2", self.groups)
         self.group.mkdir()
@@ -36,6 +37,9 @@ class Machine:
                  f'--kill-child "{HERE}/systemd_boot.sh" "{self.root.path}" {self.number}'
         self.process = subprocess.Popen(["bash", "-c", script], stdin=subprocess.DEVNULL)
         self.init = wait_until(self.find_init, 20, "systemd is there")
+
+    def boot(self):
+        self.start()
         wait_until(lambda: self.run("systemctl is-system-running", check=False).stdout.strip() in ("running", "degraded"), 300,
                    lambda: "systemd is up: " + self.run("systemctl list-jobs --no-pager", check=False).stdout)
         return self
@@ -66,11 +70,15 @@ class Machine:
             wait_until(lambda folder=folder: roots.run("rmdir", folder, check=False).returncode == 0, 10, f"{folder} is empty")
         roots.run("umount", "-l", self.groups, check=False)
 
+    def command(self, command):
+        """The host's command line that runs a shell command on the machine."""
+        return ["nsenter", "-t", self.init, "-m", "-u", "-i", "-n", "-p", "-C", "env", "-i",
+                "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LC_ALL=C.UTF-8", "TERM=dumb",
+                "DEBIAN_FRONTEND=noninteractive", "sh", "-c", command]
+
     def run(self, command, check=True):
         """A shell command on the machine; returns its CompletedProcess."""
-        return roots.run("nsenter", "-t", self.init, "-m", "-u", "-i", "-n", "-p", "-C", "env", "-i",
-                         "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LC_ALL=C.UTF-8", "TERM=dumb",
-                         "DEBIAN_FRONTEND=noninteractive", "sh", "-c", command, check=check)
+        return roots.run(*self.command(command), check=check)
 
     def output(self, command):
         return self.run(command).stdout.strip()

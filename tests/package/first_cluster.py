@@ -1,180 +1,117 @@
-"""The commands that set up a cluster, on clean machines with systemd and sshd."""
+"""Follows doc/admin/first-cluster.md word for word on a terminal, with IPMI devices. Then it splits that cluster many times."""
 
-import contextlib
-import json
-import pathlib
-import shutil
-import socketserver
-import threading
-from collections.abc import Iterator
+import os
+import pty
+import random
+import re
+import select
+import time
 
 from tests.harness import lab as labs
-from tests.harness import root as roots
 from tests.harness import systemd_machine as machines
-from tests.package import founding, scenarios
+from tests.package import cluster_commands, founding, ipmi, rack, scenarios
 
-PACKAGES = "/packages/systole*.deb systemd-sysv dbus iproute2 openssh-server openssh-client sudo nginx-light curl python3 " \
-           "corosync-qdevice corosync-qnetd"
-CREATE = "systole cluster create node1=10.99.9.1 node2=10.99.9.2"
-FENCE = "systole fence add netns socket=/power/socket node1=node1 node2=node2 --yes"
-SERVICE = "systole service add web --address 10.99.9.100 --unit nginx --yes --allow-interruption"
-FORCED = "--yes --allow-interruption"
-
-
-def prepare(root: roots.Root) -> None:
-    """Installs what all machines have. Root may log in everywhere with one key."""
-    root.install(PACKAGES)
-    root.run("ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519 && cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys")
-    root.file("/root/.ssh/config").write_text("StrictHostKeyChecking accept-new\n")
-    shutil.copy(labs.SOURCE / "fencing/agents/fence_netns", root.file("/usr/sbin"))
-    root.file("/power").mkdir()
+PAGE = labs.SOURCE / "doc/admin/first-cluster.md"
+PARTITIONS = 20
+# What the reader types when the output ends with such a question.
+ANSWERS = {r"password[^\n]*: $": ipmi.PASSWORD, r"\[y/N\] $": "y"}
+SILENCE_SECONDS = 300
 
 
-class Power:
-    """The power switch of the machines, for fence_netns. A machine that it has switched off stays off."""
-
-    def __init__(self, members: list[machines.Machine]) -> None:
-        self.members = {f"node{machine.number}": machine for machine in members}
-        self.cuts: list[str] = []
-
-    def answer(self, words: list[str]) -> str:
-        """See tests/harness/power_switch.py."""
-        if words[0] == "off":
-            self.cuts.append(words[1])
-            self.members[words[1]].process.kill()
-            self.members[words[1]].process.wait()
-        if words[0] == "status":
-            return "ok on" if self.members[words[1]].process.poll() is None else "ok off"
-        return "ok"
-
-    @contextlib.contextmanager
-    def serving(self, folder: pathlib.Path) -> Iterator[None]:
-        """Listens in a folder that all machines see."""
-        power = self
-
-        class Handler(socketserver.StreamRequestHandler):
-            """Answers one request."""
-
-            def handle(self) -> None:
-                self.wfile.write(f"{power.answer(self.rfile.readline().decode().split())}\n".encode())
-
-        (folder / "socket").unlink(missing_ok=True)
-        with socketserver.ThreadingUnixStreamServer(str(folder / "socket"), Handler) as server:
-            threading.Thread(target=server.serve_forever, daemon=True).start()
+def type_command(machine: machines.Machine, command: str) -> int:
+    """Runs a command on a terminal, answers its questions, and returns its exit status."""
+    print(f"$ {command}", flush=True)
+    words = machine.command(command)
+    pid, terminal = pty.fork()
+    if pid == 0:
+        os.execvp(words[0], words)
+    unanswered = ""
+    with open(terminal, "r+b", buffering=0) as screen:
+        while select.select([screen], [], [], SILENCE_SECONDS)[0]:
             try:
-                yield
-            finally:
-                server.shutdown()
+                text = screen.read(65536).decode(errors="replace").replace("\r", "")
+            except OSError:  # The command has ended.
+                break
+            print(text, end="", flush=True)
+            unanswered += text
+            for question, answer in ANSWERS.items():
+                if re.search(question, unanswered):
+                    screen.write(f"{answer}\n".encode())
+                    unanswered = ""
+    return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
 
 
-def expect_exit(machine: machines.Machine, command: str, code: int, *texts: str) -> str:
-    """Runs a command, and returns its output."""
-    done = machine.run(command, check=False)
-    print(f"$ {command}\n{done.stdout}", flush=True)
-    assert done.returncode == code and all(text in done.stdout for text in texts), f"{command}: exit {done.returncode}"
-    return str(done.stdout)
+def serving_nodes(site: rack.Rack) -> list[machines.Machine]:
+    """The machines whose kernel has the service's address."""
+    return [node for node in site.nodes if site.is_on(node) and f"{rack.NETWORK}.100/" in node.run("ip address", check=False).stdout]
 
 
-def findings(machine: machines.Machine) -> set[str]:
-    """What `systole check` finds, as ID:SUBJECT."""
-    report = json.loads(machine.run("systole check --output-as=json", check=False).stdout)
-    assert not [gap for gap in report["not_checked"] if "agents and files" in gap], report["not_checked"]
-    return {f"{finding['id']}:{finding['subject'] or ''}" for finding in report["findings"]}
+def expect_takeover(site: rack.Rack, survivor: machines.Machine) -> None:
+    """Waits until the other node has been fenced, and the survivor alone serves."""
+    machines.wait_until(lambda: site.cuts, 120, "a node is fenced")
+    founding.expect_status(survivor, f"web-nginx.*Started node{survivor.number}")
+    survivor.run("crm_resource --wait")
+    site.hub.run(f"ip neighbour flush all && curl --fail --max-time 10 http://{rack.NETWORK}.100/")
+    scenarios.expect(serving_nodes(site), [survivor], "the machines that have the address")
 
 
-def create_with_sudo(first: machines.Machine, members: list[machines.Machine]) -> None:
-    """A user who needs a password for sudo creates the cluster. A wrong one changes nothing."""
-    for machine in members:
-        machine.run("useradd --create-home --groups sudo ann && echo ann:secret | chpasswd && cp -r /root/.ssh /home/ann"
-                    " && chown -R ann /home/ann")
-    expect_exit(first, CREATE.replace("9.2", "9.77"), 1, "No machine was changed")
-    typed = "(sleep 1; echo {}) | script --quiet --return --command 'runuser -u ann -- /usr/sbin/" + CREATE + "' /dev/null"
-    expect_exit(first, typed.format("wrong"), 1, "sudo refused the password", "No machine was changed")
-    expect_exit(first, typed.format("secret"), 0, "is running")
+def expect_whole(site: rack.Rack) -> None:
+    """Waits until both nodes are members again."""
+    for node in site.nodes:
+        machines.wait_until(lambda node=node: site.is_on(node), 120, "the fenced node has power again")
+        with site.locks[node]:
+            pass
+        founding.expect_status(node, r"Online: \[ node1 node2 \]", "partition with quorum")
+    site.nodes[0].run("crm_resource --wait")
 
 
-def three_commands(first: machines.Machine, second: machines.Machine) -> None:
-    """They give a cluster that serves, and a second run of each changes nothing."""
-    for command in (CREATE, FENCE, SERVICE):
-        expect_exit(first, command, 0)
-    first.run("curl --fail http://10.99.9.100/")
-    scenarios.expect(findings(second), {"single-link:"}, "the findings in a new cluster")
-    for command in (CREATE, FENCE, SERVICE):
-        report = json.loads(first.output(f"{command} --output-as=json"))
-        scenarios.expect(report["result"], "unchanged", f"a second run of {command}")
-    expect_exit(first, f"{CREATE} --name other", 1, "already belongs to a cluster")
+def cut_power(site: rack.Rack) -> None:
+    """The last step of the page, for each node."""
+    for survivor, victim in (site.nodes, site.nodes[::-1]):
+        scenarios.expect(serving_nodes(site), [victim], "the machines that have the address")
+        site.pull_plug(victim)
+        founding.expect_status(survivor, f"web-nginx.*Started node{survivor.number}")
+        site.hub.run(f"curl --fail --max-time 10 http://{rack.NETWORK}.100/")
+        expect_whole(site)
+        assert f"node{survivor.number}" not in site.cuts, site.cuts
+        site.cuts.clear()
 
 
-def standby(first: machines.Machine, second: machines.Machine) -> None:
-    """`check` reports a file that differs and a missing unit, and `sync` repairs the file."""
-    first.run(f"systole move web node1 {FORCED}")
-    second.run("echo '# edited' >>/etc/nginx/nginx.conf && mv /lib/systemd/system/nginx.service /etc/init.d/nginx /root"
-               " && systemctl daemon-reload")
-    assert {"file-differs:/etc/nginx/nginx.conf", "agent-missing:web-nginx"} <= findings(first), findings(first)
-    second.run("mv /root/nginx.service /lib/systemd/system && mv /root/nginx /etc/init.d && systemctl daemon-reload")
-    expect_exit(first, "systole sync /etc/nginx --yes", 0, "-# edited")
-    second.run("grep edited /var/lib/systole/replaced/*/etc/nginx/nginx.conf")
-    scenarios.expect(findings(first), {"single-link:"}, "the findings after the copy")
+def split_repeatedly(site: rack.Rack) -> None:
+    """Each partition leaves one survivor, wherever the service and the DC were. Both nodes reach both IPMI devices."""
+    first, second = site.nodes
+    for number in range(PARTITIONS):
+        # The node that stays in the cluster becomes the DC.
+        restarted = f"node{1 + number // 2 % 2}"
+        first.run(f"systole cluster stop {restarted} && systole cluster start {restarted}")
+        first.run(f"systole move web node{1 + number % 2} {cluster_commands.FORCED}")
+        # The split can come at any moment of the token's round.
+        time.sleep(1 + random.random())
+        site.split(True)
+        expect_takeover(site, first)
+        machines.wait_until(lambda: site.is_on(second), 120, "the fenced node has power again")
+        with site.locks[second]:
+            site.split(False)
+        expect_whole(site)
+        scenarios.expect(site.cuts, ["node2"], f"the nodes that were fenced in partition {number + 1}")
+        print(f"partition {number + 1}: node1 survives", flush=True)
+        site.cuts.clear()
 
 
-def grow_and_shrink(first: machines.Machine, third: machines.Machine) -> None:
-    """The web server keeps its process while a node comes and goes, and while the timeouts change."""
-    server = first.main_pid("nginx")
-    expect_exit(first, "systole cluster add node3=10.99.9.3", 0, "node3 is online")
-    assert "2Node" not in third.output("corosync-quorumtool -s")
-    expect_exit(first, "systole fence add netns socket=/power/socket node3=node3 --yes", 0)
-    expect_exit(first, f"systole cluster remove node3 {FORCED}", 0)
-    assert "2Node" in first.output("corosync-quorumtool -s") and "node3" not in first.output("cibadmin --query")
-    expect_exit(first, "systole cluster tune --tolerate 5s --yes", 0)
-    assert first.output("corosync-cmapctl -g runtime.config.totem.token").endswith("= 4800")
-    scenarios.expect(first.main_pid("nginx"), server, "the process of the web server")
-
-
-def set_up_cluster(lab: scenarios.Lab) -> None:
-    """From clean machines to a failover."""
-    root = lab.root("first")
-    prepare(root)
-    run_on(lab.copies(root, 3), lab.work / "power")
-
-
-def run_on(copies: list[roots.Root], folder: pathlib.Path) -> None:
-    """The test itself, on three prepared roots."""
-    folder.mkdir(exist_ok=True)
-    for copy in copies:
-        roots.run("mount", "--bind", folder, copy.file("/power"))
-    with founding.booted(copies) as members:
-        first, second, third = members
-        first.connect(second, third)
-        power = Power(members)
-        with power.serving(folder):
-            create_with_sudo(first, members)
-            three_commands(first, second)
-            standby(first, second)
-            grow_and_shrink(first, third)
-            expect_exit(first, "systole cluster restart --rolling", 0)
-            scenarios.expect(power.cuts, [], "the nodes that were fenced")
-            first.run(f"systole move web node2 {FORCED}")
-            second.process.kill()
-            founding.expect_status(first, "web-nginx.*Started node1")
-            first.run("curl --fail http://10.99.9.100/")
-            scenarios.expect(power.cuts, ["node2"], "the nodes that were fenced")
-
-
-def with_quorum_device(lab: scenarios.Lab) -> None:
-    """The third machine is the quorum device of the other two."""
-    root = lab.root("first")
-    prepare(root)
-    use_quorum_device(lab.copies(root, 3))
-
-
-def use_quorum_device(copies: list[roots.Root]) -> None:
-    """The test itself: the device votes, also after its timeouts have changed, and one node alone keeps quorum."""
-    with founding.booted(copies) as (first, second, third):
-        first.connect(second, third)
-        expect_exit(first, f"{CREATE} --qdevice node3", 0)
-        expect_exit(first, "systole cluster tune --tolerate 4s --yes", 0, "Restarting corosync-qdevice on node2")
-        expect_exit(first, "systole cluster stop node2", 0)
-        assert "Quorate Qdevice" in first.output("corosync-quorumtool -s")
-        expect_exit(first, "systole cluster start --all", 0, "The nodes are online.")
-        expect_exit(first, "systole cluster stop --all", 0)
-        scenarios.expect([machine.main_pid("corosync") for machine in (first, second)], [0, 0], "Corosync after the stop")
+def follow_page(lab: scenarios.Lab) -> None:
+    """The packages of the first block are installed before the machines boot, because the rack has no mirror."""
+    blocks = re.findall(r"^```sh\n# On (.*?)\n(.*?)^```$", PAGE.read_text(), re.M | re.S)
+    scenarios.expect([place for place, _ in blocks], ["both nodes", "node1", "node1"], "the blocks of the page")
+    packages = re.fullmatch(r"apt install \./systole\*\.deb (.*)\n", blocks[0][1])
+    assert packages, blocks[0][1]
+    with rack.new_rack(lab, 2, f"{packages[1]} openipmi") as site:
+        ipmi.start_devices(site)
+        for _, script in blocks[1:]:
+            began = time.monotonic()
+            for command in script.splitlines():
+                # The warning about the single link has the exit status 1.
+                scenarios.expect(type_command(site.nodes[0], command), int(command == "systole check"), command)
+            print(f"This block took {time.monotonic() - began:.1f} s.", flush=True)
+        scenarios.expect(cluster_commands.findings(site.nodes[1]), {"single-link:"}, "the findings in the new cluster")
+        cut_power(site)
+        split_repeatedly(site)

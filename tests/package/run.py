@@ -1,6 +1,6 @@
 """Installs the packages on a clean Debian: install, upgrade, remove, purge, and the switch from Pacemaker and back,
 of a stopped node and of a running one under systemd. Then pcs and crmsh each make a cluster of such machines,
-and units of systemd run as resources.
+units of systemd run as resources, and our own commands set up clusters.
 
 Usage: python3 -m tests.package.run --packages DIR --work DIR [--debian 12|13] [TEST...].
 DIR of --packages has the .deb files; --work keeps the base system and
@@ -15,11 +15,12 @@ import traceback
 
 from tests.harness import lab as labs
 from tests.harness import root as roots
-from tests.package import first_cluster, founding, live, pair, remote, scenarios, units
+from tests.package import cluster_commands, first_cluster, founding, live, pair, remote, scenarios, units
 
 TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
          "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote,
-         "setup": first_cluster.set_up_cluster, "qdevice": first_cluster.with_quorum_device}
+         "first": first_cluster.follow_page, "setup": cluster_commands.set_up_cluster,
+         "qdevice": cluster_commands.with_quorum_device, "sbd": cluster_commands.with_sbd_disk}
 
 
 def main():

@@ -1,4 +1,4 @@
-"""The commands of doc/admin/first-cluster.md, run with Debian's crmsh, give a cluster that serves and fails over.
+"""The commands of doc/admin/by-hand.md, run with Debian's crmsh, give a cluster that serves and fails over.
 
 The test takes the commands and corosync.conf from the page. Lab nodes have no systemd, package manager, ssh or IPMI, so these
 parts of the page are NOT tested: the installation, systemctl, scp and the parameters of fence_ipmilan. STAND_INS and
@@ -11,7 +11,7 @@ import re
 from tests.harness import lab as labs
 from tests.harness.cluster import FORM_SECONDS, SETTLE_SECONDS, ClusterTest
 
-PAGE = labs.SOURCE / "doc/admin/first-cluster.md"
+PAGE = labs.SOURCE / "doc/admin/by-hand.md"
 CRMSH = labs.SOURCE / "build/crmsh"  # Debian's package, unpacked by ./dev deps
 SERVICE_ADDRESS = "10.99.0.100"
 
@@ -74,7 +74,7 @@ class BareLab(labs.Lab):
     node_class = BareNode
 
 
-class FirstCluster(ClusterTest):
+class ByHand(ClusterTest):
     """Follows the page from the first block to the last."""
 
     @classmethod

@@ -1,0 +1,136 @@
+"""The commands that set up a cluster, on clean machines with systemd and sshd."""
+
+import json
+
+from tests.harness import systemd_machine as machines
+from tests.package import founding, rack, scenarios
+
+PACKAGES = "sudo nginx-light corosync-qdevice corosync-qnetd"
+CREATE = "systole cluster create node1=10.99.9.1 node2=10.99.9.2"
+FENCE = "systole fence add netns socket=/power/socket node1=node1 node2=node2 --yes"
+SERVICE = "systole service add web --address 10.99.9.100 --unit nginx --yes --allow-interruption"
+FORCED = "--yes --allow-interruption"
+
+
+def expect_exit(machine: machines.Machine, command: str, code: int, *texts: str) -> str:
+    """Runs a command, and returns its output."""
+    done = machine.run(command, check=False)
+    print(f"$ {command}\n{done.stdout}", flush=True)
+    assert done.returncode == code and all(text in done.stdout for text in texts), f"{command}: exit {done.returncode}"
+    return str(done.stdout)
+
+
+def findings(machine: machines.Machine) -> set[str]:
+    """What `systole check` finds, as ID:SUBJECT."""
+    report = json.loads(machine.run("systole check --output-as=json", check=False).stdout)
+    assert not [gap for gap in report["not_checked"] if "agents and files" in gap], report["not_checked"]
+    return {f"{finding['id']}:{finding['subject'] or ''}" for finding in report["findings"]}
+
+
+def create_with_sudo(first: machines.Machine, members: list[machines.Machine]) -> None:
+    """A user who needs a password for sudo creates the cluster. A wrong one changes nothing."""
+    for machine in members:
+        machine.run("useradd --create-home --groups sudo ann && echo ann:secret | chpasswd && cp -r /root/.ssh /home/ann"
+                    " && chown -R ann /home/ann")
+    expect_exit(first, CREATE.replace("9.2", "9.77"), 1, "No machine was changed")
+    typed = "(sleep 1; echo {}) | script --quiet --return --command 'runuser -u ann -- /usr/sbin/" + CREATE + "' /dev/null"
+    expect_exit(first, typed.format("wrong"), 1, "sudo refused the password", "No machine was changed")
+    expect_exit(first, typed.format("secret"), 0, "is running")
+
+
+def three_commands(first: machines.Machine, second: machines.Machine) -> None:
+    """They give a cluster that serves, and a second run of each changes nothing."""
+    for command in (CREATE, FENCE, SERVICE):
+        expect_exit(first, command, 0)
+    first.run("curl --fail http://10.99.9.100/")
+    scenarios.expect(findings(second), {"single-link:"}, "the findings in a new cluster")
+    for command in (CREATE, FENCE, SERVICE):
+        report = json.loads(first.output(f"{command} --output-as=json"))
+        scenarios.expect(report["result"], "unchanged", f"a second run of {command}")
+    expect_exit(first, f"{CREATE} --name other", 1, "already belongs to a cluster")
+
+
+def standby(first: machines.Machine, second: machines.Machine) -> None:
+    """`check` reports a file that differs and a missing package, and `sync` repairs the file."""
+    first.run(f"systole move web node1 {FORCED}")
+    second.run("echo '# edited' >>/etc/nginx/nginx.conf")
+    scenarios.expect(findings(first), {"single-link:", "file-differs:/etc/nginx/nginx.conf"}, "the findings after an edit")
+    # The first package has the program, and the second the unit. The init script stays, and systemd makes a unit of it.
+    for package in ("nginx", "nginx-common"):
+        second.run(f"apt-get remove -y {package}")
+        assert "agent-missing:web-nginx" in findings(first), f"without {package}: {findings(first)}"
+    second.run("apt-get install -y --no-download nginx && systemctl disable --now nginx")
+    expect_exit(first, "systole sync /etc/nginx --yes", 0, "-# edited")
+    second.run("grep edited /var/lib/systole/replaced/*/etc/nginx/nginx.conf")
+    scenarios.expect(findings(first), {"single-link:"}, "the findings after the copy")
+
+
+def grow_and_shrink(first: machines.Machine, third: machines.Machine) -> None:
+    """The web server keeps its process while a node comes and goes, and while the timeouts change."""
+    server = first.main_pid("nginx")
+    expect_exit(first, "systole cluster add node3=10.99.9.3", 0, "node3 is online")
+    assert "2Node" not in third.output("corosync-quorumtool -s")
+    expect_exit(first, "systole fence add netns socket=/power/socket node3=node3 --yes", 0)
+    expect_exit(first, f"systole cluster remove node3 {FORCED}", 0)
+    assert "2Node" in first.output("corosync-quorumtool -s") and "node3" not in first.output("cibadmin --query")
+    expect_exit(first, "systole cluster tune --tolerate 5s --yes", 0)
+    assert first.output("corosync-cmapctl -g runtime.config.totem.token").endswith("= 4800")
+    scenarios.expect(first.main_pid("nginx"), server, "the process of the web server")
+
+
+def edit_with_crmsh(first: machines.Machine) -> None:
+    """The editor gets crmsh's syntax, and a text that was not changed changes nothing."""
+    edit = f"EDITOR='sed -i /^group.web/,+1s/stickiness=100/stickiness=200/' systole config edit {FORCED} --output-as=json"
+    scenarios.expect(json.loads(first.output(edit))["result"], "applied", "the first edit")
+    scenarios.expect(first.output("crm_resource --resource web --meta --get-parameter resource-stickiness"), "200", "the value")
+    scenarios.expect(json.loads(first.output(edit))["result"], "unchanged", "the second edit")
+
+
+def set_up_cluster(lab: scenarios.Lab) -> None:
+    """From clean machines to a failover."""
+    with rack.new_rack(lab, 3, f"{PACKAGES} crmsh") as site:
+        first, second, third = site.nodes
+        create_with_sudo(first, site.nodes)
+        three_commands(first, second)
+        standby(first, second)
+        edit_with_crmsh(first)
+        grow_and_shrink(first, third)
+        expect_exit(first, "systole cluster restart --rolling", 0)
+        scenarios.expect(site.cuts, [], "the nodes that were fenced")
+        first.run(f"systole move web node2 {FORCED}")
+        site.pull_plug(second)
+        founding.expect_status(first, "web-nginx.*Started node1")
+        first.run("curl --fail http://10.99.9.100/")
+        scenarios.expect(site.cuts, ["node2"], "the nodes that were fenced")
+
+
+def with_quorum_device(lab: scenarios.Lab) -> None:
+    """The third machine votes for the other two, also after the timeouts have changed, and one node alone keeps quorum."""
+    with rack.new_rack(lab, 3, PACKAGES) as site:
+        first, second, _ = site.nodes
+        expect_exit(first, f"{CREATE} --qdevice node3", 0)
+        expect_exit(first, "systole cluster tune --tolerate 4s --yes", 0, "Restarting corosync-qdevice on node2")
+        expect_exit(first, "systole cluster stop node2", 0)
+        assert "Quorate Qdevice" in first.output("corosync-quorumtool -s")
+        expect_exit(first, "systole cluster start --all", 0, "The nodes are online.")
+        expect_exit(first, "systole cluster stop --all", 0)
+        scenarios.expect([machine.main_pid("corosync") for machine in (first, second)], [0, 0], "Corosync after the stop")
+
+
+def with_sbd_disk(lab: scenarios.Lab) -> None:
+    """sbd on a shared disk fences a node that is cut off, also after the timeouts have changed.
+
+    The machines share the host's kernel, so they have no watchdog device, and sbd resets a node by itself."""
+    add = f"systole fence add sbd /dev/shared watchdog=/dev/null {FORCED}"
+    with rack.new_rack(lab, 2, "nginx-light sbd fence-agents") as site, site.shared_disk("/dev/shared"):
+        first, second = site.nodes
+        expect_exit(first, CREATE, 0)
+        expect_exit(first, add, 3, "no watchdog would reset")
+        expect_exit(first, f"{add} --force", 0, "Formatting /dev/shared")
+        scenarios.expect(json.loads(first.output(f"{add} --force --output-as=json"))["result"], "unchanged", "a second run")
+        expect_exit(first, SERVICE, 0)
+        expect_exit(first, f"systole cluster tune --tolerate 2s {FORCED}", 0)
+        first.run(f"systole move web node2 {FORCED}")
+        site.split(True)
+        founding.expect_status(first, "web-nginx.*Started node1")
+        scenarios.expect([site.is_on(node) for node in site.nodes], [True, False], "the machines that run")

@@ -1,0 +1,135 @@
+"""Clean machines with systemd and sshd, on a network switch and a power switch that outlive them."""
+
+import contextlib
+import os
+import pathlib
+import shutil
+import socketserver
+import threading
+from collections.abc import Iterator
+
+from tests.harness import lab as labs
+from tests.harness import root as roots
+from tests.harness import systemd_machine as machines
+from tests.package import founding, scenarios
+
+PACKAGES = "/packages/systole*.deb systemd-sysv dbus iproute2 openssh-server openssh-client curl python3"
+# The networks of the manual's examples. Node N has the host number 1N, and the hub is its router to the second.
+NETWORK, MANAGEMENT = "192.0.2", "198.51.100"
+
+
+class Rack:
+    """The last machine is the hub: it has the network switch, and belongs to no cluster."""
+
+    def __init__(self, members: list[machines.Machine]) -> None:
+        *self.nodes, self.hub = members
+        # The nodes whose power a fence device has cut, in order.
+        self.cuts: list[str] = []
+        self.is_split = False
+        self.locks = {node: threading.Lock() for node in self.nodes}
+        self.hub.run(f"ip link add switch up type bridge && ip address add {NETWORK}.1/24 dev switch")
+        for node in self.nodes:
+            node.root.file("/etc/hosts").write_text("127.0.0.1 localhost\n" + "".join(
+                f"10.99.9.{each.number} node{each.number}\n" for each in self.nodes))
+            self.plug_in(node)
+
+    def plug_in(self, node: machines.Machine) -> None:
+        """Connects a machine that has just booted."""
+        port = f"plug{node.number}"
+        # The kernel removes the cable of the previous boot a moment after the power cut.
+        self.hub.run(f"ip link delete {port}", check=False)
+        roots.run("nsenter", "-t", node.init, "-n", "ip", "link", "set", port, "netns", self.hub.init)
+        node.run(f"ip link set eth0 address 02:00:00:00:00:0{node.number} && ip address add {NETWORK}.1{node.number}/24 dev eth0"
+                 f" && ip route add {MANAGEMENT}.0/24 via {NETWORK}.1")
+        self.hub.run(f"ip link set {port} master switch && bridge link set dev {port} isolated "
+                     f"{'on' if self.is_split else 'off'} && ip link set {port} up")
+
+    def split(self, is_split: bool) -> None:
+        """Keeps the nodes from reaching each other, or lets them again. All of them still reach the hub."""
+        self.is_split = is_split
+        state = "on" if is_split else "off"
+        self.hub.run(" && ".join(f"bridge link set dev plug{node.number} isolated {state}" for node in self.nodes))
+
+    @staticmethod
+    def is_on(node: machines.Machine) -> bool:
+        """Whether the machine has power."""
+        return node.process.poll() is None
+
+    def pull_plug(self, node: machines.Machine) -> None:
+        """Ends all processes of a machine at once."""
+        with self.locks[node]:
+            node.stop()
+
+    def boot(self, node: machines.Machine) -> None:
+        """Starts a machine that is off, and returns when it is on the network."""
+        with self.locks[node]:
+            if not self.is_on(node):
+                node.stop()
+                node.start()
+                self.plug_in(node)
+
+    def answer(self, words: list[str]) -> str:
+        """Answers a request to the power switch; see tests/harness/power_switch.py."""
+        node = {f"node{each.number}": each for each in self.nodes}.get(words[-1])
+        if node is None:
+            return "ok"
+        if words[0] == "off":
+            self.cuts.append(words[1])
+            self.pull_plug(node)
+        elif words[0] == "on":
+            self.boot(node)
+        return "ok on" if self.is_on(node) else "ok off"
+
+    @contextlib.contextmanager
+    def power_switch(self, path: pathlib.Path) -> Iterator[None]:
+        """Listens for fence devices."""
+        answer = self.answer
+
+        class Handler(socketserver.StreamRequestHandler):
+            """Answers one request."""
+
+            def handle(self) -> None:
+                self.wfile.write(f"{answer(self.rfile.readline().decode().split())}\n".encode())
+
+        path.unlink(missing_ok=True)
+        with socketserver.ThreadingUnixStreamServer(str(path), Handler) as server:
+            threading.Thread(target=server.serve_forever, daemon=True).start()
+            try:
+                yield
+            finally:
+                server.shutdown()
+
+    @contextlib.contextmanager
+    def shared_disk(self, path: str) -> Iterator[None]:
+        """Gives all nodes one blank block device, until they boot again."""
+        image = self.hub.root.upper.parent / "disk"
+        image.write_bytes(bytes(8 << 20))
+        device = roots.run("losetup", "--find", "--show", image).stdout.strip()
+        try:
+            number = os.stat(device).st_rdev
+            for node in self.nodes:
+                node.run(f"mknod {path} b {os.major(number)} {os.minor(number)}")
+            yield
+        finally:
+            roots.run("losetup", "--detach", device)
+
+
+@contextlib.contextmanager
+def new_rack(lab: scenarios.Lab, count: int, packages: str) -> Iterator[Rack]:
+    """So many nodes and a hub, on which these packages have just been installed. Root may log in everywhere with one key."""
+    root = lab.root("rack")
+    root.install(PACKAGES, packages)
+    root.run("ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519 && cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys")
+    root.file("/root/.ssh/config").write_text("StrictHostKeyChecking accept-new\n")
+    shutil.copy(labs.SOURCE / "fencing/agents/fence_netns", root.file("/usr/sbin"))
+    root.file("/power").mkdir()
+    copies = lab.copies(root, count + 1)
+    copies[-1].run("systemctl mask corosync pacemaker nginx")
+    folder = lab.work / "power"
+    folder.mkdir(exist_ok=True)
+    for copy in copies:
+        roots.run("mount", "--bind", folder, copy.file("/power"))
+    with founding.booted(copies) as members:
+        rack = Rack(members)
+        with rack.power_switch(folder / "socket"):
+            yield rack
