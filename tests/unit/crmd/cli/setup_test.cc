@@ -38,9 +38,12 @@ TEST(NewCluster, RefusesNodesThatDoNotFit) {
 }
 
 TEST(ConfSection, KeepsTheLinesThatItDoesNotEdit) {
-  auto conf = nodes::ConfSection::read("# mine\r\ntotem {\r\n\ttoken: 5000\r\n\t# why\r\n}\r\n");
+  const std::string before =
+      "nodelist {\nnode {\nring0_addr: a\n}\n}\n# mine\r\ntotem {\r\n\ttoken: 5\r\n";
+  const std::string after = "\t# why\r\n}\r\n";
+  auto conf = nodes::ConfSection::read(before + after);
   conf->section("totem").set("consensus", "7");
-  EXPECT_EQ(conf->text(), "# mine\r\ntotem {\r\n\ttoken: 5000\r\n\tconsensus: 7\n\t# why\r\n}\r\n");
+  EXPECT_EQ(conf->text(), before + "\tconsensus: 7\n" + after);
   EXPECT_FALSE(nodes::ConfSection::read("}\n").ok());
 }
 
