@@ -147,6 +147,7 @@ put packaging/debian/etc/default/pacemaker %{settingsdir}/pacemaker
 put packaging/debian/systole-common.pacemaker.logrotate %{_sysconfdir}/logrotate.d/pacemaker
 put packaging/debian/systole-common.pacemaker.tmpfiles %{_tmpfilesdir}/pacemaker.conf
 sed 's|^|%{buildroot}/|' packaging/debian/systole-common.dirs | xargs install -d
+find %{buildroot}%{_mandir} -type f -exec gzip -9 --no-name {} +
 
 %check
 %{buildroot}%{_sbindir}/systole --version | grep -F %{version}
@@ -160,25 +161,27 @@ getent passwd hacluster >/dev/null ||
 getent passwd systole-dashboard >/dev/null ||
     useradd --system --gid haclient --home-dir / --shell /sbin/nologin --comment "cluster dashboard" systole-dashboard
 
-# An upgrade neither stops nor starts a node. It restarts the dashboard if that runs.
+# An upgrade neither stops nor starts a node. It restarts the dashboard if that runs. Debian's rpm lacks these macros.
+%if %{defined systemd_post}
 %post
-%{?systemd_post:%systemd_post pacemaker.service systole-dashboard.service}
+%systemd_post pacemaker.service systole-dashboard.service
 
 %preun
-%{?systemd_preun:%systemd_preun pacemaker.service systole-dashboard.service}
+%systemd_preun pacemaker.service systole-dashboard.service
 
 %postun
-%{?systemd_postun:%systemd_postun pacemaker.service}
-%{?systemd_postun_with_restart:%systemd_postun_with_restart systole-dashboard.service}
+%systemd_postun pacemaker.service
+%systemd_postun_with_restart systole-dashboard.service
 
 %post remote
-%{?systemd_post:%systemd_post pacemaker_remote.service}
+%systemd_post pacemaker_remote.service
 
 %preun remote
-%{?systemd_preun:%systemd_preun pacemaker_remote.service}
+%systemd_preun pacemaker_remote.service
 
 %postun remote
-%{?systemd_postun:%systemd_postun pacemaker_remote.service}
+%systemd_postun pacemaker_remote.service
+%endif
 
 %files
 %{daemondir}
