@@ -1,12 +1,12 @@
 #!/bin/bash
 # Boots systemd as process 1 of the root file system $1, in the namespaces that its caller has made. It is node number $2,
-# with that address in 10.99.9.0/24 on a cable whose other end is loose.
+# with that address in 10.99.9.0/24 on a cable whose other end is loose. Further arguments are further addresses.
 set -eu
 root=$1 number=$2
 ip link set lo up
-ip link add eth0 type veth peer name "plug$number"
+ip link add eth0 address "02:00:00:00:00:0$number" type veth peer name "plug$number"
 ip link set "plug$number" up
-ip addr add "10.99.9.$number/24" dev eth0
+for address in "10.99.9.$number/24" "${@:3}"; do ip addr add "$address" dev eth0; done
 ip link set eth0 up
 hostname "node$number"
 echo "node$number" >"$root/etc/hostname"

@@ -24,6 +24,7 @@ class Machine:
         self.number = number
         self.groups = root.path.parent / "cgroup"
         self.group = self.groups / f"systole-package-test-{os.getpid()}-{number}"
+        self.more_addresses = ""
         self.process = None
         self.init = None
 
@@ -34,7 +35,7 @@ class Machine:
         self.group.mkdir()
         # What systemd makes in its tree of control groups stays below this one.
         script = f'echo $$ >"{self.group}/cgroup.procs"; exec unshare --mount --uts --ipc --net --pid --cgroup --fork ' \
-                 f'--kill-child "{HERE}/systemd_boot.sh" "{self.root.path}" {self.number}'
+                 f'--kill-child "{HERE}/systemd_boot.sh" "{self.root.path}" {self.number} {self.more_addresses}'
         self.process = subprocess.Popen(["bash", "-c", script], stdin=subprocess.DEVNULL)
         self.init = wait_until(self.find_init, 20, "systemd is there")
 

@@ -131,6 +131,6 @@ def with_sbd_disk(lab: scenarios.Lab) -> None:
         expect_exit(first, SERVICE, 0)
         expect_exit(first, f"systole cluster tune --tolerate 2s {FORCED}", 0)
         first.run(f"systole move web node2 {FORCED}")
-        site.split(True)
+        site.split()
         founding.expect_status(first, "web-nginx.*Started node1")
         scenarios.expect([site.is_on(node) for node in site.nodes], [True, False], "the machines that run")

@@ -43,7 +43,8 @@ def type_command(machine: machines.Machine, command: str) -> int:
 
 def serving_nodes(site: rack.Rack) -> list[machines.Machine]:
     """The machines whose kernel has the service's address."""
-    return [node for node in site.nodes if site.is_on(node) and f"{rack.NETWORK}.100/" in node.run("ip address", check=False).stdout]
+    running = [node for node in site.nodes if site.is_on(node)]
+    return [node for node in running if f"{rack.NETWORK}.100/" in node.run("ip address", check=False).stdout]
 
 
 def expect_takeover(site: rack.Rack, survivor: machines.Machine) -> None:
@@ -55,12 +56,10 @@ def expect_takeover(site: rack.Rack, survivor: machines.Machine) -> None:
     scenarios.expect(serving_nodes(site), [survivor], "the machines that have the address")
 
 
-def expect_whole(site: rack.Rack) -> None:
-    """Waits until both nodes are members again."""
+def rejoin(site: rack.Rack, victim: machines.Machine) -> None:
+    """Connects the node that was fenced, and waits until both nodes are members."""
+    site.plug_in(victim)
     for node in site.nodes:
-        machines.wait_until(lambda node=node: site.is_on(node), 120, "the fenced node has power again")
-        with site.locks[node]:
-            pass
         founding.expect_status(node, r"Online: \[ node1 node2 \]", "partition with quorum")
     site.nodes[0].run("crm_resource --wait")
 
@@ -72,7 +71,8 @@ def cut_power(site: rack.Rack) -> None:
         site.pull_plug(victim)
         founding.expect_status(survivor, f"web-nginx.*Started node{survivor.number}")
         site.hub.run(f"curl --fail --max-time 10 http://{rack.NETWORK}.100/")
-        expect_whole(site)
+        rejoin(site, victim)
+        scenarios.expect(serving_nodes(site), [survivor], "the machines that have the address")
         assert f"node{survivor.number}" not in site.cuts, site.cuts
         site.cuts.clear()
 
@@ -87,12 +87,9 @@ def split_repeatedly(site: rack.Rack) -> None:
         first.run(f"systole move web node{1 + number % 2} {cluster_commands.FORCED}")
         # The split can come at any moment of the token's round.
         time.sleep(1 + random.random())
-        site.split(True)
+        site.split()
         expect_takeover(site, first)
-        machines.wait_until(lambda: site.is_on(second), 120, "the fenced node has power again")
-        with site.locks[second]:
-            site.split(False)
-        expect_whole(site)
+        rejoin(site, second)
         scenarios.expect(site.cuts, ["node2"], f"the nodes that were fenced in partition {number + 1}")
         print(f"partition {number + 1}: node1 survives", flush=True)
         site.cuts.clear()

@@ -25,30 +25,32 @@ class Rack:
         *self.nodes, self.hub = members
         # The nodes whose power a fence device has cut, in order.
         self.cuts: list[str] = []
-        self.is_split = False
         self.locks = {node: threading.Lock() for node in self.nodes}
         self.hub.run(f"ip link add switch up type bridge && ip address add {NETWORK}.1/24 dev switch")
         for node in self.nodes:
             node.root.file("/etc/hosts").write_text("127.0.0.1 localhost\n" + "".join(
                 f"10.99.9.{each.number} node{each.number}\n" for each in self.nodes))
+            node.more_addresses = f"{NETWORK}.1{node.number}/24"
+            node.run(f"ip address add {node.more_addresses} dev eth0")
             self.plug_in(node)
 
     def plug_in(self, node: machines.Machine) -> None:
-        """Connects a machine that has just booted."""
-        port = f"plug{node.number}"
-        # The kernel removes the cable of the previous boot a moment after the power cut.
-        self.hub.run(f"ip link delete {port}", check=False)
-        roots.run("nsenter", "-t", node.init, "-n", "ip", "link", "set", port, "netns", self.hub.init)
-        node.run(f"ip link set eth0 address 02:00:00:00:00:0{node.number} && ip address add {NETWORK}.1{node.number}/24 dev eth0"
-                 f" && ip route add {MANAGEMENT}.0/24 via {NETWORK}.1")
-        self.hub.run(f"ip link set {port} master switch && bridge link set dev {port} isolated "
-                     f"{'on' if self.is_split else 'off'} && ip link set {port} up")
+        """Connects a machine to the network, as soon as it has power.
 
-    def split(self, is_split: bool) -> None:
-        """Keeps the nodes from reaching each other, or lets them again. All of them still reach the hub."""
-        self.is_split = is_split
-        state = "on" if is_split else "off"
-        self.hub.run(" && ".join(f"bridge link set dev plug{node.number} isolated {state}" for node in self.nodes))
+        A fence device does not do that when it starts a machine. These boot within a second, and would be back before the
+        recovery."""
+        machines.wait_until(lambda: self.is_on(node), 120, f"node{node.number} has power")
+        port = f"plug{node.number}"
+        with self.locks[node]:
+            # The kernel removes the cable of the previous boot a moment after the power cut.
+            self.hub.run(f"ip link delete {port}", check=False)
+            roots.run("nsenter", "-t", node.init, "-n", "ip", "link", "set", port, "netns", self.hub.init)
+            self.hub.run(f"ip link set {port} master switch up")
+            node.run(f"ip route add {MANAGEMENT}.0/24 via {NETWORK}.1")
+
+    def split(self) -> None:
+        """Keeps the nodes from reaching each other, until they are plugged in again. All of them still reach the hub."""
+        self.hub.run(" && ".join(f"bridge link set dev plug{node.number} isolated on" for node in self.nodes))
 
     @staticmethod
     def is_on(node: machines.Machine) -> bool:
@@ -61,12 +63,11 @@ class Rack:
             node.stop()
 
     def boot(self, node: machines.Machine) -> None:
-        """Starts a machine that is off, and returns when it is on the network."""
+        """Starts a machine that is off."""
         with self.locks[node]:
             if not self.is_on(node):
                 node.stop()
                 node.start()
-                self.plug_in(node)
 
     def answer(self, words: list[str]) -> str:
         """Answers a request to the power switch; see tests/harness/power_switch.py."""
