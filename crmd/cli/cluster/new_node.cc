@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "crmd/cli/nodes/network.h"
+#include "crmd/cli/nodes/sbd.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/client/cib_file.h"
@@ -136,6 +137,17 @@ std::vector<std::string> units_of(const corosync_conf::Settings& settings) {
   return units;
 }
 
+/// Debian enables sbd when it is installed. Without settings it fails or takes the watchdog, and
+/// Corosync requires it.
+Result<void> disable_unconfigured_sbd(Session& session) {
+  const auto sbd = nodes::read_enabled_sbd(session);
+  if (!sbd) return sbd.error();
+  const std::optional<facts::SbdSettings>& settings = *sbd;
+  if (!settings || !settings->devices.empty()) return {};
+  const auto disabled = session.run({{"systemctl", "disable", "sbd"}});
+  return disabled ? Result<void>() : disabled.error();
+}
+
 }  // namespace
 
 Result<Machine::State> inspect(Session& session, const std::string& text,
@@ -176,7 +188,8 @@ Result<void> clear_machine(Session& session) {
   // Disabled units keep a reboot from making a new state before corosync.conf is replaced.
   const auto stopped = session.run({{"systemctl", "disable", "--now", "pacemaker", "corosync"}});
   if (!stopped) return stopped.error();
-  Result<void> done = session.set_aside(std::string(client::kCibDirectory));
+  Result<void> done = disable_unconfigured_sbd(session);
+  if (done) done = session.set_aside(std::string(client::kCibDirectory));
   if (done) done = session.set_aside("/var/lib/pacemaker/history");
   return done ? session.set_aside("/run/crm", "systole-*") : done;
 }

@@ -10,6 +10,7 @@
 #include "crmd/cli/nodes/running_cluster.h"
 #include "crmd/cli/nodes/timeouts.h"
 #include "crmd/facts/fence_routes.h"
+#include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
 #include "lib/client/password_prompt.h"
 #include "lib/ocf/answer.h"
@@ -143,6 +144,15 @@ Result<Trial> try_devices(const Addition& addition, std::vector<DevicePlan>& dev
   return trial;
 }
 
+/// A reboot takes five or more requests, which must fit into the timeout of a minute or get more.
+void allow_for(base::Milliseconds answer_time, DevicePlan& device) {
+  const auto needed = std::chrono::ceil<std::chrono::minutes>(8 * answer_time);
+  if (needed <= std::chrono::minutes(1)) return;
+  for (const char* name : {"pcmk_reboot_timeout", "pcmk_off_timeout"}) {
+    device.parameters.try_emplace(name, base::cib_duration(needed));
+  }
+}
+
 /// Without Corosync's settings, two nodes are taken to have the usual ones.
 corosync_conf::Settings settings_of(const facts::Source& source, const model::Snapshot& snapshot) {
   const auto known = source.corosync();
@@ -188,6 +198,7 @@ Result<apply_command::Change> add_power_device(const Addition& addition, const s
   if (auto added = add_secrets(addition.call, *metadata, *devices); !added) return added.error();
   const auto trial = source.is_local() ? try_devices(addition, *devices, *metadata) : Trial();
   if (!trial) return trial.error();
+  for (DevicePlan& device : *devices) allow_for(trial->slowest, device);
   const corosync_conf::Settings cluster = settings_of(source, *cib->snapshot);
   const bool is_measured = trial->slowest > base::Milliseconds() && trial->failures.empty();
   const base::Milliseconds needed = nodes::race_delay(trial->slowest, cluster.token);
