@@ -147,8 +147,8 @@ put packaging/debian/etc/default/pacemaker %{settingsdir}/pacemaker
 put packaging/debian/systole-common.pacemaker.logrotate %{_sysconfdir}/logrotate.d/pacemaker
 put packaging/debian/systole-common.pacemaker.tmpfiles %{_tmpfilesdir}/pacemaker.conf
 sed 's|^|%{buildroot}/|' packaging/debian/systole-common.dirs | xargs install -d
-# Debian's rpm does not compress the manual pages by itself.
-%{_rpmconfigdir}/brp-compress %{_prefix}
+# Debian's rpm runs this script with dash, where it fails to compress the manual pages.
+bash %{_rpmconfigdir}/brp-compress %{_prefix}
 
 %check
 %{buildroot}%{_sbindir}/systole --version | grep -F %{version}
