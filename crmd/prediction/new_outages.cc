@@ -32,4 +32,16 @@ std::vector<std::string> new_outages(const Prediction& outcome, const model::Sna
   return clauses;
 }
 
+std::vector<std::string> staying_on(const policy::view::View& view, const std::string& node) {
+  const auto is_node = [&](const std::string& name) {
+    return base::equal_ignoring_case(name, node);
+  };
+  std::vector<std::string> clauses;
+  for (const policy::view::Resource& resource : view.resources) {
+    if (!resource.agent || std::ranges::none_of(resource.nodes, is_node)) continue;
+    clauses.push_back(base::cat(resource.id, " would stay on ", node));
+  }
+  return clauses;
+}
+
 }  // namespace systole::crmd::prediction

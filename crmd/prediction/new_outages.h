@@ -11,4 +11,7 @@ namespace systole::crmd::prediction {
 /// `unchanged`. Fence devices and resources that are stopped on purpose do not count.
 std::vector<std::string> new_outages(const Prediction& outcome, const model::Snapshot& unchanged);
 
+/// A clause for each primitive that is still active on `node` in `view`.
+std::vector<std::string> staying_on(const policy::view::View& view, const std::string& node);
+
 }  // namespace systole::crmd::prediction

@@ -84,3 +84,14 @@ class Verbs(ClusterTest):
             self.systole(f"move db {name}")
             self.assertRegex(self.node.run("crm_resource --locate --resource db").stdout, f"{name} (Promoted|Master)")
         self.assertNotIn("rsc_location", self.constraints())
+        for name in ("node2", "node1"):
+            self.systole(f"move db {name}")
+            self.systole("restart db")
+            self.assertRegex(self.node.run("crm_resource --locate --resource db").stdout, f"{name} (Promoted|Master)")
+
+    def test_a_running_group_is_not_deleted_without_its_order(self):
+        """Only `service remove` stops it first."""
+        self.systole("service add two --agent Dummy --agent Dummy,fake=2 --force")
+        self.assertIn("stop in no order; use systole service remove", self.systole("undo", 3))
+        self.assertNotEqual(self.where("two-Dummy"), [])
+        self.assertIn("a part of the cluster", self.systole("service add own --unit corosync.service --force", 1))

@@ -5,7 +5,7 @@ import json
 from tests.harness import systemd_machine as machines
 from tests.package import founding, rack, scenarios
 
-PACKAGES = "sudo nginx-light corosync-qdevice corosync-qnetd"
+PACKAGES = "sudo nginx corosync-qdevice corosync-qnetd"
 CREATE = "systole cluster create node1=10.99.9.1 node2=10.99.9.2"
 FENCE = "systole fence add netns socket=/power/socket node1=node1 node2=node2 --yes"
 SERVICE = "systole service add web --address 10.99.9.100 --unit nginx --yes --allow-interruption"
@@ -65,16 +65,51 @@ def standby(first: machines.Machine, second: machines.Machine) -> None:
     scenarios.expect(findings(first), {"single-link:"}, "the findings after the copy")
 
 
+def careful_copies(first: machines.Machine, second: machines.Machine) -> None:
+    """`sync` follows a link that it is given, and a file stays as private as its folder makes it."""
+    first.run("mkdir -m 700 /opt/private && echo secret >/opt/private/key && ln -s /opt/private/key /etc/key && ln -s /etc /opt/etc")
+    expect_exit(first, "systole sync /etc/key --yes", 0)
+    scenarios.expect(second.output("cat /etc/key; stat -c %a /opt/private"), "secret\n700", "the copy and its folder")
+    assert "differs between machines" in first.run("systole sync /opt/etc/hostname --yes", check=False).stdout
+
+
+def refusals(first: machines.Machine, second: machines.Machine) -> None:
+    """Each of these would run a service twice, fence the wrong node, or lose a file."""
+    first.run("ln -s /lib/systemd/system/nginx.service /etc/systemd/system/httpd.service && systemctl daemon-reload")
+    expect_exit(first, f"systole service add www --unit httpd {FORCED} --force", 1, "already manages")
+    expect_exit(first, f"systole service add own --address 10.99.9.2 {FORCED}", 3, "cannot run")
+    for nodes, reason in (("node1=10.99.9.7 node2=10.99.9.7", "the same address"), ("ip=10.99.9.7", "switches one machine")):
+        expect_exit(first, f"systole fence add ipmilan {nodes} ipmitool_path=/bin/false --yes --force", 1, reason)
+    first.run(f"systole move web node2 {FORCED} && systole maintenance on web --yes")
+    for command in ("cluster stop node2", f"cluster remove node2 {FORCED}"):
+        expect_exit(first, f"systole {command}", 3, "web-nginx would stay on node2")
+    first.run(f"systole maintenance off web --yes && systole move web node1 {FORCED}")
+    second.run("echo '# edited' >>/etc/corosync/corosync.conf")
+    expect_exit(first, "systole cluster tune --tolerate 3s --yes", 3, "node2 has another corosync.conf")
+    second.run("sed -i '$d' /etc/corosync/corosync.conf")
+
+
+def fence_delay(machine: machines.Machine) -> int:
+    """In milliseconds."""
+    value = machine.output("crm_resource --resource fence-node1-netns --get-parameter pcmk_delay_base").removeprefix("node1:")
+    return int(value[:-2]) if value.endswith("ms") else 1000 * int(value[:-1])
+
+
 def grow_and_shrink(first: machines.Machine, third: machines.Machine) -> None:
     """The web server keeps its process while a node comes and goes, and while the timeouts change."""
     server = first.main_pid("nginx")
     expect_exit(first, "systole cluster add node3=10.99.9.3", 0, "node3 is online")
     assert "2Node" not in third.output("corosync-quorumtool -s")
     expect_exit(first, "systole fence add netns socket=/power/socket node3=node3 --yes", 0)
+    delay = fence_delay(first)
+    expect_exit(first, "systole cluster tune --tolerate 30s --yes", 0)
     expect_exit(first, f"systole cluster remove node3 {FORCED}", 0)
+    expect_exit(first, "systole undo --yes", 3, "corosync.conf")
+    assert fence_delay(first) > 29800 / 4 > delay, "the fence delay grows with the token timeout"
     assert "2Node" in first.output("corosync-quorumtool -s") and "node3" not in first.output("cibadmin --query")
     expect_exit(first, "systole cluster tune --tolerate 5s --yes", 0)
     assert first.output("corosync-cmapctl -g runtime.config.totem.token").endswith("= 4800")
+    assert 4800 / 4 < fence_delay(first) < 29800 / 4, "the fence delay shrinks with the token timeout"
     scenarios.expect(first.main_pid("nginx"), server, "the process of the web server")
 
 
@@ -88,14 +123,17 @@ def edit_with_crmsh(first: machines.Machine) -> None:
 
 def set_up_cluster(lab: scenarios.Lab) -> None:
     """From clean machines to a failover."""
-    with rack.new_rack(lab, 3, f"{PACKAGES} crmsh") as site:
+    with rack.new_rack(lab, 3, f"{PACKAGES} crmsh fence-agents") as site:
         first, second, third = site.nodes
         create_with_sudo(first, site.nodes)
         three_commands(first, second)
         standby(first, second)
+        careful_copies(first, second)
+        refusals(first, second)
         edit_with_crmsh(first)
         grow_and_shrink(first, third)
         expect_exit(first, "systole cluster restart --rolling", 0)
+        expect_exit(first, "systole cluster stop node2 && systole cluster start node2", 0, "The nodes are online.")
         scenarios.expect(site.cuts, [], "the nodes that were fenced")
         first.run(f"systole move web node2 {FORCED}")
         site.pull_plug(second)
@@ -122,7 +160,7 @@ def with_sbd_disk(lab: scenarios.Lab) -> None:
 
     The machines share the host's kernel, so they have no watchdog device, and sbd resets a node by itself."""
     add = f"systole fence add sbd /dev/shared watchdog=/dev/null {FORCED}"
-    with rack.new_rack(lab, 2, "nginx-light sbd fence-agents") as site, site.shared_disk("/dev/shared"):
+    with rack.new_rack(lab, 2, "nginx sbd fence-agents") as site, site.shared_disk("/dev/shared"):
         first, second = site.nodes
         expect_exit(first, CREATE, 0)
         expect_exit(first, add, 3, "no watchdog would reset")

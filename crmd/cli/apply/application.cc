@@ -1,7 +1,10 @@
 #include "crmd/cli/apply/application.h"
 
+#include <fcntl.h>
+
 #include <array>
 #include <cstdio>
+#include <set>
 
 #include "crmd/cli/apply/progress.h"
 #include "crmd/cli/plan/preview_output.h"
@@ -9,6 +12,7 @@
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cli/json.h"
+#include "lib/process/file.h"
 
 namespace systole::crmd::apply_command {
 namespace {
@@ -25,6 +29,9 @@ constexpr cli::CommandOption kAllowInterruption{
 constexpr cli::CommandOption kExpect{
     "expect", 0, "ID", "Apply only the plan that 'systole plan' printed\nwith this id"};
 constexpr cli::CommandOption kNoWait{"no-wait", 0, "", "Return as soon as the change is committed"};
+constexpr cli::CommandOption kProgressFd{
+    "progress-fd", 0, "NUMBER",
+    "Also write each step after the commit as a line\nto this open descriptor"};
 constexpr auto kTargetFile =
     facts::kFile.with_help("Change the CIB in this file instead of the cluster");
 constexpr auto kTargetLive =
@@ -56,8 +63,8 @@ Json operation_json(const Operation& operation) {
 }  // namespace
 
 std::vector<cli::CommandOption> with_apply_options(std::vector<cli::CommandOption> own) {
-  own.insert(own.end(),
-             {kYes, kAllowInterruption, kExpect, kTimeout, kNoWait, kTargetFile, kTargetLive});
+  own.insert(own.end(), {kYes, kAllowInterruption, kExpect, kTimeout, kNoWait, kProgressFd,
+                         kTargetFile, kTargetLive});
   return own;
 }
 
@@ -85,9 +92,16 @@ Result<Application> Application::open(cli::Call& call, facts::Source source) {
   if (!call.wants_text() && !call.has(kYes) && !call.has(kDryRun)) {
     return {Errc::kUsage, "cannot ask without text output; use --yes"};
   }
+  int progress_fd = -1;
+  if (const auto number = call.value(kProgressFd)) {
+    progress_fd = base::parse_integer<int>(*number).value_or(-1);
+    if (::fcntl(progress_fd, F_GETFD) < 0) {
+      return {Errc::kUsage, cat("'", *number, "' is not the number of an open descriptor")};
+    }
+  }
   // A plan for a saved state would overlook the restart that a new password causes.
   source.is_saved = false;
-  return Application(call, std::move(source), *timeout);
+  return Application(call, std::move(source), *timeout, progress_fd);
 }
 
 Result<Application> Application::open(cli::Call& call) {
@@ -130,6 +144,7 @@ Result<bool> Application::seek_consent(const Review& review) {
       preview.warnings.push_back(cat("Objection: ", clause, "."));
     }
   }
+  preview.objections = review.objections;
   preview.interrupts_otherwise = review.interrupts;
   preview.has_work = review.has_work;
   if (!call_.print(call_.wants_text() ? preview_text(preview, call_.terminal()) : "")) {
@@ -215,7 +230,8 @@ Result<Commit> Application::commit_change(const Preview& preview) const {
 }
 
 void Application::follow(const Preview& preview, const Commit& done) {
-  say("Waiting for the cluster to settle. Ctrl-C ends the wait, but does not undo the change.");
+  say(cat("Waiting for the cluster to settle.",
+          call_.wants_text() ? " Ctrl-C ends the wait, but does not undo the change." : ""));
   const Settling settling =
       wait_until_settled(source_.cib, done, timeout_, present(),
                          [this](const Operation& operation) { say("  " + operation.text()); });
@@ -247,7 +263,9 @@ void Application::add_difference(const std::string& sentence) {
 }
 
 void Application::say(std::string_view text) {
-  if (call_.wants_text()) call_.print(cat(base::printable(text), "\n"));
+  const std::string line = cat(base::printable(text), "\n");
+  if (call_.wants_text()) call_.print(line);
+  if (progress_fd_ >= 0 && !process::write_all(progress_fd_, line)) progress_fd_ = -1;
 }
 
 int Application::finish() {
@@ -284,14 +302,28 @@ Result<void> object_to_outages(const prediction::Prediction& outcome, const Prev
                                const facts::Source& source, Review& review) {
   const auto unchanged = cib_model::read_snapshot(preview.cib.root(), source.read_options());
   if (!unchanged) return unchanged.error();
-  const std::vector<std::string> clauses = prediction::new_outages(outcome, *unchanged);
-  review.objections.insert(review.objections.end(), clauses.begin(), clauses.end());
+  review.object(prediction::new_outages(outcome, *unchanged));
   return {};
 }
 
 Result<void> object_to_outages(const Preview& preview, const facts::Source& source,
                                Review& review) {
   return object_to_outages(preview.prediction, preview, source, review);
+}
+
+void object_to_unordered_stops(const Preview& preview, std::string_view remedy, Review& review) {
+  std::set<std::string> stopping;
+  for (const prediction::Step& step : preview.prediction.steps) {
+    if (step.interrupts) stopping.insert(step.configured_id);
+  }
+  std::vector<std::string> deleted;
+  for (const plan_command::ObjectChange& change : preview.changes) {
+    const bool is_deleted = change.kind == plan_command::ObjectChange::Kind::kRemoved;
+    if (is_deleted && stopping.contains(change.id)) deleted.push_back(change.id);
+  }
+  if (deleted.empty() || stopping.size() < 2) return;
+  review.objections.push_back(cat(base::join(deleted, ", "),
+                                  " would be deleted first, and then stop in no order; ", remedy));
 }
 
 }  // namespace systole::crmd::apply_command

@@ -37,6 +37,10 @@ struct Review {
   /// The command has work to do even if the configuration stays as it is. That work may change the
   /// cluster, so the change is planned again after Change::prepare.
   bool has_work = false;
+
+  void object(const std::vector<std::string>& clauses) {
+    objections.insert(objections.end(), clauses.begin(), clauses.end());
+  }
 };
 
 struct Change {
@@ -78,7 +82,7 @@ class Application {
   /// run() and finish().
   base::Result<int> complete(const Change& change);
 
-  /// Prints a line, if the output is text.
+  /// Prints a line, if the output is text, and writes it to --progress-fd.
   void say(std::string_view text);
   /// Reports that the command has missed its aim, although each change went as predicted.
   void add_difference(const std::string& sentence);
@@ -88,8 +92,8 @@ class Application {
   Verdict verdict() const { return verdict_; }
 
  private:
-  Application(cli::Call& call, facts::Source source, base::Milliseconds timeout)
-      : call_(call), source_(std::move(source)), timeout_(timeout) {}
+  Application(cli::Call& call, facts::Source source, base::Milliseconds timeout, int progress_fd)
+      : call_(call), source_(std::move(source)), timeout_(timeout), progress_fd_(progress_fd) {}
 
   base::Result<bool> seek_consent(const Review& review);
   base::Result<bool> run_confirmed(const Change& change);
@@ -101,6 +105,7 @@ class Application {
   cli::Call& call_;
   facts::Source source_;
   base::Milliseconds timeout_;
+  int progress_fd_;  ///< -1 for none
   std::optional<plan_command::Preview> shown_;
   bool confirmed_ = false;
   Verdict verdict_ = Verdict::kUnchanged;
@@ -121,5 +126,10 @@ base::Result<void> object_to_outages(const prediction::Prediction& outcome,
 /// The same for the preview's own prediction.
 base::Result<void> object_to_outages(const plan_command::Preview& preview,
                                      const facts::Source& source, Review& review);
+
+/// Objects to deleting resources that run, if they would stop together with others. Their orders
+/// are deleted with them. `remedy` says what to do instead.
+void object_to_unordered_stops(const plan_command::Preview& preview, std::string_view remedy,
+                               Review& review);
 
 }  // namespace systole::crmd::apply_command

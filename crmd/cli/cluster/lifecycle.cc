@@ -37,7 +37,9 @@ base::Result<std::vector<std::string>> objections_to_stop(const nodes::RunningCl
     if (!*runs) continue;
     const auto seen = nodes::observe(*node);
     if (!seen) return seen.error();
-    return cluster.objections_to_stop(*seen, names);
+    apply_command::Review found{cluster.objections_to_stop(*seen, names)};
+    found.object(nodes::RunningCluster::objections_to_leave(*seen, names));
+    return found.objections;
   }
   return std::vector<std::string>();
 }
@@ -49,7 +51,7 @@ base::Result<int> start(const Invocation& invocation) {
   const auto chosen =
       cluster ? chosen_nodes(*cluster, invocation, invocation.call.has(kAll)) : cluster.error();
   if (!chosen) return chosen.error();
-  const auto started = nodes::start_nodes(*chosen, cluster->settings(), invocation.steps);
+  const auto started = cluster->start(*chosen, invocation.steps);
   const auto seen = started ? nodes::observe(*chosen->front()) : started.error();
   if (!seen) return seen.error();
   invocation.steps.say(seen->view.cluster.quorate
@@ -84,7 +86,7 @@ base::Result<int> restart(const Invocation& invocation) {
       cluster ? chosen_nodes(*cluster, invocation, invocation.words.empty()) : cluster.error();
   if (!chosen) return chosen.error();
   // An interrupted run may have left a node stopped.
-  auto started = nodes::start_nodes(*chosen, cluster->settings(), invocation.steps);
+  auto started = cluster->start(*chosen, invocation.steps);
   if (!started) return started.error();
   for (auto node = chosen->begin(); node != chosen->end(); ++node) {
     const auto seen = nodes::observe(**node);

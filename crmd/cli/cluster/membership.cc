@@ -13,6 +13,7 @@
 #include "crmd/cli/nodes/timeouts.h"
 #include "crmd/cli/plan/operations.h"
 #include "crmd/facts/fence_routes.h"
+#include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
 #include "lib/ocf/unit_name.h"
@@ -149,6 +150,9 @@ class Removal {
     auto others = seen ? cluster_.sessions(name_) : seen.error();
     if (!others) return others.error();
     others_ = *std::move(others);
+    auto differing = cluster_.objections_to_publish(revision_.conf, others_);
+    if (!differing) return differing.error();
+    objections_ = *std::move(differing);
     const auto node = std::ranges::find(seen->view.nodes, name_, &policy::view::Node::name);
     has_entry_ = node != seen->view.nodes.end();
     if (has_entry_ && node->kind != policy::NodeKind::kCluster) {
@@ -157,6 +161,10 @@ class Removal {
     if (has_entry_ && node->state == policy::view::NodeState::kUnclean) {
       return {Errc::kBusy, cat(name_, " has not been fenced yet. If it is off, run: stonith_admin ",
                                "--confirm ", name_)};
+    }
+    if (has_entry_ && !seen->is_online(name_) &&
+        (node->maintenance || seen->view.cluster.maintenance)) {
+      objections_.push_back(cat(name_, " is in maintenance, so its services may still run"));
     }
     if (cluster_.find(name_) != nullptr) {
       const auto session = cluster_.session(name_);
@@ -175,19 +183,35 @@ class Removal {
   /// The node gives up its services, and the delay is in place before the others are only two.
   apply_command::Change drain(const facts::Source& source) {
     const auto edit = [this](xml::Element configuration) -> Result<void> {
-      if (delay_) fence_command::prevent_race(configuration, revision_.settings, *delay_);
+      if (delay_) {
+        fence_command::prevent_race(configuration, revision_.settings, *delay_);
+        fence_command::lengthen_race_delay(configuration, revision_.settings, *delay_);
+      }
       return has_entry_ ? plan_command::put_in_standby(configuration, name_) : Result<void>();
     };
     const auto review = [this, &source](plan_command::Preview& preview,
                                         apply_command::Review& found) {
       found.has_work = has_entry_ || cluster_.find(name_) != nullptr;
-      if (found.has_work) preview.warnings.push_back(description());
+      preview.warnings.push_back(found.has_work ? description()
+                                                : cat("There is no node ", name_, "."));
+      found.object(objections_);
+      found.object(prediction::staying_on(preview.prediction.after, name_));
       if (loses_watchdog_) {
         found.objections.emplace_back("the watchdog cannot fence in a cluster of two nodes");
       }
       return apply_command::object_to_outages(preview, source, found);
     };
     return {.request = {.edit = edit}, .review = review, .must_settle = true};
+  }
+
+  /// The cluster would start elsewhere what has failed to stop, once it has forgotten the node.
+  Result<void> expect_drained() const {
+    const auto seen = nodes::observe(*others_.back());
+    if (!seen) return seen.error();
+    const std::vector<std::string> clauses = prediction::staying_on(seen->view, name_);
+    if (clauses.empty()) return {};
+    return {Errc::kUnsafe, cat(name_, " is in standby, but was not removed, because ",
+                               base::join(clauses, ", and "))};
   }
 
   Result<void> take_out() {
@@ -217,6 +241,7 @@ class Removal {
   Revision revision_;
   std::string name_;
   std::vector<Session*> others_;
+  std::vector<std::string> objections_;
   Session* target_ = nullptr;  ///< null if it is off
   bool has_entry_ = false;
   bool loses_watchdog_ = false;
@@ -263,8 +288,11 @@ Result<int> add(const Invocation& invocation) {
                                                 : Machine{each, session->get(), *state});
   }
   const auto installed = check_sbd_installed(*members->back(), **session);
-  const auto objections = installed ? check_machines(machines) : installed.error();
-  if (!objections) return objections.error();
+  auto objections = installed ? check_machines(machines) : installed.error();
+  const auto differing =
+      objections ? cluster->objections_to_publish(revision->conf, *members) : objections.error();
+  if (!differing) return differing.error();
+  objections->insert(objections->end(), differing->begin(), differing->end());
   if (!objections->empty() && !invocation.call.has(apply_command::kForce)) {
     return steps.refuse(*objections);
   }
@@ -301,7 +329,10 @@ Result<int> remove(const Invocation& invocation) {
   if (!drained) return drained.error();
   if (!*drained) return application->finish();
   if (!invocation.call.has(apply_command::kDryRun)) {
-    if (auto done = removal.take_out(); !done) return done.error();
+    Result<void> done;
+    if (!invocation.call.has(apply_command::kForce)) done = removal.expect_drained();
+    if (done) done = removal.take_out();
+    if (!done) return done.error();
   }
   return application->complete({.request = {.edit = [&](xml::Element configuration) {
                                   return forget_references(configuration, name);

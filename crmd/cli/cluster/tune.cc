@@ -25,6 +25,7 @@ class Tuning {
         steps_(steps),
         tolerance_(tolerance),
         timeouts_(nodes::derive_timeouts(tolerance, cluster.settings())),
+        old_token_(cluster.settings().token),
         conf_(cluster.conf()) {}
 
   /// Changes nothing.
@@ -37,9 +38,13 @@ class Tuning {
     if (!sbd) return sbd.error();
     wanted_ = *std::move(wanted);
     all_ = *std::move(all);
-    if (fence_command::has_race(wanted_) && wanted_.token > cluster_.settings().token) {
-      delay_ = fence_command::measure_race_delay(wanted_);
-    }
+    auto differing = cluster_.objections_to_publish(conf_, all_);
+    if (!differing) return differing.error();
+    objections_ = *std::move(differing);
+    // A new measurement would differ a little, and a second run must change nothing.
+    delay_ = fence_command::has_race(wanted_) && wanted_.token > old_token_
+                 ? fence_command::measure_race_delay(wanted_)
+                 : nodes::race_delay({}, std::max(wanted_.token, old_token_));
     const std::optional<facts::SbdSettings>& settings = *sbd;
     if (!settings) return {};
     if (!settings->devices.empty()) return check_disks(*settings);
@@ -51,19 +56,21 @@ class Tuning {
     auto lacking = nodes::nodes_lacking(all_, watchdog_setting());
     if (!lacking) return lacking.error();
     restarted_ = *std::move(lacking);
-    objections_ = cluster_.objections_to_restart(*seen, restarted_);
+    const std::vector<std::string> more = cluster_.objections_to_restart(*seen, restarted_);
+    objections_.insert(objections_.end(), more.begin(), more.end());
     return {};
   }
 
   apply_command::Change first_change() {
     const auto edit = [this](xml::Element configuration) -> base::Result<void> {
-      if (delay_) fence_command::lengthen_race_delay(configuration, wanted_, *delay_);
+      fence_command::lengthen_race_delay(configuration, wanted_, delay_);
       return raises_watchdog_ ? set_reset_time(configuration) : base::Result<void>();
     };
     const auto review = [this](plan_command::Preview& preview, apply_command::Review& found) {
       found.objections = objections_;
       found.interrupts = !restarted_.empty();
-      found.has_work = found.interrupts || conf_.text() != cluster_.conf().text();
+      found.has_work =
+          found.interrupts || !objections_.empty() || conf_.text() != cluster_.conf().text();
       if (found.has_work) describe(preview.warnings);
       return base::Result<void>();
     };
@@ -83,6 +90,14 @@ class Tuning {
     return done && !raises_watchdog_ ? roll_out() : done;
   }
 
+  apply_command::Change last_change() const {
+    return {.request = {.edit = [this](xml::Element configuration) {
+              fence_command::shorten_race_delay(configuration, wanted_, old_token_);
+              return set_reset_time(configuration);
+            }}};
+  }
+
+ private:
   base::Result<void> set_reset_time(xml::Element configuration) const {
     if (!fences_by_watchdog_) return {};
     plan_command::set_property(configuration, "stonith-watchdog-timeout",
@@ -90,7 +105,6 @@ class Tuning {
     return {};
   }
 
- private:
   nodes::Assignments watchdog_setting() const {
     return {{"SBD_WATCHDOG_TIMEOUT", base::cat(timeouts_.watchdog.count())}};
   }
@@ -137,12 +151,13 @@ class Tuning {
   nodes::Steps& steps_;
   base::Milliseconds tolerance_;
   nodes::Timeouts timeouts_;
+  base::Milliseconds old_token_;
   nodes::ConfSection conf_;
   corosync_conf::Settings wanted_;
   std::vector<nodes::Session*> all_;
   std::vector<nodes::Session*> restarted_;  ///< for a new watchdog timeout
   std::vector<std::string> objections_;
-  std::optional<base::Milliseconds> delay_;
+  base::Milliseconds delay_{};
   bool fences_by_watchdog_ = false;
   bool raises_watchdog_ = false;
 };
@@ -167,9 +182,7 @@ base::Result<int> tune(const Invocation& invocation) {
   if (!call.has(apply_command::kDryRun)) {
     if (auto changed = tuning.change_nodes(); !changed) return changed.error();
   }
-  return application->complete({.request = {.edit = [&](xml::Element configuration) {
-                                  return tuning.set_reset_time(configuration);
-                                }}});
+  return application->complete(tuning.last_change());
 }
 
 }  // namespace systole::crmd::cluster_command

@@ -87,6 +87,7 @@ Result<int> apply_edited(Application& application, const Export& before, const s
           "somebody changed the configuration while you were editing, and your text would take "
           "that back");
     }
+    apply_command::object_to_unordered_stops(preview, "first use systole stop", found);
     return apply_command::object_to_outages(preview, application.source(), found);
   };
   return application.complete(

@@ -25,6 +25,36 @@ bool remove_from_host_list(xml::Element device, const std::string& node) {
   return hosts.empty();
 }
 
+/// The parameters by which a device finds the machine that it switches.
+std::string wiring_of(xml::Element device) {
+  std::string text(device.attribute_or("type", ""));
+  for (const char* name : {"ip", "ipaddr", "ipport", "target", "plug", "port"}) {
+    text += base::cat(" ", plan_command::value_of(device, kInstance, name).value_or(""));
+  }
+  return text;
+}
+
+/// Such a device would report that it has fenced one node, after it has switched off another.
+base::Result<void> check_wiring(xml::Element configuration, xml::Element own,
+                                const DevicePlan& device, const ocf::Metadata& metadata) {
+  const auto has = [&](const char* name) { return device.parameters.contains(name); };
+  // The agents that take an address in the place of a plug are those for a single machine.
+  const bool is_single = metadata.parameter("port_as_ip") != nullptr && !has("port_as_ip");
+  if (!is_single && !has("plug") && !has("port")) return {};
+  if (device.targets.size() > 1) {
+    return {base::Errc::kUsage, base::cat("this device switches one machine; give each node its ",
+                                          "own, as NODE=", is_single ? "ADDRESS" : "PLUG")};
+  }
+  for (const xml::Element other : plan_command::elements_in(configuration)) {
+    if (other == own || !other.is("primitive") || wiring_of(other) != wiring_of(own)) continue;
+    const std::string_view hosts = plan_command::value_of(other, kInstance, kHostList).value_or("");
+    if (hosts.empty() || base::equal_ignoring_case(hosts, device.targets.front())) continue;
+    return {base::Errc::kUsage, base::cat(device.targets.front(), " and ", hosts,
+                                          " cannot have the same address and plug")};
+  }
+  return {};
+}
+
 }  // namespace
 
 base::Result<void> put_device(xml::Element configuration, const DevicePlan& device,
@@ -52,6 +82,16 @@ base::Result<void> put_device(xml::Element configuration, const DevicePlan& devi
   plan_command::set_value(primitive, kInstance, kHostList, base::join(device.targets, " "));
   if (const ocf::ActionMetadata* on = metadata.action("on"); on != nullptr && on->automatic) {
     plan_command::set_value(primitive, plan_command::kMeta, "provides", "unfencing");
+  }
+  return {};
+}
+
+base::Result<void> check_devices(xml::Element configuration, const std::vector<DevicePlan>& devices,
+                                 const ocf::Metadata& metadata) {
+  for (const DevicePlan& device : devices) {
+    const auto own = plan_command::find_resource(configuration, device.id);
+    auto sound = own ? check_wiring(configuration, *own, device, metadata) : own.error();
+    if (!sound) return sound;
   }
   return {};
 }

@@ -22,6 +22,10 @@ struct DevicePlan {
 base::Result<void> put_device(xml::Element configuration, const DevicePlan& device,
                               const ocf::Metadata& metadata);
 
+/// After put_device() for all of them: an error if one would switch the same machine for two nodes.
+base::Result<void> check_devices(xml::Element configuration, const std::vector<DevicePlan>& devices,
+                                 const ocf::Metadata& metadata);
+
 /// Turns fencing on if the configuration has turned it off.
 void enable_fencing(xml::Element configuration);
 

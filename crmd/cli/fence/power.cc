@@ -94,6 +94,9 @@ Result<base::Milliseconds> ask_status(nodes::Session& executor, const DevicePlan
   std::string said = ocf::printable_output(result->out, result->err);
   said = text::mask_text(said.substr(said.rfind('\n') + 1));
   if (asks && result->code == 2) said = "it reports that the node is off";
+  if (result->code != 2 && plan.parameters.contains("password")) {
+    said += "; check the address, the user and the password";
+  }
   return {Errc::kNoDevice,
           cat(executor.name(), " cannot use ", plan.agent, " for ", target, " (", said, ")")};
 }
@@ -207,6 +210,7 @@ Result<apply_command::Change> add_power_device(const Addition& addition, const s
     for (const DevicePlan& plan : plans) {
       if (auto put = put_device(configuration, plan, agent_data); !put) return put;
     }
+    if (auto sound = check_devices(configuration, plans, agent_data); !sound) return sound;
     enable_fencing(configuration);
     if (delay > base::Milliseconds()) set_race_delay(configuration, cluster, delay);
     prevent_race(configuration, cluster, is_measured ? needed : std::max(needed, kCautiousDelay));

@@ -85,6 +85,16 @@ void lengthen_race_delay(xml::Element configuration, const corosync_conf::Settin
   if (lead > base::Milliseconds() && lead < delay) write_delay(configuration, sides, delay);
 }
 
+void shorten_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
+                        base::Milliseconds before) {
+  const std::vector<Side> sides = sides_of(configuration, cluster);
+  if (sides.empty() || sides[0].device.delay_max() > base::Milliseconds()) return;
+  const base::Milliseconds lead = sides[0].delay.least - sides[1].delay.most;
+  const base::Milliseconds for_device = lead - nodes::race_delay({}, before);
+  if (before <= cluster.token || for_device < base::Milliseconds()) return;
+  write_delay(configuration, sides, for_device + nodes::race_delay({}, cluster.token));
+}
+
 void set_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
                     base::Milliseconds delay) {
   const std::vector<Side> sides = sides_of(configuration, cluster);

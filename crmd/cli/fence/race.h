@@ -22,6 +22,9 @@ void prevent_race(xml::Element configuration, const corosync_conf::Settings& clu
 /// Raises a fixed delay that is shorter.
 void lengthen_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
                          base::Milliseconds delay);
+/// Lowers a fixed delay by the part that the longer token timeout `before` has needed.
+void shorten_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
+                        base::Milliseconds before);
 /// Sets the delay in any case.
 void set_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
                     base::Milliseconds delay);

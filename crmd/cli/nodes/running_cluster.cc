@@ -226,9 +226,58 @@ std::vector<std::string> RunningCluster::objections_to_restart(
   return objections;
 }
 
+std::vector<std::string> RunningCluster::objections_to_leave(
+    const Observation& seen, const std::vector<std::string>& names) {
+  prediction::ClusterModel model(*seen.cib.snapshot);
+  for (const std::string& name : names) {
+    if (seen.is_online(name)) model.set_attribute(name, "standby", "on");
+  }
+  const prediction::Prediction outcome = prediction::predict(model.snapshot());
+  std::vector<std::string> objections;
+  for (const std::string& name : names) {
+    for (const std::string& clause : prediction::staying_on(outcome.after, name)) {
+      objections.push_back(clause + ", outside of the cluster");
+    }
+  }
+  return objections;
+}
+
+Result<std::vector<std::string>> RunningCluster::objections_to_publish(
+    const ConfSection& wanted, const std::vector<Session*>& nodes) const {
+  std::vector<std::string> objections;
+  for (Session* node : nodes) {
+    const auto present = node->read(kConfPath);
+    if (!present) return present.error();
+    if (*present == conf_.text() || *present == wanted.text()) continue;
+    objections.push_back(cat(node->name(), " has another corosync.conf, which would be replaced ",
+                             "(see systole sync --dry-run ", kConfPath, ")"));
+  }
+  return objections;
+}
+
+Session* RunningCluster::running_beside(const std::vector<Session*>& nodes) {
+  std::vector<corosync_conf::Node> others = settings_.nodes;
+  std::stable_partition(others.begin(), others.end(), is_this_machine);
+  for (const corosync_conf::Node& other : others) {
+    if (std::ranges::count(nodes, other.name, &Session::name) > 0) continue;
+    Session* member = session(other.name).value_or(nullptr);
+    if (member != nullptr && is_active(*member, "pacemaker").value_or(false)) return member;
+  }
+  return nullptr;
+}
+
+Result<void> RunningCluster::start(const std::vector<Session*>& nodes, Steps& steps) {
+  // A node that has just started is alone for a moment, and counts itself as online.
+  std::vector<Session*> all = nodes;
+  if (Session* member = running_beside(nodes)) all.insert(all.begin(), member);
+  if (auto started = start_nodes(all, settings_, steps); !started) return started;
+  std::swap(all.front(), all.back());
+  return retry(kJoinTimeout, [&] { return expect_online(all); });
+}
+
 Result<void> RunningCluster::restart(Session& node, Steps& steps) {
   if (auto stopped = stop_nodes({&node}, steps); !stopped) return stopped;
-  if (auto started = start_nodes({&node}, settings_, steps); !started) return started;
+  if (auto started = start({&node}, steps); !started) return started;
   const auto settled = node.run({{"crm_resource", "--wait"}, "", kServicesTimeout});
   return settled ? Result<void>() : settled.error();
 }

@@ -64,6 +64,15 @@ class RunningCluster {
   std::vector<std::string> objections_to_restart(const Observation& seen,
                                                  const std::vector<Session*>& nodes) const;
 
+  /// What would keep running on these nodes without the cluster, because it is not managed.
+  static std::vector<std::string> objections_to_leave(const Observation& seen,
+                                                      const std::vector<std::string>& names);
+  /// A clause for each of `nodes` whose corosync.conf is neither this machine's nor `wanted`.
+  base::Result<std::vector<std::string>> objections_to_publish(
+      const ConfSection& wanted, const std::vector<Session*>& nodes) const;
+
+  /// As start_nodes(), but it also waits until a node that was running sees them.
+  base::Result<void> start(const std::vector<Session*>& nodes, Steps& steps);
   /// Stops and starts a node, and waits until the cluster has settled.
   base::Result<void> restart(Session& node, Steps& steps);
 
@@ -73,6 +82,9 @@ class RunningCluster {
 
  private:
   explicit RunningCluster(const cli::Call& call) : connector_(call) {}
+
+  /// A node other than these on which the cluster runs; null if none can be reached.
+  Session* running_beside(const std::vector<Session*>& nodes);
 
   Connector connector_;
   ConfSection conf_;

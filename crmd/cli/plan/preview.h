@@ -24,6 +24,8 @@ struct Preview {
   Warnings warnings{};
   /// Why access control would refuse the change.
   std::optional<std::string> refusal{};
+  /// Why the command would refuse it without --force, as clauses.
+  std::vector<std::string> objections{};
   /// The command also works on the nodes, as the warnings say, and that may interrupt a service.
   bool has_work = false;
   bool interrupts_otherwise = false;

@@ -209,7 +209,9 @@ Json preview_json(const Preview& preview) {
           {"actions", std::move(actions)},
           {"down", json_array(unintended_outages(preview), outage_json)},
           {"placement", json_array(placements_of(prediction.after), placement_json)},
-          {"warnings", all_warnings(preview)}};
+          {"warnings", all_warnings(preview)},
+          {"objections", preview.objections},
+          {"refusal", cli::or_null(preview.refusal)}};
 }
 
 }  // namespace systole::crmd::plan_command

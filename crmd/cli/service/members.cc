@@ -16,6 +16,9 @@ using base::Errc;
 using base::Result;
 using plan_command::kInstance;
 
+constexpr std::string_view kClusterUnits =
+    "corosync corosync-qdevice pacemaker pacemaker_remote sbd sbd_remote";
+
 Result<Member> mount_member(const std::string& text) {
   const std::vector<std::string_view> parts = base::split(text, ",");
   if (parts.size() < 3 || !parts[1].starts_with('/')) {
@@ -76,6 +79,10 @@ Result<Member> unit_member(const std::string& text) {
     return {Errc::kUsage, cat("'", text, "' is not the name of a unit")};
   }
   if (unit.ends_with(ocf::kServiceSuffix)) unit.resize(unit.size() - ocf::kServiceSuffix.size());
+  if (std::ranges::count(base::split(kClusterUnits, " "), unit) > 0) {
+    return {Errc::kUsage,
+            cat(unit, " is a part of the cluster, and cannot be one of its services")};
+  }
   return Member{unit, {"systemd", "", unit}};
 }
 
@@ -88,6 +95,15 @@ std::string claim_of(const ocf::AgentName& agent, std::string_view address,
   if (agent.type == "ip" || agent.type.starts_with("IPaddr")) return cat("the address ", address);
   return base::to_lower(agent.type) == "filesystem" ? cat("the folder ", folder) : "";
 }
+
+bool is_as_planned(xml::Element primitive, const Member& member) {
+  return plan_command::agent_of(primitive) == member.agent &&
+         std::ranges::all_of(member.parameters, [&](const auto& parameter) {
+           return plan_command::value_of(primitive, kInstance, parameter.first) == parameter.second;
+         });
+}
+
+}  // namespace
 
 Result<void> check_unclaimed(xml::Element configuration, const Member& member) {
   plan_command::Parameters own = member.parameters;
@@ -102,15 +118,6 @@ Result<void> check_unclaimed(xml::Element configuration, const Member& member) {
   }
   return {};
 }
-
-bool is_as_planned(xml::Element primitive, const Member& member) {
-  return plan_command::agent_of(primitive) == member.agent &&
-         std::ranges::all_of(member.parameters, [&](const auto& parameter) {
-           return plan_command::value_of(primitive, kInstance, parameter.first) == parameter.second;
-         });
-}
-
-}  // namespace
 
 Result<std::vector<Member>> plan_members(const std::string& service,
                                          const ServiceOptions& options) {

@@ -35,4 +35,7 @@ base::Result<void> check_parameters(const Member& member);
 base::Result<void> put_service(xml::Element configuration, const std::string& service,
                                const std::vector<Member>& members);
 
+/// kExists if a resource already manages the member's unit, address or folder.
+base::Result<void> check_unclaimed(xml::Element configuration, const Member& member);
+
 }  // namespace systole::crmd::service_command

@@ -42,6 +42,7 @@ class NodeWork {
   NodeWork(const cli::Call& call, nodes::Steps& steps) : call_(call), steps_(steps) {}
 
   base::Result<void> review(const std::vector<Member>& members, Preview& preview, Review& found) {
+    is_new_ = !preview.changes.empty();
     auto cluster = nodes::RunningCluster::open(call_);
     if (!cluster) return cluster.error();
     nodes::RunningCluster& opened = cluster_.emplace(*std::move(cluster));
@@ -49,21 +50,41 @@ class NodeWork {
       const auto session = opened.session(node.name);
       const auto asked = session ? ask(**session, members, preview, found) : session.error();
       if (asked) continue;
+      if (asked.error().code == base::Errc::kExists) return asked;
       found.objections.push_back(base::cat("a node could not be checked: ", asked.error().message));
     }
+    found.has_work = !is_new_ && !units_.empty();
     return {};
   }
 
   base::Result<void> disable_units() {
     for (const auto& [node, unit] : units_) {
       steps_.change(base::cat("Disabling ", unit, " on ", node->name(), "."));
-      const auto done = node->run({{"systemctl", "disable", "--now", "--", unit}});
+      nodes::Job job{{"systemctl", "disable", "--", unit}};
+      if (is_new_) job.argv.insert(job.argv.begin() + 1, "--now");
+      const auto done = node->run(job);
       if (!done) return done.error();
     }
     return {};
   }
 
  private:
+  /// A unit can have several names, such as mysql and mariadb.
+  static base::Result<void> check_aliases(nodes::Session& node, const Member& member,
+                                          const Preview& preview) {
+    if (member.agent.standard != "systemd") return {};
+    const std::string unit = ocf::unit_name(member.agent.type);
+    const std::string names =
+        node.run({{"systemctl", "show", "--value", "--property=Names", "--", unit}}).value_or("");
+    for (const std::string_view name : base::split(names, " \n")) {
+      if (name == unit) continue;
+      const auto free =
+          check_unclaimed(preview.configuration.root(), {"", {"systemd", "", std::string(name)}});
+      if (!free) return {free.error().code, base::cat(free.error().message, ", which is ", unit)};
+    }
+    return {};
+  }
+
   base::Result<void> ask(nodes::Session& node, const std::vector<Member>& members, Preview& preview,
                          Review& found) {
     using State = nodes::AgentReport::State;
@@ -71,29 +92,34 @@ class NodeWork {
     for (const Member& member : members) {
       const auto report = node.check_agent({member.agent, member.id, member.parameters});
       if (!report) return report.error();
+      if (auto distinct = check_aliases(node, member, preview); !distinct) return distinct;
       // What lies on the file system cannot be validated before that is mounted.
-      if (report->state == State::kMissing ||
-          (report->state == State::kIncomplete && !follows_mount)) {
+      const bool is_sure = report->state == State::kIncomplete ||
+                           (report->state == State::kInvalid && member.agent.provider == "systole");
+      if (report->state == State::kMissing || (is_sure && !follows_mount)) {
         found.objections.push_back(
             base::cat(node.name(), " cannot run ", member.id, " (", report->reason, ")"));
       } else if (report->state == State::kInvalid && !follows_mount) {
-        // Some agents refuse parameters with which they run well.
+        // Some agents of others refuse parameters with which they run well.
         preview.warnings.push_back(
             base::cat(member.id, " does not validate on ", node.name(), ": ", report->reason, "."));
       }
       follows_mount = follows_mount || member.agent.type == "filesystem";
-      if (!report->is_enabled && !report->is_active) continue;
+      const bool stops = report->is_active && is_new_;
+      if (!report->is_enabled && !stops) continue;
       const std::string unit = ocf::unit_name(member.agent.type);
       units_.emplace_back(&node, unit);
-      found.interrupts = found.interrupts || report->is_active;
-      preview.warnings.push_back(base::cat(unit, report->is_active ? " is stopped and" : " is",
-                                           " disabled on ", node.name(), " first."));
+      found.interrupts = found.interrupts || stops;
+      preview.warnings.push_back(base::cat(unit, stops ? " is stopped and" : " is", " disabled on ",
+                                           node.name(), " first."));
     }
     return {};
   }
 
   const cli::Call& call_;
   nodes::Steps& steps_;
+  /// The units of a service that exists are the cluster's, and must not be stopped.
+  bool is_new_ = false;
   std::optional<nodes::RunningCluster> cluster_;
   std::vector<std::pair<nodes::Session*, std::string>> units_;
 };
@@ -123,8 +149,10 @@ base::Result<int> add_service(cli::Call& call, Application& application, const s
   NodeWork work(call, steps);
   const facts::Source& source = application.source();
   const auto review = [&](Preview& preview, Review& found) -> base::Result<void> {
-    // The units of a service that exists are the cluster's, and must not be stopped.
-    if (preview.changes.empty()) return {};
+    if (preview.changes.empty()) {
+      // An earlier run may have been forced while a node could not be reached.
+      return source.is_local() ? work.review(*members, preview, found) : base::Result<void>();
+    }
     if (preview.prediction.after.cluster.lacks_fence_device) {
       found.objections.emplace_back(
           "no service starts without a fence device; see systole fence --help");

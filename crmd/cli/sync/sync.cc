@@ -56,19 +56,29 @@ bool lies_in(std::string_view path, std::string_view folder) {
   return folder == "/" || path == folder || path.starts_with(cat(folder, "/"));
 }
 
-Result<std::string> absolute_path(const std::string& word, bool forced) {
+/// The path without links among its folders, and for a link also what that leads to.
+Result<std::vector<std::string>> real_paths(const std::string& word) {
   std::error_code error;
-  std::string path = std::filesystem::absolute(word, error).lexically_normal();
-  if (path.size() > 1 && path.ends_with('/')) path.pop_back();
-  if (word.empty() || error || base::printable(path) != path) {
-    return {Errc::kUsage, cat("'", word, "' cannot be copied; a path must be one line of text")};
+  std::filesystem::path path = std::filesystem::absolute(word, error).lexically_normal();
+  if (!path.has_filename()) path = path.parent_path();
+  if (!error) path = std::filesystem::weakly_canonical(path.parent_path(), error) / path.filename();
+  std::vector<std::string> paths = {path};
+  std::error_code dangling;
+  if (const auto target = std::filesystem::canonical(path, dangling); !dangling && target != path) {
+    paths.push_back(target);
   }
+  const auto is_line = [](const std::string& each) { return base::printable(each) == each; };
+  if (!word.empty() && !error && std::ranges::all_of(paths, is_line)) return paths;
+  return {Errc::kUsage, cat("'", word, "' cannot be copied; a path must be one line of text")};
+}
+
+Result<void> check_shareable(const std::string& path) {
   for (const std::string_view own : base::split(kOwnPaths, " ")) {
-    if (forced || (!lies_in(path, own) && !lies_in(own, path))) continue;
+    if (!lies_in(path, own) && !lies_in(own, path)) continue;
     return {Errc::kUnsafe,
             cat(own, " differs between machines; to copy ", path, " anyway, add --force")};
   }
-  return path;
+  return {};
 }
 
 /// Whether every user may read the file, so that its content may be shown.
@@ -88,7 +98,8 @@ class Synchronization {
 
   /// Shows how the node differs, and notes what has to be copied.
   Result<void> compare(Session& node, const std::string& path, const std::vector<FileInfo>& own) {
-    auto theirs = node.list(path, nodes::Depth::kTree);
+    const auto parents = compare_folder(node, std::filesystem::path(path).parent_path());
+    auto theirs = parents ? node.list(path, nodes::Depth::kTree) : parents.error();
     if (!theirs) return theirs.error();
     for (const FileInfo& file : own) {
       if (file.kind == Kind::kOther) continue;
@@ -130,6 +141,29 @@ class Synchronization {
   }
 
  private:
+  /// A file may be protected only by a folder above it, so the node must have that folder too.
+  Result<void> compare_folder(Session& node, const std::filesystem::path& path) {
+    const auto is_noted = [&](const Copy& each) {
+      return each.node == &node && each.file.path == path.native();
+    };
+    if (!path.has_relative_path() || std::ranges::any_of(copies_, is_noted)) return {};
+    const auto above = compare_folder(node, path.parent_path());
+    const auto own = above ? nodes::list_files(path, nodes::Depth::kItself) : above.error();
+    const auto theirs = own ? node.list(path, nodes::Depth::kItself) : own.error();
+    if (!theirs) return theirs.error();
+    if (own->empty()) return {};
+    const FileInfo& folder = own->front();
+    const bool is_more_open = !theirs->empty() && theirs->front().kind == Kind::kFolder &&
+                              (theirs->front().mode & ~folder.mode & (S_IXGRP | S_IXOTH)) != 0;
+    if (!theirs->empty() && !is_more_open) return {};
+    steps_.say(cat(node.name(), ": ", folder.path,
+                   is_more_open ? " differs in " + nodes::difference_of(folder, theirs->front())
+                                : " is missing",
+                   "."));
+    copies_.push_back({&node, folder});
+    return {};
+  }
+
   void show_changed_lines(Session& node, const std::string& path) {
     const auto theirs = node.read(path);
     if (!theirs || !call_.wants_text()) return;
@@ -156,9 +190,13 @@ class Synchronization {
 Result<nodes::WatchedPaths> named_paths(const cli::Call& call) {
   nodes::WatchedPaths paths;
   for (const std::string& word : call.arguments()) {
-    auto path = absolute_path(word, call.has(apply_command::kForce) || call.has(kForget));
-    if (!path) return path.error();
-    paths.insert(*std::move(path));
+    const auto real = real_paths(word);
+    if (!real) return real.error();
+    paths.insert(real->begin(), real->end());
+  }
+  if (call.has(apply_command::kForce) || call.has(kForget)) return paths;
+  for (const std::string& path : paths) {
+    if (auto shareable = check_shareable(path); !shareable) return shareable.error();
   }
   return paths;
 }
@@ -171,7 +209,9 @@ Result<void> compare_all(Synchronization& work, const std::vector<Session*>& all
     };
     const auto own = nodes::list_files(path, nodes::Depth::kTree);
     if (!own) return own.error();
-    if (own->empty()) return {Errc::kNoSuchFile, cat(path, " does not exist on this node")};
+    if (own->empty())
+      return {Errc::kNoSuchFile,
+              cat(path, " does not exist on this node; if it is watched, see --forget")};
     if (std::ranges::any_of(paths, contains)) continue;
     for (Session* node : all) {
       if (auto done = node == all.back() ? Result<void>() : work.compare(*node, path, *own); !done)

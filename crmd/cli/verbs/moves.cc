@@ -204,6 +204,9 @@ Result<int> run_restart(cli::Call& call) {
   const std::string& id = subject->is_multiple ? subject->top : subject->id;
   std::vector<TemporaryLocation> steps = {{.is_ban = true}};
   if (!subject->is_multiple) steps.push_back({.node = subject->nodes.front()});
+  if (const auto promoted = nodes_of(*view, subject->top, true); promoted.size() == 1) {
+    steps.push_back({.node = promoted.front(), .promoted_role = true});
+  }
   const auto review = [&](Preview& preview, Review& found) -> Result<void> {
     preview.is_temporary = true;
     preview.warnings.emplace_back("The constraint is then removed, and everything starts again.");

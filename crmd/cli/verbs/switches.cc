@@ -5,6 +5,7 @@
 #include "crmd/cli/apply/application.h"
 #include "crmd/cli/plan/editing.h"
 #include "crmd/cli/plan/operations.h"
+#include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::verbs {
@@ -83,13 +84,7 @@ void object_if_running(const Preview& preview, const std::string& id, Review& re
 }
 
 void object_if_busy(const Preview& preview, const std::string& node, Review& review) {
-  for (const policy::view::Resource& resource : preview.prediction.after.resources) {
-    const auto is_node = [&](const std::string& name) {
-      return base::equal_ignoring_case(name, node);
-    };
-    if (!resource.agent || std::ranges::none_of(resource.nodes, is_node)) continue;
-    review.objections.push_back(cat(resource.id, " would stay on ", node));
-  }
+  review.object(prediction::staying_on(preview.prediction.after, node));
 }
 
 Result<void> clear_node_value(xml::Element configuration, const std::string& node,

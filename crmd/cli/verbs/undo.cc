@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "crmd/cli/apply/application.h"
 #include "lib/base/strings.h"
 
@@ -37,6 +39,18 @@ Result<std::string> last_change(const cli::Call& call, const facts::Source& sour
   return {Errc::kNotFound, "the history has no change to undo"};
 }
 
+/// Whether the change was a step of a command that also changes files on the nodes.
+bool belongs_to_nodes(const facts::Source& source, const std::string& version) {
+  const auto opened = source.open_history();
+  const auto events =
+      opened ? (*opened)->events({.subset = history::Subset::kConfiguration}) : opened.error();
+  return events && std::ranges::any_of(*events, [&](const history::Event& event) {
+           const auto* change = event.as<history::ConfigurationChange>();
+           return change != nullptr && change->client == "systole cluster" &&
+                  (change->version == version || change->version.starts_with(version + "."));
+         });
+}
+
 Result<int> run_undo(cli::Call& call) {
   auto application = apply_command::Application::open(call);
   if (!application) return application.error();
@@ -52,6 +66,12 @@ Result<int> run_undo(cli::Call& call) {
         version->empty() ? "The last change was an undo. To go further back, give a version from "
                            "'systole history changes'."
                          : cat("This takes back the change ", *version, "."));
+    if (!version->empty() && belongs_to_nodes(source, *version)) {
+      found.objections.emplace_back(
+          "that change belongs to a change of corosync.conf or sbd, which would stay; use systole "
+          "cluster tune or add instead");
+    }
+    apply_command::object_to_unordered_stops(preview, "use systole service remove", found);
     return apply_command::object_to_outages(preview, source, found);
   };
   return application->complete({.request = {.revert = *version}, .review = review});
