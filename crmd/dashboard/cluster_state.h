@@ -19,6 +19,7 @@ struct ClusterState {
   model::Snapshot snapshot;
   std::string status_json{};  ///< as `systole status --output-as=json` prints it
   bool is_partial = false;    ///< access control hides a part of the CIB
+  bool is_quorate = false;
   /// When a rule or a failure timeout can change the state, in seconds since the epoch.
   std::optional<std::int64_t> recheck_by{};
 };
@@ -32,5 +33,8 @@ using ViewObserver =
 
 SharedState evaluate(xml::Element cib, const facts::Source& source, const ViewObserver& observer,
                      const facts::FailedFencings& failed_fencings = {});
+
+/// The state that `systole status --at TIME` shows. It blocks while the recorder answers.
+SharedState evaluate_past(const std::string& time);
 
 }  // namespace systole::crmd::dashboard

@@ -29,15 +29,6 @@ base::Error errno_error(const std::string& what) {
   return {base::Errc::kIo, base::cat(what, ": ", std::strerror(errno))};
 }
 
-base::Result<std::string> random_token() {
-  std::array<unsigned char, 20> bytes{};
-  if (getentropy(bytes.data(), bytes.size()) != 0) return errno_error("cannot generate a token");
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string token;
-  for (const unsigned char byte : bytes) token += {kDigits[byte / 16], kDigits[byte % 16]};
-  return token;
-}
-
 base::Result<std::string> create_token_file(const std::string& file) {
   auto token = random_token();
   if (!token) return token;
@@ -48,6 +39,21 @@ base::Result<std::string> create_token_file(const std::string& file) {
 
 }  // namespace
 
+base::Result<std::string> random_token() {
+  std::array<unsigned char, 20> bytes{};
+  if (getentropy(bytes.data(), bytes.size()) != 0) return errno_error("cannot generate a token");
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string token;
+  for (const unsigned char byte : bytes) token += {kDigits[byte / 16], kDigits[byte % 16]};
+  return token;
+}
+
+bool is_token(std::string_view text) {
+  const auto allowed = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_'; };
+  return text.size() >= kShortestToken && text.size() <= kLongestToken &&
+         std::ranges::all_of(text, allowed);
+}
+
 base::Result<std::string> load_token(const std::optional<std::string>& file) {
   if (!file) return random_token();
   const process::UniqueFd fd(open(file->c_str(), O_RDONLY | O_CLOEXEC));
@@ -56,10 +62,7 @@ base::Result<std::string> load_token(const std::optional<std::string>& file) {
   const ssize_t size = fd ? read(fd.get(), buffer.data(), buffer.size()) : -1;
   if (size < 0) return errno_error("cannot read the token file " + *file);
   const std::string token(base::trim({buffer.data(), static_cast<std::size_t>(size)}));
-  // The token goes into a URL and a cookie without escaping.
-  const auto allowed = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_'; };
-  if (token.size() < kShortestToken || token.size() > kLongestToken ||
-      !std::ranges::all_of(token, allowed)) {
+  if (!is_token(token)) {
     return {base::Errc::kInvalidArgument,
             base::cat("the token in ", *file, " must have 16 to 256 letters, digits, '-' or '_'; ",
                       "delete the file to get a new token")};
@@ -72,11 +75,10 @@ bool token_matches(std::string_view token, std::string_view offered) {
          gnutls_memcmp(token.data(), offered.data(), token.size()) == 0;
 }
 
-base::Result<void> drop_privileges(const std::optional<std::string>& user) {
-  prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+base::Result<Account> choose_account(const std::optional<std::string>& user) {
   if (geteuid() != 0) {
     if (user) return {base::Errc::kUsage, "only root can use --user"};
-    return {};
+    return Account{ipc::user_name(geteuid()), geteuid(), getegid()};
   }
   const std::optional<gid_t> haclient = ipc::daemon_gid();
   std::string name = user.value_or("systole-dashboard");
@@ -91,8 +93,15 @@ base::Result<void> drop_privileges(const std::optional<std::string>& user) {
     return {base::Errc::kUsage, base::cat("there is no unprivileged user '", name, "'")};
   }
   // Corosync looks only at the primary group.
-  const gid_t gid = haclient.value_or(account->pw_gid);
-  const uid_t uid = account->pw_uid;
+  return Account{name, account->pw_uid, haclient.value_or(account->pw_gid)};
+}
+
+base::Result<void> drop_privileges(const Account& account) {
+  prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  // Passwords pass through this process, so no other one of the account may read its memory.
+  prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
+  if (geteuid() != 0) return {};
+  const auto& [name, uid, gid] = account;
   if (setgroups(1, &gid) != 0 || setresgid(gid, gid, gid) != 0 || setresuid(uid, uid, uid) != 0) {
     return errno_error("cannot become user " + name);
   }

@@ -13,4 +13,10 @@ Response error_response(unsigned status, const std::string& message) {
   return {.status = status, .body = error_json(message) + "\n"};
 }
 
+Response wrong_method(const std::string& allowed) {
+  Response response = error_response(405, "this path takes only " + allowed);
+  response.headers.emplace_back("Allow", allowed);
+  return response;
+}
+
 }  // namespace systole::crmd::dashboard

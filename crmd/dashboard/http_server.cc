@@ -6,12 +6,15 @@
 #include <cstring>
 #include <string_view>
 
+#include "lib/base/strings.h"
+
 namespace systole::crmd::dashboard {
 namespace {
 
 constexpr std::intptr_t kMaxConnections = 128;
 constexpr std::intptr_t kMaxConnectionsPerAddress = 64;
 constexpr std::intptr_t kConnectionMemory = 32768;  ///< bounds the request line and the headers
+constexpr std::size_t kLargestBody = 16384;
 constexpr std::intptr_t kIdleSeconds = 30;
 constexpr std::chrono::seconds kRequestLimit{10};
 constexpr std::chrono::seconds kResponseLimit{60};
@@ -87,17 +90,32 @@ std::map<std::string, std::string> values_of(MHD_Connection* connection, MHD_Val
   return values;
 }
 
-std::optional<Response> refusal(MHD_Connection* connection, std::string_view method) {
-  if (method != "GET" && method != "HEAD") {
-    Response response = error_response(405, "the dashboard is read-only; use GET");
-    response.headers.emplace_back("Allow", "GET, HEAD");
-    return response;
-  }
-  const std::string length = header_of(connection, "Content-Length");
-  if ((!length.empty() && length != "0") || !header_of(connection, "Transfer-Encoding").empty()) {
-    return error_response(413, "a request must not have a body");
+std::optional<Response> refusal(MHD_Connection* connection, std::string_view method,
+                                std::string_view path) {
+  const bool has_body = method == "POST" && path.starts_with(kActionsPath);
+  if (method != "GET" && method != "HEAD" && !has_body) return wrong_method("GET, HEAD");
+  // The library has refused a length that is not a number.
+  const auto length = base::parse_integer<std::uint64_t>(header_of(connection, "Content-Length"));
+  if (length.value_or(0) > (has_body ? kLargestBody : 0) ||
+      !header_of(connection, "Transfer-Encoding").empty()) {
+    return error_response(413, has_body ? "a body needs a Content-Length of at most 16 KiB"
+                                        : "a request must not have a body");
   }
   return std::nullopt;
+}
+
+Request request_of(MHD_Connection* connection, std::string_view method, const char* path) {
+  return {.path = path,
+          .query = values_of(connection, MHD_GET_ARGUMENT_KIND),
+          .cookies = values_of(connection, MHD_COOKIE_KIND),
+          .authorization = header_of(connection, "Authorization"),
+          .accept = header_of(connection, "Accept"),
+          .is_post = method == "POST",
+          .content_type = header_of(connection, "Content-Type"),
+          .login = header_of(connection, "Systole-Login"),
+          .host = header_of(connection, "Host"),
+          .origin = header_of(connection, "Origin"),
+          .fetch_site = header_of(connection, "Sec-Fetch-Site")};
 }
 
 int socket_of(MHD_Connection* connection) {
@@ -108,26 +126,31 @@ int socket_of(MHD_Connection* connection) {
 
 struct HttpServer::Callbacks {
   static MHD_Result request(void* context, MHD_Connection* connection, const char* path,
-                            const char* method, const char* /*version*/, const char* /*upload*/,
-                            std::size_t* /*upload_size*/, void** state) {
+                            const char* method, const char* /*version*/, const char* upload,
+                            std::size_t* upload_size, void** state) {
     auto& server = *static_cast<HttpServer*>(context);
-    if (auto refused = refusal(connection, method)) {
-      return queue_response(connection, *std::move(refused));
+    if (*state == nullptr) {
+      if (auto refused = refusal(connection, method, path)) {
+        return queue_response(connection, *std::move(refused));
+      }
+      // A response to the first call would make the library close the connection afterwards.
+      *state = new Request(request_of(connection, method, path));
+      return MHD_YES;
     }
-    // A response to the first call would make the library close the connection afterwards.
-    if (std::exchange(*state, context) == nullptr) return MHD_YES;
+    auto& request = *static_cast<Request*>(*state);
+    if (*upload_size > 0) {
+      request.body.append(upload, std::exchange(*upload_size, 0));
+      return request.body.size() <= kLargestBody ? MHD_YES : MHD_NO;
+    }
     server.deadlines_.set(socket_of(connection), kResponseLimit);
-    Response response = server.handler_({.path = path,
-                                         .query = values_of(connection, MHD_GET_ARGUMENT_KIND),
-                                         .cookies = values_of(connection, MHD_COOKIE_KIND),
-                                         .authorization = header_of(connection, "Authorization"),
-                                         .accept = header_of(connection, "Accept")});
+    Response response = server.handler_(request);
     if (response.stream) server.deadlines_.clear(socket_of(connection));
     return queue_response(connection, std::move(response));
   }
 
-  static void completed(void* context, MHD_Connection* connection, void** /*state*/,
+  static void completed(void* context, MHD_Connection* connection, void** state,
                         MHD_RequestTerminationCode /*code*/) {
+    delete static_cast<Request*>(std::exchange(*state, nullptr));
     static_cast<HttpServer*>(context)->deadlines_.set(socket_of(connection), kRequestLimit);
   }
 

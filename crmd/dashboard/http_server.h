@@ -17,7 +17,7 @@ struct TlsIdentity {
   std::string key;
 };
 
-/// A read-only HTTP server with a thread for each of a bounded number of connections.
+/// An HTTP server with a thread for each of a bounded number of connections.
 class HttpServer {
  public:
   /// Called from several threads at once.

@@ -1,18 +1,12 @@
 #include <csignal>
 #include <filesystem>
 
-#include "crmd/dashboard/cluster_feed.h"
+#include "crmd/dashboard/actions/action.h"
 #include "crmd/dashboard/credentials.h"
-#include "crmd/dashboard/http_server.h"
-#include "crmd/dashboard/listener.h"
-#include "crmd/dashboard/metrics/metrics.h"
-#include "crmd/dashboard/router.h"
-#include "crmd/dashboard/what_if_worker.h"
-#include "crmd/facts/source.h"
+#include "crmd/dashboard/serve.h"
 #include "lib/base/strings.h"
-#include "lib/cli/command.h"
 #include "lib/client/file_input.h"
-#include "lib/history/subscription.h"
+#include "lib/process/file.h"
 
 namespace systole::crmd::dashboard {
 namespace {
@@ -34,29 +28,28 @@ constexpr cli::CommandOption kPublicMetrics{"public-metrics", 0, "",
                                             "Serve /metrics without a token"};
 constexpr cli::CommandOption kUser{
     "user", 0, "NAME", "When started by root, run as this user (default systole-dashboard)"};
+constexpr cli::CommandOption kAllowActions{
+    "allow-actions", 0, "", "Let members of haclient log in, and move, stop\nand start services"};
+constexpr cli::CommandOption kLoginTime{"login-time", 0, "DURATION",
+                                        "How long a login lasts (default 30min)"};
+constexpr cli::CommandOption kFleet{"fleet", 0, "FILE",
+                                    "Show the clusters whose dashboards FILE lists"};
 constexpr auto kFile = facts::kFile.with_help("Show a saved CIB instead of the running cluster");
 
 constexpr std::string_view kHelp =
-    "Prints the URL to open, and serves until it is interrupted. The dashboard changes nothing.\n"
+    "Prints the URL to open, and serves until it is interrupted. Without --allow-actions, the\n"
+    "dashboard changes nothing.\n"
     "\n"
     "Examples:\n"
     "  Serve on this node's loopback address:\n"
     "    systole dashboard\n"
     "  Serve on all addresses:\n"
     "    systole dashboard --listen 0.0.0.0:9664 --tls-cert cert.pem --tls-key key.pem\n"
+    "  Show many clusters; each line of the file is NAME URL token=TOKEN [certificate=FILE]:\n"
+    "    systole dashboard --fleet /etc/systole-fleet\n"
     "\n"
     "Exit status: 0 after SIGINT or SIGTERM, 64 for incorrect usage, and another code if the\n"
     "server cannot start.";
-
-/// Everything that may need root to be opened.
-struct Inputs {
-  Listener listener;
-  facts::Source source{};
-  Access access{};
-  Assets assets{};
-  std::optional<TlsIdentity> tls{};
-  std::optional<xml::Document> saved_cib{};
-};
 
 /// /usr/share/systole for /usr/lib/pacemaker/systole-dashboard, wherever /usr is.
 std::filesystem::path share_directory() {
@@ -92,6 +85,43 @@ base::Result<void> read_files(const cli::Call& call, Inputs& inputs) {
   return {};
 }
 
+base::Result<std::vector<Member>> read_fleet(const std::string& path, bool allows_plain_http) {
+  const auto text = process::read_file(path);
+  if (!text) return text.error();
+  const auto read = [&](const std::string& name) {
+    return process::read_file(std::filesystem::path(path).parent_path() / name);
+  };
+  auto members = parse_fleet(*text, {read, allows_plain_http});
+  if (members) return members;
+  return {members.error().code, cat(path, ": ", members.error().message)};
+}
+
+base::Result<void> open_mode(const cli::Call& call, const Account& account, Inputs& inputs) {
+  const auto login_time =
+      call.duration(kLoginTime, std::chrono::minutes(30), std::chrono::seconds(1), kLongestLogin);
+  if (!login_time) return login_time.error();
+  inputs.login_time = std::chrono::ceil<std::chrono::seconds>(*login_time);
+  if (const auto path = call.value(kFleet)) {
+    if (call.has(kAllowActions) || call.has(kFile) || call.has(kPublicMetrics)) {
+      return {base::Errc::kUsage,
+              "--fleet cannot be combined with --allow-actions, --public-metrics or --xml-file"};
+    }
+    auto members = read_fleet(*path, call.has(kPlainHttp));
+    if (!members) return members.error();
+    inputs.fleet = *std::move(members);
+  }
+  if (!call.has(kAllowActions)) return {};
+  if (call.has(kFile)) return {base::Errc::kUsage, "--allow-actions needs a running cluster"};
+  if (!inputs.listener.loopback && !call.has(kKey)) {
+    return {base::Errc::kUsage,
+            "--allow-actions needs TLS or a loopback address, because people send their passwords"};
+  }
+  auto broker = BrokerLink::open(account.name);
+  if (!broker) return broker.error();
+  inputs.broker = *std::move(broker);
+  return {};
+}
+
 base::Result<Inputs> open_inputs(const cli::Call& call) {
   if (call.has(kCertificate) != call.has(kKey)) {
     return {base::Errc::kUsage, "--tls-cert and --tls-key must be given together"};
@@ -115,58 +145,14 @@ base::Result<Inputs> open_inputs(const cli::Call& call) {
   return inputs;
 }
 
-base::Result<void> serve(Inputs inputs, cli::Call& call) {
-  daemon::EventLoop loop;
-  const auto on_term = loop.on_signal(SIGTERM, [&] { loop.stop(); });
-  if (!on_term) return on_term.error();
-  const auto on_interrupt = loop.on_signal(SIGINT, [&] { loop.stop(); });
-  if (!on_interrupt) return on_interrupt.error();
-
-  EventHub hub;
-  Metrics metrics;
-  WhatIfWorker what_if({.source = inputs.source, .changed = [&] { hub.what_if_changed(); }});
-  const ViewObserver observer = [&](xml::Element cib, const policy::Plan& plan,
-                                    const policy::view::View& view) {
-    metrics.update(cib, plan, view);
-    what_if.observe(cib, *plan.status->snapshot);
-  };
-  std::optional<ClusterFeed> feed;
-  if (inputs.saved_cib) {
-    SharedState state = evaluate(inputs.saved_cib->root(), inputs.source, observer);
-    if (!state) return state.error();
-    what_if.update(state);
-    hub.publish(std::move(state));
-  } else {
-    feed.emplace(loop, observer, [&](SharedState state) {
-      if (!state) metrics.unavailable();
-      what_if.update(state);
-      hub.publish(std::move(state));
-    });
-  }
-  const history::Subscription subscription(loop, [&] { hub.history_changed(); });
-
-  const auto scrape = [&] {
-    return Response{.content_type = std::string(Metrics::kContentType),
-                    .body = metrics.render() + what_if.metrics()};
-  };
-  Router router(inputs.access, std::move(inputs.assets), hub, scrape,
-                [&] { return what_if.answer(); });
-  HttpServer server([&](const Request& request) { return router.answer(request); });
-  if (auto started = server.start(std::move(inputs.listener.socket), inputs.tls); !started) {
-    return started;
-  }
-  call.print(cat(inputs.tls ? "https://" : "http://", inputs.listener.host, ":",
-                 inputs.listener.port, "/?token=", inputs.access.token, "\n"));
-  loop.run();
-  hub.close();
-  return {};
-}
-
 base::Result<int> run(cli::Call& call) {
   std::signal(SIGPIPE, SIG_IGN);
   auto inputs = open_inputs(call);
   if (!inputs) return inputs.error();
-  if (auto dropped = drop_privileges(call.value(kUser)); !dropped) return dropped.error();
+  const auto account = choose_account(call.value(kUser));
+  if (!account) return account.error();
+  if (auto opened = open_mode(call, *account, *inputs); !opened) return opened.error();
+  if (auto dropped = drop_privileges(*account); !dropped) return dropped.error();
   if (auto ended = serve(*std::move(inputs), call); !ended) return ended.error();
   return 0;
 }
@@ -175,7 +161,7 @@ cli::Command command() {
   return {.name = "dashboard",
           .summary = "serve a status page, a JSON API and Prometheus metrics",
           .options = {kListen, kTokenFile, kCertificate, kKey, kPlainHttp, kPublicMetrics, kUser,
-                      kFile},
+                      kAllowActions, kLoginTime, kFleet, kFile},
           .help = kHelp,
           .formats = {},
           .run = run};

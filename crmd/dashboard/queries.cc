@@ -63,11 +63,6 @@ base::Result<history::Query> read_history_query(const Request& request, history:
   return query;
 }
 
-Response history_failure(const base::Error& error) {
-  if (error.code == Errc::kNotFound) return error_response(404, error.message);
-  return error_response(error.code == Errc::kPermission ? 403 : 503, error.message);
-}
-
 /// The document of `systole explain --output-as=json`.
 std::string explanation_json(const policy::ExplainView& view, const std::string& command) {
   cli::Element root("pacemaker-result");
@@ -78,6 +73,12 @@ std::string explanation_json(const policy::ExplainView& view, const std::string&
 }
 
 }  // namespace
+
+Response history_failure(const base::Error& error) {
+  if (error.code == Errc::kUsage) return error_response(400, error.message);
+  if (error.code == Errc::kNotFound) return error_response(404, error.message);
+  return error_response(error.code == Errc::kPermission ? 403 : 503, error.message);
+}
 
 Response answer_history(const Request& request) {
   const history::Time now = history::current_time();
@@ -95,7 +96,8 @@ Response answer_explain(const Request& request, const std::string& resource,
   std::string node_name;
   for (const auto& [name, value] : request.query) {
     if (name != "node") {
-      return error_response(400, cat("invalid parameter '", name, "': the only one is node"));
+      return error_response(400,
+                            cat("invalid parameter '", name, "': the parameters are node and at"));
     }
     node_name = value;
   }

@@ -8,6 +8,9 @@
 /// The requests that compute their answer. doc/api/http.md describes the parameters.
 namespace systole::crmd::dashboard {
 
+/// The answer for an error of the history.
+Response history_failure(const base::Error& error);
+
 /// /api/v1/history. It blocks while the recorder answers.
 Response answer_history(const Request& request);
 

@@ -5,14 +5,12 @@
 #include <string_view>
 
 #include "crmd/dashboard/credentials.h"
-#include "crmd/dashboard/queries.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::dashboard {
 namespace {
 
 constexpr std::string_view kBearer = "Bearer ";
-constexpr std::string_view kExplainPath = "/api/v1/explain/";
 
 /// It has no style sheet, because every other file needs the token.
 Response token_form(bool was_wrong) {
@@ -52,7 +50,7 @@ Response unauthorized(const Request& request) {
 
 }  // namespace
 
-Response Router::answer(const Request& request) {
+Response Router::answer(const Request& request) const {
   if (const auto token = request.query.find("token");
       request.path == "/" && token != request.query.end()) {
     return token_matches(access_.token, base::trim(token->second)) ? log_in()
@@ -74,7 +72,7 @@ bool Router::is_authorized(const Request& request) const {
 
 /// The redirection takes the token out of the address bar. Neither it nor the cookie names a path,
 /// so both work below the prefix of a proxy. With SameSite=Strict, a browser that came from another
-/// site would withhold the cookie after the redirection; Lax is safe while the server only reads.
+/// site would withhold the cookie after the redirection; Lax is safe, as the token only reads.
 Response Router::log_in() const {
   const std::string cookie = base::cat(access_.cookie_name, "=", access_.token,
                                        "; HttpOnly; SameSite=Lax", access_.tls ? "; Secure" : "");
@@ -83,26 +81,10 @@ Response Router::log_in() const {
           .headers = {{"Set-Cookie", cookie}, {"Location", "./"}}};
 }
 
-Response Router::route(const Request& request) {
-  const std::string& path = request.path;
-  if (path == "/metrics") return scrape_();
-  if (path == "/api/v1/what-if") return what_if_();
-  if (path == "/api/v1/history") return answer_history(request);
-  if (path == "/api/v1/silence") return answer_silence();
-  if (path == "/api/v1/events") {
-    return {.content_type = "text/event-stream",
-            .headers = {{"X-Accel-Buffering", "no"}},
-            .stream = hub_.subscribe(request.query.contains("what-if"))};
-  }
-  if (path == "/api/v1/status" || path.starts_with(kExplainPath)) {
-    const SharedState state = hub_.current();
-    if (!state) return error_response(503, state.error().message);
-    if (!path.starts_with(kExplainPath)) return {.body = (*state)->status_json};
-    const std::lock_guard lock(planning_);
-    return answer_explain(request, path.substr(kExplainPath.size()), **state);
-  }
-  if (const auto asset = assets_.find(path); asset != assets_.end()) return asset->second;
-  return error_response(404, base::cat("there is nothing at ", path));
+Response Router::route(const Request& request) const {
+  if (auto response = api_(request)) return *std::move(response);
+  if (const auto asset = assets_.find(request.path); asset != assets_.end()) return asset->second;
+  return error_response(404, base::cat("there is nothing at ", request.path));
 }
 
 }  // namespace systole::crmd::dashboard

@@ -1,11 +1,10 @@
 #pragma once
 
 #include <functional>
-#include <mutex>
+#include <optional>
 #include <string>
 
 #include "crmd/dashboard/assets.h"
-#include "crmd/dashboard/event_hub.h"
 #include "crmd/dashboard/http.h"
 
 namespace systole::crmd::dashboard {
@@ -20,29 +19,22 @@ struct Access {
 /// Checks the token of a request, and answers it. Thread-safe.
 class Router {
  public:
-  using Scraper = std::function<Response()>;
+  /// Returns nothing for a path that it does not have.
+  using Api = std::function<std::optional<Response>(const Request&)>;
 
-  Router(Access access, Assets assets, EventHub& hub, Scraper scrape, Scraper what_if)
-      : access_(std::move(access)),
-        assets_(std::move(assets)),
-        hub_(hub),
-        scrape_(std::move(scrape)),
-        what_if_(std::move(what_if)) {}
+  Router(Access access, Assets assets, Api api)
+      : access_(std::move(access)), assets_(std::move(assets)), api_(std::move(api)) {}
 
-  Response answer(const Request& request);
+  Response answer(const Request& request) const;
 
  private:
   bool is_authorized(const Request& request) const;
   Response log_in() const;
-  Response route(const Request& request);
+  Response route(const Request& request) const;
 
   Access access_;
   Assets assets_;
-  EventHub& hub_;
-  Scraper scrape_;
-  Scraper what_if_;
-  /// Clients get one core and the memory of one plan, however many of them ask.
-  std::mutex planning_;
+  Api api_;
 };
 
 }  // namespace systole::crmd::dashboard

@@ -59,18 +59,7 @@ Result<Source> choose_past(const cli::Call& call, const std::string& at, Source 
   if (call.has(kLive) || call.has(kFile) || call.has(kPipe) || call.has(kDate)) {
     return {Errc::kUsage, "--at cannot be combined with -L, -x, -p or -t"};
   }
-  const history::Time now = history::current_time();
-  const auto time = text::parse_time(at, now);
-  if (!time) return {Errc::kUsage, time.error().message};
-  if (*time > now) {
-    return {Errc::kUsage, cat("'", at, "' is in the future; use -t to plan for a later time")};
-  }
-  source.past = *time;
-  source.date =
-      cli::local_time(std::chrono::floor<std::chrono::seconds>(*time).time_since_epoch().count());
-  // As for any saved CIB, parameters that differ only in masked secrets count as unchanged.
-  source.is_saved = true;
-  return source;
+  return source_at(at, std::move(source));
 }
 
 bool hides_configuration_from(const std::string& user, xml::Element cib) {
@@ -178,6 +167,21 @@ Result<std::unique_ptr<history::Source>> Source::open_history() const {
   if (database) return history::open_file(*database);
   if (const auto here = require_node("the history"); !here) return here.error();
   return history::open_source();
+}
+
+Result<Source> source_at(const std::string& at, Source source) {
+  const history::Time now = history::current_time();
+  const auto time = text::parse_time(at, now);
+  if (!time) return {Errc::kUsage, time.error().message};
+  if (*time > now) {
+    return {Errc::kUsage, cat("'", at, "' is in the future; use -t to plan for a later time")};
+  }
+  source.past = *time;
+  source.date =
+      cli::local_time(std::chrono::floor<std::chrono::seconds>(*time).time_since_epoch().count());
+  // As for any saved CIB, parameters that differ only in masked secrets count as unchanged.
+  source.is_saved = true;
+  return source;
 }
 
 Result<Source> choose_source(const cli::Call& call) {

@@ -102,6 +102,9 @@ struct Source {
   base::Result<std::unique_ptr<history::Source>> open_history() const;
 };
 
+/// `source` as it was at a time that is written as for --at. kUsage for other text.
+base::Result<Source> source_at(const std::string& at, Source source = {});
+
 /// The source that the options above and the CIB_ variables of the environment name.
 base::Result<Source> choose_source(const cli::Call& call);
 

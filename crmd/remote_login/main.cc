@@ -1,9 +1,10 @@
-// systole-remote-login
+// systole-remote-login [--require-password]
 //
 // Decides whether a user on another machine may administer this cluster. Two lines come on standard
 // input: the user's name and the password. Exit code 0 lets the user in; otherwise standard error
 // says why not. The user must be of group haclient, and PAM must accept the password for service
-// "login", or the one that CIB_pam_service names.
+// "login", or the one that CIB_pam_service names. The option refuses an account whose password is
+// empty, for which PAM may accept any.
 
 #include <grp.h>
 #include <pwd.h>
@@ -56,7 +57,7 @@ int converse(int count, const pam_message** messages, pam_response** answers, vo
   return PAM_SUCCESS;
 }
 
-Refusal check_password(const std::string& user, std::string& password) {
+Refusal check_password(const std::string& user, std::string& password, int flags) {
   const char* service = std::getenv("CIB_pam_service");
   if (service == nullptr || *service == '\0') service = "login";
   const pam_conv conversation{.conv = converse, .appdata_ptr = password.data()};
@@ -64,8 +65,8 @@ Refusal check_password(const std::string& user, std::string& password) {
   int code = pam_start(service, user.c_str(), &conversation, &handle);
   if (code != PAM_SUCCESS) return std::string("PAM cannot be used: ") + pam_strerror(handle, code);
   Refusal refusal;
-  code = pam_authenticate(handle, PAM_SILENT);
-  if (code == PAM_SUCCESS) code = pam_acct_mgmt(handle, PAM_SILENT);
+  code = pam_authenticate(handle, flags);
+  if (code == PAM_SUCCESS) code = pam_acct_mgmt(handle, flags);
   if (code != PAM_SUCCESS) {
     refusal = pam_strerror(handle, code);
   } else {
@@ -82,7 +83,9 @@ Refusal check_password(const std::string& user, std::string& password) {
 
 }  // namespace
 
-int main() {
+int main(int argc, char** argv) {
+  const bool needs_password = argc > 1 && std::string(argv[1]) == "--require-password";
+  const int flags = static_cast<int>(PAM_SILENT | (needs_password ? PAM_DISALLOW_NULL_AUTHTOK : 0));
   std::string user;
   std::string password;
   if (!std::getline(std::cin, user) || !std::getline(std::cin, password)) {
@@ -90,7 +93,7 @@ int main() {
     return 64;
   }
   Refusal refusal = check_membership(user);
-  if (!refusal) refusal = check_password(user, password);
+  if (!refusal) refusal = check_password(user, password, flags);
   if (!refusal) return 0;
   std::fprintf(stderr, "%s\n", refusal->c_str());
   return 1;

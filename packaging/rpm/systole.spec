@@ -135,13 +135,15 @@ cmake --build build/release --target product -- %{?_smp_mflags}
 
 %install
 DESTDIR=%{buildroot} cmake --install build/release %{?with_quick:--strip}
-# The units and settings are those of the Debian packages, with this system's folder for settings.
+# The units and settings are those of the Debian packages, with this system's folders.
 put() {
     install -d "%{buildroot}$(dirname "$2")"
-    sed 's|/etc/default/|%{settingsdir}/|' "$1" >"%{buildroot}$2"
+    sed 's|/etc/default/|%{settingsdir}/|; s|/usr/lib/pacemaker/|%{daemondir}/|' "$1" >"%{buildroot}$2"
 }
 put packaging/debian/systole.pacemaker.service %{_unitdir}/pacemaker.service
 put packaging/debian/systole.systole-dashboard.service %{_unitdir}/systole-dashboard.service
+put packaging/debian/systole.systole-actions.service %{_unitdir}/systole-actions.service
+put packaging/debian/systole.systole-actions.socket %{_unitdir}/systole-actions.socket
 put agents/remote/pacemaker_remote.service %{_unitdir}/pacemaker_remote.service
 put packaging/debian/etc/default/pacemaker %{settingsdir}/pacemaker
 put packaging/debian/systole-common.pacemaker.logrotate %{_sysconfdir}/logrotate.d/pacemaker
@@ -165,10 +167,10 @@ getent passwd systole-dashboard >/dev/null ||
 # An upgrade neither stops nor starts a node. It restarts the dashboard if that runs. Debian's rpm lacks these macros.
 %if %{defined systemd_post}
 %post
-%systemd_post pacemaker.service systole-dashboard.service
+%systemd_post pacemaker.service systole-dashboard.service systole-actions.socket systole-actions.service
 
 %preun
-%systemd_preun pacemaker.service systole-dashboard.service
+%systemd_preun pacemaker.service systole-dashboard.service systole-actions.socket systole-actions.service
 
 %postun
 %systemd_postun pacemaker.service
@@ -192,6 +194,7 @@ getent passwd systole-dashboard >/dev/null ||
 %{_sbindir}/fence_*
 %{_sbindir}/pacemakerd
 %{_unitdir}/pacemaker.service
+%{_unitdir}/systole-actions.*
 %{_unitdir}/systole-dashboard.service
 %{completiondir}/crm_node
 %{completiondir}/pacemakerd

@@ -30,10 +30,14 @@ def cell(resource, node):
 
 
 def large_cib():
-    """A CIB whose nodes are all offline."""
+    """A CIB whose nodes are all offline. Only one resource is meant to run."""
     cib = ET.fromstring('<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"/>')
     resources = "".join(dummy(f"item{number}") for number in range(LARGE_RESOURCES))
     cib.extend([ET.fromstring(configuration(resources, count=LARGE_NODES)), ET.Element("status")])
+    for resource in cib.iter("primitive"):
+        if resource.get("id") != "item777":
+            meta = ET.SubElement(resource, "meta_attributes", id=f"{resource.get('id')}-meta")
+            ET.SubElement(meta, "nvpair", id=f"{resource.get('id')}-role", name="target-role", value="Stopped")
     return ET.tostring(cib, encoding="unicode")
 
 
@@ -224,6 +228,8 @@ class PageTest(OperatedTest):
         page.wait_for("#recent", "The history is unavailable")
         self.assertEqual(page.run("return document.querySelectorAll('#grid th.node').length"), LARGE_NODES)
         self.assertLess(len(self.rows()), 100, "only the rows near the viewport have elements")
+        self.assertEqual(self.rows()[:2], ["item777", "fencing"], "what is down comes first")
+        page.review("large")
         page.press(browsers.DOWN + browsers.END)
         self.assertEqual(self.focused(), f"item{LARGE_RESOURCES - 1}")
         page.press("/ITEM777")
@@ -232,6 +238,8 @@ class PageTest(OperatedTest):
         page.resize(400, 800)
         page.wait_for('#grid [data-resource="item777"]', "Down")
         self.assertLessEqual(page.run("return document.documentElement.scrollWidth"), 400)
+        self.assertLess(page.run("return document.querySelector('#grid tr[data-resource]').getBoundingClientRect().bottom + scrollY"),
+                        600, "the banner leaves room for the first row")
 
         background = "return getComputedStyle(document.body).backgroundColor"
         before = page.run(background)

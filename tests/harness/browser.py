@@ -23,7 +23,7 @@ FLAGS = ("--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--d
          "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage",
          "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
 # WebDriver's codes of the keys that have no character.
-ENTER, ESCAPE, END, LEFT, RIGHT, DOWN = "\ue007", "\ue00c", "\ue010", "\ue012", "\ue014", "\ue015"
+TAB, ENTER, ESCAPE, END, LEFT, RIGHT, DOWN = "\ue004", "\ue007", "\ue00c", "\ue010", "\ue012", "\ue014", "\ue015"
 
 
 @contextlib.contextmanager
@@ -132,3 +132,15 @@ class Browser:
     def screenshot(self, path: pathlib.Path) -> None:
         """Saves the viewport as a PNG file."""
         path.write_bytes(base64.b64decode(self.call("/screenshot")))
+
+    def review(self, name: str) -> None:
+        """Checks that the view fits a phone's width. If LAB_SCREENSHOTS names a folder, it gets pictures of both themes."""
+        folder = os.environ.get("LAB_SCREENSHOTS")
+        for width, height in ((400, 800), (1440, 900)):
+            self.resize(width, height)
+            drawn = "return new Promise((done) => requestAnimationFrame(() => done(document.documentElement.scrollWidth)))"
+            if self.run(drawn) > width:
+                raise labs.LabError(f"the view {name} is wider than {width} px")
+            for theme in ("dark", "light") if folder else ():
+                self.run("document.documentElement.dataset.theme = arguments[0]", theme)
+                self.screenshot(pathlib.Path(str(folder)) / f"{name}-{width}-{theme}.png")

@@ -9,6 +9,7 @@ PACKAGES = "sudo nginx corosync-qdevice corosync-qnetd"
 CREATE = "systole cluster create node1=10.99.9.1 node2=10.99.9.2"
 FENCE = "systole fence add netns socket=/power/socket node1=node1 node2=node2 --yes"
 SERVICE = "systole service add web --address 10.99.9.100 --unit nginx --yes --allow-interruption"
+DASHBOARD_TOKEN = "/var/lib/systole-dashboard/token"
 FORCED = "--yes --allow-interruption"
 
 
@@ -116,9 +117,28 @@ def grow_and_shrink(first: machines.Machine, third: machines.Machine) -> None:
 def edit_with_crmsh(first: machines.Machine) -> None:
     """The editor gets crmsh's syntax, and a text that was not changed changes nothing."""
     edit = f"EDITOR='sed -i /^group.web/,+1s/stickiness=100/stickiness=200/' systole config edit {FORCED} --output-as=json"
-    scenarios.expect(json.loads(first.output(edit))["result"], "applied", "the first edit")
+    scenarios.expect(json.loads(first.output(edit))["result"], "settled", "the first edit")
     scenarios.expect(first.output("crm_resource --resource web --meta --get-parameter resource-stickiness"), "200", "the value")
     scenarios.expect(json.loads(first.output(edit))["result"], "unchanged", "the second edit")
+
+
+def act_through_dashboard(first: machines.Machine) -> None:
+    """The dashboard's service has no privileges, and gets them from the broker's socket."""
+    first.run("adduser ann haclient && echo OPTIONS=--allow-actions >/etc/default/systole-dashboard"
+              " && systemctl start systole-dashboard")
+
+    def post(route: str, body: object, key: str = "") -> str:
+        return first.output(f"curl --silent --json '{json.dumps(body)}' -H 'Systole-Login: {key}'"
+                            f" --oauth2-bearer $(cat {DASHBOARD_TOKEN}) http://127.0.0.1:9664/api/v1/actions/{route}")
+
+    machines.wait_until(lambda: first.run("curl --silent http://127.0.0.1:9664/", check=False).returncode == 0, 60, "it listens")
+    credentials, drain = {"user": "ann", "password": "secret"}, {"action": "drain", "arguments": ["node2"]}
+    assert "enable --now systole-actions.socket" in post("login", credentials)
+    first.run("systemctl enable --now systole-actions.socket")
+    key = json.loads(post("login", credentials))["key"]
+    assert '"settled"' in post("apply", {**drain, "plan": json.loads(post("plan", drain, key))["id"]}, key)
+    assert "ann" in first.output("systole history changes --limit 1")
+    first.run("systole resume node2 --yes")
 
 
 def set_up_cluster(lab: scenarios.Lab) -> None:
@@ -131,6 +151,7 @@ def set_up_cluster(lab: scenarios.Lab) -> None:
         careful_copies(first, second)
         refusals(first, second)
         edit_with_crmsh(first)
+        act_through_dashboard(first)
         grow_and_shrink(first, third)
         expect_exit(first, "systole cluster restart --rolling", 0)
         expect_exit(first, "systole cluster stop node2 && systole cluster start node2", 0, "The nodes are online.")

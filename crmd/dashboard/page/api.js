@@ -6,21 +6,32 @@ const SILENCE_MS = 12000; // The server sends a ping every 5 s.
 const REQUEST_MS = 20000;
 const RETRY_MS = 2000;
 
-/** Returns the JSON of an API path, or throws an Error with a message for the user and the HTTP `status`. */
-export async function get(path) {
+/** Returns a successful Response, or throws an Error with a message for the user and the HTTP `status`. */
+async function request(path, options) {
   let response;
   try {
-    response = await fetch(`api/v1/${path}`, { signal: AbortSignal.timeout(REQUEST_MS) });
+    response = await fetch(`api/v1/${path}`, options);
   } catch {
     throw new Error("The dashboard server does not answer.");
   }
+  if (response.ok) return response;
   const body = await response.json().catch(() => null);
-  if (response.ok && body) return body;
   const message = body?.error ?? `The server's answer is not valid (HTTP status ${response.status}).`;
   throw Object.assign(new Error(message), { status: response.status });
 }
 
-/** Follows the cluster, and reconnects for ever. Calls on.status(json), on.history(), on.whatIf() and on.stale(reason, lastContact). */
+/** Returns the JSON of an API path. It throws as request() does. */
+export async function get(path, headers = {}) {
+  const response = await request(path, { headers, signal: AbortSignal.timeout(REQUEST_MS) });
+  return response.json().catch(() => Promise.reject(new Error("The server's answer is not valid.")));
+}
+
+/** Sends JSON, and returns the Response. It has no time limit, because an action takes as long as the services need. */
+export const post = (path, body, headers = {}) =>
+  request(path, { method: "POST", headers: { ...headers, "Content-Type": "application/json" }, body: JSON.stringify(body) });
+
+/** Follows the cluster, and reconnects for ever. Calls on.status(json), on.history(), on.whatIf(), on.connected()
+ * and on.stale(reason, lastContact). */
 export function follow(on) {
   let close;
   let timer;
@@ -54,6 +65,7 @@ export function follow(on) {
     }
     if (!current) on.history(); // Events may have been added in the meantime.
     if (!current) on.whatIf();
+    if (!current) on.connected();
     current = true;
   }
 

@@ -46,6 +46,7 @@ export function icon(name) {
   const svg = document.createElementNS(namespace, "svg");
   svg.setAttribute("viewBox", "0 0 16 16");
   svg.setAttribute("aria-hidden", "true");
+  if (name === "star") svg.classList.add(name);
   svg.appendChild(document.createElementNS(namespace, "path")).setAttribute("d", ICONS[name]);
   return svg;
 }

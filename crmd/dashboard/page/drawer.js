@@ -1,10 +1,12 @@
 // The panel with the details of one resource or node. It follows the cluster while it is open.
 
+import { actionsFor } from "./actions.js";
 import { coalesce, get } from "./api.js";
 import { badge, byId, el, fill, icon, opener, table } from "./dom.js";
 import { HistoryList } from "./history.js";
 import { nodeLook, resourceLook } from "./model.js";
 import { failureEntry, problemText } from "./overview.js";
+import { pastTime } from "./past.js";
 import { explanation } from "./why.js";
 
 const dialog = byId("drawer");
@@ -58,7 +60,7 @@ const explain = coalesce(async () => {
   if (asked?.kind !== "resource") return;
   let content;
   try {
-    const answer = await get(`explain/${encodeURIComponent(asked.name)}`);
+    const answer = await get(`explain/${encodeURIComponent(asked.name)}${pastTime() ? `?at=${pastTime()}` : ""}`);
     content = answer["pacemaker-result"].explanation.flatMap((each) => each.resource).map((each) => explanation(each));
   } catch (error) {
     content = el("div.notice.warn", icon("warning"), el("p", el("b", "There is no explanation. "), error.message));
@@ -79,6 +81,7 @@ function open(kind, name) {
   if (!status) return;
   subject = { kind, name };
   fill(byId("drawer-title"), name);
+  actionsFor(subject);
   fill(why, kind === "resource" && section("Why", el("p.empty", "Loading…")));
   pastSection.hidden = kind !== "resource";
   incidents.select(kind === "resource" ? { view: "incidents", resource: name } : null);
@@ -87,7 +90,7 @@ function open(kind, name) {
 }
 
 let returnTo = null;
-byId("drawer-body").append(facts, why, pastSection);
+byId("drawer-body").append(actionsFor(null), facts, why, pastSection);
 byId("drawer-close").addEventListener("click", () => dialog.close());
 dialog.addEventListener("close", () => {
   if (dialog.open) return;

@@ -2,10 +2,11 @@
 
 import { badge, byId, el, fill, icon, opener } from "./dom.js";
 import { count } from "./format.js";
-import { buildGrid, CELLS, nodeLook, visibleRows } from "./model.js";
+import { buildGrid, CELLS, nodeLook, troubleOf, visibleRows } from "./model.js";
 
 const ROW_HEIGHT = 40; // As in grid.css.
 const WHOLE_UP_TO = 100;
+const SORTED_FROM = 20; // A shorter grid fits on a screen, and keeps the order of the configuration.
 const MARGIN_ROWS = 8;
 const LABELS_UP_TO = 5; // With more nodes, the cells show only icons.
 
@@ -113,12 +114,13 @@ export function showGrid(status) {
   const isFirst = grid.tree.length === 0;
   grid = buildGrid(status);
   dc = status.cluster.dc;
-  // A long grid opens with its healthy groups collapsed, and at its first problem.
-  const isLong = isFirst && visibleRows(grid.tree, { collapsed: new Set() }).length > WHOLE_UP_TO;
-  const isTroubled = (row) => row.troubled || row.children.some(isTroubled);
-  if (isLong) filter.collapsed = new Set(grid.tree.filter((row) => row.children.length && !isTroubled(row)).map((row) => row.id));
+  // A long grid has its failed rows first, and opens with its healthy groups collapsed.
+  const length = visibleRows(grid.tree, { collapsed: new Set() }).length;
+  if (length > SORTED_FROM) grid.tree.sort((a, b) => troubleOf(b) - troubleOf(a));
+  if (isFirst && length > WHOLE_UP_TO) {
+    filter.collapsed = new Set(grid.tree.filter((row) => row.children.length && !troubleOf(row)).map((row) => row.id));
+  }
   draw();
-  if (isLong) viewport.scrollTop = Math.max(0, rows.findIndex(isTroubled)) * ROW_HEIGHT;
 }
 
 export function searchGrid(query) {

@@ -1,13 +1,17 @@
 // Connects the event stream, the navigation and the keyboard to the views.
 
+import { updateActions } from "./actions.js";
 import { follow } from "./api.js";
 import { badge, byId, el, fill, icon, printable } from "./dom.js";
 import { refreshDrawerHistory, updateDrawer } from "./drawer.js";
 import { clock, sentence } from "./format.js";
 import { focusRow, searchGrid, showGrid } from "./grid.js";
 import { HistoryList } from "./history.js";
-import { showBanner, showOverview } from "./overview.js";
+import { refreshLogin } from "./login.js";
+import { PHONE, showBanner, showOverview } from "./overview.js";
+import { onTimeChosen, refreshTimeRange, showPresent } from "./past.js";
 import { refreshSilence } from "./silence.js";
+import { offerThemes } from "./theme_button.js";
 import { refreshWhatIf, showWhatIf } from "./what_if.js";
 
 const VIEWS = {
@@ -21,20 +25,47 @@ const VIEWS = {
 const recent = new HistoryList(byId("recent"), { limit: 4, brief: true });
 const entries = new HistoryList(byId("entries"), { limit: 50 });
 const search = byId("search");
-let status = null;
+let live = null;
+let past = null; // What onTimeChosen() has reported.
+let status = null; // The one of the two that is shown.
+let staleness = null;
 let view = "overview";
 
-function showConnection(reason, lastContact) {
-  const name = status?.cluster.name;
-  let state = reason ? "Stale" : sentence(status.health);
-  if (!reason && !status.cluster.quorate) state = "No quorum";
-  document.title = printable([state, name, "Systole"].filter(Boolean).join(" · "));
+function showConnection() {
+  const { reason, lastContact } = staleness ?? {};
+  let state = reason ? "Stale" : sentence(live.health);
+  if (!reason && !live.cluster.quorate) state = "No quorum";
+  document.title = printable([state, live?.cluster.name, "Systole"].filter(Boolean).join(" · "));
   document.body.classList.toggle("is-stale", Boolean(reason));
-  fill(byId("connection"), badge(reason ? { tone: "bad", icon: "warning", text: "Stale" } : { tone: "good", icon: "pulse", text: "Live" }));
+  let look = reason ? { tone: "bad", icon: "warning", text: "Stale" } : { tone: "good", icon: "pulse", text: "Live" };
+  if (past && !reason) look = { tone: "accent", icon: "clock", text: "Past" };
+  fill(byId("connection"), badge(look));
   byId("stale").hidden = !reason;
   fill(byId("stale"), reason && [icon("warning"), el("p",
     el("b", lastContact ? `This page is stale: it shows the state of ${clock(lastContact)}. ` : "The cluster's state is unknown. "),
     reason.replace(/\.?$/, "."), " The page keeps trying.")]);
+  updateActions(live, (reason && "This page is stale.") ?? (past && "This page shows the past."));
+}
+
+/** Shows the moment of the slider, or else the present. */
+function showStatus() {
+  status = past ? past.status : live;
+  document.body.classList.toggle("is-past", Boolean(past));
+  byId("past").hidden = !past;
+  fill(byId("past"), past && [icon("clock"), el("p", past.error
+    ? [el("b", `The state of ${clock(past.moment)} is unknown. `), sentence(past.error)]
+    : [el("b", `This is the cluster as it was at ${clock(past.moment)}. `), `It is ${live.health} now.`])]);
+  byId("overview").hidden = view !== "overview" || !status;
+  byId("banner").hidden = !status;
+  showConnection();
+  if (!status) {
+    byId("no-quorum").hidden = true;
+    return;
+  }
+  showBanner(status);
+  showOverview(status, search.value.trim());
+  showGrid(status);
+  updateDrawer(status);
 }
 
 function draw() {
@@ -51,6 +82,7 @@ function navigate() {
   const wanted = location.hash.slice(1);
   view = Object.hasOwn(VIEWS, wanted) ? wanted : "overview";
   for (const link of document.querySelectorAll("nav a")) link.ariaCurrent = link.hash === `#${view}` ? "page" : null;
+  if (past && view !== "overview") showPresent();
   const listsHistory = view !== "overview" && view !== "what-if";
   document.body.classList.toggle("is-overview", view === "overview");
   byId("history").hidden = !listsHistory;
@@ -60,19 +92,9 @@ function navigate() {
   draw();
 }
 
-function switchTheme() {
-  const { dataset } = document.documentElement;
-  dataset.theme = dataset.theme === "dark" ? "light" : "dark";
-  try {
-    localStorage.setItem("systole-theme", dataset.theme);
-  } catch {
-    // Without storage, the choice lasts until the page is loaded again.
-  }
-}
-
 function onKey(event) {
-  if (event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey || byId("drawer").open) return;
-  if (event.target === byId("period")) return;
+  if (event.defaultPrevented || event.altKey || event.ctrlKey || event.metaKey || document.querySelector("dialog[open]")) return;
+  if (event.target.matches("select, #time input")) return;
   const views = Object.keys(VIEWS);
   if (event.target === search) {
     if (!["ArrowDown", "Enter"].includes(event.key) || view !== "overview") return;
@@ -84,33 +106,37 @@ function onKey(event) {
   event.preventDefault();
 }
 
-byId("theme").append(icon("theme"));
-byId("theme").title = byId("theme").ariaLabel = "Switch between the light and the dark theme";
-byId("theme").addEventListener("click", switchTheme);
+offerThemes();
 fill(byId("connection"), badge({ tone: "idle", icon: "clock", text: "Connecting" }));
 search.addEventListener("input", draw);
 byId("period").addEventListener("change", navigate);
 document.addEventListener("keydown", onKey);
+PHONE.addEventListener("change", () => live && showStatus());
 addEventListener("hashchange", navigate);
 navigate();
 
+onTimeChosen((chosen) => {
+  past = chosen;
+  if (live) showStatus();
+});
 follow({
   status(latest) {
-    status = latest;
-    fill(byId("cluster-name"), status.cluster.name);
-    byId("overview").hidden = view !== "overview";
-    showConnection(null);
-    showBanner(status);
-    showOverview(status, search.value.trim());
-    showGrid(status);
-    updateDrawer(status);
+    live = latest;
+    staleness = null;
+    fill(byId("cluster-name"), live.cluster.name);
+    showStatus();
   },
   history() {
     recent.refresh();
     entries.refresh();
     refreshDrawerHistory();
     refreshSilence();
+    refreshTimeRange();
   },
   whatIf: refreshWhatIf,
-  stale: showConnection,
+  connected: refreshLogin,
+  stale(reason, lastContact) {
+    staleness = { reason, lastContact };
+    showConnection();
+  },
 });

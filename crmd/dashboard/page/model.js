@@ -133,6 +133,9 @@ export function buildGrid(status) {
   };
 }
 
+/** 2 if a row or one of its members has failed or is down, 1 for lesser trouble, and otherwise 0. */
+export const troubleOf = (row) => Math.max(row.state.tone === "bad" ? 2 : Number(row.troubled), ...row.children.map(troubleOf));
+
 /** The rows to show, in order. A match keeps its parent and its members, and a filter overrides `collapsed`. */
 export function visibleRows(tree, { query, problemsOnly, collapsed }, parentMatches = false) {
   return tree.flatMap((row) => {

@@ -18,14 +18,16 @@ const WITHOUT_QUORUM = {
 };
 const SHOWN = 4;
 const LIMIT = 200;
+/** There, the banner must leave room for the resources. */
+export const PHONE = matchMedia("(max-width: 600px)");
 const OCF_CODES = ["ok", "error", "invalid parameter", "unimplemented", "insufficient privileges", "not installed",
   "not configured", "not running", "promoted", "failed while promoted"];
 
 /** The first items, and the others behind a disclosure. */
-function shortList(key, items, render) {
+function shortList(key, items, render, shown = SHOWN) {
   const list = (part) => el("ul.items", part.map((item) => el("li", render(item))));
-  return [list(items.slice(0, SHOWN)), items.length > SHOWN && disclosure(key, `${items.length - SHOWN} more`, () =>
-    el("div", list(items.slice(SHOWN, LIMIT)),
+  return [list(items.slice(0, shown)), items.length > shown && disclosure(key, `${items.length - shown} more`, () =>
+    el("div", list(items.slice(shown, LIMIT)),
       items.length > LIMIT && el("p.empty", `${items.length - LIMIT} more are not listed; “systole status” lists all.`)))];
 }
 
@@ -59,7 +61,7 @@ export function showBanner(status) {
   byId("banner").className = `live ${look.tone}`;
   fill(byId("banner"),
     el("div.verdict", el("span.emblem", icon(look.icon)), el("div", el("h1", look.text), el("p", summary))),
-    status.problems.length > 0 && el("div.problems", shortList("problems", causesFirst(status.problems), problemLine)));
+    status.problems.length > 0 && el("div.problems", shortList("problems", causesFirst(status.problems), problemLine, PHONE.matches ? 1 : SHOWN)));
 
   const members = status.nodes.filter((node) => node.kind === "cluster" && node.state === "online").map((node) => node.name);
   byId("partial").hidden = !status.partial;

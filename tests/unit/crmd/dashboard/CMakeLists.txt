@@ -1,4 +1,4 @@
 systole_test(crmd_dashboard_test
-  SOURCES event_hub_test.cc http_server_test.cc
-  DEPS crmd_dashboard
+  SOURCES event_hub_test.cc fleet_test.cc http_server_test.cc throttle_test.cc
+  DEPS crmd_dashboard crmd_dashboard_actions crmd_dashboard_fleet
 )

@@ -1,0 +1,19 @@
+// The button that switches between the themes. theme.js applies the choice to the next page.
+
+import { byId, icon } from "./dom.js";
+
+function switchTheme() {
+  const { dataset } = document.documentElement;
+  dataset.theme = dataset.theme === "dark" ? "light" : "dark";
+  try {
+    localStorage.setItem("systole-theme", dataset.theme);
+  } catch {
+    // Without storage, the choice lasts until the page is loaded again.
+  }
+}
+
+export function offerThemes() {
+  byId("theme").append(icon("theme"));
+  byId("theme").title = byId("theme").ariaLabel = "Switch between the light and the dark theme";
+  byId("theme").addEventListener("click", switchTheme);
+}
