@@ -109,8 +109,12 @@ class DashboardApi(DashboardTest):
     def test_every_route_answers_as_described_and_needs_the_token(self):
         # The server listens before it has read the CIB.
         labs.wait_until(lambda: self.get("/api/v1/what-if").status == 200, 30, "the first state is analyzed")
-        for route in OPENAPI["paths"]:
+        for route, methods in OPENAPI["paths"].items():
             with self.subTest(route):
+                # test_dashboard_actions.py and test_fleet.py have these.
+                if "get" not in methods or route == "/api/v1/fleet":
+                    self.assertEqual(self.get(route, headers={}).status, 401)
+                    continue
                 self.described(route)
                 self.described(route, 401, headers={})
                 self.described(route, 401, headers={"Authorization": f"Bearer {self.dashboard.token[:-1]}"})

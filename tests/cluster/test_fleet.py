@@ -4,9 +4,11 @@ import contextlib
 import json
 import os
 import signal
+import subprocess
 import unittest
 
 from tests.cluster.node_dashboard import NodeDashboard
+from tests.cluster.test_dashboard_actions import SCHEMAS, VALIDATE
 from tests.harness import browser as browsers
 from tests.harness import lab as labs
 from tests.harness.cluster import SETTLE_SECONDS, configuration, dummy
@@ -84,6 +86,7 @@ class Fleet(unittest.TestCase):
         self.assertEqual(page.errors(), [])
         with browsers.network_of(self.home):
             answer = json.dumps(fleet.get("/api/v1/fleet"))
+        subprocess.run(["/usr/bin/python3", "-c", VALIDATE, SCHEMAS, "fleet-1.schema.json"], input=answer, text=True, check=True)
         self.assertFalse([each for each in (*shop, mail, files, hung) if each.token in answer], "the fleet shows no token")
         self.assertEqual(fleet.stop(), 0)
         page.wait_for("#stale", "This page is stale")
