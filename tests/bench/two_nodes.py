@@ -1,7 +1,7 @@
 """The case `pair` of the failover benchmark: one of two nodes loses power, until its address answers from the other.
 
-Systole runs with what `cluster create`, `fence add` and `service add` write. keepalived and Pacemaker run with their defaults, and
-Pacemaker once more with Systole's corosync.conf. Lab nodes have no sshd, so the commands write files.
+Systole runs with what `cluster create`, `fence add` and `service add` write. keepalived and Pacemaker run with their defaults,
+and Pacemaker once more with Systole's corosync.conf. Lab nodes have no sshd, so the commands write files.
 """
 
 import functools
@@ -87,8 +87,8 @@ def with_pacemaker(args, run, phase, is_tuned):
     lab_class = created_lab(args) if is_tuned else labs.Lab
     with failover_lab.running_cluster(args, PACEMAKER, lab_class, count=2, token=DEFAULT_TOKEN) as lab:
         victim = lab.nodes[run % 2]
-        failover_lab.configure(lab, primitive("address", "ocf:heartbeat:IPaddr2", {"ip": demo.ADDRESS, "cidr_netmask": 24}, "10s"),
-                               f'<rsc_location id="home" rsc="address" node="{victim.name}" score="100"/>')
+        address = primitive("address", "ocf:heartbeat:IPaddr2", {"ip": demo.ADDRESS, "cidr_netmask": 24}, "10s")
+        failover_lab.configure(lab, address, f'<rsc_location id="home" rsc="address" node="{victim.name}" score="100"/>')
         return measure(lab, victim, phase)
 
 

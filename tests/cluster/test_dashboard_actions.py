@@ -93,10 +93,10 @@ class Api(ActionsTest):
         """Against the OpenAPI description."""
         subprocess.run(["/usr/bin/python3", "-c", VALIDATE, SCHEMAS, reference], input=json.dumps(value), text=True, check=True)
 
-    def assert_refused(self, status, reason, route, body, key="", **headers):
-        """The request fails, and the configuration stays as it is."""
+    def assert_refused(self, status, reason, *request, **headers):
+        """The request, which is as for `post`, fails, and the configuration stays as it is."""
         before = self.node.run("cibadmin --query --scope configuration").stdout
-        actual, (answer,) = self.post(route, body, key, **headers)
+        actual, (answer,) = self.post(*request, **headers)
         self.assertEqual(actual, status, answer)
         self.assertIn(reason, answer["error"])
         self.assertEqual(self.node.run("cibadmin --query --scope configuration").stdout, before)
@@ -180,6 +180,8 @@ class Api(ActionsTest):
         key = self.log_in("ann")
         time.sleep(1)
         self.assert_refused(403, "expired", "apply", start, key)
+        self.node.run("mount --bind /dev/null /usr/lib/pacemaker/systole-remote-login")
+        self.assert_refused(503, "could not check", "login", {"user": "ann", "password": "secret"})
         self.dashboard = self.start_dashboard()
         self.assert_refused(403, "actions are off", "login", {"user": "ann", "password": "secret"})
 

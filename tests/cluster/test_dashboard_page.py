@@ -238,8 +238,8 @@ class PageTest(OperatedTest):
         page.resize(400, 800)
         page.wait_for('#grid [data-resource="item777"]', "Down")
         self.assertLessEqual(page.run("return document.documentElement.scrollWidth"), 400)
-        self.assertLess(page.run("return document.querySelector('#grid tr[data-resource]').getBoundingClientRect().bottom + scrollY"),
-                        600, "the banner leaves room for the first row")
+        bottom = page.run("return document.querySelector('#grid tr[data-resource]').getBoundingClientRect().bottom + scrollY")
+        self.assertLess(bottom, 600, "the banner leaves room for the first row")
 
         background = "return getComputedStyle(document.body).backgroundColor"
         before = page.run(background)

@@ -36,7 +36,7 @@ class Verbs(ClusterTest):
         """That also holds if the command returns before the move is complete."""
         self.systole("move web")
         self.assertEqual(self.where("web-Dummy"), ["node2"])
-        self.assertIn("start of web-Dummy on node2 succeeded", self.systole("restart web"))
+        self.assertRegex(self.systole("restart web"), r"(?s)Stop web-Dummy .*\(down for .*start of web-Dummy on node2 succeeded")
         self.assertNotIn("rsc_location", self.constraints())
         self.assertEqual(json.loads(self.systole("move web node2 --output-as=json"))["result"], "unchanged")
         self.systole("move web node1 --no-wait")
@@ -88,6 +88,31 @@ class Verbs(ClusterTest):
             self.systole(f"move db {name}")
             self.systole("restart db")
             self.assertRegex(self.node.run("crm_resource --locate --resource db").stdout, f"{name} (Promoted|Master)")
+        self.node.run("cibadmin", "--create", "--scope", "constraints", "--xml-text",
+                      '<rsc_location id="home" rsc="db" role="Promoted" node="node1" score="1000"/>')
+        self.assertIn("would move back", self.systole("move db node2", 3))
+
+    def test_force_covers_only_the_objections_that_were_shown(self):
+        """A further resource that cannot leave the node changes no action of the plan."""
+        self.systole("maintenance on web")
+        shown = json.loads(self.node.run("systole drain node1 --dry-run --output-as=json", check=False).stdout)
+        self.assertEqual(len(shown["objections"]), 2)
+        self.node.run("cibadmin", "--create", "--scope", "resources", "--xml-text",
+                      '<primitive id="more" class="ocf" provider="heartbeat" type="Dummy"/>')
+        self.settle()
+        for words in ("move more node1 --force", "maintenance on more"):
+            self.systole(words)
+        self.assertIn("review the new plan", self.systole(f"drain node1 --force --expect {shown['id']}", 1))
+        self.systole("maintenance off web more")
+
+    def test_start_removes_the_ban_of_a_restart_that_was_cut_off(self):
+        """The ban would otherwise last until it expires."""
+        self.node.run("cibadmin", "--create", "--scope", "constraints", "--xml-text",
+                      '<rsc_location id="systole-temporary-web" rsc="web"><rule id="ban" score="-INFINITY">'
+                      '<expression id="all" attribute="#uname" operation="defined"/></rule></rsc_location>')
+        self.settle()
+        self.systole("start web")
+        self.assertNotEqual(self.where("web-Dummy"), [])
 
     def test_a_running_group_is_not_deleted_without_its_order(self):
         """Only `service remove` stops it first."""

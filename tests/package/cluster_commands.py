@@ -68,7 +68,8 @@ def standby(first: machines.Machine, second: machines.Machine) -> None:
 
 def careful_copies(first: machines.Machine, second: machines.Machine) -> None:
     """`sync` follows a link that it is given, and a file stays as private as its folder makes it."""
-    first.run("mkdir -m 700 /opt/private && echo secret >/opt/private/key && ln -s /opt/private/key /etc/key && ln -s /etc /opt/etc")
+    first.run("mkdir -m 700 /opt/private && echo secret >/opt/private/key")
+    first.run("ln -s /opt/private/key /etc/key && ln -s /etc /opt/etc")
     expect_exit(first, "systole sync /etc/key --yes", 0)
     scenarios.expect(second.output("cat /etc/key; stat -c %a /opt/private"), "secret\n700", "the copy and its folder")
     assert "differs between machines" in first.run("systole sync /opt/etc/hostname --yes", check=False).stdout
@@ -182,7 +183,7 @@ def with_sbd_disk(lab: scenarios.Lab) -> None:
     The machines share the host's kernel, so they have no watchdog device, and sbd resets a node by itself."""
     add = f"systole fence add sbd /dev/shared watchdog=/dev/null {FORCED}"
     with rack.new_rack(lab, 2, "nginx sbd fence-agents") as site, site.shared_disk("/dev/shared"):
-        first, second = site.nodes
+        first = site.nodes[0]
         expect_exit(first, CREATE, 0)
         expect_exit(first, add, 3, "no watchdog would reset")
         expect_exit(first, f"{add} --force", 0, "Formatting /dev/shared")

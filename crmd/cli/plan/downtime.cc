@@ -1,6 +1,7 @@
 #include "crmd/cli/plan/downtime.h"
 
 #include <algorithm>
+#include <set>
 #include <unordered_map>
 
 namespace systole::crmd::plan_command {
@@ -118,6 +119,27 @@ std::vector<std::optional<Downtime>> estimate_downtimes(const std::vector<predic
   std::vector<std::optional<Downtime>> downtimes;
   downtimes.reserve(steps.size());
   for (const prediction::Step& step : steps) downtimes.push_back(downtime_of(step, schedule));
+  return downtimes;
+}
+
+std::vector<std::optional<Downtime>> estimate_restart(const std::vector<prediction::Step>& steps,
+                                                      const Durations& durations) {
+  std::vector<std::optional<Downtime>> downtimes(steps.size());
+  std::set<std::string> counted;
+  Downtime sum;
+  for (std::size_t i = steps.size(); i-- > 0;) {
+    if (!steps[i].interrupts) continue;
+    const std::string& id = steps[i].configured_id;
+    const auto stop = durations.of(id, "stop");
+    const auto start = durations.of(id, "start");
+    // The instances of a clone stop and start at the same time.
+    if (counted.insert(id).second) {
+      sum.length +=
+          stop.value_or(history::Milliseconds()) + start.value_or(history::Milliseconds());
+    }
+    sum.is_lower_bound = sum.is_lower_bound || !stop || !start;
+    if (start) downtimes[i] = sum;
+  }
   return downtimes;
 }
 

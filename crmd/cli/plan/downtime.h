@@ -40,4 +40,9 @@ std::vector<std::optional<Downtime>> estimate_downtimes(const std::vector<predic
                                                         const model::TransitionGraph& graph,
                                                         const Durations& durations);
 
+/// The same for `steps` that only stop, if the resources then start again in the opposite order.
+/// It takes them one after the other, as in a group.
+std::vector<std::optional<Downtime>> estimate_restart(const std::vector<prediction::Step>& steps,
+                                                      const Durations& durations);
+
 }  // namespace systole::crmd::plan_command

@@ -101,13 +101,16 @@ std::set<std::string> problems_of(xml::Element cib, const model::Snapshot& snaps
   return texts;
 }
 
-void add_downtimes(Preview& preview, const model::Snapshot& snapshot, const facts::Source& source) {
+Durations read_durations(const facts::Source& source) {
   const auto opened = source.open_history();
-  if (!opened) return;
+  if (!opened) return Durations({});
   const auto events = (*opened)->events(
       {.subset = history::Subset::kSignificant, .limit = kEventsForDurations, .newest = true});
-  if (!events) return;
-  const Durations durations(*events);
+  return Durations(events.value_or({}));
+}
+
+void add_downtimes(Preview& preview, const model::Snapshot& snapshot, const facts::Source& source) {
+  const Durations durations = read_durations(source);
   if (durations.empty()) return;
   preview.downtimes =
       estimate_downtimes(preview.prediction.steps, policy::plan(snapshot).graph, durations);
@@ -203,8 +206,15 @@ std::vector<std::string> action_list(const prediction::Prediction& prediction) {
   return sentences;
 }
 
+void add_restart_downtimes(Preview& preview, const facts::Source& source) {
+  if (!source.has_history()) return;
+  preview.downtimes = estimate_restart(preview.prediction.steps, read_durations(source));
+}
+
 std::string plan_id(const Preview& preview) {
   std::string text = base::join(action_list(preview.prediction), "\n");
+  // --force must override only those that were shown.
+  for (const std::string& clause : preview.objections) text += cat("\n!", clause);
   for (const ObjectChange& change : preview.changes) {
     text += cat("\n", static_cast<int>(change.kind), " ", change.type, " ", change.id);
     for (const SettingChange& setting : change.settings) {

@@ -51,7 +51,11 @@ base::Result<prediction::Prediction> predict_with(xml::Element cib, xml::Element
 /// with equal lists do the same.
 std::vector<std::string> action_list(const prediction::Prediction& prediction);
 
-/// Identifies the changes and actions that a preview shows. It does not depend on any secret.
+/// For a preview whose stops are followed by starts in a later change.
+void add_restart_downtimes(Preview& preview, const facts::Source& source);
+
+/// Identifies the changes, actions and objections that a preview shows. It does not depend on any
+/// secret.
 std::string plan_id(const Preview& preview);
 
 }  // namespace systole::crmd::plan_command

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/cli/plan/editing.h"
 #include "crmd/cli/verbs/temporary.h"
 #include "lib/base/strings.h"
 #include "policy/view/build_view.h"
@@ -147,6 +148,20 @@ Result<TemporaryLocation> choose_destination(const View& view, const Subject& su
   return {Errc::kNotFound, cat("the configuration has no node '", arguments[1], "'")};
 }
 
+/// Whether a constraint of the user has a say in where the resource is promoted.
+bool steers_promotion(const Preview& preview, const std::string& resource) {
+  const xml::Element constraints =
+      preview.cib.root().first_child("configuration").first_child("constraints");
+  return constraints &&
+         std::ranges::any_of(plan_command::elements_in(constraints), [&](xml::Element element) {
+           const xml::Element location = element.is("rule") ? element.parent() : element;
+           const std::string_view role = element.attribute_or("role", "");
+           return location.is("rsc_location") && location.attribute("rsc") == resource &&
+                  !location.id().starts_with(kTemporaryPrefix) &&
+                  (role == "Promoted" || role == "Master");
+         });
+}
+
 Result<void> review_move(Preview& preview, Review& review, const facts::Source& source,
                          const Subject& subject, const TemporaryLocation& wanted) {
   preview.is_temporary = true;
@@ -156,8 +171,8 @@ Result<void> review_move(Preview& preview, Review& review, const facts::Source& 
     review.objections.push_back(cat(
         subject.top, wanted.is_ban ? " would not move to another node than " : " cannot run on ",
         wanted.node, advice));
-  } else if (!wanted.promoted_role) {
-    // The agent changes the promotion scores, so the same cannot be predicted for that role.
+  } else if (!wanted.promoted_role || steers_promotion(preview, subject.top)) {
+    // The agent changes the promotion scores, so without a constraint the role is expected to stay.
     const auto afterwards = predict_removal(preview, source);
     if (!afterwards) return afterwards.error();
     if (!has_arrived(afterwards->after, subject, wanted)) {
@@ -215,6 +230,7 @@ Result<int> run_restart(cli::Call& call) {
     }
     const auto afterwards = predict_removal(preview, source);
     if (!afterwards) return afterwards.error();
+    plan_command::add_restart_downtimes(preview, source);
     // The outages of the first step are the purpose of the command.
     preview.prediction.outages = afterwards->outages;
     return apply_command::object_to_outages(*afterwards, preview, source, found);

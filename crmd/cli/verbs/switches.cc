@@ -5,6 +5,7 @@
 #include "crmd/cli/apply/application.h"
 #include "crmd/cli/plan/editing.h"
 #include "crmd/cli/plan/operations.h"
+#include "crmd/cli/verbs/temporary.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
 
@@ -57,6 +58,10 @@ Result<void> disable(xml::Element configuration, const std::string& id) {
 Result<void> enable(xml::Element configuration, const std::string& id) {
   const auto resource = plan_command::find_resource(configuration, id);
   if (!resource) return resource.error();
+  // A restart that was cut off by a power failure has left its ban.
+  for (const xml::Element member : plan_command::elements_in(*resource)) {
+    remove_temporary(configuration, member.id());
+  }
   std::vector<xml::Element> disabled = plan_command::elements_in(*resource);
   std::erase_if(disabled, [](xml::Element element) { return !is_disabled(element); });
   for (const xml::Element member : disabled)
@@ -69,8 +74,13 @@ Result<void> enable(xml::Element configuration, const std::string& id) {
   return {};
 }
 
-void object_unless_running(const Preview& preview, const std::string& id, Review& review) {
+void object_unless_running(Preview& preview, const std::string& id, Review& review) {
   for (const policy::view::Resource& resource : preview.prediction.after.resources) {
+    if (resource.id == id && resource.nodes.empty() && preview.changes.empty()) {
+      preview.warnings.push_back(cat(id,
+                                     " is not disabled, but cannot run. After a failure, clean ",
+                                     "it up; otherwise see systole explain ", id, "."));
+    }
     if (resource.id != id || resource.should_run()) continue;
     review.objections.push_back(cat(id, " would stay stopped (see systole explain ", id, ")"));
   }
@@ -153,9 +163,18 @@ Result<int> run_maintenance(cli::Call& call) {
   // An unset shell variable must not put the whole cluster in maintenance.
   if (std::ranges::count(names, "") > 0) return {Errc::kUsage, "a name is empty"};
   if (names.empty()) names.emplace_back();
-  return apply_switch(call, names, [on](xml::Element configuration, const std::string& name) {
+  const auto edit = [on](xml::Element configuration, const std::string& name) {
     return set_maintenance(configuration, name, on);
-  });
+  };
+  const auto scrutinize = [on](Preview& preview, const std::string& name, Review&) {
+    const auto stays = [&](const policy::view::Resource& resource) {
+      return resource.configured_id == name && resource.maintenance;
+    };
+    if (on || std::ranges::none_of(preview.prediction.after.resources, stays)) return;
+    preview.warnings.push_back(
+        cat(name, " stays in maintenance with its group, its node or the whole cluster."));
+  };
+  return apply_switch(call, names, edit, scrutinize);
 }
 
 cli::Command switch_command(std::string_view name, std::string_view summary, std::string_view usage,

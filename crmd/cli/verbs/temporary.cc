@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cerrno>
+#include <csignal>
 #include <thread>
 
 #include "crmd/cli/apply/progress.h"
@@ -66,6 +67,8 @@ bool remove_now(const apply_command::Application& application, const std::string
 [[noreturn]] void guard(int socket, const apply_command::Application& application,
                         const plan_command::Preview& preview, const std::string& resource) {
   ::setsid();
+  // Whatever ends the command's session or unit must not leave the constraint behind.
+  for (const int number : {SIGHUP, SIGTERM}) std::signal(number, SIG_IGN);
   // Whoever reads the command's output must not wait for this process.
   ::dup2(socket, STDIN_FILENO);
   const int null = ::open("/dev/null", O_WRONLY);
@@ -86,17 +89,24 @@ bool remove_now(const apply_command::Application& application, const std::string
 
 }  // namespace
 
+void remove_temporary(xml::Element configuration, std::string_view resource) {
+  const xml::Element constraints = configuration.first_child("constraints");
+  if (!constraints) return;
+  const auto locations = constraints.children("rsc_location");
+  for (xml::Element old : std::vector<xml::Element>(locations.begin(), locations.end())) {
+    if (old.id().starts_with(kTemporaryPrefix) && old.attribute("rsc") == resource) old.remove();
+  }
+}
+
 plan_command::ChangeRequest set_temporary(const apply_command::Application& application,
                                           const std::string& resource,
                                           const std::optional<TemporaryLocation>& location) {
   const std::string expiry = expiry_after(application.timeout());
   return {.edit = [=](xml::Element configuration) -> Result<void> {
-    const xml::Element constraints = configuration.first_child("constraints");
-    if (!constraints) return {base::Errc::kPermission, "you may not read the constraints"};
-    const auto locations = constraints.children("rsc_location");
-    for (xml::Element old : std::vector<xml::Element>(locations.begin(), locations.end())) {
-      if (old.id().starts_with(kTemporaryPrefix) && old.attribute("rsc") == resource) old.remove();
+    if (!configuration.first_child("constraints")) {
+      return {base::Errc::kPermission, "you may not read the constraints"};
     }
+    remove_temporary(configuration, resource);
     if (location) append_location(configuration, resource, *location, expiry);
     return {};
   }};

@@ -19,6 +19,8 @@ struct TemporaryLocation {
   bool promoted_role = false;
 };
 
+void remove_temporary(xml::Element configuration, std::string_view resource);
+
 /// The change that replaces the temporary constraint of `resource`, or removes it. The constraint
 /// expires by itself, in case this machine loses power before it is removed.
 plan_command::ChangeRequest set_temporary(const apply_command::Application& application,

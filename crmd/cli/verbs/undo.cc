@@ -1,7 +1,6 @@
-#include <algorithm>
-
 #include "crmd/cli/apply/application.h"
 #include "lib/base/strings.h"
+#include "lib/text/time_text.h"
 
 namespace systole::crmd::undo_command {
 namespace {
@@ -20,11 +19,14 @@ bool is_temporary(const history::ConfigurationChange& change) {
   return change.client == "systole move" || change.client == "systole restart";
 }
 
+Result<std::vector<history::Event>> read_changes(const facts::Source& source) {
+  const auto opened = source.open_history();
+  return opened ? (*opened)->events({.subset = history::Subset::kConfiguration}) : opened.error();
+}
+
 /// The version of the last change by a person. Empty if that was an undo.
 Result<std::string> last_change(const cli::Call& call, const facts::Source& source) {
-  const auto opened = source.open_history();
-  const auto events =
-      opened ? (*opened)->events({.subset = history::Subset::kConfiguration}) : opened.error();
+  const auto events = read_changes(source);
   if (!events) return events.error();
   for (auto event = events->rbegin(); event != events->rend(); ++event) {
     const auto* change = event->as<history::ConfigurationChange>();
@@ -39,16 +41,21 @@ Result<std::string> last_change(const cli::Call& call, const facts::Source& sour
   return {Errc::kNotFound, "the history has no change to undo"};
 }
 
-/// Whether the change was a step of a command that also changes files on the nodes.
-bool belongs_to_nodes(const facts::Source& source, const std::string& version) {
-  const auto opened = source.open_history();
-  const auto events =
-      opened ? (*opened)->events({.subset = history::Subset::kConfiguration}) : opened.error();
-  return events && std::ranges::any_of(*events, [&](const history::Event& event) {
-           const auto* change = event.as<history::ConfigurationChange>();
-           return change != nullptr && change->client == "systole cluster" &&
-                  (change->version == version || change->version.starts_with(version + "."));
-         });
+/// Says whose change it is, and objects if that command has also changed files on the nodes.
+void review_origin(const facts::Source& source, const std::string& version,
+                   plan_command::Preview& preview, apply_command::Review& found) {
+  std::string origin;
+  for (const history::Event& event : read_changes(source).value_or({})) {
+    const auto* change = event.as<history::ConfigurationChange>();
+    if (change == nullptr || !cat(change->version, ".").starts_with(version + ".")) continue;
+    origin = cat(", which ", change->user, " made with ", change->client, " on ",
+                 text::local_date(event.time), " at ", text::local_clock(event.time));
+    if (change->client != "systole cluster") continue;
+    found.objections = {
+        "that change belongs to a change of corosync.conf or sbd, which would stay; use systole "
+        "cluster tune or add instead"};
+  }
+  preview.warnings.push_back(cat("This takes back the change ", version, origin, "."));
 }
 
 Result<int> run_undo(cli::Call& call) {
@@ -62,14 +69,12 @@ Result<int> run_undo(cli::Call& call) {
   const auto version = call.arguments().empty() ? last_change(call, source) : call.arguments()[0];
   if (!version) return version.error();
   const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
-    preview.warnings.push_back(
-        version->empty() ? "The last change was an undo. To go further back, give a version from "
-                           "'systole history changes'."
-                         : cat("This takes back the change ", *version, "."));
-    if (!version->empty() && belongs_to_nodes(source, *version)) {
-      found.objections.emplace_back(
-          "that change belongs to a change of corosync.conf or sbd, which would stay; use systole "
-          "cluster tune or add instead");
+    if (version->empty()) {
+      preview.warnings.emplace_back(
+          "The last change was an undo. To go further back, give a version from 'systole history "
+          "changes'.");
+    } else {
+      review_origin(source, *version, preview, found);
     }
     apply_command::object_to_unordered_stops(preview, "use systole service remove", found);
     return apply_command::object_to_outages(preview, source, found);

@@ -37,7 +37,12 @@ int run(const std::string& client, const std::filesystem::path& programs) {
     if (!socket && (errno == ENOTSOCK || errno == EBADF || errno == EINVAL)) break;
     while (::waitpid(-1, nullptr, WNOHANG) > 0) --logins;
     const auto peer = ipc::peer_credentials(socket.get());
-    if (!peer || ipc::user_name(peer->uid) != client || logins >= kMostLogins) continue;
+    if (!peer) continue;
+    if (ipc::user_name(peer->uid) != client || logins >= kMostLogins) {
+      std::fprintf(stderr, "systole-action-broker: only %s may connect, at most %d times\n",
+                   client.c_str(), kMostLogins);
+      continue;
+    }
     const pid_t child = ::fork();
     if (child > 0) ++logins;
     if (child != 0) continue;

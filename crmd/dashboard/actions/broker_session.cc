@@ -52,8 +52,9 @@ Result<void> check_password(const std::filesystem::path& programs, const std::st
     command.environment.push_back(cat("CIB_pam_service=", service));
   }
   const auto outcome = process::run(command, {.timeout = 30s});
-  if (!outcome) return outcome.error();
-  if (outcome->end == process::End::kExited && outcome->code == 0) return {};
+  if (!outcome) return {Errc::kInternal, outcome.error().message};
+  if (outcome->end != process::End::kExited) return {Errc::kTimeout, "PAM did not finish"};
+  if (outcome->code == 0) return {};
   return {Errc::kPermission, std::string(base::trim(outcome->err.head))};
 }
 
@@ -64,7 +65,7 @@ Result<void> become(const std::string& user) {
   const gid_t gid = account->pw_gid;
   if (::initgroups(user.c_str(), gid) != 0 || ::setresgid(gid, gid, gid) != 0 ||
       ::setresuid(uid, uid, uid) != 0 || ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) {
-    return process::system_error("become that user", errno);
+    return {Errc::kInternal, process::system_error("become that user", errno).message};
   }
   return {};
 }
@@ -149,6 +150,7 @@ void serve_login(const Channel& channel, const std::filesystem::path& programs) 
     log(cat("refused a login", ::getpwnam(user.c_str()) != nullptr ? " of " + user : "", ": ",
             accepted.error().message));
     std::this_thread::sleep_until(began + kRefusalTime);
+    if (accepted.error().code == Errc::kPermission) (void)channel.send({kRefused}, kSendLimit);
     return;
   }
   log(cat(user, " has logged in"));

@@ -11,8 +11,9 @@
 /// The connection between the server and the broker. One connection is one login, so the server
 /// can act only for those whose password it has passed on.
 ///
-///   server: kProtocol USER PASSWORD SECONDS       broker: kAccepted, or it closes the connection
-///   server: kRun PLAN FORCE VERB ARGUMENT...      broker: any kProgress LINE and kOutput PIECE,
+///   server: kProtocol USER PASSWORD SECONDS       broker: kAccepted or kRefused; nothing if it
+///   fails server: kRun PLAN FORCE VERB ARGUMENT...      broker: any kProgress LINE and kOutput
+///   PIECE,
 ///                                                         then kEnd EXIT-CODE STANDARD-ERROR
 namespace systole::crmd::dashboard {
 
@@ -20,6 +21,7 @@ inline constexpr const char* kBrokerSocket = "/run/systole-actions.socket";
 
 inline constexpr const char* kProtocol = "systole-actions 1";
 inline constexpr const char* kAccepted = "accepted";
+inline constexpr const char* kRefused = "refused";
 inline constexpr const char* kRun = "run";
 inline constexpr const char* kProgress = "progress";
 inline constexpr const char* kOutput = "output";

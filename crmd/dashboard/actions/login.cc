@@ -22,6 +22,10 @@ base::Result<std::shared_ptr<Login>> Login::open(const BrokerLink& broker, const
   if (answer && answer->front() == kAccepted) {
     return std::make_shared<Login>(*std::move(channel), user, Clock::now() + duration);
   }
+  if (!answer || answer->front() != kRefused) {
+    return {base::Errc::kNotConnected,
+            "the broker could not check the password; see journalctl -u systole-actions"};
+  }
   return {base::Errc::kPermission,
           "the name or the password is wrong, or the user is not in the group haclient"};
 }
@@ -31,11 +35,13 @@ base::Result<void> Login::begin(const Action& action) {
   // Nobody has read the end of an action whose browser went away.
   while (!is_followed_ && is_running_ && next({}).progress) {
   }
-  if (is_followed_ || is_running_) return {base::Errc::kBusy, "your last action is still running"};
+  if (is_followed_ || is_running_)
+    return {base::Errc::kBusy, base::cat("your '", last_verb_, "' is still running")};
   Message request = {kRun, action.plan, action.force ? "1" : "0", action.verb};
   request.insert(request.end(), action.arguments.begin(), action.arguments.end());
   if (auto sent = channel_.send(request, kAnswerLimit); !sent) return sent;
   is_followed_ = is_running_ = true;
+  last_verb_ = action.verb;
   return {};
 }
 

@@ -49,6 +49,7 @@ class Login {
   Clock::time_point end_;
   std::mutex mutex_;
   bool is_followed_ = false;
+  std::string last_verb_;
   /// Only the follower uses these two.
   bool is_running_ = false;
   std::string output_;

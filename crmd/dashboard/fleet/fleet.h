@@ -11,7 +11,7 @@
 
 namespace systole::crmd::dashboard {
 
-/// Asks the dashboards of many clusters again and again. Each cluster has a thread, so that one
+/// Asks the dashboards of many clusters again and again. Each dashboard has a thread, so that one
 /// that hangs delays no other.
 class Fleet {
  public:
@@ -25,11 +25,11 @@ class Fleet {
   Response answer();
 
  private:
-  void follow(const std::stop_token& stop, std::size_t place, const Member& member);
+  void follow(const std::stop_token& stop, const Endpoint& endpoint, EndpointState& shared);
 
   std::mutex mutex_;
   std::condition_variable_any stopping_;
-  std::vector<MemberState> states_;
+  std::vector<MemberState> states_;    ///< its size and that of its members never change
   std::vector<std::jthread> threads_;  ///< last, so that they end before the other members
 };
 

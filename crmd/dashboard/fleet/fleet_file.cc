@@ -13,7 +13,7 @@ using base::cat;
 using base::Result;
 
 constexpr std::string_view kFormatLine = "systole-fleet 1";
-/// Each dashboard takes a socket and a descriptor for its certificate, and each cluster a thread.
+/// Each dashboard takes a thread and a few descriptors.
 constexpr std::size_t kMostEndpoints = 2000;
 
 base::Error invalid(std::string message) {
@@ -45,6 +45,11 @@ Result<Endpoint> parse_url(std::string_view word, bool allows_plain_http) {
     return invalid("the second word must be one URL, such as https://node1:9664/");
   }
   const std::string host = endpoint.url.substr(begin, endpoint.url.find('/', begin) - begin);
+  if (const std::size_t colon = host.rfind(':');
+      colon != std::string::npos && !host.ends_with(']') &&
+      base::parse_integer<std::uint16_t>(host.substr(colon + 1)).value_or(0) == 0) {
+    return invalid("the port of the URL is not a number from 1 to 65535");
+  }
   if (is_plain && !allows_plain_http && !is_loopback(host)) {
     return invalid(
         "the token would cross the network as plain text; use https, or accept that "

@@ -16,8 +16,6 @@ class MemberClient {
  public:
   explicit MemberClient(Endpoint endpoint) : endpoint_(std::move(endpoint)) {}
 
-  const std::string& url() const { return endpoint_.url; }
-
   /// The body of the answer for a path below /api/v1/. It gives up after ten seconds, and within a
   /// second of `stop`.
   base::Result<std::string> get(const std::string& path, std::stop_token stop);

@@ -4,6 +4,7 @@
 #include <array>
 #include <tuple>
 
+#include "lib/base/strings.h"
 #include "lib/cli/json.h"
 
 namespace systole::crmd::dashboard {
@@ -43,17 +44,48 @@ std::string text_of(const Json& object, const char* name) {
   return member.is_string() ? member.get_ref<const std::string&>().substr(0, kLongestText) : "";
 }
 
-std::string_view health_of(const MemberState& member, MemberState::Clock::time_point now) {
-  const bool is_current = member.error.empty() && now - member.answered_at <= kLongestSilence;
-  return member.status && is_current ? std::string_view(member.status->health) : "unknown";
+using Time = EndpointState::Clock::time_point;
+
+bool is_current(const EndpointState& endpoint, Time now) {
+  return endpoint.status && endpoint.error.empty() && now - endpoint.answered_at <= kLongestSilence;
 }
 
-Json answer_json(const MemberState& member, MemberState::Clock::time_point now) {
-  if (!member.status) return nullptr;
-  const StatusSummary& status = *member.status;
-  const std::optional<IncidentSummary>& incident = member.incident;
+/// A node without quorum sees only a part of its cluster, so another one is preferred.
+const EndpointState& best_of(const MemberState& member, Time now) {
+  return *std::ranges::max_element(member.endpoints, {}, [&](const EndpointState& endpoint) {
+    const bool answers = is_current(endpoint, now);
+    return std::tuple(answers, answers && endpoint.status->is_quorate,
+                      answers ? Time() : endpoint.answered_at);
+  });
+}
+
+std::string_view health_of(const EndpointState& endpoint, Time now) {
+  return endpoint.status && is_current(endpoint, now) ? std::string_view(endpoint.status->health)
+                                                      : "unknown";
+}
+
+/// A wrong line of the list must show before that dashboard is the only one left.
+std::vector<std::string> errors_of(const MemberState& member, Time now) {
+  const std::string name = best_of(member, now).status.value_or(StatusSummary()).cluster_name;
+  std::vector<std::string> errors;
+  for (const EndpointState& endpoint : member.endpoints) {
+    const std::string own = endpoint.status.value_or(StatusSummary()).cluster_name;
+    if (!is_current(endpoint, now)) {
+      errors.push_back(base::cat(endpoint.url, ": ",
+                                 endpoint.error.empty() ? "it does not answer" : endpoint.error));
+    } else if (own != name) {
+      errors.push_back(base::cat(endpoint.url, ": it belongs to another cluster, ", own));
+    }
+  }
+  return errors;
+}
+
+Json answer_json(const EndpointState& endpoint, Time now) {
+  if (!endpoint.status) return nullptr;
+  const StatusSummary& status = *endpoint.status;
+  const std::optional<IncidentSummary>& incident = endpoint.incident;
   return {
-      {"age_seconds", std::chrono::floor<std::chrono::seconds>(now - member.answered_at).count()},
+      {"age_seconds", std::chrono::floor<std::chrono::seconds>(now - endpoint.answered_at).count()},
       {"health", status.health},
       {"quorate", status.is_quorate},
       {"nodes", status.nodes},
@@ -61,7 +93,7 @@ Json answer_json(const MemberState& member, MemberState::Clock::time_point now) 
       {"problems", status.problems},
       {"first_problem", cli::or_null(status.first_problem)},
       {"versions", status.versions},
-      {"single_points_of_failure", cli::or_null(member.single_points)},
+      {"single_points_of_failure", cli::or_null(endpoint.single_points)},
       {"last_incident",
        incident ? Json{{"time", incident->time}, {"summary", incident->text}} : Json()}};
 }
@@ -73,6 +105,7 @@ base::Result<StatusSummary> summarize_status(const std::string& json) {
   const Json& cluster = member_of(status, "cluster");
   const Json& problems = array_of(status, "problems");
   StatusSummary summary{.health = text_of(status, "health"),
+                        .cluster_name = text_of(cluster, "name"),
                         .is_quorate = member_of(cluster, "quorate") == true,
                         .problems = problems.size()};
   if (std::ranges::count(kHealths, summary.health) == 0) {
@@ -116,21 +149,24 @@ std::string error_in(const std::string& json) {
   return text_of(parse_shallow(json), "error");
 }
 
-std::string fleet_json(std::vector<MemberState> members, MemberState::Clock::time_point now) {
-  std::ranges::stable_sort(members, {}, [&](const MemberState& member) {
-    return std::tuple(std::ranges::find(kHealths, health_of(member, now)) - kHealths.begin(),
-                      -member.single_points.value_or(0));
+std::string fleet_json(const std::vector<MemberState>& members, Time now) {
+  std::vector<const MemberState*> order;
+  order.reserve(members.size());
+  for (const MemberState& member : members) order.push_back(&member);
+  std::ranges::stable_sort(order, {}, [&](const MemberState* member) {
+    const EndpointState& best = best_of(*member, now);
+    return std::tuple(std::ranges::find(kHealths, health_of(best, now)) - kHealths.begin(),
+                      -best.single_points.value_or(0));
   });
-  const auto member_json = [&](const MemberState& member) -> Json {
-    const std::string_view health = health_of(member, now);
-    const bool is_silent = health == "unknown" && member.error.empty();
-    return {{"name", member.name},
-            {"url", member.url},
-            {"health", health},
-            {"error", cli::or_null(is_silent ? "it does not answer" : member.error)},
-            {"last_answer", answer_json(member, now)}};
+  const auto member_json = [&](const MemberState* member) -> Json {
+    const EndpointState& best = best_of(*member, now);
+    return {{"name", member->name},
+            {"url", best.url},
+            {"health", health_of(best, now)},
+            {"errors", errors_of(*member, now)},
+            {"last_answer", answer_json(best, now)}};
   };
-  return cli::json_text({{"version", 1}, {"clusters", cli::json_array(members, member_json)}});
+  return cli::json_text({{"version", 1}, {"clusters", cli::json_array(order, member_json)}});
 }
 
 }  // namespace systole::crmd::dashboard

@@ -13,6 +13,7 @@ namespace systole::crmd::dashboard {
 
 struct StatusSummary {
   std::string health;
+  std::string cluster_name{};
   bool is_quorate = false;
   std::size_t nodes = 0;
   std::size_t nodes_online = 0;
@@ -28,17 +29,22 @@ struct IncidentSummary {
   std::string text;
 };
 
-struct MemberState {
+/// What is known of one dashboard.
+struct EndpointState {
   using Clock = std::chrono::steady_clock;
 
-  std::string name;
-  std::string url;  ///< of the dashboard that has answered last
-  /// The last answer, which stays when the cluster stops answering.
+  std::string url;
+  /// The last answer, which stays when the dashboard stops answering.
   std::optional<StatusSummary> status{};
   Clock::time_point answered_at{};
   std::string error = "the first request is still open";  ///< empty after an answer
   std::optional<std::int64_t> single_points{};
   std::optional<IncidentSummary> incident{};
+};
+
+struct MemberState {
+  std::string name;
+  std::vector<EndpointState> endpoints;  ///< at least one
 };
 
 /// From the answers of /api/v1/status, /api/v1/what-if and /api/v1/history.
@@ -50,6 +56,7 @@ std::optional<IncidentSummary> last_incident_in(const std::string& json);
 std::string error_in(const std::string& json);
 
 /// The answer of /api/v1/fleet, with the worst cluster first.
-std::string fleet_json(std::vector<MemberState> members, MemberState::Clock::time_point now);
+std::string fleet_json(const std::vector<MemberState>& members,
+                       EndpointState::Clock::time_point now);
 
 }  // namespace systole::crmd::dashboard

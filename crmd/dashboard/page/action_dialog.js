@@ -20,6 +20,8 @@ let current = null;
 let obstacle = null;
 
 const notice = (tone, text) => el(`div.notice.${tone}`, { role: "alert" }, icon(ICONS[tone]), el("p", text));
+const show = () => dialog.open || dialog.showModal();
+const reasonOf = (error) => error.message.replace(/^systole \w+: /, "");
 const list = (title, items) => items.length > 0 && el("section", el("h3", title), el("ul.items", items.map((item) => el("li", item))));
 const downtimeText = ({ milliseconds, lower_bound: isLeast }) => `${isLeast ? "at least" : "about"} ${duration(milliseconds / 1000)}`;
 
@@ -51,7 +53,8 @@ function planParts(plan) {
     list("Interruptions", plan.actions.filter((each) => each.interrupts).map(step)),
     list("Other actions", plan.actions.filter((each) => !each.interrupts).map(step)),
     list("Notes", plan.warnings.filter((text) => !isShown(text))),
-    disclosure("changes", count(plan.changes.length, "configuration change"), () => el("ul.items", plan.changes.map(changeLines)))];
+    current.action === "cleanup" ? list("Failures to forget", plan.changes.map((each) => each.id))
+      : disclosure("changes", count(plan.changes.length, "configuration change"), () => el("ul.items", plan.changes.map(changeLines)))];
 }
 
 function draw() {
@@ -61,7 +64,7 @@ function draw() {
   fill(byId("action-body"),
     outcome && notice(...outcome), asks && obstacle && notice("bad", obstacle),
     steps ? list("Progress", steps) : plan && planParts(plan),
-    isBusy && el("p.empty", { role: "status" }, steps ? "Working… Closing this window does not stop the action." : "Planning…"));
+    isBusy && el("p.empty", { role: "status" }, steps ? "Working… You can close this window; the action goes on, and no other can begin before its end." : "Planning…"));
   confirm.hidden = !asks;
   force.parentElement.hidden = !asks || !plan.objections.length;
   confirm.disabled = Boolean(obstacle) || (!force.parentElement.hidden && !force.checked);
@@ -76,7 +79,7 @@ async function plan(state, outcome) {
   try {
     state.plan = await (await postAsUser("actions/plan", { action: state.action, arguments: state.arguments })).json();
   } catch (error) {
-    state.outcome = ["bad", sentence(error.message)];
+    state.outcome = ["bad", reasonOf(error)];
   }
   state.isBusy = false;
   draw();
@@ -103,19 +106,26 @@ async function apply(state) {
       draw();
     }
   } catch (error) {
-    if (error.status === 409) return plan(state, ["warn", sentence(error.message.replace(/^systole \w+: /, ""))]);
+    const reason = error.message.includes("the plan is now") ? "Nothing was done, because the cluster has changed. This is the new plan." : null;
+    if (error.status === 409) {
+      show();
+      return plan(state, ["warn", reason ?? sentence(reasonOf(error))]);
+    }
     if (error.status) state.outcome = ["bad", `Nothing was changed: ${error.message}`];
   }
   state.outcome ??= ["warn", "The connection is lost. The action may go on; see the overview and the changes."];
   state.isBusy = false;
+  // Nobody may miss a failure because they have closed the dialog.
+  if (state.outcome[0] !== "good") show();
   return draw();
 }
 
-/** Takes the words of the command, such as ["move", "web", "node2"]. */
+/** Takes the words of the command, such as ["move", "web", "node2"]. While an action runs, it shows that one again. */
 export function openAction([action, ...words]) {
+  show();
+  if (current?.steps && current.isBusy) return;
   current = { action, arguments: words };
   fill(byId("action-title"), el("code", ["systole", action, ...words].join(" ")));
-  dialog.showModal();
   plan(current);
 }
 

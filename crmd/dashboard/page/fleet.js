@@ -16,13 +16,14 @@ const search = byId("search");
 let clusters = [];
 let lastContact = null;
 
-function stateText({ health, error, last_answer: answer }) {
+function stateText({ health, errors, last_answer: answer }) {
+  const failures = errors.map((text) => el("p.detail", text));
   if (health === "unknown") {
-    return [answer ? `Last answer ${duration(answer.age_seconds)} ago: ${answer.health}` : "It has never answered", el("p.detail", error)];
+    return [answer ? `Last answer ${duration(answer.age_seconds)} ago: ${answer.health}` : "It has never answered", failures];
   }
   const more = answer.problems > 1 ? ` (and ${answer.problems - 1} more)` : "";
   return [`${answer.nodes_online} of ${count(answer.nodes, "node")} online`, !answer.quorate && el("b", ", no quorum"),
-    answer.first_problem && el("p.detail", answer.first_problem, more)];
+    answer.first_problem && el("p.detail", answer.first_problem, more), failures];
 }
 
 function pointsCell(points) {
@@ -42,8 +43,8 @@ function row(cluster) {
 }
 
 function draw() {
-  const shown = clusters.filter(({ name, health, error, last_answer: answer }) =>
-    matches(search.value.trim(), name, health, error, answer?.first_problem, answer?.versions, answer?.last_incident?.summary));
+  const shown = clusters.filter(({ name, health, errors, last_answer: answer }) =>
+    matches(search.value.trim(), name, health, errors, answer?.first_problem, answer?.versions, answer?.last_incident?.summary));
   const totals = Object.entries(HEALTH).map(([name, look]) => [look, clusters.filter((each) => each.health === name).length]);
   fill(byId("totals"), totals.map(([look, number]) =>
     el(`div.card.fact.${number ? look.tone : "idle"}`, el("span.muted", look.text), el("div.value", el("span.mark", icon(look.icon)), number))));

@@ -42,7 +42,7 @@ function showConnection() {
   fill(byId("connection"), badge(look));
   byId("stale").hidden = !reason;
   fill(byId("stale"), reason && [icon("warning"), el("p",
-    el("b", lastContact ? `This page is stale: it shows the state of ${clock(lastContact)}. ` : "The cluster's state is unknown. "),
+    el("b", lastContact && !past ? `This page is stale: it shows the state of ${clock(lastContact)}. ` : "The cluster's present state is unknown. "),
     reason.replace(/\.?$/, "."), " The page keeps trying.")]);
   updateActions(live, (reason && "This page is stale.") ?? (past && "This page shows the past."));
 }
@@ -54,7 +54,7 @@ function showStatus() {
   byId("past").hidden = !past;
   fill(byId("past"), past && [icon("clock"), el("p", past.error
     ? [el("b", `The state of ${clock(past.moment)} is unknown. `), sentence(past.error)]
-    : [el("b", `This is the cluster as it was at ${clock(past.moment)}. `), `It is ${live.health} now.`])]);
+    : [el("b", `This is the cluster as it was at ${clock(past.moment)}. `), !staleness && `It is ${live.health} now.`])]);
   byId("overview").hidden = view !== "overview" || !status;
   byId("banner").hidden = !status;
   showConnection();
@@ -137,6 +137,7 @@ follow({
   connected: refreshLogin,
   stale(reason, lastContact) {
     staleness = { reason, lastContact };
-    showConnection();
+    if (past) showStatus();
+    else showConnection();
   },
 });

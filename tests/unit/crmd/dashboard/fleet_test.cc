@@ -7,6 +7,7 @@ namespace systole::crmd::dashboard {
 namespace {
 
 using namespace std::chrono_literals;
+using ::testing::ContainsRegex;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
@@ -40,7 +41,8 @@ TEST(FleetFile, NamesTheWrongLine_ButNoToken) {
         "a http://127.0.0.1.example/ token-file=token", "a https://a/ secret-without-a-name",
         "a https://a/ token=secret", "a https://a/ token-file=none",
         "a https://a/?token=secret-in-the-url token-file=token",
-        "a https://a/ token-file=token certificate=token", "systole-fleet 2"}) {
+        "a https://a/ token-file=token certificate=token", "a https://a:96x4/ token-file=token",
+        "systole-fleet 2"}) {
     const auto members = parse("\n" + line);
     ASSERT_FALSE(members.ok()) << line;
     EXPECT_THAT(members.error().message, ::testing::StartsWith("line 2: "));
@@ -62,15 +64,38 @@ TEST(FleetSummary, SurvivesAnyAnswer) {
             1U);
 }
 
+EndpointState answering(const std::string& health, std::chrono::seconds age, bool quorate = true) {
+  return {health + "-url", StatusSummary{health, "", quorate},
+          EndpointState::Clock::time_point(1h - age), ""};
+}
+
+std::string json_of(const std::vector<MemberState>& members) {
+  return fleet_json(members, EndpointState::Clock::time_point(1h));
+}
+
 TEST(FleetSummary, CallsAnOldAnswerUnknown_AndPutsTheWorstFirst) {
-  const auto now = MemberState::Clock::now();
-  const std::string json = fleet_json({{"fine", "", StatusSummary{"healthy"}, now, ""},
-                                       {"fragile", "", StatusSummary{"healthy"}, now, "", 2},
-                                       {"silent", "", StatusSummary{"healthy"}, now - 16s, ""},
-                                       {"broken", "", StatusSummary{"down"}, now, ""}},
-                                      now);
-  EXPECT_THAT(json, ::testing::ContainsRegex(
-                        "broken.*silent.*unknown.*\"age_seconds\": 16.*fragile.*fine"));
+  EndpointState fragile = answering("healthy", 0s);
+  fragile.single_points = 2;
+  EXPECT_THAT(json_of({{"fine", {answering("healthy", 0s)}},
+                       {"fragile", {fragile}},
+                       {"silent", {answering("healthy", 99s), answering("healthy", 16s)}},
+                       {"broken", {answering("down", 0s)}}}),
+              ContainsRegex("broken.*silent.*unknown.*\"age_seconds\": 16.*fragile.*fine"));
+}
+
+TEST(FleetSummary, PrefersANodeWithQuorum_ButNeverASilentOne) {
+  const EndpointState cut_off = answering("down", 0s, false);
+  EXPECT_THAT(json_of({{"a", {cut_off, answering("degraded", 2s)}}}),
+              HasSubstr(R"("url": "degraded-url")"));
+  EXPECT_THAT(json_of({{"a", {answering("healthy", 16s), cut_off}}}),
+              ContainsRegex(R"("url": "down-url".*healthy-url: it does not answer)"));
+}
+
+TEST(FleetSummary, NamesADashboardOfAnotherCluster) {
+  const EndpointState other{"b-url", StatusSummary{"down", "b"},
+                            EndpointState::Clock::time_point(1h), ""};
+  EXPECT_THAT(json_of({{"a", {answering("healthy", 0s), other}}}),
+              HasSubstr("b-url: it belongs to another cluster"));
 }
 
 }  // namespace
