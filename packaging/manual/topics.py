@@ -60,6 +60,7 @@ RESOURCE_AGENTS = {
     "pacemaker:o2cb": ("ocf_pacemaker_controld:7", "mkfs.ocfs2", "crm_resource"),
     "pacemaker:remote": ("pacemaker-remoted", "crm_resource"),
     "systole:Dummy": ("crm_resource",),
+    "systole:checkpoint": ("criu", "crm_resource"),
 }
 
 FILES = {

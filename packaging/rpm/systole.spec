@@ -59,6 +59,7 @@ Requires:       iproute
 Requires(pre):  %{name}-common = %{version}-%{release}
 Requires(pre):  shadow-utils
 Recommends:     resource-agents
+Suggests:       criu
 Provides:       pacemaker = %{pacemaker_version}
 Provides:       pcmk-cluster-manager = %{pacemaker_version}
 Conflicts:      pacemaker
@@ -79,6 +80,7 @@ Requires:       %{name}-cli = %{version}-%{release}
 Requires:       gnutls
 Requires:       iproute
 Recommends:     resource-agents
+Suggests:       criu
 Provides:       pacemaker-remote = %{pacemaker_version}
 Conflicts:      pacemaker
 Conflicts:      pacemaker-remote
