@@ -97,10 +97,7 @@ class Verbs(ClusterTest):
         self.systole("maintenance on web")
         shown = json.loads(self.node.run("systole drain node1 --dry-run --output-as=json", check=False).stdout)
         self.assertEqual(len(shown["objections"]), 2)
-        self.node.run("cibadmin", "--create", "--scope", "resources", "--xml-text",
-                      '<primitive id="more" class="ocf" provider="heartbeat" type="Dummy"/>')
-        self.settle()
-        for words in ("move more node1 --force", "maintenance on more"):
+        for words in ("service add more --agent Dummy --force", "move more node1", "maintenance on more"):
             self.systole(words)
         self.assertIn("review the new plan", self.systole(f"drain node1 --force --expect {shown['id']}", 1))
         self.systole("maintenance off web more")
