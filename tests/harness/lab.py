@@ -37,7 +37,7 @@ totem {{
     crypto_hash: none
     token: {token}
     token_coefficient: {coefficient}
-}}
+{link}}}
 system {{
     sched_rr: {realtime}
     move_to_root_cgroup: no
@@ -294,8 +294,10 @@ class Lab:
         quorum = "    two_node: 1\n    wait_for_all: 0\n" if len(self.nodes) == 2 else ""
         if self.quorum is not None:
             quorum = self.quorum
+        # The default is half of the token timeout, and Debian 13's knet refuses less than this.
+        link = "    interface {\n        linknumber: 0\n        knet_ping_timeout: 200\n    }\n" if self.token < 400 else ""
         return COROSYNC_CONF.format(cluster=self.cluster_name, token=self.token, coefficient=self.coefficient, nodes=nodes,
-                                    quorum=quorum, realtime="yes" if realtime_permitted() else "no")
+                                    link=link, quorum=quorum, realtime="yes" if realtime_permitted() else "no")
 
     def create(self):
         """Makes the switch and the power switch; a lab of the same name that was left over is removed."""

@@ -52,7 +52,7 @@ class Samples(ImportCase):
 
     def test_keepalived(self):
         for path in self.samples("keepalived", "**/keepalived.conf*"):
-            if "man" in path.parts[-3:] or path.name.startswith("keepalived.conf.SYNOPSIS"):
+            if "man" in path.parts[-3:] or path.name.startswith(("keepalived.conf.SYNOPSIS", "keepalived.config-opts")):
                 continue
             with self.subTest(path.name):
                 if report := self.check_sample("keepalived", path, "--node", "high", "--node", "low"):
