@@ -8,10 +8,11 @@ namespace systole::client {
 namespace {
 
 base::Result<xml::Document> ask(std::string_view client_name, std::string_view task,
-                                std::chrono::milliseconds timeout) {
+                                std::chrono::milliseconds timeout, bool* connected = nullptr) {
   base::Result<std::unique_ptr<ipc::Client>> connection =
       ipc::Client::connect(ipc::endpoint::kSupervisor);
   if (!connection) return connection.error();
+  if (connected != nullptr) *connected = true;
   ControlFrame frame(client_name);
   const xml::Document request =
       frame.request({.task = std::string(task), .subsystem = "pacemakerd"});
@@ -42,7 +43,13 @@ base::Result<SupervisorHealth> ping_supervisor(std::string_view client_name,
 }
 
 base::Result<void> shut_down_node(std::string_view client_name, std::chrono::milliseconds timeout) {
-  const base::Result<xml::Document> answer = ask(client_name, "quit", timeout);
+  bool connected = false;
+  const base::Result<xml::Document> answer = ask(client_name, "quit", timeout, &connected);
+  // An idle node can be down before we read the answer, which is then lost with the connection.
+  if (!answer && connected && answer.error().code == base::Errc::kNotConnected &&
+      !ipc::Client::connect(ipc::endpoint::kSupervisor)) {
+    return {};
+  }
   if (!answer) return answer.error();
   const xml::Element response = content(*answer, "shutdown");
   if (!response) return {base::Errc::kProtocol, "pacemakerd answered without <shutdown>"};
