@@ -104,10 +104,12 @@ class MetricsTest(OperatedTest):
         def differences():
             texts["exporter"] = dashboard.node.run("curl", "-s", f"http://{EXPORTER}/metrics", check=False).stdout
             texts["ours"] = get(f"http://127.0.0.1:{dashboard.port}/metrics")
-            return sorted(shared(texts["exporter"]).items() ^ shared(texts["ours"]).items())
+            # Debian 12's exporter lacks this series.
+            theirs = {"ha_cluster_pacemaker_maintenance_mode_enabled": 0, **shared(texts["exporter"])}
+            return sorted(theirs.items() ^ shared(texts["ours"]).items())
 
         labs.wait_until(lambda: not differences(), SETTLE_SECONDS, lambda: f"no series differ: {differences()}", 0.5)
-        self.assertEqual(len({series.partition("{")[0] for series in shared(texts["ours"])}), 12, texts["ours"])
+        self.assertEqual(len({series.partition("{")[0] for series in shared(texts["ours"])}), 13, texts["ours"])
         checked = subprocess.run(["promtool", "check", "metrics"], input=texts["ours"], text=True,
                                  capture_output=True, check=False)
         self.assertEqual(checked.returncode, 0, checked.stdout + checked.stderr)

@@ -174,6 +174,9 @@ void append_pacemaker_series(std::string& out, xml::Element cib, const policy::S
   Family(out, "ha_cluster_pacemaker_stonith_enabled", MetricType::kGauge,
          "Whether fencing is enabled.")
       .add_flag({}, status.options.fencing_enabled);
+  Family(out, "ha_cluster_pacemaker_maintenance_mode_enabled", MetricType::kGauge,
+         "Whether the whole cluster is in maintenance.")
+      .add_flag({}, status.options.maintenance_mode);
 }
 
 }  // namespace systole::crmd::dashboard
