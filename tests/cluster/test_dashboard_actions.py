@@ -181,7 +181,8 @@ class Api(ActionsTest):
         time.sleep(1)
         self.assert_refused(403, "expired", "apply", start, key)
         self.node.run("mount --bind /dev/null /usr/lib/pacemaker/systole-remote-login")
-        self.assert_refused(503, "could not check", "login", {"user": "ann", "password": "secret"})
+        for _ in range(2):
+            self.assert_refused(503, "could not check", "login", {"user": "ann", "password": "secret"})
         self.dashboard = self.start_dashboard()
         self.assert_refused(403, "actions are off", "login", {"user": "ann", "password": "secret"})
 

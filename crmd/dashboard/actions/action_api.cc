@@ -172,7 +172,11 @@ Response ActionApi::log_in(const Request& request, const BrokerLink& broker) {
   const auto login = Login::open(broker, user, password, settings_.login_time);
   lock.lock();
   const bool was_wrong = !login && login.error().code == base::Errc::kPermission;
-  throttle_.end(user, !login, Login::Clock::now());
+  if (login || was_wrong) {
+    throttle_.end(user, was_wrong, Login::Clock::now());
+  } else {
+    throttle_.abandon(user);
+  }
   if (!login) return error_response(was_wrong ? 403 : 503, login.error().message);
   const auto is_own = [&](const auto& entry) { return entry.second->user() == user; };
   if (std::ranges::count_if(logins_, is_own) >= kMostLoginsOfOne) {

@@ -30,8 +30,8 @@ std::chrono::seconds Throttle::begin(const std::string& user, Time now) {
   return 0s;
 }
 
-void Throttle::end(const std::string& user, bool has_failed, Time now) {
-  if (!has_failed) {
+void Throttle::end(const std::string& user, bool was_wrong, Time now) {
+  if (!was_wrong) {
     records_.erase(user);
     return;
   }

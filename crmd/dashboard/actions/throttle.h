@@ -14,7 +14,9 @@ class Throttle {
 
   /// How long the user must still wait. After zero, the caller must report the attempt's end.
   std::chrono::seconds begin(const std::string& user, Time now);
-  void end(const std::string& user, bool has_failed, Time now);
+  void end(const std::string& user, bool was_wrong, Time now);
+  /// Instead of end(), if the password could not be checked.
+  void abandon(const std::string& user) { records_[user].is_trying = false; }
 
  private:
   struct Record {
