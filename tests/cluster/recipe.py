@@ -32,7 +32,8 @@ systemctl() {
     for unit; do
         case $verb in
         start | stop) "${verb}_$unit" ;;
-        disable) ! declare -F "disable_$unit" >/dev/null || "disable_$unit" ;;
+        restart) "stop_$unit"; "start_$unit" ;;
+        enable | disable) ! declare -F "${verb}_$unit" >/dev/null || "${verb}_$unit" ;;
         esac
     done
 }

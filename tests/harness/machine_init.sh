@@ -47,6 +47,9 @@ reap() { while true; do wait; sleep 1; done; }
 corosync -f &
 (
     until corosync-cmapctl runtime.config.totem.token >/dev/null 2>&1; do sleep 0.1; done
+    # A test's replacement for the units that start before the manager. It may export variables.
+    # shellcheck source=/dev/null
+    [ ! -e /srv/before-manager ] || . /srv/before-manager
     # As `Restart=on-failure`, `RestartSec=1s` and exit code 100 (do not restart) of the unit.
     while true; do
         code=0

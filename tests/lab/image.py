@@ -20,7 +20,7 @@ PACKAGES = ("corosync", "iproute2", "procps", "kmod", "util-linux", "mount", "e2
             "ldirectord", "ipvsadm", "libxml2-utils",
             # For the recipes and for the comparisons of `systole import`.
             "crmsh", "iputils-ping", "nfs-kernel-server", "nfs-common", "mariadb-server", "nginx", "curl", "open-iscsi", "sg3-utils",
-            "fence-agents", "keepalived", "iptables", "nftables")
+            "fence-agents", "keepalived", "iptables", "nftables", "sbd")
 # The libraries that our programs need and Debian's Pacemaker does not. An installed tree cannot pull them in as a package does.
 LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g")
 FENCE_AGENT = SOURCE / "fencing/agents/fence_netns"
