@@ -8,7 +8,7 @@ import os
 import shutil
 import unittest
 
-from tests.cluster import criu_root, recipe
+from tests.cluster import recipe, recipe_roots
 from tests.cluster.test_recipes import UNITS
 from tests.harness import lab as labs
 from tests.harness.cluster import ClusterTest
@@ -42,8 +42,8 @@ class QuietLab(labs.Lab):
 
 def boot_lab(test_class):
     """Two nodes with CRIU, for the tests of a class."""
-    lab = QuietLab(os.environ.get("LAB_NAME", "test"), os.environ["LAB_STAGE"], root=criu_root.layers(), count=2, manager="none",
-                   token=3000, cluster_name="first", quorum="    two_node: 1\n")
+    lab = QuietLab(os.environ.get("LAB_NAME", "test"), os.environ["LAB_STAGE"], root=recipe_roots.layers("criu"), count=2,
+                   manager="none", token=3000, cluster_name="first", quorum="    two_node: 1\n")
     test_class.addClassCleanup(lab.destroy)
     lab.create()
     (lab.directory / "power/export").mkdir()
@@ -147,8 +147,7 @@ class Recipe(recipe.RecipeMixin, ClusterTest):
         count = Computation(self.lab, "count")
         self.run_block("both nodes", "systemctl start corosync pacemaker")
         self.wait_for_coordinator()
-        for block in sorted(recipe.blocks("README.md"), key=lambda block: "stonith:" not in block[1]):
-            self.run_block(*block)
+        self.follow("README.md")
         *setup, move = recipe.blocks("checkpoint.md", self.substitutions)
         for block in setup:
             self.run_block(*block)
