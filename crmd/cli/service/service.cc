@@ -50,7 +50,7 @@ class NodeWork {
       const auto session = opened.session(node.name);
       const auto asked = session ? ask(**session, members, preview, found) : session.error();
       if (asked) continue;
-      if (asked.error().code == base::Errc::kExists) return asked;
+      if (asked.error().code == base::Errc::kExists) return asked.error();
       found.objections.push_back(base::cat("a node could not be checked: ", asked.error().message));
     }
     found.has_work = !is_new_ && !units_.empty();
