@@ -46,6 +46,7 @@ FILES = {
     "cib": CIB,
     "other": CIB.replace('epoch="5"', 'epoch="6"').replace('"false"', '"true"'),
     "older": CIB.replace('epoch="5"', 'epoch="4"'),
+    "slow": CIB.replace("Dummy", "Delay"),
     "invalid": CIB.replace("<resources>", "<resources><nonsense/>"),
     "unknown_schema": CIB.replace("pacemaker-3.9", "pacemaker-99.0"),
     "broken": CIB.replace("</resources>", ""),
