@@ -244,7 +244,7 @@ class RemoteNode(Node):
     """A node without Corosync. It runs the pacemaker-remoted of the lab's stage, or Debian's with Debian's tools."""
 
     def __init__(self, lab, number):
-        super().__init__(lab, REMOTE_NUMBERS + number)
+        super().__init__(lab, lab.remote_numbers + number)
         self.rename(f"remote{number}")
 
     def programs(self):
@@ -260,6 +260,7 @@ class Lab:
     nodelist has only addresses. The remote nodes that `debian_remotes` names run Debian's daemon."""
 
     node_class = Node
+    remote_numbers = REMOTE_NUMBERS
 
     def __init__(self, name, stage=None, root=(), count=3, token=1000, coefficient=0, manager="pacemakerd", cluster_name=None,
                  remotes=0, quorum=None, named=True, debian_remotes=(), remote_manager="pacemaker-remoted"):

@@ -1,0 +1,203 @@
+"""Measures how the cost of each step grows with the size of the cluster.
+
+usage: python3 -m tests.bench.scale --stage DIR [--baseline DIR] [--no-pacemaker] [--runs N] [SIZE...]
+
+Debian's Pacemaker is measured beside each size until it needs more than five minutes to start the resources.
+The last lines compare ratios of this run with their targets. The exit status is 1 if one is missed.
+"""
+
+import argparse
+import os
+import pathlib
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+
+from tests.bench import comparison, failover_lab, scale_cluster
+from tests.bench.scale_cluster import WITNESS, Shape
+from tests.harness import lab as labs
+
+SIZES = {"100": Shape(3, 100), "1000": Shape(3, 1000), "5000": Shape(3, 5000), "16-nodes": Shape(16, 500),
+         "remote": Shape(3, 200, remotes=200)}
+# The witness fails during the start of this size. That slows the start down, so the other sizes are left alone.
+DISTURBED = SIZES["5000"]
+LIMIT_SECONDS = 300
+TOKEN_MS = 3000
+
+START, DIRECT, CHANGE, RECOVERY, BUSY_RECOVERY, STATUS, LOSS = ROWS = (
+    "probe and start all", "the same agent calls, run directly", "change an unused property", "recover one resource",
+    "recover one resource during the start", "crm_mon -1", "lose a node")
+
+
+def seconds_of(node, *command):
+    """Runs a command on the node, and returns how long it took."""
+    begin = time.perf_counter()
+    node.run(*command, timeout=LIMIT_SECONDS)
+    return time.perf_counter() - begin
+
+
+def recover_witness(lab):
+    """Seconds from `crm_resource --fail` until the witness has been started again."""
+    node = next(node for node in lab.nodes if WITNESS in scale_cluster.services_on(node))
+    state = node.directory / "srv/scale/state" / WITNESS
+    labs.wait_until(lambda: state.read_text() == "monitored\n", LIMIT_SECONDS, "the witness is monitored")
+    written = state.stat().st_mtime_ns
+
+    def restarted():
+        now = state.stat()
+        return now.st_mtime_ns != written and now.st_size > 0
+    begin = time.perf_counter()
+    with subprocess.Popen(node.command("crm_resource", "--fail", "--resource", WITNESS, "--node", node.name),
+                          stdout=subprocess.DEVNULL):
+        labs.wait_until(restarted, LIMIT_SECONDS, "the witness runs again", 0.002)
+        return time.perf_counter() - begin
+
+
+def start_all(lab, shape, figures):
+    """Loads the configuration, and waits for the first monitor of each resource."""
+    nodes = lab.remotes or lab.nodes
+    first = lab.nodes[0]
+    (first.directory / "srv/scale.xml").write_text(scale_cluster.configuration(lab, shape.resources))
+    wanted = scale_cluster.calls(nodes, "monitored") + shape.resources
+    begin = time.perf_counter()
+    first.run("cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/srv/scale.xml", timeout=LIMIT_SECONDS)
+
+    def wait_for(count, *kinds):
+        labs.wait_until(lambda: sum(scale_cluster.calls(nodes, kind) for kind in kinds) >= count,
+                        begin + LIMIT_SECONDS - time.perf_counter(), "all resources run", 0.01 if len(nodes) < 20 else 0.1)
+    if shape == DISTURBED:
+        for quarter in (1, 2, 3):
+            wait_for(quarter * (shape.nodes + 2) * shape.resources // 4, "probed", "started", "monitored")
+            figures.setdefault(BUSY_RECOVERY, []).append(recover_witness(lab))
+            wanted += 1
+    wait_for(wanted, "monitored")
+    figures[START] = [time.perf_counter() - begin]
+
+
+def run_directly(shape):
+    """Seconds for the agent calls of start_all() without a cluster, with as many at a time as the cluster allows."""
+    parallel = 2 * len(os.sched_getaffinity(0)) * shape.nodes
+    with tempfile.TemporaryDirectory(dir=labs.STATE_ROOT) as folder:
+        scale_cluster.make_folder(pathlib.Path(folder))
+        begin = time.perf_counter()
+        for action in ["monitor"] * shape.nodes + ["start", "monitor"]:
+            running = set()
+            for number in range(shape.resources):
+                if len(running) == parallel:
+                    running.discard(os.wait()[0])
+                environment = {"SCALE_FOLDER": folder, "OCF_RESOURCE_INSTANCE": f"r{number}"}
+                running.add(os.posix_spawn(scale_cluster.AGENT, ["agent", action], environment))
+            for child in running:
+                os.waitpid(child, 0)
+        return time.perf_counter() - begin
+
+
+def lose_node(lab):
+    """Seconds from the death of a node that is not the DC until its work is done by the others."""
+    coordinator = failover_lab.status_of(lab.nodes[0]).find("summary/current_dc").get("name")
+    victim = lab.node("node3" if coordinator == "node2" else "node2")
+    survivors = [node for node in lab.nodes if node is not victim]
+    wanted = scale_cluster.calls(survivors, "started") + len(scale_cluster.services_on(victim))
+
+    def reconnected():
+        status = failover_lab.status_of(lab.nodes[0])
+        holders = [status.find(f"resources/resource[@id='{remote.name}']/node") for remote in lab.remotes]
+        return all(holder is not None and holder.get("name") != victim.name for holder in holders)
+    begin = time.perf_counter()
+    victim.kill()
+    labs.wait_until(lambda: scale_cluster.calls(survivors, "started") >= wanted, LIMIT_SECONDS, "its services run", 0.01)
+    if lab.remotes:
+        labs.wait_until(reconnected, LIMIT_SECONDS, "its remote nodes are connected", 0.5)
+    return time.perf_counter() - begin
+
+
+def measure_steps(lab, runs, figures):
+    """Measures the small steps on the idle cluster."""
+    first = lab.nodes[0]
+    steps = {CHANGE: lambda run: seconds_of(first, "crm_attribute", "--name", "unused", "--update", run),
+             RECOVERY: lambda run: recover_witness(lab),
+             STATUS: lambda run: seconds_of(first, "crm_mon", "-1")}
+    for row, step in steps.items():
+        for run in range(runs):
+            failover_lab.settle(first)
+            # What the last step has left to do in the background is not part of this one.
+            time.sleep(1)
+            figures.setdefault(row, []).append(step(run))
+
+
+def measure(args, side, shape):
+    """Prints the figures of one cluster, and returns the seconds by row. LabError if a step takes too long."""
+    figures = {}
+    options = {"count": shape.nodes, "remotes": shape.remotes, "token": TOKEN_MS}
+    if side == failover_lab.PACEMAKER:
+        options["debian_remotes"] = [f"remote{number + 1}" for number in range(shape.remotes)]
+    with failover_lab.running_cluster(args, side, scale_cluster.ScaleLab, **options) as lab:
+        scale_cluster.install_agent(lab)
+        (lab.nodes[0].directory / "srv/scale.xml").write_text(scale_cluster.configuration(lab, 0))
+        lab.nodes[0].run("cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/srv/scale.xml")
+        failover_lab.settle(lab.nodes[0])
+        before = scale_cluster.processor_seconds(lab.nodes + lab.remotes)
+        start_all(lab, shape, figures)
+        used = scale_cluster.processor_seconds(lab.nodes + lab.remotes) - before
+        measure_steps(lab, args.runs, figures)
+        memory = [scale_cluster.memory_mib(node) for node in lab.nodes]
+        figures[LOSS] = [lose_node(lab)]
+    if side == comparison.SYSTOLE and not shape.remotes:
+        figures[DIRECT] = [run_directly(shape)]
+    for row in ROWS:
+        if row in figures:
+            comparison.show(f"  {row}", comparison.milliseconds({side: figures[row]}))
+    comparison.show("  memory of a node", {side: f"{min(memory):.0f} to {max(memory):.0f} MiB"})
+    comparison.show("  processor time of the start, all nodes",
+                    {name: f"{seconds:.1f} s" for name, seconds in used.most_common() if seconds >= 0.05})
+    return {row: statistics.median(values) for row, values in figures.items()}
+
+
+def check_targets(results):
+    """Prints each target for which the sizes were measured. Returns whether all of those are met."""
+    small, large, largest = (results.get(SIZES[name]) for name in ("100", "1000", "5000"))
+    targets = []
+    if small and large:
+        targets += [(f"{row}, 1000 / 100", large[row] / small[row], most) for row, most in ((START, 10), (CHANGE, 2), (RECOVERY, 3))]
+    if large:
+        targets.append((f"{START} / direct, 1000", large[START] / large[DIRECT], 3))
+    if largest:
+        targets.append(("delay of a recovery by the start of 5000, s", largest[BUSY_RECOVERY] - largest[RECOVERY], 1))
+    for what, value, most in targets:
+        print(f"{what:46} {value:6.2f}   target {most}{'' if value <= most else '   MISSED'}")
+    return all(value <= most for _, value, most in targets)
+
+
+def main():
+    """Measures each size, and returns the exit status."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    comparison.add_stage_options(parser)
+    parser.add_argument("--lab", default="bench", help="name of the lab: two runs at a time need two")
+    parser.add_argument("--no-pacemaker", action="store_true", help="leave Debian's Pacemaker out")
+    parser.add_argument("--runs", type=int, default=7, help="samples of each small step")
+    parser.add_argument("sizes", nargs="*", choices=[*SIZES, []], metavar="SIZE", help=", ".join(SIZES))
+    args = parser.parse_args()
+    if os.geteuid() != 0:
+        sys.exit("scale.py: needs root, for namespaces")
+    others = [side for side in comparison.stages(args) if side != comparison.SYSTOLE]
+    others += [] if args.no_pacemaker else [failover_lab.PACEMAKER]
+    results, too_large = {}, {side: [] for side in others}
+    for shape in (SIZES[name] for name in args.sizes or SIZES):
+        print(shape, flush=True)
+        results[shape] = measure(args, comparison.SYSTOLE, shape)
+        for side in others:
+            if any(shape.nodes >= failed.nodes and shape.resources >= failed.resources for failed in too_large[side]):
+                print(f"  {side} is left out: it did not finish a smaller size")
+                continue
+            try:
+                measure(args, side, shape)
+            except (labs.LabError, subprocess.TimeoutExpired) as error:
+                print(f"  {side} did not finish: {str(error).splitlines()[0]}", flush=True)
+                too_large[side].append(shape)
+    return 0 if check_targets(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
