@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/strings.h"
+#include "lib/xml/child_index.h"
 #include "lib/xml/xpath.h"
 
 namespace systole::cib {
@@ -24,13 +25,6 @@ Error failed(std::string_view operation, std::string_view path) {
   return {Errc::kPatchFailed, base::cat("patchset cannot ", operation, " ", path)};
 }
 
-xml::Element node_at(xml::Element parent, std::size_t position) {
-  for (const xml::Element node : parent.nodes()) {
-    if (position-- == 0) return node;
-  }
-  return xml::Element();
-}
-
 std::optional<std::size_t> position_of(xml::Element change) {
   const auto text = change.attribute("position");
   return text ? base::parse_integer<std::size_t>(*text) : std::nullopt;
@@ -41,7 +35,7 @@ void remove_comment(Editor& editor, std::string_view path, std::size_t position)
   if (!path.ends_with(kStep)) return;
   path.remove_suffix(kStep.size());
   const xml::Element parent = xml::at_path(editor.root(), path);
-  const xml::Element comment = parent ? node_at(parent, position) : xml::Element();
+  const xml::Element comment = parent ? xml::node_at(parent, position) : xml::Element();
   if (comment && comment.is_comment()) editor.remove(comment);
 }
 
@@ -89,7 +83,7 @@ base::Result<void> place(Editor& editor, const Placement& placement) {
   const bool stands = editor.attached(placement.parent) &&
                       (!placement.moved || placement.moved.parent() == placement.parent);
   if (!stands) return failed(placement.created ? "create below" : "move", placement.path);
-  const xml::Element before = node_at(placement.parent, placement.position);
+  const xml::Element before = xml::node_at(placement.parent, placement.position);
   if (placement.created) {
     editor.insert_copy(placement.parent, placement.created, before);
     return {};

@@ -67,6 +67,7 @@ xml::Element matching_child(xml::Element parent, xml::Element wanted) {
   for (const std::string_view key : {"id", "id-ref"}) {
     const auto id = wanted.attribute(key);
     if (!id) continue;
+    if (key == "id" && !id->empty()) return parent.first_child(wanted.name(), *id);
     for (const xml::Element child : parent.children(wanted.name())) {
       if (child.attribute(key) == id) return child;
     }

@@ -22,6 +22,7 @@ bool is_addressable(xml::Element element) {
   if (!parent) return true;
   const auto id = element.attribute("id");
   if (id && id->find('\'') != std::string_view::npos) return false;
+  if (id && !id->empty()) return parent.first_child(element.name(), *id) == element;
   for (const xml::Element sibling : parent.children(element.name())) {
     if (sibling == element) return true;
     if (!id || sibling.attribute("id") == id) return false;

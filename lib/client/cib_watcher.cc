@@ -6,6 +6,7 @@
 #include "lib/client/cib_message.h"
 #include "lib/client/remote_cib.h"
 #include "lib/ipc/client.h"
+#include "lib/xml/child_index.h"
 
 namespace systole::client {
 
@@ -185,6 +186,7 @@ void CibWatcher::Impl::on_reply(const xml::Document& reply) {
     return;
   }
   cib_ = std::move(*answer->data);
+  xml::index_children(*cib_);
   lost_reported_ = false;
   if (handlers_.changed) handlers_.changed(*cib_, xml::Element());
 }

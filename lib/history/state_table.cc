@@ -5,6 +5,7 @@
 #include "lib/cib/apply_changes.h"
 #include "lib/cib/editor.h"
 #include "lib/history/compression.h"
+#include "lib/xml/child_index.h"
 
 namespace systole::history {
 namespace {
@@ -115,6 +116,7 @@ std::optional<xml::Document> restore_state(Database& database, StreamId stream, 
 }
 
 base::Result<void> apply_stored_patch(xml::Document& cib, xml::Element patchset) {
+  xml::index_children(cib);
   cib::Editor editor(cib);
   if (auto applied = cib::apply_changes(editor, patchset); !applied) return applied;
   editor.commit();

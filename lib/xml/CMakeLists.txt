@@ -1,5 +1,6 @@
 systole_library(lib_xml
   SOURCES
+    child_index.cc
     clean_text.cc
     document.cc
     element.cc

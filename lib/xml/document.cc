@@ -9,6 +9,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/xml/characters.h"
+#include "lib/xml/child_table.h"
 #include "lib/xml/library.h"
 #include "lib/xml/repair.h"
 #include "lib/xml/write.h"
@@ -169,6 +170,7 @@ xmlDoc* new_document() {
 }  // namespace
 
 void Document::Free::operator()(_xmlDoc* document) const {
+  ChildTable::drop_all(document);
   xmlFreeDoc(document);
 }
 

@@ -7,8 +7,10 @@
 #include <utility>
 
 #include "lib/base/check.h"
+#include "lib/base/cross_check.h"
 #include "lib/base/strings.h"
 #include "lib/xml/characters.h"
+#include "lib/xml/child_table.h"
 #include "lib/xml/clean_text.h"
 
 namespace systole::xml {
@@ -79,6 +81,44 @@ xmlNode* next_in_tree(xmlNode* node, const xmlNode* root) {
 void place(xmlNode* parent, xmlNode* child, Element sibling) {
   xmlNode* placed = sibling ? xmlAddPrevSibling(sibling.raw(), child) : xmlAddChild(parent, child);
   CHECK(placed == child);
+  if (ChildTable* table = ChildTable::of(child->parent)) table->add(child);
+}
+
+void unlink_node(xmlNode* node) {
+  if (ChildTable* table = ChildTable::of(node->parent)) table->remove(node);
+  xmlUnlinkNode(node);
+}
+
+/// Takes a node out of its parent's table while its id may change.
+class IdChange {
+ public:
+  IdChange(xmlNode* node, bool concerns_id)
+      : node_(node), table_(concerns_id ? ChildTable::of(node->parent) : nullptr) {
+    if (table_ != nullptr) table_->remove(node_);
+  }
+  ~IdChange() {
+    if (table_ != nullptr) table_->add(node_);
+  }
+  IdChange(const IdChange&) = delete;
+  IdChange& operator=(const IdChange&) = delete;
+
+ private:
+  xmlNode* node_;
+  ChildTable* table_;
+};
+
+Element search_child(Element parent, std::string_view name, std::string_view id) {
+  std::size_t passed = 0;
+  Element found;
+  for (const Element child : parent.children(name)) {
+    if (child.id() == id) {
+      found = child;
+      break;
+    }
+    ++passed;
+  }
+  ChildTable::note_search(parent.raw(), passed);
+  return found;
 }
 
 }  // namespace
@@ -109,6 +149,7 @@ AttributeRange Element::attributes() const {
 
 void Element::set_attribute(std::string_view name, std::string_view value) {
   const std::string clean = clean_text(value);
+  const IdChange change(node_, name == "id");
   xmlAttr* attribute = find_attribute(node_, name);
   if (attribute == nullptr) {
     CHECK(xmlNewProp(node_, bytes(std::string(name)), bytes(clean)) != nullptr);
@@ -131,11 +172,13 @@ void Element::set_attribute(std::string_view name, long long value) {
 }
 
 bool Element::remove_attribute(std::string_view name) {
+  const IdChange change(node_, name == "id");
   xmlAttr* attribute = find_attribute(node_, name);
   return attribute != nullptr && xmlRemoveProp(attribute) == 0;
 }
 
 void Element::remove_all_attributes() {
+  const IdChange change(node_, true);
   while (xmlAttr* attribute = skip_foreign(node_->properties)) {
     CHECK(xmlRemoveProp(attribute) == 0);
   }
@@ -162,10 +205,11 @@ Element Element::first_child(std::string_view name) const {
 }
 
 Element Element::first_child(std::string_view name, std::string_view id) const {
-  for (const Element child : children(name)) {
-    if (child.id() == id) return child;
-  }
-  return Element();
+  const ChildTable* table = ChildTable::of(node_);
+  const std::optional<Element> indexed = table != nullptr ? table->find(name, id) : std::nullopt;
+  if (!indexed) return search_child(*this, name, id);
+  if (base::cross_checking) CHECK(*indexed == search_child(*this, name, id));
+  return *indexed;
 }
 
 Element Element::next() const {
@@ -194,8 +238,11 @@ Element Element::parent() const {
 }
 
 std::size_t Element::position() const {
+  const ChildTable* table = next_node() ? nullptr : ChildTable::of(node_->parent);
+  if (table != nullptr && !base::cross_checking) return table->size() - 1;
   std::size_t count = 0;
   for (Element before = previous_node(); before; before = before.previous_node()) ++count;
+  CHECK(table == nullptr || count == table->size() - 1);
   return count;
 }
 
@@ -226,12 +273,12 @@ Element Element::insert_copy(Element source, Element sibling) {
 
 void Element::move_here(Element child, Element sibling) {
   if (child == sibling) return;
-  xmlUnlinkNode(child.raw());
+  unlink_node(child.raw());
   place(node_, child.raw(), sibling);
 }
 
 Detached Element::detach() {
-  xmlUnlinkNode(node_);
+  unlink_node(node_);
   return Detached(std::exchange(node_, nullptr));
 }
 
@@ -242,16 +289,16 @@ Element Element::attach(Detached detached, Element sibling) {
 }
 
 void FreeNode::operator()(_xmlNode* node) const {
+  ChildTable::drop_within(node);
   xmlFreeNode(node);
 }
 
 void Element::remove() {
-  xmlUnlinkNode(node_);
-  xmlFreeNode(node_);
-  node_ = nullptr;
+  detach().reset();
 }
 
 void Element::remove_children() {
+  ChildTable::drop_within(node_);
   xmlNode* children = node_->children;
   node_->children = nullptr;
   node_->last = nullptr;

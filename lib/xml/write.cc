@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 #include <vector>
 
 #include "lib/xml/characters.h"
@@ -39,6 +40,26 @@ class Writer {
         break;
       default:
         break;
+    }
+  }
+
+  void element_without(Element element, std::string_view tag) {
+    const xmlNode* raw = element.raw();
+    start_tag(raw);
+    bool is_empty = true;
+    for (const Element child : element.children()) {
+      if (child.is(tag)) continue;
+      if (std::exchange(is_empty, false)) {
+        out_.push_back('>');
+        end_line();
+      }
+      node(child.raw(), 1);
+    }
+    if (is_empty) {
+      out_.append("/>");
+      end_line();
+    } else {
+      end_tag(raw);
     }
   }
 
@@ -100,12 +121,24 @@ class Writer {
     }
   }
 
-  void element(const xmlNode* node, int level) {
-    start_line(level);
+  /// Without the closing bracket.
+  void start_tag(const xmlNode* node) {
     out_.push_back('<');
     name(node->ns, node->name);
     namespaces(node);
     attributes(node);
+  }
+
+  void end_tag(const xmlNode* node) {
+    out_.append("</");
+    name(node->ns, node->name);
+    out_.push_back('>');
+    end_line();
+  }
+
+  void element(const xmlNode* node, int level) {
+    start_line(level);
+    start_tag(node);
     if (node->children == nullptr) {
       out_.append("/>");
       end_line();
@@ -121,10 +154,7 @@ class Writer {
     }
     inline_depth_ -= has_text ? 1 : 0;
     if (!has_text) start_line(level);
-    out_.append("</");
-    name(node->ns, node->name);
-    out_.push_back('>');
-    end_line();
+    end_tag(node);
   }
 
   static bool contains_text(const xmlNode* node) {
@@ -149,6 +179,12 @@ void write(Element root, std::string& out, const WriteOptions& options) {
 std::string to_string(Element root, const WriteOptions& options) {
   std::string out;
   write(root, out, options);
+  return out;
+}
+
+std::string to_string_without(Element root, std::string_view tag, const WriteOptions& options) {
+  std::string out;
+  Writer(out, options, root.raw()->doc->dict).element_without(root, tag);
   return out;
 }
 

@@ -28,4 +28,7 @@ void write(Element root, std::string& out, const WriteOptions& options = {});
 
 std::string to_string(Element root, const WriteOptions& options = {});
 
+/// The text of `root` with its child elements, except those with this tag.
+std::string to_string_without(Element root, std::string_view tag, const WriteOptions& options);
+
 }  // namespace systole::xml

@@ -214,6 +214,7 @@ bool take_step(std::string_view& path, Step& step) {
   path.remove_prefix(1);
   const std::size_t end = path.find_first_of("/[");
   step.tag = path.substr(0, end);
+  step.id = {};
   step.has_id = false;
   path.remove_prefix(step.tag.size());
   if (path.empty() || path.front() == '/') return !step.tag.empty();
@@ -256,7 +257,7 @@ Element at_path(Element root, std::string_view path) {
   Element at = root;
   while (!path.empty()) {
     if (!take_step(path, step)) return Element();
-    Element next = at.first_child();
+    Element next = step.id.empty() ? at.first_child() : at.first_child(step.tag, step.id);
     while (next && !matches(next, step)) next = next.next();
     if (!next) return Element();
     at = next;

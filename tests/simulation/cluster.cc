@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "lib/base/cross_check.h"
 #include "tests/simulation/administrator.h"
 #include "tests/simulation/fencing_checks.h"
 #include "tests/simulation/group_checks.h"
@@ -220,6 +221,7 @@ Verdict Cluster::run() {
 }  // namespace
 
 Verdict simulate(const Options& options) {
+  base::cross_checking = true;
   return Cluster(options).run();
 }
 

@@ -10,6 +10,7 @@
 #include "lib/cib/sections.h"
 #include "lib/model/properties.h"
 #include "lib/model/scalars.h"
+#include "lib/xml/child_index.h"
 #include "lib/xml/write.h"
 #include "lib/xml/xpath.h"
 
@@ -75,6 +76,7 @@ cib::Outcome apply_change(const ReplicaContext& state, const cib::Request& reque
   cib::Outcome outcome;
   outcome.verdict = check_stays_usable(state.replica, request);
   if (!outcome.verdict) return outcome;
+  xml::index_children(state.replica.document.xml());
   outcome = state.replica.document.apply(request);
   notify(state, request, outcome);
   if (!outcome.changed) return outcome;

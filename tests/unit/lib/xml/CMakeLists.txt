@@ -1,5 +1,6 @@
 systole_test(lib_xml_test
   SOURCES
+    child_index_test.cc
     document_test.cc
     element_test.cc
     name_test.cc
