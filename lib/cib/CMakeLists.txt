@@ -12,6 +12,7 @@ systole_library(lib_cib
     earlier_grammar.cc
     editor.cc
     empty.cc
+    excerpt.cc
     fence_devices.cc
     merge.cc
     operations.cc

@@ -2,12 +2,15 @@
 
 #include <utility>
 
+#include "lib/base/check.h"
+#include "lib/base/cross_check.h"
 #include "lib/base/strings.h"
 #include "lib/cib/access.h"
 #include "lib/cib/digest.h"
 #include "lib/cib/earlier_grammar.h"
 #include "lib/cib/editor.h"
 #include "lib/cib/empty.h"
+#include "lib/cib/excerpt.h"
 #include "lib/cib/operations.h"
 #include "lib/cib/patchset.h"
 #include "lib/cib/schemas.h"
@@ -21,6 +24,23 @@ using base::Errc;
 using base::Error;
 
 constexpr std::uint32_t kAllSections = 7;
+/// A patchset's digest is optional, and costs the sender and each client a pass over the whole CIB.
+/// A CIB with more elements than this (about 150 resources on three nodes) gets none.
+constexpr std::size_t kMostElementsForDigest = 2000;
+
+/// Counts `left` down by the elements of the subtree, and returns whether it was enough.
+bool has_at_most(xml::Element element, std::size_t& left) {
+  if (left-- == 0) return false;
+  for (const xml::Element child : element.children()) {
+    if (!has_at_most(child, left)) return false;
+  }
+  return true;
+}
+
+bool is_small(xml::Element root) {
+  std::size_t left = kMostElementsForDigest;
+  return has_at_most(root, left);
+}
 
 // Which parts a change touches, read from the paths of its patchset.
 struct Touched {
@@ -240,17 +260,22 @@ Outcome Document::change(const Request& request) {
   editor.describe_root(writer);
   const Version after = version();
   outcome.patchset = std::move(writer).finish(outcome.before, after);
-  if (touched.beyond_status) outcome.verdict = check_schema(document_, schemas_);
+  if (touched.beyond_status) outcome.verdict = check_edits(editor);
   if (!outcome.verdict.ok()) {
     gate.show(document_, outcome);
     return outcome;
   }
   if (request.options.has(CallOption::kDryRun)) return outcome;
   // The digest needs the text of everything, which a change of the status should not pay for.
-  if (touched.configuration && !request.options.has(CallOption::kInhibitNotify)) {
+  if (touched.configuration && !request.options.has(CallOption::kInhibitNotify) &&
+      is_small(root())) {
     add_digest(*outcome.patchset, root());
   }
   editor.commit();
+  if (touched.beyond_status) {
+    passed_schema_.reset();
+    if (schemas_ != nullptr) passed_schema_ = root().attribute("validate-with");
+  }
   if (touched.configuration && !request.options.has(CallOption::kNoMtime)) {
     stamp(root(), request.origin);
   }
@@ -260,6 +285,18 @@ Outcome Document::change(const Request& request) {
   if (request.operation == Operation::kReplace) outcome.changed_sections = touched.sections;
   if (request.operation == Operation::kErase) outcome.changed_sections = kAllSections;
   return outcome;
+}
+
+base::Result<void> Document::check_edits(const Editor& editor) const {
+  if (schemas_ != nullptr && passed_schema_ &&
+      root().attribute("validate-with") == *passed_schema_) {
+    const std::optional<xml::Document> excerpt = excerpt_to_validate(editor);
+    if (excerpt && check_schema(*excerpt, schemas_)) {
+      if (base::cross_checking) CHECK(check_schema(document_, schemas_).ok());
+      return {};
+    }
+  }
+  return check_schema(document_, schemas_);
 }
 
 Version Document::version() const {

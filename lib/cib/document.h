@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -10,6 +11,7 @@
 
 namespace systole::cib {
 
+class Editor;
 class Schemas;
 
 /// How deep a change may nest elements. What carries a CIB, such as a reply or a patchset, adds
@@ -52,9 +54,12 @@ class Document {
   Outcome query(const Request& request) const;
   static Outcome query_in(xml::Element root, const Request& request);
   Outcome change(const Request& request);
+  base::Result<void> check_edits(const Editor& editor) const;
 
   xml::Document document_;
   const Schemas* schemas_ = nullptr;
+  /// The schema that the document has passed with its last change; see excerpt.h.
+  std::optional<std::string> passed_schema_;
 };
 
 }  // namespace systole::cib

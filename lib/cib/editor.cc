@@ -24,12 +24,10 @@ bool path_is_addressable(xml::Element element) {
 }  // namespace
 
 Editor::Record& Editor::touch(xml::Element element) {
-  for (xml::Element above = element.parent(); above; above = above.parent()) {
-    Record& record = records_[above.raw()];
-    if (record.below) break;
-    record.below = true;
-  }
-  return records_[element.raw()];
+  const auto [entry, is_new] = records_.try_emplace(element.raw());
+  Record& record = entry->second;
+  if (is_new && element.parent()) touch(element.parent()).touched.push_back(element);
+  return record;
 }
 
 void Editor::remember_attributes(xml::Element element) {
@@ -156,6 +154,26 @@ int Editor::deepest_addition() const {
   return deepest;
 }
 
+std::optional<Editor::Edits> Editor::edits() const {
+  const auto is_replaced = [](const auto& entry) { return entry.second.content_replaced; };
+  if (ambiguous_ || std::ranges::any_of(records_, is_replaced)) return std::nullopt;
+  Edits edits;
+  for (const Undo& step : log_) {
+    if (const auto* removal = std::get_if<UndoRemove>(&step)) {
+      if (!attached(removal->parent)) return std::nullopt;
+      edits.removed.emplace_back(removal->parent, xml::Element(removal->detached.get()));
+      continue;
+    }
+    const auto element_of = [](const auto& each) {
+      if constexpr (requires { each.element; }) return each.element;
+      return xml::Element();
+    };
+    const xml::Element element = std::visit(element_of, step);
+    if (element != root() && attached(element)) edits.changed.push_back(element);
+  }
+  return edits;
+}
+
 void Editor::describe(PatchWriter& writer) {
   if (!ambiguous_) {
     PatchWriter attempt;
@@ -184,7 +202,15 @@ bool Editor::describe_below(PatchWriter& writer, xml::Element element, std::stri
     compare_children(writer, path, found->second.old_children, element);
     return true;
   }
-  if (!found->second.below) return true;
+  const std::vector<xml::Element>& touched = found->second.touched;
+  if (touched.empty()) return true;
+  // Most changes concern one child of many.
+  if (const xml::Element child = touched.front(); touched.size() == 1) {
+    if (child.parent() != element) return true;
+    const Record& record = records_.at(child.raw());
+    const bool is_placed = record.created || record.moved;
+    return describe_child(writer, child, path, is_placed ? child.position() : 0);
+  }
   std::size_t position = 0;
   for (const xml::Element child : element.nodes()) {
     if (!describe_child(writer, child, path, position++)) return false;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -48,6 +49,14 @@ class Editor {
   /// nothing was. Costs as much as what was added.
   int deepest_addition() const;
 
+  struct Edits {
+    std::vector<xml::Element> changed;  ///< added, moved or given other attributes
+    std::vector<std::pair<xml::Element, xml::Element>> removed;  ///< each after its former parent
+  };
+  /// The edits that are still part of the document, except those of the root's attributes. Nothing
+  /// if an id has changed, a content was replaced, or a removal was followed by that of its parent.
+  std::optional<Edits> edits() const;
+
   /// Writes what differs from the document as it was, except the attributes of the root, which
   /// describe_root() adds.
   void describe(PatchWriter& writer);
@@ -62,7 +71,7 @@ class Editor {
     bool moved = false;
     bool attributes_changed = false;
     bool content_replaced = false;
-    bool below = false;                      // something recorded inside
+    std::vector<xml::Element> touched;       // the children that have a record
     AttributeList attributes;                // as they were, where changed
     std::vector<xml::Element> old_children;  // where replaced; alive in the undo log
   };

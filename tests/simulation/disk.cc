@@ -90,21 +90,22 @@ base::Result<void> Disk::write_all() {
 
 base::Result<void> Disk::write_configuration(const crmd::effect::Persist& request) {
   std::string signature = signature_;
-  std::optional<xml::Document> document;
+  std::optional<cib::FileContent> content;
   // Most writes change only the stamp, and parsing is what a write costs.
   if (request.text != text_) {
     base::Result<xml::Document> parsed = xml::Document::parse(request.text);
     if (!parsed) return parsed.error();
-    document = std::move(*parsed);
-    signature = cib::file_signature(document->root());
+    content = cib::file_content(std::move(*parsed));
+    signature = content->signature;
   }
   crmd::Stamps stamps;
   if (!signature_.empty()) stamps.insert_or_assign(signature_, stamp_);
   stamps.insert_or_assign(signature, request.stamp);
   if (auto saved = crmd::save_stamps(on_disk("systole-stamps"), stamps); !saved) return saved;
-  if (document && (signature != signature_ || from_backup_)) {
-    auto saved = simulated_store().save(cib::file_text(document->root()), signature);
+  if (content && (signature != signature_ || from_backup_)) {
+    auto saved = simulated_store().save(content->text, signature, saved_);
     if (!saved) return saved;
+    saved_ = std::move(*content);
   }
   from_backup_ = false;
   text_ = request.text;
@@ -128,6 +129,7 @@ void Disk::end_process() {
   current_.clear();
   unsaved_conflicts_.clear();
   text_.clear();
+  saved_ = {};
   signature_.clear();
   stamp_ = {};
   from_backup_ = false;

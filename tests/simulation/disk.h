@@ -9,6 +9,7 @@
 
 #include "crmd/core/wire/effect.h"
 #include "crmd/core/wire/event.h"
+#include "lib/cib/store/store.h"
 #include "tests/simulation/file_system.h"
 #include "tests/simulation/world.h"
 
@@ -55,6 +56,7 @@ class Disk {
   std::deque<std::string> unsaved_conflicts_;
   std::string text_;       ///< of the last request that was written
   std::string signature_;  ///< of the CIB on disk; empty: unknown
+  cib::FileContent saved_;
   crmd::Stamp stamp_;
   bool from_backup_ = false;
 };

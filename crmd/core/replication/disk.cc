@@ -3,6 +3,7 @@
 #include <string>
 
 #include "lib/base/strings.h"
+#include "lib/xml/write.h"
 
 namespace systole::crmd {
 namespace {
@@ -32,15 +33,7 @@ void start_write(const StorageContext& state) {
 }  // namespace
 
 std::string stored_text(const cib::Document& document) {
-  const xml::Element root = document.root();
-  const xml::Document stored = xml::Document::create(root.name());
-  for (const xml::Attribute attribute : root.attributes()) {
-    stored.root().set_attribute(attribute.name, attribute.value);
-  }
-  for (const xml::Element part : root.children()) {
-    if (!part.is("status")) stored.root().append_copy(part);
-  }
-  return stored.indented();
+  return xml::to_string_without(document.root(), "status", {.layout = xml::Layout::kIndented});
 }
 
 Version stored_part(Version version) {

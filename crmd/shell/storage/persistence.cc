@@ -96,14 +96,15 @@ Result<void> Persistence::write(const effect::Persist& request) {
   if (auto saved = save_conflicts(); !saved) return saved;
   auto document = xml::Document::parse(request.text);
   if (!document) return document.error();
-  const std::string text = cib::file_text(document->root());
-  const std::string signature = cib::file_signature(document->root());
+  cib::FileContent content = cib::file_content(std::move(*document));
+  const std::string signature = content.signature;
   Stamps stamps;
   if (!signature_.empty()) stamps.insert_or_assign(signature_, stamp_);
   stamps.insert_or_assign(signature, request.stamp);
   if (auto saved = save_stamps(stamp_path_, stamps); !saved) return saved;
   if (signature != signature_ || from_backup_) {
-    if (auto saved = store_.save(text, signature); !saved) return saved;
+    if (auto done = store_.save(content.text, signature, saved_); !done) return done;
+    saved_ = std::move(content);
   }
   from_backup_ = false;
   signature_ = signature;

@@ -64,7 +64,8 @@ class Persistence {
   std::mutex mutex_;
   std::vector<effect::Persist> pending_;  ///< guarded by mutex_
   // Of the thread, once it has work.
-  std::string signature_;  ///< of the CIB on disk; empty: unknown
+  std::string signature_;   ///< of the CIB on disk; empty: unknown
+  cib::FileContent saved_;  ///< by this process, last
   Stamp stamp_;
   std::string last_failure_;
   bool from_backup_ = false;  ///< cib.xml is missing, although `signature_` is known

@@ -23,11 +23,19 @@ constexpr std::string_view kName = "cib.xml";
 constexpr std::string_view kSignatureSuffix = ".sig";
 constexpr std::string_view kLastName = "cib.last";
 
+xml::Document file_form(xml::Document cib) {
+  if (xml::Element status = cib.root().first_child("status")) status.remove();
+  if (cib.root().is("cib")) cib.root().set_attribute("num_updates", "0");
+  return cib;
+}
+
 xml::Document file_form(xml::Element root) {
-  xml::Document copy = xml::Document::copy_of(root);
-  if (xml::Element status = copy.root().first_child("status")) status.remove();
-  if (copy.root().is("cib")) copy.root().set_attribute("num_updates", "0");
-  return copy;
+  return file_form(xml::Document::copy_of(root));
+}
+
+bool file_holds(const std::string& path, std::string_view bytes) {
+  const auto content = read_file(path, kFileSizeMax);
+  return content && *content == bytes;
 }
 
 std::string backup_name(int number) {
@@ -130,10 +138,18 @@ std::string file_signature(xml::Element root) {
   return file_digest(file_form(root).root());
 }
 
-Result<void> Store::save(std::string_view text, std::string_view signature) const {
+FileContent file_content(xml::Document cib) {
+  const xml::Document form = file_form(std::move(cib));
+  return {form.indented(), file_digest(form.root())};
+}
+
+Result<void> Store::save(std::string_view text, std::string_view signature,
+                         const FileContent& previous) const {
   const std::string path = base::cat(directory_, "/", kName);
   const std::string signature_path = base::cat(path, kSignatureSuffix);
-  auto current = read_candidate(path);
+  const bool is_untouched = !previous.text.empty() && file_holds(path, previous.text) &&
+                            file_holds(signature_path, previous.signature);
+  auto current = is_untouched ? Candidate() : read_candidate(path);
   if (!current) return current.error();
   if (!current->problem.empty()) {
     return {Errc::kDigestMismatch,

@@ -22,6 +22,13 @@ std::string file_text(xml::Element root);
 /// What belongs into the signature file beside that text.
 std::string file_signature(xml::Element root);
 
+struct FileContent {
+  std::string text;
+  std::string signature;
+};
+/// Both of the above, without a copy of the document.
+FileContent file_content(xml::Document cib);
+
 /// The files of one CIB in one directory, in the form that Pacemaker's tools expect: cib.xml with
 /// cib.xml.sig, earlier versions cib-N.raw with signatures, the next N in cib.last. Every change of
 /// a file is atomic: after a crash or a full disk at any instant, load() gives the old version or
@@ -32,8 +39,10 @@ class Store {
 
   /// Makes `text` with `signature` the current version, keeps the previous one as a backup, and
   /// returns when the disk has it. Errors name the file: kDigestMismatch when the current file was
-  /// edited by hand (nothing is written), kNoSpace, kPermission, kIo.
-  base::Result<void> save(std::string_view text, std::string_view signature) const;
+  /// edited by hand (nothing is written), kNoSpace, kPermission, kIo. If the files still hold
+  /// `previous`, which the caller saved last, they are not parsed to check their signature.
+  base::Result<void> save(std::string_view text, std::string_view signature,
+                          const FileContent& previous = {}) const;
 
   /// Reads the newest usable version: cib.xml, else the backups, newest first. A file with a wrong
   /// signature, or that is no CIB, is set aside as cib.auto.* and told in `problems`. Nothing when

@@ -175,6 +175,16 @@ TEST_F(StoreTest, HandEdit_IsNotOverwritten) {
   EXPECT_EQ(read("cib.xml"), before);
 }
 
+TEST_F(StoreTest, NoticesAnEditByHand_OfWhatItHasJustSaved) {
+  const FileContent first = file_content(xml::Document::parse("<cib epoch='1'/>").value());
+  const FileContent second = file_content(xml::Document::parse("<cib epoch='2'/>").value());
+  ASSERT_TRUE(store_.save(first.text, first.signature).ok());
+  ASSERT_TRUE(store_.save(second.text, second.signature, first).ok());
+  EXPECT_EQ(loaded_epoch(), "2");
+  std::ofstream(folder_ / "cib.xml") << "<cib epoch='3'/>";
+  EXPECT_FALSE(store_.save(first.text, first.signature, second).ok());
+}
+
 // Runs `body` with files limited to `bytes`: writing fails as it does on a full disk.
 template <typename Body>
 void with_file_limit(rlim_t bytes, Body body) {
