@@ -18,6 +18,7 @@
 #include "lib/ipc/connect_error.h"
 #include "lib/ipc/credentials.h"
 #include "lib/ipc/endpoints.h"
+#include "lib/ipc/parts.h"
 
 namespace systole::ipc {
 
@@ -55,6 +56,16 @@ int remaining_ms(steady_clock::time_point deadline) {
   return static_cast<int>(std::clamp<std::int64_t>(left, 0, std::numeric_limits<int>::max()));
 }
 
+/// The message that `frame` completes, if any.
+Result<std::optional<Message>> read_from_server(PartReader& parts, std::string_view frame) {
+  if (frame.size() >= kFrameHeaderSize && layout_of(frame) == Layout::kParts) {
+    return parts.add(frame);
+  }
+  auto message = parse_frame(frame);
+  if (!message) return message.error();
+  return std::optional<Message>(std::move(*message));
+}
+
 }  // namespace
 
 class Client::Impl {
@@ -89,6 +100,8 @@ class Client::Impl {
   int fd_ = -1;
   std::size_t buffer_size_ = 0;
   std::vector<char> buffer_;
+  PartReader response_parts_;
+  PartReader event_parts_;
   pid_t server_pid_ = 0;
   uid_t server_uid_ = 0;
   std::atomic<bool> abandoned_ = false;
@@ -147,6 +160,7 @@ Result<std::int32_t> Client::Impl::send(std::string_view text, std::uint32_t fla
                                       " does not fit its buffer of ", buffer_size_, " bytes")};
   }
   const std::int32_t id = next_request_id();
+  if (buffer_size_ >= kPartFrameSizeMax) flags |= kReadsParts;
   std::string header = make_header(id, flags, *payload);
   const iovec pieces[] = {{header.data(), header.size()},
                           {const_cast<char*>(payload->bytes->data()), payload->bytes->size()}};
@@ -173,9 +187,11 @@ Result<Message> Client::Impl::receive(std::int32_t id, steady_clock::time_point 
       return Error{Errc::kTimeout, cat("no response from ", name_)};
     }
     if (size <= 0) return lost();
-    auto message = parse_frame(std::string_view(buffer_.data(), static_cast<std::size_t>(size)));
-    if (!message) return message.error();
-    if (message->id == id) return message;
+    auto read = read_from_server(response_parts_, {buffer_.data(), static_cast<std::size_t>(size)});
+    if (!read) return read.error();
+    std::optional<Message>& message = *read;
+    if (!message) continue;
+    if (message->id == id) return std::move(*message);
     // Ids only grow: a smaller one answers a request that was given up.
     if (message->id > id) {
       return Error{Errc::kProtocol,
@@ -203,10 +219,10 @@ Result<std::optional<std::string>> Client::Impl::next_event(Duration timeout) {
       return std::optional<std::string>();
     }
     if (size <= 0) return lost();
-    auto message = parse_frame(std::string_view(buffer_.data(), static_cast<std::size_t>(size)));
-    if (message) return std::optional<std::string>(std::move(message->text));
+    auto read = read_from_server(event_parts_, {buffer_.data(), static_cast<std::size_t>(size)});
+    if (read && read->has_value()) return std::optional<std::string>(std::move((*read)->text));
     // A message of a newer protocol is not for us.
-    if (message.error().code != Errc::kVersion) return message.error();
+    if (!read && read.error().code != Errc::kVersion) return read.error();
   }
 }
 

@@ -21,6 +21,8 @@ enum FrameFlag : std::uint32_t {
   kExpectsResponse = 0x200,  ///< the client waits on the response channel
   kEvent = 0x10000,          ///< the message came uninvited, on the event channel
   kServerFree = 0x20000,     ///< informative; set by daemons of this protocol on answers
+  /// Our own: the client also reads the frames of parts.h, so nothing has to be compressed for it.
+  kReadsParts = 0x40000000,
 };
 
 /// The 40 bytes before every body, in host byte order: libqb's own header (id, size, error, each in

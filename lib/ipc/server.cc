@@ -63,6 +63,7 @@ struct Connection {
   Peer peer;
   bool ending = false;
   std::optional<Layout> layout;  // that of the first request; events wait until it is known
+  bool reads_parts = false;      // although its layout is the older one
   PartReader parts;
   std::unordered_set<std::int32_t> unanswered;
   SendQueue responses;
@@ -85,7 +86,7 @@ class Outgoing {
   explicit Outgoing(std::string_view text) : text_(text) {}
 
   const Result<Payload>& payload_for(const Connection& connection) {
-    const bool compresses = connection.layout == Layout::kCompressing;
+    const bool compresses = connection.layout == Layout::kCompressing && !connection.reads_parts;
     std::optional<Result<Payload>>& made = compresses ? compressed_ : plain_;
     if (!made) {
       made = make_payload(
@@ -130,7 +131,9 @@ Result<bool> write_frame(const Connection& connection, Channel channel, std::str
 /// False: some of the item has to wait.
 Result<bool> try_send(const Connection& connection, Channel channel, SendQueue::Item& item) {
   if (!connection.layout) return false;
-  if (connection.layout == Layout::kParts) {
+  const bool is_long =
+      item.payload.size_compressed == 0 && item.payload.frame_size() >= default_buffer_size();
+  if (connection.layout == Layout::kParts || (connection.reads_parts && is_long)) {
     const std::string_view text = plain_text(item.payload);
     for (; item.parts_sent < part_count(text.size()); ++item.parts_sent) {
       const std::string frame = make_part(item.id, item.flags, text, item.parts_sent);
@@ -143,7 +146,7 @@ Result<bool> try_send(const Connection& connection, Channel channel, SendQueue::
   }
   Result<Payload> payload = item.payload;
   // An event from before the client's first request was not compressed.
-  if (payload->size_compressed == 0 && payload->frame_size() >= default_buffer_size()) {
+  if (is_long) {
     payload = make_payload(plain_text(item.payload), default_buffer_size());
     if (!payload) return payload.error();
   }
@@ -157,6 +160,8 @@ Result<std::optional<Message>> read_frame(Connection& connection, std::string_vi
   if (connection.layout == Layout::kParts) return connection.parts.add(frame);
   auto message = parse_frame(frame);
   if (!message) return message.error();
+  connection.reads_parts = connection.reads_parts || (message->flags & kReadsParts) != 0;
+  message->flags &= ~std::uint32_t{kReadsParts};
   return std::optional<Message>(std::move(*message));
 }
 

@@ -14,6 +14,7 @@
 #include <cerrno>
 #include <chrono>
 #include <cstring>
+#include <random>
 #include <thread>
 #include <vector>
 
@@ -68,6 +69,24 @@ TEST(Ipc, LargeMessagesTravelCompressed) {
   auto client = Client::connect(echo->name());
   const std::string text = "<x a=\"" + std::string(3000000, 'y') + "\"/>";
   EXPECT_EQ((*client)->request(text, seconds(10)).value_or(""), text);
+}
+
+TEST(Ipc, LargeAnswersNeedNoLargerBuffer_AlsoIfTheyCannotBeCompressed) {
+  std::string text;
+  std::mt19937 random(text.size());
+  while (text.size() < 2'000'000) text.push_back(static_cast<char>('0' + random() % 64));
+  Server* server = nullptr;
+  const auto answer = [&](const Peer& peer, const Message& message) {
+    EXPECT_TRUE(server->send_event(peer.connection, text).ok());
+    EXPECT_TRUE(server->respond(peer.connection, message.id, text).ok());
+  };
+  ServerThread thread({.on_connect = {}, .on_request = answer, .on_disconnect = {}});
+  thread.in_loop([&](Server& running) { server = &running; });
+  auto client = Client::connect(thread.name());
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_TRUE((*client)->request("<x/>", seconds(30)).value_or("") == text);
+    EXPECT_TRUE((*client)->next_event(seconds(30)).value() == text);
+  }
 }
 
 TEST(Ipc, ClientWithLargeRequests_HoldsNobodyUp_AlsoWhenItHasLeft) {
