@@ -10,6 +10,7 @@ systole_core_library(crmd_core_transition
     fence_targets.cc
     fences.cc
     owed_work.cc
+    recovery_first.cc
     repeated_fencings.cc
     shown_waits.cc
     transition.cc

@@ -16,6 +16,7 @@
 #include "crmd/core/transition/fence_targets.h"
 #include "crmd/core/transition/fences.h"
 #include "crmd/core/transition/owed_work.h"
+#include "crmd/core/transition/recovery_first.h"
 #include "crmd/core/transition/repeated_fencings.h"
 #include "crmd/core/transition/shown_waits.h"
 #include "crmd/core/transition/transition.h"
@@ -237,7 +238,9 @@ void accept_plan(const TransitionContext& state, const model::TransitionGraph& g
   CHECK(!model::acts_on_tied_units(graph, holds, list_remaining_work(coordination)));
   coordination.held = list_held_work(graph, holds, unfinished);
   const std::uint32_t number = ++coordination.transitions;
-  Transition transition(graph, number);
+  model::TransitionGraph reordered = graph;
+  put_recoveries_first(reordered, state.attributes.table);
+  Transition transition(std::move(reordered), number);
   std::size_t held = 0;
   for (std::size_t place = 0; place < graph.synapses.size(); ++place) {
     if (!holds.waits_for[place]) continue;

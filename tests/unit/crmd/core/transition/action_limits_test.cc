@@ -71,6 +71,45 @@ TEST_F(Limits, LetWhatWaitsGoOn_AfterAnAttributeChanged_ButNotAfterTheConfigurat
   EXPECT_EQ(orders(2), 3U);
 }
 
+TEST_F(Limits, LetARecoveryPassTheQueue_WithWhatItInterrupts) {
+  form();
+  set_property("node-action-limit", "1");
+  event::AttributeCall failure;
+  failure.request.name = "fail-count-r11#monitor_1000";
+  failure.request.value = "1";
+  group_.handle(1, failure);
+  settle();
+  for (int i = 0; i < 10; ++i) add("monitor", "node2");
+  for (int i = 0; i < 2; ++i) add("stop", "node2");
+  for (int i = 0; i < 2; ++i) add("start", "node2");
+  // r10 depends on r11: it stops first and starts last.
+  graph_.synapses[12].action.resource = graph_.synapses[11].action.resource;
+  graph_.synapses[13].action.resource = graph_.synapses[10].action.resource;
+  for (const std::uint32_t id : {11U, 12U, 13U}) graph_.synapses[id].inputs = {id - 1};
+  carry_out_graph();
+  std::vector<std::string> keys;
+  for (std::size_t order = 0; order < 5; ++order) {
+    keys.push_back(group_.effects<effect::Execute>(2).at(order).operation.key);
+    finish(2, order);
+  }
+  EXPECT_EQ(base::join(keys, " "), "r10_stop_0 r11_stop_0 r11_start_0 r10_start_0 r0_monitor_0");
+}
+
+TEST_F(Limits, LetALostNodesResourcePassTheQueue) {
+  form();
+  set_property("node-action-limit", "1");
+  for (int i = 0; i < 10; ++i) add("monitor", "node2");
+  add("stonith", "node3", {{"CRM_meta_stonith_action", "reboot"}});
+  graph_.synapses[10].action.kind = model::GraphActionKind::kFence;
+  add("stop", "node3");
+  graph_.synapses[11].action.kind = model::GraphActionKind::kPseudo;
+  graph_.synapses[11].action.key = "r12_stop_0";
+  graph_.synapses[11].inputs = {10};
+  add("start", "node2");
+  carry_out_graph();
+  EXPECT_EQ(group_.effects<effect::Execute>(2).at(0).operation.key, "r12_start_0");
+}
+
 TEST_F(Limits, HoldNoFencingBack) {
   form();
   graph_.batch_limit = "1";
