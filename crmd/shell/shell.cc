@@ -377,7 +377,7 @@ void Shell::carry_out(const effect::Handover& effect) {
 
 void Shell::carry_out(const effect::Plan& effect) {
   history_.note_plan_request();
-  planner_.plan(effect, controller_.document().xml().clone());
+  planner_.plan(effect, controller_.document().root());
 }
 
 void Shell::carry_out(const effect::Alert& effect) {

@@ -1,5 +1,8 @@
 #include "crmd/shell/adapters/planner.h"
 
+#include <sys/resource.h>
+#include <unistd.h>
+
 #include <set>
 #include <utility>
 #include <vector>
@@ -10,6 +13,7 @@
 #include "lib/cib_model/misread_values.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "lib/daemon/event_loop.h"
+#include "lib/xml/write.h"
 
 namespace systole::crmd {
 
@@ -21,7 +25,7 @@ namespace {
 
 /// Logs a value when it first appears, and not again with every plan.
 void log_misread_values(xml::Element cib) {
-  // Each planner has a planning thread of its own, which is the only caller.
+  // Each planner has a thread of its own for files, which is the only caller.
   thread_local std::set<std::string> logged;
   const std::vector<std::string> lines = cib_model::find_misread_values(cib);
   for (const std::string& line : lines) {
@@ -30,19 +34,39 @@ void log_misread_values(xml::Element cib) {
   logged = {lines.begin(), lines.end()};
 }
 
+Result<model::Snapshot> read_input(xml::Element cib, const effect::Plan& request) {
+  cib_model::ReadOptions options;
+  options.now = request.now;
+  options.utc_offset = request.utc_offset;
+  options.explicit_now = true;
+  auto snapshot = cib_model::read_snapshot(cib, options);
+  if (snapshot) snapshot->limited_status = request.limited_status;
+  return snapshot;
+}
+
 }  // namespace
 
 Planner::Planner(daemon::EventLoop& loop, std::string directory, Calculate calculate, Done done)
     : loop_(loop),
       calculate_(std::move(calculate)),
       done_(std::make_shared<Done>(std::move(done))),
-      inputs_(std::move(directory)) {}
+      inputs_(std::move(directory)) {
+  // Compressing an input takes far longer than the plan, and must not slow its actions down.
+  // On Linux, each thread has its own nice value.
+  constexpr int kNicer = 10;
+  files_.submit([] {
+    const auto thread = static_cast<id_t>(gettid());
+    (void)setpriority(PRIO_PROCESS, thread, getpriority(PRIO_PROCESS, thread) + kNicer);
+  });
+}
 
-void Planner::plan(const effect::Plan& request, xml::Document cib) {
+void Planner::plan(const effect::Plan& request, xml::Element cib) {
+  // Reading and writing the CIB here is cheaper than a copy for the other threads.
+  Job job{request, read_input(cib, request), xml::to_string(cib)};
   {
     const std::lock_guard lock(mutex_);
     const bool waiting = pending_.has_value();
-    pending_.emplace(Job{request, std::move(cib)});
+    pending_.emplace(std::move(job));
     if (waiting) return;
   }
   planning_.submit([this] { plan_pending(); });
@@ -54,28 +78,20 @@ void Planner::plan_pending() {
     const std::lock_guard lock(mutex_);
     job = std::exchange(pending_, std::nullopt);
   }
-  event::PlanReady ready{job->request.id, calculate(job->cib.root(), job->request)};
+  event::PlanReady ready{job->request.id, calculate(job->snapshot)};
   const InputSeries series = ready.graph ? InputSeries::kInput : InputSeries::kError;
   loop_.post([done = std::weak_ptr(done_), ready = std::move(ready)] {
     if (const auto call = done.lock()) (*call)(ready);
   });
-  // The graph is on its way already, so this does not delay a recovery.
-  log_misread_values(job->cib.root());
   save(series, std::move(job->cib), job->request.now);
 }
 
-Result<model::TransitionGraph> Planner::calculate(xml::Element cib, const effect::Plan& request) {
-  cib_model::ReadOptions options;
-  options.now = request.now;
-  options.utc_offset = request.utc_offset;
-  options.explicit_now = true;
-  auto snapshot = cib_model::read_snapshot(cib, options);
+Result<model::TransitionGraph> Planner::calculate(const Result<model::Snapshot>& snapshot) {
   if (!snapshot) return snapshot.error();
-  snapshot->limited_status = request.limited_status;
   return calculate_(*snapshot);
 }
 
-void Planner::save(InputSeries series, xml::Document cib, std::int64_t now) {
+void Planner::save(InputSeries series, std::string cib, std::int64_t now) {
   const std::size_t dropped = unsaved_.add({.series = series, .cib = std::move(cib), .now = now});
   if (dropped > 0 && !behind_.exchange(true)) {
     log(LogLevel::kWarning,
@@ -84,17 +100,22 @@ void Planner::save(InputSeries series, xml::Document cib, std::int64_t now) {
   }
   // Each input has its job; where one was dropped there is nothing left to do for the last of them.
   if (dropped > 0) return;
-  files_.submit([this] {
-    auto input = unsaved_.take();
-    if (!input) return;
-    auto saved = inputs_.save(input->series, input->cib, input->now);
-    behind_ = false;
-    if (!saved) {
-      log(LogLevel::kWarning, "The input of the plan could not be kept: ", saved.error().message);
-    } else if (!saved->empty()) {
-      log(LogLevel::kInfo, "The input of the plan is kept in ", *saved);
-    }
-  });
+  files_.submit([this] { save_next(); });
+}
+
+void Planner::save_next() {
+  const auto input = unsaved_.take();
+  if (!input) return;
+  auto cib = xml::Document::parse(input->cib, {.max_bytes = input->cib.size()});
+  if (cib) log_misread_values(cib->root());
+  const Result<std::string> saved =
+      cib ? inputs_.save(input->series, *cib, input->now) : cib.error();
+  if (unsaved_.empty()) behind_ = false;
+  if (!saved) {
+    log(LogLevel::kWarning, "The input of the plan could not be kept: ", saved.error().message);
+  } else if (!saved->empty()) {
+    log(LogLevel::kInfo, "The input of the plan is kept in ", *saved);
+  }
 }
 
 void Planner::calculate_for_client(std::string cib, std::int64_t now,
@@ -105,7 +126,7 @@ void Planner::calculate_for_client(std::string cib, std::int64_t now,
     if (!document) {
       log(LogLevel::kError,
           "Scheduler request rejected: the input is not a valid CIB: ", document.error().message);
-    } else if (auto graph = calculate(document->root(), {PlanId(), now}); !graph) {
+    } else if (auto graph = calculate(read_input(document->root(), {PlanId(), now})); !graph) {
       log(LogLevel::kError, "Scheduler request failed: ", graph.error().message);
     } else {
       answer.graph = cib_model::graph_text(*graph, xml::Layout::kCompact);

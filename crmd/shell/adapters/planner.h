@@ -33,9 +33,9 @@ class Planner {
   /// `calculate` runs in another thread, `done` in the loop's. `loop` outlives this.
   Planner(daemon::EventLoop& loop, std::string directory, Calculate calculate, Done done);
 
-  /// Plans for the copy `cib`. A request that has not begun when the next one comes is dropped
+  /// Plans for `cib` as it is now. A request that has not begun when the next one comes is dropped
   /// without an answer.
-  void plan(const effect::Plan& request, xml::Document cib);
+  void plan(const effect::Plan& request, xml::Element cib);
 
   /// What a client asked to be calculated.
   struct Answer {
@@ -48,12 +48,14 @@ class Planner {
  private:
   struct Job {
     effect::Plan request;
-    xml::Document cib;
+    base::Result<model::Snapshot> snapshot;
+    std::string cib;
   };
 
   void plan_pending();
-  base::Result<model::TransitionGraph> calculate(xml::Element cib, const effect::Plan& request);
-  void save(InputSeries series, xml::Document cib, std::int64_t now);
+  base::Result<model::TransitionGraph> calculate(const base::Result<model::Snapshot>& snapshot);
+  void save(InputSeries series, std::string cib, std::int64_t now);
+  void save_next();
 
   daemon::EventLoop& loop_;
   Calculate calculate_;

@@ -5,10 +5,10 @@
 #include <deque>
 #include <mutex>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "crmd/shell/storage/plan_inputs.h"
-#include "lib/xml/document.h"
 
 namespace systole::crmd {
 
@@ -19,7 +19,7 @@ class SaveQueue {
  public:
   struct Input {
     InputSeries series;
-    xml::Document cib;
+    std::string cib;
     std::int64_t now;
   };
 
@@ -41,6 +41,11 @@ class SaveQueue {
     std::optional<Input> oldest(std::move(inputs_.front()));
     inputs_.pop_front();
     return oldest;
+  }
+
+  bool empty() {
+    const std::lock_guard lock(mutex_);
+    return inputs_.empty();
   }
 
  private:

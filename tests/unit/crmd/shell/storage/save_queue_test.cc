@@ -8,8 +8,7 @@ namespace systole::crmd {
 namespace {
 
 SaveQueue::Input input_of(std::int64_t now) {
-  auto cib = xml::Document::parse("<cib/>");
-  return {.series = InputSeries::kInput, .cib = std::move(cib).value(), .now = now};
+  return {.series = InputSeries::kInput, .cib = "<cib/>", .now = now};
 }
 
 TEST(SaveQueue, KeepsTheNewestFew_WhileNothingIsWritten) {
