@@ -98,6 +98,7 @@ bool Ingestion::add_patch(const std::string& patchset) {
   if (!versions || live_->version.value_or(versions->source) != versions->source) return false;
   if (live_->cib && !history::apply_stored_patch(*live_->cib, patch->root())) return false;
   live_->version = versions->target;
+  live_->is_busy = true;
   patch->root().first_child("version").remove();
   live_->patches.push_back({live_->last, patch->compact()});
   live_->patch_sequence = live_->sequence;
@@ -162,8 +163,8 @@ xml::Element Ingestion::current_cib() {
   return live_->cib ? live_->cib->root() : xml::Element();
 }
 
-void Ingestion::compact() {
-  if (!live_) return;
+bool Ingestion::compact() {
+  if (!live_) return false;
   std::int64_t cib_sequence = 0;
   std::int64_t cib_bytes = 0;
   if (history::Rows rows =
@@ -181,7 +182,8 @@ void Ingestion::compact() {
     history::store_state(database_, {live_->id, live_->sequence, true, live_->last,
                                      history::compress(live_->cib->compact())});
   }
-  live_->cib.reset();
+  if (!std::exchange(live_->is_busy, false)) live_->cib.reset();
+  return live_->cib.has_value();
 }
 
 }  // namespace systole::recorder

@@ -39,8 +39,9 @@ class Ingestion {
   /// The newest CIB, masked. Null while no stream is live. Valid until the next call of any member.
   xml::Element current_cib();
 
-  /// Stores the current CIB if restoring it has become expensive, and frees it from memory.
-  void compact();
+  /// Stores the current CIB if restoring it has become expensive, and frees it from memory unless
+  /// it has changed since the last call. Returns whether it is still in memory.
+  bool compact();
 
  private:
   struct LiveStream {
@@ -51,6 +52,7 @@ class Ingestion {
     std::vector<history::TimedPatch> patches{};  ///< not written yet
     std::uint64_t patch_sequence = 0;            ///< of the last of them
     std::optional<xml::Document> cib{};          ///< kept only while the cluster is busy
+    bool is_busy = false;                        ///< it has had a patch since compact()
   };
 
   void begin(const history::feed::Item& item, const history::feed::Begin& content);

@@ -2,6 +2,8 @@
 
 #include <malloc.h>
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "crmd/recorder/answers.h"
@@ -19,6 +21,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kReopenDelay{3000};
 /// A failover usually ends within this time, and a burst of joins leads to one inventory.
 constexpr milliseconds kInventoryDelay{1000};
+constexpr milliseconds kAnnouncementPause{500};
 constexpr milliseconds kRequestPause{20};
 constexpr milliseconds kAnswerLimit{10'000};
 constexpr milliseconds kSettleDelay{5000};
@@ -115,13 +118,27 @@ void Recorder::fail(const base::Error& error) {
 void Recorder::on_items(std::span<const history::feed::Item> items) {
   Ingestion::Outcome outcome;
   if (!transact([&](Store& store) { outcome = store.ingestion.store(items); })) return;
-  if (!outcome.for_peers.empty()) {
-    settings_.multicast(store_->catch_up.announcement(std::move(outcome.for_peers)));
-  }
+  announce(std::move(outcome.for_peers));
   feed_.acknowledge(outcome.receipt);
   if (outcome.events_added) queries_.notify();
   if (outcome.members_changed) schedule_inventory(true);
   schedule_settling();
+}
+
+/// Each node has its own record of an action, so a stream of those may wait for a while.
+void Recorder::announce(std::vector<history::Record> records) {
+  const auto is_action = [](const history::Record& record) {
+    const auto event = history::to_event(record.position, record.body);
+    return event && event->as<history::Action>() != nullptr;
+  };
+  const bool waits = announcing_.pending() && std::ranges::all_of(records, is_action);
+  std::ranges::move(records, std::back_inserter(unannounced_));
+  if (waits || unannounced_.empty() || !store_) return;
+  settings_.multicast(store_->catch_up.announcement(std::exchange(unannounced_, {})));
+  announcing_ = loop_.call_after(kAnnouncementPause, [this] {
+    announcing_.cancel();
+    announce({});
+  });
 }
 
 void Recorder::on_peer_message(std::string_view bytes) {
@@ -200,7 +217,7 @@ void Recorder::schedule_settling() {
 void Recorder::settle() {
   const bool ages = !aging_.pending();
   const auto tidy = [&](Store& store) {
-    store.ingestion.compact();
+    if (store.ingestion.compact()) schedule_settling();
     if (ages) history::limit_age(*store.database, settings_.limits, current_time());
   };
   if (!transact(tidy)) return;

@@ -63,6 +63,7 @@ class Recorder {
                                                  const history::ask::Request& request);
   base::Result<history::ask::Reply> answer_without_store(
       const cib::Subject& subject, const history::ask::Request& request) const;
+  void announce(std::vector<history::Record> records);
   void schedule_inventory(bool wants_answer);
   void schedule_request();
   void schedule_settling();
@@ -75,6 +76,8 @@ class Recorder {
   QueryServer queries_;
   std::string last_error_;  ///< that was logged; empty while the store works
   bool wants_inventories_ = false;
+  std::vector<history::Record> unannounced_;
+  daemon::Timer announcing_;  ///< pending for a while after an announcement
   daemon::Timer reopening_;
   daemon::Timer inventory_;
   daemon::Timer request_;  ///< for the next request, or for giving up on its answer

@@ -102,6 +102,7 @@ CorosyncGroup::~CorosyncGroup() {
   watch_.cancel();
   if (handle_ == 0) return;
   if (joined_ && !failed_) {
+    if (delivering_) send_waiting();
     cpg_name group = {};
     group.length = static_cast<std::uint32_t>(name_.size());
     std::memcpy(group.value, name_.data(), name_.size());
@@ -174,10 +175,12 @@ void CorosyncGroup::dispatch() {
     code = cpg_dispatch(handle_, CS_DISPATCH_ONE_NONBLOCKING);
   }
   const std::vector<Delivery> deliveries = std::exchange(deliveries_, {});
+  delivering_ = true;
   for (const Delivery& delivery : deliveries) {
     std::visit([this](const auto& value) { deliver(value); }, delivery);
     if (!*alive) return;
   }
+  delivering_ = false;
   if (code != CS_OK && !is_transient(code)) {
     fail(corosync_error(cat("lost group ", name_), code));
     return;
@@ -227,7 +230,7 @@ Result<void> CorosyncGroup::multicast(std::string bytes) {
                                   " bytes are waiting to be sent")};
   }
   sender_.push(std::move(bytes));
-  send_waiting();
+  if (!delivering_) send_waiting();
   return {};
 }
 

@@ -63,6 +63,8 @@ class CorosyncGroup : public Group {
   cpg_handle_t handle_ = 0;
   bool joined_ = false;
   bool failed_ = false;
+  /// What the handlers send in answer to the deliveries of one wake-up travels together.
+  bool delivering_ = false;
   Member self_;
   FragmentSender sender_;
   FragmentAssembler assembler_;
