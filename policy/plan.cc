@@ -8,6 +8,7 @@
 #include "policy/ordering/inputs.h"
 #include "policy/ordering/orderer.h"
 #include "policy/placement/tickets.h"
+#include "policy/watched_plan.h"
 
 namespace systole::policy {
 
@@ -85,15 +86,14 @@ bool give_up_blocked_instances(const ActionPlan& actions, Status& status) {
   return found;
 }
 
-}  // namespace
-
-Plan plan(const model::Snapshot& snapshot, std::uint32_t transition_id, Reasons reasons) {
+Plan make_plan(const model::Snapshot& snapshot, std::uint32_t transition_id, Reasons reasons,
+               LoadWatch* watch) {
   Plan out;
   out.status = std::make_unique<Status>(read_status(snapshot, reasons));
   reset_guests_without_ticket(*out.status);
   do {
     out.actions.reset();
-    out.placement = std::make_unique<Placement>(place(*out.status));
+    out.placement = std::make_unique<Placement>(place(*out.status, watch));
     out.actions = std::make_unique<ActionPlan>(decide_actions(*out.status, *out.placement));
     order_actions(*out.actions);
   } while (give_up_blocked_instances(*out.actions, *out.status) ||
@@ -101,6 +101,16 @@ Plan plan(const model::Snapshot& snapshot, std::uint32_t transition_id, Reasons 
   out.summary = summarize(*out.actions);
   out.graph = build_graph(*out.actions, transition_id);
   return out;
+}
+
+}  // namespace
+
+Plan plan(const model::Snapshot& snapshot, std::uint32_t transition_id, Reasons reasons) {
+  return make_plan(snapshot, transition_id, reasons, nullptr);
+}
+
+Plan watched_plan(const model::Snapshot& snapshot, LoadWatch& watch) {
+  return make_plan(snapshot, 1, Reasons::kNone, &watch);
 }
 
 }  // namespace systole::policy

@@ -254,7 +254,8 @@ Prediction settle(ClusterModel& cluster, const Assumptions& assumptions) {
   FencingFailures fencing_failures;
   std::set<std::string> guessed;
   for (;; ++out.transitions) {
-    const policy::Plan plan = policy::plan(cluster.snapshot(), 1, reasons);
+    const policy::Plan plan = assumptions.planner ? assumptions.planner(cluster.snapshot())
+                                                  : policy::plan(cluster.snapshot(), 1, reasons);
     out.after = policy::view::build_view(plan);
     if (out.transitions == 0) out.before = out.after;
     std::vector<Step> planned;

@@ -10,6 +10,7 @@
 #include "crmd/prediction/cluster_model.h"
 #include "lib/model/graph.h"
 #include "lib/model/snapshot.h"
+#include "policy/plan.h"
 #include "policy/view/view.h"
 
 /// What a cluster will do until it settles. The functions are pure: they use no clock and no file,
@@ -85,6 +86,8 @@ struct Assumptions {
   int max_transitions = 20;
   /// Whether Step::reason names the constraint or failure behind a move. That slows planning down.
   bool explain_steps = true;
+  /// Makes the plans in the place of policy::plan().
+  std::function<policy::Plan(const model::Snapshot&)> planner = {};
 };
 
 /// Plans, applies the plan as if its actions had been executed, and repeats that until nothing is

@@ -77,6 +77,17 @@ std::optional<NodeId> Placer::most_preferred(RscId rsc, std::optional<NodeId> cu
   return best;
 }
 
+/// Tells the watch if another node could have been the best with a lower load.
+void Placer::watch_tie(RscId rsc, NodeId best) {
+  const base::Score score = cell(rsc, best).score;
+  if (watch_ == nullptr || score.value() < 0 || !is_available(best)) return;
+  const auto is_as_good = [&](NodeId node) {
+    const TableCell& at = cell(rsc, node);
+    return node != best && at.present && at.score == score && is_available(node);
+  };
+  if (std::ranges::any_of(status_.node_order, is_as_good)) watch_->swayed.push_back(rsc);
+}
+
 void Placer::apply_colocations(RscId rsc) {
   const ColocationList primaries = this_with(rsc);
   const ColocationList dependents = with_this(rsc);
@@ -177,8 +188,11 @@ void Placer::choose_best(RscId id, std::optional<NodeId> preferred, bool trial) 
   }
   const bool unique_instance = rsc.unique && clone_of(status_, id).has_value();
   if (!unique_instance && best_score.value() > 0 && is_available(best) && current &&
-      is_available(*current) && status_.node(*current).base_score.value() >= 0) {
-    if (cell(id, *current).present && cell(id, *current).score == best_score) best = *current;
+      is_available(*current) && status_.node(*current).base_score.value() >= 0 &&
+      cell(id, *current).present && cell(id, *current).score == best_score) {
+    best = *current;
+  } else {
+    watch_tie(id, best);
   }
   const bool guest = status_.node(best).is_guest() && !out_.node(best).maintenance;
   const bool acceptable = cell(id, best).score.value() >= 0 && (guest || is_available(best));

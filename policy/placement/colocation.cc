@@ -216,6 +216,7 @@ std::optional<RscId> Placer::matching_instance(RscId dependent, RscId primary) c
     }
     return node ? on(*node) : std::nullopt;
   }
+  if (watch_ != nullptr) watch_->swayed.push_back(dependent);
   for (const NodeId allowed : nodes_by_preference(dependent, std::nullopt)) {
     if (const auto found = on(allowed)) return found;
   }

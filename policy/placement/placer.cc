@@ -42,7 +42,8 @@ PlacedNode placed_node(const Node& node) {
 
 }  // namespace
 
-Placer::Placer(const Status& status) : status_(status), presence_(status) {
+Placer::Placer(const Status& status, LoadWatch* watch)
+    : status_(status), watch_(watch), presence_(status) {
   const std::size_t count = status.resources.size();
   out_.tables = status.tables;
   out_.ledger = status.ledger;
@@ -108,13 +109,20 @@ void Placer::assign_all() {
     });
   }
   for (const RscId id : order) {
-    if (!goes_first(id)) assign(id, std::nullopt);
+    if (goes_first(id)) continue;
+    if (watch_ != nullptr) watch_->before(status_.resource(id), out_.nodes);
+    assign(id, std::nullopt);
   }
   report_capacity(UtilizationLine::Kind::kRemaining);
 }
 
 Placement place(const Status& status) {
-  return Placer(status).run();
+  return place(status, nullptr);
+}
+
+Placement place(const Status& status, LoadWatch* watch) {
+  if (watch != nullptr) ++watch->placements;
+  return Placer(status, watch).run();
 }
 
 void Placer::adjust(RscId rsc, NodeId node, base::Score score, const ScoreWhy& why) {

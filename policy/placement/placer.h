@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "policy/placement/clone_presence.h"
+#include "policy/placement/load_watch.h"
 #include "policy/placement/locations.h"
 #include "policy/placement/placement.h"
 
@@ -23,7 +24,7 @@ struct MergeMode {
 /// Works placement out. Rules live in one file each; the class holds what they share.
 class Placer {
  public:
-  explicit Placer(const Status& status);
+  explicit Placer(const Status& status, LoadWatch* watch = nullptr);
   Placement run() &&;
   /// The location constraints alone, in the order of the configuration.
   std::vector<Location> locations() &&;
@@ -156,6 +157,7 @@ class Placer {
   std::vector<NodeId> nodes_by_preference(RscId rsc, std::optional<NodeId> current) const;
   bool is_preferred(RscId rsc, NodeId a, NodeId b, std::optional<NodeId> current) const;
   std::optional<NodeId> most_preferred(RscId rsc, std::optional<NodeId> current) const;
+  void watch_tie(RscId rsc, NodeId best);
 
   // instances.cc
   std::optional<NodeId> assign_clone(RscId clone);
@@ -203,6 +205,7 @@ class Placer {
   void sort_by_preference();
 
   const Status& status_;
+  LoadWatch* const watch_;
   const ClonePresence presence_;
   Placement out_;
   std::vector<Location> locations_;

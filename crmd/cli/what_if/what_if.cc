@@ -1,8 +1,8 @@
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <limits>
-#include <thread>
 #include <utility>
 
 #include "crmd/cli/what_if/matrix_text.h"
@@ -12,6 +12,7 @@
 #include "lib/base/strings.h"
 #include "lib/cib/properties.h"
 #include "lib/cli/command.h"
+#include "lib/process/processor.h"
 
 namespace systole::crmd::what_if_command {
 namespace {
@@ -67,9 +68,7 @@ base::Result<what_if::Options> read_options(const cli::Call& call) {
   }
   if (call.has(kPairs)) options.kinds.insert(FailureKind::kNodePair);
   for (const std::string& id : call.values(kIgnore)) options.ignored.insert(id);
-  // Half of the processors are left to the services that run on this node.
-  constexpr unsigned kMostThreads = 8;
-  options.threads = std::clamp(std::thread::hardware_concurrency() / 2, 1U, kMostThreads);
+  options.threads = process::processor_count();
   return options;
 }
 
@@ -138,6 +137,9 @@ base::Result<what_if::Report> make_report(const cli::Call& call) {
     progress.update(cat("Tried ", done, " of ", total, " failures"), done == total);
     return true;
   };
+  // It uses every processor, but the services that run on this node go first.
+  constexpr int kNicer = 10;
+  (void)setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + kNicer);
   auto report =
       what_if::analyze(*input->snapshot, {cib, nodes, sbd->value}, corosync->value, *options);
   if (report) report->notes.insert(report->notes.begin(), notes.begin(), notes.end());

@@ -2,6 +2,7 @@
 systole_library(crmd_what_if
   SOURCES
     analysis.cc
+    components.cc
     ending.cc
     failures.cc
     lean_snapshot.cc
@@ -9,6 +10,7 @@ systole_library(crmd_what_if
     report.cc
     report_json.cc
     simulation.cc
+    slices.cc
   DEPS crmd_prediction crmd_facts
   SYSTEM Threads::Threads
 )

@@ -177,6 +177,9 @@ base::Result<Report> analyze(const model::Snapshot& snapshot, const facts::Fence
   report.quorum = quorum->describe() + (corosync ? "" : " (assumed)");
   const prediction::ClusterModel start(options.lean ? lean_snapshot(status) : cluster.snapshot());
   Baseline baseline{start, status, settled.after, fencing, *quorum, std::move(online)};
+  if (options.lean && options.kinds.contains(FailureKind::kResource)) {
+    baseline.slicer = Slicer::create(start.snapshot());
+  }
   find_services(baseline, settled.outages, options.ignored, report);
   add_notes(baseline, settled, options, report);
   if (!simulate_all(baseline, options, report)) {

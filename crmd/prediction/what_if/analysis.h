@@ -21,7 +21,8 @@ struct Options {
   /// Resources whose outages do not count, with their members.
   std::set<std::string> ignored = {};
   unsigned threads = 1;
-  /// Whether to plan with lean_snapshot(). It changes the time, and must not change the report.
+  /// Whether to plan with lean_snapshot() and on slices. It changes the time, and must not change
+  /// the report.
   bool lean = true;
   /// Called after each failure, by one thread at a time. Returning false cancels the analysis.
   std::function<bool(std::size_t done, std::size_t total)> progress = {};

@@ -11,6 +11,7 @@
 #include "crmd/prediction/cluster_model.h"
 #include "crmd/prediction/what_if/quorum.h"
 #include "crmd/prediction/what_if/report.h"
+#include "crmd/prediction/what_if/slices.h"
 #include "policy/plan.h"
 
 namespace systole::crmd::what_if {
@@ -22,7 +23,8 @@ struct Baseline {
   const policy::view::View& view;
   const facts::FenceRoutes& fencing;
   const Quorum& quorum;
-  NodeNames online;  ///< the members of the cluster, without remote nodes
+  NodeNames online;                   ///< the members of the cluster, without remote nodes
+  std::optional<Slicer> slicer = {};  ///< if the failure of a resource can be tried on a slice
   std::vector<Service> services = {};
   /// By the id of each service and of each of its parts, the position in `services`.
   std::unordered_map<std::string, std::size_t> service_of = {};

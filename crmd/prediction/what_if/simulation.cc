@@ -95,11 +95,13 @@ class Simulation {
     const bool remote =
         !failure.nodes.empty() && !contains(baseline_.online, failure.nodes.front());
     if (failure.kind == FailureKind::kResource) {
-      fail_resource(failure.resource, failure.nodes.front());
+      if (!fail_within_slice(failure.resource, failure.nodes.front())) {
+        fail_resource(failure.resource, failure.nodes.front(), nullptr);
+      }
     } else if (failure.kind == FailureKind::kPartition) {
       split(failure.sides);
     } else if (remote) {
-      fail_resource(failure.nodes.front(), {});
+      fail_resource(failure.nodes.front(), {}, nullptr);
     } else {
       lose(failure.nodes);
     }
@@ -177,8 +179,16 @@ class Simulation {
     }
   }
 
-  /// `node` is empty if the resource is the connection to a remote node that has failed.
-  void fail_resource(const std::string& id, const std::string& node) {
+  bool fail_within_slice(const std::string& id, const std::string& node) {
+    if (!baseline_.slicer) return false;
+    Slice slice(*baseline_.slicer, id);
+    if (!slice.has_leaked()) fail_resource(id, node, &slice);
+    return !scenario_.outcomes.empty();
+  }
+
+  /// `node` is empty if the resource is the connection to a remote node that has failed. With a
+  /// slice, there is no outcome if the whole cluster has to be asked.
+  void fail_resource(const std::string& id, const std::string& node, Slice* slice) {
     const policy::Status& status = baseline_.status;
     const policy::Resource& resource = status.resource(*policy::find_resource(status, id));
     const std::string_view host = status.node(resource.active_on.front()).name;
@@ -189,7 +199,8 @@ class Simulation {
     const bool retries = !status.options.start_failure_is_fatal;
     const bool gives_up = resource.migration_threshold.value() > 0 &&
                           !resource.migration_threshold.is_plus_infinity();
-    ClusterModel cluster(baseline_.cluster);
+    ClusterModel cluster(slice != nullptr ? ClusterModel(slice->snapshot())
+                                          : ClusterModel(baseline_.cluster));
     if (noticed) {
       const bool promoted = resource.role == policy::Role::kPromoted;
       // Counting the retries one by one would end the same way, after one plan for each.
@@ -210,7 +221,14 @@ class Simulation {
     // A connection is tried from every node.
     assumed.max_transitions += node.empty() ? 2 * static_cast<int>(baseline_.online.size()) : 0;
     if (retries && !gives_up && !node.empty()) assumed.max_transitions = 4;
+    if (slice != nullptr) {
+      assumed.planner = [slice](const model::Snapshot& state) { return slice->plan(state); };
+    }
     Prediction prediction = settle(cluster, assumed);
+    // The reason for an outage comes from another plan, which lacks the other resources' load.
+    if (slice != nullptr &&
+        (slice->has_leaked() || (slice->was_swayed() && !prediction.outages.empty())))
+      return;
     // A failure can have its node fenced, and the other nodes may need that node's vote.
     const NodeNames survivors = without(side.nodes, fenced_in(prediction));
     if (side.quorate && !side_of(survivors, {survivors}).quorate) {
@@ -221,6 +239,9 @@ class Simulation {
     }
     Ending ending(baseline_);
     ending.add(prediction);
+    for (std::size_t i = 0; slice != nullptr && i < baseline_.services.size(); ++i) {
+      if (!slice->has(baseline_.services[i].id)) ending.exempt(i);
+    }
     const auto service = baseline_.service_of.find(id);
     if (service != baseline_.service_of.end() && node.empty()) {
       ending.exempt(service->second);

@@ -1,0 +1,73 @@
+#include "crmd/prediction/what_if/slices.h"
+
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+
+#include "crmd/prediction/what_if/analysis.h"
+#include "crmd/prediction/what_if/report_json.h"
+#include "lib/base/strings.h"
+#include "lib/cib_model/snapshot_reader.h"
+#include "lib/xml/document.h"
+#include "tests/bench/generated_cluster.h"
+#include "tests/properties/cluster_generator.h"
+
+namespace systole::crmd::what_if {
+namespace {
+
+model::Snapshot snapshot_of_cib(const xml::Document& cib) {
+  return cib_model::read_snapshot(cib.root(), {.now = properties::kNow, .from_file = true}).value();
+}
+
+/// Returns whether the settled cluster can be sliced.
+bool expect_same_report_on_slices(const std::string& text) {
+  const xml::Document cib = xml::Document::parse(text).value();
+  const model::Snapshot snapshot = snapshot_of_cib(cib);
+  const facts::FenceRoutes fencing(cib.root(), facts::cluster_nodes(snapshot), {});
+  Options options{.kinds = {FailureKind::kResource}};
+  prediction::ClusterModel settled(snapshot);
+  settled.complete_pending_operations();
+  (void)settle(settled, {.explain_steps = false});
+  if (!Slicer::create(settled.snapshot())) return false;
+  const auto sliced = analyze(snapshot, fencing, std::nullopt, options);
+  if (!sliced) return false;
+  options.lean = false;
+  const auto whole = analyze(snapshot, fencing, std::nullopt, options);
+  EXPECT_EQ(report_json(*sliced), report_json(*whole));
+  return true;
+}
+
+TEST(Slices, GiveTheReportOfTheWholeCluster_OnRandomClusters) {
+  const std::uint64_t seeds = std::getenv("SYSTOLE_ALL_SEEDS") != nullptr ? 20000 : 200;
+  std::uint64_t sliced = 0;
+  for (std::uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
+    properties::Dice dice(seed);
+    const auto situation =
+        seed % 2 == 0 ? properties::Situation::kCold : properties::Situation::kRandom;
+    sliced += expect_same_report_on_slices(generate_cluster(dice, situation).cib) ? 1 : 0;
+  }
+  EXPECT_GT(sliced, seeds / 20);
+}
+
+TEST(Slices, SendAFailedResourceToTheNodeThatTheOthersLoadLeast) {
+  using policy::bench::Situation;
+  EXPECT_TRUE(
+      expect_same_report_on_slices(policy::bench::generate_cluster(5, 25, Situation::kRunning)));
+}
+
+TEST(Slices, LeaveOutWhatStaysWhereItIs) {
+  using policy::bench::Situation;
+  const auto cib =
+      xml::Document::parse(policy::bench::generate_cluster(4, 30, Situation::kRunning));
+  const model::Snapshot snapshot = snapshot_of_cib(*cib);
+  const std::optional<Slicer> slicer = Slicer::create(snapshot);
+  ASSERT_TRUE(slicer);
+  const Slice slice(*slicer, "alone0-0");
+  EXPECT_TRUE(slice.has("stack0-2"));
+  EXPECT_TRUE(slice.has("fencing"));
+  EXPECT_FALSE(slice.has("alone0-1"));
+}
+
+}  // namespace
+}  // namespace systole::crmd::what_if
