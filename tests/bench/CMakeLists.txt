@@ -31,3 +31,9 @@ set_tests_properties(policy_shapes PROPERTIES LABELS "unit" TIMEOUT 300)
 
 add_test(NAME bench_comparison COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/comparison_test.py)
 set_tests_properties(bench_comparison PROPERTIES LABELS "unit" TIMEOUT 300)
+
+systole_executable(cluster_traffic
+  OUTPUT cluster_traffic
+  SOURCES traffic.cc
+  DEPS crmd_core lib_cib_model policy_core
+)

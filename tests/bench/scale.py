@@ -7,6 +7,7 @@ The last lines compare ratios of this run with their targets. The exit status is
 """
 
 import argparse
+import contextlib
 import os
 import pathlib
 import statistics
@@ -23,12 +24,13 @@ SIZES = {"100": Shape(3, 100), "1000": Shape(3, 1000), "5000": Shape(3, 5000), "
          "remote": Shape(3, 200, remotes=200)}
 # The witness fails during the start of this size. That slows the start down, so the other sizes are left alone.
 DISTURBED = SIZES["5000"]
-LIMIT_SECONDS = 300
+LIMIT_SECONDS = 900
+PACEMAKER_SECONDS = 300
 TOKEN_MS = 3000
 
-START, DIRECT, CHANGE, RECOVERY, BUSY_RECOVERY, STATUS, LOSS = ROWS = (
+START, DIRECT, CHANGE, RECOVERY, BUSY_RECOVERY, FLOODED_RECOVERY, STATUS, LOSS = ROWS = (
     "probe and start all", "the same agent calls, run directly", "change an unused property", "recover one resource",
-    "recover one resource during the start", "crm_mon -1", "lose a node")
+    "recover one resource during the start", "recover one in a flood of attributes", "crm_mon -1", "lose a node")
 
 
 def seconds_of(node, *command):
@@ -55,7 +57,7 @@ def recover_witness(lab):
         return time.perf_counter() - begin
 
 
-def start_all(lab, shape, figures):
+def start_all(lab, shape, figures, seconds=LIMIT_SECONDS):
     """Loads the configuration, and waits for the first monitor of each resource."""
     nodes = lab.remotes or lab.nodes
     first = lab.nodes[0]
@@ -66,7 +68,7 @@ def start_all(lab, shape, figures):
 
     def wait_for(count, *kinds):
         labs.wait_until(lambda: sum(scale_cluster.calls(nodes, kind) for kind in kinds) >= count,
-                        begin + LIMIT_SECONDS - time.perf_counter(), "all resources run", 0.01 if len(nodes) < 20 else 0.1)
+                        round(begin + seconds - time.perf_counter()), "all resources run", 0.01 if len(nodes) < 20 else 0.1)
     if shape == DISTURBED:
         for quarter in (1, 2, 3):
             wait_for(quarter * (shape.nodes + 2) * shape.resources // 4, "probed", "started", "monitored")
@@ -127,6 +129,19 @@ def measure_steps(lab, runs, figures):
             figures.setdefault(row, []).append(step(run))
 
 
+def measure_flood(lab, figures):
+    """Measures recoveries while a client on each of two nodes updates an attribute without a pause."""
+    loop = 'i=0; while [ ! -e /srv/calm ]; do i=$((i + 1)); attrd_updater --name flood --update "$i"; done'
+    with contextlib.ExitStack() as stack:
+        for node in lab.nodes[:2]:
+            stack.enter_context(subprocess.Popen(node.command("sh", "-c", loop)))
+            stack.callback((node.directory / "srv/calm").touch)
+        for _ in range(3):
+            time.sleep(1)
+            figures.setdefault(FLOODED_RECOVERY, []).append(recover_witness(lab))
+    failover_lab.settle(lab.nodes[0])
+
+
 def measure(args, side, shape):
     """Prints the figures of one cluster, and returns the seconds by row. LabError if a step takes too long."""
     figures = {}
@@ -139,10 +154,11 @@ def measure(args, side, shape):
         lab.nodes[0].run("cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/srv/scale.xml")
         failover_lab.settle(lab.nodes[0])
         before = scale_cluster.processor_seconds(lab.nodes + lab.remotes)
-        start_all(lab, shape, figures)
+        start_all(lab, shape, figures, PACEMAKER_SECONDS if side == failover_lab.PACEMAKER else LIMIT_SECONDS)
         used = scale_cluster.processor_seconds(lab.nodes + lab.remotes) - before
         measure_steps(lab, args.runs, figures)
         memory = [scale_cluster.memory_mib(node) for node in lab.nodes]
+        measure_flood(lab, figures)
         figures[LOSS] = [lose_node(lab)]
     if side == comparison.SYSTOLE and not shape.remotes:
         figures[DIRECT] = [run_directly(shape)]
