@@ -12,6 +12,7 @@ systole_core_library(crmd_core
     calls.cc
     checkpoint.cc
     controller.cc
+    delivery_delays.cc
     dispatch.cc
     handover.cc
     image.cc

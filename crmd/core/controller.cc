@@ -84,7 +84,16 @@ void on_delivered(ControllerState& state, const event::Delivered& event) {
                                " ignored: ", message.error().message));
     return;
   }
+  state.delay = state.delays.measure(event.sender, *message, state.now);
   dispatch(state, event.sender, std::move(message).value());
+}
+
+/// The senders' times would mix the clocks of all nodes in one incident.
+void date_records(ControllerState& state) {
+  const history::Time time(state.now.wall - std::exchange(state.delay, {}));
+  for (Effect& effect : state.out) {
+    if (auto* record = std::get_if<effect::Record>(&effect)) record->event.time = time;
+  }
 }
 
 void on_timer(ControllerState& state, const TimerId& timer) {
@@ -242,6 +251,7 @@ Effects Controller::step(const Event& event, const Now& now) {
   const bool applied = delivered != nullptr && delivered->sender == state.self();
   update_checkpoint(state, applied ? std::string_view(delivered->bytes) : std::string_view());
   update_handover(state);
+  date_records(state);
   Effects effects;
   effects.swap(state.out);
   return effects;

@@ -50,6 +50,7 @@ void handle_report(ControllerState& state, NodeNumber sender, const message::Rep
   if (!rejoin) return;
   apply_report(state.operation_context(), sender, message, *rejoin);
   forget_seen_fencing(state.observations, node_name(state.replica, sender));
+  if (rejoin->booted) record_unseen_boot(state.membership_context(), sender);
   show_members(state.membership_context());
   pass_reports_on(state);
   write_attributes_of(state.attribute_context(), node_name(state.replica, sender));

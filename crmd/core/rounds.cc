@@ -133,6 +133,7 @@ void handle_view(ControllerState& state, const event::ViewChanged& event) {
   note_departures(state.membership_context(), event);
   pass_reports_on(state);
   note_unheard(state, event);
+  for (const NodeNumber node : event.joined) state.delays.forget(node);
   pause_coordination(state.transition_context());
   state.attributes.published = false;
   on_view(state.agreement_context(), event);

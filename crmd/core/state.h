@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "crmd/core/attributes/attribute_state.h"
+#include "crmd/core/delivery_delays.h"
 #include "crmd/core/membership/membership_state.h"
 #include "crmd/core/operations/operation_state.h"
 #include "crmd/core/replication/agreement_state.h"
@@ -51,6 +52,7 @@ struct ControllerState {
   bool exiting = false;
   // Of the current step.
   Now now;
+  Milliseconds delay{};  ///< of its message
   Effects out;
   std::vector<Report> reports;
 
@@ -68,6 +70,7 @@ struct ControllerState {
 
   CheckpointState checkpoint;
   HandoverState handover;
+  DeliveryDelays delays;
   std::map<std::uint64_t, Question> questions;  ///< by CallToken
 
   NodeNumber self() const { return boot.self; }

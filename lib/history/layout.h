@@ -28,6 +28,8 @@ class Layout {
   const Members& groups() const { return contents().groups; }
   /// Whether there is a state, and it lacks this primitive or instance.
   bool lacks_resource(std::string_view id) const;
+  /// Both are false if the configuration is unknown.
+  bool has_resource(std::string_view id) const { return contents().known && !lacks_resource(id); }
   /// The id itself for an unknown node.
   std::string node_name(std::string_view id) const;
 

@@ -101,6 +101,9 @@ void OutageTracker::add(const Event& event) {
   settle_members(event.time);
   if (const auto* quorum = event.as<QuorumChange>(); quorum != nullptr && quorum->quorate) {
     note_members(quorum->members, true, event.time);
+    for (const std::string& member : quorum->members) {
+      for (auto& [subject, log] : services_) log.instances().note_back(member, event.time);
+    }
   }
   if (const auto* change = event.as<NodeChange>()) add_node_change(event, *change);
   if (const auto* action = event.as<Action>()) add_action(event, *action);
@@ -119,6 +122,7 @@ void OutageTracker::add_node_change(const Event& event, const NodeChange& change
   if (nodes_.is_out_of_place(change)) return nodes_.suspect_partners(change.node);
   if (change.membership != EventId()) nodes_[change.node].is_remote = false;
   if (change.kind == Kind::kJoined) {
+    if (!change.quorate && change.members.size() == 1) nodes_.suspect_partners(change.node);
     add_join(event, change);
   } else if (change.kind == Kind::kFenced) {
     add_fencing(event, change);
@@ -417,7 +421,7 @@ void OutageTracker::end_others(InstanceLog& log, const Occasion& occasion, bool 
       log.is_gone({node, occasion.event, occasion.time}, is_given_up);
     } else if (doubt == nullptr) {
       // A refresh may have erased its record, and then a probe follows.
-      log.doubt(node, {{}, occasion.time, occasion.time});
+      log.doubt(node, {{}, last_sure_of(node, occasion.time), occasion.time});
     }
   }
 }
@@ -525,8 +529,10 @@ void OutageTracker::finish() {
   settle_members(kLatest);
   for (auto& [subject, log] : services_) {
     const InstanceLog& instances = log.instances();
-    if (layout_ == nullptr || !instances.known_since() || instances.is_up()) continue;
-    if (layout_->lacks_resource(subject.first)) {
+    if (layout_ == nullptr || !instances.known_since()) continue;
+    if (instances.is_up()) {
+      if (layout_->has_resource(subject.first)) log.revoke_deletion();
+    } else if (layout_->lacks_resource(subject.first)) {
       log.add(Turn::kDeleted, {.time = instances.last_end().since});
     }
   }

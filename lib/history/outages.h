@@ -30,7 +30,8 @@ class OutageTracker {
   /// Nothing was recorded in `gap`. `cib` is the state at its end, and may be null.
   void add_gap(Period gap, xml::Element cib);
   /// Call it after the newest event of the history. It ends the outages of resources that have left
-  /// the configuration without an event, as they do when partitions merge.
+  /// the configuration without an event, as they do when partitions merge, and takes back a
+  /// deletion that a merge has overridden.
   void finish();
 
   /// In the order in which they began.

@@ -141,6 +141,13 @@ class OutageList {
 
 }  // namespace
 
+void ServiceLog::revoke_deletion() {
+  for (std::size_t i = turns_.size(); i > 0 && turns_[i - 1].first != Turn::kAdded; --i) {
+    const auto turn = turns_.begin() + static_cast<std::ptrdiff_t>(i - 1);
+    if (turn->first == Turn::kDeleted) turns_.erase(turn);
+  }
+}
+
 ServiceLog::Summary ServiceLog::summary() const {
   InstanceLog::Summary instances = instances_.summary();
   OutageList list({.resource = resource_, .promoted_role = promoted_role_});

@@ -64,6 +64,8 @@ class ServiceLog {
   const InstanceLog& instances() const { return instances_; }
   /// Turns are added in the order of their times.
   void add(Turn turn, Occasion occasion) { turns_.emplace_back(turn, std::move(occasion)); }
+  /// Forgets a deletion that no addition has followed.
+  void revoke_deletion();
 
   Summary summary() const;
 

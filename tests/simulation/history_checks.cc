@@ -394,6 +394,10 @@ void HistoryChecks::show() const {
   for (const history::Event& event : events_) {
     const auto* change = event.as<history::NodeChange>();
     std::string more = source_.true_times.contains(event.previous) ? "" : " [first]";
+    if (const auto link = source_.true_times.find(event.previous); more.empty()) {
+      const Microseconds at = source_.true_times.at(event.id);
+      if (link->second > at) more = " [linked to " + seconds_of(link->second) + "]";
+    }
     if (change != nullptr) {
       more += base::cat(
           change->quorate ? " [quorate: " : " [no quorum: ", base::join(change->members, " "), "]");

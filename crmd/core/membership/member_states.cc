@@ -55,14 +55,28 @@ bool show(xml::Element target, xml::Element current, std::string_view name, cons
   return true;
 }
 
+bool shows_member(xml::Element entry) {
+  return entry && entry.attribute("in_ccm") == "true" && entry.attribute("crmd") == "online" &&
+         entry.attribute("join") == "member";
+}
+
+void record_change(const MembershipContext& state, NodeNumber node,
+                   history::NodeChange::Kind kind) {
+  record_membership(
+      state, state.agreement,
+      history::NodeChange{.kind = kind,
+                          .node = node_name(state.replica, node),
+                          .quorate = state.replica.quorate,
+                          .resources = hosted_resources(state.replica, node_id(node), kind)});
+}
+
 /// What it means for the history that `node_state`, which was `current`, shows a new state.
 std::optional<history::NodeChange::Kind> change_of(const Peer& peer, xml::Element current) {
   using Kind = history::NodeChange::Kind;
   const auto was = [&](std::string_view name, std::string_view value) {
     return current && current.attribute(name) == value;
   };
-  const bool was_member = was("in_ccm", "true") && was("crmd", "online") && was("join", "member");
-  if (peer.state == State::kMember && !was_member) return Kind::kJoined;
+  if (peer.state == State::kMember && !shows_member(current)) return Kind::kJoined;
   if (peer.state == State::kLeft && was("crmd", "online")) return Kind::kLeft;
   if (peer.state == State::kLost && was("in_ccm", "true")) return Kind::kLost;
   if (peer.state == State::kOverdue && was("crmd", "online")) return Kind::kControllerLost;
@@ -121,16 +135,15 @@ void show_members(const MembershipContext& state, Cause cause) {
   }
   if (changed) modify_status(state, status, cause);
   state.report(report::MembersShown{cause});
-  for (const auto& [node, kind] : changes) {
-    record_membership(
-        state, state.agreement,
-        history::NodeChange{.kind = kind,
-                            .node = node_name(state.replica, node),
-                            .quorate = state.replica.quorate,
-                            .resources = hosted_resources(state.replica, node_id(node), kind)});
-  }
+  for (const auto& [node, kind] : changes) record_change(state, node, kind);
   show_quorum(state, !changes.empty());
   show_coordinator(state);
+}
+
+void record_unseen_boot(const MembershipContext& state, NodeNumber node) {
+  if (shows_member(node_state(state.replica, node_id(node)))) {
+    record_change(state, node, history::NodeChange::Kind::kJoined);
+  }
 }
 
 }  // namespace systole::crmd

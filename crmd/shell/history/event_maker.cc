@@ -13,8 +13,12 @@ EventMaker::EventMaker(const Controller& controller, NodeNumber self, std::strin
 
 std::optional<history::Record> EventMaker::end_step() {
   const bool told_of_members = std::exchange(told_of_members_, false);
-  if (!controller_.synchronized()) return std::nullopt;
   const xml::Element cib = controller_.document().root();
+  // A controller that goes on from a checkpoint has not seen its predecessor lose the quorum.
+  if (!std::exchange(has_stepped_, true) && cib.attribute("have-quorum") == "0") {
+    told_of_lost_quorum_ = static_cast<bool>(cib.first_child("status").first_child("node_state"));
+  }
+  if (!controller_.synchronized()) return std::nullopt;
   had_quorum_ = cib.attribute("have-quorum") == "1";
   if (!had_quorum_ || !std::exchange(told_of_lost_quorum_, false) || told_of_members) return {};
   // The other nodes have not missed this one, so for them nothing has changed.
@@ -27,8 +31,11 @@ std::optional<history::Record> EventMaker::end_step() {
 }
 
 std::vector<history::Record> EventMaker::make(history::Event event) {
-  // The sender's time would mix the clocks of all nodes in one incident.
-  event.time = history::Time(now_.wall);
+  // The core dates an event back if its message has waited, but the order of the stream stands.
+  Milliseconds age = history::Time(now_.wall) - event.time;
+  if (previous_) age = std::min(age, now_.steady - previous_->steady);
+  if (event.as<history::Decision>() != nullptr) age = {};
+  event.time = history::Time(now_.wall - age);
   if (event.as<history::Decision>() != nullptr) return make_decision(std::move(event));
   // The core reports every partition without quorum, also that of a node that starts alone.
   const auto* quorum = event.as<history::QuorumChange>();
@@ -36,10 +43,23 @@ std::vector<history::Record> EventMaker::make(history::Event event) {
   if (quorum != nullptr) told_of_lost_quorum_ = !quorum->quorate;
   told_of_members_ = told_of_members_ || event.as<history::NodeChange>() != nullptr;
   causes_.observe(event, is_dc(), now_.steady);
-  history::Record record = finish(std::move(event), now_.steady);
+  const Milliseconds steady = now_.steady - age;
+  history::Record record = finish(std::move(event), steady);
   // Readers of the significant events must find the whole chain.
-  if (record.subset != history::Subset::kAll) previous_ = Mark{record.position.id, now_.steady};
+  if (record.subset != history::Subset::kAll && is_first_record(record.position.id)) {
+    previous_ = Mark{record.position.id, steady};
+  }
   return {std::move(record)};
+}
+
+/// A message that is sent again gives its event again, and the history keeps the earlier record. A
+/// link to it would date everything that follows too early.
+bool EventMaker::is_first_record(history::EventId id) {
+  constexpr std::size_t kRemembered = 256;
+  if (std::ranges::find(recent_, id) != recent_.end()) return false;
+  if (recent_.size() == kRemembered) recent_.pop_front();
+  recent_.push_back(id);
+  return true;
 }
 
 history::Record EventMaker::make(const event::FenceObserved& fencing) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,7 +20,7 @@ class EventMaker {
   /// `controller` outlives this.
   EventMaker(const Controller& controller, NodeNumber self, std::string self_name);
 
-  /// Call it before each step of the controller. All events of the step get this time.
+  /// Call it before each step of the controller. No event of the step is later than this time.
   void begin_step(const Now& now) { now_ = now; }
   /// Call it when the effects of a step have been carried out.
   /// Returns the event of a quorum that has come back without a change of the members.
@@ -46,6 +47,7 @@ class EventMaker {
   };
 
   std::vector<history::Record> make_decision(history::Event event);
+  bool is_first_record(history::EventId id);
   history::Record finish(history::Event event, Milliseconds steady) const;
   std::string node_name(const std::string& id) const;
 
@@ -54,10 +56,12 @@ class EventMaker {
   std::string self_name_;
   Now now_;
   CauseTracker causes_;
-  std::optional<Mark> previous_;  ///< see history::Event::previous
+  std::optional<Mark> previous_;         ///< see history::Event::previous
+  std::deque<history::EventId> recent_;  ///< that were `previous_`
   Milliseconds plan_requested_{};
   std::vector<history::DecisionStep> steps_;
   std::vector<std::string> waiting_;
+  bool has_stepped_ = false;
   bool had_quorum_ = false;  ///< after the previous step
   bool told_of_lost_quorum_ = false;
   bool told_of_members_ = false;  ///< in this step

@@ -39,6 +39,7 @@ systole_test(crmd_core_test
     transition/winding_down_test.cc
     transition/repeated_fencings_test.cc
     replication/usable_cib_test.cc
+    delivery_delays_test.cc
   DEPS crmd_core
 )
 

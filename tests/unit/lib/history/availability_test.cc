@@ -429,6 +429,21 @@ TEST_F(HistoryOfACluster, GoesOnWithAnUnplannedOutage_WhenAFailedResourceIsAdded
   EXPECT_EQ(row("web").planned, Milliseconds(0));
 }
 
+TEST_F(HistoryOfACluster, GoesOnCounting_AfterADeletionThatAMergeHasOverridden) {
+  start(0, "web", "node1");
+  edit(20'000, "resources/primitive[@id='web']", {R"(- <primitive id="web"/>)"});
+  EXPECT_EQ(row("web").observed, Milliseconds(100'000));
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowALostNodesService_OnceThatNodeHasQuorum) {
+  start(0, "web", "node2");
+  change(12'000, Kind::kLost, "node2", true, {"node1", "node3"}, {{"web", kOnlyInstance}});
+  change(12'500, Kind::kJoined, "node2", false, {"node2"});
+  add(20'000, QuorumChange{true, {"node2"}});
+  probe(50'000, "web", "node2", true);
+  EXPECT_EQ(row("web").unplanned, Milliseconds(10'000));
+}
+
 TEST_F(HistoryOfACluster, HasNoIncident_ForANodeThatStartsAlone) {
   add(1010, Decision{.dc = "node1", .steps = {{"Start", "web", "", "node1", "", true}}},
       change(1000, Kind::kJoined, "node1", false, {"node1"}));
