@@ -149,7 +149,12 @@ void apply_pending(HistoryEntry& entry, const Outcome& outcome) {
     }
   } else if (op.operation == "migrate_to" && entry.at().unclean) {
     const auto target = entry.status.node_by_name.find(op.migrate_target);
-    if (target != entry.status.node_by_name.end()) {
+    const bool is_known = target != entry.status.node_by_name.end();
+    if (is_known && entry.status.node(target->second).maintenance) {
+      // It may have arrived, and may neither be stopped there nor started anywhere else.
+      rsc.managed = false;
+      rsc.maintenance = true;
+    } else if (is_known) {
       entry.status.demands.push_back(
           {Demand::Kind::kStop, entry.id, target->second, "stop", 0, {}});
     }
