@@ -27,6 +27,8 @@
 #include "crmd/core/replication/disk.h"
 #include "crmd/core/replication/durability.h"
 #include "crmd/core/replication/node_names.h"
+#include "crmd/core/replication/presence.h"
+#include "crmd/core/replication/recording.h"
 #include "crmd/core/replication/silence.h"
 #include "crmd/core/replication/storage_notices.h"
 #include "crmd/core/replication/usable_cib.h"
@@ -86,6 +88,14 @@ void on_delivered(ControllerState& state, const event::Delivered& event) {
   }
   state.delay = state.delays.measure(event.sender, *message, state.now);
   dispatch(state, event.sender, std::move(message).value());
+}
+
+void record_roll_call(ControllerState& state) {
+  if (state.exiting || !state.agreement.synchronized() || has_reporters(state.members)) return;
+  const std::pair current(state.agreement.round, state.replica.quorate);
+  if (std::exchange(state.last_roll_call, current) == current) return;
+  record_membership(state.replica_context(), state.agreement,
+                    roll_call(state.replica, state.agreement.view));
 }
 
 /// The senders' times would mix the clocks of all nodes in one incident.
@@ -244,6 +254,7 @@ Effects Controller::step(const Event& event, const Now& now) {
   check_own_watchdog(state.membership_context());
   publish_storage_notices(state.storage_context(), is_full_member(state.members, state.self()));
   tell_pending_nodes(state.membership_context());
+  record_roll_call(state);
   coordinate(state.transition_context());
   send_attributes_first(state.attribute_context());
   check_parts(state);

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -71,7 +72,8 @@ struct ControllerState {
   CheckpointState checkpoint;
   HandoverState handover;
   DeliveryDelays delays;
-  std::map<std::uint64_t, Question> questions;  ///< by CallToken
+  std::pair<message::RoundId, bool> last_roll_call;  ///< in the history: its round, and the quorum
+  std::map<std::uint64_t, Question> questions;       ///< by CallToken
 
   NodeNumber self() const { return boot.self; }
   Step step() { return {boot, now, out, reports, exiting}; }

@@ -87,6 +87,13 @@ struct AccessFilter::Visitor {
     std::erase_if(change.members, [&](const std::string& node) { return !filter.sees_node(node); });
     return sees_root();
   }
+  bool operator()(RollCall& call) const {
+    std::erase_if(call.members, [&](const std::string& node) { return !filter.sees_node(node); });
+    std::erase_if(call.instances, [&](const RollCall::Instance& instance) {
+      return !filter.sees_node(instance.node) || !filter.sees_resource(instance.resource);
+    });
+    return sees_root();
+  }
   bool operator()(const DcChange& change) const {
     return sees_root() && filter.sees_node(change.node);
   }

@@ -196,9 +196,25 @@ struct NearMiss {
   Milliseconds limit{};
 };
 
+/// The members of a partition, once they have all reported after a change of members or of quorum.
+/// The other events tell only what has changed for the replica that the partition has kept, so they
+/// do not take back what another partition has recorded.
+struct RollCall {
+  struct Instance {
+    std::string node;
+    std::string resource;
+    bool promoted = false;
+  };
+  bool quorate = false;
+  std::vector<std::string> members;
+  /// What runs on them with no operation in flight, without fence devices.
+  std::vector<Instance> instances{};
+};
+
 /// Visit it without a catch-all, so that a new kind does not compile until all code handles it.
-using Details = std::variant<NodeChange, QuorumChange, DcChange, Decision, Action, Fencing,
-                             ConfigurationChange, Notice, FenceTest, LinkChange, NearMiss>;
+using Details =
+    std::variant<NodeChange, QuorumChange, DcChange, Decision, Action, Fencing, ConfigurationChange,
+                 Notice, FenceTest, LinkChange, NearMiss, RollCall>;
 
 struct Event {
   EventId id;
@@ -233,6 +249,7 @@ struct IsProblem {
   // These are warnings. They begin no incident, but one that follows names them.
   bool operator()(const LinkChange&) const { return false; }
   bool operator()(const NearMiss&) const { return false; }
+  bool operator()(const RollCall&) const { return false; }
 };
 
 /// Whether the event is something that went wrong.

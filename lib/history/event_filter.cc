@@ -67,6 +67,7 @@ struct AboutResource {
   bool operator()(const FenceTest& it) const { return any(it.paths, &TestedPath::device); }
   bool operator()(const LinkChange&) const { return false; }
   bool operator()(const NearMiss&) const { return false; }
+  bool operator()(const RollCall&) const { return false; }
 };
 
 struct AboutNode {
@@ -96,6 +97,9 @@ struct AboutNode {
   bool operator()(const FenceTest& it) const { return is(it.target); }
   bool operator()(const LinkChange& it) const { return is(it.node) || is(it.peer); }
   bool operator()(const NearMiss& it) const { return is(it.node); }
+  bool operator()(const RollCall& it) const {
+    return (*this)(QuorumChange{it.quorate, it.members});
+  }
 };
 
 }  // namespace

@@ -24,6 +24,10 @@ struct Describer {
     return cat(change.quorate ? "quorum gained by " : "quorum lost on ",
                base::join(change.members, ", "));
   }
+  std::string operator()(const RollCall& call) const {
+    return cat("members are ", base::join(call.members, ", "),
+               call.quorate ? "" : ", without quorum");
+  }
   std::string operator()(const DcChange& change) const {
     return cat(change.node, " became the DC");
   }
@@ -91,6 +95,7 @@ struct KindName {
   std::string_view operator()(const FenceTest&) const { return "fence_test"; }
   std::string_view operator()(const LinkChange&) const { return "link"; }
   std::string_view operator()(const NearMiss&) const { return "near_miss"; }
+  std::string_view operator()(const RollCall&) const { return "members"; }
 };
 
 }  // namespace

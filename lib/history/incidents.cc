@@ -92,6 +92,7 @@ struct SignificanceOf {
   Significance operator()(const FenceTest&) const { return {}; }
   Significance operator()(const LinkChange&) const { return {}; }
   Significance operator()(const NearMiss&) const { return {}; }
+  Significance operator()(const RollCall&) const { return {}; }
 };
 
 Significance significance(const Event& event) {

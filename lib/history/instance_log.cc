@@ -40,7 +40,10 @@ void InstanceLog::Past::close_unreported(const Instance& instance, Occasion occa
   const Time back_at = doubt.back_at.value_or(occasion.time);
   const bool slow_probe = occasion.time - back_at > kShortestDoubt;
   if (slow_probe) unseen.push_back({back_at, occasion.time});
-  if (doubt.down_since && (!slow_probe || *doubt.down_since < back_at)) {
+  // A service outlives the planned end of its node's connection.
+  const bool was_disconnected =
+      doubt.reason == Doubt::Reason::kConnection && doubt.event == EventId();
+  if (doubt.down_since && !was_disconnected && (!slow_probe || *doubt.down_since < back_at)) {
     occasion.time = std::min(*doubt.down_since, occasion.time);
     if (doubt.event != EventId()) occasion.event = doubt.event;
   }
@@ -165,11 +168,18 @@ void InstanceLog::vouch(const std::string& node, bool quorate, Time time) {
   std::optional<Doubt>& doubt = entry->second.doubt;
   if (!doubt || doubt->reason != Doubt::Reason::kUnreachable) return;
   if (doubt->guess == Guess::kUnknown) {
-    entry->second.vouched = Period{doubt->since, time};
-    doubt.reset();
+    withdraw_doubt(node, time);
   } else if (quorate) {
     // Both partitions have quorum. If this one is fenced, the other one was right.
     doubt->guess = Guess::kRunning;
+  }
+}
+
+void InstanceLog::withdraw_doubt(const std::string& node, Time time) {
+  const auto entry = instances_.find(node);
+  if (entry == instances_.end()) return;
+  if (const std::optional<Doubt> doubt = std::exchange(entry->second.doubt, std::nullopt)) {
+    entry->second.vouched = Period{doubt->since, time};
   }
 }
 

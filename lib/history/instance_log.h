@@ -77,6 +77,8 @@ class InstanceLog {
   void doubt(const std::string& node, Doubt doubt);
   /// The node has been working in a partition of its own.
   void vouch(const std::string& node, bool quorate, Time time);
+  /// What caused the doubt has not happened. A doubt that follows soon reaches back as far.
+  void withdraw_doubt(const std::string& node, Time time);
   /// The node is in the partition with quorum again.
   void note_back(const std::string& node, Time time);
 

@@ -71,6 +71,7 @@ struct DetailWriter {
     out.key("quorate").boolean(change.quorate);
     out.key("members").list(change.members, write_text);
   }
+  void operator()(const RollCall& call) const { (*this)(QuorumChange{call.quorate, call.members}); }
   void operator()(const DcChange& change) const { out.key("node").text(change.node); }
   void operator()(const Decision& decision) const {
     out.key("node").text(decision.dc);

@@ -16,6 +16,8 @@ constexpr Milliseconds kStatusAge = std::chrono::seconds(3);
 /// The events of one change of members are recorded within this time.
 constexpr Milliseconds kMembershipTime{100};
 constexpr Milliseconds kLongestStart = std::chrono::minutes(10);
+/// From a refresh, which ends the monitors, to its probe.
+constexpr Milliseconds kLongestWaitForProbe = std::chrono::minutes(1);
 /// How long the monitor of a remote connection may take to fail.
 constexpr Milliseconds kConnectionTimeout = std::chrono::minutes(1);
 
@@ -105,7 +107,12 @@ void OutageTracker::add(const Event& event) {
       for (auto& [subject, log] : services_) log.instances().note_back(member, event.time);
     }
   }
+  if (const auto* call = event.as<RollCall>()) add_roll_call(event, *call);
   if (const auto* change = event.as<NodeChange>()) add_node_change(event, *change);
+  if (const auto* fencing = event.as<Fencing>();
+      fencing != nullptr && fencing->succeeded && fencing->action != "on") {
+    fail_expected_starts({fencing->target, event.id, event.time});
+  }
   if (const auto* action = event.as<Action>()) add_action(event, *action);
   if (const auto* decision = event.as<Decision>()) add_decision(event, *decision);
   if (const auto* change = event.as<ConfigurationChange>()) {
@@ -144,6 +151,31 @@ void OutageTracker::add_node_change(const Event& event, const NodeChange& change
   nodes_.add(change, event.time);
   for (const auto& [name, node] : nodes_.all()) {
     if (node.is_remote && name != change.node) follow_connection(name, event.time);
+  }
+}
+
+void OutageTracker::add_roll_call(const Event& event, const RollCall& call) {
+  for (const std::string& name : nodes_.left_behind(call)) {
+    doubt_node(
+        name,
+        {.event = event.id, .since = nodes_[name].seen, .reason = Doubt::Reason::kUnreachable});
+  }
+  nodes_.add(call, event.time);
+  // A member that has booted has had a join before this, after which no word ends a doubt.
+  for (const std::string& member : call.members) {
+    unsettled_members_.erase(member);
+    nodes_[member].is_sought = true;
+    note_life(member, call.quorate);
+  }
+  for (const auto& [node, resource, promoted] : call.instances) {
+    for (const bool role : {false, true}) {
+      if (role && !promoted) continue;
+      InstanceLog& instances = service({resource, role}).instances();
+      const Doubt* doubt = instances.doubt_of(node);
+      const bool is_disputed = doubt != nullptr && doubt->guess != Doubt::Guess::kUnknown;
+      if (is_disputed || instances.has_ended_since(node, event.time - kStatusAge)) continue;
+      instances.found(node, event.time, event.time);
+    }
   }
 }
 
@@ -192,7 +224,9 @@ void OutageTracker::add_join(const Event& event, const NodeChange& change) {
   }
   for (const Subject& subject : hosted) {
     InstanceLog& instances = service(subject).instances();
-    if (instances.has_ended_since(change.node, event.time - kStatusAge)) continue;
+    // A remote node reports nothing itself, so its status is never newer than the history.
+    const Time status_time = node.is_remote ? kEarliest : event.time - kStatusAge;
+    if (instances.has_ended_since(change.node, status_time)) continue;
     if (node.is_remote && instances.doubt_of(change.node) != nullptr) {
       reconnect(subject, change.node, event.time);
     } else {
@@ -220,10 +254,12 @@ void OutageTracker::add_loss(const Event& event, const NodeChange& change) {
   for (auto& [subject, log] : services_) {
     if (works) log.instances().vouch(change.node, nodes_[change.node].is_quorate, event.time);
   }
+  if (!works) fail_expected_starts({change.node, event.id, event.time});
+}
+
+void OutageTracker::fail_expected_starts(const Occasion& occasion) {
   for (const auto& [subject, expectation] : expected_) {
-    if (!works && expectation.node == change.node) {
-      service(subject).add(Turn::kFails, {change.node, event.id, event.time});
-    }
+    if (expectation.node == occasion.node) service(subject).add(Turn::kFails, occasion);
   }
 }
 
@@ -249,9 +285,7 @@ void OutageTracker::add_fencing(const Event& event, const NodeChange& change) {
       }
     }
   }
-  for (const auto& [subject, expectation] : expected_) {
-    if (expectation.node == change.node) service(subject).add(Turn::kFails, occasion);
-  }
+  fail_expected_starts(occasion);
 }
 
 void OutageTracker::presume_hosted(const NodeChange& change, Time time) {
@@ -291,7 +325,8 @@ void OutageTracker::follow_connection(const std::string& node, Time time) {
       log.instances().doubt(node, {end.event, since, end.down_since, Doubt::Guess::kUnknown,
                                    Doubt::Reason::kConnection});
     } else if (runs && doubt != nullptr && doubt->reason == Doubt::Reason::kConnection) {
-      log.instances().found(node, time, time);
+      // That says nothing about the node itself, whose loss may yet be noticed.
+      log.instances().withdraw_doubt(node, time);
     }
   }
 }
@@ -330,6 +365,7 @@ void OutageTracker::follow_connection(const Event& event, const Action& action) 
 void OutageTracker::add_action(const Event& event, const Action& action) {
   if (action.fence_device || action.operation == "notify") return;
   Sightings::Node& node = nodes_[action.node];
+  if (action.interval == Milliseconds() && shows_stopped(action)) doubt_before_probe(event, action);
   // The operations on a remote node also fail if it is dead.
   if (!action.failed || !node.is_remote) node.seen = event.time;
   note_life(action.node, node.is_quorate);
@@ -353,6 +389,14 @@ void OutageTracker::add_action(const Event& event, const Action& action) {
   if (action.failed && !shows_running(action)) add_failure(event, action);
   const auto remote = nodes_.all().find(action.resource);
   if (remote != nodes_.all().end() && remote->second.is_remote) follow_connection(event, action);
+}
+
+void OutageTracker::doubt_before_probe(const Event& event, const Action& probe) {
+  const Time since = event.time - kLongestWaitForProbe;
+  for_each_of(probe.resource, [&](const Subject& subject, ServiceLog& log) {
+    if (subject.first != probe.resource || log.instances().doubt_of(probe.node) != nullptr) return;
+    log.instances().doubt(probe.node, {.since = since});
+  });
 }
 
 void OutageTracker::follow_migration(const Event& event, const Action& action) {

@@ -59,9 +59,12 @@ class OutageTracker {
   void for_each_of(const std::string& id, Visit visit);
 
   void add_node_change(const Event& event, const NodeChange& change);
+  void add_roll_call(const Event& event, const RollCall& call);
   void add_join(const Event& event, const NodeChange& change);
   void add_loss(const Event& event, const NodeChange& change);
   void add_fencing(const Event& event, const NodeChange& change);
+  /// The node is gone, so the starts that were ordered there are not going to end.
+  void fail_expected_starts(const Occasion& occasion);
   /// The node works, and has not joined anew since it was missed.
   void note_life(const std::string& node, bool quorate);
   /// A member that has no join of its own in the same change of members has been there all along.
@@ -85,6 +88,8 @@ class OutageTracker {
   void add_failure(const Event& event, const Action& action);
   /// The status in the partition of `occasion.node` shows no instance on another node.
   void end_others(InstanceLog& log, const Occasion& occasion, bool has_started);
+  /// A probe has not found an instance. Nothing has watched that since its record was erased.
+  void doubt_before_probe(const Event& event, const Action& probe);
   void follow_migration(const Event& event, const Action& action);
   void add_decision(const Event& event, const Decision& decision);
   void add_edit(const Event& event, const ResourceEdit& edit);

@@ -55,6 +55,12 @@ void fields(auto& archive, LinkChange& v) {
 void fields(auto& archive, NearMiss& v) {
   archive(v.kind, v.node, v.silence, v.limit);
 }
+void fields(auto& archive, RollCall::Instance& v) {
+  archive(v.node, v.resource, v.promoted);
+}
+void fields(auto& archive, RollCall& v) {
+  archive(v.quorate, v.members, v.instances);
+}
 /// The id and the time are in the record's position.
 void fields(auto& archive, Event& v) {
   archive(v.cause, v.details, v.previous, v.elapsed);

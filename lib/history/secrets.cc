@@ -25,6 +25,7 @@ struct EventMasker {
   void operator()(Decision&) const {}
   void operator()(LinkChange&) const {}
   void operator()(NearMiss&) const {}
+  void operator()(RollCall&) const {}
 };
 
 }  // namespace

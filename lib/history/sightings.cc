@@ -36,6 +36,17 @@ void Sightings::add(const NodeChange& change, Time time) {
   }
 }
 
+void Sightings::add(const RollCall& call, Time time) {
+  for (const std::string& name : call.members) {
+    Node& member = nodes_[name];
+    member.is_remote = member.is_missing = false;
+    member.is_quorate = call.quorate;
+    member.partition = call.members;
+    member.lost_by.clear();
+    member.seen = std::max(member.seen, time);
+  }
+}
+
 void Sightings::forget(Time time) {
   for (auto& [name, node] : nodes_) node = {time, time, node.is_remote};
 }
@@ -72,6 +83,17 @@ std::vector<std::string> Sightings::left_behind(const NodeChange& change) const 
   if (change.members.empty() || !change.quorate) return names;
   for (const auto& [name, node] : nodes_) {
     if (is_among(node.partition, change.node) && !is_among(change.members, name)) {
+      names.push_back(name);
+    }
+  }
+  return names;
+}
+
+std::vector<std::string> Sightings::left_behind(const RollCall& call) const {
+  std::vector<std::string> names;
+  const auto is_member = [&](const std::string& name) { return is_among(call.members, name); };
+  for (const auto& [name, node] : nodes_) {
+    if (call.quorate && !is_member(name) && std::ranges::any_of(node.partition, is_member)) {
       names.push_back(name);
     }
   }

@@ -35,6 +35,7 @@ class Sightings {
 
   /// Call it after the change has been applied to the services.
   void add(const NodeChange& change, Time time);
+  void add(const RollCall& call, Time time);
   /// Nothing is known of the nodes after a gap that ends at `time`.
   void forget(Time time);
 
@@ -48,6 +49,8 @@ class Sightings {
   bool vouches_for(const NodeChange& change, const std::string& member);
   /// The nodes that were with the node that joins in `change`, and have not noticed it go.
   std::vector<std::string> left_behind(const NodeChange& change) const;
+  /// The nodes that were with a member of `call`, and have gone without an event.
+  std::vector<std::string> left_behind(const RollCall& call) const;
   /// Whether the status in the partition of `reporter` is current for `node`.
   bool sees(const std::string& reporter, const std::string& node);
 

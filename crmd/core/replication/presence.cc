@@ -2,6 +2,7 @@
 
 #include <unordered_map>
 
+#include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "lib/history/activity.h"
 
@@ -73,6 +74,24 @@ std::vector<history::HostedResource> hosted_resources(const Replica& replica,
     }
   }
   return hosted;
+}
+
+history::RollCall roll_call(const Replica& replica, const std::vector<NodeNumber>& members) {
+  history::RollCall call{replica.quorate, {}};
+  for (const NodeNumber member : members) {
+    const std::string& name = call.members.emplace_back(node_name(replica, member));
+    const xml::Element own = recorded_resources(replica, node_id(member));
+    if (!own) continue;
+    for (const xml::Element resource : own.children("lrm_resource")) {
+      const Activity activity = activity_of(resource, Pending::kIgnored);
+      if (activity == Activity::kInactive || activity != activity_of(resource, Pending::kDone) ||
+          resource.attribute("class") == "stonith") {
+        continue;
+      }
+      call.instances.push_back({name, std::string(resource.id()), activity == Activity::kPromoted});
+    }
+  }
+  return call;
 }
 
 }  // namespace systole::crmd

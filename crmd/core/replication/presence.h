@@ -19,4 +19,6 @@ std::vector<history::HostedResource> hosted_resources(const Replica& replica,
                                                       std::string_view node_id,
                                                       history::NodeChange::Kind kind);
 
+history::RollCall roll_call(const Replica& replica, const std::vector<NodeNumber>& members);
+
 }  // namespace systole::crmd

@@ -79,6 +79,7 @@ EventId CauseTracker::origin_of(const history::Action& action, EventId decision)
 }
 
 void CauseTracker::observe(Event& event, bool is_dc, history::Milliseconds now) {
+  if (event.as<history::RollCall>() != nullptr) return;
   link(event);
   if (!is_dc) {
     triggers_.clear();

@@ -444,6 +444,28 @@ TEST_F(HistoryOfACluster, DoesNotKnowALostNodesService_OnceThatNodeHasQuorum) {
   EXPECT_EQ(row("web").unplanned, Milliseconds(10'000));
 }
 
+TEST_F(HistoryOfACluster, TakesBackWhatAMinorityHasLost_AtTheNextRollCall) {
+  start(0, "web", "node1");
+  change(12'000, Kind::kLost, "node1", false, {"node3"}, {{"web", kOnlyInstance}});
+  EXPECT_EQ(row("web").unknown, Milliseconds(90'000));
+  add(30'000, RollCall{true, {"node1", "node2", "node3"}});
+  EXPECT_EQ(row("web").observed, Milliseconds(100'000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(0));
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowWhenAServiceEnded_ThatOnlyAProbeMisses) {
+  start(0, "web", "node1");
+  probe(90'000, "web", "node1", false);
+  EXPECT_EQ(row("web").unknown, Milliseconds(60'000));
+}
+
+TEST_F(HistoryOfACluster, LearnsOfAServiceFromARollCall_IfItsStartWasNotRecorded) {
+  start(0, "web", "node1");
+  fail(10'100, "monitor", "web", "node1");
+  add(30'000, RollCall{true, {"node1", "node2"}, {{"node2", "web"}}});
+  EXPECT_EQ(row("web").unplanned, Milliseconds(20'000));
+}
+
 TEST_F(HistoryOfACluster, HasNoIncident_ForANodeThatStartsAlone) {
   add(1010, Decision{.dc = "node1", .steps = {{"Start", "web", "", "node1", "", true}}},
       change(1000, Kind::kJoined, "node1", false, {"node1"}));
