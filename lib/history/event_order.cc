@@ -6,6 +6,7 @@
 #include <limits>
 #include <map>
 #include <numeric>
+#include <span>
 #include <string>
 #include <tuple>
 #include <unordered_map>
@@ -39,9 +40,10 @@ class Arrangement {
 
   /// Returns the places of the events, in their order.
   std::vector<std::size_t> arrange(Time now) {
-    const std::vector<std::size_t> causal = causal_order();
-    follow_chains(causal);
+    // The record that is kept of a cause may be a later one, which must not break a chain.
+    follow_chains(causal_order(1));
     anchor_chains(now);
+    const std::vector<std::size_t> causal = causal_order(kLinks);
     for (const std::size_t place : causal) keep_after_causes(items_[place]);
     std::vector<std::size_t> order = causal;
     std::ranges::sort(order, {}, [&](std::size_t place) {
@@ -57,11 +59,12 @@ class Arrangement {
   }
 
  private:
-  enum Link : std::uint8_t { kPrevious, kCause, kStop };
+  enum Link : std::uint8_t { kPrevious, kCause, kStop, kLinks };
   struct Item {
     EventId id;
     Time time;
-    std::array<EventId, 3> after;  ///< the events that came before it, indexed by Link
+    std::array<EventId, kLinks> after;  ///< the events that came before it, indexed by Link
+    bool is_chained = false;            ///< its time follows from that of Event::previous
     Milliseconds elapsed{};
     Milliseconds duration{};  ///< of an action without Event::previous
     std::size_t chain = 0;    ///< the place of the first event that Event::previous leads to
@@ -80,15 +83,15 @@ class Arrangement {
     return operation == "start" || operation == "promote" ? key : EventId();
   }
 
-  /// Each event follows those in its `after`. Links that close a cycle, which only a damaged
-  /// history has, are removed.
-  std::vector<std::size_t> causal_order() {
+  /// Each event follows those in the first `links` of its `after`. A link that closes a cycle is
+  /// removed.
+  std::vector<std::size_t> causal_order(std::size_t links) {
     enum class Mark : std::uint8_t { kNew, kOpen, kDone };
     std::vector<Mark> marks(items_.size(), Mark::kNew);
     std::vector<std::size_t> order;
     std::vector<std::size_t> stack;
     const auto first_new_link = [&](Item& item) {
-      for (EventId& link : item.after) {
+      for (EventId& link : std::span(item.after).first(links)) {
         const std::size_t earlier = place_of(link);
         if (earlier == kNoPlace || marks[earlier] == Mark::kOpen) link = {};
         if (link != EventId() && marks[earlier] == Mark::kNew) return earlier;
@@ -118,6 +121,7 @@ class Arrangement {
       const std::size_t previous = place_of(item.after[kPrevious]);
       item.chain = previous == kNoPlace ? place : items_[previous].chain;
       if (previous == kNoPlace) continue;
+      item.is_chained = true;
       item.offset = std::min(items_[previous].offset + item.elapsed, kLatest - kEarliest);
     }
   }
@@ -151,7 +155,7 @@ class Arrangement {
       if (link == EventId()) continue;
       const Item& earlier = items_[place_of(link)];
       // Two partitions record one fencing at different times, and only one record is kept.
-      const bool is_placed = item.after[kPrevious] != EventId() && link != item.after[kPrevious];
+      const bool is_placed = item.is_chained && link != item.after[kPrevious];
       if (is_placed && item.time < earlier.time) continue;
       if (item.time < earlier.time) item.time = std::min(earlier.time + item.duration, kLatest);
       item.depth = std::max(item.depth, earlier.depth + 1);

@@ -513,8 +513,11 @@ void OutageTracker::add_decision(const Event& event, const Decision& decision) {
     const Expectation expectation{event.id, event.time, step.to.empty() ? step.from : step.to};
     // A recovery does not replace the reason for which a planned start is waiting.
     if (decision.recovery) {
-      expected_.try_emplace({resource, promotes}, expectation).first->second.node =
-          expectation.node;
+      Expectation& known = expected_.try_emplace({resource, promotes}, expectation).first->second;
+      const std::string before = std::exchange(known.node, expectation.node);
+      if (before != known.node && !nodes_.sees(decision.dc, before)) {
+        service({resource, promotes}).add(Turn::kFails, {before, event.id, event.time});
+      }
       continue;
     }
     expected_[{resource, promotes}] = expectation;

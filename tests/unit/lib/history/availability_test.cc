@@ -466,6 +466,15 @@ TEST_F(HistoryOfACluster, LearnsOfAServiceFromARollCall_IfItsStartWasNotRecorded
   EXPECT_EQ(row("web").unplanned, Milliseconds(20'000));
 }
 
+TEST_F(HistoryOfACluster, KeepsAChainWhole_IfACauseIsRecordedAfterItsEffect) {
+  for (std::int64_t second = 0; second < 5; ++second) start(1000 * second, "web", "node1");
+  link_and_shift(2, -kOneHour);
+  std::vector<Event> ordered = Timeline::events;
+  ordered[1].cause = ordered[3].id;
+  put_in_order(ordered);
+  for (std::size_t i = 0; i < ordered.size(); ++i) EXPECT_EQ(ordered[i].id, Timeline::events[i].id);
+}
+
 TEST_F(HistoryOfACluster, HasNoIncident_ForANodeThatStartsAlone) {
   add(1010, Decision{.dc = "node1", .steps = {{"Start", "web", "", "node1", "", true}}},
       change(1000, Kind::kJoined, "node1", false, {"node1"}));
