@@ -109,10 +109,6 @@ void OutageTracker::add(const Event& event) {
   }
   if (const auto* call = event.as<RollCall>()) add_roll_call(event, *call);
   if (const auto* change = event.as<NodeChange>()) add_node_change(event, *change);
-  if (const auto* fencing = event.as<Fencing>();
-      fencing != nullptr && fencing->succeeded && fencing->action != "on") {
-    fail_expected_starts({fencing->target, event.id, event.time});
-  }
   if (const auto* action = event.as<Action>()) add_action(event, *action);
   if (const auto* decision = event.as<Decision>()) add_decision(event, *decision);
   if (const auto* change = event.as<ConfigurationChange>()) {
@@ -497,6 +493,8 @@ void OutageTracker::add_decision(const Event& event, const Decision& decision) {
     const std::string id(without_instance(step.subject));
     const std::string& resource = services_.contains({step.subject, false}) ? step.subject : id;
     if (step.verb == "Migrate") migrations_[resource] = step;
+    if (step.verb.starts_with("Fence") && step.verb != "Fence (on)")
+      fail_expected_starts({step.subject, event.id, event.time});
     const bool promotes = step.verb == "Promote";
     const bool restarts = step.verb == "Move" || step.verb == "Restart";
     const bool stops = restarts || step.verb == "Stop" || step.verb == "Recover";
@@ -513,11 +511,8 @@ void OutageTracker::add_decision(const Event& event, const Decision& decision) {
     const Expectation expectation{event.id, event.time, step.to.empty() ? step.from : step.to};
     // A recovery does not replace the reason for which a planned start is waiting.
     if (decision.recovery) {
-      Expectation& known = expected_.try_emplace({resource, promotes}, expectation).first->second;
-      const std::string before = std::exchange(known.node, expectation.node);
-      if (before != known.node && !nodes_.sees(decision.dc, before)) {
-        service({resource, promotes}).add(Turn::kFails, {before, event.id, event.time});
-      }
+      expected_.try_emplace({resource, promotes}, expectation).first->second.node =
+          expectation.node;
       continue;
     }
     expected_[{resource, promotes}] = expectation;
