@@ -95,7 +95,9 @@ class ThreeNodes(OperatedTest):
             events = self.lab.nodes[0].run("systole", "history", "events", "--limit=0", "--resource", "service").stdout
             self.assertRegex(events, r"(?s)start.*stop.*start")
             availability = self.lab.nodes[0].run("systole", "history", "availability", "--resource", "service").stdout
-            self.assertRegex(availability, r"service +0 .*100(\.0+)? ?%")
+            # The last of three nodes has to stop the service for lack of quorum. The last of two stops it as planned.
+            row = r"[\d.]+ % +1 +[\d.]+ s " if len(self.lab.nodes) == 3 else r"100 % +0 +- +- +[\d.]+ s "
+            self.assertRegex(availability, f"service +{row}")
 
     def test_a_node_that_needs_a_higher_level_stays_out(self):
         """The new node must leave before it is taken for a member, also by release 1, which cannot negotiate."""
