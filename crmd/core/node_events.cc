@@ -1,18 +1,22 @@
 #include "crmd/core/node_events.h"
 
+#include <algorithm>
 #include <optional>
+#include <string>
 
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/attributes/node_lifecycle.h"
 #include "crmd/core/late_refresh.h"
 #include "crmd/core/membership/member_states.h"
 #include "crmd/core/membership/membership.h"
+#include "crmd/core/membership/node_entries.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/ancestry.h"
+#include "crmd/core/replication/change.h"
 #include "crmd/core/replication/durability.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -24,11 +28,35 @@
 namespace systole::crmd {
 namespace {
 
+/// An entry may name a node that is no longer in the nodelist, so that the group has no number for
+/// it. Without a state of its own, every plan would wait for its fencing again.
+void record_unlisted_node(ControllerState& state, const std::string& name) {
+  if (coordinator_of(state.agreement, state.members) != state.self()) return;
+  for (const xml::Element entry : node_entries(state.replica)) {
+    // The id of a remote node is its name, also if its entry lacks the type.
+    if (is_remote_entry(entry) || entry.id() == name || entry.attribute("uname") != name) continue;
+    const bool id_is_taken = std::ranges::any_of(
+        state.replica.names, [&](const auto& known) { return node_id(known.first) == entry.id(); });
+    const xml::Document status = xml::Document::create("status");
+    xml::Element node = status.root().append("node_state");
+    node.set_attribute("id", id_is_taken ? name : entry.id());
+    node.set_attribute("uname", name);
+    node.set_attribute("in_ccm", "false");
+    node.set_attribute("crmd", "offline");
+    node.set_attribute("join", "down");
+    node.set_attribute("expected", "down");
+    return request_status_change(state.membership_context(), status);
+  }
+}
+
 /// False when the fencing did not hit the boot of its target that the group knows.
 bool record_fencing(ControllerState& state, const message::Fenced& message) {
   const bool awaited = awaits_fencing(state.coordination, message);
   const std::optional<NodeNumber> node = node_number(state.replica, message.target);
-  if (!node) return remote_node_fenced(state.operation_context(), message, awaited);
+  if (!node) {
+    if (!node_state(state.replica, message.target)) record_unlisted_node(state, message.target);
+    return remote_node_fenced(state.operation_context(), message, awaited);
+  }
   if (!mark_fenced(state.membership_context(), *node, message)) return false;
   if (state.exiting) return true;
   const Cause cause = awaited ? Cause::kExpected : Cause::kOutside;
@@ -48,9 +76,11 @@ void handle_report(ControllerState& state, NodeNumber sender, const message::Rep
   const std::optional<Rejoin> rejoin =
       accept_report(state.membership_context(), sender, message.incarnation);
   if (!rejoin) return;
+  using Kind = history::NodeChange::Kind;
+  if (rejoin->booted) record_unseen_boot(state.membership_context(), sender, Kind::kLost);
   apply_report(state.operation_context(), sender, message, *rejoin);
   forget_seen_fencing(state.observations, node_name(state.replica, sender));
-  if (rejoin->booted) record_unseen_boot(state.membership_context(), sender);
+  if (rejoin->booted) record_unseen_boot(state.membership_context(), sender, Kind::kJoined);
   show_members(state.membership_context());
   pass_reports_on(state);
   write_attributes_of(state.attribute_context(), node_name(state.replica, sender));

@@ -140,10 +140,9 @@ void show_members(const MembershipContext& state, Cause cause) {
   show_coordinator(state);
 }
 
-void record_unseen_boot(const MembershipContext& state, NodeNumber node) {
-  if (shows_member(node_state(state.replica, node_id(node)))) {
-    record_change(state, node, history::NodeChange::Kind::kJoined);
-  }
+void record_unseen_boot(const MembershipContext& state, NodeNumber node,
+                        history::NodeChange::Kind kind) {
+  if (shows_member(node_state(state.replica, node_id(node)))) record_change(state, node, kind);
 }
 
 }  // namespace systole::crmd

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "crmd/core/membership/membership_state.h"
+#include "lib/history/event.h"
 
 namespace systole::crmd {
 
@@ -8,7 +9,9 @@ namespace systole::crmd {
 void show_members(const MembershipContext& state, Cause cause = Cause::kOutside);
 
 /// The node has booted. If no round has ended while it was away, its `node_state` does not change,
-/// so show_members() has no event for the history. This records it.
-void record_unseen_boot(const MembershipContext& state, NodeNumber node);
+/// so show_members() has no event for the history. Call this with kLost before the node's report is
+/// applied, and with kJoined afterwards.
+void record_unseen_boot(const MembershipContext& state, NodeNumber node,
+                        history::NodeChange::Kind kind);
 
 }  // namespace systole::crmd

@@ -45,6 +45,9 @@ void record_membership(const ReplicaContext& state, const Agreement& agreement,
     key += base::cat(" ", node->node);
     for (const NodeNumber member : agreement.view) {
       node->members.push_back(node_name(state.replica, member));
+      // The join of the same node follows, and the CIB may still have the same version then.
+      if (node->kind == NodeChange::Kind::kLost && node->members.back() == node->node)
+        key += " boot";
     }
   }
   state.out.push_back(effect::Record{{event_id(key), time_of(state.now), {}, std::move(change)}});

@@ -4,6 +4,7 @@
 
 #include <set>
 #include <string>
+#include <utility>
 
 #include "tests/unit/crmd/core/changing_cluster.h"
 
@@ -60,6 +61,19 @@ TEST_P(ForeignEntries, DoNotHideALostNode) {
   load("<node id='11' uname='node1'/>" + entry_in_standby("13", "node3"));
   power_off({3});
   EXPECT_EQ(fenced_, Names{"node3"});
+}
+
+/// A backup may name a node that has been removed since.
+TEST_P(ForeignEntries, BlockNothingOnceTheirNodeIsFenced) {
+  create_in("nodes", "<node id='9' uname='gone'/>");
+  ASSERT_EQ(fencings_.size(), 1U);
+  const auto [dc, token] = std::exchange(fencings_, {}).front();
+  group_.handle(dc, event::FenceFinished{.token = token, .succeeded = true, .reason = {}});
+  run();
+  create_in("constraints", "<rsc_location id='away' rsc='web' node='node2' score='INFINITY'/>");
+  EXPECT_EQ(web_, Ids{2});
+  EXPECT_EQ(fenced_, Names{"gone"});
+  EXPECT_TRUE(fencings_.empty());
 }
 
 TEST_P(ForeignEntries, AreReplaced_TheyAreOnDiskAtBoot) {
