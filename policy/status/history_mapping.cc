@@ -34,6 +34,8 @@ Located locate(const Status& status, RscId instance) {
   out.active = status.resource(instance).active_on;
   for_each_primitive(status, instance, [&](RscId id) {
     const Resource& rsc = status.resource(id);
+    // A group does not count as active where an unmanaged member is on an offline node.
+    out.active.insert(out.active.end(), rsc.active_on.begin(), rsc.active_on.end());
     if (rsc.pending_node && !out.pending) out.pending = rsc.pending_node;
   });
   return out;

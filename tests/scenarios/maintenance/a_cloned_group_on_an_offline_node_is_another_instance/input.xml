@@ -1,0 +1,59 @@
+<!-- A node that has left in maintenance does not put the instance of another node into maintenance. -->
+<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" crm_feature_set="3.16.1" dc-uuid="beta">
+  <configuration>
+    <crm_config>
+      <cluster_property_set id="cib-bootstrap-options">
+        <nvpair id="cib-bootstrap-options-stonith-enabled" name="stonith-enabled" value="true"/>
+      </cluster_property_set>
+    </crm_config>
+    <nodes>
+      <node id="alpha" uname="alpha">
+        <instance_attributes id="n-alpha">
+          <nvpair id="n-alpha-maintenance" name="maintenance" value="true"/>
+        </instance_attributes>
+      </node>
+      <node id="beta" uname="beta">
+        <instance_attributes id="n-beta">
+          <nvpair id="n-beta-standby" name="standby" value="true"/>
+        </instance_attributes>
+      </node>
+    </nodes>
+    <resources>
+      <primitive id="fencing" class="stonith" type="fence_test"/>
+      <clone id="everywhere">
+        <group id="stack">
+          <primitive id="db" class="ocf" provider="test" type="Agent"/>
+          <primitive id="web" class="ocf" provider="test" type="Agent"/>
+        </group>
+      </clone>
+    </resources>
+    <constraints>
+    </constraints>
+  </configuration>
+  <status>
+    <node_state id="alpha" uname="alpha" in_ccm="false" crmd="offline" join="down" expected="down">
+      <lrm id="alpha">
+        <lrm_resources>
+          <lrm_resource id="db" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="db_start_0" operation_key="db_start_0" operation="start" transition-key="1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:0;1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="1" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="web" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="web_start_0" operation_key="web_start_0" operation="start" transition-key="2:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:0;2:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="2" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <node_state id="beta" uname="beta" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="beta">
+        <lrm_resources>
+          <lrm_resource id="db" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="db_start_0" operation_key="db_start_0" operation="start" transition-key="3:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:0;3:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="3" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="web" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="web_start_0" operation_key="web_start_0" operation="start" transition-key="4:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:0;4:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="4" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+  </status>
+</cib>
