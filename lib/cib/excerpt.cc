@@ -87,6 +87,7 @@ class Excerpt {
   void note_values(xml::Element entry) {
     any_within(entry, [&](xml::Element element) {
       for (const xml::Attribute attribute : element.attributes()) values_.insert(attribute.value);
+      has_spaced_id_ = has_spaced_id_ || is_spaced(element.id());
       return false;
     });
   }
@@ -104,6 +105,7 @@ class Excerpt {
   bool is_named_by_edit(xml::Element entry) {
     return any_within(entry, [&](xml::Element element) {
       const std::string_view id = element.id();
+      // An entry that is copied is validated with all its ids, so the search may end early.
       has_spaced_id_ = has_spaced_id_ || is_spaced(id);
       return !id.empty() && values_.contains(id);
     });
@@ -116,8 +118,7 @@ class Excerpt {
     }
     xml::Element copy = configuration.append(section.name());
     for (const xml::Element entry : section.children()) {
-      // An edited entry is searched too, for a spaced id.
-      if (is_named_by_edit(entry) || entries_.contains(entry.raw())) copy.append_copy(entry);
+      if (entries_.contains(entry.raw()) || is_named_by_edit(entry)) copy.append_copy(entry);
     }
   }
 
