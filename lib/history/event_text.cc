@@ -3,6 +3,7 @@
 #include <variant>
 
 #include "lib/base/strings.h"
+#include "lib/history/sightings.h"
 #include "lib/model/execution.h"
 #include "lib/text/time_text.h"
 
@@ -16,6 +17,7 @@ struct Describer {
     using Kind = NodeChange::Kind;
     if (change.kind == Kind::kJoined) return cat(change.node, " joined");
     if (change.kind == Kind::kLeft) return cat(change.node, " left");
+    if (is_unseen_boot(change)) return cat(change.node, " rebooted without a shutdown");
     if (change.kind == Kind::kLost) return cat(change.node, " lost");
     if (change.kind == Kind::kControllerLost) return cat("controller of ", change.node, " lost");
     return cat(change.node, change.kind == Kind::kFenced ? " confirmed down" : " changed");

@@ -9,6 +9,7 @@
 #include "lib/base/strings.h"
 #include "lib/history/event_text.h"
 #include "lib/history/resource_edits.h"
+#include "lib/history/sightings.h"
 #include "lib/history/warnings.h"
 #include "lib/text/time_text.h"
 
@@ -81,7 +82,8 @@ std::string cause_text(const Event& event, bool failure, const Layout& layout) {
   if (event.as<Decision>() != nullptr || event.as<Fencing>() != nullptr) return "";
   const auto* change = event.as<NodeChange>();
   // A partition without quorum cannot tell whether the others are lost, or it is.
-  if (change != nullptr && change->kind == NodeChange::Kind::kLost && !change->quorate) {
+  if (change != nullptr && change->kind == NodeChange::Kind::kLost && !change->quorate &&
+      !is_unseen_boot(*change)) {
     return cat(change->node, " unreachable");
   }
   if (is_problem(event)) return describe(event);
@@ -229,9 +231,9 @@ std::string outage_text(const Outage& outage) {
     return cat("; ", outage.resource,
                outage.promoted_role ? " has no promoted instance" : " is still down");
   }
-  std::string text = cat("; ", outage.resource,
-                         outage.promoted_role ? " had no promoted instance for " : " was down ",
-                         text::duration_text(*outage.end - outage.begin));
+  std::string text = cat(
+      "; ", outage.resource, outage.promoted_role ? " had no promoted instance for " : " was down ",
+      outage.follows_unknown ? "at least " : "", text::duration_text(*outage.end - outage.begin));
   if (outage.given_up) return outage.planned ? "" : cat(text, ", until it was disabled or deleted");
   const Phases& phases = outage.phases;
   if (phases.start == *outage.end - outage.begin) return text;

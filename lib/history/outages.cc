@@ -124,6 +124,12 @@ void OutageTracker::add_node_change(const Event& event, const NodeChange& change
   using Kind = NodeChange::Kind;
   if (nodes_.is_out_of_place(change)) return nodes_.suspect_partners(change.node);
   if (change.membership != EventId()) nodes_[change.node].is_remote = false;
+  if (is_unseen_boot(change)) {
+    const Time earliest = event.time - change.detection;
+    presume_hosted(change, earliest);
+    fail_expected_starts({change.node, event.id, event.time});
+    return doubt_node(change.node, {event.id, last_sure_of(change.node, earliest), event.time});
+  }
   if (change.kind == Kind::kJoined) {
     if (!change.quorate && change.members.size() == 1) nodes_.suspect_partners(change.node);
     add_join(event, change);
@@ -366,7 +372,12 @@ void OutageTracker::add_action(const Event& event, const Action& action) {
   if (!action.failed || !node.is_remote) node.seen = event.time;
   note_life(action.node, node.is_quorate);
   follow_migration(event, action);
-  if (action.interval != Milliseconds()) monitor_intervals_[action.resource] = action.interval;
+  if (action.interval != Milliseconds()) {
+    monitor_intervals_[action.resource] = action.interval;
+    for_each_of(action.resource, [&](const Subject& /*subject*/, ServiceLog& log) {
+      log.add(Turn::kMonitored, {.time = event.time});
+    });
+  }
   if (action.operation == "start" || action.operation == "promote") add_start(event, action);
   for (const bool role : {false, true}) {
     const Subject subject{action.resource, role};
@@ -523,6 +534,7 @@ void OutageTracker::add_decision(const Event& event, const Decision& decision) {
 
 void OutageTracker::add_edit(const Event& event, const ResourceEdit& edit) {
   using Kind = ResourceEdit::Kind;
+  if (edit.of_node) return add_node_maintenance(event, edit);
   const Occasion occasion{edit.id, event.id, event.time};
   if (edit.kind == Kind::kAdded) additions_[edit.id] = event.time;
   const bool existence = edit.kind == Kind::kDeleted || edit.kind == Kind::kAdded;
@@ -534,10 +546,25 @@ void OutageTracker::add_edit(const Event& event, const ResourceEdit& edit) {
       if (existence) {
         return log.add(edit.kind == Kind::kDeleted ? Turn::kDeleted : Turn::kAdded, occasion);
       }
+      if (edit.kind == Kind::kMaintenanceBegins) return log.add(Turn::kUnwatched, occasion);
+      if (edit.kind == Kind::kMaintenanceEnds) return log.add(Turn::kWatched, occasion);
       const bool disables =
           edit.kind == Kind::kDisabled || (edit.kind == Kind::kUnpromoted && subject.second);
       log.add(disables ? Turn::kDisabled : Turn::kEnabled, occasion);
     });
+  }
+}
+
+void OutageTracker::add_node_maintenance(const Event& event, const ResourceEdit& edit) {
+  const std::string node = layout_ == nullptr ? edit.id : layout_->node_name(edit.id);
+  // No resource has a space in its id.
+  const Occasion occasion{"node " + edit.id, event.id, event.time};
+  for (auto& [subject, log] : services_) {
+    if (edit.kind == ResourceEdit::Kind::kMaintenanceEnds) {
+      log.add(Turn::kWatched, occasion);
+    } else if (log.instances().nodes() == std::vector{node}) {
+      log.add(Turn::kUnwatched, occasion);
+    }
   }
 }
 

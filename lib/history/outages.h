@@ -93,6 +93,7 @@ class OutageTracker {
   void follow_migration(const Event& event, const Action& action);
   void add_decision(const Event& event, const Decision& decision);
   void add_edit(const Event& event, const ResourceEdit& edit);
+  void add_node_maintenance(const Event& event, const ResourceEdit& edit);
 
   const Layout* layout_ = nullptr;
   std::map<Subject, ServiceLog> services_;

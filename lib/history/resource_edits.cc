@@ -14,7 +14,12 @@ using EditKind = ResourceEdit::Kind;
 /// What a line with an `nvpair` means for its owner.
 std::optional<EditKind> setting_in(std::string_view line, bool of_resource) {
   const std::string_view value = attribute_in(line, "value");
-  if (attribute_in(line, "name") != (of_resource ? "target-role" : "stop-all-resources")) return {};
+  const std::string_view name = attribute_in(line, "name");
+  if (name == "maintenance" || (name == "maintenance-mode" && !of_resource)) {
+    const bool begins = line.starts_with('+') && base::parse_bool(value).value_or(false);
+    return begins ? EditKind::kMaintenanceBegins : EditKind::kMaintenanceEnds;
+  }
+  if (name != (of_resource ? "target-role" : "stop-all-resources")) return {};
   if (line.starts_with('-')) return EditKind::kEnabled;
   if (!of_resource) {
     return base::parse_bool(value).value_or(false) ? EditKind::kDisabled : EditKind::kEnabled;
@@ -33,6 +38,8 @@ void add_edits(std::vector<ResourceEdit>& edits, const DiffHunk& hunk, char sign
   for (const PathStep& step : steps) {
     if (is_resource_tag(step.tag)) owners.emplace_back(0, step.id);
   }
+  const auto node_step = std::ranges::find(steps, "node", &PathStep::tag);
+  std::string node(node_step == steps.end() ? std::string_view() : node_step->id);
   const bool modifies = hunk.lines.front().starts_with('-') && hunk.lines.back().starts_with('+');
   const EditKind presence = sign == '-' ? EditKind::kDeleted : EditKind::kAdded;
   for (const std::string& line : hunk.lines) {
@@ -46,11 +53,14 @@ void add_edits(std::vector<ResourceEdit>& edits, const DiffHunk& hunk, char sign
     }
     while (!owners.empty() && owners.back().first >= column) owners.pop_back();
     const std::string tag = line.substr(column + 1, line.find_first_of(" >", column) - column - 1);
-    if (is_resource_tag(tag)) {
+    if (tag == "node") {
+      node = attribute_in(line, "id");
+    } else if (is_resource_tag(tag)) {
       owners.emplace_back(column, attribute_in(line, "id"));
       if (tag == "primitive" && !modifies) edits.push_back({presence, owners.back().second});
     } else if (const auto kind = setting_in(line, !owners.empty()); kind && tag == "nvpair") {
-      edits.push_back({*kind, owners.empty() ? "" : owners.back().second});
+      const bool of_node = owners.empty() && !node.empty();
+      edits.push_back({*kind, owners.empty() ? node : owners.back().second, of_node});
     }
   }
 }

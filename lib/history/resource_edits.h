@@ -10,12 +10,21 @@
 /// Reads the diffs of configuration changes (configuration_diff.h).
 namespace systole::history {
 
-/// A change of whether a resource is meant to run.
+/// A change of whether a resource is meant to run, or is monitored.
 struct ResourceEdit {
-  enum class Kind : std::uint8_t { kDeleted, kAdded, kEnabled, kDisabled, kUnpromoted };
+  enum class Kind : std::uint8_t {
+    kDeleted,
+    kAdded,
+    kEnabled,
+    kDisabled,
+    kUnpromoted,
+    kMaintenanceBegins,
+    kMaintenanceEnds
+  };
   Kind kind = Kind::kDeleted;
-  /// Of a primitive, group, clone or bundle. It is empty for `stop-all-resources`.
+  /// Of a primitive, group, clone or bundle. It is empty for a property of the cluster.
   std::string id;
+  bool of_node = false;  ///< `id` is that of a node
 
   bool operator==(const ResourceEdit&) const = default;
 };

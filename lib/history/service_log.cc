@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "lib/history/periods.h"
+
 namespace systole::history {
 namespace {
 
@@ -11,6 +13,8 @@ using Turn = ServiceLog::Turn;
 
 /// A resource that is deleted after a failure and added again within this time is being repaired.
 constexpr Milliseconds kLongestRepair = std::chrono::minutes(10);
+/// An outage that begins this soon after an unknown time may have begun in it.
+constexpr Milliseconds kUnknownMargin = std::chrono::seconds(1);
 
 /// Divides downtimes into planned and unplanned outages. It takes everything in the order of time.
 class OutageList {
@@ -50,6 +54,10 @@ class OutageList {
         return remove(occasion.time);
       case Turn::kAdded:
         return add(occasion);
+      case Turn::kUnwatched:
+      case Turn::kWatched:
+      case Turn::kMonitored:
+        return;
     }
   }
 
@@ -139,6 +147,32 @@ class OutageList {
   bool disabled_after_failure_ = false;
 };
 
+/// The times of maintenance. An action of the cluster ends it too, because the change that has
+/// ended it may have come with the configuration of another partition.
+std::vector<Period> unwatched_periods(const std::vector<std::pair<Turn, Occasion>>& turns) {
+  std::vector<Period> periods;
+  std::set<std::string> settings;
+  for (const auto& [turn, occasion] : turns) {
+    const bool was_watched = settings.empty();
+    if (turn == Turn::kUnwatched) settings.insert(occasion.node);
+    if (turn == Turn::kWatched) settings.erase(occasion.node);
+    if (turn == Turn::kStarted || turn == Turn::kMonitored || turn == Turn::kDeleted)
+      settings.clear();
+    if (was_watched && !settings.empty()) periods.push_back({occasion.time, kLatest});
+    if (!was_watched && settings.empty()) periods.back().end = occasion.time;
+  }
+  return periods;
+}
+
+void note_unknown_beginnings(ServiceLog::Summary& summary) {
+  for (Outage& outage : summary.outages) {
+    const Time before = outage.begin - kUnknownMargin;
+    const auto next = std::ranges::lower_bound(summary.unknown, before, {}, &Period::end);
+    outage.follows_unknown =
+        !outage.planned && next != summary.unknown.end() && next->begin < before;
+  }
+}
+
 }  // namespace
 
 void ServiceLog::revoke_deletion() {
@@ -169,7 +203,11 @@ ServiceLog::Summary ServiceLog::summary() const {
     if (end) list.go_up(*end);
   }
   take_turns(kLatest);
-  return std::move(list).finish(std::move(instances.unknown));
+  std::vector<Period> unknown = unwatched_periods(turns_);
+  unknown.insert(unknown.end(), instances.unknown.begin(), instances.unknown.end());
+  Summary summary = std::move(list).finish(merged(std::move(unknown)));
+  note_unknown_beginnings(summary);
+  return summary;
 }
 
 }  // namespace systole::history

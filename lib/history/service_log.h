@@ -28,9 +28,10 @@ struct Outage {
   std::string node{};          ///< where the resource ran before
   EventId event{};             ///< with which it began
   Time begin{};
-  std::optional<Time> end{};  ///< absent while it lasts
-  Phases phases{};            ///< set by group_incidents()
-  bool given_up = false;      ///< it ended because the resource was deleted or disabled
+  std::optional<Time> end{};     ///< absent while it lasts
+  Phases phases{};               ///< set by group_incidents()
+  bool given_up = false;         ///< it ended because the resource was deleted or disabled
+  bool follows_unknown = false;  ///< it may have begun earlier, in a time that nobody observed
 };
 
 /// The past of one resource, or of its promoted role: when its instances ran, and whether it was
@@ -47,6 +48,9 @@ class ServiceLog {
     kEnabled,   ///< the same setting is withdrawn
     kDeleted,
     kAdded,
+    kUnwatched,  ///< maintenance has ended its monitors; Occasion::node names whose setting it is
+    kWatched,    ///< the same setting is withdrawn
+    kMonitored,  ///< a recurring monitor has begun, so no maintenance is in effect
   };
   struct Summary {
     std::vector<Outage> outages;  ///< in ascending order

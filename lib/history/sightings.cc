@@ -11,6 +11,10 @@ bool is_among(const std::vector<std::string>& names, const std::string& name) {
 
 }  // namespace
 
+bool is_unseen_boot(const NodeChange& change) {
+  return change.kind == NodeChange::Kind::kLost && is_among(change.members, change.node);
+}
+
 void Sightings::add(const NodeChange& change, Time time) {
   using Kind = NodeChange::Kind;
   const bool goes_on = change.kind == Kind::kLost && works_elsewhere(change);

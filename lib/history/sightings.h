@@ -10,6 +10,10 @@
 
 namespace systole::history {
 
+/// Whether the node was back, with a new boot, before Corosync had given it up. Its loss is then
+/// recorded just before its join, and NodeChange::detection is only an upper limit.
+bool is_unseen_boot(const NodeChange& change);
+
 /// The last thing that the history knows of each node. A history has the events of all partitions,
 /// which contradict each other; this says whose word counts for which node.
 class Sightings {

@@ -199,6 +199,36 @@ class Timeline(HistoryTest):
         self.assertNotEqual(as_user(4001, "cat", DATABASE).returncode, 0)
 
 
+class Unobserved(HistoryTest):
+    """Times of which the cluster knows nothing. The token timeout is longer than a reboot."""
+
+    lab_options = {"token": 8000}
+
+    def test_a_quick_reboot_and_maintenance(self):
+        """Neither time counts as available."""
+        leader, others = self.run_service_on_dc()
+        victim = others[0]
+        leader.run("crm_resource", "--move", "--resource", "service", "--node", victim.name)
+        self.wait_where("service", [victim.name])
+        self.settle()
+        before = history.now(leader)
+        victim.kill()
+        victim.boot()
+        incident = self.only(self.until(lambda: history.recovered(leader, "--since", before), "the restart is shown"))
+        self.assertRegex(incident["summary"], rf"^{victim.name} rebooted without a shutdown -> .*service .* down at least")
+        self.assertGreater(self.only(history.entries(leader, "availability", "--since", before))["unknown_seconds"], 0)
+
+        self.settle()
+        leader.run("crm_attribute", "--name", "maintenance-mode", "--update", "true")
+        self.settle()
+        before = history.now(leader)
+        entry = self.until(lambda: history.entries(leader, "availability", "--since", before), "the row is shown")[0]
+        self.assertEqual(entry["observed_seconds"], 0)
+        leader.run("crm_attribute", "--name", "maintenance-mode", "--delete")
+        self.until(lambda: history.entries(leader, "availability", "--since", before)[0]["observed_seconds"] > 0,
+                   "the service is observed again")
+
+
 class Faults(HistoryTest):
     """Two nodes, of which the survivor cannot record."""
 

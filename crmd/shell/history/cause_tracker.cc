@@ -30,6 +30,19 @@ const std::string& node_of(const history::DecisionStep& step) {
   return step.to.empty() ? step.from : step.to;
 }
 
+bool fences(const history::DecisionStep& step) {
+  return step.verb.starts_with("Fence") && step.verb != "Fence (on)";
+}
+
+bool completes(const history::Action& action, const history::DecisionStep& step) {
+  if (action.failed || action.node != node_of(step)) return false;
+  if (step.verb == "Promote" || step.verb == "Re-promote") return action.operation == "promote";
+  if (step.verb == "Demote") return action.operation == "demote";
+  if (step.verb == "Stop") return action.operation == "stop";
+  return action.operation == "start" || action.operation == "migrate_from" ||
+         action.operation.starts_with("reload");
+}
+
 }  // namespace
 
 void CauseTracker::link(Event& event) {
@@ -90,6 +103,7 @@ void CauseTracker::observe(Event& event, bool is_dc, history::Milliseconds now) 
   }
   const auto* change = event.as<NodeChange>();
   const auto* action = event.as<history::Action>();
+  if (action != nullptr) close_steps(*action);
   const bool problem = history::is_problem(event);
   const bool fenced = event.as<history::Fencing>() != nullptr ||
                       (change != nullptr && change->kind == NodeChange::Kind::kFenced);
@@ -108,6 +122,16 @@ void CauseTracker::observe(Event& event, bool is_dc, history::Milliseconds now) 
                        !problem && (joined || event.as<history::DcChange>() != nullptr ||
                                     event.as<history::QuorumChange>() != nullptr),
                        action != nullptr ? action->resource : ""});
+}
+
+void CauseTracker::close_steps(const history::Action& action) {
+  const std::string primitive = primitive_of(action.resource);
+  auto open = open_steps_.lower_bound(primitive);
+  while (open != open_steps_.end() && open->first.starts_with(primitive)) {
+    const bool done =
+        primitive_of(open->first) == primitive && completes(action, open->second.step);
+    open = done ? open_steps_.erase(open) : std::next(open);
+  }
 }
 
 void CauseTracker::note_patch(const std::string& patchset) {
@@ -163,6 +187,12 @@ std::vector<Event> CauseTracker::decide(Event event, const std::vector<std::stri
   }
   std::vector<Event> events;
   if (auto notice = explain(event, continues, triggers)) events.push_back(std::move(*notice));
+  // A fencing may be planned again before its failure is recorded.
+  for (const history::DecisionStep& step : decision.steps) {
+    const auto trouble = troubles_.find(step.subject);
+    if (!triggers.empty() || !fences(step) || trouble == troubles_.end()) continue;
+    triggers.push_back({.id = trouble->second, .problem = true, .continued = true});
+  }
   std::stable_partition(triggers.begin(), triggers.end(),
                         [](const Trigger& trigger) { return trigger.problem; });
   for (const Trigger& trigger : triggers) {
@@ -196,7 +226,11 @@ void CauseTracker::remember(const Event& event, const std::vector<Trigger>& trig
   }
   PastDecision past{{.id = event.id, .problem = decision.recovery, .continued = true}};
   for (const history::DecisionStep& step : decision.steps) {
-    if (step.verb.starts_with("Fence")) troubles_[step.subject] = event.id;
+    // A fencing that is tried again after an unrelated change still belongs to the node's loss.
+    const auto fencing = open_steps_.find(step.subject);
+    const bool is_retry = fences(step) && fencing != open_steps_.end() &&
+                          fences(fencing->second.step) && troubles_.contains(step.subject);
+    if (step.verb.starts_with("Fence") && !is_retry) troubles_[step.subject] = event.id;
     if (step.blocked) continue;
     const std::string primitive = primitive_of(step.subject);
     OpenStep& open = open_steps_[step.subject];

@@ -54,6 +54,8 @@ class CauseTracker {
   };
 
   void link(history::Event& event);
+  /// A later decision with the same step has a reason of its own.
+  void close_steps(const history::Action& action);
   history::EventId origin_of(const history::Action& action, history::EventId decision) const;
   std::vector<Trigger> take_triggers(const std::vector<std::string>& waiting);
   /// Adds the causes for which there is no event yet. Returns the notice, if one is among them.

@@ -475,6 +475,43 @@ TEST_F(HistoryOfACluster, KeepsAChainWhole_IfACauseIsRecordedAfterItsEffect) {
   for (std::size_t i = 0; i < ordered.size(); ++i) EXPECT_EQ(ordered[i].id, Timeline::events[i].id);
 }
 
+TEST_F(HistoryOfACluster, NamesAReboot_ThatEndedBeforeCorosyncGaveTheNodeUp) {
+  start(0, "web", "node2");
+  const EventId loss =
+      change(12'000, Kind::kLost, "node2", true, {"node1", "node2"}, {{"web", kOnlyInstance}});
+  change(12'001, Kind::kJoined, "node2", true, {"node1", "node2"});
+  probe(12'200, "web", "node2", false);
+  start(12'500, "web", "node2", loss);
+  EXPECT_EQ(row("web").unknown, Milliseconds(2000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(500));
+  EXPECT_EQ(
+      lines().back(),
+      "node2 rebooted without a shutdown -> web restarted on node2; web was down at least 0.50 s");
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowOfAService_InMaintenance) {
+  const auto set = [&](std::int64_t time, const std::string& owner, const std::string& name,
+                       bool on) {
+    edit(time, owner + "/nvpair[@id='m']",
+         {base::cat(on ? '+' : '-', R"( <nvpair id="m" name=")", name, R"(" value="true"/>)")});
+  };
+  start(0, "web", "node2");
+  start(0, "ip", "node1");
+  std::int64_t time = 0;
+  for (const auto& [owner, name] :
+       {std::pair("crm_config/cluster_property_set[@id='c']", "maintenance-mode"),
+        std::pair("resources/primitive[@id='web']/meta_attributes[@id='a']", "maintenance"),
+        std::pair("nodes/node[@id='2']/instance_attributes[@id='n']", "maintenance")}) {
+    set(time += 10'000, owner, name, true);
+    set(time += 10'000, owner, name, false);
+  }
+  EXPECT_EQ(row("web").unknown, Milliseconds(30'000));
+  EXPECT_EQ(row("ip").unknown, Milliseconds(10'000));
+  const EventId failure = fail(60'200, "monitor", "web", "node2");
+  start(61'000, "web", "node2", failure);
+  EXPECT_THAT(lines().back(), HasSubstr("web was down at least"));
+}
+
 TEST_F(HistoryOfACluster, HasNoIncident_ForANodeThatStartsAlone) {
   add(1010, Decision{.dc = "node1", .steps = {{"Start", "web", "", "node1", "", true}}},
       change(1000, Kind::kJoined, "node1", false, {"node1"}));

@@ -15,6 +15,7 @@ Timeline failures(int count, std::int64_t step) {
   Timeline timeline;
   for (int i = 0; i < count; ++i) {
     Action failure = action("monitor", i % 2 == 0 ? "web" : "db", "node1", {.active = true});
+    failure.interval = Milliseconds(1000);
     failure.failed = true;
     failure.exit_code = 7;
     failure.exit_reason = std::string(200, 'x');

@@ -99,5 +99,23 @@ TEST_F(Causes, KeepTwoRecoveriesApart_ThatOnePlanFinishes) {
   EXPECT_EQ(result("start", "mail", second).cause, second);
 }
 
+TEST_F(Causes, OfASecondStart_AreNotThoseOfTheFirst) {
+  observe(history::ConfigurationChange{"node1", "ann", "crm", "0.2.0"});
+  result("start", "web", decide({{"Start", "web", "", "node1", ""}}).back().id);
+  observe(history::NodeChange{.node = "node1", .membership = EventId(1)});
+  const EventId second = decide({{"Start", "web", "", "node1", ""}}).back().id;
+  EXPECT_EQ(result("start", "web", second).cause, second);
+}
+
+TEST_F(Causes, OfARepeatedFencing_AreThoseOfTheFirstAttempt) {
+  const DecisionStep fence{"Fence (reboot)", "node2", "", "", ""};
+  observe(history::NodeChange{history::NodeChange::Kind::kLost, "node2", true});
+  const EventId first = decide({fence}).back().id;
+  EXPECT_EQ(decide({fence}).back().cause, first);
+  observe(history::ConfigurationChange{"node1", "ann", "crm", "0.2.0"});
+  decide({fence});
+  EXPECT_EQ(observe(history::Fencing{"node2", "reboot", "node1", "node1", "", true}).cause, first);
+}
+
 }  // namespace
 }  // namespace systole::crmd
