@@ -1,10 +1,28 @@
 // Whether a resource may be touched at all, and whether it may run on a node.
 #include <algorithm>
 
+#include "lib/base/strings.h"
 #include "tests/simulation/audit.h"
 #include "tests/simulation/cib_facts.h"
 
 namespace systole::simulation {
+namespace {
+
+/// Empty unless the newest operation of the primitive on this node is a `migrate_to`.
+std::string_view migration_target(xml::Element cib, std::string_view node,
+                                  const std::string& primitive) {
+  const xml::Element last = last_operation(cib, node, primitive);
+  if (!last) return {};
+  const xml::Element migration =
+      last.parent().first_child("lrm_rsc_op", primitive + "_migrate_to_0");
+  const auto call = [](xml::Element entry) {
+    return base::parse_integer<int>(entry.attribute_or("call-id", "")).value_or(0);
+  };
+  if (!migration || call(migration) < call(last)) return {};
+  return migration.attribute_or("migrate_target", "");
+}
+
+}  // namespace
 
 /// A guest is in maintenance with the node that hosts it. As in Pacemaker, the maintenance of its
 /// virtual machine alone does not extend to the resources inside.
@@ -27,7 +45,20 @@ bool Audit::is_beyond_reach(xml::Element cib, const Services& host,
     const xml::Element last = last_operation(cib, node->node_id(), host.host());
     return last && last.attribute("operation") != "stop" && last.attribute("rc-code") == "0";
   };
+  // An unfinished migration leaves a resource on two nodes. The maintenance of either one applies.
+  const auto migrates_in_maintenance = [&](const Services* source) {
+    const auto migrates = [&](const std::string& primitive) {
+      const std::string_view target = migration_target(cib, source->node_id(), primitive);
+      return !target.empty() && std::ranges::any_of(hosts_, [&](const Services* end) {
+        return (end == source || end->host() == target) && is_in_maintenance(cib, end->node_id());
+      });
+    };
+    return std::ranges::any_of(resource.primitives, migrates) ||
+           (host.is_remote() && migrates(host.host()));
+  };
   return is_unmanaged(cib, host, resource) ||
+         (blueprint_.has(Dimension::kMaintenance) &&
+          std::ranges::any_of(hosts_, migrates_in_maintenance)) ||
          (host.is_remote() && std::ranges::any_of(hosts_, holds_in_maintenance)) ||
          (resource.needs_ticket && blueprint_.ticket_loss == "freeze" && !is_granted(cib));
 }

@@ -89,8 +89,9 @@ void FencingChecks::check(Machine& from, const crmd::effect::Fence& order) {
   } else if (is_pending(from, *target)) {
     world_.violate(order.target, " is fenced although only its manager has not started");
   } else if (has_stopped_cleanly(from, *target)) {
-    // Below level 4, the entry of a renumbered node may outlive the record of its stop.
-    const bool renumbered = target->number().value() > at_.blueprint.nodes;
+    // Below level 4, an entry with another id may outlive the record of the node's stop.
+    const bool renumbered = target->number().value() > at_.blueprint.nodes ||
+                            !has_node(from.controller().document().root(), target->number());
     if (world_.excuses(Exception::kOldLevel, renumbered && at_.audit.has_seen_level_below(4)))
       return;
     world_.violate(order.target, " is fenced although it has stopped cleanly");

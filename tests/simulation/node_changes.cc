@@ -1,11 +1,31 @@
 #include "tests/simulation/node_changes.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
+#include "lib/base/strings.h"
 #include "tests/simulation/cib_facts.h"
 
 namespace systole::simulation {
+namespace {
+
+/// A backup may have given the entry of a removed node another id. `crm_node` finds it by name.
+std::optional<NodeNumber> stray_entry(const Installation& at, Machine& machine) {
+  if (!machine.is_working()) return std::nullopt;
+  const xml::Element cib = machine.controller().document().root();
+  for (const xml::Element entry :
+       cib.first_child("configuration").first_child("nodes").children()) {
+    const auto is_named = [&](const auto& node) {
+      return entry.attribute("uname") == node->name();
+    };
+    const auto number = base::parse_integer<std::uint32_t>(entry.id());
+    if (number && std::ranges::none_of(at.machines, is_named)) return NodeNumber(*number);
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 void NodeChanges::begin() {
   if (step_ != Step::kNotBegun || at_.blueprint.node_change == Blueprint::NodeChange::kNone) return;
@@ -93,6 +113,8 @@ void NodeChanges::forget(NodeNumber number) {
   Machine& machine = *world_.extra().one_of(at_.machines);
   if (machine.is_working() && has_node(machine.controller().document().root(), number)) {
     administrator_.remove_node(machine, number);
+  } else if (const std::optional<NodeNumber> stray = stray_entry(at_, machine)) {
+    administrator_.remove_node(machine, *stray);
   }
   world_.after(2s, [this, number] { forget(number); });
 }

@@ -46,6 +46,12 @@ ServiceTruth::Change ServiceTruth::state_of(const Subject& subject, const std::v
                                             const std::vector<bool>& in_touch) const {
   Change change{at_.world.now()};
   Microseconds last_end{};
+  // If a planned stop has ended the last instance that the cluster could see, the outage began
+  // there, whatever ends the hidden ones.
+  const auto known = changes_.find(subject);
+  const Change before =
+      known == changes_.end() || known->second.empty() ? Change() : known->second.back();
+  bool hidden_by_plan = false;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     const Services& services = hosts[i]->services();
     const Instance& instance = hosts[i]->services().at(subject.first);
@@ -55,10 +61,14 @@ ServiceTruth::Change ServiceTruth::state_of(const Subject& subject, const std::v
     if (runs && seems && in_touch[i]) return {change.at, State::kUp};
     if (runs || seems) change.state = State::kHidden;
     const auto end = services.ends().find(subject);
-    if (end == services.ends().end() || end->second.at < last_end) continue;
+    if (end == services.ends().end()) continue;
+    hidden_by_plan = hidden_by_plan || (before.state == State::kHidden &&
+                                        end->second.at == before.at && !end->second.by_fault);
+    if (end->second.at < last_end) continue;
     last_end = end->second.at;
     change.by_fault = end->second.by_fault;
   }
+  if (hidden_by_plan) change.by_fault = false;
   return change;
 }
 
