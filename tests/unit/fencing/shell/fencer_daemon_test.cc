@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <qb/qbipcc.h>
 #include <sched.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -9,6 +10,7 @@
 #include <atomic>
 #include <cstdlib>
 #include <fstream>
+#include <memory>
 #include <optional>
 #include <thread>
 
@@ -17,6 +19,7 @@
 #include "lib/client/fencer_connection.h"
 #include "lib/ipc/client.h"
 #include "lib/ipc/endpoints.h"
+#include "lib/ipc/frame.h"
 
 namespace systole::fencing {
 namespace {
@@ -309,7 +312,27 @@ TEST_F(FencerDaemonTest, AnswersWithAnError_WhenAListExceedsTheClientsBuffer) {
   ASSERT_TRUE(add_device("f", "n1", "pass", "fence_many").ok());
   std::optional<base::Result<FencerResult>> answer;
   client_->execute("f", "list", std::chrono::seconds(20), into(answer));
-  EXPECT_THAT(wait(answer).reason, HasSubstr("PCMK_ipc_buffer"));
+  EXPECT_GT(wait(answer).output.size(), 2000000U) << "our own client reads it in parts";
+
+  // Pacemaker's client libraries do not.
+  const std::unique_ptr<qb_ipcc_connection_t, void (*)(qb_ipcc_connection_t*)> foreign(
+      qb_ipcc_connect("stonith-ng", 131072), qb_ipcc_disconnect);
+  ASSERT_TRUE(foreign);
+  const auto send = [&](std::int32_t id, std::uint32_t flags, const std::string& text) {
+    const ipc::Payload payload = ipc::make_payload(text, ipc::default_buffer_size()).value();
+    const std::string frame = ipc::make_header(id, flags, payload) + *payload.bytes;
+    EXPECT_GT(qb_ipcc_send(foreign.get(), frame.data(), frame.size()), 0);
+  };
+  std::string reply(131072, '\0');
+  send(1, ipc::kExpectsResponse, client::fencer_register_message("foreign"));
+  ASSERT_GT(qb_ipcc_recv(foreign.get(), reply.data(), reply.size(), 30000), 0);
+  const xml::Document input = client::exec_input("f", "list", {});
+  send(2, 0,
+       client::fencer_call_message(
+           {.op = "st_execute", .call = 1, .options = 0, .timeout = std::chrono::seconds(20)},
+           &input));
+  ASSERT_GT(qb_ipcc_event_recv(foreign.get(), reply.data(), reply.size(), 30000), 0);
+  EXPECT_NE(reply.find("PCMK_ipc_buffer"), std::string::npos);
 }
 
 }  // namespace

@@ -60,8 +60,9 @@ TEST(Slices, LeaveOutWhatStaysWhereItIs) {
   using policy::bench::Situation;
   const auto cib =
       xml::Document::parse(policy::bench::generate_cluster(4, 30, Situation::kRunning));
-  const model::Snapshot snapshot = snapshot_of_cib(*cib);
-  const std::optional<Slicer> slicer = Slicer::create(snapshot);
+  prediction::ClusterModel settled(snapshot_of_cib(*cib));
+  (void)settle(settled, {.explain_steps = false});
+  const std::optional<Slicer> slicer = Slicer::create(settled.snapshot());
   ASSERT_TRUE(slicer);
   const Slice slice(*slicer, "alone0-0");
   EXPECT_TRUE(slice.has("stack0-2"));
