@@ -193,6 +193,11 @@ struct Handler {
     on_remove_node_call(state, e);
   }
   void operator()(const event::ShutdownRequested& e) const {
+    if (e.remote.empty() && state.agreement.phase != Agreement::Phase::kAlone &&
+        runs_unknown_operations(state.operation_context())) {
+      state.shutdown.postponed = true;
+      return;
+    }
     on_shutdown_request(state.membership_context(), e);
   }
   void operator()(const event::TimerFired& e) const { on_timer(state, e.timer); }
@@ -247,6 +252,8 @@ Effects Controller::step(const Event& event, const Now& now) {
   if (state.exiting) return {};
   begin_step(state.attributes.queue);
   std::visit(Handler{state}, event);
+  if (!state.exiting && std::exchange(state.shutdown.postponed, false))
+    Handler{state}(event::ShutdownRequested{});
   pass_reports_on(state);
   // The calls below only send messages. They must not report anything: check_parts() verifies that.
   publish_own_attributes(state.attribute_context());

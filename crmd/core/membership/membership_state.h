@@ -60,6 +60,7 @@ struct Members {
 /// Why and when this node leaves the cluster.
 struct OwnShutdown {
   bool wished = false;
+  bool postponed = false;                        ///< until runs_unknown_operations() is over
   bool stays_down = false;                       ///< once this node has left; see watchdog.h
   std::optional<cib::Version> watchdog_checked;  ///< the configuration for which that was looked at
   std::optional<Milliseconds> time_to_leave;     ///< what this node was given, once condemned

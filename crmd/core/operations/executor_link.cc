@@ -191,8 +191,11 @@ void answer_for_nobody(const OperationContext& state, const Effect& order) {
 /// The executor of this node says what it has. Connections are not its business.
 void take_over(const OperationContext& state, const event::ExecutorConnected& event) {
   std::set<std::string> keys;
+  state.executors.local.inherited.clear();
   for (const event::ExecutorConnected::Running& running : event.running) {
     keys.insert(running.transition_key);
+    if (running.interval == Milliseconds::zero())
+      state.executors.local.inherited.insert(running.transition_key);
   }
   for (const event::OperationFinished& held : event.held) {
     keys.insert(held.result.operation.transition_key);
@@ -347,10 +350,17 @@ void operation_left_executor(const OperationContext& state, const OperationResul
   ExecutorLink* const link = link_to(state, remote_node_of(state.replica, operation.node));
   if (link == nullptr) return;
   link->keys.erase(operation.transition_key);
+  link->inherited.erase(operation.transition_key);
   link->cancelled.erase(operation.transition_key);
   if (result.status == OpStatus::kCancelled) {
     link->recurring.erase({operation.resource, operation.task, operation.interval});
   }
+}
+
+bool runs_unknown_operations(const OperationContext& state) {
+  return std::ranges::any_of(state.executors.local.inherited, [&](const std::string& key) {
+    return !state.operations.in_flight.contains(key);
+  });
 }
 
 void reconcile_operations(const OperationContext& state) {

@@ -31,6 +31,11 @@ void renew_remote_monitors(const OperationContext& state, const std::string& rem
 /// An executor of this node's has told this result.
 void operation_left_executor(const OperationContext& state, const OperationResult& result);
 
+/// Whether this node's executor runs an operation that the group has forgotten with its status. The
+/// node must not leave before the result is recorded: if the resource has been deleted meanwhile,
+/// nothing else would show that it has to be stopped.
+bool runs_unknown_operations(const OperationContext& state);
+
 /// Makes the group's record and the executor agree: operations that it never had are given up,
 /// recurring ones that are not recorded end, and the record of those that it does not repeat goes.
 void reconcile_operations(const OperationContext& state);

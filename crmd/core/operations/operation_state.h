@@ -35,6 +35,8 @@ struct ExecutorLink {
   std::vector<Effect> waiting;  ///< until it is connected
   /// Operations that it has, or will be given.
   std::set<std::string> keys;
+  /// Those of `keys` that run once, and that it already had when this process connected.
+  std::set<std::string> inherited;
   /// What it repeats, as far as this process knows.
   struct Recurring {
     std::string resource;

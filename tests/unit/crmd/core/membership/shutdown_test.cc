@@ -25,6 +25,26 @@ TEST_F(Shutdown, HasTheTimeThatThePropertyGives) {
   EXPECT_EQ(armed(1, TimerId::Kind::kShutdown), std::nullopt);
 }
 
+TEST_F(Shutdown, WaitsForAStart_ThatWasForgottenWithTheStatus) {
+  form();
+  event::ExecutorConnected executor;
+  executor.running.push_back({"7:1:0:earlier", "deleted", "start", {}});
+  group_.handle(2, executor);
+  group_.handle(2, event::ShutdownRequested{});
+  settle();
+  EXPECT_EQ(group_.cib(1).find("name=\"shutdown\""), std::string::npos);
+
+  event::OperationFinished done;
+  done.result.operation.transition_key = "7:1:0:earlier";
+  done.result.operation.resource = "deleted";
+  done.result.operation.task = "start";
+  done.result.operation.key = "deleted_start_0";
+  group_.handle(2, done);
+  settle();
+  EXPECT_NE(group_.cib(1).find("deleted_start_0"), std::string::npos);
+  EXPECT_NE(group_.cib(1).find("name=\"shutdown\""), std::string::npos);
+}
+
 TEST_F(Shutdown, ThatIsBlocked_IsGivenUp_AndTheNodeIsNotCleanlyGone) {
   form();
   group_.handle(2, event::ShutdownRequested{});
