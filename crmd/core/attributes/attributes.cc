@@ -6,6 +6,7 @@
 
 #include "crmd/core/attributes/attribute_queue.h"
 #include "crmd/core/attributes/attribute_table.h"
+#include "crmd/core/attributes/planned_attributes.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/change.h"
@@ -74,11 +75,15 @@ class StatusWriter {
     pair.set_attribute("value", value.value.value_or(""));
     if (!value.value) pair.set_attribute("__delete__", "value");
     any_ = true;
+    // Two names may have one id. Only the coordinator plans, and a new one plans in any case.
+    needs_plan_ = needs_plan_ || (old && old.attribute("name") != name) ||
+                  coordinator_of(state_.agreement, state_.members) != state_.self() ||
+                  plans_may_read(state_.replica.document.root(), name);
     return changes;
   }
 
   void write() {
-    if (any_) modify_status(state_, status_, Cause::kAttribute);
+    if (any_) modify_status(state_, status_, needs_plan_ ? Cause::kAttribute : Cause::kExpected);
   }
 
   bool may_write(const Actor& actor) {
@@ -97,6 +102,7 @@ class StatusWriter {
   const AttributeContext& state_;
   xml::Document status_;
   bool any_ = false;
+  bool needs_plan_ = false;
 };
 
 /// Marks and writes the unwritten values of the named attributes.

@@ -134,8 +134,8 @@ void CauseTracker::close_steps(const history::Action& action) {
   }
 }
 
-void CauseTracker::note_patch(const std::string& patchset) {
-  std::optional<StatusChange> change = status_change(patchset);
+void CauseTracker::note_patch(const std::string& patchset, xml::Element cib) {
+  std::optional<StatusChange> change = status_change(patchset, cib);
   if (!change || (change_ && change->weight < change_->weight)) return;
   change_ = std::move(change);
   result_after_change_ = false;
@@ -191,7 +191,10 @@ std::vector<Event> CauseTracker::decide(Event event, const std::vector<std::stri
   for (const history::DecisionStep& step : decision.steps) {
     const auto trouble = troubles_.find(step.subject);
     if (!triggers.empty() || !fences(step) || trouble == troubles_.end()) continue;
-    triggers.push_back({.id = trouble->second, .problem = true, .continued = true});
+    const auto past = std::ranges::find(decisions_, trouble->second,
+                                        [](const PastDecision& it) { return it.trigger.id; });
+    const bool problem = past == decisions_.end() || past->trigger.problem;
+    triggers.push_back({.id = trouble->second, .problem = problem, .continued = true});
   }
   std::stable_partition(triggers.begin(), triggers.end(),
                         [](const Trigger& trigger) { return trigger.problem; });

@@ -23,7 +23,7 @@ class CauseTracker {
   void observe(history::Event& event, bool is_dc, history::Milliseconds now);
 
   /// Notes a change of the CIB, which explains a decision for which no event is known.
-  void note_patch(const std::string& patchset);
+  void note_patch(const std::string& patchset, xml::Element cib = {});
 
   /// Returns the events to record for a decision: none if it does nothing new, and otherwise the
   /// decision with its causes, after a notice of the change that caused it where there is no event.

@@ -109,7 +109,7 @@ history::Record EventMaker::finish(history::Event event, Milliseconds steady) co
 }
 
 void EventMaker::note_patch(const std::string& patchset) {
-  if (is_dc()) causes_.note_patch(patchset);
+  if (is_dc()) causes_.note_patch(patchset, controller_.document().root());
 }
 
 void EventMaker::note_steps(std::vector<history::DecisionStep> steps,

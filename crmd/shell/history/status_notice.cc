@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "crmd/core/attributes/planned_attributes.h"
 #include "lib/base/strings.h"
 #include "lib/text/masking.h"
 #include "lib/xml/document.h"
@@ -32,7 +33,8 @@ xml::Element first_below(xml::Element element, std::string_view tag) {
 }
 
 /// `name` may come from an id, in which '#' has become '.'.
-std::optional<StatusChange> attribute_change(std::string_view name, Notice notice) {
+std::optional<StatusChange> attribute_change(xml::Element cib, std::string_view name,
+                                             Notice notice) {
   // No plan depends on the attributes that carry warnings.
   if (name.starts_with("#systole-") || name.starts_with(".systole-")) return std::nullopt;
   const bool routine = name.starts_with("master-") || name.starts_with('#') ||
@@ -40,11 +42,13 @@ std::optional<StatusChange> attribute_change(std::string_view name, Notice notic
                        name.starts_with("last-failure-") || name == "shutdown";
   if (routine && !name.starts_with("#health"))
     return StatusChange{std::move(notice), Weight::kRoutine};
+  if (cib && name.find('.') == std::string_view::npos && !plans_may_read(cib, name))
+    return std::nullopt;
   const bool command = name == "standby" || name == "maintenance" || name == "terminate";
   return StatusChange{std::move(notice), Weight::kExternal, !command};
 }
 
-std::optional<StatusChange> change_of(xml::Element change) {
+std::optional<StatusChange> change_of(xml::Element change, xml::Element cib) {
   const std::string_view path = change.attribute_or("path", "");
   if (!path.starts_with("/cib/status")) return std::nullopt;
   const std::string node = id_in_path(path, "node_state");
@@ -63,7 +67,8 @@ std::optional<StatusChange> change_of(xml::Element change) {
                           Weight::kShutdown};
     }
     return attribute_change(
-        name, {Notice::Kind::kAttribute, node, cat("attribute ", name, " set to ", value, " on ")});
+        cib, name,
+        {Notice::Kind::kAttribute, node, cat("attribute ", name, " set to ", value, " on ")});
   }
   if (change.attribute("operation") != "delete" || node.empty()) return std::nullopt;
   if (const std::string resource = id_in_path(path, "lrm_resource"); !resource.empty()) {
@@ -82,12 +87,12 @@ std::optional<StatusChange> change_of(xml::Element change) {
     return StatusChange{{Notice::Kind::kCleanup, node, "failures cleared on "}};
   }
   return attribute_change(
-      name, {Notice::Kind::kAttribute, node, cat("attribute ", name, " deleted on ")});
+      cib, name, {Notice::Kind::kAttribute, node, cat("attribute ", name, " deleted on ")});
 }
 
 }  // namespace
 
-std::optional<StatusChange> status_change(std::string_view patchset) {
+std::optional<StatusChange> status_change(std::string_view patchset, xml::Element cib) {
   // Most patches are results of operations, and the DC must not parse each of them.
   const auto has = [&](std::string_view text) {
     return patchset.find(text) != std::string_view::npos;
@@ -101,7 +106,7 @@ std::optional<StatusChange> status_change(std::string_view patchset) {
   text::mask_xml(patch->root());
   std::optional<StatusChange> best;
   for (const xml::Element change : patch->root().children("change")) {
-    std::optional<StatusChange> found = change_of(change);
+    std::optional<StatusChange> found = change_of(change, cib);
     if (found && (!best || found->weight > best->weight)) best = std::move(found);
   }
   return best;

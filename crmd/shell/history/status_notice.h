@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "lib/history/event.h"
+#include "lib/xml/element.h"
 
 namespace systole::crmd {
 
@@ -24,7 +25,8 @@ struct StatusChange {
 };
 
 /// Describes an attribute, a shutdown request, a ticket or a cleanup in a patchset, with secrets
-/// masked. Nothing for any other change.
-std::optional<StatusChange> status_change(std::string_view patchset);
+/// masked. Nothing for any other change, or for an attribute that no plan for `cib` reads. `cib`
+/// may be null.
+std::optional<StatusChange> status_change(std::string_view patchset, xml::Element cib);
 
 }  // namespace systole::crmd

@@ -13,6 +13,7 @@ systole_test(crmd_core_test
     checkpoint_test.cc
     transition/coordination_test.cc
     attributes/dampening_test.cc
+    attributes/planned_attributes_test.cc
     replication/client_request_test.cc
     replication/durability_test.cc
     transition/fencing_test.cc
