@@ -176,7 +176,8 @@ def check_targets(results):
     small, large, largest = (results.get(SIZES[name]) for name in ("100", "1000", "5000"))
     targets = []
     if small and large:
-        targets += [(f"{row}, 1000 / 100", large[row] / small[row], most) for row, most in ((START, 10), (CHANGE, 2), (RECOVERY, 3))]
+        targets += [(f"{row}, 1000 / 100", large[row] / small[row], most)
+                    for row, most in ((START, 10), (CHANGE, 2), (RECOVERY, 3))]
     if large:
         targets.append((f"{START} / direct, 1000", large[START] / large[DIRECT], 3))
     if largest:

@@ -380,7 +380,13 @@ void HistoryChecks::check_incidents() {
     for (const history::Event& event : incident.events) {
       const Microseconds at = source_.true_times.at(event.id);
       const Spans late = outside({{at, std::max(at, latest)}}, truth_.delays());
-      if (length_of(late) > kBound) {
+      // Two partitions may record one event, and the links of one lead to the record of the other.
+      const auto is_lost_partition = [&](const auto& lost) {
+        return lost.first <= at && std::holds_alternative<history::RollCall>(lost.second.details);
+      };
+      if (length_of(late) > kBound &&
+          !world_.excuses(Exception::kUnrecorded,
+                          std::ranges::any_of(source_.lost, is_lost_partition))) {
         violate("'", describe(event), "' at ", seconds_of(at), " is told after later events");
       }
       latest = std::max(latest, at);

@@ -37,6 +37,18 @@ history::Presence own_presence(xml::Element lrm_resource, Pending pending) {
   return {.active = activity != Activity::kInactive, .promoted = activity == Activity::kPromoted};
 }
 
+/// A monitor keeps the number of its first run, so its failure may seem older than a later reload.
+bool has_failed_monitor(xml::Element resource) {
+  for (const xml::Element entry : resource.children("lrm_rsc_op")) {
+    const bool recurs = entry.id() == entry.attribute("operation_key") &&
+                        entry.attribute_or("interval", "0") != "0";
+    if (recurs && entry.attribute("call-id") != "-1" &&
+        history::activity_after(entry) == Activity::kInactive)
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 history::Presence presence_of(const Replica& replica, std::string_view node_id,
@@ -85,7 +97,7 @@ history::RollCall roll_call(const Replica& replica, const std::vector<NodeNumber
     for (const xml::Element resource : own.children("lrm_resource")) {
       const Activity activity = activity_of(resource, Pending::kIgnored);
       if (activity == Activity::kInactive || activity != activity_of(resource, Pending::kDone) ||
-          resource.attribute("class") == "stonith") {
+          resource.attribute("class") == "stonith" || has_failed_monitor(resource)) {
         continue;
       }
       call.instances.push_back({name, std::string(resource.id()), activity == Activity::kPromoted});
