@@ -49,7 +49,8 @@ def install_agent(lab):
     for node in lab.nodes + lab.remotes:
         make_folder(node.directory / "srv/scale")
         node.install("scale_agent", AGENT.read_text(encoding="utf-8"))
-        labs.wait_until(lambda node=node: node.run("mount", "--bind", "/srv/scale_agent", AGENT_PATH, check=False).returncode == 0,
+        labs.wait_until(lambda node=node: node.run("mount", "--bind", "/srv/scale_agent", AGENT_PATH,
+                        check=False).returncode == 0,
                         30, f"{node.name} has the agent")
 
 
