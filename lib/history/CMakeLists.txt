@@ -40,6 +40,7 @@ systole_library(lib_history
     layout.cc
     outages.cc
     query.cc
+    remote_outages.cc
     resource_edits.cc
     service_log.cc
     sightings.cc
