@@ -18,7 +18,7 @@ systole_library(crmd_shell_history
     history/cause_tracker.cc
     history/feed_server.cc
     history/status_notice.cc
-  DEPS lib_history_feed
+  DEPS crmd_core_attributes lib_history_feed
 )
 
 # Finds lost links, near misses, a nearly full disk and clocks that differ.
