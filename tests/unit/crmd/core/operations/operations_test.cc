@@ -173,7 +173,7 @@ TEST_F(Operations, MonitorThatAStopEnded_StaysOnRecord) {
   const Operation monitor = group_.effects<effect::Execute>(2).back().operation;
   group_.pass(std::chrono::seconds(1));
   event::AttributeCall change;
-  change.request.name = "x";
+  change.request.name = "standby";
   change.request.value = "1";
   group_.handle(1, change);
   group_.pass(std::chrono::seconds(1));
