@@ -20,6 +20,23 @@ Role next_step(Role from, Role to) {
   return kSteps[static_cast<std::size_t>(from)][static_cast<std::size_t>(to)];
 }
 
+/// A migrate_to that still runs can start the resource on its target after a stop there. The stop
+/// on the source waits for that agent, so it goes first.
+void order_stops_after_failed_sources(ActionPlan& plan, RscId id,
+                                      const std::vector<NodeId>& sources) {
+  if (sources.empty()) return;
+  std::vector<ActionId> on_sources;
+  std::vector<ActionId> elsewhere;
+  for (const ActionId each : plan.actions_of(id)) {
+    const Action& action = plan.action(each);
+    if (action.task != Task::kStop || !action.node) continue;
+    (std::ranges::count(sources, *action.node) > 0 ? on_sources : elsewhere).push_back(each);
+  }
+  for (const ActionId first : on_sources) {
+    for (const ActionId then : elsewhere) plan.order(first, then, effect::kOrder);
+  }
+}
+
 }  // namespace
 
 void Planner::plan_multiple_active(RscId id, Course& course) {
@@ -159,6 +176,7 @@ void Planner::stop(RscId id, bool optional, const Course& course) {
       plan_.order(action, unfence(node), effect::kThenImpliesFirst);
     }
   }
+  order_stops_after_failed_sources(plan_, id, resource.failed_remote_sources);
 }
 
 void Planner::start(RscId id, bool optional, const Course& course) {

@@ -234,6 +234,8 @@ void apply_failed_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
   Resource& rsc = entry.resource();
   rsc.role = Role::kStarted;
   if (!source || !target || *source != entry.node) return;
+  if (entry.at().is_remote_kind() && !has_newer_move(&entry.record, op, true))
+    rsc.failed_remote_sources.push_back(entry.node);
   const model::HistoryResource* record = record_on(entry, *target);
   const HistoryOperation* from = find_migrate_from(record, op);
   const HistoryOperation& reference = from != nullptr ? *from : op;

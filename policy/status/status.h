@@ -155,6 +155,9 @@ struct Resource {
   std::optional<NodeId> partial_source;  ///< a live migration is under way from here
   std::optional<NodeId> partial_target;
   std::vector<NodeId> dangling_sources;  ///< migrated away, but never stopped there
+  /// Remote nodes on which a migrate_to has failed, and no stop has followed. Its agent may still
+  /// run there.
+  std::vector<NodeId> failed_remote_sources;
   std::optional<NodeId> lock_node;
   std::int64_t lock_time = 0;
   std::vector<NodeId> probe_failed_on;

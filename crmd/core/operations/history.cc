@@ -207,6 +207,10 @@ void apply_answer(const OperationContext& state, const message::Result& message,
   record_result(state, result, as_expected && awaited ? Cause::kExpected : Cause::kOutside, order);
   if (as_expected && is_connection(operation)) connection_changed(state, operation);
   if (is_failure(result) && !message.repeated) count_failure(state, message);
+  if (as_expected && operation.task == "stop" &&
+      !remote_node_of(state.replica, operation.node).empty()) {
+    reprobe_targets_stopped_early(state, operation.node_id, operation.resource);
+  }
   state.report(report::OperationEnded{operation.transition_key, as_expected, order != nullptr});
 }
 

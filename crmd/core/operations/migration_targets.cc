@@ -68,6 +68,18 @@ void request_erasure(const OperationContext& state, const Arrival& arrival) {
   state.report(report::PlanNeeded{Urgency::kHard});
 }
 
+void reprobe_target_stopped_early(const OperationContext& state, xml::Element record) {
+  for (const xml::Element entry : record.children("lrm_rsc_op")) {
+    if (entry.attribute("operation") != "migrate_to" || entry.attribute("rc-code") == "0") continue;
+    const std::string target(entry.attribute_or("migrate_target", ""));
+    const xml::Element there =
+        recorded_resource(state.replica, attribute_node_id(state.replica, target), record.id());
+    if (!there || may_be_running(there) || !is_followed(entry, there)) continue;
+    request_erasure(state, {target, std::string(record.id())});
+    return;
+  }
+}
+
 /// From `level` on, all members erase the records by themselves.
 void reprobe(const OperationContext& state, const std::set<Arrival>& arrivals,
              base::ProtocolLevel level) {
@@ -130,6 +142,20 @@ bool is_target_of_unfinished_migration(const Replica& replica, NodeNumber node) 
 
 void reprobe_migration_targets(const OperationContext& state, const std::string& node) {
   reprobe(state, arrivals_from(state, node), 3);
+}
+
+void reprobe_targets_stopped_early(const OperationContext& state, const std::string& remote,
+                                   const std::string& resource) {
+  const xml::Element resources = recorded_resources(state.replica, remote);
+  if (!resources || state.agreement.level < 4) return;
+  if (!resource.empty()) {
+    const xml::Element record = recorded_resource(state.replica, remote, resource);
+    if (record) reprobe_target_stopped_early(state, record);
+    return;
+  }
+  for (const xml::Element record : resources.children("lrm_resource")) {
+    reprobe_target_stopped_early(state, record);
+  }
 }
 
 void reprobe_targets_of_removed(const OperationContext& state, const std::string& node) {

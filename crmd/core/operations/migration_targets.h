@@ -34,6 +34,12 @@ bool is_target_of_unfinished_migration(const Replica& replica, NodeNumber node);
 /// To be called before the history of a lost node is erased. `node` is its id.
 void reprobe_migration_targets(const OperationContext& state, const std::string& node);
 
+/// A migrate_to on a remote node is recorded as failed when the connection is lost, but its agent
+/// runs on. A stop on the target proves nothing unless it follows the end of that agent. To be
+/// called when `resource` has stopped on the remote node, or with no resource when it is fenced.
+void reprobe_targets_stopped_early(const OperationContext& state, const std::string& remote,
+                                   const std::string& resource);
+
 /// To be called when a node is removed, after which a client deletes its history.
 void reprobe_targets_of_removed(const OperationContext& state, const std::string& node);
 

@@ -121,6 +121,7 @@ bool remote_node_fenced(const OperationContext& state, const message::Fenced& me
   const Cause cause = expected ? Cause::kExpected : Cause::kOutside;
   // The plan has held back what waited for a probe there.
   if (has_doubts(state.replica, name)) state.report(report::PlanNeeded{Urgency::kAfterwards});
+  reprobe_targets_stopped_early(state, name, {});
   reprobe_migration_targets(state, name);
   delete_path(state, path + "/lrm", cause);
   state.operations.running.erase(name);

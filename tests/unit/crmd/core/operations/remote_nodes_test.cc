@@ -259,6 +259,49 @@ TEST_F(RemoteNodes, MigrationWhoseAnswerIsLost_KeepsItsTargetOnRecord) {
   EXPECT_EQ(entry.attribute("rc-code"), "1");
 }
 
+class MigrationThatRunsOn : public RemoteNodes {
+ protected:
+  /// The connection is lost during a migration to another node, where a stop then succeeds.
+  void SetUp() override {
+    configure_connection();
+    GraphAction migration = on_far("migrate_to", holder_);
+    migration.attributes = model::make_attributes(
+        {{"CRM_meta_migrate_source", kFar}, {"CRM_meta_migrate_target", target_}});
+    plan({migration});
+    group_.handle(holder_, event::ExecutorLost{kFar});
+    GraphAction stop = on_connection("stop", other_);
+    stop.resource = migration.resource;
+    stop.key = "d1_stop_0";
+    plan({stop});
+    finish(other_, 0);
+    ASSERT_TRUE(record_on_target());
+  }
+
+  xml::Element record_on_target() {
+    const xml::Element root = group_[coordinator_].document().root();
+    return find(find(root, "node_state", std::to_string(other_)), "lrm_resource", "d1");
+  }
+
+  std::string target_ = base::cat("node", other_);
+};
+
+TEST_F(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceHasStopped) {
+  connect(holder_, "start", {"d1"});
+  plan({on_far("stop", holder_)});
+  finish(holder_, 0);
+  EXPECT_FALSE(record_on_target());
+  EXPECT_TRUE(group_.same_everywhere());
+}
+
+TEST_F(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceIsFenced) {
+  plan({fence_far()});
+  const auto fencings = group_.effects<effect::Fence>(coordinator_);
+  ASSERT_EQ(fencings.size(), 1U);
+  group_.handle(coordinator_, event::FenceFinished{fencings[0].token, true, ""});
+  EXPECT_FALSE(record_on_target());
+  EXPECT_TRUE(group_.same_everywhere());
+}
+
 TEST_F(RemoteNodes, ProbeWhoseAnswerIsLost_LeavesNothingOnRecord) {
   plan({on_far("monitor", holder_)});
   group_.handle(holder_, event::ExecutorLost{kFar});
