@@ -109,11 +109,24 @@ void InstanceLog::ended(const Occasion& occasion, bool planned, Time reported_at
       past_.close(instance, doubted ? instance.doubt->since : occasion.time, occasion.time);
 }
 
+void InstanceLog::note_failure(const std::string& node) {
+  absences_[node].failed = true;
+}
+
+void InstanceLog::note_stop(const std::string& node, Time time) {
+  const auto absence = absences_.find(node);
+  if (instances_.contains(node) || absence == absences_.end() || absence->second.failed) return;
+  const Time since = std::max(absence->second.time, time - kLongestStop);
+  if (time - since > kShortestDoubt) past_.unseen.push_back({since, time});
+}
+
 void InstanceLog::is_gone(const Occasion& occasion, bool certain) {
   const auto entry = instances_.extract(occasion.node);
   if (entry) past_.close_unreported(entry.mapped(), occasion);
   if (entry || certain) {
-    absences_[occasion.node] = {certain ? occasion.time : past_.ends.back().occasion.time, certain};
+    Absence& absence = absences_[occasion.node];
+    absence = {certain ? occasion.time : past_.ends.back().occasion.time, certain,
+               !entry && absence.failed};
   }
 }
 
@@ -181,6 +194,16 @@ void InstanceLog::withdraw_doubt(const std::string& node, Time time) {
   if (const std::optional<Doubt> doubt = std::exchange(entry->second.doubt, std::nullopt)) {
     entry->second.vouched = Period{doubt->since, time};
   }
+}
+
+void InstanceLog::suspect(const std::string& node, Period period) {
+  const auto entry = instances_.find(node);
+  if (entry == instances_.end()) return;
+  std::optional<Period>& vouched = entry->second.vouched;
+  if (vouched && period.begin - vouched->end < kProbation) {
+    period.begin = std::min(period.begin, vouched->begin);
+  }
+  vouched = period;
 }
 
 void InstanceLog::note_back(const std::string& node, Time time) {

@@ -64,6 +64,10 @@ class InstanceLog {
   void found(const std::string& node, Time time, Time unseen_since);
   /// The agent has reported the end of an instance.
   void ended(const Occasion& occasion, bool planned, Time reported_at);
+  /// The end that was just reported for the node is a failure, so a stop will follow.
+  void note_failure(const std::string& node);
+  /// The cluster stops an instance. If its start is not on record, it may have run until `time`.
+  void note_stop(const std::string& node, Time time);
   /// An instance is not there. Unless that is `certain`, found() may correct it.
   void is_gone(const Occasion& occasion, bool certain);
 
@@ -79,6 +83,8 @@ class InstanceLog {
   void vouch(const std::string& node, bool quorate, Time time);
   /// What caused the doubt has not happened. A doubt that follows soon reaches back as far.
   void withdraw_doubt(const std::string& node, Time time);
+  /// The instance may have ended in `period`. That counts only if a doubt follows soon.
+  void suspect(const std::string& node, Period period);
   /// The node is in the partition with quorum again.
   void note_back(const std::string& node, Time time);
 
@@ -124,6 +130,7 @@ class InstanceLog {
   struct Absence {
     Time time{};
     bool certain = false;
+    bool failed = false;
   };
 
   Time added_at_;

@@ -18,6 +18,7 @@ constexpr Milliseconds kMembershipTime{100};
 constexpr Milliseconds kLongestStart = std::chrono::minutes(10);
 /// From a refresh, which ends the monitors, to its probe.
 constexpr Milliseconds kLongestWaitForProbe = std::chrono::minutes(1);
+constexpr Milliseconds kSlowMonitor = std::chrono::seconds(1);
 
 bool exits_with(const Action& action, model::ExitCode code) {
   return action.status == static_cast<int>(model::ExecutionStatus::kDone) &&
@@ -120,7 +121,11 @@ void OutageTracker::add(const Event& event) {
 
 void OutageTracker::add_node_change(const Event& event, const NodeChange& change) {
   using Kind = NodeChange::Kind;
-  if (nodes_.is_out_of_place(change)) return nodes_.suspect_partners(change.node);
+  if (nodes_.is_out_of_place(change)) {
+    const Period unseen{nodes_[change.node].seen, event.time};
+    for (auto& [subject, log] : services_) log.instances().suspect(change.node, unseen);
+    return nodes_.suspect_partners(change.node);
+  }
   if (change.membership != EventId()) nodes_[change.node].is_remote = false;
   if (is_unseen_boot(change)) {
     const Time earliest = event.time - change.detection;
@@ -267,6 +272,7 @@ void OutageTracker::add_fencing(const Event& event, const NodeChange& change) {
   const Occasion occasion{change.node, event.id, event.time};
   const Sightings::Node& node = nodes_[change.node];
   const Time sure_until = last_sure_of(change.node, event.time);
+  const bool is_watched = node.is_watched() && !nodes_.is_apart(change.node);
   presume_hosted(change, event.time);
   for (auto& [subject, log] : services_) {
     InstanceLog& instances = log.instances();
@@ -274,7 +280,7 @@ void OutageTracker::add_fencing(const Event& event, const NodeChange& change) {
     // The instance may have been the last one, after a planned stop of the others.
     if (before != nullptr) log.add(Turn::kFails, occasion);
     if (before == nullptr) {
-      instances.doubt(change.node, {event.id, node.is_watched() ? sure_until : node.seen});
+      instances.doubt(change.node, {event.id, is_watched ? sure_until : node.seen});
     }
     instances.is_gone(occasion, true);
     // Of two partitions with quorum, the other one has survived.
@@ -388,8 +394,9 @@ void OutageTracker::add_end(const Subject& subject, const Event& event, const Ac
   const bool fails_to_start = action.operation == (subject.second ? "promote" : "start");
   if (!was_active && !services_.contains(subject)) return;
   InstanceLog& instances = service(subject).instances();
-  // A monitor that hangs, or whose result is lost, says nothing about the time in which it ran.
-  const bool hangs = action.operation == "monitor" && times_out(action);
+  // A monitor that is slow, or whose result is lost, says nothing about the time in which it ran.
+  const bool hangs =
+      action.operation == "monitor" && (times_out(action) || action.duration > kSlowMonitor);
   const bool is_lost = hangs || (action.operation == "monitor" && lacks_result(action));
   const Time began = event.time - action.duration;
   const Occasion occasion{action.node, event.id, fails_to_start || is_lost ? event.time : began};
@@ -400,7 +407,9 @@ void OutageTracker::add_end(const Subject& subject, const Event& event, const Ac
   }
   if (hangs) instances.doubt(action.node, {.since = began});
   if (was_active || fails_to_start) instances.note_others(elsewhere, occasion.time);
+  if (was_active && !action.failed) instances.note_stop(action.node, began);
   instances.ended(occasion, !action.failed && !recoveries_.contains(event.cause), event.time);
+  if (action.failed) instances.note_failure(action.node);
   if (was_active && !elsewhere) end_others(instances, {action.node, {}, event.time}, false);
 }
 
@@ -511,6 +520,10 @@ void OutageTracker::add_node_maintenance(const Event& event, const ResourceEdit&
 
 void OutageTracker::add_gap(Period gap, xml::Element cib) {
   settle_members(gap.begin);
+  for (const auto& [name, node] : nodes_.all()) {
+    if (!nodes_.is_apart(name)) continue;
+    for (auto& [subject, log] : services_) log.instances().suspect(name, {node.seen, gap.end});
+  }
   if (!cib) return nodes_.forget(gap.end);
   const auto activities = activities_in(cib);
   for (auto& [subject, log] : services_) {

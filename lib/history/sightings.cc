@@ -67,6 +67,14 @@ void Sightings::suspect_partners(const std::string& node) {
   }
 }
 
+bool Sightings::is_apart(const std::string& node) const {
+  const auto own = nodes_.find(node);
+  if (own == nodes_.end() || own->second.is_remote) return false;
+  return std::ranges::any_of(nodes_, [&](const auto& other) {
+    return !other.second.partition.empty() && !is_among(other.second.partition, node);
+  });
+}
+
 bool Sightings::works_elsewhere(const NodeChange& change) {
   const std::vector<std::string>& partition = nodes_[change.node].partition;
   return !partition.empty() && !change.members.empty() &&

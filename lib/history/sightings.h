@@ -47,6 +47,9 @@ class Sightings {
   bool is_out_of_place(const NodeChange& change);
   /// The node has started alone. If that event is in its place after all, its partners are gone.
   void suspect_partners(const std::string& node);
+  /// Whether another partition works beside that of the node. Its recorders cover the time in which
+  /// the node and all its partners may have gone without an event.
+  bool is_apart(const std::string& node) const;
   /// Whether the node that `change` has lost is known to work in another partition.
   bool works_elsewhere(const NodeChange& change);
   /// Whether `change` shows that its member has been working. One that it has lost is only back.

@@ -190,7 +190,7 @@ MUTANTS = [
            "if (!BUG && !end.planned) failure = end.occasion;", only()),
     Mutant("history-forgets-an-interrupted-stop", "lib/history/instance_log.cc", "const bool stopping = stop_ordered_at",
            "const bool stopping = !BUG && stop_ordered_at", only()),
-    Mutant("history-ignores-a-lost-connection", "lib/history/outages.cc", "if (!runs && doubt == nullptr) {",
+    Mutant("history-ignores-a-lost-connection", "lib/history/remote_outages.cc", "if (!runs && doubt == nullptr) {",
            "if (!BUG && !runs && doubt == nullptr) {", only("guests")),
     Mutant("history-calls-every-stop-a-recovery", "crmd/shell/history/cause_tracker.cc",
            "decision.recovery = decision.recovery || trigger.problem;",

@@ -466,6 +466,50 @@ TEST_F(HistoryOfACluster, LearnsOfAServiceFromARollCall_IfItsStartWasNotRecorded
   EXPECT_EQ(row("web").unplanned, Milliseconds(20'000));
 }
 
+TEST_F(HistoryOfACluster, DoesNotKnowAService_WhoseNodeWasAloneBeforeAGap) {
+  coverage_ = {{at(0), at(40'000)}, {at(50'000), at(100'000)}};
+  start(0, "web", "node2");
+  add(10'000, RollCall{true, {"node2"}, {{"node2", "web"}}});
+  add(11'000, RollCall{true, {"node1"}});
+  start(60'000, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(40'000));
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowAService_WhoseWholePartitionHasGoneSilent) {
+  start(0, "web", "node1");
+  add(10'000, RollCall{true, {"node1", "node3"}, {{"node1", "web"}}});
+  add(10'000, RollCall{false, {"node2", "node4"}});
+  change(30'000, Kind::kFenced, "node1", true, {});
+  start(31'000, "web", "node2");
+  EXPECT_EQ(row("web").unknown, Milliseconds(20'000));
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowAService_WhoseNodeHasStartedAloneWithoutIt) {
+  start(0, "web", "node2");
+  add(10'000, RollCall{true, {"node1", "node2", "node3"}, {{"node2", "web"}}});
+  change(20'000, Kind::kJoined, "node2", false, {"node2"});
+  add(20'000, RollCall{false, {"node2"}});
+  change(30'000, Kind::kJoined, "node2", true, {"node1", "node2"});
+  probe(30'200, "web", "node2", false);
+  EXPECT_EQ(row("web").unknown, Milliseconds(20'000));
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowAService_ThatIsStoppedWithoutARecordOfItsStart) {
+  start(0, "web", "node1");
+  add(10'100, action("stop", "web", "node1", kOnlyInstance));
+  add(30'200, action("stop", "web", "node1", kOnlyInstance));
+  EXPECT_EQ(row("web").unknown, Milliseconds(20'000));
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowAService_WhileItsMonitorTakesLongToFail) {
+  start(0, "web", "node1");
+  fail(20'000, "monitor", "web", "node1");
+  std::get<Action>(Timeline::events.back().details).duration = Milliseconds(6000);
+  start(21'000, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(6000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(1000));
+}
+
 TEST_F(HistoryOfACluster, KeepsAChainWhole_IfACauseIsRecordedAfterItsEffect) {
   for (std::int64_t second = 0; second < 5; ++second) start(1000 * second, "web", "node1");
   link_and_shift(2, -kOneHour);
