@@ -402,7 +402,9 @@ void HistoryChecks::show() const {
     std::string more = source_.true_times.contains(event.previous) ? "" : " [first]";
     if (const auto link = source_.true_times.find(event.previous); more.empty()) {
       const Microseconds at = source_.true_times.at(event.id);
-      if (link->second > at) more = " [linked to " + seconds_of(link->second) + "]";
+      if (std::chrono::abs(at - link->second - event.elapsed) > 1s) {
+        more = base::cat(" [", seconds_of(event.elapsed), " after ", seconds_of(link->second), "]");
+      }
     }
     if (change != nullptr) {
       more += base::cat(
