@@ -119,7 +119,9 @@ void Ingestion::add_event(const feed::NewEvent& content, bool in_stream, Outcome
     if (change->kind == NodeChange::Kind::kLost && change->membership != history::EventId()) {
       change->detection = detection_time_();
     }
-    outcome.members_changed = outcome.members_changed || change->kind == NodeChange::Kind::kJoined;
+    // A DC that goes may not have announced its last records, and then the others' own differ.
+    outcome.members_changed = outcome.members_changed || change->membership != history::EventId() ||
+                              change->kind == NodeChange::Kind::kJoined;
   }
   history::Record record = history::to_record(*event, content.record.from_dc);
   if (!history::store_record(database_, record)) return;

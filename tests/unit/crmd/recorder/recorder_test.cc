@@ -28,7 +28,7 @@ class RecorderTest : public ::testing::Test {
     recorder_.emplace(loop_,
                       Recorder::Settings{.paths = paths_,
                                          .detection_time = [] { return history::Milliseconds(); },
-                                         .multicast = [](const std::string&) {}});
+                                         .multicast = [this](const std::string&) { ++messages_; }});
     ASSERT_TRUE(recorder_->start().ok());
   }
 
@@ -64,6 +64,7 @@ class RecorderTest : public ::testing::Test {
                               <nvpair id="p" name="PASSWORD" value="hunter"/></cib>)")
                            .value();
   int updates_ = 0;
+  int messages_ = 0;  ///< to the other recorders
   crmd::FeedServer feed_{loop_,
                          [this] {
                            return history::feed::Begin{"node1", cib_.compact()};
@@ -96,6 +97,16 @@ TEST_F(RecorderTest, GetsANewStream_WhenAPatchIsMissing) {
   change("b");
   EXPECT_TRUE(reaches("b"));
   EXPECT_EQ(streams(), 2);
+}
+
+TEST_F(RecorderTest, ComparesItsHistoryWithTheOthers_WhenANodeIsLost) {
+  start();
+  ASSERT_TRUE(loop_.run_until([&] { return messages_ == 1; }, std::chrono::seconds(30)));
+  const history::NodeChange loss{
+      .kind = history::NodeChange::Kind::kLost, .node = "node2", .membership = history::EventId(1)};
+  const history::Event event{history::EventId(2), history::current_time(), {}, loss};
+  feed_.add(history::feed::NewEvent{history::to_record(event, false), {}});
+  EXPECT_TRUE(loop_.run_until([&] { return messages_ == 2; }, std::chrono::seconds(10)));
 }
 
 TEST_F(RecorderTest, StoresNoSecret) {
