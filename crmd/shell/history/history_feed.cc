@@ -92,6 +92,8 @@ void HistoryFeed::record_local(std::string_view key, history::Details details) {
                     std::chrono::steady_clock::now().time_since_epoch()),
                 .wall = history::current_time().time_since_epoch()};
   send(maker_.make_local(key, std::move(details), now));
+  // No other node has this event, so it must not wait for a batch.
+  server_->hurry();
 }
 
 void HistoryFeed::note_patch(const std::string& patchset) {
