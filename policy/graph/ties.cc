@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -86,6 +87,11 @@ class TieFinder {
     for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
       out_.unit_by_resource[i] = top_of(status, RscId(i), true).value();
     }
+    for (const FailedOperation& failure : status.failures) {
+      if (failure.operation->operation == "monitor" && failure.operation->interval_ms == 0) {
+        failed_probes_.insert(failure.resource);
+      }
+    }
   }
 
   void add_primitive(RscId id) {
@@ -97,7 +103,7 @@ class TieFinder {
     if (resource.start_pending && resource.pending_node && resource.pending_task == "start") {
       out_.ties.starting.emplace_back(resource.history_name(),
                                       status_.node(*resource.pending_node).name);
-    } else if (!resource.active_on.empty()) {
+    } else if (!resource.active_on.empty() && !(resource.failed && failed_probes_.contains(id))) {
       out_.ties.active.push_back(resource.base_id);
     }
     if (resource.launcher) tie(unit(id), unit(*resource.launcher));
@@ -205,6 +211,8 @@ class TieFinder {
 
   const Status& status_;
   ResourceTies out_;
+  /// Such a resource counts as active where its probe failed, but may really run anywhere.
+  std::set<RscId> failed_probes_;
   std::unordered_map<std::string_view, UnitId> units_by_name_;
 };
 

@@ -6,6 +6,7 @@ systole_test(policy_test
     ordering/propagation_test.cc
     placement/placement_test.cc
     graph/action_writer_test.cc
+    graph/ties_test.cc
     rules/rules_test.cc
     status/copies_test.cc
     status/launchers_test.cc

@@ -1,0 +1,19 @@
+#include <gmock/gmock.h>
+
+#include "tests/unit/policy/cluster.h"
+
+namespace systole::policy {
+namespace {
+
+TEST(ActiveResources, LeaveOutOneWhoseProbeFailed) {
+  Cluster cluster;
+  cluster.resources = primitive("web") + primitive("db");
+  cluster.history_a =
+      history("web", done("web", "start", 1)) + history("db", done("db", "monitor", 2, 1, 7));
+  const Planned planned = plan_for(cluster);
+  EXPECT_TRUE(planned.does("db_stop_0", "a"));
+  EXPECT_THAT(planned.plan.graph.ties.active, testing::ElementsAre("web"));
+}
+
+}  // namespace
+}  // namespace systole::policy
