@@ -51,10 +51,17 @@ bool times_out(const Action& action) {
   return action.status == static_cast<int>(model::ExecutionStatus::kTimedOut);
 }
 
+bool is_connection(const Sightings& nodes, const Action& action) {
+  const auto node = nodes.all().find(action.resource);
+  return node != nodes.all().end() && node->second.is_remote;
+}
+
 /// Whether the service is likely to run after this failure, until the recovery stops it.
-bool may_survive(const Action& action) {
-  const bool leaves_it_running =
-      action.operation == "promote" || action.operation.starts_with("reload");
+bool may_survive(const Action& action, bool of_connection) {
+  // The monitor of a connection has no agent, and reports a broken connection as an error.
+  const bool leaves_it_running = action.operation == "promote" ||
+                                 action.operation.starts_with("reload") ||
+                                 (action.operation == "monitor" && !of_connection);
   return action.operation == "migrate_to" || (leaves_it_running && lacks_result(action));
 }
 
@@ -341,8 +348,7 @@ void OutageTracker::add_action(const Event& event, const Action& action) {
     }
   }
   if (action.failed && !shows_running(action)) add_failure(event, action);
-  const auto remote = nodes_.all().find(action.resource);
-  if (remote != nodes_.all().end() && remote->second.is_remote) follow_connection(event, action);
+  if (is_connection(nodes_, action)) follow_connection(event, action);
 }
 
 void OutageTracker::doubt_before_probe(const Event& event, const Action& probe) {
@@ -402,10 +408,10 @@ void OutageTracker::add_end(const Subject& subject, const Event& event, const Ac
   const Occasion occasion{action.node, event.id, fails_to_start || is_lost ? event.time : began};
   if (was_active) instances.presume(action.node);
   if (!instances.known_since()) return;
-  if (!fails_to_start && may_survive(action)) {
+  if (hangs) instances.doubt(action.node, {.since = began});
+  if (!fails_to_start && may_survive(action, is_connection(nodes_, action))) {
     return instances.doubt(action.node, {event.id, event.time});
   }
-  if (hangs) instances.doubt(action.node, {.since = began});
   if (was_active || fails_to_start) instances.note_others(elsewhere, occasion.time);
   if (was_active && !action.failed) instances.note_stop(action.node, began);
   instances.ended(occasion, !action.failed && !recoveries_.contains(event.cause), event.time);

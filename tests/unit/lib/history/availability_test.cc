@@ -510,6 +510,17 @@ TEST_F(HistoryOfACluster, DoesNotKnowAService_WhileItsMonitorTakesLongToFail) {
   EXPECT_EQ(row("web").unplanned, Milliseconds(1000));
 }
 
+TEST_F(HistoryOfACluster, DoesNotKnowAService_FromAMonitorWithoutAResultUntilItsStop) {
+  start(0, "web", "node1");
+  fail(20'000, "monitor", "web", "node1");
+  std::get<Action>(Timeline::events.back().details).status =
+      static_cast<int>(model::ExecutionStatus::kError);
+  add(25'100, action("stop", "web", "node1", kOnlyInstance));
+  start(26'000, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(5000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(1000));
+}
+
 TEST_F(HistoryOfACluster, KeepsAChainWhole_IfACauseIsRecordedAfterItsEffect) {
   for (std::int64_t second = 0; second < 5; ++second) start(1000 * second, "web", "node1");
   link_and_shift(2, -kOneHour);
