@@ -202,9 +202,15 @@ MUTANTS = [
            "const bool close = std::chrono::abs(item.time - exact) <= kJitter;",
            "const bool close = BUG || std::chrono::abs(item.time - exact) <= kJitter;", only()),
     Mutant("history-counts-a-gap-as-available", "lib/history/availability.cc", "without(configured, gaps);",
-           "without(configured, BUG ? Coverage() : gaps);", only()),
-    skip("history-trusts-the-state-from-before-a-gap", "lib/history/availability.cc",
-         "tracker.add_gap(*gap, cib ? cib->root() : xml::Element());", *only()),
+           "without(configured, BUG ? Coverage() : gaps);", only(),
+           Patch("lib/history/availability.cc", "if (chain_broken_at < gap->begin) continue;",
+                 "if (BUG || chain_broken_at < gap->begin) continue;")),
+    # The joins after a gap doubt the same services.
+    Mutant("history-trusts-the-state-from-before-a-gap", "lib/history/availability.cc",
+           "tracker.add_gap(*gap, cib ? cib->root() : xml::Element());",
+           "if (!BUG) tracker.add_gap(*gap, cib ? cib->root() : xml::Element());", only(),
+           Patch("lib/history/outages.cc", "if (hosted.contains(subject)) continue;",
+                 "if (BUG || hosted.contains(subject)) continue;")),
     Mutant("history-names-the-wrong-node", "crmd/core/replication/recording.cc", "node->membership = event_id(membership);",
            "node->membership = event_id(membership); if (BUG && node->kind == NodeChange::Kind::kLost) "
            "node->node = node_name(state.replica, agreement.view.front());", only()),
