@@ -1,6 +1,7 @@
 """Clusters of earlier releases are upgraded. LAB_RELEASE_1 and LAB_RELEASE_2 name their trees; `./dev upgrade` builds them."""
 
 import os
+import re
 import shutil
 import unittest
 
@@ -92,8 +93,10 @@ class ThreeNodes(OperatedTest):
         self.change(resources)
         self.assert_upgraded(resources)
         if self.release != RELEASE_1:
-            events = self.lab.nodes[0].run("systole", "history", "events", "--limit=0", "--resource", "service").stdout
-            self.assertRegex(events, r"(?s)start.*stop.*start")
+            # The first node had left when the service stopped, and gets that event from another one.
+            command = ("systole", "history", "events", "--limit=0", "--resource", "service")
+            self.until(lambda: re.search(r"(?s)start.*stop.*start", self.lab.nodes[0].run(*command).stdout),
+                       "the history has the stop between the two starts")
             availability = self.lab.nodes[0].run("systole", "history", "availability", "--resource", "service").stdout
             # The last of three nodes has to stop the service for lack of quorum. The last of two stops it as planned.
             row = r"[\d.]+ % +1 +[\d.]+ s " if len(self.lab.nodes) == 3 else r"100 % +0 +- +- +[\d.]+ s "
