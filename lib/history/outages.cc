@@ -16,8 +16,8 @@ constexpr Milliseconds kStatusAge = std::chrono::seconds(3);
 /// The events of one change of members are recorded within this time.
 constexpr Milliseconds kMembershipTime{100};
 constexpr Milliseconds kLongestStart = std::chrono::minutes(10);
-/// From a refresh, which ends the monitors, to its probe.
-constexpr Milliseconds kLongestWaitForProbe = std::chrono::minutes(1);
+/// From a refresh, which ends the monitors, to its probe. That may wait for another operation.
+constexpr Milliseconds kLongestWaitForProbe = kLongestStart;
 constexpr Milliseconds kSlowMonitor = std::chrono::seconds(1);
 
 bool exits_with(const Action& action, model::ExitCode code) {

@@ -454,9 +454,10 @@ TEST_F(HistoryOfACluster, TakesBackWhatAMinorityHasLost_AtTheNextRollCall) {
 }
 
 TEST_F(HistoryOfACluster, DoesNotKnowWhenAServiceEnded_ThatOnlyAProbeMisses) {
+  coverage_ = {{at(0), at(kOneHour)}};
   start(0, "web", "node1");
-  probe(90'000, "web", "node1", false);
-  EXPECT_EQ(row("web").unknown, Milliseconds(60'000));
+  probe(900'000, "web", "node1", false);
+  EXPECT_EQ(row("web").unknown, Milliseconds(600'000));
 }
 
 TEST_F(HistoryOfACluster, LearnsOfAServiceFromARollCall_IfItsStartWasNotRecorded) {
@@ -515,7 +516,8 @@ TEST_F(HistoryOfACluster, DoesNotKnowAService_FromAMonitorWithoutAResultUntilIts
   fail(20'000, "monitor", "web", "node1");
   std::get<Action>(Timeline::events.back().details).status =
       static_cast<int>(model::ExecutionStatus::kError);
-  add(25'100, action("stop", "web", "node1", kOnlyInstance));
+  add(25'100, action("stop", "web", "node1", kOnlyInstance),
+      add(20'010, Decision{.dc = "node1", .recovery = true}));
   start(26'000, "web", "node1");
   EXPECT_EQ(row("web").unknown, Milliseconds(5000));
   EXPECT_EQ(row("web").unplanned, Milliseconds(1000));
