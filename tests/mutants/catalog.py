@@ -201,10 +201,10 @@ MUTANTS = [
     Mutant("history-follows-the-wall-clocks", "lib/history/event_order.cc",
            "const bool close = std::chrono::abs(item.time - exact) <= kJitter;",
            "const bool close = BUG || std::chrono::abs(item.time - exact) <= kJitter;", only()),
-    Mutant("history-counts-a-gap-as-available", "lib/history/availability.cc", "without(configured, gaps);",
+    Mutant("history-counts-unknown-time-as-available", "lib/history/availability.cc", "without(configured, gaps);",
            "without(configured, BUG ? Coverage() : gaps);", only(),
-           Patch("lib/history/availability.cc", "if (chain_broken_at < gap->begin) continue;",
-                 "if (BUG || chain_broken_at < gap->begin) continue;")),
+           Patch("lib/history/availability.cc", "without(not_down, merged(std::move(times.unknown)));",
+                 "without(not_down, BUG ? Coverage() : merged(std::move(times.unknown)));")),
     # The joins after a gap doubt the same services.
     Mutant("history-trusts-the-state-from-before-a-gap", "lib/history/availability.cc",
            "tracker.add_gap(*gap, cib ? cib->root() : xml::Element());",
