@@ -158,7 +158,9 @@ def measure(args, side, shape):
         used = scale_cluster.processor_seconds(lab.nodes + lab.remotes) - before
         measure_steps(lab, args.runs, figures)
         memory = [scale_cluster.memory_mib(node) for node in lab.nodes]
-        measure_flood(lab, figures)
+        # Pacemaker does not get through this step within minutes, even at the smallest size.
+        if side != failover_lab.PACEMAKER:
+            measure_flood(lab, figures)
         figures[LOSS] = [lose_node(lab)]
     if side == comparison.SYSTOLE and not shape.remotes:
         figures[DIRECT] = [run_directly(shape)]
