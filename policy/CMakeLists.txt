@@ -25,6 +25,7 @@ systole_core_library(policy_core
     ordering/blocked_colocations.cc
     ordering/blocked_instances.cc
     ordering/blocked_stops.cc
+    ordering/failed_dependencies.cc
     ordering/collective_effects.cc
     ordering/collective_flags.cc
     ordering/collectives.cc

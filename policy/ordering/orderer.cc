@@ -55,6 +55,7 @@ void Orderer::run() {
   Propagation propagation(plan_);
   propagation.settle();
   propagation.block_followers();
+  propagation.block_after_failures();
   propagation.block_remaining_colocated();
   complete_demotions();
   keep_orders_of_blocked_stops(plan_);
