@@ -54,6 +54,14 @@ void fence_for_active(HistoryEntry& entry) {
                 keep(status, base::cat(rsc.id, " is thought to be active there")));
 }
 
+/// A connection ends with the controller that holds it, even if maintenance has kept it on record.
+bool is_connection_of_stopped_node(HistoryEntry& entry) {
+  const Resource& rsc = entry.resource();
+  const Node& node = entry.at();
+  return rsc.is_remote_connection && !rsc.launcher && rsc.managed && rsc.role > Role::kStopped &&
+         !node.online && !node.unclean && !node.maintenance;
+}
+
 void restart_container(HistoryEntry& entry, bool active) {
   Resource& rsc = entry.resource();
   fail(rsc);
@@ -195,6 +203,7 @@ void add_active_node(Status& status, RscId id, NodeId node) {
 void conclude(HistoryEntry& entry, Role role_before) {
   Status& status = entry.status;
   Resource& rsc = entry.resource();
+  if (is_connection_of_stopped_node(entry)) rsc.role = Role::kStopped;
   if (rsc.role != Role::kUnknown) mark_known(status, entry.id, entry.node);
   const bool active = rsc.role > Role::kStopped;
   if (active) fence_for_active(entry);
