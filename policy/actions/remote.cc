@@ -27,6 +27,20 @@ Connection state_of(const ActionPlan& plan, RscId id) {
   return rsc.partial_source || rsc.reconnects() ? Connection::kResting : Connection::kAlive;
 }
 
+/// What runs in a guest must be found while that guest is still there, so that it stops in order.
+bool is_probed_before_guest_leaves(const ActionPlan& plan, const Action& action, RscId connection) {
+  const Status& status = plan.status();
+  const Connection state = state_of(plan, connection);
+  // Only a resource that may have been left running is probed on a guest that stays away.
+  if (state == Connection::kStopped) return is_doubted_on(status, *action.resource, *action.node);
+  const Resource& rsc = status.resource(connection);
+  const PlacedResource& placed = plan.resource(connection);
+  const bool stays = state == Connection::kAlive && placed.node == placed.current && !rsc.failed &&
+                     !(rsc.launcher && status.resource(*rsc.launcher).failed);
+  return stays && status.node(*action.node).kind == NodeKind::kGuest &&
+         action.key == OpKey{.task = Task::kMonitor};
+}
+
 }  // namespace
 
 /// Whether the connection to a remote node failed and will not be made again.
@@ -145,9 +159,7 @@ void Planner::order_on_guest(ActionId id) {
     default:
       // Monitors begin again with each new connection; nothing has to be cancelled for it.
       if (action.task == Task::kCancel) return;
-      // Only such a resource is probed on a guest that leaves.
-      if (is_doubted_on(status_, *action.resource, node) &&
-          state_of(plan_, connection) == Connection::kStopped) {
+      if (is_probed_before_guest_leaves(plan_, action, connection)) {
         plan_.store({id, ResourceTask{connection, Task::kStop}, kGuestAllowed});
         return;
       }
