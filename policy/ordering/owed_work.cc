@@ -9,6 +9,20 @@
 #include "policy/status/queries.h"
 
 namespace systole::policy {
+namespace {
+
+/// The last failure stays on record after the same operation has run again.
+bool was_repeated(const Resource& resource, const FailedOperation& failure) {
+  const auto repeats = [&](const model::HistoryOperation& later) {
+    return later.operation == failure.operation->operation &&
+           later.call_id > failure.operation->call_id;
+  };
+  return std::ranges::any_of(resource.history, [&](const HistoryLink& link) {
+    return link.node == failure.node && std::ranges::any_of(link.entry->operations, repeats);
+  });
+}
+
+}  // namespace
 
 OwedWork::OwedWork(ActionPlan& plan, const std::deque<StoredRelation>& orders)
     : plan_(plan), status_(plan.status()) {
@@ -111,7 +125,8 @@ bool OwedWork::has_run(const Item& item) const {
   if (!plan_.node(item.node).online || plan_.node(item.node).unclean) return false;
   const auto is_this_operation = [&](const FailedOperation& failure) {
     return failure.resource == item.resource && failure.node == item.node &&
-           failure.operation->operation == item.entry->cause_operation;
+           failure.operation->operation == item.entry->cause_operation &&
+           !was_repeated(resource, failure);
   };
   if (resource.failed && std::ranges::any_of(status_.failures, is_this_operation)) return false;
   const bool promoted = resource.role == Role::kPromoted;
