@@ -1,6 +1,7 @@
 # Plain values that the cores share: the snapshot of a cluster and the graph of a transition.
 systole_core_library(lib_model
-  SOURCES assumptions.cc comparison.cc execution.cc graph.cc holds.cc kept_ties.cc plan_units.cc scalars.cc
+  SOURCES abandoned_stops.cc
+    assumptions.cc comparison.cc execution.cc graph.cc holds.cc kept_ties.cc plan_units.cc scalars.cc
     node_warnings.cc text.cc properties.cc waits.cc
   DEPS lib_base
 )

@@ -273,6 +273,7 @@ void on_execute(const OperationContext& state, NodeNumber sender, const message:
     return;
   }
   state.operations.in_flight[operation.transition_key] = InFlight{message.target, operation};
+  state.operations.abandoned.erase(operation.node);
   note_order(state.operations.running[operation.node_id], operation);
   state.report(report::OperationStarted{operation});
   if (!is_notification(operation)) record_pending(state, operation, message.now);
@@ -325,6 +326,7 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
   std::optional<Operation> order;
   bool as_started = false;
   if (under_way) {
+    if (message.never_ran) abandon(state.operations, flight->second);
     order = std::move(flight->second.operation);
     as_started = probe_as_started(state, *order).has_value();
     if (!message.never_ran && !as_started) {

@@ -48,6 +48,9 @@ void replace_history(const OperationContext& state, NodeNumber node, const std::
 }  // namespace
 
 void forget_operations(const OperationContext& state, NodeNumber node) {
+  for (const auto& [key, flight] : state.operations.in_flight) {
+    if (flight.target == node) abandon(state.operations, flight);
+  }
   const std::size_t lost = std::erase_if(
       state.operations.in_flight, [&](const auto& entry) { return entry.second.target == node; });
   if (lost != 0) state.report(report::PlanNeeded{Urgency::kHard});

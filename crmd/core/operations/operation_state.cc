@@ -4,6 +4,12 @@
 
 namespace systole::crmd {
 
+void abandon(Operations& operations, const InFlight& flight) {
+  const Operation& operation = flight.operation;
+  if (operation.task != "stop" && operation.task != "demote") return;
+  operations.abandoned.emplace(operation.node, flight);
+}
+
 void check_invariants(const Executors& executors) {
   // An order that waits for a connected executor would never be sent.
   CHECK(!executors.local.connected || executors.local.waiting.empty());

@@ -76,6 +76,9 @@ struct Operations {
   std::optional<Milliseconds> last_operation_end;    ///< on any node (steady)
   std::map<std::string, Milliseconds> remote_boots;  ///< when remote nodes were connected (steady)
   std::optional<OwnReport> report;
+  /// Stops and demotions that were in flight when their node was lost, by the name of that node.
+  /// They are kept until it gets its next order.
+  std::multimap<std::string, InFlight> abandoned;
 };
 
 /// The executors that this node gives orders to.
@@ -93,6 +96,9 @@ struct OperationContext : AttributeContext {
   Operations& operations;
   Executors& executors;
 };
+
+/// Notes an operation whose result will never come, although its agent may still run.
+void abandon(Operations& operations, const InFlight& flight);
 
 void check_invariants(const Executors& executors);
 

@@ -25,6 +25,7 @@
 #include "lib/base/check.h"
 #include "lib/base/fnv.h"
 #include "lib/base/strings.h"
+#include "lib/model/abandoned_stops.h"
 
 namespace systole::crmd {
 namespace {
@@ -234,11 +235,12 @@ void accept_plan(const TransitionContext& state, const model::TransitionGraph& g
     unfinished.push_back(
         {.resource = {}, .task = std::string(model::kFencingInFlight), .node = target});
   }
-  const model::Holds holds = model::find_holds(graph, unfinished);
+  model::TransitionGraph reordered = graph;
+  model::order_after_abandoned_stops(reordered, list_abandoned_stops(state));
+  const model::Holds holds = model::find_holds(reordered, unfinished);
   CHECK(!model::acts_on_tied_units(graph, holds, list_remaining_work(coordination)));
   coordination.held = list_held_work(graph, holds, unfinished);
   const std::uint32_t number = ++coordination.transitions;
-  model::TransitionGraph reordered = graph;
   put_recoveries_first(reordered, state.attributes.table);
   Transition transition(std::move(reordered), number);
   std::size_t held = 0;

@@ -40,6 +40,14 @@ std::vector<model::UnfinishedWork> list_unfinished_work(const TransitionContext&
   return work;
 }
 
+std::vector<model::UnfinishedWork> list_abandoned_stops(const TransitionContext& state) {
+  std::vector<model::UnfinishedWork> work;
+  for (const auto& [node, flight] : state.operations.abandoned) {
+    work.push_back(work_in_flight(state.replica, flight));
+  }
+  return work;
+}
+
 std::vector<model::UnfinishedWork> list_remaining_work(const Coordination& coordination) {
   std::vector<model::UnfinishedWork> work;
   for (const auto& [number, running] : coordination.running) {

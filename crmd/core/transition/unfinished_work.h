@@ -14,4 +14,7 @@ std::vector<model::UnfinishedWork> list_unfinished_work(const TransitionContext&
 /// Only what the running transitions have started or are still going to do.
 std::vector<model::UnfinishedWork> list_remaining_work(const Coordination& coordination);
 
+/// The stops and demotions that may still run on lost nodes.
+std::vector<model::UnfinishedWork> list_abandoned_stops(const TransitionContext& state);
+
 }  // namespace systole::crmd

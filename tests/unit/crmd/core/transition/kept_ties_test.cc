@@ -142,6 +142,22 @@ TEST_P(EditInFlight, KeepsAnAntiColocation_ThatIsRemoved) {
   EXPECT_EQ(finished_, (Names{"stop db node3", "start fs node3"}));
 }
 
+TEST_F(WaitingCluster, KeptTies_OutlastTheLossOfTheNode_UntilItIsFenced) {
+  const std::string places = prefer("fs", 2) + prefer("db", 3);
+  const std::string off = primitive("fs", disabled("fs")) + primitive("db", disabled("db"));
+  configure(primitive("fs") + primitive("db"), places + order("fs", "db"));
+  hold("stop db node3");
+  configure(off, places + order("fs", "db"));
+  configure(off, places);
+  finished_.clear();
+  holds_fencing_ = true;
+  lose_node(3);
+  EXPECT_EQ(finished_, Names{});
+  holds_fencing_ = false;
+  restart_controller(1);
+  EXPECT_EQ(finished_, Names{"stop fs node2"});
+}
+
 TEST_F(WaitingCluster, KeptTies_AreNotGivenToAgents_NorTakenFromTheConfiguration) {
   const std::string forged = attribute_set("meta_attributes", "alone", "systole_ties", "1 0 *");
   configure(primitive("web") + group_of(primitive("fs") + primitive("db")), prefer("web", 2));
