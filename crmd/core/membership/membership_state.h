@@ -55,6 +55,8 @@ struct Members {
   std::set<NodeNumber> roster;  ///< the nodes that may run services; see roster.h
   /// Nodes that came into the nodelist, or whose entries were deleted, while this process ran.
   std::set<NodeNumber> added;
+  /// Listed nodes that the group knew to be down, under any id, when it was told to forget them.
+  std::set<NodeNumber> removed_while_down;
 };
 
 /// Why and when this node leaves the cluster.

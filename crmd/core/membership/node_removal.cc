@@ -7,6 +7,7 @@
 
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/naming.h"
+#include "crmd/core/membership/roster.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -55,6 +56,7 @@ std::optional<std::string> on_remove_node(const MembershipContext& state,
     return std::nullopt;
   }
   std::string name = node_name(state.replica, *node);
+  note_removed_node(state, *node);
   state.members.peers.erase(*node);
   forget_node_name(state, *node);
   return name;

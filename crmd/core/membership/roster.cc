@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/core/membership/node_entries.h"
+#include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "lib/base/strings.h"
 
@@ -25,11 +26,16 @@ bool is_unseen(const Replica& replica, const Members& members, const ConfiguredN
   return !members.peers.contains(node.number) && !is_known_by_another_id(replica, members, node);
 }
 
+bool is_down(const Peer& peer) {
+  return peer.state == Peer::State::kLeft || peer.state == Peer::State::kFenced;
+}
+
 /// A member that was away at that time still has the node on its roster.
 bool was_removed_while_down(const Members& members, NodeNumber node) {
+  if (!members.added.contains(node)) return false;
   const auto peer = members.peers.find(node);
-  return members.added.contains(node) && peer != members.peers.end() &&
-         (peer->second.state == Peer::State::kLeft || peer->second.state == Peer::State::kFenced);
+  return peer != members.peers.end() ? is_down(peer->second)
+                                     : members.removed_while_down.contains(node);
 }
 
 /// Whether the member's roster tells nothing new. A blank node has put the whole nodelist on it,
@@ -73,6 +79,8 @@ bool merge_rosters(const MembershipContext& state) {
   std::set<NodeNumber>& roster = state.members.roster;
   const std::set<NodeNumber> before = roster;
   if (has_outdated_roster(state, state.self())) roster.clear();
+  // With another partition's replica, this node also gives up what it knew of stopped nodes.
+  if (state.agreement.outdated.contains(state.self())) state.members.removed_while_down.clear();
   for (const auto& [node, summary] : summaries) {
     if (has_outdated_roster(state, node)) continue;
     for (const NodeNumber other : summary.roster) {
@@ -107,6 +115,15 @@ void note_deleted_entries(const MembershipContext& state, const std::set<NodeNum
     if (after.contains(node)) continue;
     state.members.roster.erase(node);
     state.members.added.insert(node);
+  }
+}
+
+void note_removed_node(const MembershipContext& state, NodeNumber node) {
+  const auto peer = state.members.peers.find(node);
+  if (peer == state.members.peers.end() || !is_down(peer->second)) return;
+  const std::string name = node_name(state.replica, node);
+  for (const ConfiguredNode& listed : state.replica.nodelist) {
+    if (listed.name == name) state.members.removed_while_down.insert(listed.number);
   }
 }
 

@@ -36,6 +36,10 @@ std::set<NodeNumber> nodes_with_entry(const Replica& replica);
 /// A client has deleted entries; `before` is nodes_with_entry() before that. Their nodes are new.
 void note_deleted_entries(const MembershipContext& state, const std::set<NodeNumber>& before);
 
+/// The group is about to forget this node. If it is down, the rosters of members that return later
+/// do not make it a node that may run services, just as they would not without the removal.
+void note_removed_node(const MembershipContext& state, NodeNumber node);
+
 /// Whether the group knows a node of this name by another id. It keeps that id until it joins.
 bool is_known_by_another_id(const Replica& replica, const Members& members,
                             const ConfiguredNode& node);

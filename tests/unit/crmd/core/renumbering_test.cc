@@ -31,6 +31,20 @@ TEST_P(RenumberedNode, IsNotFenced_ItWasStoppedCleanly) {
   EXPECT_EQ(web_, Ids{});
 }
 
+TEST_P(RenumberedNode, IsNotFenced_ItsOldEntryIsRemovedAndAMemberReturnsWithIt) {
+  stop_manager(3);
+  power_off({3});
+  stop_manager(2);
+  renumber();
+  group_.handle(1, event::RemoveNodeCall{"node3", "", "", {}});
+  change("cib_delete", "nodes", "<node uname='node3'/>");
+  change("cib_delete", "status", "<node_state uname='node3'/>");
+  run();
+  start_managers({2});
+  EXPECT_EQ(fenced_, Names{});
+  EXPECT_EQ(web_.size(), 1U);
+}
+
 TEST_P(RenumberedNode, IsNoLongerLost_ItJoinsBeforeItIsFenced) {
   power_off({3});
   renumber();
