@@ -65,7 +65,8 @@ bool record_fencing(ControllerState& state, const message::Fenced& message) {
   show_members(state.membership_context(), cause);
   pass_reports_on(state);
   // A partition that waits for a pending node fences the absent ones, but runs nothing yet.
-  if (!shows_pending_nodes(state.replica, state.members)) note_fencing(state.replica, message.now);
+  if (!shows_pending_nodes(state.replica, state.members))
+    note_fencing(state.storage_context(), message.now);
   renew_generation(state.storage_context());
   return true;
 }

@@ -24,6 +24,13 @@ std::uint64_t request_id(std::string_view unique_text) {
   return std::stoull(branch_id(unique_text), nullptr, 16);
 }
 
+/// Only the clocks can rank what a minority does with quorum: a later majority need not meet it.
+void break_chain_in_minority(const StorageContext& state) {
+  if (state.replica.quorate && !is_majority_of_nodes(state.replica, state.agreement.view.size())) {
+    state.replica.stamp.lineage.majority_generation = 0;
+  }
+}
+
 void note_activity(Lineage& lineage, const Now& now) {
   lineage.active_at = std::max(lineage.active_at + Milliseconds(1), now.wall);
 }
@@ -107,10 +114,17 @@ void note_user_change(const StorageContext& state, NodeNumber sender,
     share_with_release_one(lineage, state.replica.document);
   }
   if (working) note_activity(lineage, change.now);
+  break_chain_in_minority(state);
 }
 
-void note_fencing(Replica& replica, const Now& now) {
-  if (replica.quorate) note_activity(replica.stamp.lineage, now);
+void note_fencing(const StorageContext& state, const Now& now) {
+  if (state.replica.quorate) note_activity(state.replica.stamp.lineage, now);
+  break_chain_in_minority(state);
+}
+
+bool is_majority_of_nodes(const Replica& replica, std::size_t nodes) {
+  constexpr std::size_t kFewestNodes = 3;
+  return replica.nodelist.size() >= kFewestNodes && 2 * nodes > replica.nodelist.size();
 }
 
 bool have_majority_generations(const std::map<NodeNumber, message::Summary>& summaries) {

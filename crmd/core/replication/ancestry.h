@@ -33,7 +33,11 @@ void note_user_change(const StorageContext& state, NodeNumber sender,
                       const message::CibChange& change, bool working);
 
 /// Records that this partition fenced a node at `now`.
-void note_fencing(Replica& replica, const Now& now);
+void note_fencing(const StorageContext& state, const Now& now);
+
+/// Never for a list of one or two nodes, which may be a larger one that was cut down after a
+/// disaster.
+bool is_majority_of_nodes(const Replica& replica, std::size_t nodes);
 
 /// Whether Lineage::majority_generation can rank these configurations. A release that does not
 /// send it ranks by the clocks, and then all members must do the same.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/core/replication/ancestry.h"
 #include "crmd/core/replication/bootstrap.h"
 #include "crmd/core/replication/disk.h"
 #include "crmd/core/replication/node_names.h"
@@ -25,12 +26,6 @@ void tell_what_is_stored(const StorageContext& state) {
   }
 }
 
-/// A list of one or two nodes may be a larger one that was cut down after a disaster.
-bool is_majority_of_nodes(const Replica& replica, std::size_t nodes) {
-  constexpr std::size_t kFewestNodes = 3;
-  return replica.nodelist.size() >= kFewestNodes && 2 * nodes > replica.nodelist.size();
-}
-
 /// After a gap in the chain of majorities, an absent node may have a higher generation of which no
 /// member knows. The chain therefore begins again only when all nodes are present.
 void note_established(const StorageContext& state) {
@@ -38,8 +33,9 @@ void note_established(const StorageContext& state) {
   std::uint64_t& generation = state.replica.stamp.lineage.majority_generation;
   const bool chained =
       generation != 0 || state.agreement.view.size() >= state.replica.nodelist.size();
-  const bool majority = is_majority_of_nodes(state.replica, durability.promised.size());
-  generation = chained && majority ? durability.generation : 0;
+  if (chained && is_majority_of_nodes(state.replica, durability.promised.size())) {
+    generation = durability.generation;
+  }
 }
 
 /// No majority of disks can be reached, whatever happens: changes are provisional.
@@ -148,7 +144,7 @@ void begin_generation(const StorageContext& state, std::uint64_t highest_promise
   durability.generation = state.replica.quorate ? highest_promise + 1 : highest_promise;
   if (state.replica.quorate) {
     state.replica.stamp.promised = std::max(state.replica.stamp.promised, durability.generation);
-    if (!is_majority_of_nodes(state.replica, state.agreement.view.size())) {
+    if (!is_majority_of_nodes(state.replica, state.replica.nodelist.size())) {
       state.replica.stamp.lineage.majority_generation = 0;
     }
   }

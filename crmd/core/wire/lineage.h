@@ -61,9 +61,9 @@ struct Lineage {
   base::Milliseconds active_at{};
   /// The last generation that more than half of the configured nodes established for this
   /// configuration. Two such majorities share a node, so the higher number is the later one,
-  /// whatever the clocks say. It is 0 from the moment that a smaller partition has quorum or a
-  /// member has no such number, until all nodes meet. Members may differ in it while their node
-  /// lists do. fields() leaves it out, because release 0.2 does not know it.
+  /// whatever the clocks say. It is 0 from the moment that a smaller partition with quorum changes
+  /// it or fences a node, or a member has no such number, until all nodes meet. Members may differ
+  /// in it while their node lists do. fields() leaves it out, because release 0.2 does not know it.
   std::uint64_t majority_generation = 0;
 
   bool operator==(const Lineage&) const = default;

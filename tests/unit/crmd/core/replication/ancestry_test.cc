@@ -342,6 +342,28 @@ TEST(ThreeNodes, MajorityKeepsItsChange_AllBootAndTheStaleNodesClockWasAhead) {
   EXPECT_EQ(group.effects<effect::KeepConflict>(1).size(), 1U);
 }
 
+TEST(ThreeNodes, MajorityKeepsItsChange_OneOfItsControllersHadQuorumAloneAndDidNothing) {
+  Group group(3);
+  group.form({1, 2, 3});
+  group.ask(1, Group::option("common", "1"));
+  for (const std::uint32_t node : {1U, 2U, 3U}) group.stop(node);
+  group.start(1, "second");
+  group.view({1}, {1}, {}, false);
+  group.ask(1, Group::option("stale", "1"));
+  group.stop(1);
+  group.disks().at(1).stamp.lineage.active_at += std::chrono::hours(24);
+  for (const std::uint32_t node : {2U, 3U}) group.start(node, "second");
+  group.view({2, 3}, {2, 3}, {}, true);
+  group.ask(2, Group::option("majority", "1"));
+  for (const std::uint32_t node : {2U, 3U}) group.stop(node);
+  group.start(2, "second");
+  scenes::tell_corosync_members(group, 2, {2, 3});
+  group.view_alone({2}, {2}, {});
+  group.start(1, "third");
+  group.view({1, 2}, {1}, {}, true);
+  EXPECT_TRUE(has_option(group, 1, "majority"));
+}
+
 TEST(ThreeNodes, TheClocksDecide_AllBootAndOneNodeHadLoweredVotes) {
   Group group(3);
   diverge_from_a_majority(group, true);
