@@ -190,7 +190,7 @@ void request_plan_for_monitors(const OperationContext& state, const Operation& c
 
 void show_connections_of(const OperationContext& state, NodeNumber holder) {
   const xml::Element resources = recorded_resources(state.replica, node_id(holder));
-  if (!resources || state.agreement.level < 3) return;
+  if (!resources) return;
   std::vector<std::string> names;
   for (const xml::Element record : resources.children("lrm_resource")) {
     if (is_connection(record) && is_recorded_as_active(record)) names.emplace_back(record.id());
@@ -199,7 +199,11 @@ void show_connections_of(const OperationContext& state, NodeNumber holder) {
     // A fencing may have come after that connection, whose monitor then fails.
     const xml::Element known = node_state(state.replica, name);
     if (known && known.attribute_or("node_fenced", "0") != "0") continue;
-    write_node_state(state, name, "true", "0", Cause::kOutside);
+    if (state.agreement.level >= 3) {
+      write_node_state(state, name, "true", "0", Cause::kOutside);
+    } else if (known && known.attribute("in_ccm") == "false" && holder == state.self()) {
+      request_status_change(state, node_state_update(name, "true", nullptr));
+    }
   }
 }
 

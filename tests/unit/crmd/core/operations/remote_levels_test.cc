@@ -47,10 +47,11 @@ TEST_F(RemoteNodesAtLevelTwo, MigrationWhoseAnswerIsLost_IsRecordedAsInEarlierRe
   EXPECT_TRUE(find(far(), "lrm_rsc_op", "d1_last_failure_0"));
 }
 
-TEST_F(RemoteNodesAtLevelTwo, ThatAnotherPartitionConnected_AreRecordedAsInEarlierReleases) {
+TEST_F(RemoteNodesAtLevelTwo, ThatAnotherPartitionConnected_AreShownAsConnected) {
   merge_after_far_was_shown_as(R"(in_ccm="false")");
   EXPECT_EQ(connection_on(holder_), "start");
-  EXPECT_EQ(far().attribute("in_ccm"), "false");
+  EXPECT_EQ(far().attribute("in_ccm"), "true");
+  EXPECT_TRUE(group_.same_everywhere());
 }
 
 class ConnectionFromAClockThatIsAhead : public RemoteNodesAtLevelTwo {
