@@ -55,7 +55,8 @@ void Administrator::check_ticket(const Machine& from) {
   const bool disturbed = std::ranges::any_of(at_.machines, [&](const auto& machine) {
     const Process& process = machine->daemon().process();
     return machine->services().was_down() || !machine->is_working() || process.lives() > 2 ||
-           process.has_hung() || at_.network.stable_since(machine->number()) > *ticket_settled_;
+           process.has_ever_hung() ||
+           at_.network.stable_since(machine->number()) > *ticket_settled_;
   });
   if (!world_.excuses(Exception::kTicketLost, disturbed) &&
       !world_.excuses(Exception::kOldLevel, at_.audit.has_seen_level_below(4))) {

@@ -52,7 +52,8 @@ bool Audit::may_have_own_quorum(const Services& host,
 void Audit::fencing_succeeded(const std::string& id, std::string_view target) {
   fencings_.insert(id);
   const Services& services = host(target);
-  if (services.powered() && services.boots() == 1 && !services.is_reported_dead()) {
+  if (services.powered() && services.boots() == 1 && !services.was_fenced() &&
+      !services.is_reported_dead()) {
     world_.violate(target, " is reported as fenced, and has never been reset");
   }
 }
@@ -89,8 +90,10 @@ std::string Audit::judge(const Order& order) {
   if (!objection.empty()) return objection;
   if (order.task == "stop" || order.task == "demote") return judge_stop(order);
   if (order.task == "migrate_from" && !arrived_.contains({order.host, order.primitive})) {
-    const bool erased =
-        refreshed_.contains(order.primitive) && order.host->at(order.primitive).active;
+    // A cluster manager that was stopped in maintenance begins without its history.
+    const Instance& instance = order.host->at(order.primitive);
+    const bool restarted = instance.unmanaged_at && instance.rediscovered && order.host->was_down();
+    const bool erased = instance.active && (refreshed_.contains(order.primitive) || restarted);
     if (!world_.excuses(Exception::kNoRecord, erased)) return "without its migrate_to";
   }
   if (order.task == "start" || order.task == "promote") objection = judge_takeover(order);

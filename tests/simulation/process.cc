@@ -21,6 +21,7 @@ void Process::hang(Microseconds time) {
   if (!alive() || hangs_) return;
   hangs_ = true;
   has_hung_ = true;
+  has_ever_hung_ = true;
   world_.after(time, [this, id = id_] {
     if (id != id_) return;
     hangs_ = false;

@@ -45,6 +45,8 @@ class Process {
   bool hangs() const { return hangs_; }
   /// It hangs, or has hung since it began.
   bool has_hung() const { return has_hung_; }
+  /// This process or an earlier one has hung.
+  bool has_ever_hung() const { return has_ever_hung_; }
 
   /// Calls `blow`, which must end the process, when it has carried out so many more effects.
   void strike_after(int effects, Task blow);
@@ -59,6 +61,7 @@ class Process {
   int lives_ = 0;
   bool hangs_ = false;
   bool has_hung_ = false;
+  bool has_ever_hung_ = false;
   std::vector<Task> missed_;
   int effects_left_ = 0;
   Task blow_;

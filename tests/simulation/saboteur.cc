@@ -333,6 +333,7 @@ void Saboteur::run_fence_agent(const fencing::RunAgent& order, std::function<boo
                  world_.trace("a device cuts the power of ", target->name());
                  target->crash(world_.between(2s, 15s));
                  target->services().note_fenced();
+                 target->services().note_power_cut();
                  target->services().revoke_access();
                  const bool slow = world_.strikes(Fault::kDeviceSlow);
                  world_.after(slow ? world_.between(0s, 30s) : 1ms, [done] { done(true); });

@@ -95,6 +95,9 @@ class Services {
   bool has_access(std::string_view devices) const { return access_.contains(devices); }
   /// From now on the other nodes may rely on this machine having been down.
   void note_fenced();
+  /// A device has cut its power, perhaps before its first boot.
+  bool was_fenced() const { return was_fenced_; }
+  void note_power_cut() { was_fenced_ = true; }
   /// A person or a device has falsely said so. The other nodes may rely on it once this boot ends.
   void note_reported_dead() { reported_dead_ = true; }
   bool is_reported_dead() const { return reported_dead_; }
@@ -159,6 +162,7 @@ class Services {
   bool failed_stop_ = false;
   int manager_starts_ = 0;
   bool reported_dead_ = false;
+  bool was_fenced_ = false;
   int boots_ = 0;
   Microseconds connected_at_{};
   std::map<std::string, Instance> instances_;
