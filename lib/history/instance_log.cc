@@ -166,6 +166,7 @@ void InstanceLog::doubt(const std::string& node, Doubt doubt) {
   }
   Doubt& current = *instance.doubt;
   current.since = std::min(current.since, doubt.since);
+  current.is_from_gap = current.is_from_gap && doubt.is_from_gap;
   current.guess = std::max(current.guess, doubt.guess);
   if (current.reason != doubt.reason) current.reason = Doubt::Reason::kOther;
   if (!current.down_since && doubt.down_since) {

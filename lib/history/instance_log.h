@@ -34,6 +34,7 @@ struct Doubt {
   Reason reason = Reason::kOther;
   /// When its node came back. The instance may run there until a probe says otherwise.
   std::optional<Time> back_at{};
+  bool is_from_gap = false;  ///< nothing but a gap in the history speaks against the instance
 };
 
 /// A time in which no instance of a service was known to run, and at whose beginning none could.

@@ -180,10 +180,13 @@ void OutageTracker::add_roll_call(const Event& event, const RollCall& call) {
     note_life(member, call.quorate);
   }
   for (const auto& [node, resource, promoted] : call.instances) {
+    const bool is_remote = std::ranges::count(call.members, node) == 0;
     for (const bool role : {false, true}) {
       if (role && !promoted) continue;
       InstanceLog& instances = service({resource, role}).instances();
       const Doubt* doubt = instances.doubt_of(node);
+      // A remote node reports nothing itself, so its status is news only after a gap.
+      if (is_remote && (doubt == nullptr || !doubt->is_from_gap)) continue;
       const bool is_disputed = doubt != nullptr && doubt->guess != Doubt::Guess::kUnknown;
       if (is_disputed || instances.has_ended_since(node, event.time - kStatusAge)) continue;
       instances.found(node, event.time, event.time);
@@ -534,7 +537,9 @@ void OutageTracker::add_gap(Period gap, xml::Element cib) {
   const auto activities = activities_in(cib);
   for (auto& [subject, log] : services_) {
     for (const std::string& node : log.instances().nodes()) {
-      log.instances().doubt(node, {{}, last_sure_of(node, gap.begin), gap.end});
+      log.instances().doubt(
+          node,
+          {.since = last_sure_of(node, gap.begin), .down_since = gap.end, .is_from_gap = true});
       if (activities.contains(node) && cib.attribute("have-quorum") == "1") {
         log.instances().note_back(node, gap.end);
       }

@@ -1,5 +1,6 @@
 #include "crmd/core/replication/presence.h"
 
+#include <set>
 #include <unordered_map>
 
 #include "crmd/core/replication/node_names.h"
@@ -49,6 +50,18 @@ bool has_failed_monitor(xml::Element resource) {
   return false;
 }
 
+void add_instances(history::RollCall& call, const std::string& node, xml::Element resources) {
+  if (!resources) return;
+  for (const xml::Element resource : resources.children("lrm_resource")) {
+    const Activity activity = activity_of(resource, Pending::kIgnored);
+    if (activity == Activity::kInactive || activity != activity_of(resource, Pending::kDone) ||
+        resource.attribute("class") == "stonith" || has_failed_monitor(resource)) {
+      continue;
+    }
+    call.instances.push_back({node, std::string(resource.id()), activity == Activity::kPromoted});
+  }
+}
+
 }  // namespace
 
 history::Presence presence_of(const Replica& replica, std::string_view node_id,
@@ -91,17 +104,15 @@ std::vector<history::HostedResource> hosted_resources(const Replica& replica,
 history::RollCall roll_call(const Replica& replica, const std::vector<NodeNumber>& members) {
   history::RollCall call{replica.quorate, {}};
   for (const NodeNumber member : members) {
-    const std::string& name = call.members.emplace_back(node_name(replica, member));
-    const xml::Element own = recorded_resources(replica, node_id(member));
-    if (!own) continue;
-    for (const xml::Element resource : own.children("lrm_resource")) {
-      const Activity activity = activity_of(resource, Pending::kIgnored);
-      if (activity == Activity::kInactive || activity != activity_of(resource, Pending::kDone) ||
-          resource.attribute("class") == "stonith" || has_failed_monitor(resource)) {
-        continue;
-      }
-      call.instances.push_back({name, std::string(resource.id()), activity == Activity::kPromoted});
-    }
+    add_instances(call, call.members.emplace_back(node_name(replica, member)),
+                  recorded_resources(replica, node_id(member)));
+  }
+  std::set<std::string> running;
+  for (const history::RollCall::Instance& instance : call.instances)
+    running.insert(instance.resource);
+  // A connection has the name of its node.
+  for (const std::string& name : remote_nodes(replica)) {
+    if (running.contains(name)) add_instances(call, name, recorded_resources(replica, name));
   }
   return call;
 }
