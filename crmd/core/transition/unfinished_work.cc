@@ -41,11 +41,11 @@ std::vector<model::UnfinishedWork> list_unfinished_work(const TransitionContext&
 }
 
 std::vector<model::UnfinishedWork> list_abandoned_stops(const TransitionContext& state) {
-  std::vector<model::UnfinishedWork> work;
+  std::vector<model::UnfinishedWork> stops;
   for (const auto& [node, flight] : state.operations.abandoned) {
-    work.push_back(work_in_flight(state.replica, flight));
+    stops.push_back(work_in_flight(state.replica, flight));
   }
-  return work;
+  return stops;
 }
 
 std::vector<model::UnfinishedWork> list_remaining_work(const Coordination& coordination) {

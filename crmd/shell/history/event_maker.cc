@@ -11,6 +11,11 @@ namespace systole::crmd {
 EventMaker::EventMaker(const Controller& controller, NodeNumber self, std::string self_name)
     : controller_(controller), self_(self), self_name_(std::move(self_name)) {}
 
+void EventMaker::begin_step(const Now& now) {
+  now_ = now;
+  began_synchronized_ = controller_.synchronized();
+}
+
 std::optional<history::Record> EventMaker::end_step() {
   const bool told_of_members = std::exchange(told_of_members_, false);
   const xml::Element cib = controller_.document().root();
@@ -44,12 +49,21 @@ std::vector<history::Record> EventMaker::make(history::Event event) {
   told_of_members_ = told_of_members_ || event.as<history::NodeChange>() != nullptr;
   causes_.observe(event, is_dc(), now_.steady);
   const Milliseconds steady = now_.steady - age;
+  const bool is_link = !may_be_older_elsewhere(event);
   history::Record record = finish(std::move(event), steady);
   // Readers of the significant events must find the whole chain.
-  if (record.subset != history::Subset::kAll && is_first_record(record.position.id)) {
+  if (record.subset != history::Subset::kAll && is_first_record(record.position.id) && is_link) {
     previous_ = Mark{record.position.id, steady};
   }
   return {std::move(record)};
+}
+
+/// A message that has waited for the end of a round may have been applied seconds earlier in
+/// another partition. The history keeps that record, which would date all later events of this one
+/// too early.
+bool EventMaker::may_be_older_elsewhere(const history::Event& event) const {
+  return !began_synchronized_ && (event.as<history::Action>() != nullptr ||
+                                  event.as<history::ConfigurationChange>() != nullptr);
 }
 
 /// A message that is sent again gives its event again, and the history keeps the earlier record. A

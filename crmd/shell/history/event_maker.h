@@ -21,7 +21,7 @@ class EventMaker {
   EventMaker(const Controller& controller, NodeNumber self, std::string self_name);
 
   /// Call it before each step of the controller. No event of the step is later than this time.
-  void begin_step(const Now& now) { now_ = now; }
+  void begin_step(const Now& now);
   /// Call it when the effects of a step have been carried out.
   /// Returns the event of a quorum that has come back without a change of the members.
   std::optional<history::Record> end_step();
@@ -47,6 +47,7 @@ class EventMaker {
   };
 
   std::vector<history::Record> make_decision(history::Event event);
+  bool may_be_older_elsewhere(const history::Event& event) const;
   bool is_first_record(history::EventId id);
   history::Record finish(history::Event event, Milliseconds steady) const;
   std::string node_name(const std::string& id) const;
@@ -62,7 +63,8 @@ class EventMaker {
   std::vector<history::DecisionStep> steps_;
   std::vector<std::string> waiting_;
   bool has_stepped_ = false;
-  bool had_quorum_ = false;  ///< after the previous step
+  bool began_synchronized_ = false;  ///< this step
+  bool had_quorum_ = false;          ///< after the previous step
   bool told_of_lost_quorum_ = false;
   bool told_of_members_ = false;  ///< in this step
 };

@@ -25,8 +25,8 @@ systole_test(crmd_shell_test
   DEPS crmd_shell
 )
 systole_test(crmd_shell_history_test
-  SOURCES history/cause_tracker_test.cc
-  DEPS crmd_shell_history
+  SOURCES history/event_maker_test.cc history/cause_tracker_test.cc
+  DEPS crmd_shell
 )
 
 systole_test(crmd_shell_warnings_test

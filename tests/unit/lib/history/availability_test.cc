@@ -5,7 +5,7 @@
 #include "lib/base/strings.h"
 #include "lib/history/event_order.h"
 #include "lib/model/execution.h"
-#include "tests/unit/lib/history/timeline.h"
+#include "tests/unit/lib/history/history_of_a_cluster.h"
 
 namespace systole::history::testing {
 namespace {
@@ -16,99 +16,6 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Not;
 using ::testing::StartsWith;
-using Kind = NodeChange::Kind;
-
-constexpr Presence kOnlyInstance{.active = true};
-constexpr std::int64_t kOneHour = 3'600'000;
-
-/// A history that was recorded from 0 to 100 s, unless a test changes that.
-class HistoryOfACluster : public ::testing::Test, public Source, public Timeline {
- protected:
-  base::Result<std::vector<Event>> events(const Selection& selection) override {
-    std::vector<Event> found;
-    for (const Event& event : Timeline::events) {
-      const Record record = to_record(event, true);
-      if (record.position >= selection.begin && record.position < selection.end &&
-          record.subset >= selection.subset) {
-        found.push_back(to_event(record.position, record.body).value());
-      }
-    }
-    std::ranges::sort(found, {}, position_of);
-    if (selection.newest && found.size() > selection.limit) {
-      found.erase(found.begin(), found.end() - static_cast<std::ptrdiff_t>(selection.limit));
-    }
-    return found;
-  }
-  base::Result<Coverage> coverage() override { return coverage_; }
-  base::Result<std::string> state_at(Time /*time*/) override {
-    return base::cat(R"(<cib><configuration><nodes><node id="2" uname="node2"/></nodes><resources>
-        <primitive id="web"/><group id="site"><primitive id="ip"/><primitive id="app"/></group>
-        </resources></configuration><status>)",
-                     status_, "</status></cib>");
-  }
-
-  Report report(const Query& query) {
-    return run_query(*this, query, coverage_.back().end).value();
-  }
-  Availability row(const std::string& resource, std::optional<Time> since = {}) {
-    for (const Availability& entry : report({View::kAvailability, since}).availability) {
-      if (entry.resource == resource) return entry;
-    }
-    return {};
-  }
-  std::vector<std::string> lines() {
-    std::vector<std::string> found;
-    for (const Incident& incident : report({}).incidents) found.push_back(incident.summary);
-    return found;
-  }
-
-  EventId start(std::int64_t time, const std::string& resource, const std::string& node,
-                EventId cause = {}) {
-    Action started = action("start", resource, node);
-    started.first_instance = true;
-    return add(time, started, cause);
-  }
-  EventId fail(std::int64_t time, const std::string& operation, const std::string& resource,
-               const std::string& node, EventId cause = {}) {
-    Action failed = action(operation, resource, node, {.active = operation == "monitor"});
-    failed.failed = true;
-    failed.exit_code = 1;
-    return add(time, failed, cause);
-  }
-  EventId probe(std::int64_t time, const std::string& resource, const std::string& node,
-                bool runs) {
-    Action probed = action("monitor", resource, node);
-    probed.exit_code = runs ? 0 : 7;
-    return add(time, probed);
-  }
-  EventId change(std::int64_t time, Kind kind, const std::string& node, bool quorate,
-                 std::vector<std::string> members, std::vector<HostedResource> resources = {}) {
-    return add(time, NodeChange{kind, node, quorate, Milliseconds(kind == Kind::kLost ? 2000 : 0),
-                                std::move(resources), EventId(time + 1), std::move(members)});
-  }
-  EventId edit(std::int64_t time, const std::string& path, std::vector<std::string> diff) {
-    return add(
-        time,
-        ConfigurationChange{
-            "node1", "ann", "crm", "0.5.0", {{"/cib/configuration/" + path, std::move(diff)}}});
-  }
-  EventId set_role(std::int64_t time, const std::string& owner, const std::string& role) {
-    return edit(time, "resources/" + owner + "/meta_attributes[@id='m']/nvpair[@id='r']",
-                {R"(+ <nvpair id="r" name="target-role" value=")" + role + R"("/>)"});
-  }
-  /// Links the events as a controller does, and then sets the clock from the event `first` on.
-  void link_and_shift(std::size_t first, std::int64_t offset) {
-    std::vector<Event>& all = Timeline::events;
-    for (std::size_t i = 1; i < all.size(); ++i) {
-      all[i].previous = all[i - 1].id;
-      all[i].elapsed = all[i].time - all[i - 1].time;
-    }
-    for (std::size_t i = first; i < all.size(); ++i) all[i].time += Milliseconds(offset);
-  }
-
-  Coverage coverage_{{at(0), at(100'000)}};
-  std::string status_;
-};
 
 TEST_F(HistoryOfACluster, HasAnOutage_WhenAServiceOfANodeLostWithoutQuorumIsStartedAgain) {
   start(0, "web", "node2");
@@ -465,6 +372,18 @@ TEST_F(HistoryOfACluster, LearnsOfAServiceFromARollCall_IfItsStartWasNotRecorded
   fail(10'100, "monitor", "web", "node1");
   add(30'000, RollCall{true, {"node1", "node2"}, {{"node2", "web"}}});
   EXPECT_EQ(row("web").unplanned, Milliseconds(20'000));
+}
+
+TEST_F(HistoryOfACluster, LearnsOfAServiceOnARemoteNodeFromARollCall_OnlyAfterAGap) {
+  coverage_ = {{at(0), at(40'000)}, {at(50'000), at(100'000)}};
+  const RollCall call{true, {"node1"}, {{"far", "web"}, {"far", "app"}}};
+  start(0, "web", "far");
+  start(0, "app", "far");
+  fail(10'000, "monitor", "app", "far");
+  add(60'000, call);
+  EXPECT_FALSE(row("web").down);
+  EXPECT_EQ(row("web").unknown, Milliseconds(20'000));
+  EXPECT_TRUE(row("app").down);
 }
 
 TEST_F(HistoryOfACluster, DoesNotKnowAService_WhoseNodeWasAloneBeforeAGap) {

@@ -1,0 +1,45 @@
+#include "crmd/shell/history/event_maker.h"
+
+#include <gtest/gtest.h>
+
+#include "tests/unit/crmd/core/group.h"
+
+namespace systole::crmd {
+namespace {
+
+class EventLinks : public testing::Test {
+ protected:
+  EventLinks() { group_.form({1, 2}); }
+
+  /// Makes the event in a step of its own, and returns the event that it is linked to.
+  history::EventId make(EventMaker& maker, const std::string& name, history::Details details) {
+    now_.steady += std::chrono::seconds(1);
+    now_.wall += std::chrono::seconds(1);
+    maker.begin_step(now_);
+    const history::Record record =
+        maker.make({history::event_id(name), history::Time(now_.wall), {}, std::move(details)})
+            .at(0);
+    return history::to_event(record.position, record.body)->previous;
+  }
+
+  Group group_{2};
+  Now now_;
+};
+
+TEST_F(EventLinks, SkipAResult_ThatHasWaitedForTheEndOfARound) {
+  EventMaker maker(group_[1], NodeNumber(1), "node1");
+  const history::Action start{.node = "node2", .resource = "web", .operation = "start"};
+  make(maker, "before", start);
+  group_.hold_messages();
+  group_.view({1}, {}, {{NodeNumber(2), event::LeaveReason::kNodeDown}}, true);
+  ASSERT_FALSE(group_[1].synchronized());
+  EXPECT_EQ(make(maker, "held", start), history::event_id("before"));
+  EXPECT_EQ(make(maker, "members", history::RollCall{true, {"node1"}}),
+            history::event_id("before"));
+  group_.release_messages();
+  EXPECT_EQ(make(maker, "after", start), history::event_id("members"));
+  EXPECT_EQ(make(maker, "last", start), history::event_id("after"));
+}
+
+}  // namespace
+}  // namespace systole::crmd
