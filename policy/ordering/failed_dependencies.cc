@@ -1,4 +1,4 @@
-// What has failed and may not be recovered keeps its dependents from starting.
+// What has failed to come up and may not be recovered keeps its dependents from starting.
 
 #include <algorithm>
 
@@ -9,31 +9,51 @@
 namespace systole::policy {
 namespace {
 
-/// A resource that is active on several nodes may have failed on only some of them.
-bool is_left_failed(const ActionPlan& plan, RscId primitive) {
+/// A failed recurring monitor does not count: that is usual while somebody works on an unmanaged
+/// resource. One that is active on several nodes may have failed on only some of them.
+bool has_never_come_up(const ActionPlan& plan, RscId primitive, Task task) {
   const Resource& resource = plan.status().resource(primitive);
-  return resource.failed && !plan.resource(primitive).managed && resource.active_on.size() == 1 &&
-         !resource.is_remote_connection;
+  if (!resource.failed || plan.resource(primitive).managed || resource.active_on.size() != 1 ||
+      resource.is_remote_connection) {
+    return false;
+  }
+  return std::ranges::any_of(plan.status().failures, [&](const FailedOperation& failure) {
+    const model::HistoryOperation& op = *failure.operation;
+    return failure.resource == primitive && failure.node == resource.active_on.front() &&
+           (op.operation == "start" || op.operation == to_string(task) ||
+            (op.operation == "monitor" && op.interval_ms == 0));
+  });
 }
 
-bool has_part_left_failed(const ActionPlan& plan, RscId id) {
+bool has_failed_part(const ActionPlan& plan, RscId id, Task task) {
   bool found = false;
   for_each_primitive(plan.status(), id,
-                     [&](RscId part) { found = found || is_left_failed(plan, part); });
+                     [&](RscId part) { found = found || has_never_come_up(plan, part, task); });
   return found;
+}
+
+/// A service that runs may still move, restart or switch over. To block that would stop it.
+bool is_provided(const ActionPlan& plan, RscId primitive, Task task) {
+  const Status& status = plan.status();
+  if (task == Task::kStart) return !status.resource(primitive).active_on.empty();
+  bool promoted = false;
+  for_each_primitive(status, top_of(status, primitive), [&](RscId instance) {
+    promoted = promoted || status.resource(instance).role == Role::kPromoted;
+  });
+  return promoted;
 }
 
 /// Whether the plan counts on `task` of the resource only because it may not touch a failed part.
 /// One sound instance is enough for a clone.
 bool is_only_assumed(const ActionPlan& plan, RscId id, Task task) {
-  if (!has_part_left_failed(plan, id)) return false;
+  if (!has_failed_part(plan, id, task)) return false;
   const Resource& resource = plan.status().resource(id);
   if (resource.is_bundle()) return false;
   if (!resource.is_clone()) return true;
   return std::ranges::none_of(resource.children, [&](RscId instance) {
     const auto action = plan.find_key(instance, OpKey{.task = task}, std::nullopt);
     return action && plan.action(*action).runnable && plan.resource(instance).node &&
-           !has_part_left_failed(plan, instance);
+           !has_failed_part(plan, instance, task);
   });
 }
 
@@ -60,11 +80,9 @@ void Propagation::block_after_failures() {
     }
     for_each_primitive(status_, *then.resource, [&](RscId dependent) {
       const auto id = plan_.find_key(dependent, OpKey{.task = then.key.task}, std::nullopt);
-      if (!id) return;
-      // An optional action belongs to a resource that stays as it is, and a migration starts
-      // nothing.
+      if (!id || is_provided(plan_, dependent, then.key.task)) return;
       Action& action = plan_.action(*id);
-      if (action.optional || action.migratable || !action.runnable) return;
+      if (action.optional || !action.runnable) return;
       give_reason(action, "failed", first);
       run(ActionBlockade{.action = *id, .blamed = *first.resource});
     });

@@ -28,8 +28,8 @@ class Propagation {
   /// Blocks what waits for the actions that were blocked so and may have been looked at before.
   /// Later than the rest: the reasons that relations give come first.
   void block_followers();
-  /// Blocks the starts and promotions that are ordered after a resource which has failed and is not
-  /// managed. The dependents that run stay as they are.
+  /// Keeps stopped resources from starting, and clones from getting a promoted instance, if they
+  /// are ordered after an unmanaged resource whose start, promotion or probe has failed.
   void block_after_failures();
   /// Applies the colocations to the starts that orders have blocked, until nothing changes.
   void block_remaining_colocated();

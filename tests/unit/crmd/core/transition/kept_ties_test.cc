@@ -153,8 +153,10 @@ TEST_F(WaitingCluster, KeptTies_OutlastTheLossOfTheNode_UntilItIsFenced) {
   holds_fencing_ = true;
   lose_node(3);
   EXPECT_EQ(finished_, Names{});
-  holds_fencing_ = false;
   restart_controller(1);
+  EXPECT_EQ(finished_, Names{}) << "the next DC has seen the loss too";
+  holds_fencing_ = false;
+  restart_controller(2);
   EXPECT_EQ(finished_, Names{"stop fs node2"});
 }
 

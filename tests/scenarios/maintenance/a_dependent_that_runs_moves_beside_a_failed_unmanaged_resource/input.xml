@@ -1,0 +1,52 @@
+<!-- The probe of db has failed, and db is not managed. web runs on beta and prefers alpha. -->
+<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" crm_feature_set="3.16.1" dc-uuid="alpha">
+  <configuration>
+    <crm_config>
+      <cluster_property_set id="option-cluster">
+        <nvpair id="option-stonith-enabled" name="stonith-enabled" value="false"/>
+      </cluster_property_set>
+    </crm_config>
+    <nodes>
+      <node id="alpha" uname="alpha"/>
+      <node id="beta" uname="beta"/>
+    </nodes>
+    <resources>
+      <primitive id="db" class="ocf" provider="test" type="Agent">
+        <meta_attributes id="db-meta">
+          <nvpair id="db-is-managed" name="is-managed" value="false"/>
+        </meta_attributes>
+      </primitive>
+      <primitive id="web" class="ocf" provider="test" type="Agent"/>
+    </resources>
+    <constraints>
+      <rsc_order id="db-web" first="db" then="web"/>
+      <rsc_location id="web-alpha" rsc="web" node="alpha" score="100"/>
+    </constraints>
+  </configuration>
+  <status>
+    <node_state id="alpha" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="alpha">
+        <lrm_resources>
+          <lrm_resource id="db" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="db_monitor_0" operation_key="db_monitor_0" operation="monitor" transition-key="1:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:1;1:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="1" rc-code="1" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="web" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="web_monitor_0" operation_key="web_monitor_0" operation="monitor" transition-key="2:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:7;2:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="2" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <node_state id="beta" uname="beta" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="beta">
+        <lrm_resources>
+          <lrm_resource id="db" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="db_monitor_0" operation_key="db_monitor_0" operation="monitor" transition-key="3:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:7;3:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="3" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="web" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="web_start_0" operation_key="web_start_0" operation="start" transition-key="4:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:0;4:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="4" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+  </status>
+</cib>
