@@ -176,7 +176,7 @@ MUTANTS = [
          *only("guests")),
     Mutant("watchdog-wait-assumes-both-sides-notice-at-once", "fencing/core/watchdog.cc", "time : std::max(time, least);",
            "time : BUG ? watchdog + milliseconds(4000) : std::max(time, least);",
-           (*only("one-way"), "--watchdogs", "--nodes", "3", "--resources", "1")),
+           (*only("one-way"), "--watchdogs", "--nodes", "3", "--resources", "1", "--no-history")),
     Mutant("old-level-is-outvoted", "lib/base/peer_protocol.cc", "if (support(offer.range.highest) > support(choice.level))",
            "if (BUG ? offer.range.highest > choice.level : support(offer.range.highest) > support(choice.level))",
            only("levels")),
