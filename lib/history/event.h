@@ -207,8 +207,7 @@ struct RollCall {
   };
   bool quorate = false;
   std::vector<std::string> members;
-  /// What runs on them, and on the remote nodes whose connections they hold, with no operation in
-  /// flight. Fence devices are left out.
+  /// What runs on them with no operation in flight, without fence devices.
   std::vector<Instance> instances{};
 };
 

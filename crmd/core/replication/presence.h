@@ -19,6 +19,7 @@ std::vector<history::HostedResource> hosted_resources(const Replica& replica,
                                                       std::string_view node_id,
                                                       history::NodeChange::Kind kind);
 
+/// Its instances include those on the remote nodes whose connections the members hold.
 history::RollCall roll_call(const Replica& replica, const std::vector<NodeNumber>& members);
 
 }  // namespace systole::crmd
