@@ -13,6 +13,7 @@
 #include "crmd/core/node_events.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/migration_targets.h"
+#include "crmd/core/operations/node_reports.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/resource_requests.h"
 #include "crmd/core/replication/agreement.h"
@@ -60,6 +61,7 @@ struct Applier {
     on_given_up(state.membership_context(), sender, m);
   }
   void operator()(const message::Result& m) const {
+    keep_for_own_report(state.operation_context(), sender, m);
     if (!take_receipt(state.membership_context(), sender, m)) return;
     on_result(state.operation_context(), sender, m,
               expects_result(state.transition_context(), m.result.operation.transition_key));

@@ -309,13 +309,8 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
       !(message.never_ran && is_recorded_as_pending(state.replica, operation))) {
     return;
   }
-  const auto peer = state.members.peers.find(sender);
-  if (peer == state.members.peers.end()) return;
+  if (!state.members.peers.contains(sender)) return;
   alert_of_result(state, sender, message);
-  if (sender == state.self() && state.operations.report &&
-      peer->second.state == Peer::State::kReporting) {
-    state.operations.report->results.push_back(message);
-  }
   const auto flight = state.operations.in_flight.find(operation.transition_key);
   const bool under_way = flight != state.operations.in_flight.end();
   // From another sender that is the coordinator, which concluded it: what the executor may yet say

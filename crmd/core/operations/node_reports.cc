@@ -115,6 +115,14 @@ void apply_report(const OperationContext& state, NodeNumber sender, const messag
   restore_locks(state, sender, locks);
 }
 
+void keep_for_own_report(const OperationContext& state, NodeNumber sender,
+                         const message::Result& message) {
+  if (sender != state.self() || !state.operations.report) return;
+  const auto self = state.members.peers.find(sender);
+  if (self == state.members.peers.end() || self->second.state != Peer::State::kReporting) return;
+  state.operations.report->results.push_back(message);
+}
+
 void finish_own_report(const OperationContext& state) {
   if (state.operations.report) {
     for (message::Result& result : state.operations.report->results) {

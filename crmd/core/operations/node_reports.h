@@ -28,4 +28,9 @@ void apply_report(const OperationContext& state, NodeNumber sender, const messag
 /// This node's own report was delivered: repeats the results that it has overwritten.
 void finish_own_report(const OperationContext& state);
 
+/// Keeps a result of this node that is delivered before its report, which does not contain it. That
+/// includes one that the group discards, because an earlier boot has used the same receipt.
+void keep_for_own_report(const OperationContext& state, NodeNumber sender,
+                         const message::Result& message);
+
 }  // namespace systole::crmd

@@ -355,6 +355,26 @@ TEST_F(Operations, RebootedNode_HasNoHistory) {
   EXPECT_FALSE(find(group_.node_state(1, target), "lrm_resource", "d1"));
 }
 
+TEST_F(Operations, ResultOfANewBoot_IsKeptInAMerge_ThoughTheOldBootHasUsedItsReceipt) {
+  plan({{action(0, "start", 3), {}}});
+  finish(3, 0);
+  group_.stop(3);
+  group_.view({1, 2}, {}, {{NodeNumber(3), LeaveReason::kNodeDown}}, true);
+  group_.start(3, "second");
+  group_.view({3}, {3}, {}, false);
+  coordinator_ = 3;
+  group_.handle(3, event::TimerFired{{TimerId::Kind::kStartup, 0}});
+  plan({{action(0, "stop", 3), {}}});
+  ASSERT_EQ(group_.effects<effect::Execute>(3).back().operation.task, "stop");
+  group_.hold_messages();
+  group_.view({1, 2, 3}, {3}, {}, true);
+  receipt_ = 0;
+  finish(3, 0);
+  group_.release_messages();
+  EXPECT_EQ(operation_text(3, "d1_last_0"), "stop 0 0");
+  EXPECT_TRUE(group_.same_everywhere());
+}
+
 TEST_F(Operations, RecordFromBeforeANodeWasAway_IsNotBelieved_ThoughItsReportWasLostOnce) {
   const std::uint32_t target = coordinator_ == 3 ? 2 : 3;
   plan({{action(0, "start", target), {}}});
