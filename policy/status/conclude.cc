@@ -18,6 +18,14 @@ void mark_known(Status& status, RscId id, NodeId node) {
   }
 }
 
+/// A plan that takes a doubted resource for active starts its monitor. It still needs a probe, or
+/// no entry would hold the digest of its parameters.
+bool is_only_monitored(const model::HistoryResource& record) {
+  const auto recurs = [](const model::HistoryOperation& op) { return op.interval_ms > 0; };
+  return record.was_active && !record.operations.empty() &&
+         std::ranges::all_of(record.operations, recurs);
+}
+
 void demand(HistoryEntry& entry, Demand::Kind kind, RscId rsc, std::string_view operation) {
   entry.status.demands.push_back({kind, rsc, entry.node, operation, 0, {}});
 }
@@ -204,7 +212,8 @@ void conclude(HistoryEntry& entry, Role role_before) {
   Status& status = entry.status;
   Resource& rsc = entry.resource();
   if (is_connection_of_stopped_node(entry)) rsc.role = Role::kStopped;
-  if (rsc.role != Role::kUnknown) mark_known(status, entry.id, entry.node);
+  if (rsc.role != Role::kUnknown && !is_only_monitored(entry.record))
+    mark_known(status, entry.id, entry.node);
   const bool active = rsc.role > Role::kStopped;
   if (active) fence_for_active(entry);
   const OnFail on_fail = entry.at().unclean ? OnFail::kIgnore : entry.on_fail;
