@@ -430,8 +430,8 @@ void OutageTracker::end_others(InstanceLog& log, const Occasion& occasion, bool 
     if (has_started) {
       log.is_gone({node, occasion.event, occasion.time}, is_given_up);
     } else if (doubt == nullptr) {
-      // A refresh may have erased its record, and then a probe follows.
-      log.doubt(node, {{}, last_sure_of(node, occasion.time), occasion.time});
+      // A refresh may have erased its record, and then it may run for as long as the probe waits.
+      log.doubt(node, {.since = last_sure_of(node, occasion.time)});
     }
   }
 }

@@ -386,6 +386,16 @@ TEST_F(HistoryOfACluster, LearnsOfAServiceOnARemoteNodeFromARollCall_OnlyAfterAG
   EXPECT_TRUE(row("app").down);
 }
 
+TEST_F(HistoryOfACluster, DoesNotKnowAClone_WhoseLastInstanceIsFencedBeforeItsProbe) {
+  start(0, "web", "node1");
+  add(1'000, action("start", "web", "node2"));
+  add(2'000, RollCall{true, {"node1", "node2"}, {{"node1", "web"}, {"node2", "web"}}});
+  add(10'100, action("stop", "web", "node1", kOnlyInstance));
+  change(30'000, Kind::kFenced, "node2", true, {});
+  start(31'000, "web", "node1");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(1'000));
+}
+
 TEST_F(HistoryOfACluster, DoesNotKnowAService_WhoseNodeWasAloneBeforeAGap) {
   coverage_ = {{at(0), at(40'000)}, {at(50'000), at(100'000)}};
   start(0, "web", "node2");
