@@ -6,6 +6,23 @@
 #include "policy/status/queries.h"
 
 namespace systole::policy {
+namespace {
+
+/// Whether the resource counts as active only because its probes have failed. It may then belong to
+/// another partition, so a frozen one must not recover it.
+bool is_only_suspected(const Status& status, RscId id) {
+  const auto has_failed_probe_on = [&](NodeId node) {
+    return std::ranges::any_of(status.failures, [&](const FailedOperation& failure) {
+      return failure.resource == id && failure.node == node &&
+             failure.operation->operation == "monitor" && failure.operation->interval_ms == 0;
+    });
+  };
+  const Resource& resource = status.resource(id);
+  return resource.is_primitive() && resource.failed &&
+         std::ranges::all_of(resource.active_on, has_failed_probe_on);
+}
+
+}  // namespace
 
 ActionPlan decide_actions(const Status& status, const Placement& placement) {
   return Planner(status, placement).run();
@@ -156,7 +173,8 @@ void Planner::evaluate_quorum(Action& action) {
     action.reason = "no quorum";
   } else if (policy != NoQuorumPolicy::kFreeze) {
     action.runnable = true;
-  } else if (!is_active(status_, *action.resource, true) || resource.next_role > resource.role) {
+  } else if (!is_active(status_, *action.resource, true) || resource.next_role > resource.role ||
+             is_only_suspected(status_, *action.resource)) {
     action.runnable = false;
     action.reason = "quorum freeze";
   }
@@ -204,7 +222,7 @@ void Planner::replay_stop(const Demand& demand) {
   const bool bundled = bundle_of(status_, demand.resource).has_value();
   if (demand.reason == "container" && (bundled || !active_on.empty())) {
     for (const NodeId node : active_on) request(demand.resource, Task::kStop, node, false);
-  } else {
+  } else if (demand.reason != "container" || !status_.node(demand.node).maintenance) {
     request(demand.resource, Task::kStop, demand.node, false);
   }
 }
