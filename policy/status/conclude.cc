@@ -63,11 +63,14 @@ void fence_for_active(HistoryEntry& entry) {
 }
 
 /// A connection ends with the controller that holds it, even if maintenance has kept it on record.
+/// A failure stays on record too, and only a fencing of the holder erases it. Without that, the
+/// remote node would be fenced again and again.
 bool is_connection_of_stopped_node(HistoryEntry& entry) {
   const Resource& rsc = entry.resource();
   const Node& node = entry.at();
-  return rsc.is_remote_connection && !rsc.launcher && rsc.managed && rsc.role > Role::kStopped &&
-         !node.online && !node.unclean && !node.maintenance;
+  return entry.on_fail == OnFail::kIgnore && rsc.is_remote_connection && !rsc.launcher &&
+         rsc.managed && rsc.role > Role::kStopped && !node.online && !node.unclean &&
+         !node.maintenance;
 }
 
 void restart_container(HistoryEntry& entry, bool active) {
