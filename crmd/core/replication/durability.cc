@@ -144,6 +144,7 @@ void begin_generation(const StorageContext& state, std::uint64_t highest_promise
   durability.generation = state.replica.quorate ? highest_promise + 1 : highest_promise;
   if (state.replica.quorate) {
     state.replica.stamp.promised = std::max(state.replica.stamp.promised, durability.generation);
+    // A list of one or two nodes has no majority, even if all of them are present.
     if (!is_majority_of_nodes(state.replica, state.replica.nodelist.size())) {
       state.replica.stamp.lineage.majority_generation = 0;
     }
