@@ -40,6 +40,7 @@ systole_core_library(policy_core
     ordering/owed_work.cc
     ordering/pending_inputs.cc
     ordering/probe_order.cc
+    ordering/promotion_guard.cc
     ordering/propagation.cc
     placement/apart_sets.cc
     placement/assign.cc
@@ -82,6 +83,7 @@ systole_core_library(policy_core
     status/score_tables.cc
     status/traits.cc
     status/types.cc
+    status/unsure_states.cc
   DEPS lib_model lib_base
 )
 

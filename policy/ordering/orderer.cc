@@ -56,6 +56,7 @@ void Orderer::run() {
   propagation.settle();
   propagation.block_followers();
   propagation.block_after_failures();
+  propagation.block_beside_promoted();
   propagation.block_remaining_colocated();
   complete_demotions();
   keep_orders_of_blocked_stops(plan_);

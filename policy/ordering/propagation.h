@@ -31,6 +31,9 @@ class Propagation {
   /// Keeps stopped resources from starting, and clones from getting a promoted instance, if they
   /// are ordered after an unmanaged resource whose start, promotion or probe has failed.
   void block_after_failures();
+  /// Blocks the promotions that would exceed promoted-max, because other instances may be promoted
+  /// and are not going to be demoted, stopped or fenced.
+  void block_beside_promoted();
   /// Applies the colocations to the starts that orders have blocked, until nothing changes.
   void block_remaining_colocated();
 
