@@ -8,6 +8,7 @@
 #include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
 #include "policy/status/traits.h"
+#include "policy/status/unsure_states.h"
 
 namespace systole::policy {
 
@@ -74,7 +75,10 @@ void read_entry(Status& status, NodeId node, const model::HistoryResource& recor
   const Role before = entry.resource().role;
   entry.resource().role = Role::kUnknown;
   for (const model::HistoryOperation* op : entry.operations) interpret(entry, *op);
-  if (record.was_active && entry.resource().role == Role::kUnknown) read_doubt(entry);
+  // A record also tells no role if its failure has expired, or if its stop has no result.
+  if (entry.resource().role == Role::kUnknown && (record.was_active || may_still_run(record))) {
+    read_doubt(entry);
+  }
   find_recurring(entry);
   conclude(entry, before);
 }
@@ -176,7 +180,7 @@ void read_histories(Status& status) {
       status.resource(*connection).next_role = Role::kStopped;
     }
   }
-  apply_migrations_to_remote_nodes(status);
+  apply_unconfirmed_migrations(status);
 }
 
 Status read_status(const model::Snapshot& snapshot, Reasons reasons) {

@@ -42,9 +42,10 @@ void apply_success(HistoryEntry& entry, const Outcome& outcome);
 void apply_failure(HistoryEntry& entry, const Outcome& outcome, OnFail on_fail);
 void apply_pending(HistoryEntry& entry, const Outcome& outcome);
 
-/// Whether a remote node is online is known only after the histories of the cluster nodes have been
-/// read. An unfinished migration to one is therefore recovered afterwards, by a stop on both ends.
-void apply_migrations_to_remote_nodes(Status& status);
+/// Makes a resource active on each target of a migration that has not shown what became of it, so
+/// that it is stopped on both ends. Call it after all histories have been read: only then is it
+/// known whether a remote node is online.
+void apply_unconfirmed_migrations(Status& status);
 
 /// Live migrations: who runs where after a migrate_to or migrate_from.
 void apply_migrate_to(HistoryEntry& entry, const model::HistoryOperation& op);

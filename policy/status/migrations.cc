@@ -36,6 +36,10 @@ bool moves_resource(const HistoryOperation& op) {
          op.operation == "migrate_from";
 }
 
+bool finds_nothing(const HistoryOperation& op) {
+  return op.operation == "monitor" && op.rc == rc::kNotRunning && op.status == op_status::kDone;
+}
+
 /// Whether `record` holds an operation newer than `than` that decides where the resource is.
 /// `same_node`: both are of one node.
 bool has_newer_move(const model::HistoryResource* record, const HistoryOperation& than,
@@ -51,8 +55,7 @@ bool has_newer_state(const model::HistoryResource* record, const HistoryOperatio
   if (has_newer_move(record, than, same_node)) return true;
   if (record == nullptr) return false;
   return std::any_of(record->operations.begin(), record->operations.end(), [&](const auto& op) {
-    return op.operation == "monitor" && op.rc == rc::kNotRunning && op.status == op_status::kDone &&
-           is_older(than, op, same_node);
+    return finds_nothing(op) && is_older(than, op, same_node);
   });
 }
 
@@ -70,6 +73,11 @@ bool was_started_last(const model::HistoryResource* record) {
     return op.operation == "start" && op.status == op_status::kDone && op.rc == rc::kOk &&
            !has_newer_state(record, op, true);
   });
+}
+
+/// A resource is started on its source again only when the target is known to be without it.
+bool was_started_again(const model::HistoryResource* source, const HistoryOperation& migrate_to) {
+  return has_newer_move(source, migrate_to, true) && was_started_last(source);
 }
 
 bool was_found_running(const model::HistoryResource& record) {
@@ -161,32 +169,55 @@ void apply_unfinished(HistoryEntry& entry, const HistoryOperation& op,
   }
 }
 
-/// The remote node to which `op` may have moved the resource, if no operation there has followed.
-std::optional<NodeId> unconfirmed_remote_target(const Status& status, const HistoryLink& source,
-                                                const HistoryOperation& op) {
-  if (op.operation != "migrate_to" || op.status == op_status::kPending) return std::nullopt;
+/// For a migrate_to that has a stream position: whether a later operation on its target tells where
+/// the resource is.
+bool is_confirmed(const model::HistoryResource& target, const HistoryOperation& migrate_to) {
+  return std::ranges::any_of(target.operations, [&](const HistoryOperation& op) {
+    const bool tells = op.operation == "migrate_from"
+                           ? op.status == op_status::kDone && op.rc == rc::kOk
+                           : moves_resource(op) || finds_nothing(op);
+    return tells && is_older(migrate_to, op, false);
+  });
+}
+
+/// The node to which `op` may have moved the resource, if no operation there has followed.
+std::optional<NodeId> unconfirmed_target(const Status& status, const HistoryLink& source,
+                                         const HistoryOperation& op) {
+  if (op.operation != "migrate_to") return std::nullopt;
+  const Node& origin = status.node(source.node);
+  const bool is_cut_off = origin.is_remote_kind() && (!origin.online || origin.unclean);
+  if (op.status == op_status::kPending && !(is_cut_off && op.position)) return std::nullopt;
   const auto target = recorded_node(status, op.migrate_target);
   if (!target || recorded_node(status, op.migrate_source) != source.node) return std::nullopt;
   const Node& node = status.node(*target);
-  if (!node.is_remote_kind() || !node.online) return std::nullopt;
   const model::HistoryResource* record = record_on(node, source.entry->id);
+  if (!has_completed_operation(record)) return std::nullopt;
+  if (op.position) {
+    const bool is_over = is_confirmed(*record, op) || was_started_again(source.entry, op);
+    return is_over || !node.history_read ? std::nullopt : target;
+  }
+  // A wrong clock can make a finished migration look unfinished. A node that is down cannot
+  // correct that, and would be fenced.
+  if (!node.is_remote_kind() || !node.online) return std::nullopt;
   const HistoryOperation* from = find_migrate_from(record, op);
   if (from != nullptr && from->status != op_status::kPending) return std::nullopt;
   if (from != nullptr && has_newer_move(source.entry, op, true)) return std::nullopt;
-  const bool overtaken = has_newer_state(record, from != nullptr ? *from : op, from != nullptr);
-  return has_completed_operation(record) && !overtaken ? target : std::nullopt;
+  return has_newer_state(record, from != nullptr ? *from : op, from != nullptr) ? std::nullopt
+                                                                                : target;
 }
 
 }  // namespace
 
-void apply_migrations_to_remote_nodes(Status& status) {
+void apply_unconfirmed_migrations(Status& status) {
   for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
     Resource& rsc = status.resources[i];
     for (const HistoryLink& source : rsc.history) {
       for (const HistoryOperation& op : source.entry->operations) {
-        const auto target = unconfirmed_remote_target(status, source, op);
-        if (!target || is_active_on(rsc, *target)) continue;
+        const auto target = unconfirmed_target(status, source, op);
+        if (!target) continue;
+        // A stop on the source may have set the role, although the target counts as active.
         rsc.role = std::max(rsc.role, Role::kStarted);
+        if (is_active_on(rsc, *target)) continue;
         fail_migration(rsc);
         add_active_node(status, RscId(i), *target);
       }
@@ -202,6 +233,7 @@ void apply_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
   const HistoryOperation* from = find_migrate_from(ends.target_record, op);
   const bool source_moved_on = has_newer_move(ends.source_record, op, true);
   if (source_moved_on && (from != nullptr || was_started_last(ends.target_record))) return;
+  if (was_started_again(ends.source_record, op)) return;
   const HistoryOperation& reference = from != nullptr ? *from : op;
   if (source_moved_on && has_newer_state(ends.target_record, reference, from != nullptr)) return;
 
