@@ -24,6 +24,15 @@ systole_executable(policy_properties
 add_test(NAME policy_properties COMMAND policy_properties --clusters 1000)
 set_tests_properties(policy_properties PROPERTIES LABELS "unit" TIMEOUT 600)
 
+# Takeovers from a node with every history of failures. `./dev test --long` tries all cases.
+systole_executable(policy_takeovers
+  OUTPUT policy_takeovers
+  SOURCES order.cc takeover/lives.cc takeover/main.cc takeover/settings.cc
+  DEPS properties_generator policy_core lib_cib_model
+)
+add_test(NAME policy_takeovers COMMAND policy_takeovers --every 97)
+set_tests_properties(policy_takeovers PROPERTIES LABELS "unit" TIMEOUT 600)
+
 # The same clusters after one everyday change, planned by us and by Debian's crm_simulate.
 systole_executable(policy_changes
   OUTPUT policy_changes
