@@ -27,17 +27,21 @@ Connection state_of(const ActionPlan& plan, RscId id) {
   return rsc.partial_source || rsc.reconnects() ? Connection::kResting : Connection::kAlive;
 }
 
+bool stays_connected(const ActionPlan& plan, RscId connection) {
+  const Status& status = plan.status();
+  const Resource& rsc = status.resource(connection);
+  const PlacedResource& placed = plan.resource(connection);
+  return state_of(plan, connection) == Connection::kAlive && placed.node == placed.current &&
+         !rsc.failed && !(rsc.launcher && status.resource(*rsc.launcher).failed);
+}
+
 /// What runs in a guest must be found while that guest is still there, so that it stops in order.
 bool is_probed_before_guest_leaves(const ActionPlan& plan, const Action& action, RscId connection) {
   const Status& status = plan.status();
   const Connection state = state_of(plan, connection);
   // Only a resource that may have been left running is probed on a guest that stays away.
   if (state == Connection::kStopped) return is_doubted_on(status, *action.resource, *action.node);
-  const Resource& rsc = status.resource(connection);
-  const PlacedResource& placed = plan.resource(connection);
-  const bool stays = state == Connection::kAlive && placed.node == placed.current && !rsc.failed &&
-                     !(rsc.launcher && status.resource(*rsc.launcher).failed);
-  return stays && status.node(*action.node).kind == NodeKind::kGuest &&
+  return stays_connected(plan, connection) && status.node(*action.node).kind == NodeKind::kGuest &&
          action.key == OpKey{.task = Task::kMonitor};
 }
 
@@ -131,6 +135,10 @@ void Planner::order_on_remote(ActionId id) {
   }
   if (plan_.resource(connection).current && state == Connection::kStopped) {
     before_stop(kUnrunnableBlocks);
+  } else if (action.key.task == Task::kMonitor && !status_.quorate &&
+             stays_connected(plan_, connection)) {
+    // Without quorum, the connection may be stopped and cannot be started again.
+    before_stop(kNone);
   } else {
     after_start(kUnrunnableBlocks);
   }

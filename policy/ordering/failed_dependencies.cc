@@ -10,7 +10,8 @@ namespace systole::policy {
 namespace {
 
 /// A failed recurring monitor does not count: that is usual while somebody works on an unmanaged
-/// resource. One that is active on several nodes may have failed on only some of them.
+/// resource. One that is active on several nodes may have failed on only some of them. An operation
+/// whose result was lost is recorded as "asyncmon".
 bool has_never_come_up(const ActionPlan& plan, RscId primitive, Task task) {
   const Resource& resource = plan.status().resource(primitive);
   if (!resource.failed || plan.resource(primitive).managed || resource.active_on.size() != 1 ||
@@ -20,8 +21,8 @@ bool has_never_come_up(const ActionPlan& plan, RscId primitive, Task task) {
   return std::ranges::any_of(plan.status().failures, [&](const FailedOperation& failure) {
     const model::HistoryOperation& op = *failure.operation;
     return failure.resource == primitive && failure.node == resource.active_on.front() &&
-           (op.operation == "start" || op.operation == to_string(task) ||
-            (op.operation == "monitor" && op.interval_ms == 0));
+           (op.operation == "start" || op.operation == "asyncmon" ||
+            op.operation == to_string(task) || (op.operation == "monitor" && op.interval_ms == 0));
   });
 }
 

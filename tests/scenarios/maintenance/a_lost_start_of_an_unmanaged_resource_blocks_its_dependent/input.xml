@@ -1,0 +1,35 @@
+<!-- The result of the start of db was lost, and db is in maintenance now. It may not be running. -->
+<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" crm_feature_set="3.16.1" dc-uuid="alpha">
+  <configuration>
+    <crm_config/>
+    <nodes>
+      <node id="alpha" uname="alpha"/>
+    </nodes>
+    <resources>
+      <primitive id="power" class="stonith" type="fence_test"/>
+      <primitive id="db" class="ocf" provider="test" type="Agent">
+        <meta_attributes id="db-meta">
+          <nvpair id="db-maintenance" name="maintenance" value="true"/>
+        </meta_attributes>
+      </primitive>
+      <primitive id="web" class="ocf" provider="test" type="Agent"/>
+    </resources>
+    <constraints>
+      <rsc_order id="db-web" first="db" then="web"/>
+    </constraints>
+  </configuration>
+  <status>
+    <node_state id="alpha" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="alpha">
+        <lrm_resources>
+          <lrm_resource id="db" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="db_asyncmon_0" operation_key="db_asyncmon_0" operation="asyncmon" transition-key="1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:1;1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="1" rc-code="1" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="web" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="web_monitor_0" operation_key="web_monitor_0" operation="monitor" transition-key="2:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:7;2:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="2" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+  </status>
+</cib>
