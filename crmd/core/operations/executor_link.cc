@@ -120,18 +120,6 @@ void reconcile_pending(const OperationContext& state) {
   }
 }
 
-void request_probe(const OperationContext& state, const ExecutorLink& link,
-                   const std::string& resource) {
-  message::Resource order;
-  order.now = state.now;
-  order.request.task =
-      link.remote.empty() ? ResourceRequest::Task::kForget : ResourceRequest::Task::kDoubt;
-  order.request.node = name_of(state, link);
-  order.request.resource = resource;
-  order.request.cib_only = true;
-  state.multicast(order);
-}
-
 /// Somebody has started it by hand, or it has come back by itself after a failure.
 bool only_monitor_shows_it_running(xml::Element record) {
   if (!is_recorded_as_active(record)) return false;
@@ -157,7 +145,7 @@ void forget_unknown(const OperationContext& state, const ExecutorLink& link) {
     const bool known = link.remote.empty()
                            ? !is_connection(resource) || state.executors.connections.contains(id)
                            : link.resources.contains(id);
-    if (!known) request_probe(state, link, id);
+    if (!known) request_probe(state, link.remote, id);
   }
 }
 
@@ -226,6 +214,18 @@ void number_after_record(const Replica& replica, OperationResult& result) {
 
 }  // namespace
 
+void request_probe(const OperationContext& state, const std::string& remote,
+                   const std::string& resource) {
+  message::Resource order;
+  order.now = state.now;
+  order.request.task =
+      remote.empty() ? ResourceRequest::Task::kForget : ResourceRequest::Task::kDoubt;
+  order.request.node = remote.empty() ? node_name(state.replica, state.self()) : remote;
+  order.request.resource = resource;
+  order.request.cib_only = true;
+  state.multicast(order);
+}
+
 void cancel_recurring_of(const OperationContext& state, const Operation& operation) {
   const ExecutorLink* link = link_to(state, remote_node_of(state.replica, operation.node));
   if (link == nullptr) return;
@@ -252,7 +252,7 @@ void renew_remote_monitors(const OperationContext& state, const std::string& rem
   for (const ExecutorLink::Recurring& recurring : link.recurring) {
     const xml::Element record = recorded_resource(state.replica, remote, recurring.resource);
     if (record && only_monitor_shows_it_running(record))
-      request_probe(state, link, recurring.resource);
+      request_probe(state, remote, recurring.resource);
     cancel_recurring(state, link, recurring);
   }
 }

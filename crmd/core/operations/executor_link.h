@@ -16,6 +16,11 @@ void on_operation_finished(const OperationContext& state, const event::Operation
 /// node the group is told that nothing came of it.
 void to_executor(const OperationContext& state, Effect order);
 
+/// Asks the group to probe the resource again on a remote node, or on this node if `remote` is
+/// empty.
+void request_probe(const OperationContext& state, const std::string& remote,
+                   const std::string& resource);
+
 /// Ends what the executor repeats of the operation's resource.
 void cancel_recurring_of(const OperationContext& state, const Operation& operation);
 

@@ -211,6 +211,24 @@ bool may_be_running(xml::Element lrm_resource) {
   return !probed || std::ranges::none_of(kAbsent, ended_with);
 }
 
+bool is_ahead_of(xml::Element lrm_resource, xml::Element other) {
+  const auto time_of = [](xml::Element entry) {
+    return base::parse_integer<std::int64_t>(entry.attribute_or("last-rc-change", "")).value_or(0);
+  };
+  xml::Element newest;
+  for (const xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
+    if (entry.attribute("interval") != "0" || is_pending(entry)) continue;
+    if (!newest || call_of(entry) > call_of(newest)) newest = entry;
+  }
+  if (!newest) return false;
+  for (const xml::Element entry : other.children("lrm_rsc_op")) {
+    if (is_pending(entry)) continue;
+    // The numbers begin anew when the executor restarts, so the time has to agree with them.
+    if (call_of(entry) >= call_of(newest) || time_of(entry) > time_of(newest)) return false;
+  }
+  return true;
+}
+
 void append_doubt(xml::Element resources, xml::Element lrm_resource) {
   xml::Element out = resources.append("lrm_resource");
   for (const char* name : {"id", "type", "class", "provider", "container"}) {

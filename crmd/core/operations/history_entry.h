@@ -36,6 +36,10 @@ bool is_recorded_as_active(xml::Element lrm_resource);
 /// Whether it is active, or has failed or is on its way and was not stopped since.
 bool may_be_running(xml::Element lrm_resource);
 
+/// Whether `lrm_resource` has the result of a later operation than all that `other` knows. Both are
+/// records of one resource on one node. Recurring operations do not count for `lrm_resource`.
+bool is_ahead_of(xml::Element lrm_resource, xml::Element other);
+
 /// Appends to `resources` a record without operations, which says only that the resource of
 /// `lrm_resource` may be running.
 void append_doubt(xml::Element resources, xml::Element lrm_resource);

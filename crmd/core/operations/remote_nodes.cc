@@ -1,5 +1,8 @@
 #include "crmd/core/operations/remote_nodes.h"
 
+#include <algorithm>
+
+#include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
@@ -98,6 +101,20 @@ void fail_lost_migration(const OperationContext& state, const message::Operation
   failed.reason = "the connection was lost during migrate_to";
   failed.last_rc_change = wall_seconds(message.now);
   record_result(state, failed, Cause::kOutside);
+}
+
+/// `own_records` are those of the remote node in the status that this node has given up.
+void reprobe_outdated_records(const OperationContext& state, const std::string& name,
+                              xml::Element own_records) {
+  for (const xml::Element own : own_records.children("lrm_resource")) {
+    const std::string resource(own.id());
+    const xml::Element record = recorded_resource(state.replica, name, resource);
+    const bool is_busy = std::ranges::any_of(state.operations.in_flight, [&](const auto& entry) {
+      const Operation& operation = entry.second.operation;
+      return operation.node == name && operation.resource == resource;
+    });
+    if (record && !is_busy && is_ahead_of(own, record)) request_probe(state, name, resource);
+  }
 }
 
 }  // namespace
@@ -214,7 +231,9 @@ void report_remote_resources(const OperationContext& state, xml::Element old_cib
     const std::string name(node.id());
     const xml::Element history = node.first_child("lrm");
     const xml::Element records = history ? history.first_child("lrm_resources") : history;
-    if (node.attribute("remote_node") != "true" || !records || node_state(state.replica, name)) {
+    if (node.attribute("remote_node") != "true" || !records) continue;
+    if (node_state(state.replica, name)) {
+      reprobe_outdated_records(state, name, records);
       continue;
     }
     const xml::Document status = node_state_update(name, "false", nullptr);

@@ -47,7 +47,8 @@ void show_connections_of(const OperationContext& state, NodeNumber holder);
 
 /// This node's status, in `old_cib`, has been replaced by the group's. A cluster node reports its
 /// own history, but nobody reports that of a remote node. This has the group doubt the resources
-/// that were active on remote nodes of which it knows nothing. Call it before the node reports.
+/// that were active on remote nodes of which it knows nothing, and those on which this node's
+/// partition has acted since. Call it before the node reports.
 void report_remote_resources(const OperationContext& state, xml::Element old_cib);
 
 /// The result as it counts. A connection that is lost while its node is in maintenance has stopped,

@@ -409,6 +409,33 @@ TEST_F(RemoteNodes, ThatAnotherPartitionConnected_StayFenced) {
   EXPECT_EQ(far().attribute("in_ccm"), "false");
 }
 
+TEST_F(RemoteNodes, KeepTheirRecords_AfterAMergeWithAPartitionThatHasDoneNothing) {
+  plan({on_far("start", holder_)});
+  finish(holder_, 0);
+  merge_after_far_was_shown_as(R"(in_ccm="true")");
+  EXPECT_EQ(service(), "start 0");
+}
+
+TEST_F(RemoteNodes, AreProbedAfterAMerge_ForWhatTheOtherPartitionHasStopped) {
+  plan({on_far("start", holder_)});
+  finish(holder_, 0);
+  group_.view({holder_}, {},
+              {{NodeNumber(coordinator_), LeaveReason::kNodeDown},
+               {NodeNumber(other_), LeaveReason::kNodeDown}},
+              false);
+  group_.view({coordinator_, other_}, {}, {{NodeNumber(holder_), LeaveReason::kNodeDown}}, true);
+  const std::uint32_t majority = std::exchange(coordinator_, holder_);
+  plan({on_far("stop", holder_)});
+  finish(holder_, 0);
+  ASSERT_EQ(service(), "stop 0");
+  coordinator_ = majority;
+  ASSERT_EQ(service(), "start 0");
+  group_.view({1, 2, 3}, {holder_}, {}, true);
+  EXPECT_EQ(service(), "nothing");
+  EXPECT_TRUE(find(far(), "lrm_resource", "d1")) << "it may run until the probe has answered";
+  EXPECT_TRUE(group_.same_everywhere());
+}
+
 TEST_F(RemoteNodes, OrdersThroughALostNode_AreNotRepeatedWithoutEnd) {
   group_.stop(holder_);
   group_.view({coordinator_, other_}, {}, {{NodeNumber(holder_), LeaveReason::kNodeDown}}, true);
