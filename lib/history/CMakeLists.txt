@@ -32,12 +32,14 @@ systole_library(lib_history
     event_filter.cc
     event_order.cc
     event_text.cc
+    gap_outages.cc
     incident_summary.cc
     incidents.cc
     instance_log.cc
     json.cc
     json_writer.cc
     layout.cc
+    lost_starts.cc
     outages.cc
     query.cc
     remote_outages.cc

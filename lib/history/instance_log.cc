@@ -21,6 +21,11 @@ Guess guess_of(const std::optional<Doubt>& doubt) {
   return doubt ? doubt->guess : Guess::kRunning;
 }
 
+/// A service outlives the planned end of its node's connection.
+bool is_from_planned_disconnection(const Doubt& doubt) {
+  return doubt.reason == Doubt::Reason::kConnection && doubt.event == EventId();
+}
+
 Time sure_until(Time time, std::optional<Time> stop_ordered_at) {
   const bool stopping = stop_ordered_at && time - *stop_ordered_at < kLongestStop;
   return stopping ? std::min(time, *stop_ordered_at) : time;
@@ -40,10 +45,8 @@ void InstanceLog::Past::close_unreported(const Instance& instance, Occasion occa
   const Time back_at = doubt.back_at.value_or(occasion.time);
   const bool slow_probe = occasion.time - back_at > kShortestDoubt;
   if (slow_probe) unseen.push_back({back_at, occasion.time});
-  // A service outlives the planned end of its node's connection.
-  const bool was_disconnected =
-      doubt.reason == Doubt::Reason::kConnection && doubt.event == EventId();
-  if (doubt.down_since && !was_disconnected && (!slow_probe || *doubt.down_since < back_at)) {
+  if (doubt.down_since && !is_from_planned_disconnection(doubt) &&
+      (!slow_probe || *doubt.down_since < back_at)) {
     occasion.time = std::min(*doubt.down_since, occasion.time);
     if (doubt.event != EventId()) occasion.event = doubt.event;
   }
@@ -120,6 +123,10 @@ void InstanceLog::note_stop(const std::string& node, Time time) {
   if (time - since > kShortestDoubt) past_.unseen.push_back({since, time});
 }
 
+void InstanceLog::note_unseen(Period period) {
+  if (period.end - period.begin > kShortestDoubt) past_.unseen.push_back(period);
+}
+
 void InstanceLog::is_gone(const Occasion& occasion, bool certain) {
   const auto entry = instances_.extract(occasion.node);
   if (entry) past_.close_unreported(entry.mapped(), occasion);
@@ -165,6 +172,7 @@ void InstanceLog::doubt(const std::string& node, Doubt doubt) {
     return;
   }
   Doubt& current = *instance.doubt;
+  if (doubt.down_since && is_from_planned_disconnection(current)) current.down_since.reset();
   current.since = std::min(current.since, doubt.since);
   current.is_from_gap = current.is_from_gap && doubt.is_from_gap;
   current.guess = std::max(current.guess, doubt.guess);

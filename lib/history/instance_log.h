@@ -69,6 +69,8 @@ class InstanceLog {
   void note_failure(const std::string& node);
   /// The cluster stops an instance. If its start is not on record, it may have run until `time`.
   void note_stop(const std::string& node, Time time);
+  /// An instance may have run in `period` without any event.
+  void note_unseen(Period period);
   /// An instance is not there. Unless that is `certain`, found() may correct it.
   void is_gone(const Occasion& occasion, bool certain);
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "lib/history/activity.h"
 #include "lib/model/execution.h"
 
 namespace systole::history {
@@ -65,26 +64,6 @@ bool may_survive(const Action& action, bool of_connection) {
   return action.operation == "migrate_to" || (leaves_it_running && lacks_result(action));
 }
 
-/// What the status of `cib` shows on the nodes that are online: by node, then by resource.
-std::map<std::string, std::map<std::string, Activity>> activities_in(xml::Element cib) {
-  std::map<std::string, std::map<std::string, Activity>> activities;
-  const xml::Element status = cib.first_child("status");
-  if (!status) return activities;
-  for (const xml::Element node : status.children("node_state")) {
-    if (node.attribute("in_ccm") != "true") continue;
-    auto& on_node = activities[std::string(node.attribute_or("uname", node.id()))];
-    const xml::Element lrm = node.first_child("lrm");
-    const xml::Element resources = lrm ? lrm.first_child("lrm_resources") : xml::Element();
-    if (!resources) continue;
-    for (const xml::Element resource : resources.children("lrm_resource")) {
-      if (resource.attribute("class") != "stonith") {
-        on_node.emplace(resource.id(), activity_of(resource, Pending::kDone));
-      }
-    }
-  }
-  return activities;
-}
-
 }  // namespace
 
 ServiceLog& OutageTracker::service(const Subject& subject) {
@@ -107,6 +86,7 @@ void OutageTracker::for_each_of(const std::string& id, Visit visit) {
 
 void OutageTracker::add(const Event& event) {
   settle_members(event.time);
+  follow_lost_starts(event);
   if (const auto* quorum = event.as<QuorumChange>(); quorum != nullptr && quorum->quorate) {
     note_members(quorum->members, true, event.time);
     for (const std::string& member : quorum->members) {
@@ -267,7 +247,12 @@ void OutageTracker::add_loss(const Event& event, const NodeChange& change) {
                            change.quorate ? Doubt::Guess::kEnded : Doubt::Guess::kUnknown,
                            Doubt::Reason::kUnreachable});
   for (auto& [subject, log] : services_) {
-    if (works) log.instances().vouch(change.node, nodes_[change.node].is_quorate, event.time);
+    if (works) {
+      log.instances().vouch(change.node, nodes_[change.node].is_quorate, event.time);
+    } else if (log.instances().doubt_of(change.node) != nullptr) {
+      // The instance may have been the last one, after a planned stop of the others.
+      log.add(Turn::kFails, {change.node, event.id, event.time});
+    }
   }
   if (!works) fail_expected_starts({change.node, event.id, event.time});
 }
@@ -523,38 +508,6 @@ void OutageTracker::add_node_maintenance(const Event& event, const ResourceEdit&
       log.add(Turn::kWatched, occasion);
     } else if (log.instances().nodes() == std::vector{node}) {
       log.add(Turn::kUnwatched, occasion);
-    }
-  }
-}
-
-void OutageTracker::add_gap(Period gap, xml::Element cib) {
-  settle_members(gap.begin);
-  for (const auto& [name, node] : nodes_.all()) {
-    if (!nodes_.is_apart(name)) continue;
-    for (auto& [subject, log] : services_) log.instances().suspect(name, {node.seen, gap.end});
-  }
-  if (!cib) return nodes_.forget(gap.end);
-  const auto activities = activities_in(cib);
-  for (auto& [subject, log] : services_) {
-    for (const std::string& node : log.instances().nodes()) {
-      log.instances().doubt(
-          node,
-          {.since = last_sure_of(node, gap.begin), .down_since = gap.end, .is_from_gap = true});
-      if (activities.contains(node) && cib.attribute("have-quorum") == "1") {
-        log.instances().note_back(node, gap.end);
-      }
-    }
-  }
-  nodes_.forget(gap.end);
-  for (const auto& [node, resources] : activities) {
-    for (const auto& [id, activity] : resources) {
-      for (const bool role : {false, true}) {
-        if (role ? activity == Activity::kPromoted : activity != Activity::kInactive) {
-          service({id, role}).instances().found(node, gap.end, gap.begin);
-        } else if (const auto known = services_.find({id, role}); known != services_.end()) {
-          known->second.instances().is_gone({node, {}, gap.end}, true);
-        }
-      }
     }
   }
 }

@@ -8,6 +8,7 @@
 
 #include "lib/history/event.h"
 #include "lib/history/layout.h"
+#include "lib/history/lost_starts.h"
 #include "lib/history/resource_edits.h"
 #include "lib/history/service_log.h"
 #include "lib/history/sightings.h"
@@ -81,6 +82,7 @@ class OutageTracker {
   void follow_connection(const Event& event, const Action& action);
   /// The status of a remote node is as old as its last connection, so only a monitor ends a doubt.
   void reconnect(const Subject& subject, const std::string& node, Time time);
+  void follow_lost_starts(const Event& event);
 
   void add_action(const Event& event, const Action& action);
   void add_start(const Event& event, const Action& action);
@@ -98,6 +100,7 @@ class OutageTracker {
   const Layout* layout_ = nullptr;
   std::map<Subject, ServiceLog> services_;
   Sightings nodes_;
+  LostStarts lost_starts_;
   /// By resource. The failure of a connection may be that much older than its report.
   std::map<std::string, Milliseconds> monitor_intervals_;
   std::unordered_set<EventId> recoveries_;  ///< decisions that followed a failure

@@ -49,6 +49,16 @@ void OutageTracker::reconnect(const Subject& subject, const std::string& node, T
   if (is_monitored) instances.doubt(node, {.since = time});
 }
 
+void OutageTracker::follow_lost_starts(const Event& event) {
+  for (const auto& [subject, period] : lost_starts_.add(event)) {
+    auto known = services_.find({subject, false});
+    if (known == services_.end()) {
+      known = services_.find({std::string(without_instance(subject)), false});
+    }
+    if (known != services_.end()) known->second.instances().note_unseen(period);
+  }
+}
+
 void OutageTracker::follow_connection(const Event& event, const Action& action) {
   const std::string& node = action.resource;
   if (action.failed || action.operation == "stop" || action.operation == "monitor") {

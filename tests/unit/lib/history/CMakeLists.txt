@@ -1,4 +1,10 @@
 systole_test(lib_history_test
-  SOURCES availability_test.cc incidents_test.cc secrets_test.cc storage_test.cc time_text_test.cc
+  SOURCES
+    availability_test.cc
+    incidents_test.cc
+    remote_outages_test.cc
+    secrets_test.cc
+    storage_test.cc
+    time_text_test.cc
   DEPS lib_history
 )

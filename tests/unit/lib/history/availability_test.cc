@@ -130,6 +130,32 @@ TEST_F(HistoryOfACluster, EndsAnOutage_WhoseStartFellIntoAGap) {
   EXPECT_FALSE(row("web").down);
 }
 
+TEST_F(HistoryOfACluster, DoesNotKnowAService_ThatAwaitsItsProbeAtTheEndOfAGap) {
+  coverage_ = {{at(0), at(10'000)}, {at(50'000), at(100'000)}};
+  status_ = R"(<node_state id="2" uname="node2" in_ccm="true"><lrm><lrm_resources>
+      <lrm_resource id="web"><lrm_rsc_op operation="monitor" call-id="-1"/></lrm_resource>
+      </lrm_resources></lrm></node_state>)";
+  start(0, "web", "node2");
+  probe(55'000, "web", "node2", true);
+  EXPECT_EQ(row("web").unplanned, Milliseconds(0));
+  EXPECT_EQ(row("web").unknown, Milliseconds(45'000));
+}
+
+TEST_F(HistoryOfACluster, HasAnUnplannedOutage_WhenTheLastInstanceIsLostDuringAPlannedStop) {
+  start(0, "web", "node1");
+  add(10'500, action("start", "web", "node2"));
+  const Presence beside{.active = true, .active_elsewhere = true};
+  change(12'000, Kind::kLost, "node1", false, {"node2"}, {{"web", beside}});
+  Action stop = action("stop", "web", "node2", beside);
+  stop.duration = Milliseconds(2000);
+  add(13'000, stop);
+  change(30'000, Kind::kJoined, "node1", true, {"node1", "node2"});
+  probe(30'100, "web", "node1", false);
+  start(32'000, "web", "node2");
+  EXPECT_EQ(row("web").planned, Milliseconds(1000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(20'500));
+}
+
 TEST_F(HistoryOfACluster, HasAnUnplannedOutage_FromAFailedStartOn_AlsoForDependents) {
   const EventId plan = add(1000, Decision{.dc = "node1",
                                           .steps = {{"Move", "ip", "node1", "node2", ""},
