@@ -96,6 +96,7 @@ void CauseTracker::observe(Event& event, bool is_dc, history::Milliseconds now) 
   link(event);
   if (!is_dc) {
     triggers_.clear();
+    carried_.clear();
     previous_.reset();
     change_.reset();
     open_steps_.clear();
@@ -153,6 +154,27 @@ std::vector<CauseTracker::Trigger> CauseTracker::take_triggers(
   return triggers;
 }
 
+void CauseTracker::carry_failures(const Decision& decision, const std::vector<std::string>& waiting,
+                                  std::vector<Trigger>& triggers) {
+  const auto fresh = std::ranges::find_if(
+      triggers, [](const Trigger& it) { return it.problem && it.resource.empty(); });
+  std::map<std::string, EventId> carried;
+  for (const std::string& subject : waiting) {
+    if (fresh != triggers.end()) {
+      carried.emplace(subject, fresh->id);
+    } else if (const auto earlier = carried_.find(subject); earlier != carried_.end()) {
+      carried.insert(*earlier);
+    }
+  }
+  for (const history::DecisionStep& step : decision.steps) {
+    const auto earlier = carried_.find(step.subject);
+    if (earlier == carried_.end() || step.blocked) continue;
+    if (std::ranges::find(triggers, earlier->second, &Trigger::id) != triggers.end()) continue;
+    triggers.push_back({.id = earlier->second, .problem = true, .continued = true});
+  }
+  carried_ = std::move(carried);
+}
+
 std::optional<Event> CauseTracker::explain(const Event& decision, bool continues,
                                            std::vector<Trigger>& triggers) {
   using Weight = StatusChange::Weight;
@@ -177,6 +199,7 @@ std::vector<Event> CauseTracker::decide(Event event, const std::vector<std::stri
                                         history::Milliseconds planned) {
   auto& decision = std::get<Decision>(event.details);
   std::vector<Trigger> triggers = take_triggers(waiting);
+  carry_failures(decision, waiting, triggers);
   const bool continues = previous_ && last_result_ && planned - *last_result_ < kContinuation;
   last_result_.reset();
   forget_finished_steps(decision, waiting);

@@ -27,7 +27,8 @@ class CauseTracker {
 
   /// Returns the events to record for a decision: none if it does nothing new, and otherwise the
   /// decision with its causes, after a notice of the change that caused it where there is no event.
-  /// The failure of a resource in `waiting` remains the cause of the decision that recovers it.
+  /// The failure of a resource in `waiting` remains the cause of the decision that recovers it,
+  /// and so does a failure of a node or of quorum.
   /// `planned` is when the plan was requested, by the monotonic clock.
   std::vector<history::Event> decide(history::Event decision,
                                      const std::vector<std::string>& waiting,
@@ -58,6 +59,10 @@ class CauseTracker {
   void close_steps(const history::Action& action);
   history::EventId origin_of(const history::Action& action, history::EventId decision) const;
   std::vector<Trigger> take_triggers(const std::vector<std::string>& waiting);
+  /// Adds the failures that came while the subjects of the steps waited, and keeps the new ones
+  /// for the subjects that wait now.
+  void carry_failures(const history::Decision& decision, const std::vector<std::string>& waiting,
+                      std::vector<Trigger>& triggers);
   /// Adds the causes for which there is no event yet. Returns the notice, if one is among them.
   std::optional<history::Event> explain(const history::Event& decision, bool continues,
                                         std::vector<Trigger>& triggers);
@@ -69,6 +74,8 @@ class CauseTracker {
   Trigger continued_decision() const;
 
   std::vector<Trigger> triggers_;
+  /// For each subject that waits, the failure of a node or of quorum that has happened meanwhile.
+  std::map<std::string, history::EventId> carried_;
   /// The most telling change of the status since the last plan.
   std::optional<StatusChange> change_;
   bool result_after_change_ = false;  ///< so an agent may have made that change

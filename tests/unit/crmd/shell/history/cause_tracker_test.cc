@@ -99,6 +99,18 @@ TEST_F(Causes, KeepTwoRecoveriesApart_ThatOnePlanFinishes) {
   EXPECT_EQ(result("start", "mail", second).cause, second);
 }
 
+TEST_F(Causes, OfAStepThatHadToWait_AreTheLossOfQuorumDuringTheWait) {
+  const EventId plan = stop_other();
+  const Event loss = observe(history::QuorumChange{false, {"node1"}});
+  decide({{"Stop", "mail", "node1", "", ""}}, {"web"});
+  result("notify", "db", plan);
+  const Event stop = decide({{"Stop", "web", "node1", "", ""}}).back();
+  EXPECT_EQ(stop.cause, loss.id);
+  EXPECT_TRUE(stop.as<Decision>()->recovery);
+  observe(history::ConfigurationChange{"node1", "ann", "crm", "0.2.0"});
+  EXPECT_FALSE(decide({{"Start", "web", "", "node1", ""}}).back().as<Decision>()->recovery);
+}
+
 TEST_F(Causes, OfASecondStart_AreNotThoseOfTheFirst) {
   observe(history::ConfigurationChange{"node1", "ann", "crm", "0.2.0"});
   result("start", "web", decide({{"Start", "web", "", "node1", ""}}).back().id);
