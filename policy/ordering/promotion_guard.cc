@@ -1,7 +1,7 @@
 // No instance is promoted beside one that may still be promoted.
 //
-// Placement takes an instance for unpromoted after a failed demotion, and gives its role to another
-// one if it has no node. That is right only if the plan also demotes, stops or fences it.
+// Placement gives the role of a failed or displaced instance to another one. That is right only if
+// the plan also demotes, stops or fences the old instance, which only the ordering can tell.
 
 #include <algorithm>
 #include <map>
@@ -28,18 +28,15 @@ bool is_lowered_on(const ActionPlan& plan, RscId instance, NodeId node) {
 /// A node that is going to be fenced is left to the orders of its fencing.
 bool may_stay_promoted_on(const ActionPlan& plan, RscId instance, NodeId node) {
   const Status& status = plan.status();
-  const Resource& resource = status.resource(instance);
   if (plan.node(node).unclean && !status.node(node).is_guest()) return false;
-  const bool is_promoted = std::ranges::any_of(resource.history, [&](const HistoryLink& link) {
-    return link.node == node && !resource.failure_ignored && may_still_be_promoted(*link.entry);
-  });
-  return (is_promoted || resource.role == Role::kPromoted) && !is_lowered_on(plan, instance, node);
+  return may_be_promoted_on(status, instance, node) && !is_lowered_on(plan, instance, node);
 }
 
 /// The instances of one primitive of a clone.
 struct Member {
   std::vector<ActionId> promotions;
-  std::vector<std::pair<RscId, NodeId>> promoted;  ///< those without a promotion
+  /// These may stay promoted, and the plan does not promote them.
+  std::vector<std::pair<RscId, NodeId>> promoted;
 };
 
 std::map<model::Text, Member> members_of(const ActionPlan& plan, RscId clone) {

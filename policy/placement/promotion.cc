@@ -4,6 +4,7 @@
 #include "policy/placement/placer.h"
 #include "policy/status/history_keys.h"
 #include "policy/status/queries.h"
+#include "policy/status/unsure_states.h"
 
 namespace systole::policy {
 
@@ -24,6 +25,26 @@ bool known_here(const Status& status, RscId rsc, NodeId node) {
   for_each_primitive(status, rsc,
                      [&](RscId id) { out = out || is_known_on(status.resource(id), node); });
   return out;
+}
+
+/// Whether an unmanaged part of the instance may be promoted on a node that is not fenced.
+bool keeps_promoted_role(const Status& status, const Placement& placement, RscId instance) {
+  bool keeps = false;
+  for_each_primitive(status, instance, [&](RscId part) {
+    if (placement.resource(part).managed) return;
+    keeps = keeps || std::ranges::any_of(status.resource(part).active_on, [&](NodeId node) {
+              return !status.node(node).unclean && may_be_promoted_on(status, part, node);
+            });
+  });
+  return keeps;
+}
+
+bool has_promoted_part(const Status& status, RscId instance) {
+  bool found = false;
+  for_each_primitive(status, instance, [&](RscId part) {
+    found = found || status.resource(part).role == Role::kPromoted;
+  });
+  return found;
 }
 
 }  // namespace
@@ -231,6 +252,12 @@ void Placer::choose_promoted(RscId id) {
     set_promotion_priority(id, instance);
   }
   sort_for_promotion(id, instances);
+  // The promotion of a successor would be blocked, so a switchover would end without any.
+  const auto keeps_role = [&](RscId it) { return keeps_promoted_role(status_, out_, it); };
+  if (std::ranges::any_of(instances, keeps_role)) {
+    std::ranges::stable_partition(instances,
+                                  [&](RscId it) { return has_promoted_part(status_, it); });
+  }
   std::vector<int> promoted_on(out_.nodes.size());
   int promoted = 0;
   const int limit = status_.resource(id).clone.promoted_max;

@@ -62,9 +62,13 @@ bool has_blocking_failure(const Resource& rsc, NodeId node) {
   return false;
 }
 
+Text counted_name(const Resource& rsc) {
+  return rsc.unique ? rsc.history_name() : base_name(rsc.history_name());
+}
+
 FailCount own_count(const Status& status, const Resource& rsc, NodeId node) {
   FailCount out;
-  const Text name = rsc.unique ? rsc.history_name() : base_name(rsc.history_name());
+  const Text name = counted_name(rsc);
   for (const model::NameValue& attribute : status.node(node).attributes) {
     if (is_about(attribute.name, kCountPrefix, name, !rsc.unique)) {
       out.count += model::read_score(attribute.value, {}).value_or(base::Score());
@@ -77,6 +81,19 @@ FailCount own_count(const Status& status, const Resource& rsc, NodeId node) {
 }
 
 }  // namespace
+
+bool has_fail_count(const Status& status, RscId rsc, NodeId node, Text operation) {
+  const Resource& resource = status.resource(rsc);
+  const Text name = counted_name(resource);
+  const std::string part = base::cat("#", operation, "_");
+  for (const model::NameValue& attribute : status.node(node).attributes) {
+    if (is_about(attribute.name, kCountPrefix, name, !resource.unique) &&
+        attribute.name.find(part) != Text::npos && attribute.value != "0") {
+      return true;
+    }
+  }
+  return false;
+}
 
 std::int64_t failure_timeout_ms(const Status& status, RscId id, NodeId node) {
   const Resource& rsc = status.resource(id);

@@ -19,6 +19,9 @@ enum class Expiry { kIgnored, kApplied };
 FailCount fail_count(const Status& status, RscId rsc, NodeId node, Expiry expiry,
                      NextChange* next_change = nullptr);
 
+/// Whether the attributes count a failure of that operation of a primitive, expired or not.
+bool has_fail_count(const Status& status, RscId rsc, NodeId node, model::Text operation);
+
 /// The failure-timeout that counts on `node` in milliseconds, 0 for none: failures that block the
 /// resource do not expire.
 std::int64_t failure_timeout_ms(const Status& status, RscId rsc, NodeId node);

@@ -56,8 +56,18 @@ void read_doubt(HistoryEntry& entry) {
   if (node.online && !node.unclean && unchanged && !rsc.launcher) {
     node.doubted.push_back(entry.record.id);
   } else {
-    rsc.role = in_promotable(entry.status, entry.id) ? Role::kPromoted : Role::kStarted;
+    const bool promoted =
+        in_promotable(entry.status, entry.id) &&
+        may_still_be_promoted(entry.status, entry.id, {entry.node, &entry.record});
+    rsc.role = promoted ? Role::kPromoted : active_role(entry.status, entry.id);
   }
+}
+
+/// For a record that tells no role, as after a failure that has expired or a stop without a result.
+bool is_in_doubt(const HistoryEntry& entry) {
+  return entry.record.was_active ||
+         (may_still_run(entry.status, entry.id, {entry.node, &entry.record}) &&
+          !has_left_without(entry.status, entry.id, entry.node));
 }
 
 void read_entry(Status& status, NodeId node, const model::HistoryResource& record) {
@@ -75,10 +85,7 @@ void read_entry(Status& status, NodeId node, const model::HistoryResource& recor
   const Role before = entry.resource().role;
   entry.resource().role = Role::kUnknown;
   for (const model::HistoryOperation* op : entry.operations) interpret(entry, *op);
-  // A record also tells no role if its failure has expired, or if its stop has no result.
-  if (entry.resource().role == Role::kUnknown && (record.was_active || may_still_run(record))) {
-    read_doubt(entry);
-  }
+  if (entry.resource().role == Role::kUnknown && is_in_doubt(entry)) read_doubt(entry);
   find_recurring(entry);
   conclude(entry, before);
 }

@@ -4,6 +4,7 @@
 #include "policy/status/history_entry.h"
 #include "policy/status/history_keys.h"
 #include "policy/status/queries.h"
+#include "policy/status/unsure_states.h"
 
 namespace systole::policy {
 
@@ -37,7 +38,8 @@ bool moves_resource(const HistoryOperation& op) {
 }
 
 bool finds_nothing(const HistoryOperation& op) {
-  return op.operation == "monitor" && op.rc == rc::kNotRunning && op.status == op_status::kDone;
+  return finds_it_impossible(op) ||
+         (op.operation == "monitor" && op.rc == rc::kNotRunning && op.status == op_status::kDone);
 }
 
 /// Whether `record` holds an operation newer than `than` that decides where the resource is.
@@ -214,7 +216,7 @@ void apply_unconfirmed_migrations(Status& status) {
     for (const HistoryLink& source : rsc.history) {
       for (const HistoryOperation& op : source.entry->operations) {
         const auto target = unconfirmed_target(status, source, op);
-        if (!target) continue;
+        if (!target || has_left_without(status, RscId(i), *target)) continue;
         // A stop on the source may have set the role, although the target counts as active.
         rsc.role = std::max(rsc.role, Role::kStarted);
         if (is_active_on(rsc, *target)) continue;

@@ -90,6 +90,9 @@ Life::Entry Life::entry_for(std::string_view operation) const {
 void Life::write(Entry entry, bool is_failure) {
   entry.call = ++calls_;
   if (is_failure) entries_["last_failure_0"] = entry;
+  if (is_failure && entry.expected != kNotRunning && !entry.operation.starts_with("migrate")) {
+    counted_failures_.insert(base::cat(entry.operation, "_", entry.interval_ms));
+  }
   const bool has_own_id = entry.interval_ms > 0 || entry.operation.starts_with("migrate");
   const std::string id = has_own_id ? base::cat(entry.operation, "_", entry.interval_ms) : "last_0";
   entries_[id] = std::move(entry);

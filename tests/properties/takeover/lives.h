@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,8 @@ class Life {
   bool is_pending() const { return is_pending_; }
   bool is_unknown() const { return may_run_ && entries_.empty() && !is_doubted_; }
   bool needs_remote_node() const { return needs_remote_node_; }
+  /// The operations that have failed, as "demote_0". Probes and migrations are not counted.
+  const std::set<std::string>& counted_failures() const { return counted_failures_; }
   /// The `lrm_resource` of `resource`; `agent` holds its class, provider and type.
   std::string record(std::string_view resource, std::string_view agent) const;
 
@@ -57,7 +60,8 @@ class Life {
 
   std::string name_;
   std::map<std::string, Entry> entries_;  ///< by the end of their ids
-  std::string migration_;                 ///< the attributes that name its ends
+  std::set<std::string> counted_failures_;
+  std::string migration_;  ///< the attributes that name its ends
   int calls_ = 0;
   bool may_run_ = false;
   bool may_be_promoted_ = false;

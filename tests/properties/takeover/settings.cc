@@ -34,7 +34,9 @@ std::string operations_of(const Setting& setting) {
   std::string text = "<operations>";
   const auto add = [&](std::string_view id, std::string_view name, std::string_view more) {
     const std::string_view on_fail = setting.choice.on_fail;
-    const bool fits = on_fail != "demote" || name == "promote" || id == "promoted";
+    // To ignore the failure of another operation would give up the promise.
+    const bool fits = (on_fail != "demote" && on_fail != "ignore") || id == "promoted" ||
+                      (on_fail == "demote" && name == "promote");
     text += cat("<op id='db-", id, "' name='", name, "' ", more,
                 on_fail.empty() || !fits ? "" : cat(" on-fail='", on_fail, "'"), "/>");
   };
@@ -122,9 +124,13 @@ std::string node_state(std::string_view node, std::string_view state, const Pair
              "</lrm_resources></lrm></node_state>");
 }
 
+std::string_view record_name(const Setting& setting) {
+  return setting.shape.single_clone == "true" ? "db:0" : "db";
+}
+
 /// The records of "db" and of the member before it.
 std::string service_records(const Setting& setting, const Life& db, const Life& disk) {
-  return db.record(setting.shape.single_clone == "true" ? "db:0" : "db", kAgent) +
+  return db.record(record_name(setting), kAgent) +
          (setting.shape.is_grouped ? disk.record("disk", kAgent) : "");
 }
 
@@ -152,6 +158,10 @@ std::string status_of(const Setting& setting) {
   const bool is_promoted = setting.shape.is_promotable && past.on_old.may_be_promoted();
   const Life disk = is_promoted ? started.succeed("promote") : started;
   Pairs attributes{{"master-db", "5"}};
+  for (const std::string& failure : past.on_old.counted_failures()) {
+    attributes.emplace_back(cat("fail-count-", record_name(setting), "#", failure), "1");
+    attributes.emplace_back(cat("last-failure-", record_name(setting), "#", failure), "1600000000");
+  }
   if (place.attribute == "shutdown") attributes.emplace_back("shutdown", "1600000000");
   const std::string state =
       place.kind == Kind::kCluster
@@ -182,7 +192,8 @@ bool Setting::is_possible() const {
   // A node without a controller leaves a record of what may run there, or it runs nothing.
   if (life.is_unknown() && (place.kind != Kind::kCluster || place.state == kStopped)) return false;
   if (!choice.has_fencing && !place.answers()) return false;
-  return shape.is_promotable || (choice.on_fail != "demote" && choice.meta_name != "clone-max");
+  return shape.is_promotable || (choice.on_fail != "demote" && choice.on_fail != "ignore" &&
+                                 choice.meta_name != "clone-max");
 }
 
 std::string Setting::name() const {
@@ -313,6 +324,7 @@ const std::vector<Choice>& all_choices() {
       {.name = "on-fail=standby", .on_fail = "standby"},
       {.name = "on-fail=fence", .on_fail = "fence"},
       {.name = "on-fail=demote", .on_fail = "demote"},
+      {.name = "on-fail=ignore for the promoted monitor", .on_fail = "ignore"},
       {.name = "failure-timeout", .meta_name = "failure-timeout", .meta_value = "1min"},
       {.name = "clone-max=1", .meta_name = "clone-max", .meta_value = "1"},
       {.name = "unmanaged dependent", .has_unmanaged_dependent = true},
