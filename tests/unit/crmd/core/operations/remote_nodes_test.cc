@@ -418,17 +418,18 @@ TEST_F(RemoteNodes, KeepTheirRecords_AfterAMergeWithAPartitionThatHasDoneNothing
 
 TEST_F(RemoteNodes, AreProbedAfterAMerge_ForWhatTheOtherPartitionHasStopped) {
   plan({on_far("start", holder_)});
+  event::OperationFinished stopped;
+  stopped.result.operation = group_.effects<effect::Execute>(holder_).back().operation;
   finish(holder_, 0);
   group_.view({holder_}, {},
               {{NodeNumber(coordinator_), LeaveReason::kNodeDown},
                {NodeNumber(other_), LeaveReason::kNodeDown}},
               false);
+  stopped.result.operation.task = "stop";
+  stopped.result.operation.key = "d1_stop_0";
+  stopped.result.call_id = ++calls_;
+  group_.handle(holder_, stopped);
   group_.view({coordinator_, other_}, {}, {{NodeNumber(holder_), LeaveReason::kNodeDown}}, true);
-  const std::uint32_t majority = std::exchange(coordinator_, holder_);
-  plan({on_far("stop", holder_)});
-  finish(holder_, 0);
-  ASSERT_EQ(service(), "stop 0");
-  coordinator_ = majority;
   ASSERT_EQ(service(), "start 0");
   group_.view({1, 2, 3}, {holder_}, {}, true);
   EXPECT_EQ(service(), "nothing");
