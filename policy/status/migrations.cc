@@ -217,13 +217,17 @@ void apply_unconfirmed_migrations(Status& status) {
       for (const HistoryOperation& op : source.entry->operations) {
         const auto target = unconfirmed_target(status, source, op);
         if (!target || has_left_without(status, RscId(i), *target)) continue;
-        // A stop on the source may have set the role, although the target counts as active.
         rsc.role = std::max(rsc.role, Role::kStarted);
         if (is_active_on(rsc, *target)) continue;
         fail_migration(rsc);
         add_active_node(status, RscId(i), *target);
       }
     }
+    // A stop on the source may have set the role, although the target has yet to stop.
+    const bool is_stuck = std::ranges::any_of(rsc.active_on, [&](NodeId node) {
+      return !status.node(node).online || status.node(node).pending;
+    });
+    if (rsc.is_primitive() && is_stuck) rsc.role = std::max(rsc.role, Role::kStarted);
   }
 }
 
