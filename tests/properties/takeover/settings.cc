@@ -140,8 +140,8 @@ std::string status_of(const Setting& setting) {
   const Life started = absent.succeed("start");
   const auto others = [&](bool is_host) {
     const auto life_of = [&](std::string_view id) {
-      if (!is_host) return absent;
-      return place.failed == id ? started.fail("monitor", 1) : started;
+      if (is_host && place.failed == id) return started.fail("monitor", 1);
+      return is_host ? started : absent;
     };
     std::string text = absent.record("power", kDevice);
     if (place.kind == Kind::kRemote) text += life_of("old").record("old", kConnection);

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "lib/base/strings.h"
 #include "lib/history/availability.h"
 #include "lib/history/event_order.h"
