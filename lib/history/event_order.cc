@@ -31,6 +31,7 @@ class Arrangement {
     Item item{event.id, event.time, {event.previous, event.cause}};
     item.elapsed = std::max(event.elapsed, Milliseconds());
     const auto* action = event.as<Action>();
+    item.is_failure = action != nullptr && action->failed;
     if (action != nullptr && event.previous == EventId() && event.cause != EventId()) {
       item.duration = std::max(action->duration, Milliseconds());
       item.after[kStop] = note_unchained(event, *action);
@@ -47,7 +48,8 @@ class Arrangement {
     for (const std::size_t place : causal) keep_after_causes(items_[place]);
     std::vector<std::size_t> order = causal;
     std::ranges::sort(order, {}, [&](std::size_t place) {
-      return std::tuple(items_[place].time, items_[place].depth, items_[place].id);
+      const Item& item = items_[place];
+      return std::tuple(item.time, item.depth, !item.is_failure, item.id);
     });
     return order;
   }
@@ -65,6 +67,9 @@ class Arrangement {
     Time time;
     std::array<EventId, kLinks> after;  ///< the events that came before it, indexed by Link
     bool is_chained = false;            ///< its time follows from that of Event::previous
+    /// Results that have waited for a round are not linked to each other. Of those, a failure goes
+    /// first: if it was really the last one, a recovery follows and tells the state.
+    bool is_failure = false;
     Milliseconds elapsed{};
     Milliseconds duration{};  ///< of an action without Event::previous
     std::size_t chain = 0;    ///< the place of the first event that Event::previous leads to

@@ -156,6 +156,22 @@ TEST_F(HistoryOfACluster, HasAnUnplannedOutage_WhenTheLastInstanceIsLostDuringAP
   EXPECT_EQ(row("web").unplanned, Milliseconds(20'500));
 }
 
+TEST_F(HistoryOfACluster, EndsAnOutage_WhoseTwoMonitorResultsHaveWaitedTogether) {
+  const std::vector<std::string> services{"web", "app", "ip"};
+  EventId last;
+  for (const std::string& id : services) last = start(0, id, "node1");
+  const std::size_t first_result = Timeline::events.size();
+  for (const std::string& id : services) {
+    fail(20'000, "monitor", id, "node1");
+    probe(20'000, id, "node1", true);
+  }
+  for (std::size_t i = first_result; i < Timeline::events.size(); ++i) {
+    Timeline::events[i].previous = last;
+    Timeline::events[i].elapsed = std::chrono::seconds(20);
+  }
+  for (const std::string& id : services) EXPECT_FALSE(row(id).down) << id;
+}
+
 TEST_F(HistoryOfACluster, HasAnUnplannedOutage_FromAFailedStartOn_AlsoForDependents) {
   const EventId plan = add(1000, Decision{.dc = "node1",
                                           .steps = {{"Move", "ip", "node1", "node2", ""},
