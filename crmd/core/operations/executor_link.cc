@@ -242,7 +242,9 @@ void cancel_unrecorded_recurring_of(const OperationContext& state, const Operati
     const xml::Element record =
         recorded_resource(state.replica, operation.node_id, operation.resource);
     const std::string key = operation_key(recurring.resource, recurring.task, recurring.interval);
-    if (!record || !record.first_child("lrm_rsc_op", key))
+    // A monitor that was ordered before a doubt may be on record again, for a resource that is
+    // gone.
+    if (!record || was_doubted(record) || !record.first_child("lrm_rsc_op", key))
       cancel_recurring(state, *link, recurring);
   }
 }

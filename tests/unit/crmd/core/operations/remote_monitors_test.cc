@@ -90,6 +90,25 @@ TEST_F(RemoteNodes, Refresh_KeepsThatAResourceWasActive_UntilItIsProbed) {
   }
 }
 
+TEST_F(RemoteNodes, ProbeOfADoubtedResource_CancelsAMonitorThatHasAnsweredSince) {
+  plan({on_far("start", holder_)});
+  finish(holder_, 0);
+  event::ResourceCall call;
+  call.request.task = ResourceRequest::Task::kDoubt;
+  call.request.resource = "d1";
+  call.request.node = kFar;
+  call.request.cib_only = true;
+  group_.handle(coordinator_, call);
+  GraphAction monitor = on_far("monitor", holder_);
+  monitor.key = "d1_monitor_10000";
+  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
+  plan({monitor});
+  finish(holder_, 7);
+  ASSERT_TRUE(find(far(), "lrm_rsc_op", "d1_monitor_10000"));
+  plan({on_far("monitor", holder_)});
+  EXPECT_EQ(group_.effects<effect::CancelOperation>(holder_).size(), 1U);
+}
+
 TEST_F(RemoteNodes, CancellationThatIsNotAnswered_EndsWithTheConnection) {
   GraphAction monitor = on_far("monitor", holder_);
   monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
