@@ -135,6 +135,14 @@ bool only_monitor_shows_it_running(xml::Element record) {
   return !is_recorded_as_active(without.root());
 }
 
+/// The executor repeats a monitor that this group has not ordered, for a resource that is on record
+/// as stopped. Another partition with quorum has started it, and its records were lost.
+bool was_started_unseen(xml::Element record, const ExecutorLink::Recurring& recurring) {
+  const std::string key = operation_key(recurring.resource, recurring.task, recurring.interval);
+  const xml::Element entry = record.first_child("lrm_rsc_op", key);
+  return !may_be_running(record) && (!entry || was_overtaken(record, entry));
+}
+
 /// What is on record of resources that whoever did their operations does not know any more is from
 /// before it was started anew: it has to be found out again.
 void forget_unknown(const OperationContext& state, const ExecutorLink& link) {
@@ -253,8 +261,10 @@ void renew_remote_monitors(const OperationContext& state, const std::string& rem
   const ExecutorLink& link = *link_to(state, remote);
   for (const ExecutorLink::Recurring& recurring : link.recurring) {
     const xml::Element record = recorded_resource(state.replica, remote, recurring.resource);
-    if (record && only_monitor_shows_it_running(record))
+    if (record &&
+        (only_monitor_shows_it_running(record) || was_started_unseen(record, recurring))) {
       request_probe(state, remote, recurring.resource);
+    }
     cancel_recurring(state, link, recurring);
   }
 }

@@ -41,6 +41,19 @@ TEST_F(RemoteNodes, RecurringOperations_AreRenewed_WithEachConnection) {
   EXPECT_EQ(service(), "start 0");
 }
 
+TEST_F(RemoteNodes, ServiceThatIsOnRecordAsStopped_IsProbed_IfAnUnknownMonitorRunsForIt) {
+  plan({on_far("stop", holder_)});
+  finish(holder_, 0);
+  event::ExecutorConnected connected;
+  connected.remote = kFar;
+  connected.resources = {"d1"};
+  group_.handle(holder_, connected);
+  EXPECT_EQ(service(), "stop 0");
+  connected.running = {{"", "d1", "monitor", std::chrono::seconds(10)}};
+  group_.handle(holder_, connected);
+  EXPECT_EQ(service(), "nothing") << "another partition has started it";
+}
+
 TEST_F(RemoteNodes, ServiceThatOnlyItsMonitorShows_IsProbed_WhenThatIsRenewed) {
   plan({on_far("stop", holder_)});
   finish(holder_, 0);
