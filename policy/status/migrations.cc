@@ -217,8 +217,8 @@ void apply_unconfirmed_migrations(Status& status) {
       for (const HistoryOperation& op : source.entry->operations) {
         const auto target = unconfirmed_target(status, source, op);
         if (!target || has_left_without(status, RscId(i), *target)) continue;
-        rsc.role = std::max(rsc.role, Role::kStarted);
         if (is_active_on(rsc, *target)) continue;
+        rsc.role = std::max(rsc.role, Role::kStarted);
         fail_migration(rsc);
         add_active_node(status, RscId(i), *target);
       }

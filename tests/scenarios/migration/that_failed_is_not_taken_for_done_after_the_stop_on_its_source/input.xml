@@ -1,0 +1,42 @@
+<!-- The migration to beta has failed, and vm was stopped on alpha. Nothing says that it runs on beta. -->
+<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" crm_feature_set="3.16.1" dc-uuid="alpha">
+  <configuration>
+    <crm_config/>
+    <nodes>
+      <node id="alpha" uname="alpha"/>
+      <node id="beta" uname="beta"/>
+    </nodes>
+    <resources>
+      <primitive id="power" class="stonith" type="fence_test"/>
+      <primitive id="vm" class="ocf" provider="test" type="Agent">
+        <meta_attributes id="vm-meta">
+          <nvpair id="vm-allow-migrate" name="allow-migrate" value="true"/>
+        </meta_attributes>
+      </primitive>
+    </resources>
+    <constraints>
+      <rsc_location id="on-beta" rsc="vm" node="beta" score="100"/>
+    </constraints>
+  </configuration>
+  <status>
+    <node_state id="alpha" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="alpha">
+        <lrm_resources>
+          <lrm_resource id="vm" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="vm_migrate_to_0" operation_key="vm_migrate_to_0" operation="migrate_to" transition-key="2:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:1;2:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="2" rc-code="1" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" stream-position="2;2:1:0000abcd" last-rc-change="1002" migrate_source="alpha" migrate_target="beta"/>
+            <lrm_rsc_op id="vm_stop_0" operation_key="vm_stop_0" operation="stop" transition-key="3:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:0;3:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="3" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" stream-position="3;3:1:0000abcd" last-rc-change="1003"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <node_state id="beta" uname="beta" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="beta">
+        <lrm_resources>
+          <lrm_resource id="vm" class="ocf" provider="test" type="Agent">
+            <lrm_rsc_op id="vm_monitor_0" operation_key="vm_monitor_0" operation="monitor" transition-key="1:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:7;1:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="1" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" stream-position="1;1:1:0000abcd" last-rc-change="1001"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+  </status>
+</cib>
