@@ -121,7 +121,15 @@ void fail_migration(Resource& rsc) {
 void leave_dangling(HistoryEntry& entry) {
   Resource& rsc = entry.resource();
   rsc.dangling_sources.insert(rsc.dangling_sources.begin(), entry.node);
-  if (!entry.at().maintenance) return;
+  const Node& source = entry.at();
+  if (!source.maintenance) {
+    // That stop could never be sent, and each plan would try it again.
+    if (source.is_guest() && rsc.managed && source.connection &&
+        entry.status.resource(*source.connection).failed) {
+      request_fence(entry.status, entry.node, "a resource has migrated away and cannot be stopped");
+    }
+    return;
+  }
   rsc.managed = false;
   rsc.maintenance = true;
 }
@@ -217,7 +225,7 @@ void apply_unconfirmed_migrations(Status& status) {
       for (const HistoryOperation& op : source.entry->operations) {
         const auto target = unconfirmed_target(status, source, op);
         if (!target || has_left_without(status, RscId(i), *target)) continue;
-        if (is_active_on(rsc, *target)) continue;
+        if (is_active_on(rsc, *target) && rsc.role > Role::kStopped) continue;
         rsc.role = std::max(rsc.role, Role::kStarted);
         fail_migration(rsc);
         add_active_node(status, RscId(i), *target);
