@@ -24,8 +24,9 @@ void request_probe(const OperationContext& state, const std::string& remote,
 /// Ends what the executor repeats of the operation's resource.
 void cancel_recurring_of(const OperationContext& state, const Operation& operation);
 
-/// The same for those that are not on record, which no plan would ever cancel. A probe follows
-/// every erasure of a record, so a call before each probe covers all the ways to erase one.
+/// The same for those that are not on record, which no plan would ever cancel, and for all of a
+/// doubted resource. A probe follows every erasure of a record, so a call before each probe covers
+/// all the ways to erase one.
 void cancel_unrecorded_recurring_of(const OperationContext& state, const Operation& operation);
 
 /// Cancels the recurring operations on a remote node whose connection this node holds, so that the
