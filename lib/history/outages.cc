@@ -50,6 +50,12 @@ bool times_out(const Action& action) {
   return action.status == static_cast<int>(model::ExecutionStatus::kTimedOut);
 }
 
+/// Whether the service may have failed at any time while the agent ran.
+bool hides_the_failure(const Action& action) {
+  if (action.operation == "monitor") return times_out(action) || action.duration > kSlowMonitor;
+  return action.operation.starts_with("reload");
+}
+
 bool is_connection(const Sightings& nodes, const Action& action) {
   const auto node = nodes.all().find(action.resource);
   return node != nodes.all().end() && node->second.is_remote;
@@ -388,9 +394,8 @@ void OutageTracker::add_end(const Subject& subject, const Event& event, const Ac
   const bool fails_to_start = action.operation == (subject.second ? "promote" : "start");
   if (!was_active && !services_.contains(subject)) return;
   InstanceLog& instances = service(subject).instances();
-  // A monitor that is slow, or whose result is lost, says nothing about the time in which it ran.
-  const bool hangs =
-      action.operation == "monitor" && (times_out(action) || action.duration > kSlowMonitor);
+  const bool hangs = hides_the_failure(action);
+  // A monitor whose result is lost says nothing about the time in which it ran.
   const bool is_lost = hangs || (action.operation == "monitor" && lacks_result(action));
   const Time began = event.time - action.duration;
   const Occasion occasion{action.node, event.id, fails_to_start || is_lost ? event.time : began};

@@ -241,6 +241,17 @@ TEST_F(HistoryOfACluster, DoesNotKnowOfAService_WhileItsMonitorHangs) {
   EXPECT_EQ(row("web").unplanned, Milliseconds(1000));
 }
 
+TEST_F(HistoryOfACluster, DoesNotKnowOfAService_DuringAReloadThatFails) {
+  start(0, "web", "node1");
+  Action reload = action("reload-agent", "web", "node1", kOnlyInstance);
+  reload.failed = true;
+  reload.duration = Milliseconds(15'000);
+  add(20'000, reload);
+  start(21'000, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(15'000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(1000));
+}
+
 TEST_F(HistoryOfACluster, HasARowForAGroup_WhichIsDownWhileAnyMemberIs) {
   fail(10'100, "monitor", "ip", "node1");
   fail(12'100, "monitor", "app", "node1");
