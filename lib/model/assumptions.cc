@@ -86,6 +86,20 @@ std::vector<std::size_t> starts_from(const PlanUnits& plan, std::vector<UnitId> 
   return places;
 }
 
+/// The stops that follow the start of a connection directly, if its node is still to be probed.
+std::vector<std::size_t> stops_beside_probes(const PlanUnits& plan,
+                                             const std::vector<std::size_t>& connections) {
+  std::vector<std::size_t> stops;
+  const auto probes = [&](std::size_t place) { return is_probe(plan.action_at(place)); };
+  const auto ends = [&](std::size_t place) { return needs_probes(plan.action_at(place)); };
+  for (const std::size_t connection : connections) {
+    const auto& next = plan.dependents(connection);
+    if (std::ranges::any_of(next, probes))
+      std::ranges::copy_if(next, std::back_inserter(stops), ends);
+  }
+  return stops;
+}
+
 /// The actions in `open` and all that follow them, which are left to the plan after one of the
 /// `awaited` actions. Their units may still stop.
 std::set<std::size_t> left_to_next_plan(const PlanUnits& plan,
@@ -191,7 +205,7 @@ std::set<std::size_t> waits_for_connections(const PlanUnits& plan, const HeldAct
   }
   if (connections.empty()) return {};
   std::vector<UnitId> dependents;
-  std::vector<std::size_t> starts;
+  std::vector<std::size_t> open = stops_beside_probes(plan, connections);
   for (UnitId id = 0; plan.is_configured(id); ++id) {
     std::set<std::optional<UnitId>> used;
     for (const UnitId other : plan.graph().ties.units[id].depends_on) {
@@ -205,13 +219,13 @@ std::set<std::size_t> waits_for_connections(const PlanUnits& plan, const HeldAct
     for (const std::size_t place : unit.actions) {
       const GraphAction& action = plan.action_at(place);
       if (action.operation == "start" && used.contains(plan.connection_of(action.node))) {
-        starts.push_back(place);
+        open.push_back(place);
       }
     }
   }
   const std::vector<std::size_t> further = starts_from(plan, std::move(dependents), connections);
-  starts.insert(starts.end(), further.begin(), further.end());
-  return left_to_next_plan(plan, connections, std::move(starts));
+  open.insert(open.end(), further.begin(), further.end());
+  return left_to_next_plan(plan, connections, std::move(open));
 }
 
 }  // namespace systole::model

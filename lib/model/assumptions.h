@@ -44,8 +44,8 @@ std::vector<std::pair<std::size_t, std::size_t>> waits_for_machines(
 std::set<std::size_t> waits_for_promotions(const PlanUnits& plan, const HeldActions& held);
 
 /// The plan takes the resources on a remote node for running while it connects the node again. Only
-/// the next plan knows whether they are, so nothing that needs them starts in this one. Returns
-/// places.
+/// the next plan knows whether they are, so nothing that needs them starts in this one. A stop
+/// that would be sent together with the node's probes is also left to that plan. Returns places.
 std::set<std::size_t> waits_for_connections(const PlanUnits& plan, const HeldActions& held);
 
 }  // namespace systole::model

@@ -141,4 +141,7 @@ class Planner {
   std::set<std::pair<RscId, NodeId>> redefined_;
 };
 
+/// Whether the primitive is in a group of which some member is active on the node.
+bool has_sibling_on(const Status& status, RscId id, NodeId node);
+
 }  // namespace systole::policy

@@ -44,6 +44,14 @@ bool has_failed_probe(const Status& status, RscId id) {
 
 }  // namespace
 
+bool has_sibling_on(const Status& status, RscId id, NodeId node) {
+  const std::optional<RscId> parent = status.resource(id).parent;
+  if (!parent || !status.resource(*parent).is_group()) return false;
+  return std::ranges::any_of(status.resource(*parent).children, [&](RscId member) {
+    return is_active_on(status.resource(member), node);
+  });
+}
+
 void Planner::create_probes() {
   // The guests of stopped machines get no probes, but need those of their machines.
   std::vector<NodeId> nodes = status_.node_order;
@@ -164,12 +172,13 @@ bool Planner::may_probe_guest(RscId id, NodeId node) {
   // A live migration ends nothing that runs in the machine.
   const bool restarts_elsewhere = placed_launcher.node && !launcher.allow_migrate &&
                                   !is_active_on(launcher, *placed_launcher.node);
-  const bool leaves = status_.node(node).needs_reset || plan_.node(node).unclean ||
-                      launcher.failed || placed_launcher.next_role == Role::kStopped ||
-                      restarts_elsewhere;
+  const bool broken = status_.node(node).needs_reset || plan_.node(node).unclean || launcher.failed;
+  const bool leaves = broken || placed_launcher.next_role == Role::kStopped || restarts_elsewhere;
   if (!leaves) return true;
   store(*container, Task::kStop, top, Task::kStart, effect::kOrder);
-  return false;
+  // The members of a group must stop in order, so all of them must be known.
+  return !broken && status_.node(node).kind == NodeKind::kGuest &&
+         has_sibling_on(status_, id, node);
 }
 
 /// What the configuration says of looking for the resource there.

@@ -39,10 +39,14 @@ bool stays_connected(const ActionPlan& plan, RscId connection) {
 bool is_probed_before_guest_leaves(const ActionPlan& plan, const Action& action, RscId connection) {
   const Status& status = plan.status();
   const Connection state = state_of(plan, connection);
-  // Only a resource that may have been left running is probed on a guest that stays away.
+  const bool probes = status.node(*action.node).kind == NodeKind::kGuest &&
+                      action.key == OpKey{.task = Task::kMonitor};
+  const bool answers = plan.node(*action.node).online && !status.resource(connection).failed &&
+                       (state == Connection::kAlive || state == Connection::kStopped);
+  if (probes && answers && has_sibling_on(status, *action.resource, *action.node)) return true;
+  // Otherwise only a resource that may have been left running is probed on a guest that stays away.
   if (state == Connection::kStopped) return is_doubted_on(status, *action.resource, *action.node);
-  return stays_connected(plan, connection) && status.node(*action.node).kind == NodeKind::kGuest &&
-         action.key == OpKey{.task = Task::kMonitor};
+  return probes && stays_connected(plan, connection);
 }
 
 }  // namespace

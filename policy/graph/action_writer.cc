@@ -35,6 +35,15 @@ bool shows_node(const Action& action) {
   return action.node && (!action.pseudo || action.task == Task::kFence);
 }
 
+bool precedes_stop_of(const ActionPlan& plan, const Action& action, RscId id) {
+  return std::ranges::any_of(action.after, [&](std::uint32_t place) {
+    const Relation& relation = plan.relations[place];
+    const Action& then = plan.action(relation.then);
+    return (relation.effects & effect::kGuestAllowed) != 0 && then.resource == id &&
+           then.task == Task::kStop;
+  });
+}
+
 /// Which cluster node carries out an action on a remote one.
 Text router_of(const ActionPlan& plan, const Action& action) {
   const Status& status = plan.status();
@@ -49,7 +58,8 @@ Text router_of(const ActionPlan& plan, const Action& action) {
     Task task = action.task;
     if (task == Task::kNotify) task = action.key.task;
     const bool leaving = task == Task::kCancel || task == Task::kStop || task == Task::kDemote ||
-                         task == Task::kMigrateFrom || task == Task::kMigrateTo;
+                         task == Task::kMigrateFrom || task == Task::kMigrateTo ||
+                         (task == Task::kMonitor && precedes_stop_of(plan, action, *connection));
     const bool migrating = (rsc.partial_source && !rsc.launcher) || rsc.reconnects();
     router = leaving && !migrating ? current : assigned;
   }

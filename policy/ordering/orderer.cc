@@ -50,6 +50,7 @@ void Orderer::run() {
   for (const StoredRelation& stored : plan_.stored) bind(stored);
   Propagation(plan_).block_colocated();
   order_probes();
+  order_stops_after_unprobed_nodes();
   OwedWork owed(plan_, stored_);
   owed.require_actions();
   Propagation propagation(plan_);

@@ -78,6 +78,7 @@ class Orderer {
   void follow_restarts(ActionId probe, ActionId after);
   ActionId probes_before(ActionId action);
   void order_probes_of_stored(const StoredRelation& stored);
+  void order_stops_after_unprobed_nodes();
 
   // notifications.cc
   void notify(const std::vector<OwedNotification>& owed);

@@ -28,6 +28,22 @@ bool is_stop(const ActionPlan& plan, const Side& side) {
   return task == Task::kStop;
 }
 
+/// Whether a part of the resource would be probed on the node if the node were not to be fenced.
+bool lacks_probe(const ActionPlan& plan, RscId id, NodeId node) {
+  const Status& status = plan.status();
+  bool lacks = false;
+  for_each_primitive(status, id, [&](RscId part) {
+    const TableCell& cell = plan.placement().tables.at(part, node);
+    const Discovery discovery = cell.present ? cell.discovery : Discovery::kAlways;
+    const bool exclusive = plan.resource(part).exclusive_discovery ||
+                           plan.resource(top_of(status, part)).exclusive_discovery;
+    if (exclusive ? discovery != Discovery::kExclusive : discovery == Discovery::kNever) return;
+    const std::optional<RscId> clone = clone_of(status, part);
+    lacks = lacks || !is_known_on(status.resource(clone.value_or(part)), node);
+  });
+  return lacks;
+}
+
 }  // namespace
 
 void Orderer::order_probes() {
@@ -201,6 +217,28 @@ void Orderer::order_probes_of_stored(const StoredRelation& stored) {
       if (at.task == Task::kFence && at.node == action.node) continue;
       if (at.task == Task::kShutdown && at.node != action.node) continue;
       plan_.order(probe, later, effects);
+    }
+  }
+}
+
+/// A member that is to be fenced gets no more probes. Its fencing takes their place: a dependent
+/// that may run there must have ended before what it needs is stopped.
+void Orderer::order_stops_after_unprobed_nodes() {
+  if (!status_.options.enable_startup_probes) return;
+  for (const NodeId node : status_.node_order) {
+    const std::optional<ActionId> fencing = plan_.fencing[node.value()];
+    if (!fencing || status_.node(node).is_remote_kind()) continue;
+    if (!plan_.node(node).online || !plan_.node(node).unclean) continue;
+    for (const StoredRelation& stored : stored_) {
+      const auto* const first = std::get_if<ResourceTask>(&stored.first);
+      const auto* const then = std::get_if<ResourceTask>(&stored.then);
+      if (first == nullptr || then == nullptr || first->task != Task::kStop) continue;
+      if (then->task != Task::kStop && then->task != Task::kDemote) continue;
+      if (top_of(status_, first->resource) == top_of(status_, then->resource)) continue;
+      if (!lacks_probe(plan_, first->resource, node)) continue;
+      thens_.clear();
+      find_all(stored.then, thens_);
+      for (const ActionId stop : thens_) plan_.order(*fencing, stop, kOrder);
     }
   }
 }

@@ -107,6 +107,17 @@ TEST_F(HoldsTest, HoldsTheStartOfADependent_OfWhatRunsOnANodeThatIsConnectedAgai
   EXPECT_EQ(held({}), Ids{start});
 }
 
+TEST_F(HoldsTest, HoldsAStop_ThatWouldBeSentWithTheProbesOfANewlyConnectedNode) {
+  graph_.ties.units[0].depends_on = {1};
+  const auto connect = operation("start", "remote1", "node1");
+  graph_.synapses.back().action.resource =
+      std::make_shared<GraphResource>(GraphResource{"remote1", "", "ocf", "pacemaker", "remote"});
+  const auto stop = operation("stop", "web", "node2", {connect});
+  EXPECT_EQ(held({}), Ids{});
+  operation("monitor", "app", "remote1", {connect});
+  EXPECT_EQ(held({}), Ids{stop});
+}
+
 TEST_F(HoldsTest, HoldsTheFencingOfAGuest_UntilItsMachineIsProbed) {
   graph_.ties.units[2].depends_on = {0};
   operation("monitor", "app", "node1");
