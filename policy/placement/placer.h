@@ -153,7 +153,7 @@ class Placer {
   void unassign(RscId rsc);
   void follow_connection(RscId connection);
   void avoid_failed_targets(RscId connection);
-  void keep_off_remote_nodes(RscId id);
+  void keep_off(RscId id, const std::vector<NodeId>& closed);
   std::vector<NodeId> nodes_by_preference(RscId rsc, std::optional<NodeId> current) const;
   bool is_preferred(RscId rsc, NodeId a, NodeId b, std::optional<NodeId> current) const;
   std::optional<NodeId> most_preferred(RscId rsc, std::optional<NodeId> current) const;

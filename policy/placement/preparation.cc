@@ -168,29 +168,69 @@ void Placer::keep_off_bundle_nodes(RscId id) {
   }
 }
 
-/// The partition with quorum can take a remote node over without fencing it. It would not know what
-/// a frozen partition has moved there.
-void Placer::keep_off_remote_nodes(RscId id) {
+namespace {
+
+/// Whether the history of the resource on that node has more than monitors.
+bool was_started_on(const Resource& rsc, NodeId node) {
+  const auto changes = [](const model::HistoryOperation& op) { return op.operation != "monitor"; };
+  return std::ranges::any_of(rsc.history, [&](const HistoryLink& link) {
+    return link.node == node && std::ranges::any_of(link.entry->operations, changes);
+  });
+}
+
+/// Whether the node runs a service that needs quorum, and that the cluster has started there. A
+/// boot would have erased that record.
+bool runs_started_service(const Status& status, NodeId node) {
+  return std::ranges::any_of(status.node(node).active, [&](RscId id) {
+    const Resource& rsc = status.resource(id);
+    return rsc.need != Requires::kNothing && !rsc.is_remote_connection && !rsc.is_fence_device() &&
+           was_started_on(rsc, node);
+  });
+}
+
+/// The partition with quorum can take a remote node over without fencing it. It does not fence a
+/// cluster node again either, if that node has since booted into a frozen partition. It would not
+/// know what was moved to these nodes.
+std::vector<NodeId> nodes_closed_by_freeze(const Status& status) {
+  std::vector<NodeId> nodes;
+  if (status.quorate || status.options.no_quorum_policy != NoQuorumPolicy::kFreeze) return nodes;
+  for (const NodeId id : status.node_order) {
+    const Node& node = status.node(id);
+    const bool may_be_new = node.kind == NodeKind::kCluster && node.online &&
+                            status.options.fencing_enabled && !runs_started_service(status, id);
+    if (node.kind == NodeKind::kRemote || may_be_new) nodes.push_back(id);
+  }
+  return nodes;
+}
+
+}  // namespace
+
+void Placer::keep_off(RscId id, const std::vector<NodeId>& closed) {
   const Resource& rsc = status_.resource(id);
-  if (rsc.active_on.empty()) return;
-  for (const NodeId node : status_.node_order) {
+  if (closed.empty() || rsc.active_on.empty()) return;
+  // What runs only outside of the partition is not recovered anyway.
+  const bool may_move =
+      std::ranges::any_of(rsc.active_on, [&](NodeId node) { return status_.node(node).online; });
+  for (const NodeId node : closed) {
+    // A failed probe makes a resource count as active on a second node.
+    const bool stays =
+        is_active_on(rsc, node) && (rsc.active_on.size() == 1 || was_started_on(rsc, node));
+    if (!cell(id, node).present || stays) continue;
     const bool is_remote = status_.node(node).kind == NodeKind::kRemote;
-    if (is_remote && cell(id, node).present && !is_active_on(rsc, node)) {
-      ban(id, node, {ScoreCause::kNodeKind, "quorum"});
-    }
+    if (!is_remote && (!may_move || rsc.need == Requires::kNothing)) continue;
+    ban(id, node, {ScoreCause::kNodeKind, is_remote ? "quorum" : "fenced"});
   }
 }
 
 void Placer::add_implied_constraints() {
-  const bool frozen =
-      !status_.quorate && status_.options.no_quorum_policy == NoQuorumPolicy::kFreeze;
+  const std::vector<NodeId> closed = nodes_closed_by_freeze(status_);
   for (std::size_t i = 0; i < status_.resources.size(); ++i) {
     const Resource& rsc = status_.resources[i];
     if (rsc.is_primitive()) {
       if (!out_.resources[i].managed) continue;
       if (rsc.launcher) imply_for_launched(nth(i));
       if (!rsc.is_remote_connection && !rsc.is_fence_device()) {
-        if (frozen) keep_off_remote_nodes(nth(i));
+        keep_off(nth(i), closed);
         continue;
       }
       for (std::size_t n = 0; n < out_.nodes.size(); ++n) {

@@ -138,6 +138,8 @@ std::string node_kind(const Plan& plan, RscId rsc, const ScoreWhy& why) {
     return base::cat("runs only where ", resource_name(plan, *why.other), " leads to");
   }
   if (why.detail == "quorum") return "a partition without quorum moves nothing to a remote node";
+  if (why.detail == "fenced")
+    return "there is no quorum, and the other nodes may have fenced this one";
   const Resource& resource = plan.status->resource(rsc);
   if (resource.is_fence_device()) return "fence devices run on cluster nodes only";
   if (resource.is_remote_connection) return "connections to nodes run on cluster nodes only";
