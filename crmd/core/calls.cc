@@ -9,6 +9,7 @@
 #include "crmd/core/membership/node_removal.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/node_changes.h"
+#include "crmd/core/operations/offline_records.h"
 #include "crmd/core/operations/resource_requests.h"
 #include "crmd/core/operations/stream_positions.h"
 #include "crmd/core/replication/ancestry.h"
@@ -234,7 +235,16 @@ void on_resource_call(ControllerState& state, const event::ResourceCall& call) {
         call.token, call.request, unreachable("the controller has not joined the cluster yet")});
     return;
   }
-  state.step().multicast(message::Resource{call.token.value(), state.now, call.request});
+  const auto [parts, notice] = spare_offline_records(state.operation_context(), call.request);
+  if (!notice.empty()) state.step().log(base::LogLevel::kWarning, notice);
+  if (parts.empty()) {
+    state.out.push_back(effect::ReplyResource{call.token, call.request, {.reason = notice}});
+  }
+  // The client gets one answer, when the last part has been carried out.
+  for (const ResourceRequest& part : parts) {
+    const CallToken token = &part == &parts.back() ? call.token : CallToken();
+    state.step().multicast(message::Resource{token.value(), state.now, part});
+  }
 }
 
 void on_resource_reply(ControllerState& state, const message::ResourceReply& message) {

@@ -172,6 +172,7 @@ Result<ResourceReply> ControllerClient::next_reply(Duration timeout) {
   if (!answer) return answer.error();
   ResourceReply reply;
   reply.node = text_of(answer->root(), "src");
+  reply.exit_reason = text_of(answer->root(), "exit-reason");
   const xml::Element state = payload(*answer, "node_state");
   if (!state) return reply;
   if (reply.node.empty()) reply.node = text_of(state, "uname");

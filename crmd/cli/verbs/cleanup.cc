@@ -86,7 +86,8 @@ Result<void> preview_cleanup(Preview& preview, const Scope& scope, const facts::
   return {};
 }
 
-Result<void> run_crm_resource(const std::vector<std::string>& arguments) {
+Result<void> run_crm_resource(cli::Call& call) {
+  const std::vector<std::string>& arguments = call.arguments();
   std::error_code error;
   std::string tool =
       std::filesystem::read_symlink("/proc/self/exe", error).replace_filename("crm_resource");
@@ -98,8 +99,14 @@ Result<void> run_crm_resource(const std::vector<std::string>& arguments) {
   if (arguments.size() > 1) command.argv.insert(command.argv.end(), {"--node", arguments[1]});
   const auto outcome = process::run(command, {.timeout = std::chrono::minutes(5)});
   if (!outcome) return outcome.error();
-  if (outcome->end == process::End::kExited && outcome->code == 0) return {};
-  return {Errc::kInternal, cat("crm_resource --cleanup failed: ", outcome->err.text())};
+  const std::string errors(outcome->err.text());
+  if (outcome->end != process::End::kExited || outcome->code != 0) {
+    return {Errc::kInternal, cat("crm_resource --cleanup failed: ", errors)};
+  }
+  for (const std::string_view line : base::split(errors, '\n')) {
+    if (!line.empty()) call.warn(line);
+  }
+  return {};
 }
 
 Result<int> run_cleanup(cli::Call& call) {
@@ -128,7 +135,7 @@ Result<int> run_cleanup(cli::Call& call) {
     return apply_command::object_to_outages(preview, source, found);
   };
   return application->complete(
-      {.review = review, .perform = [&] { return run_crm_resource(arguments); }});
+      {.review = review, .perform = [&] { return run_crm_resource(call); }});
 }
 
 }  // namespace

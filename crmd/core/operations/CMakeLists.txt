@@ -7,6 +7,7 @@ systole_core_library(crmd_core_operations
     migration_targets.cc
     migration_times.cc
     node_reports.cc
+    offline_records.cc
     operation_state.cc
     probe_parameters.cc
     remote_nodes.cc

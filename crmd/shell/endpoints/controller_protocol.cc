@@ -216,6 +216,7 @@ std::string encode_resource_answer(const ResourceAnswerHead& head, const Resourc
       .set("crm_sys_from", probe ? base::cat(head.subject_node_id, "_lrmd") : "lrmd")
       .set("crm_host_to", head.node)
       .set("src", head.node);
+  if (probe && !answer.reason.empty()) event.set("exit-reason", answer.reason);
   if (!probe) event.append(enclose(history_of(head, request, answer)).text());
   return event.text();
 }

@@ -152,6 +152,7 @@ ExitCode wait_for_replies(Context& context, client::ControllerClient& controller
                   base::cat("The controller on ", reply->node, " refused for ", reply->resource,
                             ": ", reply->exit_reason));
     }
+    if (!reply->exit_reason.empty()) context.out.error(reply->exit_reason);
     context.out.line(left == 1 ? "... got reply (done)" : "... got reply");
   }
   return ExitCode::kOk;

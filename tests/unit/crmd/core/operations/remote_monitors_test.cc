@@ -103,6 +103,21 @@ TEST_F(RemoteNodes, Refresh_KeepsThatAResourceWasActive_UntilItIsProbed) {
   }
 }
 
+TEST_F(RemoteNodes, RefreshOfEverything_KeepsWhatRunsOnADisconnectedNode) {
+  plan({on_far("start", holder_)});
+  finish(holder_, 0);
+  plan({on_connection("stop", holder_)});
+  finish(holder_, 0);
+  ASSERT_EQ(far().attribute("in_ccm"), "false");
+  event::ResourceCall call;
+  call.token = CallToken(7);
+  call.request.task = ResourceRequest::Task::kReprobe;
+  group_.handle(other_, call);
+  EXPECT_EQ(group_.effects<effect::ReplyResource>(other_).size(), 1U);
+  EXPECT_EQ(connection_on(holder_), "nothing");
+  EXPECT_EQ(service(), "start 0");
+}
+
 TEST_F(RemoteNodes, ProbeOfADoubtedResource_CancelsAMonitorThatHasAnsweredSince) {
   plan({on_far("start", holder_)});
   finish(holder_, 0);

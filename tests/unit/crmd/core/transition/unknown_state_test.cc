@@ -97,6 +97,55 @@ TEST_F(UnknownState, OfAnUnmanagedResource_IsKnownAgainWhenItsNodeLeavesBeforeTh
   EXPECT_EQ(last.attribute("operation"), "start");
 }
 
+TEST_F(UnknownState, OfAResourceThatAnOfflineNodeStillRuns_IsNotCausedByARefresh) {
+  using Task = ResourceRequest::Task;
+  configure(primitive("web") + primitive("app"), prefer("web", 2) + prefer("app", 1));
+  group_.ask(1, Group::option("maintenance-mode", "true"));
+  group_.handle(2, event::ShutdownRequested{});
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kCollected, 0}});
+  run();
+  members_ = {1, 3};
+  group_.stop(2);
+  group_.view(members_, {}, {{NodeNumber(2), event::LeaveReason::kProcessDown}}, true);
+  run();
+  ASSERT_EQ(group_.node_state(1, 2).attribute("expected"), "down");
+  for (const Task task : {Task::kForget, Task::kReprobe}) {
+    group_.clear();
+    event::ResourceCall call;
+    call.token = CallToken(7);
+    call.request.task = task;
+    call.request.node = "node2";
+    call.request.resource = "web";
+    group_.handle(3, call);
+    const auto replies = group_.effects<effect::ReplyResource>(3);
+    ASSERT_EQ(replies.size(), 1U);
+    EXPECT_EQ(replies[0].answer.rc, 0);
+    EXPECT_NE(replies[0].answer.reason.find("web may still run there"), std::string::npos);
+  }
+  erase_history("app", "node2");
+  EXPECT_FALSE(xml::find(group_.node_state(1, 2), "lrm_resource", "app"));
+  holds_fencing_ = true;
+  group_.ask(1, Group::option("maintenance-mode", "false"));
+  run();
+  EXPECT_EQ(nodes_of("web"), std::vector<std::uint32_t>{2});
+}
+
+TEST_F(UnknownState, OfTheFencingOfANode_KeepsAFrozenPartitionFromMovingServicesThere) {
+  configure(primitive("web") + primitive("app"),
+            prefer("web", 1) + prefer("web", 3, 70) + prefer("app", 2));
+  group_.ask(1, Group::option("no-quorum-policy", "freeze"));
+  lose_node(3, false);
+  group_.start(3);
+  members_.push_back(3);
+  group_.view(members_, {3}, {}, false);
+  run();
+  set_attribute("node1", "standby", "on");
+  EXPECT_EQ(nodes_of("web"), std::vector<std::uint32_t>{2});
+  group_.view(members_, {}, {}, true);
+  run();
+  EXPECT_EQ(nodes_of("web"), std::vector<std::uint32_t>{3});
+}
+
 TEST_F(UnknownState, DependentOfAPromotion_WaitsForTheOneThatFollowsARestart) {
   const std::string clone =
       base::cat("<clone id='all'>", meta("promotable"), primitive("db"), "</clone>");

@@ -113,11 +113,12 @@ TEST(ControllerEncoding, ResourceAnswerIsARequestWithOneHistoryEntry) {
 TEST(ControllerEncoding, ReprobeAnswerHasNoData) {
   ResourceRequest request;
   request.task = ResourceRequest::Task::kReprobe;
-  const std::string text =
-      encode_resource_answer({.client_id = "u", .subject_node_id = "1"}, request, {});
+  const std::string text = encode_resource_answer({.client_id = "u", .subject_node_id = "1"},
+                                                  request, {.reason = "kept"});
   const auto document = xml::Document::parse(text);
   ASSERT_TRUE(document.ok());
   EXPECT_EQ(document->root().attribute("crm_sys_from"), "1_lrmd");
+  EXPECT_EQ(document->root().attribute("exit-reason"), "kept");
   EXPECT_FALSE(document->root().first_child());
 }
 

@@ -1,0 +1,23 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "crmd/core/operations/operation_state.h"
+
+/// A refresh erases records so that probes replace them. Nothing can be probed on a node that is
+/// offline, but a node that was stopped in maintenance still runs its services. Without their
+/// records they would start elsewhere too. The controller that gets the request leaves these
+/// records out, so the rule holds at every protocol level.
+namespace systole::crmd {
+
+struct NarrowedRequest {
+  std::vector<ResourceRequest> parts;  ///< what remains to be sent to the group
+  std::string notice;                  ///< says what was left out; empty if nothing was
+};
+
+/// Removes from a client's request whatever would erase such a record.
+NarrowedRequest spare_offline_records(const OperationContext& state,
+                                      const ResourceRequest& request);
+
+}  // namespace systole::crmd
