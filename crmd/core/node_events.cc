@@ -13,6 +13,7 @@
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/ancestry.h"
@@ -121,7 +122,10 @@ void handle_leave(ControllerState& state, NodeNumber sender, const message::Leav
     // The group waits until the node has left Corosync, not only until its controller has ended.
     if (state.agreement.level >= 4) return;
   }
-  if (is_valid && message.target == state.self()) restore_own_records(state);
+  if (is_valid && message.target == state.self()) {
+    restore_own_records(state);
+    doubt_own_arrivals(state.operation_context());
+  }
   on_leave_order(state.membership_context(), sender, message);
 }
 

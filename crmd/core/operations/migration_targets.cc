@@ -9,6 +9,7 @@
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/stream_positions.h"
+#include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 
@@ -49,6 +50,28 @@ std::set<Arrival> arrivals_from(const OperationContext& state, const std::string
     add_arrivals(state, record, arrivals);
   }
   return arrivals;
+}
+
+/// The node's records of the resources that a migration may have left there.
+std::vector<xml::Element> unfinished_arrivals(const Replica& replica, NodeNumber node) {
+  std::vector<xml::Element> records;
+  const std::string name = node_name(replica, node);
+  const xml::Element resources = recorded_resources(replica, attribute_node_id(replica, name));
+  if (!resources) return records;
+  for (const xml::Element record : resources.children("lrm_resource")) {
+    const auto source = record.attribute(kMigrationSource);
+    const xml::Element origin =
+        source ? recorded_resource(replica, *source, record.id()) : xml::Element();
+    if (!origin || !may_be_running(origin)) continue;
+    for (const xml::Element entry : origin.children("lrm_rsc_op")) {
+      const bool leads_here =
+          entry.attribute("operation") == "migrate_to" && entry.attribute("migrate_target") == name;
+      if (!leads_here || is_followed(entry, record)) continue;
+      records.push_back(record);
+      break;
+    }
+  }
+  return records;
 }
 
 /// Members of every level erase a record on this request. The target's controller sends it too,
@@ -123,21 +146,36 @@ xml::Element latest_migration_to(const Replica& replica, const Operation& operat
 }
 
 bool is_target_of_unfinished_migration(const Replica& replica, NodeNumber node) {
-  const std::string name = node_name(replica, node);
-  const xml::Element resources = recorded_resources(replica, attribute_node_id(replica, name));
-  if (!resources) return false;
+  return !unfinished_arrivals(replica, node).empty();
+}
+
+void doubt_own_arrivals(const OperationContext& state) {
+  const xml::Document status = xml::Document::create("status");
+  xml::Element lrm = append_node_state(state.replica, status.root(), state.self()).append("lrm");
+  lrm.set_attribute("id", node_id(state.self()));
+  const xml::Element doubts = lrm.append("lrm_resources");
+  for (const xml::Element record : unfinished_arrivals(state.replica, state.self())) {
+    if (may_be_running(record)) continue;
+    append_doubt(doubts, record);
+    request_erasure(state, {node_name(state.replica, state.self()), std::string(record.id())});
+  }
+  if (doubts.first_child()) request_status_change(state, status);
+}
+
+void reprobe_targets_missing_from(const OperationContext& state, const std::string& node,
+                                  std::string_view history) {
+  const xml::Element resources = recorded_resources(state.replica, node);
+  if (!resources) return;
+  std::set<Arrival> arrivals;
   for (const xml::Element record : resources.children("lrm_resource")) {
-    const auto source = record.attribute(kMigrationSource);
-    const xml::Element origin =
-        source ? recorded_resource(replica, *source, record.id()) : xml::Element();
-    if (!origin || !may_be_running(origin)) continue;
-    for (const xml::Element entry : origin.children("lrm_rsc_op")) {
-      const bool leads_here =
-          entry.attribute("operation") == "migrate_to" && entry.attribute("migrate_target") == name;
-      if (leads_here && !is_followed(entry, record)) return true;
+    for (const xml::Element entry : record.children("lrm_rsc_op")) {
+      const bool is_kept = history.find(entry.attribute_or("transition-key", "")) != history.npos;
+      if (entry.attribute("operation") == "migrate_to" && !is_kept && !is_connection(record)) {
+        add_arrivals(state, record, arrivals);
+      }
     }
   }
-  return false;
+  for (const Arrival& arrival : arrivals) request_erasure(state, arrival);
 }
 
 void reprobe_migration_targets(const OperationContext& state, const std::string& node) {

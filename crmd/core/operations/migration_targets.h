@@ -31,6 +31,15 @@ xml::Element latest_migration_to(const Replica& replica, const Operation& operat
 /// Whether a migration may have left a resource on `node` that the node's own records do not show.
 bool is_target_of_unfinished_migration(const Replica& replica, NodeNumber node);
 
+/// To be called when this node is told to leave. Nothing can be probed there afterwards, so its own
+/// records must say that such a resource may be running.
+void doubt_own_arrivals(const OperationContext& state);
+
+/// To be called before `history`, the XML that a node reports, replaces that node's records. It
+/// lacks a migrate_to if the node has erased that entry while it was cut off.
+void reprobe_targets_missing_from(const OperationContext& state, const std::string& node,
+                                  std::string_view history);
+
 /// To be called before the history of a lost node is erased. `node` is its id.
 void reprobe_migration_targets(const OperationContext& state, const std::string& node);
 

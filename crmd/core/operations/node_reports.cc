@@ -29,8 +29,8 @@ void erase_history(const OperationContext& state, NodeNumber node, Cause cause) 
   state.operations.running.erase(node_id(node));
 }
 
-/// The node's own history has every migrate_to that it has run, so no target needs a probe.
 void replace_history(const OperationContext& state, NodeNumber node, const std::string& text) {
+  reprobe_targets_missing_from(state, node_id(node), text);
   erase_history(state, node, Cause::kOutside);
   if (text.empty()) return;
   const base::Result<xml::Document> history = xml::Document::parse(text);

@@ -59,6 +59,40 @@ TEST_F(InterruptedMigration, IsNotRecovered_BeforeItsLostTargetIsFenced) {
   EXPECT_EQ(finished("start"), Names{});
 }
 
+TEST_F(InterruptedMigration, IsRemembered_ByATargetThatIsStoppedInMaintenance) {
+  place_on(1);
+  hold("migrate_to guest node1");
+  place_on(2);
+  set_attribute("node2", "maintenance", "true");
+  release("migrate_to guest node1");
+  group_.handle(2, event::ShutdownRequested{});
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kCollected, 0}});
+  run();
+  members_ = {1, 3};
+  group_.stop(2);
+  group_.view(members_, {}, {{NodeNumber(2), event::LeaveReason::kProcessDown}}, true);
+  run();
+  ASSERT_EQ(group_.node_state(1, 2).attribute("expected"), "down");
+  refresh("guest", 1);
+  EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{2});
+}
+
+TEST_F(InterruptedMigration, IsLookedForOnItsTarget_WhenItsSourceWasRefreshedWhileCutOff) {
+  constexpr auto kDown = event::LeaveReason::kNodeDown;
+  place_on(3);
+  hold("migrate_to guest node3");
+  place_on(2);
+  group_.ask(1, Group::option("maintenance-mode", "true"));
+  release("migrate_to guest node3");
+  group_.view({1, 2}, {}, {{NodeNumber(3), kDown}}, true);
+  group_.view({3}, {}, {{NodeNumber(1), kDown}, {NodeNumber(2), kDown}}, false);
+  refresh("guest", 3);
+  group_.view({1, 2, 3}, {3}, {}, true);
+  run();
+  place_on(1);
+  EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{1});
+}
+
 TEST_F(InterruptedMigration, IsLookedForOnItsTarget_WhenItsSourceIsRemoved) {
   place_on(3);
   hold("migrate_to guest node3");
