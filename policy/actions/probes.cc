@@ -24,6 +24,21 @@ bool may_hide_resources(const Status& status, NodeId node) {
   return machine && (status.resource(*machine).managed || status.resource(*machine).maintenance);
 }
 
+/// Whether the resource may be a new name for a deleted one that a node has kept when it was
+/// stopped in maintenance. Only a probe there could tell.
+bool may_be_renamed_on(const Status& status, RscId id, NodeId node) {
+  const Node& at = status.node(node);
+  if (at.kind != NodeKind::kCluster || !at.maintenance || at.unclean) return false;
+  bool found = false;
+  for (const RscId kept : at.active) {
+    const Resource& old = status.resource(kept);
+    if (!old.removed || old.is_fence_device() || old.is_remote_connection) continue;
+    for_each_primitive(
+        status, id, [&](RscId part) { found = found || status.resource(part).agent == old.agent; });
+  }
+  return found;
+}
+
 /// Whether the promoted instance of the clone of `id` may be on `node`, where nobody can look.
 bool may_hide_promoted(const Status& status, RscId id, NodeId node) {
   if (!status.node(node).pending && !is_guest_in_kept_machine(status, node)) return false;
@@ -64,6 +79,9 @@ void Planner::create_probes() {
     if (!status_.options.enable_startup_probes && !at.pending && at.doubted.empty()) continue;
     if (!is_online(node) && !may_hide_resources(status_, node)) {
       if (is_connection_lost(node)) demand_fence(node, "the connection is unrecoverable");
+      for (const RscId id : placement_.order) {
+        if (may_be_renamed_on(status_, id, node)) probe_tree(id, node);
+      }
       continue;
     }
     const bool ends = plan_.node(node).unclean && !is_guest_in_kept_machine(status_, node);

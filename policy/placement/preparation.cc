@@ -170,11 +170,13 @@ void Placer::keep_off_bundle_nodes(RscId id) {
 
 namespace {
 
-/// Whether the history of the resource on that node has more than monitors.
+/// A stop or demotion does not count, because it also follows a failed probe.
 bool was_started_on(const Resource& rsc, NodeId node) {
-  const auto changes = [](const model::HistoryOperation& op) { return op.operation != "monitor"; };
+  const auto starts = [](const model::HistoryOperation& op) {
+    return op.operation == "start" || op.operation == "promote" || op.operation == "migrate_from";
+  };
   return std::ranges::any_of(rsc.history, [&](const HistoryLink& link) {
-    return link.node == node && std::ranges::any_of(link.entry->operations, changes);
+    return link.node == node && std::ranges::any_of(link.entry->operations, starts);
   });
 }
 
@@ -191,9 +193,12 @@ bool runs_started_service(const Status& status, NodeId node) {
 /// The partition with quorum can take a remote node over without fencing it. It does not fence a
 /// cluster node again either, if that node has since booted into a frozen partition. It would not
 /// know what was moved to these nodes.
-std::vector<NodeId> nodes_closed_by_freeze(const Status& status) {
+std::vector<NodeId> nodes_closed_without_quorum(const Status& status) {
   std::vector<NodeId> nodes;
-  if (status.quorate || status.options.no_quorum_policy != NoQuorumPolicy::kFreeze) return nodes;
+  const NoQuorumPolicy policy = status.options.no_quorum_policy;
+  const bool keeps_services =
+      policy == NoQuorumPolicy::kFreeze || policy == NoQuorumPolicy::kDemote;
+  if (status.quorate || !keeps_services) return nodes;
   for (const NodeId id : status.node_order) {
     const Node& node = status.node(id);
     const bool may_be_new = node.kind == NodeKind::kCluster && node.online &&
@@ -223,7 +228,7 @@ void Placer::keep_off(RscId id, const std::vector<NodeId>& closed) {
 }
 
 void Placer::add_implied_constraints() {
-  const std::vector<NodeId> closed = nodes_closed_by_freeze(status_);
+  const std::vector<NodeId> closed = nodes_closed_without_quorum(status_);
   for (std::size_t i = 0; i < status_.resources.size(); ++i) {
     const Resource& rsc = status_.resources[i];
     if (rsc.is_primitive()) {
