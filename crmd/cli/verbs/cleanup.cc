@@ -103,7 +103,7 @@ Result<void> run_crm_resource(cli::Call& call) {
   if (outcome->end != process::End::kExited || outcome->code != 0) {
     return {Errc::kInternal, cat("crm_resource --cleanup failed: ", errors)};
   }
-  for (const std::string_view line : base::split(errors, '\n')) {
+  for (const std::string_view line : base::split(errors, "\n")) {
     if (!line.empty()) call.warn(line);
   }
   return {};
