@@ -52,6 +52,20 @@ class TwoNodes(OperatedTest):
         self.settle()
         self.assert_nothing_lost({"service", "added"})
 
+    def test_a_refresh_keeps_the_service_of_a_node_that_was_stopped_in_maintenance(self):
+        """Without its record, the service would start on the other node too."""
+        self.form()
+        [name] = self.where("service", self.lab.nodes[0])
+        stopped, other = sorted(self.lab.nodes, key=lambda node: node.name != name)
+        other.run("crm_attribute", "--node", name, "--name", "maintenance", "--update", "on")
+        self.settle()
+        stopped.stop_manager()
+        for scope in (("--resource", "service"), ("--node", name)):
+            self.assertIn("service may still run there", other.run("crm_resource", "--refresh", *scope).stderr)
+        self.settle()
+        state = "/run/resource-agents/Dummy-service.state"
+        self.assertEqual([node.run("test", "-e", state, check=False).returncode for node in (stopped, other)], [0, 1])
+
     def test_unblocking_the_quorum_does_not_crash_corosync(self):
         """Corosync reads freed memory if a client tracks the key that `pcs quorum unblock` sets."""
         node1, node2 = self.lab.nodes
