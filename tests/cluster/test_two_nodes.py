@@ -61,7 +61,7 @@ class TwoNodes(OperatedTest):
         self.settle()
         stopped.stop_manager()
         for scope in (("--resource", "service"), ("--node", name)):
-            self.assertIn("service may still run there", other.run("crm_resource", "--refresh", *scope).stderr)
+            self.assertIn("service may still run there", other.run("crm_resource", "--refresh", *scope).stdout)
         self.settle()
         state = "/run/resource-agents/Dummy-service.state"
         self.assertEqual([node.run("test", "-e", state, check=False).returncode for node in (stopped, other)], [0, 1])
