@@ -16,6 +16,7 @@
 #include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/operations/remote_nodes.h"
+#include "crmd/core/operations/unseen_migrations.h"
 #include "crmd/core/replication/ancestry.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/durability.h"
@@ -61,6 +62,7 @@ bool record_fencing(ControllerState& state, const message::Fenced& message) {
   if (!mark_fenced(state.membership_context(), *node, message)) return false;
   if (state.exiting) return true;
   const Cause cause = awaited ? Cause::kExpected : Cause::kOutside;
+  reprobe_unseen_migrations(state.operation_context(), node_id(*node));
   clear_history(state.operation_context(), *node, cause);
   clear_attributes(state.attribute_context(), *node, cause);
   show_members(state.membership_context(), cause);

@@ -14,6 +14,7 @@ systole_core_library(crmd_core_operations
     resource_requests.cc
     shutdown_locks.cc
     stream_positions.cc
+    unseen_migrations.cc
   DEPS crmd_core_attributes
 )
 # When GCC 12 inlines the move of a Report, it also warns about the alternatives that the variant does not hold.

@@ -149,6 +149,11 @@ bool is_target_of_unfinished_migration(const Replica& replica, NodeNumber node) 
   return !unfinished_arrivals(replica, node).empty();
 }
 
+void reprobe_on(const OperationContext& state, const std::string& node,
+                const std::string& resource) {
+  request_erasure(state, {node, resource});
+}
+
 void doubt_own_arrivals(const OperationContext& state) {
   const xml::Document status = xml::Document::create("status");
   xml::Element lrm = append_node_state(state.replica, status.root(), state.self()).append("lrm");

@@ -31,6 +31,11 @@ xml::Element latest_migration_to(const Replica& replica, const Operation& operat
 /// Whether a migration may have left a resource on `node` that the node's own records do not show.
 bool is_target_of_unfinished_migration(const Replica& replica, NodeNumber node);
 
+/// Has the group erase the record of a resource on the node with that name. Nothing is planned
+/// until that is done.
+void reprobe_on(const OperationContext& state, const std::string& node,
+                const std::string& resource);
+
 /// To be called when this node is told to leave. Nothing can be probed there afterwards, so its own
 /// records must say that such a resource may be running.
 void doubt_own_arrivals(const OperationContext& state);

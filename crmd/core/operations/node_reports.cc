@@ -9,6 +9,7 @@
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shutdown_locks.h"
 #include "crmd/core/operations/stream_positions.h"
+#include "crmd/core/operations/unseen_migrations.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -97,6 +98,10 @@ void apply_report(const OperationContext& state, NodeNumber sender, const messag
   if (rejoin.booted) {
     // Whatever ran there in the boot before does not run any more.
     forget_operations(state, sender);
+    // A fencing has erased the history, and has had the probes repeated.
+    if (recorded_resources(state.replica, node_id(sender))) {
+      reprobe_unseen_migrations(state, node_id(sender));
+    }
     clear_history(state, sender, Cause::kOutside);
   }
   if (message.replaces_history) {

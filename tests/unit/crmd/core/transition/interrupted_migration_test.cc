@@ -93,6 +93,16 @@ TEST_F(InterruptedMigration, IsLookedForOnItsTarget_WhenItsSourceWasRefreshedWhi
   EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{1});
 }
 
+TEST_F(InterruptedMigration, IsLookedForEverywhere_WhenANodeIsFencedBeforeItsProbe) {
+  configure(primitive("guest", meta("allow-migrate")), prefer("guest", 3) + prefer("guest", 1, 50));
+  hold("monitor guest node3");
+  refresh("guest", 3);
+  appear("guest", 2);
+  lose_node(3);
+  EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{1});
+  expect_settled();
+}
+
 TEST_F(InterruptedMigration, IsLookedForOnItsTarget_WhenItsSourceIsRemoved) {
   place_on(3);
   hold("migrate_to guest node3");
