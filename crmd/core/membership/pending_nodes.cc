@@ -42,6 +42,29 @@ std::set<NodeNumber> known_as_pending(const Replica& replica, const Agreement& a
   return nodes;
 }
 
+/// A pending node keeps its entry until its first report. If it is lost before that, the entry
+/// reads like that of a node that has stopped cleanly, although nobody knows what it runs.
+std::set<NodeNumber> lost_before_report(const Replica& replica, const Members& members) {
+  std::set<NodeNumber> nodes;
+  for (const auto& [node, peer] : members.peers) {
+    if (peer.state != Peer::State::kLost || !peer.incarnation.empty()) continue;
+    const xml::Element entry = node_state(replica, node_id(node));
+    if (entry && entry.attribute("expected") == "down") nodes.insert(node);
+  }
+  return nodes;
+}
+
+/// This is an ordinary change of the status, so that members of every level apply it.
+void have_lost_nodes_fenced(const MembershipContext& state) {
+  const xml::Document status = xml::Document::create("status");
+  for (const NodeNumber node : lost_before_report(state.replica, state.members)) {
+    xml::Element entry = append_node_state(state.replica, status.root(), node);
+    entry.set_attribute("join", "member");
+    entry.set_attribute("expected", "member");
+  }
+  if (status.root().first_child()) request_status_change(state, status);
+}
+
 xml::Element append_pending_entry(const Replica& replica, xml::Element status, NodeNumber node) {
   xml::Element entry = append_node_state(replica, status, node);
   entry.set_attribute("in_ccm", "true");
@@ -117,8 +140,9 @@ bool are_pending_nodes_shown(const Replica& replica, const Agreement& agreement,
   if (!quorum.known) return true;
   if (agreement.level == 1)
     return missing_at_level_one(replica, agreement, quorum, members).empty();
-  return known_as_pending(replica, agreement, quorum, members) ==
-         shown_as_pending(replica, members);
+  return lost_before_report(replica, members).empty() &&
+         known_as_pending(replica, agreement, quorum, members) ==
+             shown_as_pending(replica, members);
 }
 
 void tell_pending_nodes(const MembershipContext& state) {
@@ -129,6 +153,7 @@ void tell_pending_nodes(const MembershipContext& state) {
   } else if (!state.members.pending_told && !are_pending_nodes_shown(state.replica, state.agreement,
                                                                      state.quorum, state.members)) {
     state.members.pending_told = true;
+    have_lost_nodes_fenced(state);
     state.multicast(message::Pending{
         state.agreement.round, state.now,
         known_as_pending(state.replica, state.agreement, state.quorum, state.members)});

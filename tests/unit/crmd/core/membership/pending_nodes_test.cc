@@ -50,6 +50,19 @@ TEST_F(PendingNodes, NodeIsUnseenAgain_ItsControllerStartsAndHangs) {
   EXPECT_FALSE(group_.node_state(1, 2));
 }
 
+TEST_F(PendingNodes, NodeHasToBeFenced_ItIsLostBeforeItsFirstReport) {
+  group_.start(2);
+  group_.hold_messages();
+  group_.view({1, 2}, {2}, {}, true);
+  for (int i = 0; i < 20 && !group_[1].synchronized(); ++i) group_.deliver_some(1);
+  ASSERT_EQ(group_.node_state(1, 2).attribute("expected"), "down");
+  group_.stop(2);
+  group_.view({1}, {}, {{NodeNumber(2), event::LeaveReason::kNodeDown}}, true);
+  group_.release_messages();
+  EXPECT_EQ(group_.node_state(1, 2).attribute("in_ccm"), "false");
+  EXPECT_EQ(group_.node_state(1, 2).attribute("expected"), "member");
+}
+
 TEST_F(PendingNodes, NothingIsPlanned_UntilTheCibShowsTheNode) {
   tell_corosync_members(group_, 1, {1});
   group_.hold_messages();
