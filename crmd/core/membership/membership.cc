@@ -7,7 +7,9 @@
 #include "crmd/core/membership/member_states.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/replication/agreement.h"
+#include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
+#include "crmd/core/replication/node_state.h"
 #include "lib/base/check.h"
 #include "lib/base/strings.h"
 
@@ -81,6 +83,18 @@ bool is_of_strangers(const Agreement& agreement) {
   if (agreement.summaries.at(agreement.authority).continued) return false;
   return std::any_of(agreement.summaries.begin(), agreement.summaries.end(),
                      [&](const auto& entry) { return keeps_place(agreement, entry.second); });
+}
+
+/// Whether a controller has asked to shut down and has died before its report. Its entry reads like
+/// that of a node that has stopped cleanly, until the end of its grace deletes the request.
+bool seems_shut_down(const Replica& replica, const Agreement& agreement, const Members& members) {
+  return std::ranges::any_of(members.peers, [&](const auto& each) {
+    const auto& [node, peer] = each;
+    if (peer.state != State::kGrace || agreement.incompatible.contains(node)) return false;
+    const xml::Element entry = node_state(replica, node_id(node));
+    return entry && entry.attribute("crmd") != "online" &&
+           xml::find(entry, "nvpair", base::cat("status-", node_id(node), "-shutdown"));
+  });
 }
 
 }  // namespace
@@ -242,7 +256,8 @@ bool has_reporters(const Members& members) {
 
 bool is_membership_recorded(const Replica& replica, const Agreement& agreement,
                             const LocalQuorum& quorum, const Members& members) {
-  return !has_reporters(members) && are_pending_nodes_shown(replica, agreement, quorum, members);
+  return !has_reporters(members) && !seems_shut_down(replica, agreement, members) &&
+         are_pending_nodes_shown(replica, agreement, quorum, members);
 }
 
 void fit_members_to_level(Members& members, base::ProtocolLevel level) {

@@ -1,5 +1,6 @@
 #include "crmd/core/membership/pending_nodes.h"
 
+#include <algorithm>
 #include <set>
 #include <string>
 #include <utility>
@@ -49,7 +50,7 @@ std::set<NodeNumber> lost_before_report(const Replica& replica, const Members& m
   for (const auto& [node, peer] : members.peers) {
     if (peer.state != Peer::State::kLost || !peer.incarnation.empty()) continue;
     const xml::Element entry = node_state(replica, node_id(node));
-    if (entry && entry.attribute("expected") == "down") nodes.insert(node);
+    if (entry && entry.attribute("expected") != "member") nodes.insert(node);
   }
   return nodes;
 }
@@ -112,7 +113,9 @@ void tell_at_level_one(const MembershipContext& state) {
   std::set<NodeNumber> wrong = shown_as_pending(state.replica, state.members);
   std::erase_if(wrong, [&](NodeNumber node) { return state.quorum.members.contains(node); });
   wrong.insert(missing.begin(), missing.end());
-  if (std::exchange(state.members.pending_told, !wrong.empty())) return;
+  const bool has_lost = !lost_before_report(state.replica, state.members).empty();
+  if (std::exchange(state.members.pending_told, has_lost || !wrong.empty())) return;
+  have_lost_nodes_fenced(state);
   for (const NodeNumber node : wrong) {
     CibRequest removal;
     removal.operation = "cib_delete";
@@ -138,11 +141,11 @@ bool shows_pending_nodes(const Replica& replica, const Members& members) {
 bool are_pending_nodes_shown(const Replica& replica, const Agreement& agreement,
                              const LocalQuorum& quorum, const Members& members) {
   if (!quorum.known) return true;
+  if (!lost_before_report(replica, members).empty()) return false;
   if (agreement.level == 1)
     return missing_at_level_one(replica, agreement, quorum, members).empty();
-  return lost_before_report(replica, members).empty() &&
-         known_as_pending(replica, agreement, quorum, members) ==
-             shown_as_pending(replica, members);
+  return known_as_pending(replica, agreement, quorum, members) ==
+         shown_as_pending(replica, members);
 }
 
 void tell_pending_nodes(const MembershipContext& state) {

@@ -63,6 +63,28 @@ TEST_F(PendingNodes, NodeHasToBeFenced_ItIsLostBeforeItsFirstReport) {
   EXPECT_EQ(group_.node_state(1, 2).attribute("expected"), "member");
 }
 
+TEST_F(PendingNodes, NothingIsPlanned_ItAsksToShutDownAndDiesBeforeItsFirstReport) {
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kStartup, 0}});
+  group_.start(2);
+  group_.hold_messages();
+  group_.view({1, 2}, {2}, {}, true);
+  group_.handle(2, event::ShutdownRequested{});
+  for (int i = 0; i < 20 && !group_[1].synchronized(); ++i) group_.deliver_some(1);
+  group_.stop(2);
+  group_.view({1}, {}, {{NodeNumber(2), event::LeaveReason::kProcessDown}}, true);
+  group_.clear();
+  group_.release_messages();
+  group_.pass(std::chrono::seconds(1));
+  for (const auto kind : {TimerId::Kind::kCollected, TimerId::Kind::kPlan}) {
+    group_.handle(1, event::TimerFired{{kind, 0}});
+  }
+  ASSERT_TRUE(xml::find(group_.node_state(1, 2), "nvpair", "status-2-shutdown"));
+  EXPECT_TRUE(group_.effects<effect::Plan>(1).empty());
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kGrace, 2}});
+  EXPECT_FALSE(xml::find(group_.node_state(1, 2), "nvpair", "status-2-shutdown"));
+  EXPECT_FALSE(group_.effects<effect::Plan>(1).empty());
+}
+
 TEST_F(PendingNodes, NothingIsPlanned_UntilTheCibShowsTheNode) {
   tell_corosync_members(group_, 1, {1});
   group_.hold_messages();
