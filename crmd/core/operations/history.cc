@@ -196,6 +196,14 @@ bool ends_monitoring(const Operation& operation) {
          operation.task != "reload" && operation.task != "reload-agent";
 }
 
+/// Only the pending entry of a reload says whether the instance is promoted; see as_recorded().
+bool loses_role(const Replica& replica, const Operation& operation) {
+  const auto is_limit = [](const auto& each) { return each.first == "CRM_meta_promoted_max"; };
+  return operation.task.starts_with("reload") &&
+         std::ranges::any_of(operation.parameters, is_limit) &&
+         !is_recorded_as_pending(replica, operation);
+}
+
 /// Records what an agent has answered, and reports the end of the operation. `order` is null if the
 /// operation was not in flight.
 void apply_answer(const OperationContext& state, const message::Result& message,
@@ -204,6 +212,7 @@ void apply_answer(const OperationContext& state, const message::Result& message,
   const Operation& operation = result.operation;
   const std::optional<TransitionKey> key = parse_transition_key(operation.transition_key);
   const bool as_expected = result.status == OpStatus::kDone && key && result.rc == key->target_rc;
+  if (loses_role(state.replica, operation)) reprobe_on(state, operation.node, operation.resource);
   record_result(state, result, as_expected && awaited ? Cause::kExpected : Cause::kOutside, order);
   if (as_expected && is_connection(operation)) connection_changed(state, operation);
   if (is_failure(result) && !message.repeated) count_failure(state, message);

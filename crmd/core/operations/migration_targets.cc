@@ -183,6 +183,21 @@ void reprobe_targets_missing_from(const OperationContext& state, const std::stri
   for (const Arrival& arrival : arrivals) request_erasure(state, arrival);
 }
 
+void reprobe_forgotten_arrivals(const OperationContext& state, NodeNumber node) {
+  const xml::Element resources = recorded_resources(state.replica, node_id(node));
+  if (!resources) return;
+  const std::string name = node_name(state.replica, node);
+  for (const xml::Element record : resources.children("lrm_resource")) {
+    const auto source = record.attribute(kMigrationSource);
+    if (!source || is_connection(record) || may_be_running(record)) continue;
+    const xml::Element origin = recorded_resource(state.replica, *source, record.id());
+    const std::string id = operation_key(record.id(), "migrate_to", Milliseconds::zero());
+    if (!origin || !origin.first_child("lrm_rsc_op", id)) {
+      request_erasure(state, {name, std::string(record.id())});
+    }
+  }
+}
+
 void reprobe_migration_targets(const OperationContext& state, const std::string& node) {
   reprobe(state, arrivals_from(state, node), 3);
 }

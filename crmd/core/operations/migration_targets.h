@@ -45,6 +45,10 @@ void doubt_own_arrivals(const OperationContext& state);
 void reprobe_targets_missing_from(const OperationContext& state, const std::string& node,
                                   std::string_view history);
 
+/// To be called when the records that `node` has reported are in place. The group may have erased a
+/// migrate_to while that target was cut off.
+void reprobe_forgotten_arrivals(const OperationContext& state, NodeNumber node);
+
 /// To be called before the history of a lost node is erased. `node` is its id.
 void reprobe_migration_targets(const OperationContext& state, const std::string& node);
 

@@ -44,6 +44,7 @@ void replace_history(const OperationContext& state, NodeNumber node, const std::
   append_node_state(state.replica, status.root(), node).append_copy(history->root());
   note_foreign_entries(state.operations);
   modify_status(state, status, Cause::kOutside);
+  reprobe_forgotten_arrivals(state, node);
 }
 
 }  // namespace

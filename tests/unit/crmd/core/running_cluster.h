@@ -237,7 +237,7 @@ class RunningCluster : public testing::Test {
     } else if (task == "migrate_to") {
       active_.erase(key);
       appear(operation.resource, std::stoul(parameter(operation, "migrate_target").substr(4)));
-    } else if (task != "notify") {
+    } else if (task != "notify" && !task.starts_with("reload")) {
       active_[key] = task == "promote" ? kPromoted : 0;
     }
     return done;

@@ -93,6 +93,22 @@ TEST_F(InterruptedMigration, IsLookedForOnItsTarget_WhenItsSourceWasRefreshedWhi
   EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{1});
 }
 
+TEST_F(InterruptedMigration, IsLookedForOnItsTarget_WhenThatWasCutOffDuringARefresh) {
+  constexpr auto kDown = event::LeaveReason::kNodeDown;
+  place_on(1);
+  hold("migrate_to guest node1");
+  place_on(3);
+  group_.ask(1, Group::option("maintenance-mode", "true"));
+  release("migrate_to guest node1");
+  group_.view({3}, {}, {{NodeNumber(1), kDown}, {NodeNumber(2), kDown}}, false);
+  group_.view({1, 2}, {}, {{NodeNumber(3), kDown}}, true);
+  refresh("guest", 1);
+  group_.view({1, 2, 3}, {3}, {}, true);
+  run();
+  place_on(2);
+  EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{2});
+}
+
 TEST_F(InterruptedMigration, IsLookedForEverywhere_WhenANodeIsFencedBeforeItsProbe) {
   configure(primitive("guest", meta("allow-migrate")), prefer("guest", 3) + prefer("guest", 1, 50));
   hold("monitor guest node3");

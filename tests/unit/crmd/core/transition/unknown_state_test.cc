@@ -146,6 +146,25 @@ TEST_F(UnknownState, OfTheFencingOfANode_KeepsAFrozenPartitionFromMovingServices
   EXPECT_EQ(nodes_of("web"), std::vector<std::uint32_t>{3});
 }
 
+TEST_F(UnknownState, OfAnInstanceThatIsBeingReloaded_IsNotMistakenForUnpromoted) {
+  const auto clone = [](const std::string& size) {
+    const std::string parameters =
+        "<instance_attributes id='p'><nvpair id='size' name='size' value='" + size +
+        "'/></instance_attributes>";
+    return "<clone id='all'>" + meta("promotable") + primitive("db", parameters) + "</clone>";
+  };
+  reloads_ = true;
+  configure(clone("1"), "");
+  set_attribute("node2", "master-db", "10");
+  hold("reload-agent db node2");
+  configure(clone("2"), "");
+  refresh("db", 2);
+  set_attribute("node1", "master-db", "20");
+  finished_.clear();
+  release("reload-agent db node2");
+  EXPECT_EQ(finished("mote"), (Names{"demote db node2", "promote db node1"}));
+}
+
 TEST_F(UnknownState, DependentOfAPromotion_WaitsForTheOneThatFollowsARestart) {
   const std::string clone =
       base::cat("<clone id='all'>", meta("promotable"), primitive("db"), "</clone>");
