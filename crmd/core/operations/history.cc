@@ -23,6 +23,7 @@
 #include "crmd/core/replication/recording.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
+#include "lib/model/execution.h"
 #include "lib/model/kept_ties.h"
 
 namespace systole::crmd {
@@ -196,12 +197,26 @@ bool ends_monitoring(const Operation& operation) {
          operation.task != "reload" && operation.task != "reload-agent";
 }
 
-/// Only the pending entry of a reload says whether the instance is promoted; see as_recorded().
-bool loses_role(const Replica& replica, const Operation& operation) {
+bool reloads_promotable(const Operation& operation) {
   const auto is_limit = [](const auto& each) { return each.first == "CRM_meta_promoted_max"; };
   return operation.task.starts_with("reload") &&
-         std::ranges::any_of(operation.parameters, is_limit) &&
-         !is_recorded_as_pending(replica, operation);
+         std::ranges::any_of(operation.parameters, is_limit);
+}
+
+/// Whether as_recorded() cannot tell the role of the instance when its reload is ordered.
+bool order_loses_role(const Replica& replica, const Operation& operation) {
+  if (!reloads_promotable(operation)) return false;
+  const xml::Element record = recorded_resource(replica, operation.node_id, operation.resource);
+  const xml::Element last =
+      record ? record.first_child("lrm_rsc_op", history_id(operation)) : record;
+  const int degraded = static_cast<int>(model::ExitCode::kDegradedPromoted);
+  return !last || base::parse_integer<int>(last.attribute_or("rc-code", "")) == degraded;
+}
+
+/// The same for its result. By then only the pending entry has the role.
+bool result_loses_role(const OperationContext& state, const Operation& operation) {
+  return reloads_promotable(operation) &&
+         (state.agreement.level < 3 || !is_recorded_as_pending(state.replica, operation));
 }
 
 /// Records what an agent has answered, and reports the end of the operation. `order` is null if the
@@ -212,7 +227,7 @@ void apply_answer(const OperationContext& state, const message::Result& message,
   const Operation& operation = result.operation;
   const std::optional<TransitionKey> key = parse_transition_key(operation.transition_key);
   const bool as_expected = result.status == OpStatus::kDone && key && result.rc == key->target_rc;
-  if (loses_role(state.replica, operation)) reprobe_on(state, operation.node, operation.resource);
+  if (result_loses_role(state, operation)) reprobe_on(state, operation.node, operation.resource);
   record_result(state, result, as_expected && awaited ? Cause::kExpected : Cause::kOutside, order);
   if (as_expected && is_connection(operation)) connection_changed(state, operation);
   if (is_failure(result) && !message.repeated) count_failure(state, message);
@@ -285,6 +300,8 @@ void on_execute(const OperationContext& state, NodeNumber sender, const message:
   state.operations.abandoned.erase(operation.node);
   note_order(state.operations.running[operation.node_id], operation);
   state.report(report::OperationStarted{operation});
+  if (order_loses_role(state.replica, operation))
+    reprobe_on(state, operation.node, operation.resource);
   if (!is_notification(operation)) record_pending(state, operation, message.now);
   if (message.target != state.self()) return;
   if (ends_monitoring(operation)) cancel_recurring_of(state, operation);

@@ -311,6 +311,19 @@ TEST_F(BelowLevelThree, APromotableResourceIsRestartedInsteadOfReloaded) {
             (Names{"demote db node1", "stop db node1", "start db node1", "promote db node1"}));
 }
 
+TEST_F(BelowLevelThree, AReloadFromAHigherLevelKeepsThePromotedRole) {
+  reloads_ = true;
+  configure_database("a");
+  set_attribute("node2", "master-db", "5");
+  hold("reload-agent db node2");
+  configure_database("b");
+  lower_level();
+  set_attribute("node1", "master-db", "9");
+  finished_.clear();
+  release("reload-agent db node2");
+  EXPECT_EQ(finished("mote"), (Names{"demote db node2", "promote db node1"}));
+}
+
 TEST_F(BelowLevelThree, AMigrationFromAHigherLevelIsFoundOnItsTarget_WhenItsSourceIsFenced) {
   place_on(2);
   hold("migrate_to guest node2");
