@@ -5,6 +5,7 @@
 
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -49,6 +50,32 @@ void restore_own_records(ControllerState& state) {
     if (const auto kept = xml::Document::parse(text)) records.append_copy(kept->root());
   }
   if (records.first_child()) request_status_change(state.operation_context(), status);
+}
+
+void doubt_own_failures(ControllerState& state) {
+  const xml::Element records = recorded_resources(state.replica, node_id(state.self()));
+  if (!records) return;
+  const xml::Document status = xml::Document::create("status");
+  xml::Element lrm = append_node_state(state.replica, status.root(), state.self()).append("lrm");
+  lrm.set_attribute("id", node_id(state.self()));
+  const xml::Element doubts = lrm.append("lrm_resources");
+  for (const xml::Element record : records.children("lrm_resource")) {
+    if (record.attribute("class") == "stonith" || is_connection(record)) continue;
+    if (may_be_running(record) && !is_recorded_as_active(record)) append_doubt(doubts, record);
+  }
+  if (doubts.first_child()) request_status_change(state.operation_context(), status);
+}
+
+bool keeps_services(xml::Element cib, NodeNumber node) {
+  xml::Element found = cib.first_child("status");
+  if (found) found = found.first_child("node_state", node_id(node));
+  if (found) found = found.first_child("lrm");
+  if (found) found = found.first_child("lrm_resources");
+  if (!found) return false;
+  for (const xml::Element resource : found.children("lrm_resource")) {
+    if (resource.attribute("class") != "stonith" && may_be_running(resource)) return true;
+  }
+  return false;
 }
 
 }  // namespace systole::crmd

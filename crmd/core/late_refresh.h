@@ -13,4 +13,11 @@ void keep_own_records(ControllerState& state);
 /// Asks the group to store the kept records again, unless a result has replaced them.
 void restore_own_records(ControllerState& state);
 
+/// Call it when this node is told to leave. A failure may be all that says that a resource still
+/// runs here. Its record is marked as doubted, because the failure can expire.
+void doubt_own_failures(ControllerState& state);
+
+/// Whether the status in `cib` says that the node may run a service.
+bool keeps_services(xml::Element cib, NodeNumber node);
+
 }  // namespace systole::crmd

@@ -126,18 +126,14 @@ void handle_leave(ControllerState& state, NodeNumber sender, const message::Leav
   }
   if (is_valid && message.target == state.self()) {
     restore_own_records(state);
+    doubt_own_failures(state);
     doubt_own_arrivals(state.operation_context());
   }
   on_leave_order(state.membership_context(), sender, message);
 }
 
 bool may_run_services(const Replica& replica, NodeNumber node) {
-  const xml::Element resources = recorded_resources(replica, node_id(node));
-  if (!resources) return false;
-  for (const xml::Element resource : resources.children("lrm_resource")) {
-    if (resource.attribute("class") != "stonith" && may_be_running(resource)) return true;
-  }
-  return false;
+  return keeps_services(replica.document.root(), node);
 }
 
 void handle_quorum(ControllerState& state, NodeNumber sender, const message::Quorum& message) {

@@ -5,6 +5,7 @@
 #include <ctime>
 #include <utility>
 
+#include "crmd/core/late_refresh.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/shell/adapters/alert_calls.h"
@@ -406,6 +407,8 @@ void Shell::carry_out(const effect::Exit& effect) {
       has_leave_order(controller_.document().root(), context_.self)) {
     const auto cleared = daemon::clear_activity_marker(settings_.run);
     if (!cleared) log(LogLevel::kError, cleared.error().message);
+    // sbd stops watching after a clean shutdown, so it would not end what was kept in maintenance.
+    if (keeps_services(controller_.document().root(), context_.self)) fencer_.report_sbd(false);
   }
   if (effect.after == effect::After::kStayDown) {
     const auto left =

@@ -115,6 +115,8 @@ class Watchdog(ClusterTest):
         before = node.log().count("shutdown complete")
         node.run("pacemakerd", "--shutdown")
         labs.wait_until(lambda: not node.pids("pacemakerd"), 60, "the supervisor of node2 has exited")
+        # sbd no longer watches the node, although its service runs.
+        self.wait_until_watchdog_counts(False)
         # A controller that cannot join, like one with an incompatible protocol.
         node.install("pacemaker-controld", "#!/bin/sh\nexit 100\n")
         node.run("ln -sf /usr/lib/pacemaker/pacemaker-execd /usr/lib/pacemaker/pacemaker-fenced /srv")

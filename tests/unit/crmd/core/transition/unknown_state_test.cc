@@ -165,6 +165,21 @@ TEST_F(UnknownState, OfAnInstanceThatIsBeingReloaded_IsNotMistakenForUnpromoted)
   EXPECT_EQ(finished("mote"), (Names{"demote db node2", "promote db node1"}));
 }
 
+TEST_F(UnknownState, AfterAFailureInMaintenance_IsMarkedWhenItsNodeLeaves) {
+  configure(primitive("web"), prefer("web", 2));
+  fail_once("stop web node2");
+  hold("stop web node2");
+  configure(primitive("web", meta("target-role", "Stopped")), prefer("web", 2));
+  group_.ask(1, Group::option("maintenance-mode", "true"));
+  release("stop web node2");
+  group_.handle(2, event::ShutdownRequested{});
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kCollected, 0}});
+  run();
+  const xml::Element record = xml::find(group_.node_state(1, 2), "lrm_resource", "web");
+  ASSERT_EQ(group_.node_state(1, 2).attribute("expected"), "down");
+  EXPECT_EQ(record.attribute("was-active"), "true") << "the failure may expire";
+}
+
 TEST_F(UnknownState, DependentOfAPromotion_WaitsForTheOneThatFollowsARestart) {
   const std::string clone =
       base::cat("<clone id='all'>", meta("promotable"), primitive("db"), "</clone>");
