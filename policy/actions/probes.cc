@@ -39,6 +39,23 @@ bool may_be_renamed_on(const Status& status, RscId id, NodeId node) {
   return found;
 }
 
+/// Whether every attempt to connect a remote node has failed since the status began, and it was not
+/// fenced. The stop after the last attempt hides that failure from the rest of the plan.
+bool was_never_reached(const Status& status, const ActionPlan& plan, NodeId node) {
+  const Node& at = status.node(node);
+  if (at.kind != NodeKind::kRemote || !at.connection || at.fenced_since_start) return false;
+  if (!status.options.fencing_enabled || !status.options.startup_fencing) return false;
+  // The controller writes this entry when the connection stops.
+  if (at.state == nullptr || at.state->in_ccm != "false" || !at.state->history.empty())
+    return false;
+  const PlacedResource& connection = plan.resource(*at.connection);
+  const bool is_disabled = status.resource(*at.connection).next_role == Role::kStopped;
+  if (!connection.managed || connection.node || is_disabled) return false;
+  return at.discovery && std::ranges::any_of(status.failures, [&](const FailedOperation& failure) {
+           return failure.resource == *at.connection && failure.operation->operation == "start";
+         });
+}
+
 /// Whether the promoted instance of the clone of `id` may be on `node`, where nobody can look.
 bool may_hide_promoted(const Status& status, RscId id, NodeId node) {
   if (!status.node(node).pending && !is_guest_in_kept_machine(status, node)) return false;
@@ -78,7 +95,9 @@ void Planner::create_probes() {
     const Node& at = status_.node(node);
     if (!status_.options.enable_startup_probes && !at.pending && at.doubted.empty()) continue;
     if (!is_online(node) && !may_hide_resources(status_, node)) {
-      if (is_connection_lost(node)) demand_fence(node, "the connection is unrecoverable");
+      if (is_connection_lost(node) || was_never_reached(status_, plan_, node)) {
+        demand_fence(node, "the connection is unrecoverable");
+      }
       for (const RscId id : placement_.order) {
         if (may_be_renamed_on(status_, id, node)) probe_tree(id, node);
       }
@@ -244,7 +263,8 @@ void Planner::probe(RscId id, NodeId node) {
   effect::Bits effects = effect::kOrder;
   const bool doubted = is_doubted_on(status_, id, node);
   const bool unlocated = rsc(followed).active_on.empty() ||
-                         (status_.node(node).pending && has_failed_probe(status_, followed));
+                         ((status_.node(node).pending || may_be_renamed_on(status_, id, node)) &&
+                          has_failed_probe(status_, followed));
   const bool hidden = !plan_.action(action).runnable || is_guest_in_kept_machine(status_, node);
   if (doubted || (hidden && unlocated)) {
     effects |= effect::kUnrunnableBlocks;
