@@ -5,7 +5,7 @@
 
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
-#include "crmd/core/operations/remote_nodes.h"
+#include "crmd/core/operations/offline_records.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -60,8 +60,7 @@ void doubt_own_failures(ControllerState& state) {
   lrm.set_attribute("id", node_id(state.self()));
   const xml::Element doubts = lrm.append("lrm_resources");
   for (const xml::Element record : records.children("lrm_resource")) {
-    if (record.attribute("class") == "stonith" || is_connection(record)) continue;
-    if (may_be_running(record) && !is_recorded_as_active(record)) append_doubt(doubts, record);
+    if (may_outlast_manager(record) && !is_recorded_as_active(record)) append_doubt(doubts, record);
   }
   if (doubts.first_child()) request_status_change(state.operation_context(), status);
 }
@@ -73,7 +72,7 @@ bool keeps_services(xml::Element cib, NodeNumber node) {
   if (found) found = found.first_child("lrm_resources");
   if (!found) return false;
   for (const xml::Element resource : found.children("lrm_resource")) {
-    if (resource.attribute("class") != "stonith" && may_be_running(resource)) return true;
+    if (may_outlast_manager(resource)) return true;
   }
   return false;
 }

@@ -133,7 +133,12 @@ void handle_leave(ControllerState& state, NodeNumber sender, const message::Leav
 }
 
 bool may_run_services(const Replica& replica, NodeNumber node) {
-  return keeps_services(replica.document.root(), node);
+  const xml::Element resources = recorded_resources(replica, node_id(node));
+  if (!resources) return false;
+  for (const xml::Element resource : resources.children("lrm_resource")) {
+    if (resource.attribute("class") != "stonith" && may_be_running(resource)) return true;
+  }
+  return false;
 }
 
 void handle_quorum(ControllerState& state, NodeNumber sender, const message::Quorum& message) {

@@ -65,9 +65,13 @@ void read_doubt(HistoryEntry& entry) {
 
 /// For a record that tells no role, as after a failure that has expired or a stop without a result.
 bool is_in_doubt(const HistoryEntry& entry) {
-  return entry.record.was_active ||
-         (may_still_run(entry.status, entry.id, {entry.node, &entry.record}) &&
-          !has_left_without(entry.status, entry.id, entry.node));
+  const auto is_pending = [](const model::HistoryOperation& op) {
+    return op.status == op_status::kPending;
+  };
+  if (entry.record.was_active && std::ranges::all_of(entry.record.operations, is_pending))
+    return true;
+  return may_still_run(entry.status, entry.id, {entry.node, &entry.record}) &&
+         (entry.record.was_active || !has_left_without(entry.status, entry.id, entry.node));
 }
 
 void read_entry(Status& status, NodeId node, const model::HistoryResource& record) {

@@ -207,6 +207,8 @@ void on_given_up(const MembershipContext& state, NodeNumber sender,
   if (found == state.members.peers.end() || is_in_group(found->second)) return;
   Peer& peer = found->second;
   peer.in_cluster = message.in_cluster;
+  // The entry of this node may need a correction too, and level 1 confirms none.
+  state.members.pending_told = false;
   if (peer.state == State::kGrace || peer.state == State::kOverdue ||
       (peer.state == State::kIncompatible && !message.in_cluster)) {
     peer.state = message.in_cluster ? State::kOverdue : State::kLost;

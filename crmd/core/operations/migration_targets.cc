@@ -1,5 +1,6 @@
 #include "crmd/core/operations/migration_targets.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <set>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
+#include "lib/base/strings.h"
 
 namespace systole::crmd {
 namespace {
@@ -50,6 +52,22 @@ std::set<Arrival> arrivals_from(const OperationContext& state, const std::string
     add_arrivals(state, record, arrivals);
   }
   return arrivals;
+}
+
+/// Whether the resource has started on the source since its last migrate_to. Entries from below
+/// level 4 have no positions, so only this shows that their migration is over.
+bool has_returned(xml::Element origin) {
+  const auto call_of = [](xml::Element entry) {
+    return base::parse_integer<std::int64_t>(entry.attribute_or("call-id", "")).value_or(0);
+  };
+  std::int64_t left = 0;
+  std::int64_t arrived = 0;
+  for (const xml::Element entry : origin.children("lrm_rsc_op")) {
+    const std::string_view task = entry.attribute_or("operation", "");
+    if (task == "migrate_to") left = call_of(entry);
+    if (task == "start" || task == "migrate_from") arrived = std::max(arrived, call_of(entry));
+  }
+  return left > 0 && arrived > left;
 }
 
 /// The node's records of the resources that a migration may have left there.
@@ -160,7 +178,10 @@ void doubt_own_arrivals(const OperationContext& state) {
   lrm.set_attribute("id", node_id(state.self()));
   const xml::Element doubts = lrm.append("lrm_resources");
   for (const xml::Element record : unfinished_arrivals(state.replica, state.self())) {
-    if (may_be_running(record)) continue;
+    const std::string_view source = record.attribute_or(kMigrationSource, "");
+    if (may_be_running(record) || is_connection(record) ||
+        has_returned(recorded_resource(state.replica, source, record.id())))
+      continue;
     append_doubt(doubts, record);
     request_erasure(state, {node_name(state.replica, state.self()), std::string(record.id())});
   }

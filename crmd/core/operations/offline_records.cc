@@ -12,7 +12,9 @@
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/replication/permission.h"
+#include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
+#include "lib/model/execution.h"
 
 namespace systole::crmd {
 namespace {
@@ -35,9 +37,7 @@ std::string notice_for(const OperationContext& state, const std::string& node,
   if (!records || can_be_probed(state, node, seems_offline)) return {};
   for (const xml::Element record : records.children("lrm_resource")) {
     if (!resource.empty() && record.id() != resource) continue;
-    // Fence devices and connections end with the cluster manager of their node.
-    if (record.attribute("class") == "stonith" || is_connection(record)) continue;
-    if (!may_be_running(record)) continue;
+    if (!may_outlast_manager(record)) continue;
     return base::cat("The history of ", resource.empty() ? "all resources" : resource, " on ", node,
                      " was kept, because that node is offline and ", record.id(),
                      " may still run there. If the node is off, run: stonith_admin --confirm ",
@@ -65,7 +65,27 @@ NarrowedRequest narrow_reprobe_of_all(const OperationContext& state,
   return out;
 }
 
+/// A monitor of the role Stopped has found what it expected.
+bool confirms_stop(xml::Element entry) {
+  constexpr int kNotRunning = static_cast<int>(model::ExitCode::kNotRunning);
+  const auto key = parse_transition_key(entry.attribute_or("transition-key", ""));
+  return entry.attribute("operation") == "monitor" && entry.attribute("interval") != "0" && key &&
+         key->target_rc == kNotRunning &&
+         base::parse_integer<int>(entry.attribute_or("rc-code", "")) == kNotRunning;
+}
+
 }  // namespace
+
+bool may_outlast_manager(xml::Element lrm_resource) {
+  if (lrm_resource.attribute("class") == "stonith" || is_connection(lrm_resource)) return false;
+  const xml::Document copy = xml::Document::copy_of(lrm_resource);
+  std::vector<xml::Element> confirmations;
+  for (const xml::Element entry : copy.root().children("lrm_rsc_op")) {
+    if (confirms_stop(entry)) confirmations.push_back(entry);
+  }
+  for (xml::Element entry : confirmations) entry.remove();
+  return may_be_running(copy.root());
+}
 
 NarrowedRequest spare_offline_records(const OperationContext& state,
                                       const ResourceRequest& request) {

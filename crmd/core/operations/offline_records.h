@@ -11,6 +11,10 @@
 /// records out, so the rule holds at every protocol level.
 namespace systole::crmd {
 
+/// Whether the record is that of a service that may run on when its node's cluster manager ends.
+/// Fence devices and connections do not.
+bool may_outlast_manager(xml::Element lrm_resource);
+
 struct NarrowedRequest {
   std::vector<ResourceRequest> parts;  ///< what remains to be sent to the group
   std::string notice;                  ///< says what was left out; empty if nothing was

@@ -8,6 +8,7 @@
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/replication/node_state.h"
+#include "lib/base/strings.h"
 
 namespace systole::crmd {
 namespace {
@@ -18,7 +19,9 @@ bool may_allow_migration(xml::Element owner) {
   for (const xml::Element set : owner.children("meta_attributes")) {
     if (set.attribute("id-ref")) return true;
     for (const xml::Element pair : set.children("nvpair")) {
-      if (pair.attribute("id-ref") || pair.attribute("name") == "allow-migrate") return true;
+      if (pair.attribute("id-ref")) return true;
+      if (pair.attribute("name") != "allow-migrate") continue;
+      if (base::parse_bool(pair.attribute_or("value", "")).value_or(true)) return true;
     }
   }
   return false;

@@ -228,6 +228,24 @@ TEST_F(InterruptedMigration, IsFoundOnItsTarget_WhenAClientHasWrittenAHighPositi
   call_off_migration();
 }
 
+class MigrationAtLevelThree : public InterruptedMigration {
+ protected:
+  MigrationAtLevelThree() : InterruptedMigration({1, 3}) {}
+};
+
+TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItsTargetShutsDownAfterTheReturn) {
+  clocks_ = {{1, 1000}, {2, 1000}};
+  place_on(1);
+  place_on(2);
+  clocks_ = {{1, 2000}, {2, 2000}};
+  place_on(1);
+  group_.handle(2, event::ShutdownRequested{});
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kCollected, 0}});
+  run();
+  ASSERT_EQ(group_.node_state(1, 2).attribute("expected"), "down");
+  EXPECT_FALSE(xml::find(group_.node_state(1, 2), "lrm_resource", "guest").attribute("was-active"));
+}
+
 class MigrationWithChangedParameter : public RunningCluster {
  protected:
   void place(int node, const std::string& disk) {

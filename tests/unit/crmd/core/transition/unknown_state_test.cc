@@ -1,4 +1,5 @@
 // A plan does not act on what it only assumes about a resource.
+#include "crmd/core/late_refresh.h"
 #include "tests/unit/crmd/core/running_cluster.h"
 
 namespace systole::crmd {
@@ -178,6 +179,17 @@ TEST_F(UnknownState, AfterAFailureInMaintenance_IsMarkedWhenItsNodeLeaves) {
   const xml::Element record = xml::find(group_.node_state(1, 2), "lrm_resource", "web");
   ASSERT_EQ(group_.node_state(1, 2).attribute("expected"), "down");
   EXPECT_EQ(record.attribute("was-active"), "true") << "the failure may expire";
+}
+
+TEST_F(UnknownState, IsNotAssumed_WhereAMonitorHasConfirmedTheStop) {
+  configure(
+      primitive(
+          "web",
+          "<operations><op id='o' name='monitor' interval='9s' role='Stopped'/></operations>"),
+      prefer("web", 1));
+  ASSERT_TRUE(xml::find(group_.node_state(1, 2), "lrm_rsc_op", "web_monitor_9000"));
+  EXPECT_TRUE(keeps_services(group_[1].document().root(), NodeNumber(1)));
+  EXPECT_FALSE(keeps_services(group_[1].document().root(), NodeNumber(2)));
 }
 
 TEST_F(UnknownState, DependentOfAPromotion_WaitsForTheOneThatFollowsARestart) {
