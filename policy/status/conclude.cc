@@ -62,15 +62,15 @@ void fence_for_active(HistoryEntry& entry) {
                 keep(status, base::cat(rsc.id, " is thought to be active there")));
 }
 
-/// A connection or a fence device ends with the cluster manager, even if maintenance has kept it on
-/// record. A failure stays on record too, and only a fencing of the holder erases it. Without that,
-/// the remote node would be fenced again and again.
-bool has_ended_with_manager(HistoryEntry& entry) {
+/// A connection ends with the controller that holds it, even if maintenance has kept it on record.
+/// A failure stays on record too, and only a fencing of the holder erases it. Without that, the
+/// remote node would be fenced again and again.
+bool is_connection_of_stopped_node(HistoryEntry& entry) {
   const Resource& rsc = entry.resource();
   const Node& node = entry.at();
-  const bool is_internal = rsc.is_fence_device() || (rsc.is_remote_connection && !rsc.launcher);
-  return entry.on_fail == OnFail::kIgnore && is_internal && rsc.managed &&
-         rsc.role > Role::kStopped && !node.online && !node.unclean && !node.maintenance;
+  return entry.on_fail == OnFail::kIgnore && rsc.is_remote_connection && !rsc.launcher &&
+         rsc.managed && rsc.role > Role::kStopped && !node.online && !node.unclean &&
+         !node.maintenance;
 }
 
 void restart_container(HistoryEntry& entry, bool active) {
@@ -214,7 +214,7 @@ void add_active_node(Status& status, RscId id, NodeId node) {
 void conclude(HistoryEntry& entry, Role role_before) {
   Status& status = entry.status;
   Resource& rsc = entry.resource();
-  if (has_ended_with_manager(entry)) rsc.role = Role::kStopped;
+  if (is_connection_of_stopped_node(entry)) rsc.role = Role::kStopped;
   if (rsc.role != Role::kUnknown && !is_only_monitored(entry.record))
     mark_known(status, entry.id, entry.node);
   const bool active = rsc.role > Role::kStopped;
