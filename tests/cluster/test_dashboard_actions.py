@@ -76,8 +76,11 @@ class Api(ActionsTest):
         return response.status, [json.loads(part) for part in (text.splitlines() if is_stream else [text])]
 
     def log_in(self, user):
-        """Returns the key of the login."""
-        status, (answer,) = self.post("login", {"user": user, "password": "secret"})
+        """Waits for the end of the pause after a wrong password, and returns the key of the login."""
+        def attempt():
+            reply = self.post("login", {"user": user, "password": "secret"})
+            return reply if reply[0] != 429 else None
+        status, (answer,) = labs.wait_until(attempt, SETTLE_SECONDS, f"{user} may try again")
         self.assertEqual(status, 200, answer)
         self.validate(answer, "#/components/schemas/Login")
         return answer["key"]
@@ -140,9 +143,12 @@ class Api(ActionsTest):
 
     def check_passwords(self):
         """A failure delays the next attempt, also one with the right password."""
-        for user, password in (("eve", "secret"), ("blank", "any"), ("bob", "wrong")):
+        for user, password in (("eve", "secret"), ("blank", "any")):
             self.assert_refused(403, "password is wrong", "login", {"user": user, "password": password})
-        self.assertEqual(self.post("login", {"user": "bob", "password": "secret"})[0], 429)
+        # The pause is short, so nothing else runs between these two attempts.
+        (wrong, (answer,)), (right, _) = (self.post("login", {"user": "bob", "password": word}) for word in ("wrong", "secret"))
+        self.assertEqual((wrong, right), (403, 429))
+        self.assertIn("password is wrong", answer["error"])
 
     def check_stale_plan(self, key):
         """The service has moved since the plan was shown."""
