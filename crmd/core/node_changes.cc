@@ -1,5 +1,7 @@
 #include "crmd/core/node_changes.h"
 
+#include <algorithm>
+
 #include "crmd/core/membership/node_entries.h"
 #include "crmd/core/membership/roster.h"
 #include "crmd/core/transition/description.h"
@@ -25,6 +27,11 @@ void NodeChanges::finish(ControllerState& state, const cib::Outcome& outcome) co
   if (!outcome.changed || !outcome.configuration_changed) return;
   correct_node_entries(state.membership_context(), request_.origin.node, message_.now);
   note_deleted_entries(state.membership_context(), with_entry_);
+  // A node that stays on the roster gets its entry back, so that it is fenced.
+  if (!state.replica.quorate &&
+      !std::ranges::includes(nodes_with_entry(state.replica), with_entry_)) {
+    state.coordination.described = false;
+  }
   update_roster(state.membership_context());
 }
 

@@ -113,6 +113,10 @@ void note_deleted_entries(const MembershipContext& state, const std::set<NodeNum
   const std::set<NodeNumber> after = nodes_with_entry(state.replica);
   for (const NodeNumber node : before) {
     if (after.contains(node)) continue;
+    // Without quorum, the group cannot know that a node which it has not seen stop runs nothing.
+    const auto peer = state.members.peers.find(node);
+    const bool stopped = peer != state.members.peers.end() && is_down(peer->second);
+    if (!state.replica.quorate && !stopped) continue;
     state.members.roster.erase(node);
     state.members.added.insert(node);
   }

@@ -151,5 +151,15 @@ TEST_F(Roster, RemovedNodeStaysRemoved_ItIsStillInTheNodelistAndTheDcChanges) {
   EXPECT_EQ(fenced_, Names{});
 }
 
+TEST_F(Roster, ListedNodeKeepsAnEntry_ItIsDeletedWithoutQuorum) {
+  create(2);
+  power_off({1, 2});
+  boot({1});
+  group_.handle(1, event::QuorumChanged{.quorate = false, .members = {NodeNumber(1)}, .ring = 99});
+  change("cib_delete", "nodes", "<node id='2'/>");
+  start_corosync({});
+  EXPECT_TRUE(entry("2")) << "it may run services in another partition";
+}
+
 }  // namespace
 }  // namespace systole::crmd
