@@ -87,11 +87,11 @@ class ClusterTest(unittest.TestCase):
 
     def show_logs(self):
         for node in self.lab.nodes:
-            print(f"--- {node.name}, last lines of its log and console")
+            print(f"--- {node.name} ({'on' if node.init_pid else 'off'}), last lines of its log, Corosync's log and its console")
             print("\n".join(node.log().splitlines()[-40:]))
-            console = node.directory / "console.log"
-            if console.exists():
-                print("\n".join(console.read_text(errors="replace").splitlines()[-10:]))
+            for path in (node.directory / "var-log/corosync.log", node.directory / "console.log"):
+                if path.exists():
+                    print("\n".join(path.read_text(errors="replace").splitlines()[-10:]))
 
     @classmethod
     def running(cls):

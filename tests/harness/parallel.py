@@ -15,7 +15,7 @@ class Outcome:
     """The counts of a group of tests, and what it printed unless that went to the terminal."""
 
     passed: int
-    failed: int
+    failures: list[str]  # one short description for each test that failed
     skipped: int
     output: str = ""
 

@@ -34,9 +34,18 @@ def flatten(suite):
             yield item
 
 
+def describe_failure(test, traceback):
+    """The name of a failed test, its last line in a test file, and the first line of the error."""
+    lines = traceback.splitlines()
+    places = [line.strip() for line in lines if line.startswith("  File ") and "/test_" in line]
+    error = next((line for line in lines[1:] if line and not line.startswith(" ")), "")
+    return "\n    ".join([f"FAILED {test.id()}", *places[-1:], error[:300]])
+
+
 def run_here(tests):
     result = unittest.TextTestRunner(sys.stdout, verbosity=2, resultclass=Result).run(unittest.TestSuite(tests))
-    return parallel.Outcome(result.passed, len(result.failures) + len(result.errors), len(result.skipped))
+    failures = [describe_failure(*failure) for failure in result.failures + result.errors]
+    return parallel.Outcome(result.passed, failures, len(result.skipped))
 
 
 def run(folder, names, jobs=1):
@@ -44,9 +53,10 @@ def run(folder, names, jobs=1):
     package = f"tests.{folder.name}."
     found = flatten(unittest.defaultTestLoader.discover(str(folder), "test_*.py", str(labs.SOURCE)))
     chosen = [t for t in found if not names or any(name in t.id().removeprefix(package) for name in names)]
-    passed = failed = skipped = 0
+    passed, failures, skipped = 0, [], 0
     for outcome in parallel.run_classes(chosen, run_here, jobs) if jobs > 1 else [run_here(chosen)]:
         print(outcome.output, end="", flush=True)
-        passed, failed, skipped = passed + outcome.passed, failed + outcome.failed, skipped + outcome.skipped
-    print(f"{passed} passed, {failed} failed, {skipped} skipped")
-    return 1 if failed or not passed else 0
+        passed, failures, skipped = passed + outcome.passed, failures + outcome.failures, skipped + outcome.skipped
+    # A CI system may show only the end of the output.
+    print(*failures, f"{passed} passed, {len(failures)} failed, {skipped} skipped", sep="\n")
+    return 1 if failures or not passed else 0
