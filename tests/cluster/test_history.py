@@ -3,6 +3,7 @@
 import json
 import re
 import subprocess
+from time import sleep
 
 from tests.harness import flaky, history
 from tests.harness import lab as labs
@@ -202,7 +203,8 @@ class Timeline(HistoryTest):
 class Unobserved(HistoryTest):
     """Times of which the cluster knows nothing. The token timeout is longer than a reboot."""
 
-    lab_options = {"token": 8000}
+    # Over knet, the peers do not always hear a node that reboots within the token timeout. They then fence it.
+    lab_options = {"token": 30000, "transport": "udpu"}
 
     def test_a_quick_reboot_and_maintenance(self):
         """Neither time counts as available."""
@@ -213,6 +215,7 @@ class Unobserved(HistoryTest):
         self.settle()
         before = history.now(leader)
         victim.kill()
+        sleep(2)  # The summary says "at least" only after more than a second of unknown time.
         victim.boot()
         incident = self.only(self.until(lambda: history.recovered(leader, "--since", before), "the restart is shown"))
         self.assertRegex(incident["summary"], rf"^{victim.name} rebooted without a shutdown -> .*service .* down at least")

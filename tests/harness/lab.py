@@ -32,7 +32,7 @@ COROSYNC_CONF = """\
 totem {{
     version: 2
     cluster_name: {cluster}
-    transport: knet
+    transport: {transport}
     crypto_cipher: none
     crypto_hash: none
     token: {token}
@@ -263,12 +263,13 @@ class Lab:
     remote_numbers = REMOTE_NUMBERS
 
     def __init__(self, name, stage=None, root=(), count=3, token=1000, coefficient=0, manager="pacemakerd", cluster_name=None,
-                 remotes=0, quorum=None, named=True, debian_remotes=(), remote_manager="pacemaker-remoted"):
+                 remotes=0, quorum=None, named=True, debian_remotes=(), remote_manager="pacemaker-remoted", transport="knet"):
         self.name = name
         self.stage = stage and pathlib.Path(stage)
         self.root = [str(layer) for layer in root]
         self.token = token
         self.coefficient = coefficient
+        self.transport = transport
         self.manager = manager
         self.quorum = quorum
         self.named = named
@@ -298,7 +299,8 @@ class Lab:
         # The default is half of the token timeout, and Debian 13's knet refuses less than this.
         link = "    interface {\n        linknumber: 0\n        knet_ping_timeout: 200\n    }\n" if self.token < 400 else ""
         return COROSYNC_CONF.format(cluster=self.cluster_name, token=self.token, coefficient=self.coefficient, nodes=nodes,
-                                    link=link, quorum=quorum, realtime="yes" if realtime_permitted() else "no")
+                                    link=link, quorum=quorum, realtime="yes" if realtime_permitted() else "no",
+                                    transport=self.transport)
 
     def create(self):
         """Makes the switch and the power switch; a lab of the same name that was left over is removed."""
@@ -328,7 +330,8 @@ class Lab:
             {"name": self.name, "stage": self.stage and str(self.stage), "root": self.root, "count": len(self.nodes),
              "token": self.token, "coefficient": self.coefficient, "manager": self.manager,
              "cluster_name": self.cluster_name, "remotes": len(self.remotes), "quorum": self.quorum, "named": self.named,
-             "debian_remotes": self.debian_remotes, "remote_manager": self.remote_manager, **self.more_options()}))
+             "debian_remotes": self.debian_remotes, "remote_manager": self.remote_manager, "transport": self.transport,
+             **self.more_options()}))
 
     def more_options(self):
         """What a derived class wants to be made with, besides."""
