@@ -20,6 +20,9 @@ constexpr int kAnswerShare = 10;
 constexpr milliseconds kLeastAnswerWait{2000};
 /// What the clocks of nodes that are kept in step may differ by.
 constexpr std::chrono::seconds kClockSkewMax{5};
+/// A controller ignores the notice of a fencing for a minute after its target has booted. A result
+/// that is older than this can be from before a boot that the controller no longer regards as new.
+constexpr std::chrono::seconds kLateResult = std::chrono::seconds(60) - kClockSkewMax;
 /// Clients are called "name.pid"; who asks for the cluster is called so.
 constexpr std::string_view kController = "pacemaker-controld.";
 
@@ -166,6 +169,14 @@ void end_unfencings(Context& context, const HistoryEntry& wanted) {
   }
 }
 
+/// A fencer that has hung reads a result before it learns that the target has returned since. Only
+/// the notice is marked, because the replicated state must not depend on the local clock.
+FenceNotice notice_of(const Context& context, HistoryEntry entry) {
+  const std::chrono::seconds age(context.input.wall.seconds - entry.date.seconds);
+  if (age >= kLateResult) entry.target_returned = true;
+  return {.entry = std::move(entry)};
+}
+
 }  // namespace
 
 bool is_active(const State& state, const std::string& operation) {
@@ -217,7 +228,7 @@ void finish(Context& context, std::string id, FinishedAs how) {
                   entry.delegate.empty() ? "nobody" : entry.delegate, " for ", entry.client, "@",
                   entry.origin, entry.result.ok() ? ": done" : ": failed: ", entry.result.reason));
   for (const Requester& requester : operation.requesters) reply(context, requester, entry);
-  context.emit(FenceNotice{.entry = entry});
+  context.emit(notice_of(context, entry));
   context.emit(HistoryNotice{});
   if (was_at_work) activate_next(context, entry.target);
 }

@@ -107,6 +107,16 @@ std::set<NodeNumber> incompatible_senders(const State& state) {
   return nodes;
 }
 
+/// No member can rule out that a target has been back: it may have joined another partition, or
+/// have left again during this exchange. The sender sets the mark, so that fencers of every release
+/// build the same state. An operation without an attempt may have had one in another partition.
+std::vector<Operation> with_targets_in_doubt(std::vector<Operation> operations) {
+  for (Operation& operation : operations) {
+    if (operation.entry.action != Action::kOn) operation.target_returned = true;
+  }
+  return operations;
+}
+
 void send_state(Context& context, std::uint64_t exchange) {
   State& state = context.state;
   SyncMessage message{.exchange = exchange,
@@ -121,7 +131,7 @@ void send_state(Context& context, std::uint64_t exchange) {
   for (const NodeNumber member : state.sync.members) message.absent.erase(member);
   if (speaks_for_component(state)) {
     message.state = {.history = state.history.entries(),
-                     .operations = state.operations,
+                     .operations = with_targets_in_doubt(state.operations),
                      .backlog = state.sync.carried};
   }
   context.emit(Multicast{std::move(message)});
@@ -198,7 +208,7 @@ void settle_ended(Context& context) {
   }
 }
 
-/// Nobody becomes a member without an exchange, so that no return of a target is missed. One that
+/// Covers unfencings, and operations that an older fencer has sent without the mark. A target that
 /// was never away is marked too, which at worst fences it once more.
 void mark_returned_targets(State& state) {
   for (Operation& operation : state.operations) {
