@@ -66,6 +66,41 @@ bool may_hide_promoted(const Status& status, RscId id, NodeId node) {
   return !known;
 }
 
+/// Whether `id` is part of a promotable clone of which fewer instances are known to be promoted
+/// than it allows. A probe may then find another one.
+bool may_find_promoted(const Status& status, RscId id) {
+  if (!in_promotable(status, id)) return false;
+  const Resource& clone = status.resource(*clone_of(status, id));
+  const auto known = std::ranges::count_if(clone.children, [&](RscId instance) {
+    bool promoted = false;
+    for_each_primitive(status, instance, [&](RscId part) {
+      promoted = promoted || status.resource(part).role == Role::kPromoted;
+    });
+    return promoted;
+  });
+  return known < clone.clone.promoted_max;
+}
+
+/// A guest or bundle node may go away before `id` is probed there. A promotion then waits for the
+/// stop of the machine. The orderer adds the probes of the machine, as it does for every stop.
+void order_promotion_after_machine(ActionPlan& plan, RscId id, RscId machine) {
+  if (!may_find_promoted(plan.status(), id)) return;
+  plan.store({ResourceTask{machine, Task::kStop},
+              ResourceTask{*clone_of(plan.status(), id), Task::kPromote}, effect::kOrder});
+}
+
+/// The resource inside the bundle of this node, if it has not been probed there.
+std::optional<RscId> unprobed_in_bundle(const Status& status, NodeId node) {
+  const std::optional<RscId> container = container_of_node(status, node);
+  const std::optional<RscId> bundle = container ? bundle_of(status, *container) : std::nullopt;
+  if (!bundle) return std::nullopt;
+  for (const Replica& replica : status.resource(*bundle).bundle.replicas) {
+    if (replica.node != node || !replica.instance) continue;
+    if (!is_known_on(status.resource(*replica.instance), node)) return replica.instance;
+  }
+  return std::nullopt;
+}
+
 /// A resource whose probe failed counts as active on that node, but may really run anywhere.
 bool has_failed_probe(const Status& status, RscId id) {
   return std::ranges::any_of(status.failures, [&](const FailedOperation& failure) {
@@ -97,6 +132,9 @@ void Planner::create_probes() {
     if (!is_online(node) && !may_hide_resources(status_, node)) {
       if (is_connection_lost(node) || was_never_reached(status_, plan_, node)) {
         demand_fence(node, "the connection is unrecoverable");
+      }
+      if (const std::optional<RscId> instance = unprobed_in_bundle(status_, node)) {
+        order_promotion_after_machine(plan_, *instance, *container_of_node(status_, node));
       }
       for (const RscId id : placement_.order) {
         if (may_be_renamed_on(status_, id, node)) probe_tree(id, node);
@@ -191,6 +229,7 @@ bool Planner::may_probe_guest(RscId id, NodeId node) {
   const Resource& launcher = rsc(*container);
   const PlacedResource& placed_launcher = plan_.resource(*container);
   const RscId top = top_of(status_, id);
+  order_promotion_after_machine(plan_, id, *container);
   if (launcher.role == Role::kStopped) {
     if (placed_launcher.node && !is_known_on(launcher, *placed_launcher.node)) {
       store(*container, Task::kMonitor, top, Task::kStart, effect::kOrder);
@@ -275,6 +314,9 @@ void Planner::probe(RscId id, NodeId node) {
   if (in_promotable(status_, id) && (doubted || may_hide_promoted(status_, id, node))) {
     plan_.store({action, ResourceTask{*clone_of(status_, id), Task::kPromote},
                  effects | effect::kUnrunnableBlocks});
+  } else if (status_.node(node).is_remote_kind() && may_find_promoted(status_, id)) {
+    // The order before the start reaches the promotion only if an instance starts.
+    plan_.store({action, ResourceTask{*clone_of(status_, id), Task::kPromote}, effect::kOrder});
   }
   if (probed_[id.value()]) return;
   probed_[id.value()] = true;

@@ -139,9 +139,10 @@ void Planner::order_on_remote(ActionId id) {
   }
   if (plan_.resource(connection).current && state == Connection::kStopped) {
     before_stop(kUnrunnableBlocks);
-  } else if (action.key.task == Task::kMonitor && !status_.quorate &&
-             stays_connected(plan_, connection)) {
-    // Without quorum, the connection may be stopped and cannot be started again.
+  } else if (action.key.task == Task::kMonitor && stays_connected(plan_, connection) &&
+             (!status_.quorate || in_promotable(status_, *action.resource))) {
+    // Without quorum, the connection may be stopped and cannot be started again. A promotion that
+    // waits for the probe may restart it.
     before_stop(kNone);
   } else {
     after_start(kUnrunnableBlocks);
