@@ -314,8 +314,10 @@ void Planner::probe(RscId id, NodeId node) {
   if (in_promotable(status_, id) && (doubted || may_hide_promoted(status_, id, node))) {
     plan_.store({action, ResourceTask{*clone_of(status_, id), Task::kPromote},
                  effects | effect::kUnrunnableBlocks});
-  } else if (status_.node(node).is_remote_kind() && may_find_promoted(status_, id)) {
-    // The order before the start reaches the promotion only if an instance starts.
+  } else if ((status_.node(node).is_remote_kind() || in_anonymous_clone(status_, id)) &&
+             may_find_promoted(status_, id)) {
+    // The order before the start reaches the promotion only if an instance starts. For a globally
+    // unique clone on a cluster node, Pacemaker's plan is kept, which has no such order.
     plan_.store({action, ResourceTask{*clone_of(status_, id), Task::kPromote}, effect::kOrder});
   }
   if (probed_[id.value()]) return;

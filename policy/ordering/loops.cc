@@ -219,9 +219,7 @@ class LoopResolver {
     if (leaves && may_be_probe && input.effects == kOrder) return 1;
     if (leaves && is_connection_start(first) && input.effects == kOrder) return 2;
     if (is_ended_anyway(first, then) || is_inside(then, first)) return 3;
-    const bool is_remote_probe =
-        is_probe(first) && first.node && status_.node(*first.node).is_remote_kind();
-    if (is_remote_probe && task == Task::kPromote && input.effects == kOrder) return 4;
+    if (is_probe(first) && task == Task::kPromote && input.effects == kOrder) return 4;
     return 0;
   }
 
