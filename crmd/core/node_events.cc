@@ -11,6 +11,7 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/node_entries.h"
 #include "crmd/core/membership/pending_nodes.h"
+#include "crmd/core/membership/watchdog.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
@@ -125,6 +126,16 @@ void handle_leave(ControllerState& state, NodeNumber sender, const message::Leav
     if (state.agreement.level >= 4) return;
   }
   if (is_valid && message.target == state.self()) {
+    // sbd stops watching after a clean shutdown, and a node that is cut off cannot tell the others.
+    if (may_be_counted_as_reset(state.membership_context()) &&
+        (keeps_services(state.replica.document.root(), state.self()) ||
+         !state.shutdown.kept_records.empty())) {
+      state.exiting = true;
+      state.out.push_back(effect::Exit{effect::After::kReset,
+                                       "this node has lost quorum and still runs resources that "
+                                       "are not managed; the other nodes count on its watchdog"});
+      return;
+    }
     restore_own_records(state);
     doubt_own_failures(state);
     doubt_own_arrivals(state.operation_context());

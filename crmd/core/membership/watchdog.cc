@@ -1,7 +1,10 @@
 #include "crmd/core/membership/watchdog.h"
 
 #include <algorithm>
+#include <optional>
+#include <string>
 
+#include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/replication/node_names.h"
 #include "lib/base/strings.h"
@@ -45,6 +48,20 @@ bool is_counted_on(const Replica& replica, NodeNumber self) {
   return for_all;
 }
 
+/// The setting by which the others count on this node's watchdog, as "NAME is VALUE", if any.
+std::optional<std::string> watchdog_fencing(const MembershipContext& state) {
+  // The fencers read every spelling at every protocol level.
+  const xml::Element root = state.replica.document.root();
+  const auto setting =
+      cib::property_setting(root, model::property_named("stonith-watchdog-timeout"));
+  if (!setting) return std::nullopt;
+  const Milliseconds time = base::parse_watchdog_timeout(setting->value).wait(state.boot.watchdog);
+  if (time == Milliseconds::zero() || !cib::property_is_true(root, "stonith-enabled") ||
+      !is_counted_on(state.replica, state.self()))
+    return std::nullopt;
+  return base::cat(setting->spelling, " is ", setting->value);
+}
+
 }  // namespace
 
 void check_own_watchdog(const MembershipContext& state) {
@@ -55,17 +72,9 @@ void check_own_watchdog(const MembershipContext& state) {
   version.num_updates = 0;
   if (state.shutdown.watchdog_checked == version) return;
   state.shutdown.watchdog_checked = version;
-  // The fencers read every spelling at every protocol level.
-  const xml::Element root = state.replica.document.root();
-  const auto setting =
-      cib::property_setting(root, model::property_named("stonith-watchdog-timeout"));
+  const auto setting = watchdog_fencing(state);
   if (!setting) return;
-  const Milliseconds time = base::parse_watchdog_timeout(setting->value).wait(Milliseconds::zero());
-  if (time == Milliseconds::zero() || !cib::property_is_true(root, "stonith-enabled") ||
-      !is_counted_on(state.replica, state.self()))
-    return;
-  const std::string reason =
-      base::cat(setting->spelling, " is ", setting->value, ", but sbd does not guard this node");
+  const std::string reason = base::cat(*setting, ", but sbd does not guard this node");
   state.shutdown.stays_down = true;
   if (others_have_one(state.agreement, state.self())) {
     // They could not fence this node, and would wait for that before they start anything.
@@ -76,6 +85,14 @@ void check_own_watchdog(const MembershipContext& state) {
   // All nodes are like this one, most probably: services that were stopped would run nowhere.
   state.exiting = true;
   state.out.push_back(effect::Exit{effect::After::kStayDown, reason});
+}
+
+bool may_be_counted_as_reset(const MembershipContext& state) {
+  if (state.boot.watchdog == Milliseconds::zero()) return false;
+  if (state.replica.quorate && state.quorum.quorate) return false;
+  // The last node of a cluster that is stopped node by node has no quorum either.
+  const auto is_lost = [](const auto& entry) { return is_gone_without_goodbye(entry.second); };
+  return std::ranges::any_of(state.members.peers, is_lost) && watchdog_fencing(state).has_value();
 }
 
 }  // namespace systole::crmd

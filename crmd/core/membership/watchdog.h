@@ -9,4 +9,8 @@ namespace systole::crmd {
 /// software then stays down.
 void check_own_watchdog(const MembershipContext& state);
 
+/// Whether other nodes may be waiting for this node's watchdog: it has lost them together with its
+/// quorum, and the cluster fences it by watchdog.
+bool may_be_counted_as_reset(const MembershipContext& state);
+
 }  // namespace systole::crmd

@@ -66,6 +66,7 @@ set_tests_properties(crmd_migration_sequences PROPERTIES LABELS "long" TIMEOUT 1
 systole_test(crmd_nodes_test
   SOURCES
     handover_test.cc
+    membership/kept_services_test.cc
     membership/lost_nodes_test.cc
     membership/node_entries_test.cc
     membership/roster_test.cc

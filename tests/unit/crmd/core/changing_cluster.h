@@ -155,12 +155,13 @@ class ChangingCluster : public testing::Test {
   Group group_{0};
   std::vector<std::pair<std::uint32_t, FenceToken>> fencings_;  ///< unanswered, with their DCs
   Ids web_;                                                     ///< where the service really runs
-  Names fenced_;  ///< the targets of all fencings so far
-  Ids reset_;     ///< the nodes that have asked for their own reset
+  Names fenced_;         ///< the targets of all fencings so far
+  Ids reset_;            ///< the nodes that have asked for their own reset
+  bool quorate_ = true;  ///< what Corosync reports at its next change
 
  private:
   void tell_quorum() {
-    event::QuorumChanged quorum{.quorate = true, .members = {}, .ring = ring_};
+    event::QuorumChanged quorum{.quorate = quorate_, .members = {}, .ring = ring_};
     for (const std::uint32_t node : corosync_) quorum.members.emplace_back(node);
     for (const std::uint32_t node : running_) group_.handle(node, quorum);
   }
