@@ -11,16 +11,6 @@
 #include "crmd/core/replication/node_state.h"
 
 namespace systole::crmd {
-namespace {
-
-bool has_any_result(xml::Element lrm_resource) {
-  for (const xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
-    if (!is_pending(entry)) return true;
-  }
-  return false;
-}
-
-}  // namespace
 
 void keep_own_records(ControllerState& state) {
   if (!state.shutdown.wished) return;
@@ -30,7 +20,7 @@ void keep_own_records(ControllerState& state) {
     const std::string id(record.id());
     if (is_recorded_as_active(record)) {
       state.shutdown.kept_records[id] = xml::Document::copy_of(record).compact();
-    } else if (has_any_result(record)) {
+    } else if (has_result(record)) {
       state.shutdown.kept_records.erase(id);
     }
   }
@@ -46,7 +36,7 @@ void restore_own_records(ControllerState& state) {
   xml::Element records = lrm.append("lrm_resources");
   for (const auto& [id, text] : std::exchange(state.shutdown.kept_records, {})) {
     const xml::Element current = recorded_resource(state.replica, self, id);
-    if (current && has_any_result(current)) continue;
+    if (current && has_result(current)) continue;
     if (const auto kept = xml::Document::parse(text)) records.append_copy(kept->root());
   }
   if (records.first_child()) request_status_change(state.operation_context(), status);
@@ -63,18 +53,6 @@ void doubt_own_failures(ControllerState& state) {
     if (may_outlast_manager(record) && !is_recorded_as_active(record)) append_doubt(doubts, record);
   }
   if (doubts.first_child()) request_status_change(state.operation_context(), status);
-}
-
-bool keeps_services(xml::Element cib, NodeNumber node) {
-  xml::Element found = cib.first_child("status");
-  if (found) found = found.first_child("node_state", node_id(node));
-  if (found) found = found.first_child("lrm");
-  if (found) found = found.first_child("lrm_resources");
-  if (!found) return false;
-  for (const xml::Element resource : found.children("lrm_resource")) {
-    if (may_outlast_manager(resource)) return true;
-  }
-  return false;
 }
 
 }  // namespace systole::crmd

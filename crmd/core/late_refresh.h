@@ -17,7 +17,4 @@ void restore_own_records(ControllerState& state);
 /// runs here. Its record is marked as doubted, because the failure can expire.
 void doubt_own_failures(ControllerState& state);
 
-/// Whether the status in `cib` says that the node may run a service.
-bool keeps_services(xml::Element cib, NodeNumber node);
-
 }  // namespace systole::crmd

@@ -16,6 +16,7 @@
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/node_reports.h"
+#include "crmd/core/operations/offline_records.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/unseen_migrations.h"
 #include "crmd/core/replication/ancestry.h"

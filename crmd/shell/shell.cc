@@ -5,8 +5,8 @@
 #include <ctime>
 #include <utility>
 
-#include "crmd/core/late_refresh.h"
 #include "crmd/core/membership/shutdown.h"
+#include "crmd/core/operations/offline_records.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/shell/adapters/alert_calls.h"
 #include "crmd/shell/adapters/plan_calculation.h"

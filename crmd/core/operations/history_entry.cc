@@ -171,13 +171,16 @@ bool is_pending(xml::Element entry) {
          std::to_string(static_cast<int>(OpStatus::kPending));
 }
 
-namespace {
+bool has_result(xml::Element lrm_resource) {
+  for (const xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
+    if (!is_pending(entry)) return true;
+  }
+  return false;
+}
 
 std::int64_t call_of(xml::Element entry) {
   return base::parse_integer<std::int64_t>(entry.attribute_or("call-id", "0")).value_or(0);
 }
-
-}  // namespace
 
 bool is_recorded_as_active(xml::Element lrm_resource) {
   xml::Element newest;

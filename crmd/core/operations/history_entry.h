@@ -22,6 +22,12 @@ void append_result(xml::Element lrm_resource, const OperationResult& result, boo
 /// Recorded as begun, with no word of its end.
 bool is_pending(xml::Element entry);
 
+/// Whether the record has an entry that is not pending.
+bool has_result(xml::Element lrm_resource);
+
+/// The executor's call id of an entry, or 0.
+std::int64_t call_of(xml::Element entry);
+
 /// Whether a demotion or a stop, which end monitoring, came after the recurring operation of this
 /// entry. What it found stays on record until the coordinator ends it or it runs again.
 bool was_overtaken(xml::Element lrm_resource, xml::Element entry);

@@ -57,9 +57,6 @@ std::set<Arrival> arrivals_from(const OperationContext& state, const std::string
 /// Whether the resource has started on the source since its last migrate_to. Entries from below
 /// level 4 have no positions, so only this shows that their migration is over.
 bool has_returned(xml::Element origin) {
-  const auto call_of = [](xml::Element entry) {
-    return base::parse_integer<std::int64_t>(entry.attribute_or("call-id", "")).value_or(0);
-  };
   std::int64_t left = 0;
   std::int64_t arrived = 0;
   for (const xml::Element entry : origin.children("lrm_rsc_op")) {

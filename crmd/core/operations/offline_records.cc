@@ -87,6 +87,18 @@ bool may_outlast_manager(xml::Element lrm_resource) {
   return may_be_running(copy.root());
 }
 
+bool keeps_services(xml::Element cib, NodeNumber node) {
+  xml::Element found = cib.first_child("status");
+  if (found) found = found.first_child("node_state", node_id(node));
+  if (found) found = found.first_child("lrm");
+  if (found) found = found.first_child("lrm_resources");
+  if (!found) return false;
+  for (const xml::Element resource : found.children("lrm_resource")) {
+    if (may_outlast_manager(resource)) return true;
+  }
+  return false;
+}
+
 NarrowedRequest spare_offline_records(const OperationContext& state,
                                       const ResourceRequest& request) {
   using Task = ResourceRequest::Task;

@@ -15,6 +15,9 @@ namespace systole::crmd {
 /// Fence devices and connections do not.
 bool may_outlast_manager(xml::Element lrm_resource);
 
+/// Whether the status in `cib` says that the node may run such a service.
+bool keeps_services(xml::Element cib, NodeNumber node);
+
 struct NarrowedRequest {
   std::vector<ResourceRequest> parts;  ///< what remains to be sent to the group
   std::string notice;                  ///< says what was left out; empty if nothing was

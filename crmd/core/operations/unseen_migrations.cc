@@ -51,13 +51,6 @@ std::set<std::string_view> migrating_primitives(xml::Element configuration) {
   return ids;
 }
 
-bool has_result(xml::Element record) {
-  for (const xml::Element entry : record.children("lrm_rsc_op")) {
-    if (!is_pending(entry)) return true;
-  }
-  return false;
-}
-
 bool has_only_a_probe(xml::Element record) {
   for (const xml::Element entry : record.children("lrm_rsc_op")) {
     if (entry.attribute("operation") != "monitor" || is_pending(entry)) return false;

@@ -1,5 +1,5 @@
 // A plan does not act on what it only assumes about a resource.
-#include "crmd/core/late_refresh.h"
+#include "crmd/core/operations/offline_records.h"
 #include "tests/unit/crmd/core/running_cluster.h"
 
 namespace systole::crmd {
