@@ -46,8 +46,12 @@ bool was_never_reached(const Status& status, const ActionPlan& plan, NodeId node
   if (at.kind != NodeKind::kRemote || !at.connection || at.fenced_since_start) return false;
   if (!status.options.fencing_enabled || !status.options.startup_fencing) return false;
   // The controller writes this entry when the connection stops.
-  if (at.state == nullptr || at.state->in_ccm != "false" || !at.state->history.empty())
-    return false;
+  if (at.state == nullptr || at.state->in_ccm != "false") return false;
+  // A probe that could not be sent leaves an empty record.
+  const auto says_something = [](const model::HistoryResource& record) {
+    return record.was_active || !record.operations.empty();
+  };
+  if (std::ranges::any_of(at.state->history, says_something)) return false;
   const PlacedResource& connection = plan.resource(*at.connection);
   const bool is_disabled = status.resource(*at.connection).next_role == Role::kStopped;
   if (!connection.managed || connection.node || is_disabled) return false;

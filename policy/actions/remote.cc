@@ -140,7 +140,8 @@ void Planner::order_on_remote(ActionId id) {
   if (plan_.resource(connection).current && state == Connection::kStopped) {
     before_stop(kUnrunnableBlocks);
   } else if (action.key.task == Task::kMonitor && stays_connected(plan_, connection) &&
-             (!status_.quorate || in_promotable(status_, *action.resource))) {
+             (!status_.quorate ||
+              (in_promotable(status_, *action.resource) && !rsc(connection).start_pending))) {
     // Without quorum, the connection may be stopped and cannot be started again. A promotion that
     // waits for the probe may restart it.
     before_stop(kNone);

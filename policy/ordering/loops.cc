@@ -219,12 +219,20 @@ class LoopResolver {
     if (leaves && may_be_probe && input.effects == kOrder) return 1;
     if (leaves && is_connection_start(first) && input.effects == kOrder) return 2;
     if (is_ended_anyway(first, then) || is_inside(then, first)) return 3;
-    if (is_probe(first) && task == Task::kPromote && input.effects == kOrder) return 4;
+    const bool may_reveal_promoted = is_probe(first) || is_machine_stop(first);
+    if (may_reveal_promoted && task == Task::kPromote && input.effects == kOrder) return 4;
     return 0;
   }
 
   static bool is_probe(const Action& action) {
     return action.resource && action.task == Task::kMonitor && action.key.interval_ms == 0;
+  }
+
+  bool is_machine_stop(const Action& action) const {
+    if (!action.resource || action.key.task != Task::kStop) return false;
+    return std::ranges::any_of(status_.node_order, [&](NodeId node) {
+      return container_of_node(status_, node) == action.resource;
+    });
   }
 
   bool is_connection_start(const Action& action) const {
