@@ -82,7 +82,7 @@ const HistoryEntry* recent_success(const State& state, const RequestMessage& mes
 bool suffices(const HistoryEntry& running, const HistoryEntry& wanted) {
   if (running.action == wanted.action) return true;
   return running.action == Action::kOff && wanted.action == Action::kReboot &&
-         wanted.client.starts_with(kController);
+         is_by_controller(wanted);
 }
 
 /// An unfencing stands for another only if both name the same configuration. Below level 4 the
@@ -178,6 +178,10 @@ FenceNotice notice_of(const Context& context, HistoryEntry entry) {
 }
 
 }  // namespace
+
+bool is_by_controller(const HistoryEntry& entry) {
+  return entry.client.starts_with(kController);
+}
 
 bool is_active(const State& state, const std::string& operation) {
   return std::any_of(state.operations.begin(), state.operations.end(),

@@ -28,6 +28,9 @@ void on_answers_due(Context& context, const std::string& operation);
 void on_total_due(Context& context, const std::string& operation);
 void on_attempt_due(Context& context, const std::string& operation, std::uint64_t attempt);
 
+/// Whether the cluster itself has asked for the fencing.
+bool is_by_controller(const HistoryEntry& entry);
+
 /// Whether the operation has not ended.
 bool is_active(const State& state, const std::string& operation);
 

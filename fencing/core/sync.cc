@@ -109,10 +109,14 @@ std::set<NodeNumber> incompatible_senders(const State& state) {
 
 /// No member can rule out that a target has been back: it may have joined another partition, or
 /// have left again during this exchange. The sender sets the mark, so that fencers of every release
-/// build the same state. An operation without an attempt may have had one in another partition.
+/// build the same state. An administrator's "off" is spared: another fencing would turn the node
+/// on.
 std::vector<Operation> with_targets_in_doubt(std::vector<Operation> operations) {
   for (Operation& operation : operations) {
-    if (operation.entry.action != Action::kOn) operation.target_returned = true;
+    const HistoryEntry& entry = operation.entry;
+    const bool may_be_repeated = entry.action == Action::kReboot ||
+                                 (entry.action == Action::kOff && is_by_controller(entry));
+    if (operation.attempt > 0 && may_be_repeated) operation.target_returned = true;
   }
   return operations;
 }
@@ -208,8 +212,8 @@ void settle_ended(Context& context) {
   }
 }
 
-/// Covers unfencings, and operations that an older fencer has sent without the mark. A target that
-/// was never away is marked too, which at worst fences it once more.
+/// Covers the operations that were sent without the mark. A target that was never away is marked
+/// too, which at worst fences it once more.
 void mark_returned_targets(State& state) {
   for (Operation& operation : state.operations) {
     const bool member = state.sync.members.count(target_number(state, operation)) > 0;

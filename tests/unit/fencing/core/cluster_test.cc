@@ -626,6 +626,19 @@ TEST_F(LateResult, DoesNotAnswerALaterRequest_WhenAHungFencerDelaysTheExchange) 
   expect_fencing_of_its_own(token);
 }
 
+TEST_F(LateResult, OfAnAdministratorsOff_StillCountsAfterAFencerHasJoined) {
+  cluster_.fence(2, "n3", Action::kOff);
+  pass(milliseconds(1000));
+  cluster_.crash(3);
+  cluster_.crash(1);
+  cluster_.start(1, configuration_);
+  cluster_.run();
+  ASSERT_THAT(cluster_.notices, SizeIs(3));
+  for (const HistoryEntry& notice : cluster_.notices) {
+    EXPECT_FALSE(notice.target_returned) << "the DC would reboot the node, and so turn it on";
+  }
+}
+
 TEST_F(LateResult, IsMarkedInTheNoticeOfAFencerThatHung) {
   begin_fencing();
   cluster_.hanging = {1};
