@@ -1,7 +1,9 @@
 #include "crmd/core/late_refresh.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
@@ -11,6 +13,20 @@
 #include "crmd/core/replication/node_state.h"
 
 namespace systole::crmd {
+namespace {
+
+/// The kept records that no result has replaced.
+std::vector<xml::Document> missing_records(const ControllerState& state) {
+  std::vector<xml::Document> missing;
+  for (const auto& [id, text] : state.shutdown.kept_records) {
+    const xml::Element current = recorded_resource(state.replica, node_id(state.self()), id);
+    if (current && has_result(current)) continue;
+    if (auto kept = xml::Document::parse(text)) missing.push_back(*std::move(kept));
+  }
+  return missing;
+}
+
+}  // namespace
 
 void keep_own_records(ControllerState& state) {
   if (!state.shutdown.wished) return;
@@ -26,6 +42,12 @@ void keep_own_records(ControllerState& state) {
   }
 }
 
+bool has_unrecorded_services(const ControllerState& state) {
+  return std::ranges::any_of(missing_records(state), [](const xml::Document& record) {
+    return may_outlast_manager(record.root());
+  });
+}
+
 void restore_own_records(ControllerState& state) {
   const std::string self = node_id(state.self());
   const xml::Document status = xml::Document::create("status");
@@ -34,11 +56,8 @@ void restore_own_records(ControllerState& state) {
   xml::Element lrm = entry.append("lrm");
   lrm.set_attribute("id", self);
   xml::Element records = lrm.append("lrm_resources");
-  for (const auto& [id, text] : std::exchange(state.shutdown.kept_records, {})) {
-    const xml::Element current = recorded_resource(state.replica, self, id);
-    if (current && has_result(current)) continue;
-    if (const auto kept = xml::Document::parse(text)) records.append_copy(kept->root());
-  }
+  for (const xml::Document& kept : missing_records(state)) records.append_copy(kept.root());
+  state.shutdown.kept_records.clear();
   if (records.first_child()) request_status_change(state.operation_context(), status);
 }
 

@@ -10,6 +10,9 @@ namespace systole::crmd {
 /// resources.
 void keep_own_records(ControllerState& state);
 
+/// Whether a kept record is that of a service, and no result has replaced it.
+bool has_unrecorded_services(const ControllerState& state);
+
 /// Asks the group to store the kept records again, unless a result has replaced them.
 void restore_own_records(ControllerState& state);
 

@@ -130,7 +130,7 @@ void handle_leave(ControllerState& state, NodeNumber sender, const message::Leav
     // sbd stops watching after a clean shutdown, and a node that is cut off cannot tell the others.
     if (may_be_counted_as_reset(state.membership_context()) &&
         (keeps_services(state.replica.document.root(), state.self()) ||
-         !state.shutdown.kept_records.empty())) {
+         has_unrecorded_services(state))) {
       state.exiting = true;
       state.out.push_back(effect::Exit{effect::After::kReset,
                                        "this node has lost quorum and still runs resources that "

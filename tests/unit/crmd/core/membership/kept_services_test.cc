@@ -51,6 +51,18 @@ TEST_F(GuardedNode, Stops_ItIsCutOffAndHasStoppedItsServices) {
   EXPECT_THAT(reset_, IsEmpty());
 }
 
+TEST_F(GuardedNode, Stops_ItHasStoppedItsServicesAfterARefresh) {
+  group_.handle(3, event::ShutdownRequested{});
+  event::ResourceCall call;
+  call.request.task = ResourceRequest::Task::kForget;
+  call.request.resource = "web";
+  call.request.node = "node1";
+  group_.handle(3, call);
+  lose_others();
+  EXPECT_THAT(web_, IsEmpty());
+  EXPECT_THAT(reset_, IsEmpty());
+}
+
 TEST_F(GuardedNode, KeepsItsService_ItHasQuorum) {
   keep_service();
   power_off({1});
