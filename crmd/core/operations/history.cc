@@ -229,6 +229,11 @@ void apply_answer(const OperationContext& state, const message::Result& message,
   const bool as_expected = result.status == OpStatus::kDone && key && result.rc == key->target_rc;
   if (result_loses_role(state, operation)) reprobe_on(state, operation.node, operation.resource);
   record_result(state, result, as_expected && awaited ? Cause::kExpected : Cause::kOutside, order);
+  // A migration can outlast the status. Without stream positions, nothing tells a plan that the
+  // probe of the target came before the arrival.
+  if (order == nullptr && operation.task == "migrate_to" && state.agreement.level < 4) {
+    reprobe_targets_of_refreshed(state, operation.node_id, operation.resource);
+  }
   if (as_expected && is_connection(operation)) connection_changed(state, operation);
   if (is_failure(result) && !message.repeated) count_failure(state, message);
   if (as_expected && operation.task == "stop" &&

@@ -316,6 +316,22 @@ TEST_F(BelowLevelThree, AMigrationBecomesAStopAndAStart) {
   EXPECT_EQ(finished_, (Names{"stop guest node1", "start guest node2"}));
 }
 
+TEST_F(BelowLevelThree, AMigrationThatOutlastsAllControllersIsLookedForOnItsTarget) {
+  clocks_ = {{1, 1000}, {2, 1001}, {3, 1001}};
+  place_on(1);
+  hold("migrate_to guest node1");
+  place_on(2);
+  // The executor of the source runs the probe only after the migration.
+  hold("monitor guest node1");
+  for (const std::uint32_t node : members_) group_.stop(node);
+  group_.protocols[3] = {1, 2};
+  group_.form(members_);
+  place_on(3);
+  release("migrate_to guest node1");
+  release("monitor guest node1");
+  EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{3});
+}
+
 TEST_F(BelowLevelThree, APromotableResourceIsRestartedInsteadOfReloaded) {
   reloads_ = true;
   configure_database("a");
