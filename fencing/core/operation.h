@@ -69,8 +69,8 @@ struct Operation {
   bool failed_before = false;           ///< some attempt failed; delays are not repeated
   std::uint32_t timeouts = 0;           ///< of the step: executors that saw no end of it
   ActionResult last_failure;
-  /// The target may have been a member after a device had been run. What that run ended may have
-  /// been an earlier boot: its success says nothing to a later request.
+  /// The target was a member after a device had been run. What that run ended may have been an
+  /// earlier boot: its success says nothing to a later request.
   bool target_returned = false;
   bool operator==(const Operation&) const = default;
 

@@ -6,6 +6,7 @@ systole_test(fencing_core_test
     fake_cluster.cc
     fencer_test.cc
     history_test.cc
+    late_result_test.cc
     negotiation_test.cc
     plan_test.cc
     silence_test.cc
