@@ -85,6 +85,21 @@ bool may_find_promoted(const Status& status, RscId id) {
   return known < clone.clone.promoted_max;
 }
 
+/// Whether the cluster has booted the machine of this guest, and has not connected to it yet.
+bool is_booting(const Status& status, NodeId node) {
+  const std::optional<RscId> machine = container_of_node(status, node);
+  const std::optional<RscId> connection = status.node(node).connection;
+  if (!machine || !connection) return false;
+  const Resource& link = status.resource(*connection);
+  if (!link.active_on.empty() && !link.start_pending) return false;
+  const auto has_start = [](const HistoryLink& record) {
+    return std::ranges::any_of(record.entry->operations, [](const model::HistoryOperation& op) {
+      return op.operation == "start";
+    });
+  };
+  return std::ranges::any_of(status.resource(*machine).history, has_start);
+}
+
 /// A guest or bundle node may go away before `id` is probed there. A promotion then waits for the
 /// stop of the machine. The orderer adds the probes of the machine, as it does for every stop.
 void order_promotion_after_machine(ActionPlan& plan, RscId id, RscId machine) {
@@ -319,7 +334,7 @@ void Planner::probe(RscId id, NodeId node) {
     plan_.store({action, ResourceTask{*clone_of(status_, id), Task::kPromote},
                  effects | effect::kUnrunnableBlocks});
   } else if ((status_.node(node).is_remote_kind() || in_anonymous_clone(status_, id)) &&
-             may_find_promoted(status_, id)) {
+             may_find_promoted(status_, id) && !is_booting(status_, node)) {
     // The order before the start reaches the promotion only if an instance starts. For a globally
     // unique clone on a cluster node, Pacemaker's plan is kept, which has no such order.
     plan_.store({action, ResourceTask{*clone_of(status_, id), Task::kPromote}, effect::kOrder});
