@@ -15,6 +15,7 @@
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shutdown_locks.h"
 #include "crmd/core/operations/stream_positions.h"
+#include "crmd/core/operations/unseen_migrations.h"
 #include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
@@ -228,12 +229,9 @@ void apply_answer(const OperationContext& state, const message::Result& message,
   const std::optional<TransitionKey> key = parse_transition_key(operation.transition_key);
   const bool as_expected = result.status == OpStatus::kDone && key && result.rc == key->target_rc;
   if (result_loses_role(state, operation)) reprobe_on(state, operation.node, operation.resource);
+  if (order != nullptr) repeat_overtaken_probe(state, operation);
   record_result(state, result, as_expected && awaited ? Cause::kExpected : Cause::kOutside, order);
-  // A migration can outlast the status. Without stream positions, nothing tells a plan that the
-  // probe of the target came before the arrival.
-  if (order == nullptr && operation.task == "migrate_to" && state.agreement.level < 4) {
-    reprobe_targets_of_refreshed(state, operation.node_id, operation.resource);
-  }
+  if (order == nullptr) reprobe_after_late_migration(state, operation);
   if (as_expected && is_connection(operation)) connection_changed(state, operation);
   if (is_failure(result) && !message.repeated) count_failure(state, message);
   if (as_expected && operation.task == "stop" &&

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/replication/node_state.h"
@@ -82,6 +83,27 @@ void reprobe_unseen_migrations(const OperationContext& state, const std::string&
   }
   for (const auto& [target, resource] : absences) {
     if (!known.contains(resource)) reprobe_on(state, std::string(target), std::string(resource));
+  }
+}
+
+void reprobe_after_late_migration(const OperationContext& state, const Operation& operation) {
+  if (operation.task != "migrate_to" || state.agreement.level >= 4) return;
+  reprobe_targets_of_refreshed(state, operation.node_id, operation.resource);
+}
+
+void repeat_overtaken_probe(const OperationContext& state, const Operation& operation) {
+  if (!is_probe(operation) || is_connection(operation)) return;
+  if (is_recorded_as_pending(state.replica, operation)) return;
+  const xml::Element status = state.replica.document.root().first_child("status");
+  if (!status) return;
+  for (const xml::Element node : status.children("node_state")) {
+    const xml::Element record = recorded_resource(state.replica, node.id(), operation.resource);
+    if (!record) continue;
+    for (const xml::Element entry : record.children("lrm_rsc_op")) {
+      const bool leads_here = entry.attribute("operation") == "migrate_to" &&
+                              entry.attribute("migrate_target") == operation.node;
+      if (leads_here) return reprobe_on(state, operation.node, operation.resource);
+    }
   }
 }
 

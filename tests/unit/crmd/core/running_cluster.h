@@ -111,6 +111,8 @@ class RunningCluster : public testing::Test {
 
   void hold(const std::string& name) { held_.insert(name); }
   void fail_once(const std::string& name) { failing_.insert(name); }
+  /// The next monitor of this name finds nothing.
+  void miss_once(const std::string& name) { missing_.insert(name); }
   void release(const std::string& name) {
     held_.erase(name);
     run();
@@ -224,7 +226,8 @@ class RunningCluster : public testing::Test {
     const std::pair<std::string, std::uint32_t> key(operation.resource, node);
     const std::string& task = operation.task;
     if (task == "monitor") {
-      done.result.rc = active_.contains(key) ? active_[key] : kNotRunning;
+      const bool misses = missing_.erase(name_of(operation)) != 0;
+      done.result.rc = active_.contains(key) && !misses ? active_[key] : kNotRunning;
       return done;
     }
     const std::string name = name_of(operation);
@@ -245,6 +248,7 @@ class RunningCluster : public testing::Test {
 
   std::set<std::string> held_;
   std::set<std::string> failing_;
+  std::set<std::string> missing_;
   std::vector<std::pair<std::uint32_t, Operation>> waiting_;
   std::map<std::pair<std::string, std::uint32_t>, int> active_;  ///< the result of a probe
   std::uint64_t calls_ = 0;

@@ -298,6 +298,21 @@ class BelowLevelThree : public InterruptedMigration {
     restart_controller(3);
   }
 
+  /// The guest is on its way from node1 to node2, and is then wanted on node3.
+  void restart_all_during_migration(const std::string& also_held = "") {
+    clocks_ = {{1, 1000}, {2, 1001}, {3, 1001}};
+    place_on(1);
+    hold("migrate_to guest node1");
+    place_on(2);
+    // The executor of the source runs the probe only after the migration.
+    hold("monitor guest node1");
+    hold(also_held);
+    for (const std::uint32_t node : members_) group_.stop(node);
+    group_.protocols[3] = {1, 2};
+    group_.form(members_);
+    place_on(3);
+  }
+
   void configure_database(const std::string& value) {
     const std::string parameters =
         base::cat("<instance_attributes id='values'><nvpair id='log' name='log' value='", value,
@@ -317,17 +332,18 @@ TEST_F(BelowLevelThree, AMigrationBecomesAStopAndAStart) {
 }
 
 TEST_F(BelowLevelThree, AMigrationThatOutlastsAllControllersIsLookedForOnItsTarget) {
-  clocks_ = {{1, 1000}, {2, 1001}, {3, 1001}};
-  place_on(1);
-  hold("migrate_to guest node1");
-  place_on(2);
-  // The executor of the source runs the probe only after the migration.
-  hold("monitor guest node1");
-  for (const std::uint32_t node : members_) group_.stop(node);
-  group_.protocols[3] = {1, 2};
-  group_.form(members_);
-  place_on(3);
+  restart_all_during_migration();
   release("migrate_to guest node1");
+  release("monitor guest node1");
+  EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{3});
+}
+
+TEST_F(BelowLevelThree, AProbeThatALateMigrationOvertakesIsRepeated) {
+  restart_all_during_migration("monitor guest node2");
+  release("migrate_to guest node1");
+  // The probe has looked before the arrival.
+  miss_once("monitor guest node2");
+  release("monitor guest node2");
   release("monitor guest node1");
   EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{3});
 }
