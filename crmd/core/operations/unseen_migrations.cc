@@ -8,6 +8,7 @@
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
+#include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/node_state.h"
 #include "lib/base/strings.h"
 
