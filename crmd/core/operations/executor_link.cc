@@ -6,9 +6,11 @@
 #include <utility>
 #include <vector>
 
+#include "crmd/core/attributes/attribute_queue.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_times.h"
 #include "crmd/core/operations/remote_nodes.h"
+#include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/wire/transition_key.h"
@@ -157,6 +159,21 @@ void forget_unknown(const OperationContext& state, const ExecutorLink& link) {
   }
 }
 
+/// A remote node that has restarted while it was shown as connected may have been fenced by another
+/// partition. Nothing has erased its attributes then, so plans would not unfence it.
+void forget_unfencing_after_restart(const OperationContext& state, const ExecutorLink& link) {
+  const xml::Element node = node_state(state.replica, link.remote);
+  if (!link.resources.empty() || !node || node.attribute("in_ccm") != "true") return;
+  AttributeRequest deletion;
+  deletion.name = "#node-unfenced";
+  deletion.node = link.remote;
+  deletion.is_remote = true;
+  const auto values = state.attributes.table.values_of(link.remote);
+  if (std::ranges::find(values, deletion.name, &message::AttributeValue::name) == values.end())
+    return;
+  queue_attribute_change(state, std::move(deletion));
+}
+
 const std::string& remote_of(const Effect& order) {
   static const std::string kOwn;
   if (const auto* execute = std::get_if<effect::Execute>(&order)) return execute->remote;
@@ -277,7 +294,11 @@ void on_executor_connected(const OperationContext& state, const event::ExecutorC
   ExecutorLink& link = *link_to(state, event.remote);
   link.connected = true;
   link.resources = {event.resources.begin(), event.resources.end()};
-  if (event.remote.empty()) take_over(state, event);
+  if (event.remote.empty()) {
+    take_over(state, event);
+  } else {
+    forget_unfencing_after_restart(state, link);
+  }
   for (const event::ExecutorConnected::Running& running : event.running) {
     if (running.interval <= Milliseconds::zero()) continue;
     link.recurring.insert({running.resource, running.task, running.interval});

@@ -524,5 +524,20 @@ TEST_F(RemoteNodes, ServiceWithTheNameOfAFormerConnection_IsTheExecutorsBusiness
   EXPECT_FALSE(recorded()) << "an executor that lost its monitor has to be given it again";
 }
 
+TEST_F(RemoteNodes, NeedAnotherUnfencing_OnlyIfTheyHaveRestartedUnseen) {
+  AttributeRequest request;
+  request.name = "#node-unfenced";
+  request.value = "1";
+  request.node = kFar;
+  group_.handle(coordinator_, event::AttributeCall{request});
+  plan({});
+  connect(other_, "start", {"d1"});
+  EXPECT_TRUE(find(far(), "nvpair", "status-far-.node-unfenced"));
+  plan({});
+  connect(holder_, "start");
+  EXPECT_FALSE(find(far(), "nvpair", "status-far-.node-unfenced"));
+  EXPECT_TRUE(group_.same_everywhere());
+}
+
 }  // namespace
 }  // namespace systole::crmd::remote_test
