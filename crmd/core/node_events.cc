@@ -12,6 +12,7 @@
 #include "crmd/core/membership/node_entries.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/membership/watchdog.h"
+#include "crmd/core/operations/failed_connections.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
@@ -140,6 +141,7 @@ void handle_leave(ControllerState& state, NodeNumber sender, const message::Leav
     restore_own_records(state);
     doubt_own_failures(state);
     doubt_own_arrivals(state.operation_context());
+    forget_own_failed_connections(state.operation_context());
   }
   on_leave_order(state.membership_context(), sender, message);
 }

@@ -2,6 +2,7 @@
 systole_core_library(crmd_core_operations
   SOURCES
     executor_link.cc
+    failed_connections.cc
     history.cc
     history_entry.cc
     migration_targets.cc

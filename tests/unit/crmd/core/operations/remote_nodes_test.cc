@@ -539,5 +539,33 @@ TEST_F(RemoteNodes, NeedAnotherUnfencing_OnlyIfTheyHaveRestartedUnseen) {
   EXPECT_TRUE(group_.same_everywhere());
 }
 
+class FailedConnection : public RemoteNodes {
+ protected:
+  FailedConnection() { configure_connection(); }
+
+  void fail_and_shut_down() {
+    plan({on_connection("monitor", holder_)});
+    finish(holder_, 1);
+    GraphAction shutdown = on_connection("do_shutdown", holder_);
+    shutdown.kind = model::GraphActionKind::kCluster;
+    shutdown.resource = nullptr;
+    plan({shutdown});
+    ASSERT_FALSE(group_.effects<effect::Exit>(holder_).empty());
+  }
+};
+
+TEST_F(FailedConnection, IsForgottenWhenItsHolderLeaves) {
+  plan({on_far("start", holder_)});
+  finish(holder_, 0);
+  fail_and_shut_down();
+  EXPECT_EQ(connection_on(holder_), "nothing") << "the holder would be fenced for it";
+  EXPECT_EQ(service(), "start 0");
+}
+
+TEST_F(FailedConnection, StaysOnRecord_NothingElseWouldHaveItsNodeFenced) {
+  fail_and_shut_down();
+  EXPECT_NE(connection_on(holder_), "nothing");
+}
+
 }  // namespace
 }  // namespace systole::crmd::remote_test
