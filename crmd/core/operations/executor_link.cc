@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "crmd/core/attributes/attribute_queue.h"
+#include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_times.h"
 #include "crmd/core/operations/remote_nodes.h"
@@ -15,6 +16,7 @@
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
+#include "lib/model/kept_ties.h"
 
 namespace systole::crmd {
 namespace {
@@ -95,6 +97,34 @@ void give_up(const OperationContext& state, const Operation& operation) {
   result.never_ran = true;
   result.concluded = true;
   state.multicast(result);
+}
+
+/// Sends the recurring operations again that this node's executor has lost before their first
+/// result. Giving one up would erase the resource's record, and with it the end of a migration.
+void resend_lost_monitors(const OperationContext& state) {
+  const ExecutorLink& link = state.executors.local;
+  const auto& flights = state.operations.in_flight;
+  for (const auto& [key, flight] : flights) {
+    const Operation& operation = flight.operation;
+    if (operation.node_id != node_id(state.self()) || link.keys.contains(key)) continue;
+    if (!is_recurring(operation) || is_connection(operation)) continue;
+    // A later order may have been meant to end it.
+    const auto is_beside = [&](const auto& other) {
+      return other.second.operation.node_id == operation.node_id &&
+             other.second.operation.resource == operation.resource &&
+             !is_recurring(other.second.operation);
+    };
+    const auto is_cancel = [&](const auto& each) {
+      return each.second.resource == operation.resource;
+    };
+    if (!is_recorded_as_pending(state.replica, operation) ||
+        std::ranges::any_of(flights, is_beside) || std::ranges::any_of(link.cancelled, is_cancel))
+      continue;
+    effect::Execute order{operation, {}};
+    std::erase_if(order.operation.parameters,
+                  [](const auto& each) { return each.first == model::kKeptTiesParameter; });
+    to_executor(state, std::move(order));
+  }
 }
 
 /// Operations that are recorded as begun and that neither the group nor the executor knows: the
@@ -400,6 +430,7 @@ void reconcile_operations(const OperationContext& state) {
   if (!state.executors.local.connected || !state.agreement.synchronized()) return;
   const auto self = state.members.peers.find(state.self());
   if (self == state.members.peers.end() || self->second.state != Peer::State::kMember) return;
+  resend_lost_monitors(state);
   reconcile_recurring(state, state.executors.local);
   forget_unknown(state, state.executors.local);
   for (const auto& [name, link] : state.executors.remote) {

@@ -108,5 +108,32 @@ TEST_F(RecordedTime, OfARecurringOperation_IsTheChangeOfItsResult) {
   EXPECT_EQ(recorded("r0_monitor_1000"), "1030");
 }
 
+class LostOrder : public PlannedGroup {
+ protected:
+  /// Runs `first` on node2, whose executor then restarts with the order for `lost`.
+  void lose_after(const char* first, const char* lost, model::Text interval) {
+    form();
+    add(first, "node2");
+    carry_out_graph();
+    finish(2, 0, 0);
+    settle();
+    graph_ = {};
+    add(lost, "node2", {{"CRM_meta_interval", interval}});
+    carry_out_graph();
+    group_.clear();
+    group_.handle(2, event::ExecutorLost{});
+    group_.handle(2, event::ExecutorConnected{});
+  }
+
+  xml::Element record() { return xml::find(group_.node_state(3, 2), "lrm_resource", "r0"); }
+};
+
+TEST_F(LostOrder, OfAMonitor_IsSentAgainAndKeepsTheEndOfAMigration) {
+  lose_after("migrate_from", "monitor", "1000");
+  ASSERT_EQ(group_.effects<effect::Execute>(2).size(), 1U);
+  EXPECT_EQ(group_.effects<effect::Execute>(2)[0].operation.key, "r0_monitor_1000");
+  EXPECT_TRUE(record().first_child("lrm_rsc_op", "r0_migrate_from_0"));
+}
+
 }  // namespace
 }  // namespace systole::crmd
