@@ -88,6 +88,20 @@ void reconcile_recurring(const OperationContext& state, const ExecutorLink& link
   }
 }
 
+/// Below level 4, the group erases the record of a resource whose order was lost. No plan probes a
+/// deleted resource, so this asks for the doubt that later levels keep by themselves.
+void request_doubt(const OperationContext& state, const Operation& lost) {
+  if (state.agreement.level >= 4 || lost.node_id != node_id(state.self())) return;
+  if (lost.task == "start" || is_notification(lost)) return;
+  const xml::Element record = recorded_resource(state.replica, lost.node_id, lost.resource);
+  if (!record || is_connection(record) || !may_be_running(record)) return;
+  const xml::Document status = xml::Document::create("status");
+  xml::Element lrm = append_node_state(state.replica, status.root(), state.self()).append("lrm");
+  lrm.set_attribute("id", lost.node_id);
+  append_doubt(lrm.append("lrm_resources"), record);
+  request_status_change(state, status);
+}
+
 void give_up(const OperationContext& state, const Operation& operation) {
   message::Result result;
   result.now = state.now;
@@ -97,6 +111,7 @@ void give_up(const OperationContext& state, const Operation& operation) {
   result.never_ran = true;
   result.concluded = true;
   state.multicast(result);
+  request_doubt(state, operation);
 }
 
 /// Sends the recurring operations again that this node's executor has lost before their first
