@@ -9,6 +9,7 @@
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/change.h"
+#include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/recording.h"
 #include "crmd/core/transition/actions.h"
 #include "crmd/core/transition/coordinator_watch.h"
@@ -26,6 +27,8 @@
 #include "lib/base/fnv.h"
 #include "lib/base/strings.h"
 #include "lib/model/abandoned_stops.h"
+#include "lib/model/owed_work.h"
+#include "lib/xml/document.h"
 
 namespace systole::crmd {
 namespace {
@@ -74,6 +77,22 @@ void stop_coordinating(const TransitionContext& state) {
   coordination.active = false;
   coordination.collecting_since.reset();
   drop_plans(coordination);
+}
+
+/// The next round may replace the status with that of a node which has been elsewhere. Each node
+/// therefore sends its own entries again: their operations cannot have run without it. The change
+/// is applied at the end of the round, before the next plan.
+void repeat_own_owed_work(const TransitionContext& state) {
+  const xml::Element status = state.replica.document.root().first_child("status");
+  const xml::Element list = status ? status.first_child(model::kOwedWorkElement) : xml::Element();
+  if (!list) return;
+  const std::string name = node_name(state.replica, state.self());
+  const xml::Document change = xml::Document::create("status");
+  xml::Element own = change.root().append(model::kOwedWorkElement);
+  for (const xml::Element entry : list.children(model::kOwedActionElement)) {
+    if (entry.attribute("on_node") == name) own.append_copy(entry);
+  }
+  if (own.first_child(model::kOwedActionElement)) request_status_change(state, change);
 }
 
 /// Nodes went away that may have to be fenced: that must not wait for slow operations elsewhere.
@@ -400,6 +419,7 @@ void coordinate(const TransitionContext& state) {
 }
 
 void pause_coordination(const TransitionContext& state) {
+  if (state.agreement.synchronized()) repeat_own_owed_work(state);
   drop_plans(state.coordination);
   raise_need(state.coordination, PlanNeed::kOutdated);
 }

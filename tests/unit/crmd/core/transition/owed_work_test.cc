@@ -100,6 +100,21 @@ TEST_F(OwedRestart, Survives_AMembershipChange) {
   expect_one_restart();
 }
 
+TEST_F(OwedRestart, Survives_ARoundThatEndsWithAStatusWithoutIt) {
+  begin();
+  // The erasure stands for the other status: it is applied before what the members send.
+  group_.hold_messages();
+  CibRequest erasure;
+  erasure.operation = "cib_delete";
+  erasure.section = "status";
+  erasure.input = "<owed_work/>";
+  group_.ask(1, erasure);
+  group_.view(members_, {}, {}, true);
+  group_.release_messages();
+  EXPECT_TRUE(owes_work());
+  expect_one_restart();
+}
+
 TEST_F(OwedRestart, Survives_AChangeOfCoordinator) {
   begin();
   restart_controller(1);
