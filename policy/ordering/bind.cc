@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <utility>
+#include <vector>
 
 #include "policy/ordering/inputs.h"
 #include "policy/ordering/orderer.h"
@@ -85,7 +87,9 @@ bool Orderer::waits_for(ActionId from, ActionId to) const {
 }
 
 /// Capacity is no reason to wait in a circle: a migration may come before what frees its place.
+/// It still waits for each stop on its target that is no part of a circle or of a migration.
 void Orderer::void_capacity_loops() {
+  std::vector<std::pair<ActionId, ActionId>> voided;
   for (std::size_t i = plan_.size(); i-- > 0;) {
     const ActionId id(static_cast<std::uint32_t>(i));
     const Action& then = plan_.action(id);
@@ -94,7 +98,18 @@ void Orderer::void_capacity_loops() {
       Relation& relation = plan_.relations[*place];
       if (relation.effects != effect::kSameOrTarget) continue;
       if (!is_input(plan_, then, plan_.action(relation.first), relation.effects)) continue;
-      if (waits_for(relation.first, id)) relation.effects = effect::kNone;
+      if (!waits_for(relation.first, id)) continue;
+      relation.effects = effect::kNone;
+      voided.emplace_back(relation.first, id);
+    }
+  }
+  for (const auto& [gate, migration] : voided) {
+    for (const std::uint32_t place : plan_.action(gate).before) {
+      const Relation relation = plan_.relations[place];
+      const Action& stop = plan_.action(relation.first);
+      if (stop.task != Task::kStop || stop.migratable || !is_executed(plan_, stop)) continue;
+      if (!is_input(plan_, plan_.action(gate), stop, relation.effects)) continue;
+      if (!waits_for(stop.id, migration)) plan_.order(stop.id, migration, effect::kOrder);
     }
   }
 }
