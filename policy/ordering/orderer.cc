@@ -65,6 +65,7 @@ void Orderer::run() {
   void_capacity_loops();
   notify(owed.notifications());
   show_barriers();
+  order_stops_after_unprobed_guests();
   resolve_loops(plan_);
   plan_.obligations = find_obligations(plan_, stored_);
   owed.describe(plan_.obligations);

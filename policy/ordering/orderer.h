@@ -78,7 +78,9 @@ class Orderer {
   void follow_restarts(ActionId probe, ActionId after);
   ActionId probes_before(ActionId action);
   void order_probes_of_stored(const StoredRelation& stored);
+  std::vector<ActionId> stops_below_unprobed(NodeId node) const;
   void order_stops_after_unprobed_nodes();
+  void order_stops_after_unprobed_guests();
 
   // notifications.cc
   void notify(const std::vector<OwedNotification>& owed);

@@ -221,24 +221,46 @@ void Orderer::order_probes_of_stored(const StoredRelation& stored) {
   }
 }
 
+/// The stops and demotions of what is needed by a resource that has not been probed on the node.
+/// For a guest, only the resources count that are not known to run anywhere.
+std::vector<ActionId> Orderer::stops_below_unprobed(NodeId node) const {
+  std::vector<ActionId> stops;
+  if (!status_.options.enable_startup_probes) return stops;
+  for (const StoredRelation& stored : stored_) {
+    const auto* const first = std::get_if<ResourceTask>(&stored.first);
+    const auto* const then = std::get_if<ResourceTask>(&stored.then);
+    if (first == nullptr || then == nullptr || first->task != Task::kStop) continue;
+    if (then->task != Task::kStop && then->task != Task::kDemote) continue;
+    if (top_of(status_, first->resource) == top_of(status_, then->resource)) continue;
+    const bool located = !status_.resource(first->resource).active_on.empty();
+    if (located && status_.node(node).is_guest()) continue;
+    if (lacks_probe(plan_, first->resource, node)) find_all(stored.then, stops);
+  }
+  return stops;
+}
+
 /// A member that is to be fenced gets no more probes. Its fencing takes their place: a dependent
 /// that may run there must have ended before what it needs is stopped.
 void Orderer::order_stops_after_unprobed_nodes() {
-  if (!status_.options.enable_startup_probes) return;
   for (const NodeId node : status_.node_order) {
     const std::optional<ActionId> fencing = plan_.fencing[node.value()];
     if (!fencing || status_.node(node).is_remote_kind()) continue;
     if (!plan_.node(node).online || !plan_.node(node).unclean) continue;
-    for (const StoredRelation& stored : stored_) {
-      const auto* const first = std::get_if<ResourceTask>(&stored.first);
-      const auto* const then = std::get_if<ResourceTask>(&stored.then);
-      if (first == nullptr || then == nullptr || first->task != Task::kStop) continue;
-      if (then->task != Task::kStop && then->task != Task::kDemote) continue;
-      if (top_of(status_, first->resource) == top_of(status_, then->resource)) continue;
-      if (!lacks_probe(plan_, first->resource, node)) continue;
-      thens_.clear();
-      find_all(stored.then, thens_);
-      for (const ActionId stop : thens_) plan_.order(*fencing, stop, kOrder);
+    for (const ActionId stop : stops_below_unprobed(node)) plan_.order(*fencing, stop, kOrder);
+  }
+}
+
+/// The same holds for a guest. It is fenced by the stop of its machine, which may itself have to
+/// wait for a stop, so all other orders must be known.
+void Orderer::order_stops_after_unprobed_guests() {
+  for (const NodeId node : status_.node_order) {
+    const std::optional<ActionId> fencing = plan_.fencing[node.value()];
+    if (!fencing || status_.node(node).kind != NodeKind::kGuest) continue;
+    if (!status_.node(node).discovery || !is_executed(plan_, plan_.action(*fencing))) continue;
+    for (const ActionId stop : stops_below_unprobed(node)) {
+      if (is_executed(plan_, plan_.action(stop)) && !waits_for(*fencing, stop)) {
+        plan_.order(*fencing, stop, kOrder);
+      }
     }
   }
 }
