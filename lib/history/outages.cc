@@ -64,9 +64,9 @@ bool is_connection(const Sightings& nodes, const Action& action) {
 /// Whether the service is likely to run after this failure, until the recovery stops it.
 bool may_survive(const Action& action, bool of_connection) {
   // The monitor of a connection has no agent, and reports a broken connection as an error.
-  const bool leaves_it_running = action.operation == "promote" ||
-                                 action.operation.starts_with("reload") ||
-                                 (action.operation == "monitor" && !of_connection);
+  const bool leaves_it_running =
+      action.operation == "promote" || action.operation == "migrate_from" ||
+      action.operation.starts_with("reload") || (action.operation == "monitor" && !of_connection);
   return action.operation == "migrate_to" || (leaves_it_running && lacks_result(action));
 }
 

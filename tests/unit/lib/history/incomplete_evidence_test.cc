@@ -1,0 +1,27 @@
+// What the history makes of events that are missing, or that contradict each other.
+#include <vector>
+
+#include "lib/history/event_order.h"
+#include "lib/model/execution.h"
+#include "tests/unit/lib/history/history_of_a_cluster.h"
+
+namespace systole::history::testing {
+namespace {
+
+TEST_F(HistoryOfACluster, DoesNotKnowAService_FromAMigrationWithoutAResultUntilItsStop) {
+  start(0, "web", "node1");
+  add(9'000, Decision{.dc = "node1", .steps = {{"Migrate", "web", "node1", "node2", ""}}});
+  add(10'000, action("migrate_to", "web", "node1"));
+  Action lost = action("migrate_from", "web", "node2");
+  lost.failed = true;
+  lost.status = static_cast<int>(model::ExecutionStatus::kError);
+  add(11'000, lost);
+  add(12'100, action("stop", "web", "node1", kOnlyInstance));
+  add(40'100, action("stop", "web", "node2"));
+  start(41'000, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(28'000));
+  EXPECT_EQ(row("web").planned + row("web").unplanned, Milliseconds(1'000));
+}
+
+}  // namespace
+}  // namespace systole::history::testing
