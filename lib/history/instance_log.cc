@@ -264,8 +264,11 @@ Doubt InstanceLog::last_end() const {
 
 bool InstanceLog::has_ended_since(const std::string& node, Time time) const {
   const auto absence = absences_.find(node);
-  return !instances_.contains(node) && absence != absences_.end() && absence->second.certain &&
-         absence->second.time >= time;
+  if (instances_.contains(node) || absence == absences_.end() || !absence->second.certain) {
+    return false;
+  }
+  // The status may show a failed instance as active until the stop that follows the failure.
+  return absence->second.time + (absence->second.failed ? kLongestStop : Milliseconds()) >= time;
 }
 
 InstanceLog::Summary InstanceLog::summary() const {

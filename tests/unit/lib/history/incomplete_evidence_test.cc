@@ -23,5 +23,14 @@ TEST_F(HistoryOfACluster, DoesNotKnowAService_FromAMigrationWithoutAResultUntilI
   EXPECT_EQ(row("web").planned + row("web").unplanned, Milliseconds(1'000));
 }
 
+TEST_F(HistoryOfACluster, GoesOnWithAnOutage_WhileTheStatusShowsAFailedInstanceAsActive) {
+  start(0, "web", "node1");
+  fail(10'100, "monitor", "web", "node1");
+  add(20'000, RollCall{true, {"node1", "node2"}, {{"node1", "web"}}});
+  add(50'100, action("stop", "web", "node1", kOnlyInstance));
+  start(51'000, "web", "node1");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(41'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
