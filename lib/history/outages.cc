@@ -1,7 +1,10 @@
 #include "lib/history/outages.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
+#include <string>
+#include <utility>
 
 #include "lib/model/execution.h"
 
@@ -68,6 +71,23 @@ bool may_survive(const Action& action, bool of_connection) {
       action.operation == "promote" || action.operation == "migrate_from" ||
       action.operation.starts_with("reload") || (action.operation == "monitor" && !of_connection);
   return action.operation == "migrate_to" || (leaves_it_running && lacks_result(action));
+}
+
+/// An instance that a roll call does not list has ended, or has an operation in flight.
+void doubt_unlisted(std::map<OutageTracker::Subject, ServiceLog>& services, const RollCall& call,
+                    Time since) {
+  std::set<std::pair<std::string, OutageTracker::Subject>> listed;
+  for (const auto& [node, resource, promoted] : call.instances) {
+    listed.insert({node, {resource, false}});
+    listed.insert({node, {resource, promoted}});
+  }
+  for (auto& [subject, log] : services) {
+    for (const std::string& member : call.members) {
+      if (log.instances().doubt_of(member) != nullptr || listed.contains({member, subject}))
+        continue;
+      log.instances().doubt(member, {.since = since});
+    }
+  }
 }
 
 }  // namespace
@@ -165,6 +185,8 @@ void OutageTracker::add_roll_call(const Event& event, const RollCall& call) {
     nodes_[member].is_sought = true;
     note_life(member, call.quorate);
   }
+  // A controller that has restarted alone may have a status with results that nobody has recorded.
+  if (event.previous == EventId()) doubt_unlisted(services_, call, event.time - kStatusAge);
   for (const auto& [node, resource, promoted] : call.instances) {
     const bool is_remote = std::ranges::count(call.members, node) == 0;
     for (const bool role : {false, true}) {
@@ -418,6 +440,8 @@ void OutageTracker::end_others(InstanceLog& log, const Occasion& occasion, bool 
     const bool is_given_up = doubt != nullptr && doubt->guess == Doubt::Guess::kEnded;
     if (node == occasion.node || !(is_given_up || nodes_.sees(occasion.node, node))) continue;
     if (has_started) {
+      // No event has reported the end of this instance, so it may be long past.
+      if (doubt == nullptr) log.doubt(node, {.since = occasion.time - kLongestWaitForProbe});
       log.is_gone({node, occasion.event, occasion.time}, is_given_up);
     } else if (doubt == nullptr) {
       // A refresh may have erased its record, and then it may run for as long as the probe waits.

@@ -32,5 +32,21 @@ TEST_F(HistoryOfACluster, GoesOnWithAnOutage_WhileTheStatusShowsAFailedInstanceA
   EXPECT_EQ(row("web").unplanned, Milliseconds(41'000));
 }
 
+TEST_F(HistoryOfACluster, DoesNotKnowAService_ThatARestartedControllerDoesNotList) {
+  start(0, "web", "node1");
+  start(0, "app", "node1");
+  add(43'000, RollCall{true, {"node1"}, {{"node1", "app"}}});
+  EXPECT_EQ(row("web").unknown, Milliseconds(60'000));
+  EXPECT_EQ(row("app").unknown, Milliseconds(0));
+}
+
+TEST_F(HistoryOfACluster, DoesNotKnowWhenAServiceEnded_ThatStartsElsewhereWithoutAStop) {
+  start(0, "web", "node1");
+  add(5'100, action("stop", "web", "node1", kOnlyInstance));
+  start(10'000, "web", "node1");
+  start(70'000, "web", "node2");
+  EXPECT_EQ(row("web").unknown, Milliseconds(60'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
