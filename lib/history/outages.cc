@@ -480,8 +480,8 @@ void OutageTracker::add_decision(const Event& event, const Decision& decision) {
     if (step.verb.starts_with("Fence") && step.verb != "Fence (on)")
       fail_expected_starts({step.subject, event.id, event.time});
     const bool promotes = step.verb == "Promote";
-    const bool restarts = step.verb == "Move" || step.verb == "Restart";
-    const bool stops = restarts || step.verb == "Stop" || step.verb == "Recover";
+    const bool restarts = step.verb == "Move" || step.verb == "Restart" || step.verb == "Recover";
+    const bool stops = restarts || step.verb == "Stop";
     const bool demotes = step.verb == "Demote" || step.verb == "Re-promote";
     for (const bool role : {false, true}) {
       const auto known = services_.find({resource, role});

@@ -48,5 +48,14 @@ TEST_F(HistoryOfACluster, DoesNotKnowWhenAServiceEnded_ThatStartsElsewhereWithou
   EXPECT_EQ(row("web").unknown, Milliseconds(60'000));
 }
 
+TEST_F(HistoryOfACluster, HasAnUnplannedOutage_WhenANodeIsLostBeforeItHasRecoveredAService) {
+  start(0, "web", "node1");
+  add(9'000, Decision{.dc = "node2", .steps = {{"Recover", "web", "node1", "", ""}}});
+  add(10'100, action("stop", "web", "node1", kOnlyInstance));
+  change(12'000, Kind::kLost, "node1", true, {"node2", "node3"});
+  start(30'000, "web", "node2");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(18'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
