@@ -31,6 +31,8 @@ class Arrangement {
     Item item{event.id, event.time, {event.previous, event.cause}};
     item.elapsed = std::max(event.elapsed, Milliseconds());
     const auto* action = event.as<Action>();
+    item.has_previous = event.previous != EventId();
+    item.is_fencing = event.as<Fencing>() != nullptr;
     item.is_failure = action != nullptr && action->failed;
     if (action != nullptr && event.previous == EventId() && event.cause != EventId()) {
       item.duration = std::max(action->duration, Milliseconds());
@@ -67,6 +69,8 @@ class Arrangement {
     Time time;
     std::array<EventId, kLinks> after;  ///< the events that came before it, indexed by Link
     bool is_chained = false;            ///< its time follows from that of Event::previous
+    bool has_previous = false;  ///< its controller has linked it, even if that event is lost
+    bool is_fencing = false;
     /// Results that have waited for a round are not linked to each other. Of those, a failure goes
     /// first: if it was really the last one, a recovery follows and tells the state.
     bool is_failure = false;
@@ -160,7 +164,8 @@ class Arrangement {
       if (link == EventId()) continue;
       const Item& earlier = items_[place_of(link)];
       // Two partitions record one fencing at different times, and only one record is kept.
-      const bool is_placed = item.is_chained && link != item.after[kPrevious];
+      const bool is_placed = (item.is_chained || (item.has_previous && earlier.is_fencing)) &&
+                             link != item.after[kPrevious];
       if (is_placed && item.time < earlier.time) continue;
       if (item.time < earlier.time) item.time = std::min(earlier.time + item.duration, kLatest);
       item.depth = std::max(item.depth, earlier.depth + 1);

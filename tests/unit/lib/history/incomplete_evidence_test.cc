@@ -57,5 +57,15 @@ TEST_F(HistoryOfACluster, HasAnUnplannedOutage_WhenANodeIsLostBeforeItHasRecover
   EXPECT_EQ(row("web").unplanned, Milliseconds(18'000));
 }
 
+TEST_F(HistoryOfACluster, KeepsTheTimeOfALoss_WhoseFencingAnotherPartitionHasRecordedLater) {
+  change(14'000, Kind::kLost, "node1", false, {"node2"});
+  const EventId fencing = add(20'000, Fencing{"node1", "reboot", "node3", "node3", "", true});
+  std::vector<Event> ordered = Timeline::events;
+  ordered[0].previous = event_id("lost");
+  ordered[0].cause = fencing;
+  put_in_order(ordered);
+  EXPECT_EQ(ordered[0].time, at(14'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
