@@ -52,8 +52,9 @@ std::vector<history::Record> EventMaker::make(history::Event event) {
   const bool is_link = !may_be_older_elsewhere(event);
   history::Record record = finish(std::move(event), steady);
   // Readers of the significant events must find the whole chain.
-  if (record.subset != history::Subset::kAll && is_first_record(record.position.id) && is_link) {
-    previous_ = Mark{record.position.id, steady};
+  if (record.subset != history::Subset::kAll) {
+    if (!is_first_record(record.position.id)) return {};
+    if (is_link) previous_ = Mark{record.position.id, steady};
   }
   return {std::move(record)};
 }
@@ -66,8 +67,8 @@ bool EventMaker::may_be_older_elsewhere(const history::Event& event) const {
                                   event.as<history::ConfigurationChange>() != nullptr);
 }
 
-/// A message that is sent again gives its event again, and the history keeps the earlier record. A
-/// link to it would date everything that follows too early.
+/// A message that is sent again gives its event again. That record could replace the first one, and
+/// its link would then lead back to itself and cut the chain.
 bool EventMaker::is_first_record(history::EventId id) {
   constexpr std::size_t kRemembered = 256;
   if (std::ranges::find(recent_, id) != recent_.end()) return false;

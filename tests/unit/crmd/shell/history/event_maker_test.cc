@@ -41,5 +41,14 @@ TEST_F(EventLinks, SkipAResult_ThatHasWaitedForTheEndOfARound) {
   EXPECT_EQ(make(maker, "last", start), history::event_id("after"));
 }
 
+TEST_F(EventLinks, FormNoCycle_WhenAResultArrivesTwice) {
+  EventMaker maker(group_[1], NodeNumber(1), "node1");
+  const history::Action start{.node = "node2", .resource = "web", .operation = "start"};
+  make(maker, "twice", start);
+  EXPECT_TRUE(
+      maker.make({history::event_id("twice"), history::Time(now_.wall), {}, start}).empty());
+  EXPECT_EQ(make(maker, "after", start), history::event_id("twice"));
+}
+
 }  // namespace
 }  // namespace systole::crmd
