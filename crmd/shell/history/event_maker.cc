@@ -1,12 +1,19 @@
 #include "crmd/shell/history/event_maker.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
 
 namespace systole::crmd {
+namespace {
+
+/// A message takes this long only if the ring is broken or a controller hangs.
+constexpr Milliseconds kLongWait = std::chrono::seconds(1);
+
+}  // namespace
 
 EventMaker::EventMaker(const Controller& controller, NodeNumber self, std::string self_name)
     : controller_(controller), self_(self), self_name_(std::move(self_name)) {}
@@ -49,7 +56,10 @@ std::vector<history::Record> EventMaker::make(history::Event event) {
   told_of_members_ = told_of_members_ || event.as<history::NodeChange>() != nullptr;
   causes_.observe(event, is_dc(), now_.steady);
   const Milliseconds steady = now_.steady - age;
-  const bool is_link = !may_be_older_elsewhere(event);
+  // The kept record of such an event is another node's, and may have quite a different time: that
+  // node may misjudge the wait, and a DC that hangs records the changes of that time afterwards.
+  const bool is_uncertain = age > kLongWait || event.as<history::ConfigurationChange>() != nullptr;
+  const bool is_link = !may_be_older_elsewhere(event) && (is_dc() || !is_uncertain);
   history::Record record = finish(std::move(event), steady);
   // Readers of the significant events must find the whole chain.
   if (record.subset != history::Subset::kAll) {

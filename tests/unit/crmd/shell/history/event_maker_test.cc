@@ -50,5 +50,19 @@ TEST_F(EventLinks, FormNoCycle_WhenAResultArrivesTwice) {
   EXPECT_EQ(make(maker, "after", start), history::event_id("twice"));
 }
 
+TEST_F(EventLinks, OfANodeThatIsNotTheDc_SkipChangesAndResultsThatHaveWaited) {
+  EventMaker maker(group_[2], NodeNumber(2), "node2");
+  ASSERT_FALSE(maker.is_dc());
+  const history::Action start{.node = "node2", .resource = "web", .operation = "start"};
+  make(maker, "before", start);
+  make(maker, "change", history::ConfigurationChange{"node1", "ann", "crm", "0.2.0"});
+  const history::Time sent(now_.wall);
+  now_.steady += std::chrono::seconds(5);
+  now_.wall += std::chrono::seconds(5);
+  maker.begin_step(now_);
+  maker.make({history::event_id("waited"), sent, {}, start});
+  EXPECT_EQ(make(maker, "after", start), history::event_id("before"));
+}
+
 }  // namespace
 }  // namespace systole::crmd
