@@ -34,6 +34,11 @@ bool fences(const history::DecisionStep& step) {
   return step.verb.starts_with("Fence") && step.verb != "Fence (on)";
 }
 
+/// A stop for lack of quorum still has that cause when whatever has blocked it is over.
+bool stays_open(const history::DecisionStep& step) {
+  return !step.blocked || (step.verb == "Stop" && step.reason.ends_with("no quorum"));
+}
+
 bool completes(const history::Action& action, const history::DecisionStep& step) {
   if (action.failed || action.node != node_of(step)) return false;
   if (step.verb == "Promote" || step.verb == "Re-promote") return action.operation == "promote";
@@ -238,7 +243,7 @@ void CauseTracker::forget_finished_steps(const Decision& decision,
                                          const std::vector<std::string>& waiting) {
   std::set<std::string_view> open(waiting.begin(), waiting.end());
   for (const history::DecisionStep& step : decision.steps) {
-    if (!step.blocked) open.insert(step.subject);
+    if (stays_open(step)) open.insert(step.subject);
   }
   std::erase_if(open_steps_, [&](const auto& entry) { return !open.contains(entry.first); });
 }
@@ -257,7 +262,7 @@ void CauseTracker::remember(const Event& event, const std::vector<Trigger>& trig
     const bool is_retry = fences(step) && fencing != open_steps_.end() &&
                           fences(fencing->second.step) && troubles_.contains(step.subject);
     if (step.verb.starts_with("Fence") && !is_retry) troubles_[step.subject] = event.id;
-    if (step.blocked) continue;
+    if (!stays_open(step)) continue;
     const std::string primitive = primitive_of(step.subject);
     OpenStep& open = open_steps_[step.subject];
     const bool same =

@@ -129,5 +129,14 @@ TEST_F(Causes, OfARepeatedFencing_AreThoseOfTheFirstAttempt) {
   EXPECT_EQ(observe(history::Fencing{"node2", "reboot", "node1", "node1", "", true}).cause, first);
 }
 
+TEST_F(Causes, OfAStopForLackOfQuorum_AreThatLoss_EvenIfTheStopWasBlockedAtFirst) {
+  const EventId earlier = stop_other();
+  observe(history::QuorumChange{false, {"node1"}});
+  const EventId recovery = decide({{"Stop", "web", "node1", "", "no quorum", true}}).back().id;
+  result("notify", "db", earlier);
+  const EventId later = decide({{"Stop", "web", "node1", "", "no quorum"}}).back().id;
+  EXPECT_EQ(result("stop", "web", later).cause, recovery);
+}
+
 }  // namespace
 }  // namespace systole::crmd
