@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -75,6 +76,7 @@ class HistoryChecks {
   };
 
   bool read();
+  bool may_be_dated_back(const history::Event& event, Microseconds made_at) const;
   Span true_span(history::Time begin, history::Time end) const;
   Spans unjudged_spans() const;
   Claims claims_of(const ServiceTruth::Subject& subject) const;
@@ -128,6 +130,8 @@ class HistoryChecks {
   std::vector<history::Event> events_;  ///< in order
   /// The true time of each significant event, by its corrected time.
   std::map<history::Time, Microseconds> true_times_;
+  /// Both times of the last event that happened when it was recorded.
+  std::optional<std::pair<history::Time, Microseconds>> anchor_;
   bool is_unlinked_ = false;  ///< an event has no link to an earlier one, or a gap follows the last
   std::string primitive_;     ///< that is being checked
   Spans unjudged_;  ///< the delays, and the operations of that primitive that did not succeed
@@ -153,7 +157,9 @@ bool HistoryChecks::read() {
   const auto gaps = history::track_history(source_, now_, tracker_);
   auto report = history::run_query(source_, {.view = history::View::kAvailability}, now_);
   const auto timed = history::read_in_order(source_, now_, [&](const history::Event& event) {
-    true_times_[event.time] = source_.true_times.at(event.id);
+    const Microseconds made_at = source_.true_times.at(event.id);
+    true_times_[event.time] = made_at;
+    if (!anchor_ || !may_be_dated_back(event, made_at)) anchor_.emplace(event.time, made_at);
   });
   if (!events || !gaps || !report || !timed) {
     world_.violate("history: it cannot be read");
@@ -174,11 +180,18 @@ bool HistoryChecks::read() {
   return true;
 }
 
+/// The event of a message that has waited is rightly older than its record.
+bool HistoryChecks::may_be_dated_back(const history::Event& event, Microseconds made_at) const {
+  const bool is_message =
+      event.as<history::Action>() != nullptr || event.as<history::ConfigurationChange>() != nullptr;
+  return is_message && overlap_of({{made_at - 100ms, made_at}}, truth_.delays()) > 0s;
+}
+
 /// One offset holds for the whole run. A history that follows the jumps of a clock fails here.
 Span HistoryChecks::true_span(history::Time begin, history::Time end) const {
-  const auto last = true_times_.rbegin();
+  const auto last = anchor_.value_or(std::pair(now_, world_.now()));
   const auto convert = [&](history::Time moment) -> Microseconds {
-    return std::clamp<Microseconds>(last->second + (moment - last->first), 0s, world_.now());
+    return std::clamp<Microseconds>(last.second + (moment - last.first), 0s, world_.now());
   };
   return {convert(begin), end == history::kLatest || end >= now_ ? world_.now() : convert(end)};
 }
