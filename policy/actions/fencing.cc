@@ -34,6 +34,21 @@ std::vector<std::int64_t> node_priorities(const Status& status) {
   return out;
 }
 
+/// A machine that is not known to run anywhere has no stop that would prove its guest to be down.
+/// It may run on any node that is to be fenced and has no record of it.
+void order_guest_after_unprobed_hosts(ActionPlan& plan, NodeId guest) {
+  const Status& status = plan.status();
+  const std::optional<ActionId> fencing = plan.fencing[guest.value()];
+  const std::optional<RscId> machine = fencing ? container_of_node(status, guest) : std::nullopt;
+  if (!machine || !status.resource(*machine).active_on.empty()) return;
+  for (const NodeId host : status.node_order) {
+    const std::optional<ActionId> first = plan.fencing[host.value()];
+    if (!first || status.node(host).is_guest() || !plan.node(host).unclean) continue;
+    if (is_known_on(status.resource(*machine), host)) continue;
+    plan.order(*first, *fencing, effect::kOrder | effect::kUnrunnableBlocks);
+  }
+}
+
 }  // namespace
 
 /// How long the fencing of a lost node is put off, so that the half with the important resources
@@ -91,6 +106,7 @@ void Planner::create_fencing() {
   if (dc_fencing) {
     for (const ActionId other : fencings) plan_.order(other, *dc_fencing, effect::kOrder);
   }
+  for (const NodeId node : status_.node_order) order_guest_after_unprobed_hosts(plan_, node);
 }
 
 void Planner::imply_by_fencing(ActionId action, NodeId node) {
