@@ -186,7 +186,8 @@ void OutageTracker::add_roll_call(const Event& event, const RollCall& call) {
     note_life(member, call.quorate);
   }
   // A controller that has restarted alone may have a status with results that nobody has recorded.
-  if (event.previous == EventId()) doubt_unlisted(services_, call, event.time - kStatusAge);
+  if (event.previous == EventId() && call.members.size() == 1)
+    doubt_unlisted(services_, call, event.time - kStatusAge);
   for (const auto& [node, resource, promoted] : call.instances) {
     const bool is_remote = std::ranges::count(call.members, node) == 0;
     for (const bool role : {false, true}) {

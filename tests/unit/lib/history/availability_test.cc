@@ -409,7 +409,6 @@ TEST_F(HistoryOfACluster, TakesBackWhatAMinorityHasLost_AtTheNextRollCall) {
   change(12'000, Kind::kLost, "node1", false, {"node3"}, {{"web", kOnlyInstance}});
   EXPECT_EQ(row("web").unknown, Milliseconds(90'000));
   add(30'000, RollCall{true, {"node1", "node2", "node3"}});
-  link_and_shift(0, 0);
   EXPECT_EQ(row("web").observed, Milliseconds(100'000));
   EXPECT_EQ(row("web").unplanned, Milliseconds(0));
 }
