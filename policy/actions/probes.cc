@@ -2,6 +2,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/actions/planner.h"
+#include "policy/status/node_kinds.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -293,10 +294,7 @@ bool Planner::wants_discovery(RscId id, NodeId node) {
 bool Planner::may_probe(RscId id, NodeId node) {
   const Resource& resource = rsc(id);
   const Node& at = status_.node(node);
-  if (at.is_remote_kind()) {
-    if (resource.is_fence_device() || resource.is_remote_connection) return false;
-    if (at.is_guest() && is_guest_container(status_, id)) return false;
-  }
+  if (!can_run_on_kind(status_, id, node)) return false;
   if (resource.launcher && !resource.is_remote_connection) return false;
   if (resource.removed || is_known_on(resource, node)) return false;
   if (is_doubted_on(status_, id, node)) return true;

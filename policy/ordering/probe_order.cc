@@ -4,6 +4,7 @@
 
 #include "policy/ordering/collectives.h"
 #include "policy/ordering/orderer.h"
+#include "policy/status/node_kinds.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -33,6 +34,7 @@ bool lacks_probe(const ActionPlan& plan, RscId id, NodeId node) {
   const Status& status = plan.status();
   bool lacks = false;
   for_each_primitive(status, id, [&](RscId part) {
+    if (!can_run_on_kind(status, part, node)) return;
     const TableCell& cell = plan.placement().tables.at(part, node);
     const Discovery discovery = cell.present ? cell.discovery : Discovery::kAlways;
     const bool exclusive = plan.resource(part).exclusive_discovery ||
