@@ -18,14 +18,12 @@ void mark_known(Status& status, RscId id, NodeId node) {
   }
 }
 
-/// A plan that takes a doubted resource for active starts its monitor, and the result of a monitor
-/// can arrive after the status was lost. The resource still needs a probe, or no entry would hold
-/// the digest of its parameters.
-bool is_only_monitored(const model::HistoryResource& record, const Node& node) {
+/// A plan that takes a doubted resource for active starts its monitor. It still needs a probe, or
+/// no entry would hold the digest of its parameters.
+bool is_only_monitored(const model::HistoryResource& record) {
   const auto recurs = [](const model::HistoryOperation& op) { return op.interval_ms > 0; };
-  if (record.operations.empty() || !std::ranges::all_of(record.operations, recurs)) return false;
-  // Pacemaker trusts such a record, so its own entries, which have no position, are left alone.
-  return record.was_active || (node.online && !node.unclean && record.operations.front().position);
+  return record.was_active && !record.operations.empty() &&
+         std::ranges::all_of(record.operations, recurs);
 }
 
 void demand(HistoryEntry& entry, Demand::Kind kind, RscId rsc, std::string_view operation) {
@@ -217,7 +215,7 @@ void conclude(HistoryEntry& entry, Role role_before) {
   Status& status = entry.status;
   Resource& rsc = entry.resource();
   if (is_connection_of_stopped_node(entry)) rsc.role = Role::kStopped;
-  if (rsc.role != Role::kUnknown && !is_only_monitored(entry.record, entry.at()))
+  if (rsc.role != Role::kUnknown && !is_only_monitored(entry.record))
     mark_known(status, entry.id, entry.node);
   const bool active = rsc.role > Role::kStopped;
   if (active) fence_for_active(entry);
