@@ -86,8 +86,10 @@ bool may_find_promoted(const Status& status, RscId id) {
   return known < clone.clone.promoted_max;
 }
 
-/// Whether the cluster has booted the machine of this guest, and has not connected to it yet.
+/// Whether the cluster has fenced this remote node or booted the machine of this guest, and has not
+/// connected to it since.
 bool is_booting(const Status& status, NodeId node) {
+  if (status.node(node).fenced_since_start) return true;
   const std::optional<RscId> machine = container_of_node(status, node);
   const std::optional<RscId> connection = status.node(node).connection;
   if (!machine || !connection) return false;
