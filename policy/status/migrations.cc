@@ -120,8 +120,10 @@ void fail_migration(Resource& rsc) {
 /// The resource still has to be stopped on the source, which maintenance of that node forbids.
 void leave_dangling(HistoryEntry& entry) {
   Resource& rsc = entry.resource();
-  rsc.dangling_sources.insert(rsc.dangling_sources.begin(), entry.node);
   const Node& source = entry.at();
+  // A connection has ended with the controller of a node that has stopped cleanly.
+  if (rsc.is_remote_connection && !source.online && !source.unclean && !source.maintenance) return;
+  rsc.dangling_sources.insert(rsc.dangling_sources.begin(), entry.node);
   if (!source.maintenance) {
     // That stop could never be sent, and each plan would try it again.
     if (source.is_guest() && rsc.managed && source.connection &&

@@ -1,0 +1,47 @@
+<!-- Maintenance kept the connection from being stopped on beta after its migration. -->
+<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" crm_feature_set="3.16.1" dc-uuid="alpha">
+  <configuration>
+    <crm_config/>
+    <nodes>
+      <node id="alpha" uname="alpha"/>
+      <node id="beta" uname="beta"/>
+    </nodes>
+    <resources>
+      <primitive id="power" class="stonith" type="fence_test"/>
+      <primitive id="far" class="ocf" provider="pacemaker" type="remote"/>
+    </resources>
+    <constraints>
+    </constraints>
+  </configuration>
+  <status>
+    <node_state id="alpha" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="alpha">
+        <lrm_resources>
+          <lrm_resource id="power" class="stonith" type="fence_test">
+            <lrm_rsc_op id="power_last_0" operation_key="power_start_0" operation="start" transition-key="1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:0;1:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="1" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+          </lrm_resource>
+          <lrm_resource id="far" class="ocf" provider="pacemaker" type="remote">
+            <lrm_rsc_op id="far_last_0" operation_key="far_monitor_0" operation="monitor" transition-key="2:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:7;2:1:7:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="2" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+            <lrm_rsc_op id="far_migrate_from_0" operation_key="far_migrate_from_0" operation="migrate_from" transition-key="5:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:0;5:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="5" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" migrate_source="beta" migrate_target="alpha"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <node_state id="beta" uname="beta" in_ccm="false" crmd="offline" join="down" expected="down">
+      <lrm id="beta">
+        <lrm_resources>
+          <lrm_resource id="far" class="ocf" provider="pacemaker" type="remote">
+            <lrm_rsc_op id="far_last_0" operation_key="far_start_0" operation="start" transition-key="3:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:0;3:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="3" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
+            <lrm_rsc_op id="far_migrate_to_0" operation_key="far_migrate_to_0" operation="migrate_to" transition-key="4:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" transition-magic="0:0;4:1:0:0a1b2c3d-0000-4000-8000-00000000abcd" call-id="4" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" migrate_source="beta" migrate_target="alpha"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <node_state id="far" uname="far" remote_node="true" in_ccm="true">
+      <lrm id="far">
+        <lrm_resources>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+  </status>
+</cib>
