@@ -65,7 +65,7 @@ void Orderer::run() {
   void_capacity_loops();
   notify(owed.notifications());
   show_barriers();
-  order_stops_after_unprobed_guests();
+  order_stops_after_unprobed_remotes();
   resolve_loops(plan_);
   plan_.obligations = find_obligations(plan_, stored_);
   owed.describe(plan_.obligations);

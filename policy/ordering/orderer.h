@@ -80,7 +80,7 @@ class Orderer {
   void order_probes_of_stored(const StoredRelation& stored);
   std::vector<ActionId> stops_below_unprobed(NodeId node) const;
   void order_stops_after_unprobed_nodes();
-  void order_stops_after_unprobed_guests();
+  void order_stops_after_unprobed_remotes();
 
   // notifications.cc
   void notify(const std::vector<OwedNotification>& owed);

@@ -224,7 +224,7 @@ void Orderer::order_probes_of_stored(const StoredRelation& stored) {
 }
 
 /// The stops and demotions of what is needed by a resource that has not been probed on the node.
-/// For a guest, only the resources count that are not known to run anywhere.
+/// For a remote node or guest, only the resources count that are not known to run anywhere.
 std::vector<ActionId> Orderer::stops_below_unprobed(NodeId node) const {
   std::vector<ActionId> stops;
   if (!status_.options.enable_startup_probes) return stops;
@@ -235,7 +235,7 @@ std::vector<ActionId> Orderer::stops_below_unprobed(NodeId node) const {
     if (then->task != Task::kStop && then->task != Task::kDemote) continue;
     if (top_of(status_, first->resource) == top_of(status_, then->resource)) continue;
     const bool located = !status_.resource(first->resource).active_on.empty();
-    if (located && status_.node(node).is_guest()) continue;
+    if (located && status_.node(node).is_remote_kind()) continue;
     if (lacks_probe(plan_, first->resource, node)) find_all(stored.then, stops);
   }
   return stops;
@@ -252,12 +252,13 @@ void Orderer::order_stops_after_unprobed_nodes() {
   }
 }
 
-/// The same holds for a guest. It is fenced by the stop of its machine, which may itself have to
-/// wait for a stop, so all other orders must be known.
-void Orderer::order_stops_after_unprobed_guests() {
+/// The same holds for a remote node or guest. A guest is fenced by the stop of its machine, which
+/// may itself have to wait for a stop, so all other orders must be known.
+void Orderer::order_stops_after_unprobed_remotes() {
   for (const NodeId node : status_.node_order) {
     const std::optional<ActionId> fencing = plan_.fencing[node.value()];
-    if (!fencing || status_.node(node).kind != NodeKind::kGuest) continue;
+    const NodeKind kind = status_.node(node).kind;
+    if (!fencing || (kind != NodeKind::kGuest && kind != NodeKind::kRemote)) continue;
     if (!status_.node(node).discovery || !is_executed(plan_, plan_.action(*fencing))) continue;
     for (const ActionId stop : stops_below_unprobed(node)) {
       if (is_executed(plan_, plan_.action(stop)) && !waits_for(*fencing, stop)) {
