@@ -51,6 +51,16 @@ std::uint64_t digest_of(const model::OrderConstraint& order) {
   return base::fnv1a(text);
 }
 
+/// Whether fewer instances are active than the clone allows, and one more than that would do harm.
+/// An anonymous clone that may run on every node cannot have too many.
+bool has_room_that_must_not_be_exceeded(const Status& status, RscId id) {
+  const Resource& clone = status.resource(id);
+  if (!clone.unique && std::cmp_greater_equal(clone.clone.max, status.nodes.size())) return false;
+  const auto active = std::ranges::count_if(
+      clone.children, [&](RscId instance) { return !status.resource(instance).active_on.empty(); });
+  return active < clone.clone.max;
+}
+
 /// The node that a healthy resource leaves although it is enabled and the node is available.
 std::optional<NodeId> node_left_by(const Status& status, const Placement& placement, RscId id) {
   const Resource& resource = status.resource(id);
@@ -103,7 +113,8 @@ class TieFinder {
     if (resource.start_pending && resource.pending_node && resource.pending_task == "start") {
       out_.ties.starting.emplace_back(resource.history_name(),
                                       status_.node(*resource.pending_node).name);
-    } else if (!resource.active_on.empty() && !(resource.failed && failed_probes_.contains(id))) {
+    } else if (!resource.active_on.empty() && !(resource.failed && failed_probes_.contains(id)) &&
+               !may_have_unseen_instance(id)) {
       out_.ties.active.push_back(resource.base_id);
     }
     if (resource.launcher) tie(unit(id), unit(*resource.launcher));
@@ -209,8 +220,18 @@ class TieFinder {
     tie(known->second, id);
   }
 
+  /// Whether an instance that no probe has found yet would make the start of another one wrong.
+  bool may_have_unseen_instance(RscId id) {
+    const std::optional<RscId> clone = clone_of(status_, id);
+    if (!clone || bundle_of(status_, id)) return false;
+    const auto [entry, is_new] = incomplete_clones_.emplace(*clone, false);
+    if (is_new) entry->second = has_room_that_must_not_be_exceeded(status_, *clone);
+    return entry->second;
+  }
+
   const Status& status_;
   ResourceTies out_;
+  std::map<RscId, bool> incomplete_clones_;
   /// Such a resource counts as active where its probe failed, but may really run anywhere.
   std::set<RscId> failed_probes_;
   std::unordered_map<std::string_view, UnitId> units_by_name_;

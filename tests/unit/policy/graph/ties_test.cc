@@ -15,5 +15,17 @@ TEST(ActiveResources, LeaveOutOneWhoseProbeFailed) {
   EXPECT_THAT(planned.plan.graph.ties.active, testing::ElementsAre("web"));
 }
 
+TEST(ActiveResources, LeaveOutACloneWhoseOtherInstanceMayRunUnseen) {
+  for (const bool unique : {false, true}) {
+    Cluster cluster;
+    const std::string name = unique ? "web:0" : "web";
+    cluster.resources = "<clone id='all'>" + meta("globally-unique", unique ? "true" : "false") +
+                        primitive("web") + "</clone>";
+    cluster.history_a = history(name, done(name, "start", 1));
+    const Planned planned = plan_for(cluster);
+    EXPECT_EQ(planned.plan.graph.ties.active.size(), unique ? 0U : 1U);
+  }
+}
+
 }  // namespace
 }  // namespace systole::policy
