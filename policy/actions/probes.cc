@@ -86,23 +86,6 @@ bool may_find_promoted(const Status& status, RscId id) {
   return known < clone.clone.promoted_max;
 }
 
-/// Whether the cluster has fenced this remote node or booted the machine of this guest, and has not
-/// connected to it since.
-bool is_booting(const Status& status, NodeId node) {
-  if (status.node(node).fenced_since_start) return true;
-  const std::optional<RscId> machine = container_of_node(status, node);
-  const std::optional<RscId> connection = status.node(node).connection;
-  if (!machine || !connection) return false;
-  const Resource& link = status.resource(*connection);
-  if (!link.active_on.empty() && !link.start_pending) return false;
-  const auto has_start = [](const HistoryLink& record) {
-    return std::ranges::any_of(record.entry->operations, [](const model::HistoryOperation& op) {
-      return op.operation == "start";
-    });
-  };
-  return std::ranges::any_of(status.resource(*machine).history, has_start);
-}
-
 /// A guest or bundle node may go away before `id` is probed there. A promotion then waits for the
 /// stop of the machine. The orderer adds the probes of the machine, as it does for every stop.
 void order_promotion_after_machine(ActionPlan& plan, RscId id, RscId machine) {

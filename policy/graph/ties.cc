@@ -14,6 +14,7 @@
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
 #include "policy/placement/references.h"
+#include "policy/status/node_kinds.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -51,14 +52,19 @@ std::uint64_t digest_of(const model::OrderConstraint& order) {
   return base::fnv1a(text);
 }
 
-/// Whether fewer instances are active than the clone allows, and one more than that would do harm.
-/// An anonymous clone that may run on every node cannot have too many.
-bool has_room_that_must_not_be_exceeded(const Status& status, RscId id) {
+/// Whether an instance that the clone lacks may run unseen on a remote node or guest, so that its
+/// start would be one too many. An anonymous clone that may run on every node cannot have too many.
+bool may_lack_only_an_unseen_instance(const Status& status, RscId id) {
   const Resource& clone = status.resource(id);
   if (!clone.unique && std::cmp_greater_equal(clone.clone.max, status.nodes.size())) return false;
   const auto active = std::ranges::count_if(
       clone.children, [&](RscId instance) { return !status.resource(instance).active_on.empty(); });
-  return active < clone.clone.max;
+  const auto may_hide_one = [&](NodeId node) {
+    const NodeKind kind = status.node(node).kind;
+    return (kind == NodeKind::kRemote || kind == NodeKind::kGuest) && !is_booting(status, node) &&
+           (clone.unique || !is_known_on(clone, node));
+  };
+  return active < clone.clone.max && std::ranges::any_of(status.node_order, may_hide_one);
 }
 
 /// The node that a healthy resource leaves although it is enabled and the node is available.
@@ -220,12 +226,13 @@ class TieFinder {
     tie(known->second, id);
   }
 
-  /// Whether an instance that no probe has found yet would make the start of another one wrong.
+  /// may_lack_only_an_unseen_instance() for the clone of a primitive, computed once for all its
+  /// instances.
   bool may_have_unseen_instance(RscId id) {
     const std::optional<RscId> clone = clone_of(status_, id);
     if (!clone || bundle_of(status_, id)) return false;
     const auto [entry, is_new] = incomplete_clones_.emplace(*clone, false);
-    if (is_new) entry->second = has_room_that_must_not_be_exceeded(status_, *clone);
+    if (is_new) entry->second = may_lack_only_an_unseen_instance(status_, *clone);
     return entry->second;
   }
 

@@ -20,7 +20,8 @@ TEST(ActiveResources, LeaveOutACloneWhoseOtherInstanceMayRunUnseen) {
     Cluster cluster;
     const std::string name = unique ? "web:0" : "web";
     cluster.resources = "<clone id='all'>" + meta("globally-unique", unique ? "true" : "false") +
-                        primitive("web") + "</clone>";
+                        primitive("web") + "</clone>" +
+                        "<primitive id='far' class='ocf' provider='pacemaker' type='remote'/>";
     cluster.history_a = history(name, done(name, "start", 1));
     const Planned planned = plan_for(cluster);
     EXPECT_EQ(planned.plan.graph.ties.active.size(), unique ? 0U : 1U);
