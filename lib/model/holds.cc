@@ -92,6 +92,13 @@ class HoldFinder {
     return Cause{*holds_.waits_for[place], holds_.reasons[place]};
   }
 
+  /// That a clone runs elsewhere does not say where it is promoted.
+  bool guards_promotion(std::size_t probe) const {
+    return std::ranges::any_of(plan_.dependents(probe), [this](std::size_t dependent) {
+      return plan_.action_at(dependent).operation == "promote";
+    });
+  }
+
   /// A connection may take a minute to fail, and then there is no such probe either.
   void find_dispensable_probes() {
     std::set<std::string_view> connecting;
@@ -105,7 +112,7 @@ class HoldFinder {
     for (std::size_t place = 0; place < plan_.places(); ++place) {
       const GraphAction& action = plan_.action_at(place);
       if (is_probe(action) && connecting.contains(action.node) &&
-          active.contains(without_instance(action.resource->id))) {
+          active.contains(without_instance(action.resource->id)) && !guards_promotion(place)) {
         dispensable_.insert(place);
       }
     }

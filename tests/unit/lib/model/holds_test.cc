@@ -96,6 +96,14 @@ TEST_F(HoldsTest, SkipsTheProbeOfARunningResource_OnANodeThatIsBeingConnected) {
   EXPECT_EQ(find_holds(graph_, work).skipped, std::vector<std::size_t>{skipped - 1});
 }
 
+TEST_F(HoldsTest, KeepsTheProbeThatAPromotionWaitsFor_OnANodeThatIsBeingConnected) {
+  graph_.ties.active = {"web"};
+  const auto connect = operation("start", "remote1", "node1");
+  const auto probe = operation("monitor", "web", "remote1", {connect});
+  const auto promotion = operation("promote", "web", "node1", {probe});
+  EXPECT_EQ(held({{"remote1", "start", "node1"}}), (Ids{connect, probe, promotion}));
+}
+
 TEST_F(HoldsTest, HoldsTheStartOfADependent_OfWhatRunsOnANodeThatIsConnectedAgain) {
   graph_.ties.units[0].depends_on = {1};
   graph_.ties.units[1].depends_on = {2};
