@@ -62,7 +62,9 @@ struct Applier {
   }
   void operator()(const message::Result& m) const {
     keep_for_own_report(state.operation_context(), sender, m);
-    if (!take_receipt(state.membership_context(), sender, m)) return;
+    if (!take_receipt(state.membership_context(), sender, m)) {
+      return repeat_overwritten_result(state.operation_context(), sender, m);
+    }
     on_result(state.operation_context(), sender, m,
               expects_result(state.transition_context(), m.result.operation.transition_key));
   }

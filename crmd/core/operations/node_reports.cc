@@ -129,6 +129,15 @@ void keep_for_own_report(const OperationContext& state, NodeNumber sender,
   state.operations.report->results.push_back(message);
 }
 
+void repeat_overwritten_result(const OperationContext& state, NodeNumber sender,
+                               message::Result message) {
+  if (sender != state.self() || state.operations.report) return;
+  if (!state.operations.in_flight.contains(message.result.operation.transition_key)) return;
+  message.repeated = true;
+  message.receipt = 0;
+  state.multicast(message);
+}
+
 void finish_own_report(const OperationContext& state) {
   if (state.operations.report) {
     for (message::Result& result : state.operations.report->results) {

@@ -33,4 +33,9 @@ void finish_own_report(const OperationContext& state);
 void keep_for_own_report(const OperationContext& state, NodeNumber sender,
                          const message::Result& message);
 
+/// Call it for a result whose receipt the group has taken before. If the operation is still in
+/// flight, a report has overwritten the result and its controller has died before repeating it.
+void repeat_overwritten_result(const OperationContext& state, NodeNumber sender,
+                               message::Result message);
+
 }  // namespace systole::crmd

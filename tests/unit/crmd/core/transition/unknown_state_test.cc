@@ -208,5 +208,25 @@ TEST_F(UnknownState, DependentOfAPromotion_WaitsForTheOneThatFollowsARestart) {
   EXPECT_EQ(finished_.back(), "start files node2");
 }
 
+using OverwrittenResult = RunningCluster;
+
+TEST_F(OverwrittenResult, EndsItsOperation_ThoughTheGroupHasTakenItsReceipt) {
+  configure(primitive("web"), prefer("web", 2));
+  event::OperationFinished done;
+  done.receipt = 1000;
+  done.result.operation = latest_.at("start web node2");
+  group_.handle(2, done);
+  hold("stop web node2");
+  configure(primitive("web"), prefer("web", 3));
+  const xml::Element pending = xml::find(group_.node_state(1, 2), "lrm_rsc_op", "web_last_0");
+  done.result.operation.task = "stop";
+  done.result.operation.key = "web_stop_0";
+  done.result.operation.transition_key = pending.attribute_or("transition-key", "");
+  done.result.call_id = 100000;
+  group_.handle(2, done);
+  run();
+  EXPECT_EQ(finished_.back(), "start web node3");
+}
+
 }  // namespace
 }  // namespace systole::crmd
