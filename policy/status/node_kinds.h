@@ -1,8 +1,10 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
 
+#include "policy/status/history_keys.h"
 #include "policy/status/queries.h"
 #include "policy/status/status.h"
 
@@ -19,21 +21,37 @@ inline bool can_run_on_kind(const Status& status, RscId id, NodeId node) {
   return !at.is_guest() || !is_guest_container(status, id);
 }
 
+/// Whether the resource has an operation on record, on any node, that satisfies `matches`.
+template <typename Predicate>
+bool has_operation(const Resource& resource, Predicate matches) {
+  return std::ranges::any_of(resource.history, [&](const HistoryLink& record) {
+    return std::ranges::any_of(record.entry->operations, matches);
+  });
+}
+
 /// Whether the cluster has fenced this remote node or booted the machine of this guest, and has not
-/// connected to it since.
+/// connected to it since. If in doubt it is false, which only makes others wait for a probe.
 inline bool is_booting(const Status& status, NodeId node) {
-  if (status.node(node).fenced_since_start) return true;
+  // A refresh can erase every trace of a connection, so an old start proves nothing.
+  constexpr std::int64_t kLongestBootSeconds = 300;
+  const Node& at = status.node(node);
+  if (at.fenced_since_start) return true;
   const std::optional<RscId> machine = container_of_node(status, node);
-  const std::optional<RscId> connection = status.node(node).connection;
-  if (!machine || !connection) return false;
-  const Resource& link = status.resource(*connection);
+  if (!machine || !at.connection) return false;
+  const Resource& link = status.resource(*at.connection);
   if (!link.active_on.empty() && !link.start_pending) return false;
-  const auto has_start = [](const HistoryLink& record) {
-    return std::ranges::any_of(record.entry->operations, [](const model::HistoryOperation& op) {
-      return op.operation == "start";
-    });
-  };
-  return std::ranges::any_of(status.resource(*machine).history, has_start);
+  // The controller resets this when the connection stops or the guest is fenced.
+  if (at.state != nullptr && at.state->in_ccm == "true") return false;
+  const std::int64_t now = status.snapshot->now;
+  return has_operation(status.resource(*machine), [&](const model::HistoryOperation& start) {
+    if (start.operation != "start") return false;
+    if (start.status == op_status::kPending) return true;
+    const auto is_later_stop = [&](const model::HistoryOperation& op) {
+      return op.operation == "stop" && began_earlier(start, op).value_or(false);
+    };
+    return start.last_change.value_or(now) >= now - kLongestBootSeconds &&
+           !has_operation(link, is_later_stop);
+  });
 }
 
 }  // namespace systole::policy
