@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cstddef>
 
 #include "lib/base/strings.h"
 #include "policy/actions/planner.h"
@@ -61,29 +62,29 @@ bool was_never_reached(const Status& status, const ActionPlan& plan, NodeId node
          });
 }
 
-/// Whether the promoted instance of the clone of `id` may be on `node`, where nobody can look.
-bool may_hide_promoted(const Status& status, RscId id, NodeId node) {
-  if (!status.node(node).pending && !is_guest_in_kept_machine(status, node)) return false;
-  bool known = false;
-  for_each_primitive(status, *clone_of(status, id), [&](RscId instance) {
-    known = known || status.resource(instance).role == Role::kPromoted;
-  });
-  return !known;
-}
-
-/// Whether `id` is part of a promotable clone of which fewer instances are known to be promoted
-/// than it allows. A probe may then find another one.
-bool may_find_promoted(const Status& status, RscId id) {
-  if (!in_promotable(status, id)) return false;
+/// How many instances of the clone of `id` are known to be promoted.
+std::ptrdiff_t count_promoted(const Status& status, RscId id) {
   const Resource& clone = status.resource(*clone_of(status, id));
-  const auto known = std::ranges::count_if(clone.children, [&](RscId instance) {
+  return std::ranges::count_if(clone.children, [&](RscId instance) {
     bool promoted = false;
     for_each_primitive(status, instance, [&](RscId part) {
       promoted = promoted || status.resource(part).role == Role::kPromoted;
     });
     return promoted;
   });
-  return known < clone.clone.promoted_max;
+}
+
+/// Whether the promoted instance of the clone of `id` may be on `node`, where nobody can look.
+bool may_hide_promoted(const Status& status, RscId id, NodeId node) {
+  return (status.node(node).pending || is_guest_in_kept_machine(status, node)) &&
+         count_promoted(status, id) == 0;
+}
+
+/// Whether `id` is part of a promotable clone of which fewer instances are known to be promoted
+/// than it allows. A probe may then find another one.
+bool may_find_promoted(const Status& status, RscId id) {
+  return in_promotable(status, id) &&
+         count_promoted(status, id) < status.resource(*clone_of(status, id)).clone.promoted_max;
 }
 
 /// A guest or bundle node may go away before `id` is probed there. A promotion then waits for the
