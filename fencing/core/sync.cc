@@ -212,12 +212,11 @@ void settle_ended(Context& context) {
   }
 }
 
-/// Covers the operations that were sent without the mark. A target that was never away is marked
-/// too, which at worst fences it once more.
-void mark_returned_targets(State& state) {
+/// A target that was never away is marked too, which at worst fences it once more.
+void mark_returned_targets(State& state, const std::set<NodeNumber>& present) {
   for (Operation& operation : state.operations) {
-    const bool member = state.sync.members.count(target_number(state, operation)) > 0;
-    if (operation.attempt > 0 && member) operation.target_returned = true;
+    const bool is_present = present.contains(target_number(state, operation));
+    if (operation.attempt > 0 && is_present) operation.target_returned = true;
   }
 }
 
@@ -256,7 +255,8 @@ void complete_exchange(Context& context, base::ProtocolLevel level) {
   context.emit(CancelTimer{kSilenceTimer});
   agree_on_members(sync);
   merge_states(context.state);
-  mark_returned_targets(context.state);
+  // Covers the operations that were sent without the mark.
+  mark_returned_targets(context.state, sync.members);
   sync.complete = true;
   sync.component = sync.members;
   const std::set<NodeNumber> incompatible = incompatible_senders(context.state);
@@ -353,6 +353,9 @@ void on_view(Context& context, const ViewChanged& event) {
   tell_change(context, lost, event);
   if (!lost.empty()) forget_members(context, lost);
   if (sync.component.empty()) sync.component.insert(context.state.self.number);
+  // A target may leave again before the exchange ends. That exchange replaces all operations with
+  // those that were sent, so members that do not set the mark here still build the same state.
+  mark_returned_targets(context.state, event.joined);
   if (!sync.complete || !event.joined.empty()) hold_back(context);
   withdraw_offers(context);
   on_fencers_changed(context, lost);

@@ -90,6 +90,21 @@ TEST_F(LateResult, OfAnAdministratorsOff_StillCountsAfterAFencerHasJoined) {
   }
 }
 
+TEST_F(LateResult, OfAnAdministratorsOff_DoesNotAnswerALaterRequest_WhenTheTargetWasBack) {
+  cluster_.fence(2, "n3", Action::kOff);
+  pass(milliseconds(1000));
+  cluster_.crash(3);
+  cluster_.hanging = {2};
+  cluster_.start(3, configuration_);
+  pass(milliseconds(10000));
+  cluster_.crash(3);
+  cluster_.client = "pacemaker-controld.1";
+  const Token token = cluster_.fence(1, "n3", Action::kReboot);
+  pass(milliseconds(1000));
+  cluster_.hanging.clear();
+  expect_fencing_of_its_own(token);
+}
+
 TEST_F(LateResult, IsMarkedInTheNoticeOfAFencerThatHung) {
   begin_fencing();
   cluster_.hanging = {1};
