@@ -18,11 +18,6 @@ using base::cat;
 /// those that are there, and its least.
 constexpr int kAnswerShare = 10;
 constexpr milliseconds kLeastAnswerWait{2000};
-/// What the clocks of nodes that are kept in step may differ by.
-constexpr std::chrono::seconds kClockSkewMax{5};
-/// A controller ignores the notice of a fencing for a minute after its target has booted. A result
-/// that is older than this can be from before a boot that the controller no longer regards as new.
-constexpr std::chrono::seconds kLateResult = std::chrono::seconds(60) - kClockSkewMax;
 /// Clients are called "name.pid"; who asks for the cluster is called so.
 constexpr std::string_view kController = "pacemaker-controld.";
 
@@ -170,7 +165,8 @@ void end_unfencings(Context& context, const HistoryEntry& wanted) {
 }
 
 /// A fencer that has hung reads a result before it learns that the target has returned since. Only
-/// the notice is marked, because the replicated state must not depend on the local clock.
+/// the notice is marked, because the replicated state must not depend on the local clock. A date
+/// from a clock that is ahead hides the delay, so the daemon also watches for its own hangs.
 FenceNotice notice_of(const Context& context, HistoryEntry entry) {
   const std::chrono::seconds age(context.input.wall.seconds - entry.date.seconds);
   if (age >= kLateResult) entry.target_returned = true;

@@ -1,11 +1,18 @@
 #pragma once
 
+#include <chrono>
 #include <set>
 #include <string>
 
 #include "fencing/core/state.h"
 
 namespace systole::fencing {
+
+/// What the clocks of nodes that are kept in step may differ by.
+inline constexpr std::chrono::seconds kClockSkewMax{5};
+/// A controller ignores the notice of a fencing for a minute after its target has booted. A result
+/// that is older than this can be from before a boot that the controller no longer regards as new.
+inline constexpr std::chrono::seconds kLateResult = std::chrono::seconds(60) - kClockSkewMax;
 
 // The replicated request machine: how messages and lost members change operations and history.
 

@@ -63,7 +63,8 @@ FencerDaemon::FencerDaemon(daemon::EventLoop& loop, cluster::Cluster& cluster, O
       service_(
           state_, [this](Event event) { on_client(std::move(event)); }, access(),
           [this](fence_test::Ask ask) { return tests_.request(std::move(ask)); }),
-      tests_(loop, test_handlers()) {
+      tests_(loop, test_handlers()),
+      hangs_(options_.hang_limit, steady_now()) {
   state_.self = {
       .number = cluster.local_node(), .name = cluster.local_name(), .protocol = options_.protocol};
 }
@@ -109,6 +110,7 @@ base::Result<void> FencerDaemon::start() {
   if (!incarnation) return incarnation.error();
   state_.self.incarnation = {.id = *incarnation,
                              .watchdog = daemon::watchdog_time_without_quorum()};
+  watch_for_hangs();
   quorum_changed(cluster_.quorum());
   from_cib_.read = !options_.watch_cib;
   configure(from_cib_);
@@ -181,6 +183,13 @@ void FencerDaemon::act(const ExecReply& effect) {
   service_.apply(effect);
 }
 
+/// The target may have booted during a hang, and this fencer reads of that only after the result.
+void FencerDaemon::act(const FenceNotice& effect) {
+  FenceNotice notice = effect;
+  if (hangs_.has_hung(steady_now())) notice.entry.target_returned = true;
+  service_.apply(notice);
+}
+
 void FencerDaemon::act(const LeftOut&) {
   failed_({Errc::kNeedResync,
            "the other nodes excluded this fencer because it did not respond; restarting it"});
@@ -248,6 +257,11 @@ void FencerDaemon::on_cib(const xml::Document& cib, xml::Element patch) {
   if (concerned || version != state_.read_version.version) {
     feed(VersionRead{version, cib::fence_devices_digest(cib.root())});
   }
+}
+
+void FencerDaemon::watch_for_hangs() {
+  hangs_.tick(steady_now());
+  hang_tick_ = loop_.call_after(HangDetector::kPeriod, [this] { watch_for_hangs(); });
 }
 
 void FencerDaemon::watch_sbd(bool follows) {

@@ -6,9 +6,11 @@
 #include <random>
 #include <string>
 
+#include "fencing/core/requests.h"
 #include "fencing/core/step.h"
 #include "fencing/shell/agent_runner.h"
 #include "fencing/shell/fence_test_service.h"
+#include "fencing/shell/hang_detector.h"
 #include "fencing/shell/stonith_service.h"
 #include "lib/client/cib_watcher.h"
 #include "lib/cluster/cluster.h"
@@ -25,6 +27,7 @@ class FencerDaemon {
     std::string run = "/run/crm";  ///< where the supervisor waits for the demand of a reset
     bool watch_cib = true;
     base::ProtocolRange protocol = base::kSupportedProtocol;  ///< the levels to offer
+    milliseconds hang_limit = kLateResult;  ///< after such a hang, results count as late
   };
 
   /// `loop` and `cluster`, which must be started already, outlive this. `failed` is called when the
@@ -57,6 +60,7 @@ class FencerDaemon {
   void on_cib(const xml::Document& cib, xml::Element patch);
   void configure(Configuration configuration);
   void watch_sbd(bool follows);
+  void watch_for_hangs();
   void describe_agents();
   void serve_when_ready();
 
@@ -66,6 +70,7 @@ class FencerDaemon {
   void act(const ArmTimer& effect);
   void act(const CancelTimer& effect) { timers_.erase(effect.timer); }
   void act(const ExecReply& effect);
+  void act(const FenceNotice& effect);
   void act(const LeftOut& effect);
   void act(const StayOut& effect);
   void act(const LogLine& effect);
@@ -86,10 +91,12 @@ class FencerDaemon {
   AgentRunner runner_;
   StonithService service_;
   FenceTestService tests_;
+  HangDetector hangs_;
   std::unique_ptr<client::CibWatcher> watcher_;
   std::unique_ptr<cluster::Group> group_;
   daemon::Timer restart_;      ///< runs while this fencer stays out
   daemon::Timer sbd_overdue_;  ///< runs while sbd does not follow the CIB
+  daemon::Timer hang_tick_;
   bool serving_ = false;
 };
 

@@ -4,6 +4,7 @@ systole_test(fencing_shell_test
     cib_reader_test.cc
     codec_test.cc
     fencer_daemon_test.cc
+    hang_detector_test.cc
     metadata_test.cc
     permission_test.cc
     request_reader_test.cc

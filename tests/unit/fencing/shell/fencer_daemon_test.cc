@@ -56,6 +56,7 @@ class FencerDaemonTest : public testing::Test {
       FencerDaemon::Options options;
       options.agents_folder = agents_;
       options.watch_cib = false;
+      options.hang_limit = hang_limit_;
       FencerDaemon fencer(loop, cluster, options,
                           [](const base::Error& error) { ADD_FAILURE() << error.message; });
       ASSERT_TRUE(fencer.start().ok());
@@ -121,6 +122,7 @@ class FencerDaemonTest : public testing::Test {
 
   std::string folder_;
   std::string agents_ = std::string(SYSTOLE_SOURCE_DIR) + "/fencing/agents";
+  milliseconds hang_limit_ = FencerDaemon::Options().hang_limit;
   std::thread thread_;
   daemon::EventLoop* daemon_loop_ = nullptr;
   daemon::EventLoop loop_;
@@ -139,6 +141,18 @@ TEST_F(FencerDaemonTest, FencesThroughAnAgent_AndTellsSubscribers) {
   EXPECT_EQ(events_[0].delegate, "me");
   EXPECT_THAT(events_[0].client, HasSubstr("test."));
   EXPECT_TRUE(events_[0].result.ok());
+  EXPECT_FALSE(events_[0].target_returned);
+}
+
+TEST_F(FencerDaemonTest, MarksAResultAfterAHang_ThoughItsDateIsRecent) {
+  stop_daemon();
+  hang_limit_ = milliseconds(0);
+  start_daemon();
+  connect();
+  ASSERT_TRUE(add_device("f", "n1", "pass").ok());
+  EXPECT_TRUE(fence("n1", std::chrono::seconds(10)).ok());
+  ASSERT_TRUE(loop_.run_until([&] { return !events_.empty(); }, std::chrono::seconds(5)));
+  EXPECT_TRUE(events_[0].target_returned);
 }
 
 TEST_F(FencerDaemonTest, ReportsAHangingAgent_WithinItsTimeout) {
