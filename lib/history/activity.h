@@ -35,6 +35,7 @@ enum class Pending : std::uint8_t { kIgnored, kDone };
 /// By the newest result in an `lrm_resource`.
 inline Activity activity_of(xml::Element lrm_resource, Pending pending = Pending::kIgnored) {
   bool demotes = false;
+  Activity least = Activity::kInactive;
   xml::Element newest;
   std::int64_t newest_call = -1;
   for (const xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
@@ -47,13 +48,15 @@ inline Activity activity_of(xml::Element lrm_resource, Pending pending = Pending
     demotes = demotes || operation == "demote";
     if (demotes && pending == Pending::kIgnored) return Activity::kPromoted;
     if (operation == "stop" || operation == "promote") return Activity::kActive;
+    if (operation == "migrate_to") least = Activity::kActive;
     if (call > newest_call) {
       newest = entry;
       newest_call = call;
     }
   }
-  if (!newest) return demotes ? Activity::kActive : Activity::kInactive;
-  return std::min(activity_after(newest), demotes ? Activity::kActive : Activity::kPromoted);
+  if (!newest) return demotes ? Activity::kActive : least;
+  return std::clamp(activity_after(newest), least,
+                    demotes ? Activity::kActive : Activity::kPromoted);
 }
 
 }  // namespace systole::history

@@ -1,6 +1,9 @@
 // The part of OutageTracker that bridges the gaps of the history.
+#include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "lib/history/activity.h"
 #include "lib/history/outages.h"
@@ -18,24 +21,42 @@ bool awaits_probe(xml::Element lrm_resource) {
   return true;
 }
 
-/// What the status of `cib` shows on the nodes that are online: by node, then by resource.
-std::map<std::string, std::map<std::string, Activity>> activities_in(xml::Element cib) {
-  std::map<std::string, std::map<std::string, Activity>> activities;
+bool is_pending(xml::Element lrm_resource, std::string_view operation) {
+  for (const xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
+    if (entry.attribute("operation") == operation && entry.attribute("call-id") == "-1")
+      return true;
+  }
+  return false;
+}
+
+/// What the status says about one role of a resource on one node.
+enum class Evidence : std::uint8_t { kNone, kRuns, kEnded };
+
+Evidence evidence_in(xml::Element lrm_resource, bool promoted_role) {
+  if (awaits_probe(lrm_resource)) return Evidence::kNone;
+  const Activity activity = activity_of(lrm_resource, Pending::kDone);
+  if (activity >= (promoted_role ? Activity::kPromoted : Activity::kActive)) return Evidence::kRuns;
+  // A reload is recorded as a start or a promotion, so only its result tells which it was.
+  return is_pending(lrm_resource, promoted_role ? "promote" : "start") ? Evidence::kNone
+                                                                       : Evidence::kEnded;
+}
+
+/// The `lrm_resource` elements of the nodes that are online in `cib`, by node.
+std::map<std::string, std::vector<xml::Element>> records_in(xml::Element cib) {
+  std::map<std::string, std::vector<xml::Element>> records;
   const xml::Element status = cib.first_child("status");
-  if (!status) return activities;
+  if (!status) return records;
   for (const xml::Element node : status.children("node_state")) {
     if (node.attribute("in_ccm") != "true") continue;
-    auto& on_node = activities[std::string(node.attribute_or("uname", node.id()))];
+    auto& on_node = records[std::string(node.attribute_or("uname", node.id()))];
     const xml::Element lrm = node.first_child("lrm");
     const xml::Element resources = lrm ? lrm.first_child("lrm_resources") : xml::Element();
     if (!resources) continue;
     for (const xml::Element resource : resources.children("lrm_resource")) {
-      if (resource.attribute("class") != "stonith" && !awaits_probe(resource)) {
-        on_node.emplace(resource.id(), activity_of(resource, Pending::kDone));
-      }
+      if (resource.attribute("class") != "stonith") on_node.push_back(resource);
     }
   }
-  return activities;
+  return records;
 }
 
 }  // namespace
@@ -47,22 +68,25 @@ void OutageTracker::add_gap(Period gap, xml::Element cib) {
     for (auto& [subject, log] : services_) log.instances().suspect(name, {node.seen, gap.end});
   }
   if (!cib) return nodes_.forget(gap.end);
-  const auto activities = activities_in(cib);
+  const auto records = records_in(cib);
   for (auto& [subject, log] : services_) {
     for (const std::string& node : log.instances().nodes()) {
       log.instances().doubt(
           node,
           {.since = last_sure_of(node, gap.begin), .down_since = gap.end, .is_from_gap = true});
-      if (activities.contains(node) && cib.attribute("have-quorum") == "1") {
+      if (records.contains(node) && cib.attribute("have-quorum") == "1") {
         log.instances().note_back(node, gap.end);
       }
     }
   }
   nodes_.forget(gap.end);
-  for (const auto& [node, resources] : activities) {
-    for (const auto& [id, activity] : resources) {
+  for (const auto& [node, resources] : records) {
+    for (const xml::Element resource : resources) {
+      const std::string id(resource.id());
       for (const bool role : {false, true}) {
-        if (role ? activity == Activity::kPromoted : activity != Activity::kInactive) {
+        const Evidence evidence = evidence_in(resource, role);
+        if (evidence == Evidence::kNone) continue;
+        if (evidence != Evidence::kEnded) {
           service({id, role}).instances().found(node, gap.end, gap.begin);
         } else if (const auto known = services_.find({id, role}); known != services_.end()) {
           known->second.instances().is_gone({node, {}, gap.end}, true);

@@ -33,9 +33,13 @@ bool shows_promoted(const Action& action) {
                                            exits_with(action, model::ExitCode::kDegradedPromoted));
 }
 
+bool has_reloaded(const Action& action) {
+  return action.operation.starts_with("reload") && !action.failed;
+}
+
 bool shows_running(const Action& action) {
   if (action.operation == "start" || action.operation == "migrate_from") return !action.failed;
-  if (shows_promoted(action)) return true;
+  if (shows_promoted(action) || has_reloaded(action)) return true;
   return action.operation == "monitor" && (exits_with(action, model::ExitCode::kOk) ||
                                            exits_with(action, model::ExitCode::kDegraded));
 }
@@ -353,14 +357,17 @@ void OutageTracker::add_action(const Event& event, const Action& action) {
   for (const bool role : {false, true}) {
     const Subject subject{action.resource, role};
     const bool ends = action.failed || action.operation == "stop";
+    const auto known = services_.find(subject);
+    const Doubt* doubt =
+        known == services_.end() ? nullptr : known->second.instances().doubt_of(action.node);
+    const bool keeps_role = has_reloaded(action) && doubt != nullptr && doubt->is_from_gap;
     // A monitor that finds a promoted instance unpromoted fails, although the instance runs.
-    if (role ? shows_promoted(action) : shows_running(action)) {
+    if (role ? shows_promoted(action) || keeps_role : shows_running(action)) {
       service(subject).instances().found(action.node, event.time, node.joined);
     } else if (ends || (role && action.operation == "demote")) {
       add_end(subject, event, action);
-    } else if (const auto known = services_.find(subject); known != services_.end() &&
-                                                           action.operation == "monitor" &&
-                                                           (role || shows_stopped(action))) {
+    } else if (known != services_.end() && action.operation == "monitor" &&
+               (role || shows_stopped(action))) {
       known->second.instances().is_gone({action.node, event.id, event.time}, true);
     }
   }

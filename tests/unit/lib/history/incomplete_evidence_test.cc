@@ -1,6 +1,9 @@
 // What the history makes of events that are missing, or that contradict each other.
+#include <string>
+#include <string_view>
 #include <vector>
 
+#include "lib/base/strings.h"
 #include "lib/history/event_order.h"
 #include "lib/model/execution.h"
 #include "tests/unit/lib/history/history_of_a_cluster.h"
@@ -65,6 +68,53 @@ TEST_F(HistoryOfACluster, KeepsTheTimeOfALoss_WhoseFencingAnotherPartitionHasRec
   ordered[0].cause = fencing;
   put_in_order(ordered);
   EXPECT_EQ(ordered[0].time, at(14'000));
+}
+
+/// "web" has run on node2, and nothing was recorded from 10 s to 50 s.
+class ServiceAfterAGap : public HistoryOfACluster {
+ protected:
+  ServiceAfterAGap() {
+    coverage_ = {{at(0), at(10'000)}, {at(50'000), at(100'000)}};
+    start(0, "web", "node2");
+  }
+
+  /// A `node_state` with one operation of "web".
+  static std::string record(std::string_view node, std::string_view attributes) {
+    return base::cat(R"(<node_state in_ccm="true" uname=")", node,
+                     R"("><lrm><lrm_resources><lrm_resource id="web"><lrm_rsc_op )", attributes,
+                     "/></lrm_resource></lrm_resources></lrm></node_state>");
+  }
+};
+
+TEST_F(ServiceAfterAGap, IsUnknownUntilItsReloadEnds) {
+  status_ = record("node2", R"(operation="start" call-id="-1")");
+  add(80'000, action("reload-agent", "web", "node2"));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(0));
+  EXPECT_EQ(row("web").unknown, Milliseconds(70'000));
+}
+
+TEST_F(ServiceAfterAGap, IsDownUntilItsStartEnds) {
+  status_ = record("node2", R"(operation="start" call-id="-1")");
+  Action started = action("start", "web", "node2");
+  started.duration = Milliseconds(35'000);
+  add(80'000, started);
+  EXPECT_EQ(row("web").unplanned, Milliseconds(30'000));
+}
+
+TEST_F(ServiceAfterAGap, Runs_WhileItsMigrationBegins) {
+  status_ = record("node2", R"(operation="migrate_to" call-id="-1")");
+  add(80'000, action("migrate_from", "web", "node1"));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(0));
+}
+
+TEST_F(ServiceAfterAGap, HasAnUnknownRoleUntilItsReloadEnds) {
+  add(1'000, action("promote", "web", "node2"));
+  status_ = record("node2", R"(operation="promote" call-id="-1")");
+  add(80'000, action("reload", "web", "node2"));
+  const Availability promoted = report({View::kAvailability}).availability.at(1);
+  EXPECT_TRUE(promoted.promoted_role);
+  EXPECT_EQ(promoted.unplanned, Milliseconds(0));
+  EXPECT_EQ(promoted.unknown, Milliseconds(70'000));
 }
 
 }  // namespace
