@@ -5,8 +5,10 @@
 #include <string_view>
 #include <vector>
 
+#include "lib/base/strings.h"
 #include "lib/history/activity.h"
 #include "lib/history/outages.h"
+#include "lib/model/execution.h"
 
 namespace systole::history {
 namespace {
@@ -29,13 +31,36 @@ bool is_pending(xml::Element lrm_resource, std::string_view operation) {
   return false;
 }
 
+/// Whether the newest operation has a failure that the service is likely to survive until its stop.
+bool has_harmless_failure(xml::Element lrm_resource) {
+  const auto number_in = [](xml::Element entry, std::string_view name) {
+    return base::parse_integer<std::int64_t>(entry.attribute_or(name, "")).value_or(-1);
+  };
+  xml::Element newest;
+  for (const xml::Element entry : lrm_resource.children("lrm_rsc_op")) {
+    const std::int64_t call = number_in(entry, "call-id");
+    if (call < 0 && entry.attribute("operation") != "monitor") return false;
+    if (!newest || call > number_in(newest, "call-id")) newest = entry;
+  }
+  if (!newest) return false;
+  const std::string_view operation = newest.attribute_or("operation", "");
+  if (operation == "start" || operation == "stop" || operation == "demote") return false;
+  return operation == "migrate_to" ||
+         number_in(newest, "op-status") == static_cast<int>(model::ExecutionStatus::kError);
+}
+
 /// What the status says about one role of a resource on one node.
-enum class Evidence : std::uint8_t { kNone, kRuns, kEnded };
+enum class Evidence : std::uint8_t { kNone, kRuns, kMayRun, kEnded };
 
 Evidence evidence_in(xml::Element lrm_resource, bool promoted_role) {
   if (awaits_probe(lrm_resource)) return Evidence::kNone;
   const Activity activity = activity_of(lrm_resource, Pending::kDone);
   if (activity >= (promoted_role ? Activity::kPromoted : Activity::kActive)) return Evidence::kRuns;
+  // A service that migrates arrives before its target says so.
+  if (!promoted_role &&
+      (is_pending(lrm_resource, "migrate_from") || has_harmless_failure(lrm_resource))) {
+    return Evidence::kMayRun;
+  }
   // A reload is recorded as a start or a promotion, so only its result tells which it was.
   return is_pending(lrm_resource, promoted_role ? "promote" : "start") ? Evidence::kNone
                                                                        : Evidence::kEnded;
@@ -87,7 +112,9 @@ void OutageTracker::add_gap(Period gap, xml::Element cib) {
         const Evidence evidence = evidence_in(resource, role);
         if (evidence == Evidence::kNone) continue;
         if (evidence != Evidence::kEnded) {
-          service({id, role}).instances().found(node, gap.end, gap.begin);
+          InstanceLog& instances = service({id, role}).instances();
+          instances.found(node, gap.end, gap.begin);
+          if (evidence == Evidence::kMayRun) instances.doubt(node, {.since = gap.end});
         } else if (const auto known = services_.find({id, role}); known != services_.end()) {
           known->second.instances().is_gone({node, {}, gap.end}, true);
         }

@@ -117,5 +117,22 @@ TEST_F(ServiceAfterAGap, HasAnUnknownRoleUntilItsReloadEnds) {
   EXPECT_EQ(promoted.unknown, Milliseconds(70'000));
 }
 
+TEST_F(ServiceAfterAGap, IsUnknown_IfItsSourceIsLostBeforeItsMigrationEnds) {
+  status_ = record("node2", R"(operation="migrate_to" call-id="4" rc-code="0")") +
+            record("node1", R"(operation="migrate_from" call-id="-1")");
+  change(62'000, Kind::kLost, "node2", true, {"node1", "node3"}, {{"web", kOnlyInstance}});
+  add(70'000, action("migrate_from", "web", "node1"));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(0));
+  EXPECT_EQ(row("web").unknown, Milliseconds(50'000));
+}
+
+TEST_F(ServiceAfterAGap, IsUnknownUntilItsStop_IfAResultWasLost) {
+  status_ = record("node2", R"(operation="monitor" call-id="4" rc-code="1" op-status="4")");
+  add(70'100, action("stop", "web", "node2"));
+  start(71'000, "web", "node2");
+  EXPECT_EQ(row("web").planned + row("web").unplanned, Milliseconds(1'000));
+  EXPECT_EQ(row("web").unknown, Milliseconds(60'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
