@@ -1,6 +1,7 @@
 #include "lib/history/availability.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -78,11 +79,17 @@ base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tr
                             : uncovered({coverage->front().begin, now}, *coverage, kShortestGap);
   auto gap = gaps.begin();
   Time chain_broken_at = kEarliest;
+  bool has_read_all = false;
   const auto pass_gaps = [&](Time time) {
     for (; gap != gaps.end() && gap->end < time; ++gap) {
       // A clock that was set makes gaps too, but they hide no event.
       if (chain_broken_at < gap->begin) continue;
-      const auto cib = xml::Document::parse(source.state_at(gap->end).value_or(""));
+      // A controller that has hung resumes its recording with an outdated state. If no event and no
+      // gap follows, the newest state tells what it has missed.
+      const Time newest = coverage->back().end;
+      const bool is_last = std::next(gap) == gaps.end() || std::next(gap)->begin >= newest;
+      const Time state_time = has_read_all && is_last ? std::max(gap->end, newest) : gap->end;
+      const auto cib = xml::Document::parse(source.state_at(state_time).value_or(""));
       tracker.add_gap(*gap, cib ? cib->root() : xml::Element());
     }
   };
@@ -100,6 +107,7 @@ base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tr
   });
   if (!read) return read.error();
   chain_broken_at = now;
+  has_read_all = true;
   pass_gaps(now);
   tracker.finish();
   return gaps;

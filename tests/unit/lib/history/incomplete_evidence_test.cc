@@ -134,5 +134,20 @@ TEST_F(ServiceAfterAGap, IsUnknownUntilItsStop_IfAResultWasLost) {
   EXPECT_EQ(row("web").unknown, Milliseconds(60'000));
 }
 
+/// The recording resumes with a state from before the start of "web".
+class ServiceAfterAGapAndAHang : public ServiceAfterAGap {
+ protected:
+  base::Result<std::string> state_at(Time time) override {
+    status_ = record("node2", time <= at(50'000) ? R"(operation="monitor" call-id="1" rc-code="7")"
+                                                 : R"(operation="start" call-id="2" rc-code="0")");
+    return ServiceAfterAGap::state_at(time);
+  }
+};
+
+TEST_F(ServiceAfterAGapAndAHang, Runs_IfTheNewestStateSaysSoAndNoEventFollows) {
+  EXPECT_FALSE(row("web").down);
+  EXPECT_EQ(row("web").unknown, Milliseconds(40'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
