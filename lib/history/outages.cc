@@ -463,12 +463,10 @@ void OutageTracker::add_failure(const Event& event, const Action& action) {
   if (action.operation == "start" || action.operation == "promote") {
     service({action.resource, action.operation == "promote"}).add(Turn::kFails, occasion);
   }
-  // A slow monitor may report only after the other instances have been stopped as planned.
+  // A slow operation may fail only after the other instances have been stopped as planned.
   for (const bool role : {false, true}) {
     const bool was_active = role ? action.presence.promoted : action.presence.active;
-    if (was_active && action.operation == "monitor") {
-      service({action.resource, role}).add(Turn::kFails, occasion);
-    }
+    if (was_active) service({action.resource, role}).add(Turn::kFails, occasion);
   }
   // What the same decision has yet to start may depend on this action.
   for (const auto& [subject, expectation] : expected_) {

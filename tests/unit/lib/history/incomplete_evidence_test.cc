@@ -149,5 +149,19 @@ TEST_F(ServiceAfterAGapAndAHang, Runs_IfTheNewestStateSaysSoAndNoEventFollows) {
   EXPECT_EQ(row("web").unknown, Milliseconds(40'000));
 }
 
+TEST_F(HistoryOfACluster, HasAnUnplannedOutage_WhenASlowDemotionFailsAfterAPlannedStop) {
+  start(0, "web", "node1");
+  add(1'000, action("start", "web", "node2"));
+  add(10'100, action("stop", "web", "node2", {.active = true, .active_elsewhere = true}));
+  Action demotion = action("demote", "web", "node1", kOnlyInstance);
+  demotion.failed = true;
+  demotion.exit_code = 7;
+  demotion.duration = Milliseconds(6'000);
+  add(11'000, demotion);
+  start(30'000, "web", "node1");
+  EXPECT_EQ(row("web").planned, Milliseconds(1'000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(19'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
