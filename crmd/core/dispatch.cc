@@ -61,7 +61,7 @@ struct Applier {
     on_given_up(state.membership_context(), sender, m);
   }
   void operator()(const message::Result& m) const {
-    keep_for_own_report(state.operation_context(), sender, m);
+    keep_or_release_result(state.operation_context(), sender, m);
     if (!take_receipt(state.membership_context(), sender, m)) {
       return repeat_overwritten_result(state.operation_context(), sender, m);
     }

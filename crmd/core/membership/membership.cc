@@ -365,7 +365,6 @@ bool mark_fenced(const MembershipContext& state, NodeNumber node, const message:
 bool take_receipt(const MembershipContext& state, NodeNumber sender,
                   const message::Result& message) {
   if (message.receipt == 0) return true;
-  if (sender == state.self()) state.out.push_back(effect::ReleaseResult{message.receipt});
   const auto peer = state.members.peers.find(sender);
   return peer != state.members.peers.end() && peer->second.receipts.take(message.receipt);
 }

@@ -1,10 +1,13 @@
 #include "crmd/core/operations/node_reports.h"
 
+#include <cstdint>
 #include <string>
+#include <utility>
 
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
+#include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shutdown_locks.h"
@@ -45,6 +48,32 @@ void replace_history(const OperationContext& state, NodeNumber node, const std::
   note_foreign_entries(state.operations);
   modify_status(state, status, Cause::kOutside);
   reprobe_forgotten_arrivals(state, node);
+}
+
+/// Whether a recurring operation is on record, but not this failure of it. The executor tells only
+/// changes, so no later run would make up for that.
+bool is_unrecorded_failure(const Replica& replica, const OperationResult& result) {
+  const Operation& operation = result.operation;
+  if (!is_recurring(operation) || !is_failure(result)) return false;
+  const xml::Element record = recorded_resource(replica, operation.node_id, operation.resource);
+  if (!record) return false;
+  bool is_current = false;
+  for (const xml::Element entry : record.children("lrm_rsc_op")) {
+    if (entry.attribute("transition-key") != operation.transition_key) continue;
+    if (base::parse_integer<int>(entry.attribute_or("rc-code", "")) == result.rc) return false;
+    is_current = is_current || !was_overtaken(record, entry);
+  }
+  return is_current;
+}
+
+/// Members of every level only take the receipt of this message, because it concludes no operation.
+/// Its delivery shows the sender that the group has everything that it has sent before.
+message::Result receipt_only(const Now& now, std::uint64_t receipt) {
+  message::Result message;
+  message.now = now;
+  message.receipt = receipt;
+  message.concluded = true;
+  return message;
 }
 
 }  // namespace
@@ -121,18 +150,24 @@ void apply_report(const OperationContext& state, NodeNumber sender, const messag
   restore_locks(state, sender, locks);
 }
 
-void keep_for_own_report(const OperationContext& state, NodeNumber sender,
-                         const message::Result& message) {
-  if (sender != state.self() || !state.operations.report) return;
+void keep_or_release_result(const OperationContext& state, NodeNumber sender,
+                            const message::Result& message) {
+  if (sender != state.self()) return;
   const auto self = state.members.peers.find(sender);
-  if (self == state.members.peers.end() || self->second.state != Peer::State::kReporting) return;
-  state.operations.report->results.push_back(message);
+  if (state.operations.report && self != state.members.peers.end() &&
+      self->second.state == Peer::State::kReporting) {
+    state.operations.report->results.push_back(message);
+  } else if (message.receipt != 0) {
+    state.out.push_back(effect::ReleaseResult{message.receipt});
+  }
 }
 
 void repeat_overwritten_result(const OperationContext& state, NodeNumber sender,
                                message::Result message) {
   if (sender != state.self() || state.operations.report) return;
-  if (!state.operations.in_flight.contains(message.result.operation.transition_key)) return;
+  if (!state.operations.in_flight.contains(message.result.operation.transition_key) &&
+      !is_unrecorded_failure(state.replica, message.result))
+    return;
   message.repeated = true;
   message.receipt = 0;
   state.multicast(message);
@@ -142,8 +177,9 @@ void finish_own_report(const OperationContext& state) {
   if (state.operations.report) {
     for (message::Result& result : state.operations.report->results) {
       result.repeated = true;
-      result.receipt = 0;
+      const std::uint64_t receipt = std::exchange(result.receipt, 0);
       state.multicast(result);
+      if (receipt != 0) state.multicast(receipt_only(state.now, receipt));
     }
     state.operations.report.reset();
     for (const auto& [name, link] : state.executors.remote) renew_remote_monitors(state, name);

@@ -29,12 +29,14 @@ void apply_report(const OperationContext& state, NodeNumber sender, const messag
 void finish_own_report(const OperationContext& state);
 
 /// Keeps a result of this node that is delivered before its report, which does not contain it. That
-/// includes one that the group discards, because an earlier boot has used the same receipt.
-void keep_for_own_report(const OperationContext& state, NodeNumber sender,
-                         const message::Result& message);
+/// includes one that the group discards, because an earlier boot has used the same receipt. The
+/// executor holds such a result until it has been repeated, and releases any other one now.
+void keep_or_release_result(const OperationContext& state, NodeNumber sender,
+                            const message::Result& message);
 
 /// Call it for a result whose receipt the group has taken before. If the operation is still in
-/// flight, a report has overwritten the result and its controller has died before repeating it.
+/// flight, or the record of a monitor lacks this failure, a report has overwritten the result and
+/// its controller has died before repeating it.
 void repeat_overwritten_result(const OperationContext& state, NodeNumber sender,
                                message::Result message);
 

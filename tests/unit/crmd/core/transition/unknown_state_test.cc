@@ -228,5 +228,82 @@ TEST_F(OverwrittenResult, EndsItsOperation_ThoughTheGroupHasTakenItsReceipt) {
   EXPECT_EQ(finished_.back(), "start web node3");
 }
 
+class LateMonitor : public RunningCluster {
+ protected:
+  LateMonitor() { configure_web("1"); }
+
+  void configure_web(const std::string& port) {
+    configure(primitive("web", base::cat("<instance_attributes id='values'><nvpair id='port' "
+                                         "name='port' value='",
+                                         port,
+                                         "'/></instance_attributes>"
+                                         "<operations><op id='check' name='monitor' "
+                                         "interval='10s'/></operations>")),
+              prefer("web", 3));
+  }
+
+  /// A further result of the monitor that is on record.
+  event::OperationFinished monitor_result(int rc) {
+    const xml::Element entry =
+        xml::find(group_.node_state(3, 3), "lrm_rsc_op", "web_monitor_10000");
+    event::OperationFinished done;
+    done.receipt = 500;
+    done.result.operation = latest_.at("start web node3");
+    done.result.operation.task = "monitor";
+    done.result.operation.interval = Milliseconds(10000);
+    done.result.operation.key = entry.id();
+    done.result.operation.transition_key = entry.attribute_or("transition-key", "");
+    done.result.call_id = 4000;
+    done.result.rc = rc;
+    return done;
+  }
+
+  bool shows_failure() {
+    return static_cast<bool>(
+        xml::find(group_.node_state(1, 3), "lrm_rsc_op", "web_last_failure_0"));
+  }
+
+  /// node3 returns from a partition, and sends `result` before its report.
+  void begin_merge(const event::OperationFinished& result) {
+    constexpr auto kDown = event::LeaveReason::kNodeDown;
+    group_.view({3}, {}, {{NodeNumber(1), kDown}, {NodeNumber(2), kDown}}, false);
+    group_.view({1, 2}, {}, {{NodeNumber(3), kDown}}, true);
+    group_.clear();
+    group_.hold_messages();
+    group_.view({1, 2, 3}, {3}, {}, true);
+    group_.handle(3, result);
+  }
+};
+
+TEST_F(LateMonitor, FailureBeforeAReport_StaysWithTheExecutorUntilItIsRepeated) {
+  begin_merge(monitor_result(7));
+  for (int i = 0; i < 100 && group_.effects<effect::ReleaseResult>(3).empty(); ++i) {
+    group_.deliver_some(1);
+  }
+  EXPECT_EQ(group_.effects<effect::ReleaseResult>(3).size(), 1U);
+  EXPECT_EQ(group_.node_state(1, 3).attribute("join"), "member");
+  EXPECT_TRUE(shows_failure());
+  group_.release_messages();
+  EXPECT_TRUE(shows_failure());
+  EXPECT_TRUE(group_.same_everywhere());
+}
+
+TEST_F(LateMonitor, FailureThatIsNotOnRecord_Counts_ThoughTheGroupHasTakenItsReceipt) {
+  group_.handle(3, monitor_result(0));
+  group_.handle(3, monitor_result(7));
+  run();
+  EXPECT_EQ(finished("web"), (Names{"start web node3", "stop web node3", "start web node3"}));
+}
+
+TEST_F(LateMonitor, FailureOfAnEarlierMonitor_IsNotRepeated) {
+  const event::OperationFinished failure = monitor_result(7);
+  group_.handle(3, failure);
+  run();
+  const Names recovered = finished_;
+  group_.handle(3, failure);
+  run();
+  EXPECT_EQ(finished_, recovered);
+}
+
 }  // namespace
 }  // namespace systole::crmd
