@@ -73,8 +73,11 @@ std::pair<std::string, std::string> Administrator::draw_edit(const Machine& mach
   const Blueprint::Resource& resource = world_.one_of(at_.blueprint.resources);
   const std::string& host = world_.one_of(at_.hosts)->name();
   const std::int64_t choice = world_.random().between(0, 10);
-  // There is no schema that would refuse the edit of a resource that another edit has removed.
-  const bool is_safe = resource.keeps_its_id();
+  // There is no schema that would refuse the edit of a resource that another edit has removed,
+  // or that a new node does not have yet. It would create a primitive without an agent.
+  const bool is_known =
+      !configured_id(machine.controller().document().root(), resource.primitives.front()).empty();
+  const bool is_safe = resource.keeps_its_id() && is_known;
   if (choice <= 1 && is_safe) {
     const std::string_view role = world_.chance(45) ? "Stopped" : "Started";
     return {in_section("resources", set_meta(resource, "target-role", role)),
@@ -93,7 +96,7 @@ std::pair<std::string, std::string> Administrator::draw_edit(const Machine& mach
         in_section("constraints", location_xml(id, resource, host, bans ? "-INFINITY" : "1000")),
         cat(id, " ", host)};
   }
-  if (choice <= 7 && resource.change == Blueprint::Change::kNone) {
+  if (choice <= 7 && is_known && resource.change == Blueprint::Change::kNone) {
     const std::string& primitive = world_.one_of(resource.primitives);
     const std::string_view name = world_.chance(70) ? "p" : "reloadable";
     return {in_section("resources", set_parameter(resource, primitive, name, cat(changes_))),

@@ -44,6 +44,7 @@ void Administrator::change(Dimension dimension) {
   } else if (dimension == Dimension::kMaintenance) {
     change_maintenance(machine);
   } else if (dimension == Dimension::kUnfencing) {
+    if (!is_configured(machine.controller().document().root(), kSharedDevice)) return;
     world_.count(Fault::kDeviceChanged);
     const std::string set =
         setting("instance_attributes", cat(kSharedDevice, "-parameters"), "devices", cat(changes_));
@@ -184,7 +185,8 @@ void Administrator::change_maintenance(Machine& machine) {
   const std::int64_t scope = random.between(0, 2);
   if (scope == 0) {
     set_node_attribute(machine, *random.one_of(at_.machines), "maintenance", "on");
-  } else if (scope == 1 && resource.keeps_its_id()) {
+  } else if (scope == 1 && resource.keeps_its_id() &&
+             !configured_id(cib, resource.primitives.front()).empty()) {
     submit(machine, in_section("resources", set_meta(resource, "maintenance", "on")),
            cat(resource.id, " maintenance on"));
   } else {

@@ -164,5 +164,9 @@ TEST(SimulationCheck, Limits_AllowTwoQuorumsThatAnOperatorHasMade) {
   replay({51118});
 }
 
+TEST(SimulationCheck, Edits_CreateNoPrimitiveWithoutAnAgent) {
+  EXPECT_EQ(simulate({.seed = 183288916}).violation.value_or(""), "");
+}
+
 }  // namespace
 }  // namespace systole::simulation
