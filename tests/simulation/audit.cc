@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "lib/base/check.h"
+#include "tests/simulation/cib_facts.h"
 
 namespace systole::simulation {
 
@@ -111,6 +112,13 @@ void Audit::operation_sent(const Sender& sender, const crmd::Operation& operatio
               .primitive = primitive,
               .task = operation.task};
   if (order.resource == nullptr || order.task == "monitor" || order.task == "notify") return;
+  // Nothing says that a deleted resource wants notifications, even if it is added again later.
+  if (!is_configured(sender.cib, order.id.substr(0, order.id.find(':')))) {
+    for (Services* other : hosts_) {
+      Instance& instance = other->at(primitive);
+      if (!instance.owed.contains(order.task)) instance.announced.erase(order.task);
+    }
+  }
   if (order.task == "start") stopped_unseen_.erase(primitive);
   if (order.task == "stop" && !sender.quorate && order.host->is_remote()) {
     stopped_unseen_.insert(primitive);

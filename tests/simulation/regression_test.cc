@@ -168,5 +168,9 @@ TEST(SimulationCheck, Edits_CreateNoPrimitiveWithoutAnAgent) {
   EXPECT_EQ(simulate({.seed = 183288916}).violation.value_or(""), "");
 }
 
+TEST(SimulationCheck, Notifications_AreNotExpectedForADeletedResource) {
+  EXPECT_EQ(simulate({.seed = 183290168}).violation.value_or(""), "");
+}
+
 }  // namespace
 }  // namespace systole::simulation
