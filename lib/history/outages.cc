@@ -94,6 +94,19 @@ void doubt_unlisted(std::map<OutageTracker::Subject, ServiceLog>& services, cons
   }
 }
 
+/// A remote node that has only lost the host of its connection works until a device fences it. A
+/// guest node ends with its host, and no device fences it.
+void note_fenced_remote(std::map<OutageTracker::Subject, ServiceLog>& services,
+                        const Fencing& fencing, Time time) {
+  if (!fencing.succeeded || fencing.action == "on") return;
+  for (auto& [subject, log] : services) {
+    const Doubt* doubt = log.instances().doubt_of(fencing.target);
+    if (doubt != nullptr && doubt->reason == Doubt::Reason::kConnection) {
+      log.instances().note_unseen({doubt->since, time});
+    }
+  }
+}
+
 }  // namespace
 
 ServiceLog& OutageTracker::service(const Subject& subject) {
@@ -126,6 +139,8 @@ void OutageTracker::add(const Event& event) {
   if (const auto* call = event.as<RollCall>()) add_roll_call(event, *call);
   if (const auto* change = event.as<NodeChange>()) add_node_change(event, *change);
   if (const auto* action = event.as<Action>()) add_action(event, *action);
+  if (const auto* fencing = event.as<Fencing>())
+    note_fenced_remote(services_, *fencing, event.time);
   if (const auto* decision = event.as<Decision>()) add_decision(event, *decision);
   if (const auto* change = event.as<ConfigurationChange>()) {
     // The change may withdraw a start, but the next decision does not list one that has begun.

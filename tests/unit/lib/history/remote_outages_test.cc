@@ -70,5 +70,14 @@ TEST_F(ServiceOnARemoteNode, IsDownFromTheLossOfItsNode_AndNotFromAnEarlierMoveO
   EXPECT_EQ(row("web").unplanned, Milliseconds(10'000));
 }
 
+TEST_F(ServiceOnARemoteNode, IsUnknownUntilTheFencing_IfOnlyTheHostOfItsConnectionIsLost) {
+  start(20'000, "web", "far");
+  change(32'000, Kind::kLost, "node1", true, {"node2", "node3"}, {{"far", kOnlyInstance}});
+  add(50'000, Fencing{"far", "reboot", "node2", "node2", "", true});
+  add(50'001, NodeChange{Kind::kFenced, "far", true, {}, {{"web", kOnlyInstance}}});
+  start(60'000, "web", "node2");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(10'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
