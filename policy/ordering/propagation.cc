@@ -2,6 +2,7 @@
 
 #include <array>
 #include <limits>
+#include <utility>
 
 #include "policy/ordering/orderer.h"
 #include "policy/status/queries.h"
@@ -28,16 +29,26 @@ constexpr std::array<Bits, 10> kSequence = {kFirstImpliesThen | kFirstImpliesSam
                                             kOrder,
                                             kAsymmetric};
 
-bool has_group_on_guest(const ActionPlan& plan) {
-  const Status& status = plan.status();
-  for (const Resource& resource : status.resources) {
-    if (!resource.is_group()) continue;
-    for (const RscId member : resource.children) {
-      const std::optional<NodeId> node = plan.resource(member).node;
-      if (node && status.node(*node).is_guest()) return true;
-    }
+bool is_gate(const Action& action) {
+  return action.task == Task::kOneOrMore || action.task == Task::kLoadStopped;
+}
+
+/// Whether `action` belongs to a bundle as a whole, or to the clone in it.
+bool is_of_bundle(const Status& status, const Action& action) {
+  return action.resource && !status.resource(*action.resource).is_primitive() &&
+         status.resource(top_of(status, *action.resource, true)).is_bundle();
+}
+
+/// How many actions are required, plus how many cannot run. Propagation only raises this number,
+/// unless it cancels an action. The actions that can become runnable again are left out.
+std::size_t count_conclusions(const ActionPlan& plan) {
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < plan.size(); ++i) {
+    const Action& action = plan.action(ActionId(static_cast<std::uint32_t>(i)));
+    if (!action.optional) ++count;
+    if (!action.runnable && action.required_inputs == 0) ++count;
   }
-  return false;
+  return count;
 }
 
 }  // namespace
@@ -45,21 +56,30 @@ bool has_group_on_guest(const ActionPlan& plan) {
 Propagation::Propagation(ActionPlan& plan) : plan_(plan), status_(plan.status()), pending_(plan) {}
 
 void Propagation::settle() {
-  const auto update_all = [&](bool gates) {
+  const auto update_all = [&](const auto& is_wanted) {
     for (std::size_t i = plan_.size(); i-- > 0;) {
       const ActionId id(static_cast<std::uint32_t>(i));
       const Action& action = plan_.action(id);
       // What waits for nothing, as most probes do, learns nothing.
       if (action.before.empty() && action.required_inputs == 0) continue;
-      const bool gate = action.task == Task::kOneOrMore || action.task == Task::kLoadStopped;
-      if (gate == gates) run(Update{.then = id});
+      if (is_wanted(action)) run(Update{.then = id});
     }
   };
-  update_all(false);
-  // The restart of a guest's machine reaches the members of a group on the guest only after what
-  // depends on that group has been looked at.
-  if (has_group_on_guest(plan_)) update_all(false);
-  update_all(true);
+  // A change passes between a collective and its parts without reaching all of their dependents, so
+  // the passes are repeated until they find nothing new. A bundle's own actions are left out: its
+  // start would become required for a replica that cannot start, and promotions would wait for it.
+  const auto repeat_until_stable = [&] {
+    for (std::size_t known = 0, found = count_conclusions(plan_); found > known;
+         known = std::exchange(found, count_conclusions(plan_))) {
+      update_all(
+          [&](const Action& action) { return !is_gate(action) && !is_of_bundle(status_, action); });
+    }
+  };
+  update_all([](const Action& action) { return !is_gate(action); });
+  repeat_until_stable();
+  const std::size_t before_gates = count_conclusions(plan_);
+  update_all(is_gate);
+  if (count_conclusions(plan_) != before_gates) repeat_until_stable();
   // What became of parts after their collective was looked at last still counts for it.
   for (std::size_t i = 0; i < plan_.size(); ++i) {
     collect_flags(ActionId(static_cast<std::uint32_t>(i)), std::nullopt);

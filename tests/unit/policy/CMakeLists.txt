@@ -3,6 +3,7 @@ systole_test(policy_test
   SOURCES
     cluster.cc
     digest/digest_test.cc
+    ordering/order_closure_test.cc
     ordering/propagation_test.cc
     placement/placement_test.cc
     graph/action_writer_test.cc
