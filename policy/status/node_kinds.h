@@ -47,7 +47,7 @@ inline bool is_booting(const Status& status, NodeId node) {
     if (start.operation != "start") return false;
     if (start.status == op_status::kPending) return true;
     const auto is_later_stop = [&](const model::HistoryOperation& op) {
-      return op.operation == "stop" && began_earlier(start, op).value_or(false);
+      return op.operation == "stop" && began_earlier(start, op).value_or(true);
     };
     return start.last_change.value_or(now) >= now - kLongestBootSeconds &&
            !has_operation(link, is_later_stop);
