@@ -89,7 +89,10 @@ base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tr
       const Time newest = coverage->back().end;
       const bool is_last = std::next(gap) == gaps.end() || std::next(gap)->begin >= newest;
       const Time state_time = has_read_all && is_last ? std::max(gap->end, newest) : gap->end;
-      const auto cib = xml::Document::parse(source.state_at(state_time).value_or(""));
+      auto cib = xml::Document::parse(source.state_at(state_time).value_or(""));
+      if (!cib && state_time != gap->end) {
+        cib = xml::Document::parse(source.state_at(gap->end).value_or(""));
+      }
       tracker.add_gap(*gap, cib ? cib->root() : xml::Element());
     }
   };

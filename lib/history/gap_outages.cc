@@ -45,6 +45,10 @@ bool has_harmless_failure(xml::Element lrm_resource) {
   if (!newest) return false;
   const std::string_view operation = newest.attribute_or("operation", "");
   if (operation == "start" || operation == "stop" || operation == "demote") return false;
+  // The monitor of a connection has no agent, and reports a broken connection as an error.
+  const bool is_connection = lrm_resource.attribute("provider") == "pacemaker" &&
+                             lrm_resource.attribute("type") == "remote";
+  if (is_connection && operation == "monitor") return false;
   return operation == "migrate_to" ||
          number_in(newest, "op-status") == static_cast<int>(model::ExecutionStatus::kError);
 }

@@ -71,9 +71,10 @@ bool is_connection(const Sightings& nodes, const Action& action) {
 /// Whether the service is likely to run after this failure, until the recovery stops it.
 bool may_survive(const Action& action, bool of_connection) {
   // The monitor of a connection has no agent, and reports a broken connection as an error.
-  const bool leaves_it_running =
-      action.operation == "promote" || action.operation == "migrate_from" ||
-      action.operation.starts_with("reload") || (action.operation == "monitor" && !of_connection);
+  const bool leaves_it_running = action.operation == "promote" || action.operation == "demote" ||
+                                 action.operation == "migrate_from" ||
+                                 action.operation.starts_with("reload") ||
+                                 (action.operation == "monitor" && !of_connection);
   return action.operation == "migrate_to" || (leaves_it_running && lacks_result(action));
 }
 
@@ -425,7 +426,12 @@ void OutageTracker::add_start(const Event& event, const Action& action) {
     end_others(instances, {action.node, event.id, event.time}, true);
   }
   const bool was_expected = expected_.erase(subject) > 0;
-  if (action.failed) return;
+  if (action.failed) {
+    // A gap that ended meanwhile left open whether this was a reload of a running instance.
+    const Doubt* doubt = instances.doubt_of(action.node);
+    if (doubt != nullptr && doubt->is_from_gap) instances.is_gone(begin, true);
+    return;
+  }
   const Occasion end{action.node, event.id, event.time};
   if (was_expected && !recoveries_.contains(event.cause)) log.add(Turn::kReprieved, end);
   log.add(Turn::kStarted, end);

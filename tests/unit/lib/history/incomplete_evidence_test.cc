@@ -26,6 +26,18 @@ TEST_F(HistoryOfACluster, DoesNotKnowAService_FromAMigrationWithoutAResultUntilI
   EXPECT_EQ(row("web").planned + row("web").unplanned, Milliseconds(1'000));
 }
 
+TEST_F(HistoryOfACluster, DoesNotKnowAService_FromADemotionWithoutAResultUntilItsStop) {
+  start(0, "web", "node1");
+  Action lost = action("demote", "web", "node1", kOnlyInstance);
+  lost.failed = true;
+  lost.status = static_cast<int>(model::ExecutionStatus::kError);
+  add(11'000, lost);
+  add(40'100, action("stop", "web", "node1", kOnlyInstance));
+  start(41'000, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(29'000));
+  EXPECT_EQ(row("web").planned + row("web").unplanned, Milliseconds(1'000));
+}
+
 TEST_F(HistoryOfACluster, GoesOnWithAnOutage_WhileTheStatusShowsAFailedInstanceAsActive) {
   start(0, "web", "node1");
   fail(10'100, "monitor", "web", "node1");
@@ -99,6 +111,25 @@ TEST_F(ServiceAfterAGap, IsDownUntilItsStartEnds) {
   started.duration = Milliseconds(35'000);
   add(80'000, started);
   EXPECT_EQ(row("web").unplanned, Milliseconds(30'000));
+}
+
+TEST_F(ServiceAfterAGap, IsDownWhileItsStartFails) {
+  status_ = record("node2", R"(operation="start" call-id="-1")");
+  Action failed = action("start", "web", "node2");
+  failed.failed = true;
+  failed.duration = Milliseconds(35'000);
+  add(80'000, failed);
+  EXPECT_EQ(row("web").unplanned, Milliseconds(50'000));
+}
+
+TEST_F(ServiceAfterAGap, IsDown_IfItIsAConnectionThatHasBroken) {
+  status_ = R"(<node_state in_ccm="true" uname="node2"><lrm><lrm_resources>
+      <lrm_resource id="web" class="ocf" provider="pacemaker" type="remote">
+      <lrm_rsc_op operation="monitor" call-id="4" rc-code="1" op-status="4"/>
+      </lrm_resource></lrm_resources></lrm></node_state>)";
+  add(70'100, action("stop", "web", "node2"));
+  start(71'000, "web", "node2");
+  EXPECT_EQ(row("web").planned + row("web").unplanned, Milliseconds(21'000));
 }
 
 TEST_F(ServiceAfterAGap, Runs_WhileItsMigrationBegins) {

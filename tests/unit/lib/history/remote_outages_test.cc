@@ -77,6 +77,7 @@ TEST_F(ServiceOnARemoteNode, IsUnknownUntilTheFencing_IfOnlyTheHostOfItsConnecti
   add(50'001, NodeChange{Kind::kFenced, "far", true, {}, {{"web", kOnlyInstance}}});
   start(60'000, "web", "node2");
   EXPECT_EQ(row("web").unplanned, Milliseconds(10'000));
+  EXPECT_GE(row("web").unknown, Milliseconds(18'000));
 }
 
 }  // namespace
