@@ -90,9 +90,10 @@ base::Result<void> take_over_replica(ControllerState& state) {
             adopt_configuration(state.storage_context(), *agreement.configuration, stamp);
         !adopted)
       return adopted;
-    // The other configuration may lack nodes and properties that the coordinator has added here.
-    state.coordination.described = false;
   }
+  // The other configuration may lack nodes and properties that the coordinator has added here, and
+  // the other replica may have members that have joined without quorum and so have no entry.
+  if (outdated || agreement.configuration) state.coordination.described = false;
   if (!require_usable_cib(state.replica_context(), agreement.level)) return {};
   adopt_lineage(state.storage_context());
   finish_takeover(state.storage_context(), old);

@@ -138,6 +138,10 @@ TEST(SimulationRegression, SeedsBeyondTheFirstHundredThousand_KeepThePromises) {
   replay({7000478, 7005671, 7007553, 7009112, 7017324, 7017930});
 }
 
+TEST(SimulationRegression, DcThatAdoptsAReplica_AddsTheEntriesOfItsMembers) {
+  EXPECT_EQ(simulate({.seed = 167101728}).violation.value_or(""), "");
+}
+
 // In these, a check expected more than the cluster promises.
 
 TEST(SimulationCheck, Liveness_DoesNotExpectAWatchdogToFenceABootedNode) {
