@@ -159,7 +159,9 @@ void Orderer::relate_minimum(const std::vector<RscId>& first, Task first_task,
   const ActionId gate = plan_.add(std::move(action));
   using namespace effect;
   for (const RscId rsc : first) {
-    stored_.push_back({ResourceTask{rsc, first_task}, gate, kMinimum | kFirstShows});
+    // The start of a group or clone only marks its beginning, and can run even if no part can.
+    const Task done = status_.resource(rsc).is_primitive() ? first_task : completion_of(first_task);
+    stored_.push_back({ResourceTask{rsc, done}, gate, kMinimum | kFirstShows});
   }
   const Bits effects = forward_effects(kind.kind, kind.symmetrical, first_task);
   for (const RscId rsc : then) {

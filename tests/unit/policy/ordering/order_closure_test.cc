@@ -140,5 +140,35 @@ TEST(OrderClosure, AStopOrRestart_ReachesAllDependentsAndNothingElse) {
   }
 }
 
+std::string group_of(const std::string& member, const std::string& inner = "") {
+  return cat("<group id='g-", member, "'>", primitive(member, inner), "</group>");
+}
+
+/// `then` needs one of `first` and `second`.
+std::string one_of(const std::string& first, const std::string& second, const std::string& then) {
+  return cat("<rsc_order id='o-", then, "'><resource_set id='any-", then,
+             "' sequential='false' require-all='false'><resource_ref id='", first,
+             "'/><resource_ref id='", second, "'/></resource_set><resource_set id='then-", then,
+             "'><resource_ref id='", then, "'/></resource_set></rsc_order>");
+}
+
+bool starts(const Planned& planned, const std::string& id) {
+  return planned.does(cat(id, "_start_0"), "a") || planned.does(cat(id, "_start_0"), "b");
+}
+
+TEST(OrderClosure, ASetOfWhichOneGroupMustRun_BlocksAChainOfSuchSetsIfNoneCan) {
+  const std::string stopped = meta("target-role", "Stopped");
+  Cluster cluster;
+  cluster.constraints = one_of("g-x", "g-y", "g-db") + one_of("g-db", "g-y", "app") +
+                        "<rsc_order id='last' first='app' then='g-web'/>";
+  const std::string others =
+      group_of("y", stopped) + group_of("db") + primitive("app") + group_of("web");
+  for (const bool can_run : {true, false}) {
+    cluster.resources = group_of("x", can_run ? "" : stopped) + others;
+    const Planned planned = plan_for(cluster);
+    for (const char* id : {"db", "app", "web"}) EXPECT_EQ(starts(planned, id), can_run) << id;
+  }
+}
+
 }  // namespace
 }  // namespace systole::policy
