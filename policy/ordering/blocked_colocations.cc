@@ -18,12 +18,11 @@ void Propagation::block_followers() {
 
 /// The members of a group become unrunnable one by one, and the group only with the last of them.
 void Propagation::block_remaining_colocated() {
-  for (;;) {
+  do {
     const std::size_t known = blocked_.size();
     block_colocated();
-    if (blocked_.size() == known) return;
-    block_followers();
-  }
+    if (blocked_.size() > known) block_followers();
+  } while (repeat_until_stable());
 }
 
 bool Propagation::any_runnable(RscId collective, Task task) const {
@@ -39,19 +38,25 @@ void Propagation::resume(Blockade& at) {
   pop();
   const bool up = action.task == Task::kStart || action.task == Task::kPromote;
   if (!up || action.runnable || !action.resource) return;
-  const RscId primary = top_of(status_, *action.resource, true);
-  if (!status_.resource(primary).is_primitive() && any_runnable(primary, action.task)) return;
-  const RscId blamed = top_of(status_, *action.resource);
-  const ColocationList& dependents = plan_.placement().with_this[primary.value()];
-  for (auto place = dependents.rbegin(); place != dependents.rend(); ++place) {
-    const Colocation& colocation = **place;
-    if (!colocation.score.is_plus_infinity()) continue;
-    const bool about_promoted = colocation.primary_role == Role::kPromoted;
-    if (action.task == Task::kPromote && !about_promoted) continue;
-    const bool promotion = colocation.dependent_role == Role::kPromoted;
-    push(ResourceBlockade{.resource = colocation.dependent,
-                          .task = promotion ? Task::kPromote : Task::kStart,
-                          .blamed = blamed});
+  const auto block_dependents_of = [&](RscId primary, RscId blamed) {
+    const ColocationList& dependents = plan_.placement().with_this[primary.value()];
+    for (auto place = dependents.rbegin(); place != dependents.rend(); ++place) {
+      const Colocation& colocation = **place;
+      if (!colocation.score.is_plus_infinity()) continue;
+      const bool about_promoted = colocation.primary_role == Role::kPromoted;
+      if (action.task == Task::kPromote && !about_promoted) continue;
+      const bool promotion = colocation.dependent_role == Role::kPromoted;
+      push(ResourceBlockade{.resource = colocation.dependent,
+                            .task = promotion ? Task::kPromote : Task::kStart,
+                            .blamed = blamed});
+    }
+  };
+  const RscId id = *action.resource;
+  const RscId top = top_of(status_, id, true);
+  // A colocation can name a member of a group, and then the other members do not count.
+  if (id != top && status_.resource(top).is_group()) block_dependents_of(id, id);
+  if (status_.resource(top).is_primitive() || !any_runnable(top, action.task)) {
+    block_dependents_of(top, top_of(status_, id));
   }
 }
 

@@ -54,34 +54,40 @@ std::size_t count_conclusions(const ActionPlan& plan) {
 
 Propagation::Propagation(ActionPlan& plan) : plan_(plan), status_(plan.status()), pending_(plan) {}
 
-void Propagation::settle() {
-  const auto update_all = [&](const auto& is_wanted, bool backward) {
-    const std::size_t size = plan_.size();
-    for (std::size_t i = 0; i < size; ++i) {
-      const ActionId id(static_cast<std::uint32_t>(backward ? size - 1 - i : i));
-      const Action& action = plan_.action(id);
-      // What waits for nothing, as most probes do, learns nothing.
-      if (action.before.empty() && action.required_inputs == 0) continue;
-      if (is_wanted(action)) run(Update{.then = id});
-    }
-  };
+template <typename Predicate>
+void Propagation::update_all(Predicate is_wanted, bool backward) {
+  const std::size_t size = plan_.size();
+  for (std::size_t i = 0; i < size; ++i) {
+    const ActionId id(static_cast<std::uint32_t>(backward ? size - 1 - i : i));
+    const Action& action = plan_.action(id);
+    // What waits for nothing, as most probes do, learns nothing.
+    if (action.before.empty() && action.required_inputs == 0) continue;
+    if (is_wanted(action)) run(Update{.then = id});
+  }
+}
+
+/// A change passes between a collective and its parts without reaching all of their dependents, so
+/// the passes are repeated until they find nothing new. Returns false if there was nothing new.
+bool Propagation::repeat_until_stable() {
   // A bundle's own actions are not repeated: its start would become required for a replica that
   // cannot start, and promotions would wait for it.
   const auto is_repeated = [&](const Action& action) {
     return !is_gate(action) && !is_of_bundle(status_, action);
   };
-  update_all([](const Action& action) { return !is_gate(action); }, true);
-  // A change passes between a collective and its parts without reaching all of their dependents, so
-  // the passes are repeated until they find nothing new. With alternating directions, a long chain
-  // takes few passes in whichever direction it was configured.
-  std::size_t known = 0;
-  bool backward = true;
-  do {
-    known = count_conclusions(plan_);
+  for (int pass = 0;; ++pass) {
+    const std::size_t conclusions = count_conclusions(plan_);
+    if (known_conclusions_ && conclusions <= *known_conclusions_) return pass > 0;
+    known_conclusions_ = conclusions;
+    // With alternating directions, a long chain takes few passes however it was configured.
+    const bool backward = pass % 2 == 0;
     update_all(is_repeated, backward);
     update_all(is_gate, backward);
-    backward = !backward;
-  } while (count_conclusions(plan_) > known);
+  }
+}
+
+void Propagation::settle() {
+  update_all([](const Action& action) { return !is_gate(action); }, true);
+  repeat_until_stable();
   // What became of parts after their collective was looked at last still counts for it.
   for (std::size_t i = 0; i < plan_.size(); ++i) {
     collect_flags(ActionId(static_cast<std::uint32_t>(i)), std::nullopt);

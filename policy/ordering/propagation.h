@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -120,6 +121,9 @@ class Propagation {
                              Blockade, ResourceBlockade, ActionBlockade>;
 
   // propagation.cc
+  template <typename Predicate>
+  void update_all(Predicate is_wanted, bool backward);
+  bool repeat_until_stable();
   void run(Frame frame);
   void push(Frame frame);
   void pop(unsigned changed = kNothing);
@@ -187,6 +191,7 @@ class Propagation {
   std::deque<Frame> frames_;                        ///< the innermost last
   std::vector<ActionId> blocked_;                   ///< by what they must run beside
   unsigned result_ = kNothing;                      ///< what the frame that ended last changed
+  std::optional<std::size_t> known_conclusions_;    ///< when the last pass began
 };
 
 }  // namespace systole::policy

@@ -170,5 +170,24 @@ TEST(OrderClosure, ASetOfWhichOneGroupMustRun_BlocksAChainOfSuchSetsIfNoneCan) {
   }
 }
 
+TEST(OrderClosure, ABlockedMember_BlocksWhatIsColocatedWithItAndWhatFollowsThat) {
+  Cluster cluster;
+  cluster.constraints =
+      "<rsc_order id='o1' first='disk' then='g-db'/>"
+      "<rsc_colocation id='c1' rsc='ip' with-rsc='db' score='INFINITY'/>"
+      "<rsc_order id='o2' first='g-ip' then='g-app'/>"
+      "<rsc_colocation id='c2' rsc='g-web' with-rsc='g-app' score='INFINITY'/>"
+      "<rsc_order id='o3' first='g-web' then='cache'/>";
+  const std::string others =
+      group_of("db") + group_of("ip") + group_of("app") + group_of("web") + primitive("cache");
+  for (const bool can_run : {true, false}) {
+    cluster.resources = primitive("disk", can_run ? "" : meta("target-role", "Stopped")) + others;
+    const Planned planned = plan_for(cluster);
+    for (const char* id : {"db", "ip", "app", "web", "cache"}) {
+      EXPECT_EQ(starts(planned, id), can_run) << id;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace systole::policy
