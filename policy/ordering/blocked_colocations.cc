@@ -1,10 +1,25 @@
 // What cannot start keeps from starting what must run beside it.
 
+#include <algorithm>
+
 #include "lib/base/strings.h"
 #include "policy/ordering/propagation.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
+
+namespace {
+
+/// Whether a member of a group may stay active although its start is blocked. A member that the
+/// cluster cannot stop also keeps the members before it.
+bool may_stay_active(const ActionPlan& plan, RscId member, RscId group) {
+  if (plan.status().resource(member).active_on.empty()) return false;
+  return std::ranges::any_of(plan.status().resource(group).children, [&](RscId id) {
+    return !plan.resource(id).managed || plan.resource(id).blocked;
+  });
+}
+
+}  // namespace
 
 void Propagation::block_colocated() {
   for (std::size_t i = plan_.size(); i-- > 0;) {
@@ -18,10 +33,17 @@ void Propagation::block_followers() {
 
 /// The members of a group become unrunnable one by one, and the group only with the last of them.
 void Propagation::block_remaining_colocated() {
-  do {
+  for (;;) {
     const std::size_t known = blocked_.size();
     block_colocated();
-    if (blocked_.size() > known) block_followers();
+    if (blocked_.size() == known) return;
+    block_followers();
+  }
+}
+
+void Propagation::settle_colocations() {
+  do {
+    block_remaining_colocated();
   } while (repeat_until_stable());
 }
 
@@ -54,7 +76,9 @@ void Propagation::resume(Blockade& at) {
   const RscId id = *action.resource;
   const RscId top = top_of(status_, id, true);
   // A colocation can name a member of a group, and then the other members do not count.
-  if (id != top && status_.resource(top).is_group()) block_dependents_of(id, id);
+  if (id != top && status_.resource(top).is_group() && !may_stay_active(plan_, id, top)) {
+    block_dependents_of(id, id);
+  }
   if (status_.resource(top).is_primitive() || !any_runnable(top, action.task)) {
     block_dependents_of(top, top_of(status_, id));
   }

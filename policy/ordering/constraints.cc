@@ -160,7 +160,10 @@ void Orderer::relate_minimum(const std::vector<RscId>& first, Task first_task,
   using namespace effect;
   for (const RscId rsc : first) {
     // The start of a group or clone only marks its beginning, and can run even if no part can.
-    const Task done = status_.resource(rsc).is_primitive() ? first_task : completion_of(first_task);
+    // A closed gate stops its dependents, which only a mandatory, symmetrical order may do.
+    const bool is_strict = kind.kind == OrderKind::kMandatory && kind.symmetrical;
+    const bool completes = is_strict && !status_.resource(rsc).is_primitive();
+    const Task done = completes ? completion_of(first_task) : first_task;
     stored_.push_back({ResourceTask{rsc, done}, gate, kMinimum | kFirstShows});
   }
   const Bits effects = forward_effects(kind.kind, kind.symmetrical, first_task);

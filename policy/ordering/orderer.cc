@@ -56,6 +56,7 @@ void Orderer::run() {
   Propagation propagation(plan_);
   propagation.settle();
   propagation.block_followers();
+  propagation.settle_colocations();
   propagation.block_after_failures();
   propagation.block_beside_promoted();
   propagation.block_remaining_colocated();

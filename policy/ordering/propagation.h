@@ -37,6 +37,8 @@ class Propagation {
   void block_beside_promoted();
   /// Applies the colocations to the starts that orders have blocked, until nothing changes.
   void block_remaining_colocated();
+  /// Follows colocations and orders in turn, until neither blocks anything new.
+  void settle_colocations();
 
  private:
   using Bits = effect::Bits;

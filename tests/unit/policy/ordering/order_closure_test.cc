@@ -189,5 +189,27 @@ TEST(OrderClosure, ABlockedMember_BlocksWhatIsColocatedWithItAndWhatFollowsThat)
   }
 }
 
+TEST(OrderClosure, AnUnmanagedMemberThatRuns_KeepsWhatIsColocatedWithIt) {
+  Cluster cluster;
+  cluster.resources = cat("<group id='g'>", meta("maintenance", "true"), primitive("disk"),
+                          primitive("db"), "</group>", primitive("ip"));
+  cluster.constraints = "<rsc_colocation id='c' rsc='ip' with-rsc='db' score='INFINITY'/>";
+  cluster.history_a = history("disk", done("disk", "stop", 3)) +
+                      history("db", done("db", "start", 1)) + history("ip", done("ip", "start", 2));
+  EXPECT_FALSE(plan_for(cluster).does("ip_stop_0", "a"));
+}
+
+TEST(OrderClosure, ASetOfWhichOneGroupMustRun_StopsNothingIfItIsOptionalOrOneWay) {
+  const std::string stopped = meta("target-role", "Stopped");
+  Cluster cluster;
+  cluster.resources = group_of("x", stopped) + group_of("y", stopped) + primitive("app");
+  cluster.history_a = history("app", done("app", "start", 1));
+  for (const std::string attribute : {"", " kind='Optional'", " symmetrical='false'"}) {
+    cluster.constraints = one_of("g-x", "g-y", "app");
+    cluster.constraints.insert(cluster.constraints.find('>'), attribute);
+    EXPECT_EQ(plan_for(cluster).does("app_stop_0", "a"), attribute.empty()) << attribute;
+  }
+}
+
 }  // namespace
 }  // namespace systole::policy
