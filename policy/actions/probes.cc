@@ -9,13 +9,17 @@
 namespace systole::policy {
 namespace {
 
+bool is_guest_in_active_machine(const Status& status, NodeId node) {
+  if (status.node(node).kind != NodeKind::kGuest) return false;
+  const std::optional<RscId> machine = container_of_node(status, node);
+  return machine && !status.resource(*machine).active_on.empty();
+}
+
 /// Whether the node is a guest whose machine runs and is in maintenance. Nothing ends what may run
 /// in there, so only a probe can tell that a resource is stopped.
 bool is_guest_in_kept_machine(const Status& status, NodeId node) {
-  if (status.node(node).kind != NodeKind::kGuest) return false;
-  const std::optional<RscId> machine = container_of_node(status, node);
-  return machine && status.resource(*machine).maintenance &&
-         !status.resource(*machine).active_on.empty();
+  return is_guest_in_active_machine(status, node) &&
+         status.resource(*container_of_node(status, node)).maintenance;
 }
 
 /// Whether resources may run unseen on this guest even while it is not connected. The guest of a
@@ -257,7 +261,11 @@ bool Planner::may_probe_guest(RscId id, NodeId node) {
   const bool broken = status_.node(node).needs_reset || plan_.node(node).unclean || launcher.failed;
   const bool leaves = broken || placed_launcher.next_role == Role::kStopped || restarts_elsewhere;
   if (!leaves) return true;
-  store(*container, Task::kStop, top, Task::kStart, effect::kOrder);
+  // If the machine cannot be stopped, the resource may go on running in it.
+  const bool may_be_inside =
+      status_.node(node).kind == NodeKind::kGuest && rsc(top).active_on.empty();
+  store(*container, Task::kStop, top, Task::kStart,
+        effect::kOrder | (may_be_inside ? effect::kUnrunnableBlocks : effect::kNone));
   // The members of a group must stop in order, so all of them must be known.
   return !broken && status_.node(node).kind == NodeKind::kGuest &&
          has_sibling_on(status_, id, node);
@@ -307,7 +315,8 @@ void Planner::probe(RscId id, NodeId node) {
   const bool unlocated = rsc(followed).active_on.empty() ||
                          ((status_.node(node).pending || may_be_renamed_on(status_, id, node)) &&
                           has_failed_probe(status_, followed));
-  const bool hidden = !plan_.action(action).runnable || is_guest_in_kept_machine(status_, node);
+  // The probe of a guest can still become blocked, for example with the migration of its machine.
+  const bool hidden = !plan_.action(action).runnable || is_guest_in_active_machine(status_, node);
   if (doubted || (hidden && unlocated)) {
     effects |= effect::kUnrunnableBlocks;
   }

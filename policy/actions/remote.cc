@@ -35,6 +35,15 @@ bool stays_connected(const ActionPlan& plan, RscId connection) {
          !rsc.failed && !(rsc.launcher && status.resource(*rsc.launcher).failed);
 }
 
+/// Whether a probe can use the connection as it is, even if it shall move or restart. Without
+/// quorum, a connection that is still starting may be stopped and cannot be started again.
+bool can_probe_now(const ActionPlan& plan, RscId connection) {
+  const Resource& rsc = plan.status().resource(connection);
+  if (rsc.start_pending) return !plan.status().quorate && stays_connected(plan, connection);
+  return state_of(plan, connection) == Connection::kAlive && !rsc.failed &&
+         rsc.active_on.size() == 1;
+}
+
 /// What runs in a guest must be found while that guest is still there, so that it stops in order.
 bool is_probed_before_guest_leaves(const ActionPlan& plan, const Action& action, RscId connection) {
   const Status& status = plan.status();
@@ -139,11 +148,9 @@ void Planner::order_on_remote(ActionId id) {
   }
   if (plan_.resource(connection).current && state == Connection::kStopped) {
     before_stop(kUnrunnableBlocks);
-  } else if (action.key.task == Task::kMonitor && stays_connected(plan_, connection) &&
-             (!status_.quorate ||
-              (in_promotable(status_, *action.resource) && !rsc(connection).start_pending))) {
-    // Without quorum, the connection may be stopped and cannot be started again. A promotion that
-    // waits for the probe may restart it.
+  } else if (action.key.task == Task::kMonitor && can_probe_now(plan_, connection)) {
+    // The next start of the connection may be blocked, or may wait for this probe. Starts on other
+    // nodes would not wait for a blocked probe.
     before_stop(kNone);
   } else {
     after_start(kUnrunnableBlocks);
