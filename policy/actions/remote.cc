@@ -152,6 +152,7 @@ void Planner::order_on_remote(ActionId id) {
     // The next start of the connection may be blocked, or may wait for this probe. Starts on other
     // nodes would not wait for a blocked probe.
     before_stop(kNone);
+    plan_.store({id, ResourceTask{connection, Task::kMigrateTo}, kGuestAllowed});
   } else {
     after_start(kUnrunnableBlocks);
   }
