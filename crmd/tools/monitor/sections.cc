@@ -11,7 +11,7 @@ namespace {
 
 struct Row {
   std::string_view name;
-  std::initializer_list<Section> sections;
+  std::vector<Section> sections;
 };
 
 const std::array kRows = {
@@ -37,7 +37,7 @@ const std::array kRows = {
     Row{"times", {Section::kTimes}},
 };
 
-Sections of(std::initializer_list<Section> list) {
+Sections of(const std::vector<Section>& list) {
   Sections out;
   for (const Section section : list) out.set(section);
   return out;
