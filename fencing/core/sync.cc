@@ -20,7 +20,7 @@ using base::cat;
 constexpr milliseconds kSilenceBound{30000};
 /// Each member waits this much longer than the next smaller one, which may be silent itself.
 constexpr milliseconds kForEachBefore{5000};
-constexpr TimerKey kSilenceTimer{.kind = TimerKey::Kind::kSilence, .operation = {}, .number = 0};
+const TimerKey kSilenceTimer{.kind = TimerKey::Kind::kSilence, .operation = {}, .number = 0};
 
 std::set<NodeNumber> lost_members(const SyncProgress& sync, const ViewChanged& event) {
   std::set<NodeNumber> lost;

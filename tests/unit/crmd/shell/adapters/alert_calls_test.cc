@@ -11,7 +11,7 @@
 namespace systole::crmd {
 namespace {
 
-constexpr AlertTime kTime{.seconds = 1795344796, .microseconds = 12345, .utc_offset = 3600};
+const AlertTime kTime{.seconds = 1795344796, .microseconds = 12345, .utc_offset = 3600};
 
 std::vector<client::AlertRequest> calls(const std::string& alerts, const AlertEvent& event) {
   const auto cib = xml::Document::parse(
