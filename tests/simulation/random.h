@@ -7,6 +7,7 @@
 namespace systole::simulation {
 
 /// A stream of numbers that its seed determines, the same on every machine (SplitMix64).
+/// Draw in at most one argument of a call: compilers evaluate arguments in different orders.
 class Random {
  public:
   explicit Random(std::uint64_t seed) : state_(seed) {}

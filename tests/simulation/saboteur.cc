@@ -89,7 +89,8 @@ void Saboteur::strike() {
 void Saboteur::cut_power() {
   // The disks are writing a few milliseconds after a change.
   if (world_.chance(40)) edit();
-  world_.after(world_.between(1ms, 8ms), [this, &victim = at_.any_machine()] {
+  Machine& victim = at_.any_machine();
+  world_.after(world_.between(1ms, 8ms), [this, &victim] {
     if (victim.powered()) world_.count(Fault::kPowerCut);
     victim.crash(world_.between(1s, 20s));
   });
@@ -190,7 +191,8 @@ void Saboteur::hang() {
   victim.process_of(daemon).hang(time);
   // What else goes wrong would end it, or make the others wait anew.
   if (world_.chance(40)) quiet_until_ = world_.now() + time;
-  world_.after(world_.between(10ms, 5s), [this, daemon, &other = at_.any_machine()] {
+  Machine& other = at_.any_machine();
+  world_.after(world_.between(10ms, 5s), [this, daemon, &other] {
     if (active_ && !other.process_of(daemon).hangs()) other.kill(daemon);
   });
 }

@@ -15,11 +15,11 @@ void Saboteur::strike_dimension() {
     if (at_.blueprint.has(dimension)) choices.push_back(dimension);
   }
   if (choices.empty()) return;
-  world_.after(random.between(1ms, random.chance(30) ? 1s : 10s),
-               [this, dimension = random.one_of(choices)] {
-                 if (active_ && world_.now() >= quiet_until_) strike_in(dimension);
-                 strike_dimension();
-               });
+  const Dimension dimension = random.one_of(choices);
+  world_.after(random.between(1ms, random.chance(30) ? 1s : 10s), [this, dimension] {
+    if (active_ && world_.now() >= quiet_until_) strike_in(dimension);
+    strike_dimension();
+  });
 }
 
 void Saboteur::strike_in(Dimension dimension) {
@@ -73,8 +73,8 @@ void Saboteur::lose_one_way() {
     return flap(from.number(), to.number(), static_cast<int>(random.between(1, 4)));
   }
   world_.trace("the network of ", from.name(), " works in one direction only");
-  at_.network.isolate(from.number(), (random.chance(50) ? from : to).number(),
-                      random.between(1s, 3s));
+  const Microseconds lag = random.between(1s, 3s);
+  at_.network.isolate(from.number(), (random.chance(50) ? from : to).number(), lag);
 }
 
 /// Totem cannot agree on a ring while two nodes have no link and a third reaches both. It delivers
