@@ -475,8 +475,8 @@ class Chaos {
     order.timeout = milliseconds(5000 + pick(20000));
     if (pick(3) == 0) order.tolerance = milliseconds(pick(5000));
     constexpr std::array kActions = {Action::kReboot, Action::kOff, Action::kOn};
-    asked_[node].insert(
-        cluster_.fence(node, name_of(1 + pick(kNodes)), kActions[pick(kActions.size())], order));
+    const std::string target = name_of(1 + pick(kNodes));
+    asked_[node].insert(cluster_.fence(node, target, kActions[pick(kActions.size())], order));
   }
 
   void crash(unsigned node) {

@@ -209,6 +209,7 @@ void FakeCluster::launch(unsigned number, const RunAgent& run) {
   if (!operation.empty()) {
     node.agents[run.run] = operation;
     node.targets[run.run] = known.target;
+    if (run.action == Action::kOn) node.unfencings.insert(run.run);
   }
   const std::string target = known.target;
   const Action action = run.action;
@@ -231,7 +232,10 @@ std::map<std::string, std::set<std::string>> FakeCluster::working_on() const {
   std::map<std::string, std::set<std::string>> found;
   for (const auto& [number, node] : nodes_) {
     for (const auto& [run, operation] : node->agents) {
-      found[node->targets.at(run)].insert(operation);
+      // A fencing cancels an unfencing, and cannot wait until its target has read that.
+      const std::string& target = node->targets.at(run);
+      const bool unfences_itself = target == name_of(number) && node->unfencings.count(run) > 0;
+      if (!unfences_itself || node->inbox.empty()) found[target].insert(operation);
     }
   }
   return found;

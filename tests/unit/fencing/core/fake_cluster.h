@@ -103,6 +103,7 @@ class FakeCluster {
     std::vector<Pending> pending;
     std::map<RunId, std::string> agents;  ///< running power agents: operation
     std::map<RunId, std::string> targets;
+    std::set<RunId> unfencings;
   };
 
   void handle(unsigned number, const Event& event);
