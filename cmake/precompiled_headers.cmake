@@ -27,6 +27,9 @@ if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # With a precompiled <string>, GCC 12 finds overflows in branches of std::string that cannot be reached.
   add_compile_options(-Wno-error=array-bounds -Wno-error=stringop-overflow -Wno-error=stringop-overread
                       -Wno-error=restrict)
+elseif(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+  # Otherwise the precompiled headers hold the times of their inputs, and ccache cannot reuse them.
+  add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
 endif()
 set(standard algorithm array chrono cstdint cstring deque filesystem fstream functional map memory optional set span
              sstream string string_view tuple unordered_map utility variant vector)
@@ -34,7 +37,7 @@ systole_precompile(standard_headers ${standard})
 systole_precompile(less_optimized_headers ${standard})
 systole_precompile(test_headers ${standard} gmock/gmock.h gtest/gtest.h)
 if(TARGET test_headers)
-  target_compile_options(less_optimized_headers PRIVATE -O1)
+  target_compile_options(less_optimized_headers PRIVATE ${less_optimized})
   target_compile_options(test_headers PRIVATE -O0)
   target_link_libraries(test_headers PRIVATE GTest::gtest GTest::gmock)
 endif()

@@ -19,11 +19,13 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
 endif()
 set(CMAKE_CXX_FLAGS_DEBUG "-Og -g1 -fno-omit-frame-pointer ${compiler_heap}")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 ${compiler_heap}")
+set(less_optimized $<IF:$<CONFIG:Debug>,-O0,-O1>)
 
 find_program(SYSTOLE_CCACHE ccache)
 if(SYSTOLE_CCACHE)
-  # Paths relative to the checkout, so that several checkouts share one cache.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}
+  # Paths relative to the checkout, so that several checkouts share one cache. In depend mode, a miss does not run the
+  # preprocessor a second time.
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_DEPEND=1
                                   CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros ${SYSTOLE_CCACHE})
 endif()
 find_program(SYSTOLE_MOLD mold)
@@ -40,14 +42,19 @@ if(CMAKE_UNITY_BUILD)
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 endif()
 
-# Only the compiler that the tests use is known to give no warnings; a newer one must not stop a user's build.
+# Only the compilers that the tests use are known to give no warnings; a newer one must not stop a user's build.
 set(tested_compiler OFF)
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^12[.]")
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)[.]")
   set(tested_compiler ON)
 endif()
 option(SYSTOLE_WERROR "A warning of the compiler is an error" ${tested_compiler})
 add_compile_options(-Wall -Wextra $<$<BOOL:${SYSTOLE_WERROR}>:-Werror> -Wshadow -Wnon-virtual-dtor -Wimplicit-fallthrough
                     -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
+if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+  # Clang 19 warns about the std::stable_sort of GCC 12's library, and about lambdas that reuse the name of a structured binding
+  # which they do not capture.
+  add_compile_options(-Wno-deprecated-declarations -Wno-error=shadow)
+endif()
 if(SYSTOLE_SANITIZE)
   # Without the checks that instrument every access through a pointer: a null one faults by itself,
   # AddressSanitizer knows the bounds, and they would cost a third of the time that a build takes.
@@ -75,13 +82,16 @@ include(cmake/precompiled_headers.cmake)
 # Everything that `cmake --install` copies, without the tests.
 add_custom_target(product)
 
-# These folders spend their time in other libraries or wait for other processes. With -O1 they compile in two thirds of the
-# time. The Debian packages do not use the type Release, and are optimized throughout.
+# Optimizes a target less if its speed does not matter. The Debian packages use neither build type, and are optimized throughout.
 function(systole_optimize name)
+  # These spend their time in other libraries or wait for other processes. With -O1 they compile in two thirds of the time.
+  set(idle_in_release "^(agents/tester|crmd/(cli|supervisor|tools)|fencing/(shell|tools)|lib/(client|import))(/|$)")
+  # The tests spend their time in these. With -O0, the others compile in half the time.
+  set(busy_in_tests "^(lib/(base|cib|cib_model|model|xml)|policy)(/|$)")
   file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
-  if(CMAKE_BUILD_TYPE STREQUAL Release AND folder MATCHES
-     "^(agents/tester|crmd/(cli|supervisor|tools)|fencing/(shell|tools)|lib/(client|import))(/|$)")
-    target_compile_options(${name} PRIVATE -O1)
+  if((CMAKE_BUILD_TYPE STREQUAL Release AND folder MATCHES "${idle_in_release}") OR
+     (CMAKE_BUILD_TYPE STREQUAL Debug AND NOT SYSTOLE_FUZZ AND NOT folder MATCHES "${busy_in_tests}"))
+    target_compile_options(${name} PRIVATE ${less_optimized})
     systole_use_headers(${name} less_optimized_headers)
   else()
     systole_use_headers(${name} standard_headers)
@@ -140,6 +150,8 @@ function(systole_test_program name)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   # Tests are compiled often and run once: with sanitizers this halves the time they take to build.
   target_compile_options(${name} PRIVATE -O0)
+  # Without optimization, the headers take a larger share of the time.
+  set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 16)
   systole_use_headers(${name} test_headers)
 endfunction()
 

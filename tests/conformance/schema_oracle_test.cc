@@ -115,8 +115,8 @@ constexpr const char* kElements[] = {
     "<network/>",
     "<resource_set id='zz'><resource_ref id='A'/></resource_set>",
     "<resource_ref id='A'/>",
-    "<lifetime><rule id='zz' score='1'><expression id='ze' attribute='x' operation='defined'/>"
-    "</rule></lifetime>",
+    ("<lifetime><rule id='zz' score='1'><expression id='ze' attribute='x' operation='defined'/>"
+     "</rule></lifetime>"),
     "<role id='r'/>",
     "<acl_permission id='zz' kind='read' xpath='x'/>",
     "<read id='zz' xpath='x'/>",
