@@ -119,6 +119,22 @@ TEST(Unfencing, GivesWayToFencing_WhileTheTargetSaysNothing) {
   EXPECT_TRUE(cluster.replies[1].entry.result.ok());
 }
 
+TEST(Unfencing, IsKilled_WhenItsTargetIsToBeFenced) {
+  FakeCluster cluster(1);
+  for (unsigned node : {1U, 2U, 3U}) cluster.start(node, fabric_and_power(3));
+  cluster.run();
+  cluster.behave = [](unsigned, const RunAgent&) {
+    return AgentBehaviour{.duration = milliseconds(4000), .result = success()};
+  };
+  cluster.fence(1, "n3", Action::kOn);
+  while (cluster.working_on().empty()) ASSERT_TRUE(cluster.step_once());
+  cluster.fence(1, "n3", Action::kOff);
+  cluster.run();
+  ASSERT_THAT(cluster.replies, SizeIs(2));
+  EXPECT_EQ(cluster.replies[0].entry.result.status, ExecutionStatus::kCancelled);
+  EXPECT_THAT(cluster.operations_with_success, ElementsAre(cluster.replies[1].entry.id));
+}
+
 TEST(Unfencing, SwitchesOnThroughOthers_WhenTheTargetIsOff) {
   FakeCluster cluster(1);
   for (unsigned node : {1U, 2U}) cluster.start(node, fabric_and_power(3));
