@@ -23,9 +23,12 @@ set(less_optimized $<IF:$<CONFIG:Debug>,-O0,-O1>)
 
 find_program(SYSTOLE_CCACHE ccache)
 if(SYSTOLE_CCACHE)
-  # Paths relative to the checkout, so that several checkouts share one cache. In depend mode, a miss does not run the
-  # preprocessor a second time.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_DEPEND=1
+  if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+    # Clang's precompiled headers hold absolute paths, so checkouts must not share them. This mode also skips the preprocessor.
+    set(cache_mode CCACHE_DEPEND=1)
+  endif()
+  # Paths relative to the checkout, so that several checkouts share one cache.
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${cache_mode}
                                   CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros ${SYSTOLE_CCACHE})
 endif()
 find_program(SYSTOLE_MOLD mold)
