@@ -201,7 +201,7 @@ int run(const Arguments& arguments) {
 }  // namespace systole::properties
 
 /// Plans for random clusters and checks what must hold for every one. A seed gives the same cluster
-/// each time: `--seed N --clusters 1 --verbose` shows it.
+/// each time in builds of one compiler: `--seed N --clusters 1 --verbose` shows it.
 int main(int argc, char** argv) {
   systole::properties::Arguments arguments;
   if (!systole::properties::parse(argc, argv, arguments)) {
