@@ -83,7 +83,8 @@ class FakeCluster {
   /// Seconds by which the clocks of nodes are wrong.
   std::map<unsigned, std::int64_t> clock_ahead;
 
-  /// Operations whose agents change the power of a target right now.
+  /// Operations whose agents change the power of a target right now. A node that unfences itself
+  /// counts only once it has read all of its messages.
   std::map<std::string, std::set<std::string>> working_on() const;
 
   std::mt19937_64 random;
