@@ -409,6 +409,23 @@ void HistoryChecks::check_incidents() {
   }
 }
 
+/// What the outages are derived from, and `describe` leaves out.
+std::string details_of(const history::Event& event) {
+  std::string text;
+  if (const auto* decision = event.as<history::Decision>()) {
+    if (decision->recovery) text += " [recovery]";
+    for (const history::DecisionStep& step : decision->steps) {
+      text += base::cat(" [", step.blocked ? "blocked " : "", step.verb, " ", step.subject, " ",
+                        step.from, ">", step.to, "]");
+    }
+  } else if (const auto* call = event.as<history::RollCall>()) {
+    for (const auto& [node, resource, promoted] : call->instances) {
+      text += base::cat(" ", resource, promoted ? "*@" : "@", node);
+    }
+  }
+  return text;
+}
+
 void HistoryChecks::show() const {
   for (const history::Event& event : events_) {
     const auto* change = event.as<history::NodeChange>();
@@ -419,13 +436,15 @@ void HistoryChecks::show() const {
         more = base::cat(" [", seconds_of(event.elapsed), " after ", seconds_of(link->second), "]");
       }
     }
+    if (const auto cause = source_.true_times.find(event.cause); cause != source_.true_times.end())
+      more += base::cat(" [cause at ", seconds_of(cause->second), "]");
     if (change != nullptr) {
       more += base::cat(
           change->quorate ? " [quorate: " : " [no quorum: ", base::join(change->members, " "), "]");
       for (const history::HostedResource& hosted : change->resources) more += " " + hosted.id;
     }
     world_.show(base::cat("event at ", seconds_of(source_.true_times.at(event.id)), ": ",
-                          describe(event), more));
+                          describe(event), more, details_of(event)));
   }
   for (const auto& [at, event] : source_.lost) {
     world_.show(base::cat("lost event at ", seconds_of(at), ": ", describe(event)));
