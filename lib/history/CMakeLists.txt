@@ -29,6 +29,7 @@ systole_library(lib_history_store
 systole_library(lib_history
   SOURCES
     availability.cc
+    decision_outages.cc
     event_filter.cc
     event_order.cc
     event_text.cc

@@ -1,0 +1,67 @@
+// The part of OutageTracker that follows the steps of decisions.
+#include <string>
+
+#include "lib/history/layout.h"
+#include "lib/history/outages.h"
+
+namespace systole::history {
+
+void OutageTracker::add_decision(const Event& event, const Decision& decision) {
+  if (decision.recovery) recoveries_.insert(event.id);
+  Sightings::Node& dc = nodes_[decision.dc];
+  dc.seen = event.time;
+  note_life(decision.dc, dc.is_quorate);
+  for (const DecisionStep& step : decision.steps) {
+    const std::string id(without_instance(step.subject));
+    const std::string& resource = services_.contains({step.subject, false}) ? step.subject : id;
+    if (step.verb == "Migrate") migrations_[resource] = step;
+    if (step.verb.starts_with("Fence") && step.verb != "Fence (on)")
+      fail_expected_starts({step.subject, event.id, event.time});
+    const bool promotes = step.verb == "Promote";
+    const bool restarts = step.verb == "Move" || step.verb == "Restart" || step.verb == "Recover";
+    const bool stops = restarts || step.verb == "Stop";
+    const bool demotes = step.verb == "Demote" || step.verb == "Re-promote";
+    for (const bool role : {false, true}) {
+      const auto known = services_.find({resource, role});
+      if (known == services_.end() || step.blocked || !(stops || (role && demotes))) continue;
+      known->second.instances().expect_stop(step.from, event.time);
+    }
+    if (!decision.recovery && step.verb == "Stop" && resource == step.subject) {
+      expected_.erase({resource, false});
+    }
+    if (step.blocked || !(promotes || restarts || step.verb == "Start")) continue;
+    const Expectation expectation{event.id, event.time, step.to.empty() ? step.from : step.to};
+    // A recovery does not replace the reason for which a planned start is waiting.
+    if (decision.recovery) {
+      expected_.try_emplace({resource, promotes}, expectation).first->second.node =
+          expectation.node;
+      continue;
+    }
+    expected_[{resource, promotes}] = expectation;
+    // The promotion that follows a start is left to a later decision.
+    if (services_.contains({resource, true})) expected_[{resource, true}] = expectation;
+  }
+}
+
+void OutageTracker::fail_expected_starts(const Occasion& occasion) {
+  for (const auto& [subject, expectation] : expected_) {
+    if (expectation.node == occasion.node) service(subject).add(ServiceLog::Turn::kFails, occasion);
+  }
+}
+
+void OutageTracker::follow_migration(const Event& event, const Action& action) {
+  const auto migration = migrations_.find(action.resource);
+  if (migration == migrations_.end() || action.failed) return;
+  const DecisionStep& step = migration->second;
+  InstanceLog& instances = service({action.resource, false}).instances();
+  if (action.operation == "migrate_to" && action.node == step.from) {
+    // The service arrives before its target says so.
+    instances.presume(step.from);
+    instances.found(step.to, event.time, event.time);
+    instances.doubt(step.to, {.since = event.time});
+  } else if (action.operation == "migrate_from" && action.node == step.to) {
+    instances.ended({step.from, event.id, event.time}, true, event.time);
+  }
+}
+
+}  // namespace systole::history
