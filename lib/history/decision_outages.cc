@@ -15,8 +15,10 @@ void OutageTracker::add_decision(const Event& event, const Decision& decision) {
     const std::string id(without_instance(step.subject));
     const std::string& resource = services_.contains({step.subject, false}) ? step.subject : id;
     if (step.verb == "Migrate") migrations_[resource] = step;
-    if (step.verb.starts_with("Fence") && step.verb != "Fence (on)")
-      fail_expected_starts({step.subject, event.id, event.time});
+    if (step.verb.starts_with("Fence") && step.verb != "Fence (on)") {
+      // The name of a guest node is followed by that of its resource.
+      fail_expected_starts({step.subject.substr(0, step.subject.find(' ')), event.id, event.time});
+    }
     const bool promotes = step.verb == "Promote";
     const bool restarts = step.verb == "Move" || step.verb == "Restart" || step.verb == "Recover";
     const bool stops = restarts || step.verb == "Stop";

@@ -80,5 +80,14 @@ TEST_F(ServiceOnARemoteNode, IsUnknownUntilTheFencing_IfOnlyTheHostOfItsConnecti
   EXPECT_GE(row("web").unknown, Milliseconds(18'000));
 }
 
+TEST_F(ServiceOnARemoteNode, HasAnUnplannedOutage_WhenItsGuestNodeIsToBeFencedBeforeItsStart) {
+  order_start(20'000);
+  add(25'000, Decision{.dc = "node1",
+                       .recovery = true,
+                       .steps = {{"Fence (reboot)", "far (resource: vm)", "", "", ""}}});
+  start(60'000, "web", "node1");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(35'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
