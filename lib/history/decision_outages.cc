@@ -28,6 +28,11 @@ void OutageTracker::add_decision(const Event& event, const Decision& decision) {
       if (known == services_.end() || step.blocked || !(stops || (role && demotes))) continue;
       known->second.instances().expect_stop(step.from, event.time);
     }
+    // An unfinished migration is stopped on both nodes, but the step names only one.
+    const auto migration = migrations_.find(resource);
+    if (stops && !step.blocked && migration != migrations_.end()) {
+      service({resource, false}).instances().expect_stop(migration->second.from, event.time);
+    }
     if (!decision.recovery && step.verb == "Stop" && resource == step.subject) {
       expected_.erase({resource, false});
     }

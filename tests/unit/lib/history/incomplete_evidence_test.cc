@@ -194,5 +194,18 @@ TEST_F(HistoryOfACluster, HasAnUnplannedOutage_WhenASlowDemotionFailsAfterAPlann
   EXPECT_EQ(row("web").unplanned, Milliseconds(19'000));
 }
 
+TEST_F(HistoryOfACluster, DoesNotKnowAService_FromAFailedMigrationUntilItsSourceIsLost) {
+  start(0, "web", "node1");
+  add(9'000, Decision{.dc = "node2", .steps = {{"Migrate", "web", "node1", "node2", ""}}});
+  add(10'000, action("migrate_to", "web", "node1"));
+  fail(10'200, "migrate_from", "web", "node2");
+  add(11'000, Decision{.dc = "node2", .steps = {{"Recover", "web", "node2", "", ""}}});
+  add(11'200, action("stop", "web", "node2"));
+  change(32'000, Kind::kLost, "node1", true, {"node2", "node3"}, {{"web", kOnlyInstance}});
+  start(40'000, "web", "node2");
+  EXPECT_EQ(row("web").unknown, Milliseconds(19'000));
+  EXPECT_EQ(row("web").unplanned, Milliseconds(10'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
