@@ -24,8 +24,10 @@ std::vector<LostStarts::Loss> LostStarts::add(const Event& event) {
 
 void LostStarts::add_decision(const Decision& decision, Time time) {
   for (const DecisionStep& step : decision.steps) {
-    if (!orders_start(step)) continue;
-    const std::string& node = step.to.empty() ? step.from : step.to;
+    // The source of a migration starts the service on the target, and reports that.
+    const bool migrates = !step.blocked && step.verb == "Migrate";
+    if (!migrates && !orders_start(step)) continue;
+    const std::string& node = migrates || step.to.empty() ? step.from : step.to;
     Order& order = orders_[{std::string(without_instance(step.subject)), node}];
     // A decision does not list a start that is known to have begun.
     if (!order.is_doubtful) order = {step.subject, time};
@@ -77,7 +79,8 @@ std::vector<LostStarts::Loss> LostStarts::add_action(const Action& action, Time 
     Order& order = entry->second;
     const bool is_there = entry->first.second == action.node;
     if (!is_there && !starts) break;
-    const bool is_result = is_there && starts && !order.is_lost;
+    const bool is_result =
+        is_there && (starts || action.operation == "migrate_to") && !order.is_lost;
     // The start of a clone on another node says nothing about this instance.
     const bool is_settled = order.is_doubtful && (is_there || order.subject == resource);
     if (is_settled && !is_result) losses.push_back({order.subject, {order.since, time}});

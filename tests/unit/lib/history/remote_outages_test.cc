@@ -89,5 +89,14 @@ TEST_F(ServiceOnARemoteNode, HasAnUnplannedOutage_WhenItsGuestNodeIsToBeFencedBe
   EXPECT_EQ(row("web").unplanned, Milliseconds(35'000));
 }
 
+TEST_F(ServiceOnARemoteNode, IsUnknownUntilItStarts_IfTheResultOfItsMigrationIsLost) {
+  start(15'000, "web", "far");
+  add(20'000, Decision{.dc = "node1", .steps = {{"Migrate", "web", "far", "node2", ""}}});
+  change(23'000, Kind::kLost, "node1", true, {"node2", "node3"}, {{"far", kOnlyInstance}});
+  probe(24'000, "far", "node2", false);
+  start(60'000, "web", "node3");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(0));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
