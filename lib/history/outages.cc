@@ -157,6 +157,7 @@ void OutageTracker::add_node_change(const Event& event, const NodeChange& change
   if (nodes_.is_out_of_place(change)) {
     const Period unseen{nodes_[change.node].seen, event.time};
     for (auto& [subject, log] : services_) log.instances().suspect(change.node, unseen);
+    fail_expected_starts({change.node, event.id, event.time});
     return nodes_.suspect_partners(change.node);
   }
   if (change.membership != EventId()) nodes_[change.node].is_remote = false;
@@ -177,6 +178,12 @@ void OutageTracker::add_node_change(const Event& event, const NodeChange& change
     // Services go on without their node's controller, but nobody hears of them.
     presume_hosted(change, event.time);
     doubt_node(change.node, {event.id, event.time});
+    if (change.kind == Kind::kControllerLost)
+      fail_expected_starts({change.node, event.id, event.time});
+    // A start that still waits for a node that has left was withdrawn, and does not fail later.
+    for (auto& [subject, expectation] : expected_) {
+      if (expectation.node == change.node) expectation.node.clear();
+    }
   }
   for (const std::string& member : change.members) {
     if (nodes_.vouches_for(change, member)) {
@@ -260,7 +267,10 @@ void OutageTracker::add_join(const Event& event, const NodeChange& change) {
     doubt_node(
         name,
         {.event = event.id, .since = nodes_[name].seen, .reason = Doubt::Reason::kUnreachable});
+    fail_expected_starts({name, event.id, event.time});
   }
+  // The node has been away, even if nobody has recorded its loss.
+  if (!node.is_remote) fail_expected_starts({change.node, event.id, event.time});
   std::set<Subject> hosted;
   for (const HostedResource& resource : change.resources) {
     hosted.insert({resource.id, false});

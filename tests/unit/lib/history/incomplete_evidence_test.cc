@@ -207,5 +207,47 @@ TEST_F(HistoryOfACluster, DoesNotKnowAService_FromAFailedMigrationUntilItsSource
   EXPECT_EQ(row("web").unplanned, Milliseconds(10'000));
 }
 
+/// "web" was stopped at 10 s, and is to start on node2.
+class ServiceBeforeItsStart : public HistoryOfACluster {
+ protected:
+  ServiceBeforeItsStart() {
+    add(0, RollCall{true, {"node1", "node2"}});
+    start(0, "web", "node1");
+    add(9'000, Decision{.dc = "node1", .steps = {{"Move", "web", "node1", "node2", ""}}});
+    add(10'100, action("stop", "web", "node1", kOnlyInstance));
+  }
+
+  Milliseconds unplanned_time() {
+    start(50'000, "web", "node1");
+    return row("web").unplanned;
+  }
+};
+
+TEST_F(ServiceBeforeItsStart, HasAnUnplannedOutage_WhenItsNodeStartsAgainAlone) {
+  change(20'000, Kind::kJoined, "node2", false, {"node2"});
+  EXPECT_EQ(unplanned_time(), Milliseconds(30'000));
+}
+
+TEST_F(ServiceBeforeItsStart, HasAnUnplannedOutage_WhenItsNodeJoinsWithoutALoss) {
+  change(20'000, Kind::kJoined, "node2", true, {"node1", "node2"});
+  EXPECT_EQ(unplanned_time(), Milliseconds(30'000));
+}
+
+TEST_F(ServiceBeforeItsStart, HasAnUnplannedOutage_WhenAnotherNodeJoinsWithoutItsNode) {
+  change(20'000, Kind::kJoined, "node1", true, {"node1", "node3"});
+  EXPECT_EQ(unplanned_time(), Milliseconds(30'000));
+}
+
+TEST_F(ServiceBeforeItsStart, HasAnUnplannedOutage_WhenItsNodeLosesItsController) {
+  change(20'000, Kind::kControllerLost, "node2", true, {"node1"});
+  EXPECT_EQ(unplanned_time(), Milliseconds(30'000));
+}
+
+TEST_F(ServiceBeforeItsStart, HasNoUnplannedOutage_WhenItsNodeLeavesAndJoins) {
+  change(15'000, Kind::kLeft, "node2", true, {"node1"});
+  change(20'000, Kind::kJoined, "node2", true, {"node1", "node2"});
+  EXPECT_EQ(unplanned_time(), Milliseconds(0));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
