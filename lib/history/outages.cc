@@ -95,12 +95,22 @@ void doubt_unlisted(std::map<OutageTracker::Subject, ServiceLog>& services, cons
   }
 }
 
+/// An instance that a fault has put in doubt is gone. It may have been the last one, after a
+/// planned stop of the others.
+void confirm_loss(ServiceLog& log, const std::string& node, Time time) {
+  const Doubt* doubt = log.instances().doubt_of(node);
+  if (doubt != nullptr && doubt->down_since && doubt->event != EventId()) {
+    log.add(Turn::kFails, {node, doubt->event, time});
+  }
+}
+
 /// A remote node that has only lost the host of its connection works until a device fences it. A
 /// guest node ends with its host, and no device fences it.
-void note_fenced_remote(std::map<OutageTracker::Subject, ServiceLog>& services,
-                        const Fencing& fencing, Time time) {
+void note_fenced(std::map<OutageTracker::Subject, ServiceLog>& services, const Fencing& fencing,
+                 Time time) {
   if (!fencing.succeeded || fencing.action == "on") return;
   for (auto& [subject, log] : services) {
+    confirm_loss(log, fencing.target, time);
     const Doubt* doubt = log.instances().doubt_of(fencing.target);
     if (doubt != nullptr && doubt->reason == Doubt::Reason::kConnection) {
       log.instances().note_unseen({doubt->since, time});
@@ -140,8 +150,7 @@ void OutageTracker::add(const Event& event) {
   if (const auto* call = event.as<RollCall>()) add_roll_call(event, *call);
   if (const auto* change = event.as<NodeChange>()) add_node_change(event, *change);
   if (const auto* action = event.as<Action>()) add_action(event, *action);
-  if (const auto* fencing = event.as<Fencing>())
-    note_fenced_remote(services_, *fencing, event.time);
+  if (const auto* fencing = event.as<Fencing>()) note_fenced(services_, *fencing, event.time);
   if (const auto* decision = event.as<Decision>()) add_decision(event, *decision);
   if (const auto* change = event.as<ConfigurationChange>()) {
     // The change may withdraw a start, but the next decision does not list one that has begun.
@@ -388,6 +397,7 @@ void OutageTracker::add_action(const Event& event, const Action& action) {
       add_end(subject, event, action);
     } else if (known != services_.end() && action.operation == "monitor" &&
                (role || shows_stopped(action))) {
+      confirm_loss(known->second, action.node, event.time);
       known->second.instances().is_gone({action.node, event.id, event.time}, true);
     }
   }

@@ -249,5 +249,30 @@ TEST_F(ServiceBeforeItsStart, HasNoUnplannedOutage_WhenItsNodeLeavesAndJoins) {
   EXPECT_EQ(unplanned_time(), Milliseconds(0));
 }
 
+/// The instance of "web" on node2 is lost, and the one on node1 is stopped as planned at 15 s.
+class CloneWithALostInstance : public HistoryOfACluster {
+ protected:
+  CloneWithALostInstance() {
+    start(0, "web", "node1");
+    add(1'000, action("start", "web", "node2"));
+    const Presence one_of_two{.active = true, .active_elsewhere = true};
+    change(12'000, Kind::kLost, "node2", true, {"node1", "node3"}, {{"web", one_of_two}});
+    add(15'100, action("stop", "web", "node1", kOnlyInstance));
+  }
+};
+
+TEST_F(CloneWithALostInstance, HasAnUnplannedOutage_FromTheFencing) {
+  add(20'000, Fencing{"node2", "reboot", "node1", "node1", "", true});
+  start(50'000, "web", "node1");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(30'000));
+}
+
+TEST_F(CloneWithALostInstance, HasAnUnplannedOutage_FromTheProbeThatDoesNotFindIt) {
+  change(19'500, Kind::kJoined, "node2", true, {"node1", "node2", "node3"});
+  probe(20'000, "web", "node2", false);
+  start(50'000, "web", "node1");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(30'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
