@@ -26,7 +26,13 @@ void OutageTracker::add_decision(const Event& event, const Decision& decision) {
     for (const bool role : {false, true}) {
       const auto known = services_.find({resource, role});
       if (known == services_.end() || step.blocked || !(stops || (role && demotes))) continue;
-      known->second.instances().expect_stop(step.from, event.time);
+      InstanceLog& instances = known->second.instances();
+      // The status shows a failure. If the instance still counts as running, its event is missing.
+      if (step.verb == "Recover" && instances.doubt_of(step.from) == nullptr &&
+          !nodes_[step.from].is_remote && nodes_.sees(decision.dc, step.from)) {
+        instances.doubt(step.from, {.since = event.time});
+      }
+      instances.expect_stop(step.from, event.time);
     }
     // An unfinished migration is stopped on both nodes, but the step names only one.
     const auto migration = migrations_.find(resource);

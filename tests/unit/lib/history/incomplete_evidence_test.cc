@@ -274,5 +274,14 @@ TEST_F(CloneWithALostInstance, HasAnUnplannedOutage_FromTheProbeThatDoesNotFindI
   EXPECT_EQ(row("web").unplanned, Milliseconds(30'000));
 }
 
+TEST_F(HistoryOfACluster, DoesNotKnowAService_ThatIsRecoveredFromAFailureWithoutAnEvent) {
+  add(0, RollCall{true, {"node1", "node2"}});
+  start(0, "web", "node1");
+  add(10'000, Decision{.dc = "node2", .steps = {{"Recover", "web", "node1", "", ""}}});
+  add(30'100, action("stop", "web", "node1", kOnlyInstance));
+  start(31'000, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(20'000));
+}
+
 }  // namespace
 }  // namespace systole::history::testing
