@@ -88,8 +88,10 @@ bool EventMaker::is_first_record(history::EventId id) {
 }
 
 history::Record EventMaker::make(const event::FenceObserved& fencing) {
+  // One partition may give up a fencing that another one completes. Each outcome has consequences,
+  // so neither record may replace the other.
   history::Event event{
-      history::event_id(base::cat("fencing ", fencing.id)),
+      history::event_id(base::cat("fencing ", fencing.id, fencing.succeeded ? "" : " failed")),
       history::Time(now_.wall),
       {},
       history::Fencing{fencing.target, fencing.action, fencing.executor, fencing.origin,

@@ -64,5 +64,13 @@ TEST_F(EventLinks, OfANodeThatIsNotTheDc_SkipChangesAndResultsThatHaveWaited) {
   EXPECT_EQ(make(maker, "after", start), history::event_id("before"));
 }
 
+TEST_F(EventLinks, KeepBothOutcomesOfAFencing_OnWhichTwoPartitionsDisagree) {
+  EventMaker maker(group_[1], NodeNumber(1), "node1");
+  event::FenceObserved fencing{};
+  const history::EventId failure = maker.make(fencing).position.id;
+  fencing.succeeded = true;
+  EXPECT_NE(maker.make(fencing).position.id, failure);
+}
+
 }  // namespace
 }  // namespace systole::crmd
