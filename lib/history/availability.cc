@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "lib/history/event_order.h"
@@ -63,6 +64,14 @@ void sum_up(Availability& entry, Times times, const Coverage& gaps) {
   }
 }
 
+/// The first event that was stored after `gap`, with its stored time.
+std::optional<Position> first_event_after(Source& source, const Period& gap) {
+  const auto events =
+      source.events({.begin = {gap.end, {}}, .subset = Subset::kSignificant, .limit = 1});
+  if (!events || events->empty()) return std::nullopt;
+  return position_of(events->front());
+}
+
 }  // namespace
 
 double Availability::ratio() const {
@@ -80,10 +89,25 @@ base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tr
   auto gap = gaps.begin();
   Time chain_broken_at = kEarliest;
   bool has_read_all = false;
-  const auto pass_gaps = [&](Time time) {
-    for (; gap != gaps.end() && gap->end < time; ++gap) {
+  std::optional<Position> resumption;
+  const auto look_ahead = [&] {
+    if (gap != gaps.end()) resumption = first_event_after(source, *gap);
+  };
+  look_ahead();
+  Time last_time = kEarliest;
+  const auto pass_gaps = [&](Time time, EventId id) {
+    for (; gap != gaps.end(); ++gap, look_ahead()) {
+      Period period = *gap;
+      // A clock that is set back moves the earlier events back. The gap must move with them, or its
+      // state would undo the events that follow it.
+      if (resumption && resumption->id == id && time < gap->end - kShortestGap) {
+        const Milliseconds shift = resumption->time - time;
+        period = {std::max(gap->begin - shift, last_time), std::max(gap->end - shift, last_time)};
+      } else if (gap->end >= time) {
+        break;
+      }
       // A clock that was set makes gaps too, but they hide no event.
-      if (chain_broken_at < gap->begin) continue;
+      if (chain_broken_at < period.begin) continue;
       // A controller that has hung resumes its recording with an outdated state. If no event and no
       // gap follows, the newest state tells what it has missed.
       const Time newest = coverage->back().end;
@@ -93,7 +117,7 @@ base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tr
       if (!cib && state_time != gap->end) {
         cib = xml::Document::parse(source.state_at(gap->end).value_or(""));
       }
-      tracker.add_gap(*gap, cib ? cib->root() : xml::Element());
+      tracker.add_gap(period, cib ? cib->root() : xml::Element());
     }
   };
   EventId last;
@@ -104,14 +128,15 @@ base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tr
         event.previous != EventId() && (event.previous == last || event.previous == before_last);
     if (last != EventId() && !follows) chain_broken_at = event.time;
     before_last = event.previous;
-    pass_gaps(event.time);
+    pass_gaps(event.time, event.id);
     tracker.add(event);
     last = event.id;
+    last_time = event.time;
   });
   if (!read) return read.error();
   chain_broken_at = now;
   has_read_all = true;
-  pass_gaps(now);
+  pass_gaps(now, {});
   tracker.finish();
   return gaps;
 }

@@ -209,8 +209,8 @@ MUTANTS = [
                  "without(not_down, BUG ? Coverage() : merged(std::move(times.unknown)));")),
     # The joins after a gap doubt the same services.
     Mutant("history-trusts-the-state-from-before-a-gap", "lib/history/availability.cc",
-           "tracker.add_gap(*gap, cib ? cib->root() : xml::Element());",
-           "if (!BUG) tracker.add_gap(*gap, cib ? cib->root() : xml::Element());", only(),
+           "tracker.add_gap(period, cib ? cib->root() : xml::Element());",
+           "if (!BUG) tracker.add_gap(period, cib ? cib->root() : xml::Element());", only(),
            Patch("lib/history/outages.cc", "if (hosted.contains(subject)) continue;",
                  "if (BUG || hosted.contains(subject)) continue;")),
     Mutant("history-names-the-wrong-node", "crmd/core/replication/recording.cc", "node->membership = event_id(membership);",

@@ -283,5 +283,16 @@ TEST_F(HistoryOfACluster, DoesNotKnowAService_ThatIsRecoveredFromAFailureWithout
   EXPECT_EQ(row("web").unknown, Milliseconds(20'000));
 }
 
+TEST_F(ServiceAfterAGap, StaysStopped_IfAClockIsSetBackAfterItsStop) {
+  coverage_ = {{at(0), at(45'000)}, {at(50'000), at(100'000)}};
+  status_ = record("node2", R"(operation="start" call-id="2" rc-code="0")");
+  add(50'100, RollCall{true, {"node1", "node2"}, {{"node2", "web"}}});
+  add(55'100, action("stop", "web", "node2", kOnlyInstance));
+  add(90'000, DcChange{"node1"});
+  link_and_shift(3, -8'000);
+  Timeline::events[1].previous = {};
+  EXPECT_TRUE(row("web").down);
+}
+
 }  // namespace
 }  // namespace systole::history::testing
