@@ -30,12 +30,16 @@ bool is_down(const Peer& peer) {
   return peer.state == Peer::State::kLeft || peer.state == Peer::State::kFenced;
 }
 
-/// A member that was away at that time still has the node on its roster.
-bool was_removed_while_down(const Members& members, NodeNumber node) {
-  if (!members.added.contains(node)) return false;
+/// `crm_node --remove` makes the group forget the node before it deletes the entry.
+bool is_known_to_be_down(const Members& members, NodeNumber node) {
   const auto peer = members.peers.find(node);
   return peer != members.peers.end() ? is_down(peer->second)
                                      : members.removed_while_down.contains(node);
+}
+
+/// A member that was away at that time still has the node on its roster.
+bool was_removed_while_down(const Members& members, NodeNumber node) {
+  return members.added.contains(node) && is_known_to_be_down(members, node);
 }
 
 /// Whether the member's roster tells nothing new. A blank node has put the whole nodelist on it,
@@ -114,9 +118,7 @@ void note_deleted_entries(const MembershipContext& state, const std::set<NodeNum
   for (const NodeNumber node : before) {
     if (after.contains(node)) continue;
     // Without quorum, the group cannot know that a node which it has not seen stop runs nothing.
-    const auto peer = state.members.peers.find(node);
-    const bool stopped = peer != state.members.peers.end() && is_down(peer->second);
-    if (!state.replica.quorate && !stopped) continue;
+    if (!state.replica.quorate && !is_known_to_be_down(state.members, node)) continue;
     state.members.roster.erase(node);
     state.members.added.insert(node);
   }

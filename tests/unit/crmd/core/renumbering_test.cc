@@ -45,6 +45,24 @@ TEST_P(RenumberedNode, IsNotFenced_ItsOldEntryIsRemovedAndAMemberReturnsWithIt) 
   EXPECT_EQ(web_.size(), 1U);
 }
 
+TEST_P(RenumberedNode, IsNotFenced_ItsOldEntryIsRemovedWithoutQuorum) {
+  stop_manager(3);
+  power_off({3});
+  stop_manager(2);
+  quorate_ = false;
+  power_off({2});
+  renumber();
+  group_.handle(1, event::RemoveNodeCall{"node3", "", "", {}});
+  change("cib_delete", "nodes", "<node uname='node3'/>");
+  change("cib_delete", "status", "<node_state uname='node3'/>");
+  run();
+  ASSERT_FALSE(entry("3"));
+  quorate_ = true;
+  boot({2});
+  EXPECT_EQ(fenced_, Names{});
+  EXPECT_EQ(web_.size(), 1U);
+}
+
 TEST_P(RenumberedNode, IsNoLongerLost_ItJoinsBeforeItIsFenced) {
   power_off({3});
   renumber();
