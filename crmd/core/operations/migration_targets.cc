@@ -13,6 +13,7 @@
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
+#include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -65,6 +66,23 @@ bool has_returned(xml::Element origin) {
     if (task == "start" || task == "migrate_from") arrived = std::max(arrived, call_of(entry));
   }
   return left > 0 && arrived > left;
+}
+
+/// Whether the DC that ordered the migrate_to has had the resource stopped on the target in a later
+/// transition. Entries from below level 4 have no positions, so only their keys tell that order.
+bool was_stopped_afterwards(xml::Element origin, xml::Element target_record, bool from_remote) {
+  const std::string id(target_record.id());
+  const xml::Element migrate_to =
+      origin.first_child("lrm_rsc_op", operation_key(id, "migrate_to", Milliseconds::zero()));
+  const xml::Element last = target_record.first_child("lrm_rsc_op", base::cat(id, "_last_0"));
+  if (!migrate_to || !last || last.attribute("operation") != "stop") return false;
+  if (is_pending(migrate_to) || recorded_position(migrate_to)) return false;
+  // On a remote node, the agent of a migrate_to that is recorded as failed may still run.
+  if (from_remote && migrate_to.attribute("rc-code") != "0") return false;
+  const auto moved = parse_transition_key(migrate_to.attribute_or("transition-key", ""));
+  const auto stopped = parse_transition_key(last.attribute_or("transition-key", ""));
+  return moved && stopped && moved->uuid == stopped->uuid && moved->transition >= 0 &&
+         moved->transition < stopped->transition;
 }
 
 /// The node's records of the resources that a migration may have left there.
@@ -176,9 +194,10 @@ void doubt_own_arrivals(const OperationContext& state) {
   const xml::Element doubts = lrm.append("lrm_resources");
   for (const xml::Element record : unfinished_arrivals(state.replica, state.self())) {
     const std::string_view source = record.attribute_or(kMigrationSource, "");
-    if (may_be_running(record) || is_connection(record) ||
-        has_returned(recorded_resource(state.replica, source, record.id())))
-      continue;
+    const xml::Element origin = recorded_resource(state.replica, source, record.id());
+    if (may_be_running(record) || is_connection(record) || has_returned(origin)) continue;
+    const bool from_remote = node_state(state.replica, source).attribute("remote_node") == "true";
+    if (was_stopped_afterwards(origin, record, from_remote)) continue;
     append_doubt(doubts, record);
     request_erasure(state, {node_name(state.replica, state.self()), std::string(record.id())});
   }

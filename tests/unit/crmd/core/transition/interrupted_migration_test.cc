@@ -246,6 +246,21 @@ TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItsTargetShutsDownAfterTheReturn
   EXPECT_FALSE(xml::find(group_.node_state(1, 2), "lrm_resource", "guest").attribute("was-active"));
 }
 
+TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItsTargetShutsDownBeforeItsSourceHasStopped) {
+  place_on(1);
+  hold("migrate_to guest node1");
+  hold("stop guest node1");
+  place_on(2);
+  group_.handle(2, event::ShutdownRequested{});
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kCollected, 0}});
+  run();
+  release("migrate_to guest node1");
+  ASSERT_EQ(group_.node_state(1, 2).attribute("expected"), "down");
+  const xml::Element record = xml::find(group_.node_state(1, 2), "lrm_resource", "guest");
+  ASSERT_TRUE(record);
+  EXPECT_FALSE(record.attribute("was-active"));
+}
+
 class MigrationWithChangedParameter : public RunningCluster {
  protected:
   void place(int node, const std::string& disk) {
