@@ -1,6 +1,7 @@
 #include "tests/simulation/fencing_checks.h"
 
 #include <algorithm>
+#include <string>
 
 #include "tests/simulation/cib_facts.h"
 
@@ -10,12 +11,29 @@ namespace {
 /// After this time, all members of a ring that works know of an event.
 constexpr Microseconds kNewsTime = 1s;
 
+/// After a failed operation, even a probe, only a stop shows that the service does not run.
+/// Maintenance forbids that stop.
+bool keeps_failure_in_maintenance(const Blueprint& blueprint, Machine& machine) {
+  const xml::Element cib = machine.controller().document().root();
+  const std::string node = machine.services().node_id();
+  const auto has_failed = [&](const std::string& primitive) {
+    const xml::Element last = last_operation(cib, node, configured_id(cib, primitive));
+    if (!last || last.attribute("rc-code") == "0") return false;
+    return last.attribute("operation") != "monitor" || last.attribute("rc-code") != "7";
+  };
+  return std::ranges::any_of(blueprint.resources, [&](const Blueprint::Resource& resource) {
+    return is_in_maintenance(cib, node, resource) &&
+           std::ranges::any_of(resource.primitives, has_failed);
+  });
+}
+
 }  // namespace
 
 void FencingChecks::manager_stopped(Machine& machine) {
   witnesses_.erase(machine.name());
   // Services stay behind in maintenance, and nobody could stop them without a fencing.
   if (!machine.services().is_idle() || machine.services().has_failed_stop()) return;
+  if (keeps_failure_in_maintenance(at_.blueprint, machine)) return;
   world_.after(kNewsTime, [this, &machine, stopped = world_.now()] {
     for (const auto& other : at_.machines) {
       const Process& process = other->daemon().process();

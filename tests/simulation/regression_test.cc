@@ -168,6 +168,10 @@ TEST(SimulationCheck, Limits_AllowTwoQuorumsThatAnOperatorHasMade) {
   replay({51118});
 }
 
+TEST(SimulationCheck, Fencing_IsAllowedForAFailedProbeThatMaintenanceHasKept) {
+  EXPECT_EQ(simulate({.seed = 171849745}).violation.value_or(""), "");
+}
+
 TEST(SimulationCheck, Edits_CreateNoPrimitiveWithoutAnAgent) {
   EXPECT_EQ(simulate({.seed = 183288916}).violation.value_or(""), "");
 }
