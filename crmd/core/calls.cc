@@ -5,7 +5,6 @@
 #include "crmd/core/attributes/attribute_queue.h"
 #include "crmd/core/membership/member_states.h"
 #include "crmd/core/membership/membership.h"
-#include "crmd/core/membership/naming.h"
 #include "crmd/core/membership/node_removal.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/node_changes.h"
@@ -198,7 +197,7 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   node_changes.finish(state, outcome);
   if (outcome.changed) complete(state, outcome, parsed->request, message.now);
   // A node that Corosync knows only by its address may have been given a name.
-  if (outcome.configuration_changed) tell_node_names(state.membership_context());
+  if (outcome.configuration_changed) announce_node_names(state);
   pass_reports_on(state);
   if (!ours) return;
   if (outcome.verdict && changed_stored(outcome)) {

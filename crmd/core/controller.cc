@@ -13,11 +13,11 @@
 #include "crmd/core/handover.h"
 #include "crmd/core/membership/condemnation.h"
 #include "crmd/core/membership/membership.h"
-#include "crmd/core/membership/naming.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/membership/roster.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/membership/watchdog.h"
+#include "crmd/core/node_changes.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/replication/agreement.h"
@@ -157,7 +157,7 @@ struct Handler {
   void operator()(const event::Started& e) const { on_started(state, e); }
   void operator()(const event::NodesConfigured& e) const {
     change_nodelist(state.membership_context(), e.nodes);
-    tell_node_names(state.membership_context());
+    announce_node_names(state);
     tell_quorum(state.membership_context(), state.storage.durability.needed);
     state.coordination.described = false;
     need_plan(state.transition_context(), Urgency::kHard);

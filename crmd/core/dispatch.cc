@@ -7,9 +7,9 @@
 #include "crmd/core/late_refresh.h"
 #include "crmd/core/membership/condemnation.h"
 #include "crmd/core/membership/membership.h"
-#include "crmd/core/membership/naming.h"
 #include "crmd/core/membership/node_removal.h"
 #include "crmd/core/membership/pending_nodes.h"
+#include "crmd/core/node_changes.h"
 #include "crmd/core/node_events.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/migration_targets.h"
@@ -97,9 +97,7 @@ struct Applier {
     state.attributes.table.erase_node(*name);
     reprobe_targets_of_removed(state.operation_context(), node_id(*node));
   }
-  void operator()(const message::NodeNames& m) const {
-    on_node_names(state.membership_context(), sender, m);
-  }
+  void operator()(const message::NodeNames& m) const { handle_node_names(state, sender, m); }
   void operator()(const message::Pending& m) const {
     for (const NodeNumber node : on_pending(state.membership_context(), sender, m)) {
       state.attributes.table.mark_unwritten(node_name(state.replica, node));

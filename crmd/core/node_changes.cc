@@ -2,12 +2,19 @@
 
 #include <algorithm>
 
+#include "crmd/core/membership/naming.h"
 #include "crmd/core/membership/node_entries.h"
 #include "crmd/core/membership/roster.h"
 #include "crmd/core/transition/description.h"
 #include "lib/cib/transaction.h"
 
 namespace systole::crmd {
+namespace {
+
+/// Stands in Coordination::sent until the names are delivered.
+constexpr const char* kNodeNamesKey = "node-names";
+
+}  // namespace
 
 NodeChanges::NodeChanges(ControllerState& state, NodeNumber sender,
                          const message::CibChange& message, const cib::Request& request)
@@ -33,6 +40,16 @@ void NodeChanges::finish(ControllerState& state, const cib::Outcome& outcome) co
     state.coordination.described = false;
   }
   update_roster(state.membership_context());
+}
+
+void announce_node_names(ControllerState& state) {
+  if (tell_node_names(state.membership_context())) state.coordination.sent.insert(kNodeNamesKey);
+}
+
+void handle_node_names(ControllerState& state, NodeNumber sender,
+                       const message::NodeNames& message) {
+  on_node_names(state.membership_context(), sender, message);
+  if (sender == state.self()) state.coordination.sent.erase(kNodeNamesKey);
 }
 
 }  // namespace systole::crmd

@@ -22,4 +22,10 @@ class NodeChanges {
   std::set<NodeNumber> with_entry_;  ///< before a deletion from the configuration; else empty
 };
 
+/// The DC tells the group the names that it lacks, and plans nothing until they are delivered. A
+/// node without a name cannot be shown as pending, and would be fenced.
+void announce_node_names(ControllerState& state);
+void handle_node_names(ControllerState& state, NodeNumber sender,
+                       const message::NodeNames& message);
+
 }  // namespace systole::crmd

@@ -9,9 +9,9 @@
 #include "crmd/core/handover.h"
 #include "crmd/core/image.h"
 #include "crmd/core/membership/membership.h"
-#include "crmd/core/membership/naming.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/membership/roster.h"
+#include "crmd/core/node_changes.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/operations/remote_nodes.h"
@@ -115,7 +115,7 @@ void complete_round(ControllerState& state) {
   send_report(state.operation_context());
   watch_silence(state.agreement_context());
   start_coordination(state.transition_context());
-  tell_node_names(state.membership_context());
+  announce_node_names(state);
   send_attributes_first(state.attribute_context());
   for (auto& [sender, message] : std::exchange(state.agreement.held, {})) {
     dispatch(state, sender, std::move(message));

@@ -45,10 +45,10 @@ void drop_nameless_record(const MembershipContext& state, NodeNumber node, const
 
 }  // namespace
 
-void tell_node_names(const MembershipContext& state) {
+bool tell_node_names(const MembershipContext& state) {
   if (!state.agreement.synchronized() || state.exiting ||
       coordinator_of(state.agreement, state.members) != state.self())
-    return;
+    return false;
   for (const auto& [node, peer] : state.members.peers) {
     if (state.replica.names.contains(node) || in_view(state.agreement, node)) continue;
     drop_nameless_record(state, node, peer);
@@ -59,7 +59,9 @@ void tell_node_names(const MembershipContext& state) {
     const std::string name = configured_name(state.replica, node.number);
     if (!name.empty() && may_name(state, node.number, name)) message.names[node.number] = name;
   }
-  if (!message.names.empty()) state.multicast(message);
+  if (message.names.empty()) return false;
+  state.multicast(message);
+  return true;
 }
 
 void on_node_names(const MembershipContext& state, NodeNumber sender,

@@ -6,7 +6,8 @@
 namespace systole::crmd {
 
 /// The coordinator tells the names of nodes that nobody has seen yet, as far as they are new.
-void tell_node_names(const MembershipContext& state);
+/// Returns whether it has sent any.
+bool tell_node_names(const MembershipContext& state);
 void on_node_names(const MembershipContext& state, NodeNumber sender,
                    const message::NodeNames& message);
 

@@ -151,6 +151,31 @@ TEST_F(Roster, RemovedNodeStaysRemoved_ItIsStillInTheNodelistAndTheDcChanges) {
   EXPECT_EQ(fenced_, Names{});
 }
 
+TEST_F(Roster, NothingIsPlanned_UntilANodeIsPendingInTheStatusThatHasReplacedTheGroups) {
+  create(3);
+  stop_manager(1);
+  stop_manager(3);
+  Stamp& stamp = group_.disks().at(1).stamp;
+  stamp.promised = stamp.generation += 10;
+  group_.hold_messages();
+  respawn({1});
+  group_.clear();
+  bool replaced = false;
+  for (int message = 0; message < 100; ++message) {
+    group_.deliver_some(1);
+    if (group_.node_state(2, 3)) continue;
+    replaced = true;
+    for (const std::uint32_t node : {1U, 2U})
+      ASSERT_TRUE(group_.effects<effect::Plan>(node).empty());
+  }
+  EXPECT_TRUE(replaced);
+  group_.release_messages();
+  run();
+  EXPECT_EQ(fenced_, Names{});
+  start_managers({3});
+  EXPECT_EQ(web_.size(), 1U);
+}
+
 TEST_F(Roster, ListedNodeKeepsAnEntry_ItIsDeletedWithoutQuorum) {
   create(2);
   power_off({1, 2});
