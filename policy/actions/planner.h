@@ -141,7 +141,8 @@ class Planner {
   std::set<std::pair<RscId, NodeId>> redefined_;
 };
 
-/// Whether the primitive is in a group of which some member is active on the node.
-bool has_sibling_on(const Status& status, RscId id, NodeId node);
+/// Whether the stop of an active resource may have to wait for the primitive, if a probe finds that
+/// on the guest. The two are in one group or in one order.
+bool may_have_to_stop_first(const Status& status, RscId id, NodeId guest);
 
 }  // namespace systole::policy

@@ -1,8 +1,10 @@
 #include <algorithm>
 #include <cstddef>
+#include <variant>
 
 #include "lib/base/strings.h"
 #include "policy/actions/planner.h"
+#include "policy/placement/references.h"
 #include "policy/status/node_kinds.h"
 #include "policy/status/queries.h"
 
@@ -119,13 +121,54 @@ bool has_failed_probe(const Status& status, RscId id) {
   });
 }
 
-}  // namespace
-
+/// Whether the primitive is in a group of which some member is active on the node.
 bool has_sibling_on(const Status& status, RscId id, NodeId node) {
   const std::optional<RscId> parent = status.resource(id).parent;
   if (!parent || !status.resource(*parent).is_group()) return false;
   return std::ranges::any_of(status.resource(*parent).children, [&](RscId member) {
     return is_active_on(status.resource(member), node);
+  });
+}
+
+/// Whether the order names an active resource, and later a part of the top-level resource `top`.
+bool puts_after_active(const Status& status, const model::OrderConstraint& order, RscId top) {
+  std::vector<model::Text> names;
+  if (order.sets.empty()) names = {order.first, order.then};
+  for (const model::ResourceSet& set : order.sets) {
+    names.insert(names.end(), set.resources.begin(), set.resources.end());
+  }
+  bool follows_active = false;
+  for (const model::Text name : names) {
+    const std::optional<Reference> named = resolve_reference(status, name);
+    if (!named) continue;
+    for (const RscId id : named->resources) {
+      if (top_of(status, id) != top) {
+        follows_active = follows_active || !status.resource(id).active_on.empty();
+      } else if (follows_active) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
+bool is_connected(const Status& status, NodeId guest) {
+  const Node& at = status.node(guest);
+  if (!at.online || !at.connection) return false;
+  const Resource& connection = status.resource(*at.connection);
+  return connection.active_on.size() == 1 && !connection.failed && !connection.reconnects();
+}
+
+}  // namespace
+
+bool may_have_to_stop_first(const Status& status, RscId id, NodeId guest) {
+  if (has_sibling_on(status, id, guest)) return true;
+  // As in Pacemaker, what runs only once is not looked for here if it is known to run elsewhere.
+  const bool located = !clone_of(status, id) && !status.resource(id).active_on.empty();
+  if (located || !is_connected(status, guest)) return false;
+  return std::ranges::any_of(status.snapshot->constraints, [&](const model::Constraint& each) {
+    const auto* const order = std::get_if<model::OrderConstraint>(&each);
+    return order != nullptr && puts_after_active(status, *order, top_of(status, id));
   });
 }
 
@@ -266,9 +309,9 @@ bool Planner::may_probe_guest(RscId id, NodeId node) {
       status_.node(node).kind == NodeKind::kGuest && rsc(top).active_on.empty();
   store(*container, Task::kStop, top, Task::kStart,
         effect::kOrder | (may_be_inside ? effect::kUnrunnableBlocks : effect::kNone));
-  // The members of a group must stop in order, so all of them must be known.
+  // Resources must stop in order, so the dependents must be known.
   return !broken && status_.node(node).kind == NodeKind::kGuest &&
-         has_sibling_on(status_, id, node);
+         may_have_to_stop_first(status_, id, node);
 }
 
 /// What the configuration says of looking for the resource there.

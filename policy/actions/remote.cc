@@ -52,10 +52,11 @@ bool is_probed_before_guest_leaves(const ActionPlan& plan, const Action& action,
                       action.key == OpKey{.task = Task::kMonitor};
   const bool answers = plan.node(*action.node).online && !status.resource(connection).failed &&
                        (state == Connection::kAlive || state == Connection::kStopped);
-  if (probes && answers && has_sibling_on(status, *action.resource, *action.node)) return true;
+  if (probes && stays_connected(plan, connection)) return true;
+  if (probes && answers && may_have_to_stop_first(status, *action.resource, *action.node))
+    return true;
   // Otherwise only a resource that may have been left running is probed on a guest that stays away.
-  if (state == Connection::kStopped) return is_doubted_on(status, *action.resource, *action.node);
-  return probes && stays_connected(plan, connection);
+  return state == Connection::kStopped && is_doubted_on(status, *action.resource, *action.node);
 }
 
 }  // namespace
