@@ -2,6 +2,7 @@
 
 #include <array>
 #include <limits>
+#include <unordered_set>
 
 #include "policy/ordering/orderer.h"
 #include "policy/status/queries.h"
@@ -38,14 +39,18 @@ bool is_of_bundle(const Status& status, const Action& action) {
          status.resource(top_of(status, *action.resource, true)).is_bundle();
 }
 
-/// How many actions are required, plus how many cannot run. Propagation only raises this number,
-/// unless it cancels an action. The actions that can become runnable again are left out.
-std::size_t count_conclusions(const ActionPlan& plan) {
+/// How many actions are or were required, plus how many cannot run. Propagation only raises this
+/// number, so no change can hide another. The actions that can become runnable again are left out.
+std::size_t count_conclusions(const ActionPlan& plan,
+                              const std::unordered_set<ActionId>& cancelled) {
   std::size_t count = 0;
   for (std::size_t i = 0; i < plan.size(); ++i) {
     const Action& action = plan.action(ActionId(static_cast<std::uint32_t>(i)));
     if (!action.optional) ++count;
     if (!action.runnable && action.required_inputs == 0) ++count;
+  }
+  for (const ActionId id : cancelled) {
+    if (plan.action(id).optional) ++count;
   }
   return count;
 }
@@ -75,7 +80,7 @@ bool Propagation::repeat_until_stable() {
     return !is_gate(action) && !is_of_bundle(status_, action);
   };
   for (int pass = 0;; ++pass) {
-    const std::size_t conclusions = count_conclusions(plan_);
+    const std::size_t conclusions = count_conclusions(plan_, cancelled_);
     if (known_conclusions_ && conclusions <= *known_conclusions_) return pass > 0;
     known_conclusions_ = conclusions;
     // With alternating directions, a long chain takes few passes however it was configured.
@@ -170,6 +175,7 @@ bool Propagation::look_at(Update& at, std::uint32_t place) {
   collect_flags(at.then, first_node);
   if ((relation.effects & kCancelsFirst) != 0 && !then.optional && !first.optional) {
     first.optional = true;
+    cancelled_.insert(relation.first);
     pending_.touch(first);
     if (first.task == Task::kReload && first.resource) {
       plan_.reload[first.resource->value()] = false;

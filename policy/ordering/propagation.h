@@ -5,6 +5,7 @@
 #include <deque>
 #include <optional>
 #include <unordered_map>
+#include <unordered_set>
 #include <variant>
 #include <vector>
 
@@ -192,6 +193,7 @@ class Propagation {
   std::unordered_map<ActionId, Parts> parts_;       ///< of collectives
   std::deque<Frame> frames_;                        ///< the innermost last
   std::vector<ActionId> blocked_;                   ///< by what they must run beside
+  std::unordered_set<ActionId> cancelled_;          ///< were required, until another action was
   unsigned result_ = kNothing;                      ///< what the frame that ended last changed
   std::optional<std::size_t> known_conclusions_;    ///< when the last pass began
 };
