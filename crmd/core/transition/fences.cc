@@ -355,7 +355,11 @@ void fencing_told(const TransitionContext& state, const message::Fenced& message
   if (counts && message.action != "on") note_fencing_accepted(state, message.target);
   for (auto fence = coordination.fencing.begin(); fence != coordination.fencing.end();) {
     const PendingFence& pending = fence->second;
-    if (!answers(message, pending)) {
+    // The report of an earlier DC about another boot does not end this DC's request. The fencer
+    // still has it, and may yet hit the target.
+    const bool goes_on =
+        !counts && pending.action != "on" && !pending.told && !pending.succeeded_at;
+    if (!answers(message, pending) || goes_on) {
       ++fence;
       continue;
     }

@@ -103,6 +103,18 @@ TEST_F(Fencing, OfAnEarlierBoot_StartsNothing_AndIsAskedForAgain) {
   EXPECT_EQ(expected_of_lost_node(), "down");
 }
 
+TEST_F(Fencing, OfAnEarlierBootByAnotherDc_DoesNotEndTheOwnRequest) {
+  lose();
+  plan_recovery();
+  const auto fences = group_.effects<effect::Fence>(1);
+  ASSERT_EQ(fences.size(), 1U);
+  const message::Fenced earlier{{}, "node3", "earlier", "reboot", true};
+  group_.handle(1, event::Delivered{NodeNumber(2), encode(earlier)});
+  EXPECT_EQ(expected_of_lost_node(), "member");
+  group_.handle(1, event::FenceFinished{fences[0].token, true, ""});
+  EXPECT_EQ(expected_of_lost_node(), "down");
+}
+
 TEST_F(Fencing, ThatFailed_IsTriedAgainLater_WhileTheRestOfThePlanGoesOn) {
   lose();
   plan_recovery();
