@@ -88,6 +88,14 @@ void reconcile_recurring(const OperationContext& state, const ExecutorLink& link
   }
 }
 
+void request_doubt_of(const OperationContext& state, xml::Element own_record) {
+  const xml::Document status = xml::Document::create("status");
+  xml::Element lrm = append_node_state(state.replica, status.root(), state.self()).append("lrm");
+  lrm.set_attribute("id", node_id(state.self()));
+  append_doubt(lrm.append("lrm_resources"), own_record);
+  request_status_change(state, status);
+}
+
 /// Below level 4, the group erases the record of a resource whose order was lost. No plan probes a
 /// deleted resource, so this asks for the doubt that later levels keep by themselves.
 void request_doubt(const OperationContext& state, const Operation& lost) {
@@ -95,11 +103,7 @@ void request_doubt(const OperationContext& state, const Operation& lost) {
   if (lost.task == "start" || is_notification(lost)) return;
   const xml::Element record = recorded_resource(state.replica, lost.node_id, lost.resource);
   if (!record || is_connection(record) || !may_be_running(record)) return;
-  const xml::Document status = xml::Document::create("status");
-  xml::Element lrm = append_node_state(state.replica, status.root(), state.self()).append("lrm");
-  lrm.set_attribute("id", lost.node_id);
-  append_doubt(lrm.append("lrm_resources"), record);
-  request_status_change(state, status);
+  request_doubt_of(state, record);
 }
 
 void give_up(const OperationContext& state, const Operation& operation) {
@@ -294,6 +298,18 @@ void request_probe(const OperationContext& state, const std::string& remote,
   order.request.resource = resource;
   order.request.cib_only = true;
   state.multicast(order);
+}
+
+void doubt_if_only_monitored(const OperationContext& state, const Operation& operation) {
+  if (!is_recurring(operation) || operation.node_id != node_id(state.self())) return;
+  const xml::Element record =
+      recorded_resource(state.replica, operation.node_id, operation.resource);
+  if (!record || was_doubted(record) || is_connection(record) || !is_recorded_as_active(record))
+    return;
+  for (const xml::Element entry : record.children("lrm_rsc_op")) {
+    if (entry.attribute_or("interval", "0") == "0") return;
+  }
+  request_doubt_of(state, record);
 }
 
 void cancel_recurring_of(const OperationContext& state, const Operation& operation) {

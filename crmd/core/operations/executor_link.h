@@ -21,6 +21,11 @@ void to_executor(const OperationContext& state, Effect order);
 void request_probe(const OperationContext& state, const std::string& remote,
                    const std::string& resource);
 
+/// The result of a monitor on this node can begin a new record after the old one was lost. Plans
+/// would not probe the resource then, and without a start or a probe on record they notice no
+/// change of its parameters. This asks for a doubt, which makes them probe.
+void doubt_if_only_monitored(const OperationContext& state, const Operation& operation);
+
 /// Ends what the executor repeats of the operation's resource.
 void cancel_recurring_of(const OperationContext& state, const Operation& operation);
 

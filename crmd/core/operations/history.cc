@@ -232,6 +232,7 @@ void apply_answer(const OperationContext& state, const message::Result& message,
   if (order != nullptr) repeat_overtaken_probe(state, operation);
   record_result(state, result, as_expected && awaited ? Cause::kExpected : Cause::kOutside, order);
   if (order == nullptr) reprobe_after_late_migration(state, operation);
+  if (as_expected) doubt_if_only_monitored(state, operation);
   if (as_expected && is_connection(operation)) connection_changed(state, operation);
   if (is_failure(result) && !message.repeated) count_failure(state, message);
   if (as_expected && operation.task == "stop" &&

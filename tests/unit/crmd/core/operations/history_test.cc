@@ -50,6 +50,17 @@ TEST_F(Failures, ThatAPlanClears_AreNotShownAnyLonger) {
       << "the resource is still to be recovered";
 }
 
+using Monitors = Failures;
+
+TEST_F(Monitors, ThatBeginARecord_LeaveADoubtSoThatAProbeFollows) {
+  monitor_answers(0, "0");
+  const xml::Element record = xml::find(group_.node_state(3, 2), "lrm_resource", "r0");
+  ASSERT_TRUE(record);
+  EXPECT_EQ(record.attribute("was-active"), "true");
+  EXPECT_TRUE(record.first_child("lrm_rsc_op", "r0_monitor_1000"));
+  EXPECT_TRUE(group_.same_everywhere());
+}
+
 using Reloads = Failures;
 
 /// The simulation found two promoted instances (seed 741).
