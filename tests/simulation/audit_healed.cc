@@ -171,13 +171,16 @@ void Audit::check_notified(const Blueprint::Resource& resource) {
       const Instance& instance = host->at(primitive);
       for (const auto& [task, cause] : instance.owed) {
         const Microseconds announced = instance.announced.at(task);
-        const NodeNumber node = host->is_remote() ? NodeNumber(1) : host->number();
+        // Any cluster node may have held the connection of a remote node.
+        const bool merged = std::ranges::any_of(hosts_, [&](const Services* node) {
+          return !node->is_remote() && (node == host || host->is_remote()) &&
+                 network_.merged_at(node->number()) > announced;
+        });
         // The result of an operation may have been lost with its node, or with the status. When
         // partitions merge, the status of one side is lost. A recovery does not wait for a remote
         // node whose connection is being replaced.
         const bool lost = cause.first->boots() != cause.second || !cause.first->powered() ||
-                          instance.rediscovered || network_.merged_at(node) > announced ||
-                          host->connected_at() > announced;
+                          instance.rediscovered || merged || host->connected_at() > announced;
         if (world_.excuses(Exception::kOwedWorkLost, lost) ||
             world_.excuses(Exception::kUnmanaged, instance.unmanaged_at > announced) ||
             world_.excuses(Exception::kOldLevel, has_seen_level_below(2))) {

@@ -164,6 +164,10 @@ TEST(SimulationCheck, Notifications_AllowARepeatedOneAfterAMerge) {
   replay({46089});
 }
 
+TEST(SimulationCheck, Notifications_AllowAMergeWhileTheFirstNodeIsDown) {
+  EXPECT_EQ(simulate({.seed = 171857392}).violation.value_or(""), "");
+}
+
 TEST(SimulationCheck, Limits_AllowTwoQuorumsThatAnOperatorHasMade) {
   replay({51118});
 }
