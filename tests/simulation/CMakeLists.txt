@@ -36,6 +36,7 @@ systole_library(simulation
     fencer_daemon.cc
     guest.cc
     installation.cc
+    late_results.cc
     machine.cc
     recorders.cc
     remote_link.cc

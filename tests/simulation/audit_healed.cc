@@ -143,7 +143,8 @@ bool Audit::excuses_restart(const Blueprint::Constraint& constraint, const Insta
                           blueprint_.resources[constraint.dependent].primitives.front()) ||
          world_.excuses(Exception::kUnmanaged, dependent.unmanaged_at.has_value()) ||
          // Owed work is part of the status, and is lost with it. Level 1 records none.
-         world_.excuses(Exception::kOwedWorkLost, dependent.rediscovered) ||
+         world_.excuses(Exception::kOwedWorkLost,
+                        dependent.rediscovered || dependent.recorded_late) ||
          world_.excuses(Exception::kOldLevel, has_seen_level_below(2));
 }
 
@@ -180,7 +181,8 @@ void Audit::check_notified(const Blueprint::Resource& resource) {
         // partitions merge, the status of one side is lost. A recovery does not wait for a remote
         // node whose connection is being replaced.
         const bool lost = cause.first->boots() != cause.second || !cause.first->powered() ||
-                          instance.rediscovered || merged || host->connected_at() > announced;
+                          instance.rediscovered || instance.recorded_late || merged ||
+                          host->connected_at() > announced;
         if (world_.excuses(Exception::kOwedWorkLost, lost) ||
             world_.excuses(Exception::kUnmanaged, instance.unmanaged_at > announced) ||
             world_.excuses(Exception::kOldLevel, has_seen_level_below(2))) {

@@ -6,6 +6,7 @@
 #include "crmd/shell/adapters/plan_calculation.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "tests/simulation/audit.h"
+#include "tests/simulation/late_results.h"
 #include "tests/simulation/machine.h"
 #include "tests/simulation/recorders.h"
 
@@ -103,6 +104,13 @@ void ControllerDaemon::step(const crmd::Event& event) {
   if (std::holds_alternative<event::ViewChanged>(event)) {
     generation_brought_ = controller_->generation();
   }
+  const auto* delivered = std::get_if<event::Delivered>(&event);
+  if (delivered != nullptr && controller_->synchronized()) {
+    note_late_result(machine_, controller_->document().root(), *delivered);
+  }
+  const bool is_blank = !std::holds_alternative<event::Started>(event) &&
+                        !controller_->synchronized() &&
+                        !has_records(controller_->document().root());
   const Clock& clock = machine_.clock();
   const crmd::Now now{clock.steady(), clock.wall(), 0};
   history_->begin_step(event, now);
@@ -110,6 +118,9 @@ void ControllerDaemon::step(const crmd::Event& event) {
     if (process_.may_continue(id)) carry_out(effect);
   }
   if (process_.id() == id) history_->end_step();
+  if (is_blank && controller_->synchronized()) {
+    note_early_results(machine_.services(), controller_->document().root());
+  }
   follow_configuration();
 }
 

@@ -168,6 +168,12 @@ TEST(SimulationCheck, Notifications_AllowAMergeWhileTheFirstNodeIsDown) {
   EXPECT_EQ(simulate({.seed = 171857392}).violation.value_or(""), "");
 }
 
+TEST(SimulationCheck, OwedWork_MayBeLostWithTheStatus_IfALateResultMakesTheRecord) {
+  for (const std::uint64_t seed : {127011845, 244689647, 257403114}) {
+    EXPECT_EQ(simulate({.seed = seed}).violation.value_or(""), "") << seed;
+  }
+}
+
 TEST(SimulationCheck, Limits_AllowTwoQuorumsThatAnOperatorHasMade) {
   replay({51118});
 }

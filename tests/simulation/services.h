@@ -40,6 +40,8 @@ struct Instance {
   bool awaits_fencing = false;
   /// A probe has found it running, so the manager had lost the record of its start.
   bool rediscovered = false;
+  /// The status was lost, and the result of an earlier operation has begun its new record.
+  bool recorded_late = false;
   /// When a plan since its start last found it in maintenance or frozen, so that the manager could
   /// neither restart nor notify it.
   std::optional<Microseconds> unmanaged_at;
