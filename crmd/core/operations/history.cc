@@ -384,7 +384,9 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
   if (result.status == OpStatus::kCancelled) {
     if (is_recurring(operation)) recurring_ended(state, operation);
     if (sender == state.self()) request_plan_for_monitors(state, operation);
-    state.report(report::OperationEnded{operation.transition_key, true, under_way});
+    // Another client of the executor can cancel a start or a stop, which then has not been done.
+    state.report(
+        report::OperationEnded{operation.transition_key, is_recurring(operation), under_way});
     return;
   }
   if (under_way && !message.concluded) remote_node_answered(state, operation);

@@ -84,6 +84,16 @@ TEST_F(RemoteNodes, Refresh_ReachesTheirExecutor_WhicheverRouterItNames) {
   }
 }
 
+TEST_F(RemoteNodes, StopThatAnotherClientCancels_DoesNotCountAsDone) {
+  plan_in_order({{0, on_far("stop", holder_), {}}, {0, on_connection("stop", holder_), {0}}});
+  event::OperationFinished cancelled;
+  cancelled.result.operation = group_.effects<effect::Execute>(holder_).back().operation;
+  cancelled.result.status = OpStatus::kCancelled;
+  group_.handle(holder_, cancelled);
+  EXPECT_EQ(group_.effects<effect::Execute>(holder_).size(), 1U);
+  EXPECT_FALSE(group_.effects<effect::Plan>(coordinator_).empty());
+}
+
 TEST_F(RemoteNodes, Refresh_KeepsThatAResourceWasActive_UntilItIsProbed) {
   for (const auto task : {ResourceRequest::Task::kForget, ResourceRequest::Task::kReprobe}) {
     plan({});
