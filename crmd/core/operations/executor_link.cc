@@ -223,6 +223,19 @@ void forget_unfencing_after_restart(const OperationContext& state, const Executo
   queue_attribute_change(state, std::move(deletion));
 }
 
+/// A new connection cancels the monitors that it finds, and its transition may order one again
+/// before the cancellation is answered. That answer must not make this node forget the new one.
+bool has_successor(const OperationContext& state, const ExecutorLink& link,
+                   const ExecutorLink::Recurring& recurring) {
+  const auto is_cancel = [&](const auto& entry) { return entry.second == recurring; };
+  if (link.remote.empty() || std::ranges::none_of(link.cancelled, is_cancel)) return false;
+  const std::string key = operation_key(recurring.resource, recurring.task, recurring.interval);
+  return std::ranges::any_of(state.operations.in_flight, [&](const auto& entry) {
+    const Operation& operation = entry.second.operation;
+    return operation.node == link.remote && operation.key == key && link.keys.contains(entry.first);
+  });
+}
+
 const std::string& remote_of(const Effect& order) {
   static const std::string kOwn;
   if (const auto* execute = std::get_if<effect::Execute>(&order)) return execute->remote;
@@ -445,10 +458,11 @@ void operation_left_executor(const OperationContext& state, const OperationResul
   if (link == nullptr) return;
   link->keys.erase(operation.transition_key);
   link->inherited.erase(operation.transition_key);
-  link->cancelled.erase(operation.transition_key);
-  if (result.status == OpStatus::kCancelled) {
-    link->recurring.erase({operation.resource, operation.task, operation.interval});
+  const ExecutorLink::Recurring recurring{operation.resource, operation.task, operation.interval};
+  if (result.status == OpStatus::kCancelled && !has_successor(state, *link, recurring)) {
+    link->recurring.erase(recurring);
   }
+  link->cancelled.erase(operation.transition_key);
 }
 
 bool runs_unknown_operations(const OperationContext& state) {

@@ -54,6 +54,26 @@ TEST_F(RemoteNodes, ServiceThatIsOnRecordAsStopped_IsProbed_IfAnUnknownMonitorRu
   EXPECT_EQ(service(), "nothing") << "another partition has started it";
 }
 
+TEST_F(RemoteNodes, MonitorThatWasOrderedBeforeTheOldOneEnded_IsCancelledByAStop) {
+  event::ExecutorConnected connected;
+  connected.remote = kFar;
+  connected.running = {{"", "d1", "monitor", std::chrono::seconds(10)}};
+  group_.handle(holder_, connected);
+  const std::string cancel = group_.effects<effect::CancelOperation>(holder_).at(0).transition_key;
+  GraphAction monitor = on_far("monitor", holder_);
+  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
+  plan({monitor});
+  event::OperationFinished old;
+  old.result.operation = group_.effects<effect::Execute>(holder_).back().operation;
+  old.result.operation.transition_key = cancel;
+  old.result.status = OpStatus::kCancelled;
+  group_.handle(holder_, old);
+  finish(holder_, 0);
+  plan({});
+  plan({on_far("stop", holder_)});
+  EXPECT_EQ(group_.effects<effect::CancelOperation>(holder_).size(), 1U);
+}
+
 TEST_F(RemoteNodes, ServiceThatOnlyItsMonitorShows_IsProbed_WhenThatIsRenewed) {
   plan({on_far("stop", holder_)});
   finish(holder_, 0);
