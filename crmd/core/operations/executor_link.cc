@@ -223,6 +223,18 @@ void forget_unfencing_after_restart(const OperationContext& state, const Executo
   queue_attribute_change(state, std::move(deletion));
 }
 
+/// Another partition may order a monitor on a remote node for a resource that has been stopped. No
+/// plan of this group cancels that monitor, so it ends when it reports a failure. To cancel it
+/// sooner would make two partitions take turns in replacing each other's monitors.
+void cancel_failed_foreign_monitor(const OperationContext& state, const OperationResult& result) {
+  const Operation& operation = result.operation;
+  const auto link = state.executors.remote.find(operation.node);
+  if (link == state.executors.remote.end() || !is_recurring(operation) || !is_failure(result))
+    return;
+  const ExecutorLink::Recurring recurring{operation.resource, operation.task, operation.interval};
+  if (!link->second.recurring.contains(recurring)) cancel_recurring(state, link->second, recurring);
+}
+
 /// A new connection cancels the monitors that it finds, and its transition may order one again
 /// before the cancellation is answered. That answer must not make this node forget the new one.
 bool has_successor(const OperationContext& state, const ExecutorLink& link,
@@ -418,6 +430,7 @@ void on_operation_finished(const OperationContext& state, const event::Operation
   } else {
     state.multicast(result);
   }
+  cancel_failed_foreign_monitor(state, event.result);
 }
 
 void to_executor(const OperationContext& state, Effect order) {

@@ -74,6 +74,27 @@ TEST_F(RemoteNodes, MonitorThatWasOrderedBeforeTheOldOneEnded_IsCancelledByAStop
   EXPECT_EQ(group_.effects<effect::CancelOperation>(holder_).size(), 1U);
 }
 
+TEST_F(RemoteNodes, MonitorOfAnotherPartition_IsCancelled_WhenItFails) {
+  GraphAction monitor = on_far("monitor", holder_);
+  monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
+  plan({monitor});
+  event::OperationFinished foreign;
+  foreign.result.operation = group_.effects<effect::Execute>(holder_).back().operation;
+  finish(holder_, 7);
+  EXPECT_TRUE(group_.effects<effect::CancelOperation>(holder_).empty()) << "this one is its own";
+  foreign.result.operation.transition_key = "1:1:0:other";
+  foreign.result.operation.resource = "d2";
+  foreign.result.operation.key = "d2_monitor_10000";
+  group_.handle(holder_, foreign);
+  EXPECT_TRUE(group_.effects<effect::CancelOperation>(holder_).empty());
+  foreign.result.rc = 7;
+  group_.handle(holder_, foreign);
+  const auto cancels = group_.effects<effect::CancelOperation>(holder_);
+  ASSERT_EQ(cancels.size(), 1U);
+  EXPECT_EQ(cancels[0].resource, "d2");
+  EXPECT_EQ(cancels[0].remote, kFar);
+}
+
 TEST_F(RemoteNodes, ServiceThatOnlyItsMonitorShows_IsProbed_WhenThatIsRenewed) {
   plan({on_far("stop", holder_)});
   finish(holder_, 0);
