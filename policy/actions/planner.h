@@ -71,6 +71,7 @@ class Planner {
   bool wants_discovery(RscId rsc, NodeId node);
   bool may_probe(RscId rsc, NodeId node);
   bool may_probe_guest(RscId rsc, NodeId node);
+  bool may_have_to_stop_first(RscId rsc, NodeId guest);
 
   // primitive.cc
   void create_actions(RscId rsc);
@@ -137,12 +138,10 @@ class Planner {
   const Placement& placement_;
   ActionPlan plan_;
   std::vector<bool> probed_;  ///< by resource: it is asked about somewhere
+  /// By top-level resource: an order puts it after an active one. Empty until it is first needed.
+  std::vector<bool> follows_active_;
   /// Resources whose parameters have changed so that they must restart, and the nodes they run on.
   std::set<std::pair<RscId, NodeId>> redefined_;
 };
-
-/// Whether the stop of an active resource may have to wait for the primitive, if a probe finds that
-/// on the guest. The two are in one group or in one order.
-bool may_have_to_stop_first(const Status& status, RscId id, NodeId guest);
 
 }  // namespace systole::policy

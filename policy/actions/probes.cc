@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <cstddef>
+#include <set>
 #include <variant>
+#include <vector>
 
 #include "lib/base/strings.h"
 #include "policy/actions/planner.h"
@@ -130,26 +132,33 @@ bool has_sibling_on(const Status& status, RscId id, NodeId node) {
   });
 }
 
-/// Whether the order names an active resource, and later a part of the top-level resource `top`.
-bool puts_after_active(const Status& status, const model::OrderConstraint& order, RscId top) {
+/// Marks the top-level resources that the order names after an active part of another one.
+void mark_dependents(const Status& status, const model::OrderConstraint& order,
+                     std::vector<bool>& marks) {
   std::vector<model::Text> names;
   if (order.sets.empty()) names = {order.first, order.then};
   for (const model::ResourceSet& set : order.sets) {
     names.insert(names.end(), set.resources.begin(), set.resources.end());
   }
-  bool follows_active = false;
+  std::set<RscId> active;
   for (const model::Text name : names) {
     const std::optional<Reference> named = resolve_reference(status, name);
     if (!named) continue;
     for (const RscId id : named->resources) {
-      if (top_of(status, id) != top) {
-        follows_active = follows_active || !status.resource(id).active_on.empty();
-      } else if (follows_active) {
-        return true;
-      }
+      const RscId top = top_of(status, id);
+      if (active.size() > active.count(top)) marks[top.value()] = true;
+      if (!status.resource(id).active_on.empty()) active.insert(top);
     }
   }
-  return false;
+}
+
+std::vector<bool> find_dependents_of_active(const Status& status) {
+  std::vector<bool> marks(status.resources.size());
+  for (const model::Constraint& constraint : status.snapshot->constraints) {
+    const auto* const order = std::get_if<model::OrderConstraint>(&constraint);
+    if (order != nullptr) mark_dependents(status, *order, marks);
+  }
+  return marks;
 }
 
 bool is_connected(const Status& status, NodeId guest) {
@@ -161,15 +170,15 @@ bool is_connected(const Status& status, NodeId guest) {
 
 }  // namespace
 
-bool may_have_to_stop_first(const Status& status, RscId id, NodeId guest) {
-  if (has_sibling_on(status, id, guest)) return true;
+/// Whether the stop of an active resource may have to wait for the primitive, if a probe finds that
+/// on the guest. The two are in one group or in one order.
+bool Planner::may_have_to_stop_first(RscId id, NodeId guest) {
+  if (has_sibling_on(status_, id, guest)) return true;
   // As in Pacemaker, what runs only once is not looked for here if it is known to run elsewhere.
-  const bool located = !clone_of(status, id) && !status.resource(id).active_on.empty();
-  if (located || !is_connected(status, guest)) return false;
-  return std::ranges::any_of(status.snapshot->constraints, [&](const model::Constraint& each) {
-    const auto* const order = std::get_if<model::OrderConstraint>(&each);
-    return order != nullptr && puts_after_active(status, *order, top_of(status, id));
-  });
+  const bool located = !clone_of(status_, id) && !rsc(id).active_on.empty();
+  if (located || !is_connected(status_, guest)) return false;
+  if (follows_active_.empty()) follows_active_ = find_dependents_of_active(status_);
+  return follows_active_[top_of(status_, id).value()];
 }
 
 void Planner::create_probes() {
@@ -310,8 +319,7 @@ bool Planner::may_probe_guest(RscId id, NodeId node) {
   store(*container, Task::kStop, top, Task::kStart,
         effect::kOrder | (may_be_inside ? effect::kUnrunnableBlocks : effect::kNone));
   // Resources must stop in order, so the dependents must be known.
-  return !broken && status_.node(node).kind == NodeKind::kGuest &&
-         may_have_to_stop_first(status_, id, node);
+  return !broken && status_.node(node).kind == NodeKind::kGuest && may_have_to_stop_first(id, node);
 }
 
 /// What the configuration says of looking for the resource there.

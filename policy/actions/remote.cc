@@ -45,7 +45,8 @@ bool can_probe_now(const ActionPlan& plan, RscId connection) {
 }
 
 /// What runs in a guest must be found while that guest is still there, so that it stops in order.
-bool is_probed_before_guest_leaves(const ActionPlan& plan, const Action& action, RscId connection) {
+bool is_probed_before_guest_leaves(const ActionPlan& plan, const Action& action, RscId connection,
+                                   bool stops_first) {
   const Status& status = plan.status();
   const Connection state = state_of(plan, connection);
   const bool probes = status.node(*action.node).kind == NodeKind::kGuest &&
@@ -53,8 +54,7 @@ bool is_probed_before_guest_leaves(const ActionPlan& plan, const Action& action,
   const bool answers = plan.node(*action.node).online && !status.resource(connection).failed &&
                        (state == Connection::kAlive || state == Connection::kStopped);
   if (probes && stays_connected(plan, connection)) return true;
-  if (probes && answers && may_have_to_stop_first(status, *action.resource, *action.node))
-    return true;
+  if (probes && answers && stops_first) return true;
   // Otherwise only a resource that may have been left running is probed on a guest that stays away.
   return state == Connection::kStopped && is_doubted_on(status, *action.resource, *action.node);
 }
@@ -182,7 +182,9 @@ void Planner::order_on_guest(ActionId id) {
     default:
       // Monitors begin again with each new connection; nothing has to be cancelled for it.
       if (action.task == Task::kCancel) return;
-      if (is_probed_before_guest_leaves(plan_, action, connection)) {
+      const bool stops_first = action.key == OpKey{.task = Task::kMonitor} &&
+                               may_have_to_stop_first(*action.resource, node);
+      if (is_probed_before_guest_leaves(plan_, action, connection, stops_first)) {
         plan_.store({id, ResourceTask{connection, Task::kStop}, kGuestAllowed});
         return;
       }
