@@ -115,11 +115,12 @@ void complete_round(ControllerState& state) {
   send_report(state.operation_context());
   watch_silence(state.agreement_context());
   start_coordination(state.transition_context());
-  announce_node_names(state);
   send_attributes_first(state.attribute_context());
   for (auto& [sender, message] : std::exchange(state.agreement.held, {})) {
     dispatch(state, sender, std::move(message));
   }
+  // The held messages may include earlier names, which must not pass for these.
+  announce_node_names(state);
   send_waiting_attributes(state.attribute_context());
   // What executors told meanwhile.
   reconcile_operations(state.operation_context());
