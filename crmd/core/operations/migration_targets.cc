@@ -79,6 +79,13 @@ bool was_stopped_afterwards(xml::Element origin, xml::Element target_record, boo
   if (is_pending(migrate_to) || recorded_position(migrate_to)) return false;
   // On a remote node, the agent of a migrate_to that is recorded as failed may still run.
   if (from_remote && migrate_to.attribute("rc-code") != "0") return false;
+  // A stop of a later transition can still overtake the migration of a source that was lost.
+  const auto number = [](xml::Element entry, const char* name) {
+    return base::parse_integer<std::uint32_t>(entry.attribute_or(name, "")).value_or(0);
+  };
+  const std::uint64_t ended =
+      std::uint64_t{number(migrate_to, "last-rc-change")} + number(migrate_to, "exec-time") / 1000;
+  if (number(last, "last-rc-change") < ended) return false;
   const auto moved = parse_transition_key(migrate_to.attribute_or("transition-key", ""));
   const auto stopped = parse_transition_key(last.attribute_or("transition-key", ""));
   return moved && stopped && moved->uuid == stopped->uuid && moved->transition >= 0 &&
