@@ -143,8 +143,7 @@ bool Audit::excuses_restart(const Blueprint::Constraint& constraint, const Insta
                           blueprint_.resources[constraint.dependent].primitives.front()) ||
          world_.excuses(Exception::kUnmanaged, dependent.unmanaged_at.has_value()) ||
          // Owed work is part of the status, and is lost with it. Level 1 records none.
-         world_.excuses(Exception::kOwedWorkLost,
-                        dependent.rediscovered || dependent.recorded_late) ||
+         world_.excuses(Exception::kOwedWorkLost, dependent.rediscovered) ||
          world_.excuses(Exception::kOldLevel, has_seen_level_below(2));
 }
 
@@ -160,6 +159,9 @@ void Audit::check_restart(const Blueprint::Constraint& constraint, xml::Element 
       const Instance& instance = host->at(dependent);
       if (instance.started_at > (promotion ? needed.promoted_at : needed.started_at)) continue;
       if (excuses_restart(constraint, instance, cib)) continue;
+      if (world_.excuses(Exception::kOwedWorkLost, instance.recorded_late > needed.activated_at)) {
+        continue;
+      }
       world_.violate(dependent, " was not restarted after ", primary, ", against order ",
                      constraint.id);
     }
@@ -181,7 +183,7 @@ void Audit::check_notified(const Blueprint::Resource& resource) {
         // partitions merge, the status of one side is lost. A recovery does not wait for a remote
         // node whose connection is being replaced.
         const bool lost = cause.first->boots() != cause.second || !cause.first->powered() ||
-                          instance.rediscovered || instance.recorded_late || merged ||
+                          instance.rediscovered || instance.recorded_late > announced || merged ||
                           host->connected_at() > announced;
         if (world_.excuses(Exception::kOwedWorkLost, lost) ||
             world_.excuses(Exception::kUnmanaged, instance.unmanaged_at > announced) ||

@@ -119,7 +119,7 @@ void ControllerDaemon::step(const crmd::Event& event) {
   }
   if (process_.id() == id) history_->end_step();
   if (is_blank && controller_->synchronized()) {
-    note_early_results(machine_.services(), controller_->document().root());
+    note_early_results(machine_, controller_->document().root());
   }
   follow_configuration();
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <string_view>
 
 #include "tests/simulation/cib_facts.h"
 
@@ -18,8 +19,10 @@ bool keeps_failure_in_maintenance(const Blueprint& blueprint, Machine& machine) 
   const std::string node = machine.services().node_id();
   const auto has_failed = [&](const std::string& primitive) {
     const xml::Element last = last_operation(cib, node, configured_id(cib, primitive));
-    if (!last || last.attribute("rc-code") == "0") return false;
-    return last.attribute("operation") != "monitor" || last.attribute("rc-code") != "7";
+    if (!last || last.attribute("op-status") == "-1") return false;
+    const std::string_view code = last.attribute_or("rc-code", "");
+    const bool is_absent = code == "7" || code == "5" || code == "2";
+    return code != "0" && !(last.attribute("operation") == "monitor" && is_absent);
   };
   return std::ranges::any_of(blueprint.resources, [&](const Blueprint::Resource& resource) {
     return is_in_maintenance(cib, node, resource) &&

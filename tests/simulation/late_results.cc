@@ -44,10 +44,11 @@ void note_late_result(Machine& machine, xml::Element cib, const crmd::event::Del
     return;
   }
   Instance& instance = services.at(operation.resource);
-  if (instance.active) instance.recorded_late = true;
+  if (instance.active) instance.recorded_late = machine.site().world.now();
 }
 
-void note_early_results(Services& services, xml::Element cib) {
+void note_early_results(Machine& machine, xml::Element cib) {
+  Services& services = machine.services();
   const xml::Element status = cib.first_child("status");
   if (!status || has_probe(status)) return;
   const xml::Element state = state_of(cib, services.node_id());
@@ -57,7 +58,7 @@ void note_early_results(Services& services, xml::Element cib) {
   for (const xml::Element record : records.children("lrm_resource")) {
     const std::string id(record.id());
     if (last_operation(cib, services.node_id(), id) && services.at(id).active) {
-      services.at(id).recorded_late = true;
+      services.at(id).recorded_late = machine.site().world.now();
     }
   }
 }

@@ -16,6 +16,6 @@ void note_late_result(Machine& machine, xml::Element cib, const crmd::event::Del
 
 /// For results that were delivered before the controllers had agreed. `cib` is the first replica of
 /// a controller that began without records. It has a new status if it has no probe.
-void note_early_results(Services& services, xml::Element cib);
+void note_early_results(Machine& machine, xml::Element cib);
 
 }  // namespace systole::simulation

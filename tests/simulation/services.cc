@@ -200,7 +200,7 @@ ExitCode Services::complete(const Run& run, Instance& instance) {
     if (!std::exchange(instance.healthy, true)) {
       instance.started_at = world_.now();
       instance.rediscovered = false;
-      instance.recorded_late = false;
+      instance.recorded_late.reset();
       instance.score = static_cast<int>(world_.random().between(1, 9));
     }
     instance.counts_as_started = true;

@@ -40,8 +40,8 @@ struct Instance {
   bool awaits_fencing = false;
   /// A probe has found it running, so the manager had lost the record of its start.
   bool rediscovered = false;
-  /// The status was lost, and the result of an earlier operation has begun its new record.
-  bool recorded_late = false;
+  /// When the result of an earlier operation began its record in a new status.
+  std::optional<Microseconds> recorded_late;
   /// When a plan since its start last found it in maintenance or frozen, so that the manager could
   /// neither restart nor notify it.
   std::optional<Microseconds> unmanaged_at;
