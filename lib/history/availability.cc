@@ -86,6 +86,7 @@ base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tr
   const Coverage gaps = coverage->empty()
                             ? Coverage()
                             : uncovered({coverage->front().begin, now}, *coverage, kShortestGap);
+  Coverage moved = gaps;
   auto gap = gaps.begin();
   Time chain_broken_at = kEarliest;
   bool has_read_all = false;
@@ -103,6 +104,7 @@ base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tr
       if (resumption && resumption->id == id && time < gap->end - kShortestGap) {
         const Milliseconds shift = resumption->time - time;
         period = {std::max(gap->begin - shift, last_time), std::max(gap->end - shift, last_time)};
+        moved[static_cast<std::size_t>(gap - gaps.begin())] = period;
       } else if (gap->end >= time) {
         break;
       }
@@ -138,7 +140,7 @@ base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tr
   has_read_all = true;
   pass_gaps(now, {});
   tracker.finish();
-  return gaps;
+  return merged(std::move(moved));
 }
 
 base::Result<std::vector<Availability>> measure_availability(Source& source, Period period,

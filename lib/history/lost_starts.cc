@@ -73,6 +73,12 @@ std::vector<LostStarts::Loss> LostStarts::add_action(const Action& action, Time 
   }
   const bool starts = action.operation == "start";
   const std::string resource(without_instance(action.resource));
+  // A decision lists a migration again between its halves, when its source has nothing left to do.
+  if (action.operation == "migrate_from") {
+    std::erase_if(orders_, [&](const auto& entry) {
+      return !entry.second.is_doubtful && entry.second.subject == resource;
+    });
+  }
   std::vector<Loss> losses;
   auto entry = orders_.lower_bound({resource, starts ? "" : action.node});
   while (entry != orders_.end() && entry->first.first == resource) {

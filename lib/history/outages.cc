@@ -104,6 +104,14 @@ void confirm_loss(ServiceLog& log, const std::string& node, Time time) {
   }
 }
 
+/// A start that still waits for a node that leaves is withdrawn, and does not fail later.
+template <typename Expectations>
+void withdraw_starts(Expectations& expected, const std::string& node) {
+  for (auto& [subject, expectation] : expected) {
+    if (expectation.node == node) expectation.node.clear();
+  }
+}
+
 /// A remote node that has only lost the host of its connection works until a device fences it. A
 /// guest node ends with its host, and no device fences it.
 void note_fenced(std::map<OutageTracker::Subject, ServiceLog>& services, const Fencing& fencing,
@@ -152,6 +160,11 @@ void OutageTracker::add(const Event& event) {
   if (const auto* action = event.as<Action>()) add_action(event, *action);
   if (const auto* fencing = event.as<Fencing>()) note_fenced(services_, *fencing, event.time);
   if (const auto* decision = event.as<Decision>()) add_decision(event, *decision);
+  // Nobody records that the last node has left.
+  const auto* notice = event.as<Notice>();
+  if (notice != nullptr && notice->kind == Notice::Kind::kShutdown) {
+    withdraw_starts(expected_, notice->node);
+  }
   if (const auto* change = event.as<ConfigurationChange>()) {
     // The change may withdraw a start, but the next decision does not list one that has begun.
     std::erase_if(expected_, [&](const auto& entry) {
@@ -189,10 +202,7 @@ void OutageTracker::add_node_change(const Event& event, const NodeChange& change
     doubt_node(change.node, {event.id, event.time});
     if (change.kind == Kind::kControllerLost)
       fail_expected_starts({change.node, event.id, event.time});
-    // A start that still waits for a node that has left was withdrawn, and does not fail later.
-    for (auto& [subject, expectation] : expected_) {
-      if (expectation.node == change.node) expectation.node.clear();
-    }
+    withdraw_starts(expected_, change.node);
   }
   for (const std::string& member : change.members) {
     if (nodes_.vouches_for(change, member)) {
@@ -397,7 +407,10 @@ void OutageTracker::add_action(const Event& event, const Action& action) {
       add_end(subject, event, action);
     } else if (known != services_.end() && action.operation == "monitor" &&
                (role || shows_stopped(action))) {
-      confirm_loss(known->second, action.node, event.time);
+      // Without fencing, a loss from long ago may still be unconfirmed.
+      if (doubt != nullptr && doubt->down_since > event.time - kLongestStart) {
+        confirm_loss(known->second, action.node, event.time);
+      }
       known->second.instances().is_gone({action.node, event.id, event.time}, true);
     }
   }
@@ -430,6 +443,13 @@ void OutageTracker::add_start(const Event& event, const Action& action) {
     const Doubt* doubt = instances.doubt_of(action.node);
     if (doubt != nullptr && doubt->is_from_gap) instances.is_gone(begin, true);
     return;
+  }
+  // A start beside a promoted instance waits for no promotion.
+  const auto role = services_.find({action.resource, true});
+  const auto promotion = expected_.find({action.resource, true});
+  if (role != services_.end() && role->second.instances().is_up() && promotion != expected_.end() &&
+      promotion->second.node == action.node) {
+    promotion->second.node.clear();
   }
   const Occasion end{action.node, event.id, event.time};
   if (was_expected && !recoveries_.contains(event.cause)) log.add(Turn::kReprieved, end);

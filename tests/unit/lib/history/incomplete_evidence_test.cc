@@ -249,6 +249,27 @@ TEST_F(ServiceBeforeItsStart, HasNoUnplannedOutage_WhenItsNodeLeavesAndJoins) {
   EXPECT_EQ(unplanned_time(), Milliseconds(0));
 }
 
+TEST_F(ServiceBeforeItsStart, HasNoUnplannedOutage_WhenItsNodeIsTheLastToShutDown) {
+  add(15'000, Notice{Notice::Kind::kShutdown, "node2", "shutdown requested on "});
+  change(20'000, Kind::kJoined, "node2", true, {"node1", "node2"});
+  EXPECT_EQ(unplanned_time(), Milliseconds(0));
+}
+
+TEST_F(HistoryOfACluster, HasNoUnplannedOutageOfARole_WhenTheNodeOfItsLastNewInstanceJoins) {
+  add(0, RollCall{true, {"node1", "node2"}});
+  start(0, "web", "node1");
+  add(1'000, action("promote", "web", "node1"));
+  add(2'000, Decision{.dc = "node1", .steps = {{"Start", "web:1", "", "node2", ""}}});
+  add(3'000, action("start", "web", "node2"));
+  add(10'000, action("demote", "web", "node1", {.active = true, .promoted = true}));
+  change(20'000, Kind::kJoined, "node2", true, {"node1", "node2"});
+  add(50'000, action("promote", "web", "node1"));
+  const Availability promoted = report({View::kAvailability}).availability.back();
+  ASSERT_TRUE(promoted.promoted_role);
+  EXPECT_EQ(promoted.unplanned, Milliseconds(0));
+  EXPECT_GT(promoted.planned, Milliseconds(0));
+}
+
 /// The instance of "web" on node2 is lost, and the one on node1 is stopped as planned at 15 s.
 class CloneWithALostInstance : public HistoryOfACluster {
  protected:
@@ -274,6 +295,14 @@ TEST_F(CloneWithALostInstance, HasAnUnplannedOutage_FromTheProbeThatDoesNotFindI
   EXPECT_EQ(row("web").unplanned, Milliseconds(30'000));
 }
 
+TEST_F(CloneWithALostInstance, HasOnlyAPlannedOutage_IfTheProbeComesLongAfterTheLoss) {
+  coverage_ = {{at(0), at(1'000'000)}};
+  change(899'500, Kind::kJoined, "node2", true, {"node1", "node2", "node3"});
+  probe(900'000, "web", "node2", false);
+  start(950'000, "web", "node1");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(0));
+}
+
 TEST_F(HistoryOfACluster, DoesNotKnowAService_ThatIsRecoveredFromAFailureWithoutAnEvent) {
   add(0, RollCall{true, {"node1", "node2"}});
   start(0, "web", "node1");
@@ -292,6 +321,7 @@ TEST_F(ServiceAfterAGap, StaysStopped_IfAClockIsSetBackAfterItsStop) {
   link_and_shift(3, -8'000);
   Timeline::events[1].previous = {};
   EXPECT_TRUE(row("web").down);
+  EXPECT_GE(row("web").planned, Milliseconds(50'000));
 }
 
 }  // namespace

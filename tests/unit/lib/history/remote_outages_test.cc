@@ -89,6 +89,19 @@ TEST_F(ServiceOnARemoteNode, HasAnUnplannedOutage_WhenItsGuestNodeIsToBeFencedBe
   EXPECT_EQ(row("web").unplanned, Milliseconds(35'000));
 }
 
+TEST_F(ServiceOnARemoteNode, HasAKnownOutage_AfterItsMigrationHasEndedAndItsSourceIsLost) {
+  const Decision migration{.dc = "node1", .steps = {{"Migrate", "web", "far", "node2", ""}}};
+  start(15'000, "web", "far");
+  add(20'000, migration);
+  add(21'000, action("migrate_to", "web", "far"));
+  add(21'100, migration);
+  add(22'000, action("migrate_from", "web", "node2"));
+  add(25'000, NodeChange{Kind::kLost, "far", true});
+  fail(40'000, "monitor", "web", "node2");
+  start(60'000, "web", "node2");
+  EXPECT_GE(row("web").unplanned, Milliseconds(19'000));
+}
+
 TEST_F(ServiceOnARemoteNode, IsUnknownUntilItStarts_IfTheResultOfItsMigrationIsLost) {
   start(15'000, "web", "far");
   add(20'000, Decision{.dc = "node1", .steps = {{"Migrate", "web", "far", "node2", ""}}});
