@@ -71,7 +71,9 @@ class Planner {
   bool wants_discovery(RscId rsc, NodeId node);
   bool may_probe(RscId rsc, NodeId node);
   bool may_probe_guest(RscId rsc, NodeId node);
+  bool follows_active(RscId rsc);
   bool may_have_to_stop_first(RscId rsc, NodeId guest);
+  bool is_probed_before_unfencing(RscId rsc, NodeId node);
 
   // primitive.cc
   void create_actions(RscId rsc);

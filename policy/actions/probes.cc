@@ -170,15 +170,29 @@ bool is_connected(const Status& status, NodeId guest) {
 
 }  // namespace
 
+bool Planner::follows_active(RscId id) {
+  if (follows_active_.empty()) follows_active_ = find_dependents_of_active(status_);
+  return follows_active_[top_of(status_, id).value()];
+}
+
 /// Whether the stop of an active resource may have to wait for the primitive, if a probe finds that
 /// on the guest. The two are in one group or in one order.
 bool Planner::may_have_to_stop_first(RscId id, NodeId guest) {
   if (has_sibling_on(status_, id, guest)) return true;
   // As in Pacemaker, what runs only once is not looked for here if it is known to run elsewhere.
   const bool located = !clone_of(status_, id) && !rsc(id).active_on.empty();
-  if (located || !is_connected(status_, guest)) return false;
-  if (follows_active_.empty()) follows_active_ = find_dependents_of_active(status_);
-  return follows_active_[top_of(status_, id).value()];
+  return !located && is_connected(status_, guest) && follows_active(id);
+}
+
+/// The unfencing of a node whose access is unknown waits for the stops there, and those must know
+/// of their dependents. A node that runs what needs access has had it, so these probes can come
+/// first. A device may not answer before the unfencing.
+bool Planner::is_probed_before_unfencing(RscId id, NodeId node) {
+  if (!status_.unfencing_in_use || rsc(id).is_fence_device() || has_access(node)) return false;
+  if (!follows_active(id) && !has_sibling_on(status_, id, node)) return false;
+  return std::ranges::any_of(status_.node(node).active, [&](RscId active) {
+    return rsc(active).need == Requires::kUnfencing && !rsc(active).is_fence_device();
+  });
 }
 
 void Planner::create_probes() {
@@ -353,7 +367,7 @@ void Planner::probe(RscId id, NodeId node) {
   const ActionId action = create({id, OpKey{.task = Task::kMonitor}, node, false});
   plan_.action(action).optional = false;
   if (!is_online(node)) plan_.action(action).runnable = false;
-  unfence_before(action, effect::kOrder);
+  if (!is_probed_before_unfencing(id, node)) unfence_before(action, effect::kOrder);
   if (!is_active_on(resource, node)) {
     plan_.action(action).expected_rc = rc::kNotRunning;
   } else if (resource.role == Role::kPromoted) {

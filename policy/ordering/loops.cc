@@ -216,30 +216,16 @@ class LoopResolver {
     const bool down = task == Task::kStop || task == Task::kDemote;
     const bool leaves = down || task == Task::kMigrateTo || task == Task::kBarrier;
     const bool may_be_probe = is_probe(first) || first.task == Task::kBarrier;
-    if (is_probe_after_unfencing(first, then) && input.effects == kOrder) return 1;
-    if (leaves && may_be_probe && input.effects == kOrder) return 2;
-    if (leaves && is_connection_start(first) && input.effects == kOrder) return 3;
-    if (is_ended_anyway(first, then) || is_inside(then, first)) return 4;
+    if (leaves && may_be_probe && input.effects == kOrder) return 1;
+    if (leaves && is_connection_start(first) && input.effects == kOrder) return 2;
+    if (is_ended_anyway(first, then) || is_inside(then, first)) return 3;
     const bool may_reveal_promoted = is_probe(first) || is_machine_stop(first);
-    if (may_reveal_promoted && task == Task::kPromote && input.effects == kOrder) return 5;
+    if (may_reveal_promoted && task == Task::kPromote && input.effects == kOrder) return 4;
     return 0;
   }
 
   static bool is_probe(const Action& action) {
     return action.resource && action.task == Task::kMonitor && action.key.interval_ms == 0;
-  }
-
-  /// An unfencing waits for the stops on its node, and they wait for the probes of their
-  /// dependents. A node that runs what needs access has had it, so the probes can come first. A
-  /// device may not answer before the unfencing.
-  bool is_probe_after_unfencing(const Action& first, const Action& then) const {
-    if (first.fence_operation != "on" || !is_probe(then)) return false;
-    const auto needs_access = [&](RscId id) {
-      const Resource& active = status_.resource(id);
-      return active.need == Requires::kUnfencing && !active.is_fence_device();
-    };
-    return !status_.resource(*then.resource).is_fence_device() &&
-           std::ranges::any_of(status_.node(*first.node).active, needs_access);
   }
 
   bool is_machine_stop(const Action& action) const {
