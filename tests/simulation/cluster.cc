@@ -10,6 +10,7 @@
 #include "tests/simulation/guest.h"
 #include "tests/simulation/history_checks.h"
 #include "tests/simulation/installation.h"
+#include "tests/simulation/late_results.h"
 #include "tests/simulation/liveness.h"
 #include "tests/simulation/saboteur.h"
 
@@ -107,6 +108,7 @@ void Cluster::plan_requested(Machine& from, crmd::PlanId plan) {
   if (plans_in_second_ > kMostInASecond) world.violate("plans in a circle");
   administrator_.note_plan(from);
   at_.audit.note_unmanaged(from.controller().document().root());
+  note_missing_records(at_, from.controller().document().root());
   if (options_.plan_inputs.empty()) return;
   const std::string path = base::cat(options_.plan_inputs, "/", from.name(), "-", plan.value(), "-",
                                      world.now().count() / 1000, ".xml");

@@ -63,4 +63,24 @@ void note_early_results(Machine& machine, xml::Element cib) {
   }
 }
 
+void note_missing_records(Installation& at, xml::Element cib) {
+  constexpr Microseconds kNotYet = Microseconds::max();
+  for (Host* host : at.hosts) {
+    Services& services = host->services();
+    const xml::Element state = state_of(cib, services.node_id());
+    if (!state || state.attribute("in_ccm") != "true") continue;
+    for (const Blueprint::Resource& resource : at.blueprint.resources) {
+      for (const std::string& primitive : resource.primitives) {
+        Instance& instance = services.at(primitive);
+        if (!instance.active) continue;
+        if (last_operation(cib, services.node_id(), primitive)) {
+          if (instance.recorded_late == kNotYet) instance.recorded_late = at.world.now();
+        } else if (is_configured(cib, primitive)) {
+          instance.recorded_late = kNotYet;
+        }
+      }
+    }
+  }
+}
+
 }  // namespace systole::simulation

@@ -2,6 +2,7 @@
 
 #include "crmd/core/wire/event.h"
 #include "lib/xml/element.h"
+#include "tests/simulation/installation.h"
 #include "tests/simulation/machine.h"
 
 /// After the loss of the status, the result of an earlier operation can make the first record of an
@@ -17,5 +18,9 @@ void note_late_result(Machine& machine, xml::Element cib, const crmd::event::Del
 /// For results that were delivered before the controllers had agreed. `cib` is the first replica of
 /// a controller that began without records. It has a new status if it has no probe.
 void note_early_results(Machine& machine, xml::Element cib);
+
+/// Call this with the CIB of each plan. A plan that has no record of an active instance owes it
+/// nothing, so the record counts as begun at the first plan that has it.
+void note_missing_records(Installation& at, xml::Element cib);
 
 }  // namespace systole::simulation

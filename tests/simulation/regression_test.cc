@@ -169,7 +169,7 @@ TEST(SimulationCheck, Notifications_AllowAMergeWhileTheFirstNodeIsDown) {
 }
 
 TEST(SimulationCheck, OwedWork_MayBeLostWithTheStatus_IfALateResultMakesTheRecord) {
-  for (const std::uint64_t seed : {127011845, 244689647, 257403114}) {
+  for (const std::uint64_t seed : {127011845, 244689647, 257403114, 18359781}) {
     EXPECT_EQ(simulate({.seed = seed}).violation.value_or(""), "") << seed;
   }
 }
