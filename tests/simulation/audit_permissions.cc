@@ -56,9 +56,15 @@ bool Audit::is_beyond_reach(xml::Element cib, const Services& host,
     return std::ranges::any_of(resource.primitives, migrates) ||
            (host.is_remote() && migrates(host.host()));
   };
+  // So does a failed probe on a second node.
+  const auto failed_in_maintenance = [&](const Services* node) {
+    return !resource.is_clone() && is_unmanaged(cib, *node, resource) &&
+           has_failed(cib, node->node_id(), resource);
+  };
   return is_unmanaged(cib, host, resource) ||
          (blueprint_.has(Dimension::kMaintenance) &&
-          std::ranges::any_of(hosts_, migrates_in_maintenance)) ||
+          (std::ranges::any_of(hosts_, migrates_in_maintenance) ||
+           std::ranges::any_of(hosts_, failed_in_maintenance))) ||
          (host.is_remote() && std::ranges::any_of(hosts_, holds_in_maintenance)) ||
          (resource.needs_ticket && blueprint_.ticket_loss == "freeze" && !is_granted(cib));
 }

@@ -1,5 +1,7 @@
 #include "tests/simulation/cib_facts.h"
 
+#include <algorithm>
+
 #include "lib/base/strings.h"
 
 namespace systole::simulation {
@@ -104,6 +106,16 @@ xml::Element last_operation(xml::Element cib, std::string_view node, const std::
   const bool probing =
       last && last.attribute("operation") == "monitor" && last.attribute("op-status") == "-1";
   return probing ? xml::Element() : last;
+}
+
+bool has_failed(xml::Element cib, std::string_view node, const Blueprint::Resource& resource) {
+  return std::ranges::any_of(resource.primitives, [&](const std::string& primitive) {
+    const xml::Element last = last_operation(cib, node, configured_id(cib, primitive));
+    if (!last || last.attribute("op-status") == "-1") return false;
+    const std::string_view code = last.attribute_or("rc-code", "");
+    const bool is_absent = code == "7" || code == "5" || code == "2";
+    return code != "0" && !(last.attribute("operation") == "monitor" && is_absent);
+  });
 }
 
 }  // namespace systole::simulation

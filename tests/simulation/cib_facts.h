@@ -36,5 +36,8 @@ int capacity_of(xml::Element cib, std::string_view node);
 xml::Element state_of(xml::Element cib, std::string_view node);
 /// The last operation of a primitive on a node. Null if there is none, or only a pending probe.
 xml::Element last_operation(xml::Element cib, std::string_view node, const std::string& primitive);
+/// Whether the last operation of one of the resource's primitives on the node has failed. Even
+/// after a probe, the manager must then assume that the resource is active there.
+bool has_failed(xml::Element cib, std::string_view node, const Blueprint::Resource& resource);
 
 }  // namespace systole::simulation

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <string>
-#include <string_view>
 
 #include "tests/simulation/cib_facts.h"
 
@@ -17,16 +16,8 @@ constexpr Microseconds kNewsTime = 1s;
 bool keeps_failure_in_maintenance(const Blueprint& blueprint, Machine& machine) {
   const xml::Element cib = machine.controller().document().root();
   const std::string node = machine.services().node_id();
-  const auto has_failed = [&](const std::string& primitive) {
-    const xml::Element last = last_operation(cib, node, configured_id(cib, primitive));
-    if (!last || last.attribute("op-status") == "-1") return false;
-    const std::string_view code = last.attribute_or("rc-code", "");
-    const bool is_absent = code == "7" || code == "5" || code == "2";
-    return code != "0" && !(last.attribute("operation") == "monitor" && is_absent);
-  };
   return std::ranges::any_of(blueprint.resources, [&](const Blueprint::Resource& resource) {
-    return is_in_maintenance(cib, node, resource) &&
-           std::ranges::any_of(resource.primitives, has_failed);
+    return is_in_maintenance(cib, node, resource) && has_failed(cib, node, resource);
   });
 }
 

@@ -182,6 +182,10 @@ TEST(SimulationCheck, Fencing_IsAllowedForAFailedProbeThatMaintenanceHasKept) {
   EXPECT_EQ(simulate({.seed = 171849745}).violation.value_or(""), "");
 }
 
+TEST(SimulationCheck, Orders_AllowADependentWhoseProbeHasFailedOnANodeInMaintenance) {
+  EXPECT_EQ(simulate({.seed = 188961745}).violation.value_or(""), "");
+}
+
 TEST(SimulationCheck, Edits_CreateNoPrimitiveWithoutAnAgent) {
   EXPECT_EQ(simulate({.seed = 183288916}).violation.value_or(""), "");
 }
