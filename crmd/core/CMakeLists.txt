@@ -9,6 +9,7 @@ add_subdirectory(transition)
 # Target crmd_core: the controller as a deterministic state machine, which connects the parts.
 systole_core_library(crmd_core
   SOURCES
+    absent_nodes.cc
     calls.cc
     checkpoint.cc
     controller.cc

@@ -1,7 +1,9 @@
 #include "crmd/core/rounds.h"
 
+#include <map>
 #include <utility>
 
+#include "crmd/core/absent_nodes.h"
 #include "crmd/core/attributes/attribute_queue.h"
 #include "crmd/core/attributes/node_lifecycle.h"
 #include "crmd/core/calls.h"
@@ -80,9 +82,11 @@ base::Result<void> take_over_replica(ControllerState& state) {
   const cib::Document old = state.replica.document.clone();
   if (outdated && agreement.image) {
     OwnReport report = own_report(state.replica, state.operations, state.self());
+    const std::map<NodeNumber, Peer> old_peers = state.members.peers;
     if (auto adopted = adopt_image(state, *agreement.image); !adopted) return adopted;
     state.operations.report = std::move(report);
     report_remote_resources(state.operation_context(), old.root());
+    report_absent_nodes(state, old.root(), old_peers);
   }
   if (agreement.configuration) {
     const Stamp& stamp = agreement.summaries.at(agreement.source).stamp;
