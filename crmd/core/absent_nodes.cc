@@ -1,5 +1,7 @@
 #include "crmd/core/absent_nodes.h"
 
+#include <algorithm>
+#include <cstdint>
 #include <string>
 
 #include "crmd/core/membership/node_entries.h"
@@ -19,8 +21,17 @@ bool may_know_more(const ControllerState& state, const Peer& own, const Peer& ad
   const Agreement& agreement = state.agreement;
   const Stamp& ours = agreement.summaries.at(state.self()).stamp;
   const Stamp& theirs = agreement.summaries.at(agreement.authority).stamp;
-  if (ours.promised <= theirs.generation || ours.promised < theirs.promised) return false;
-  return ours.promised > theirs.promised || own.incarnation != adopted.incarnation;
+  const std::uint64_t newest = std::max(theirs.promised, theirs.generation);
+  if (ours.promised <= ours.generation || ours.promised < newest) return false;
+  return ours.promised > newest || own.incarnation != adopted.incarnation;
+}
+
+/// A probe that is under way may still find the resource.
+bool is_not_known_as_stopped(xml::Element record) {
+  for (const xml::Element entry : record.children("lrm_rsc_op")) {
+    if (is_pending(entry)) return true;
+  }
+  return may_be_running(record);
 }
 
 void doubt_old_records(ControllerState& state, NodeNumber node, xml::Element old_records) {
@@ -29,7 +40,7 @@ void doubt_old_records(ControllerState& state, NodeNumber node, xml::Element old
   lrm.set_attribute("id", node_id(node));
   const xml::Element doubts = lrm.append("lrm_resources");
   for (const xml::Element record : old_records.children("lrm_resource")) {
-    if (!may_be_running(record)) continue;
+    if (!is_not_known_as_stopped(record)) continue;
     const xml::Element adopted = recorded_resource(state.replica, node_id(node), record.id());
     if (adopted && may_be_running(adopted)) continue;
     // A doubt counts only in a record without results.

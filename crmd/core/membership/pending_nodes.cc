@@ -43,12 +43,12 @@ std::set<NodeNumber> known_as_pending(const Replica& replica, const Agreement& a
   return nodes;
 }
 
-/// A pending node keeps its entry until its first report. If it is lost before that, the entry
-/// reads like that of a node that has stopped cleanly, although nobody knows what it runs.
+/// A node that was pending or down keeps its entry until its report. If it is lost before that, the
+/// entry reads like that of a node that has stopped cleanly, although nobody knows what it runs.
 std::set<NodeNumber> lost_before_report(const Replica& replica, const Members& members) {
   std::set<NodeNumber> nodes;
   for (const auto& [node, peer] : members.peers) {
-    if (peer.state != Peer::State::kLost || !peer.incarnation.empty()) continue;
+    if (peer.state != Peer::State::kLost || (!peer.incarnation.empty() && !peer.doubtful)) continue;
     const xml::Element entry = node_state(replica, node_id(node));
     if (entry && entry.attribute("expected") != "member") nodes.insert(node);
   }

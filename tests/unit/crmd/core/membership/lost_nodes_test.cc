@@ -91,6 +91,21 @@ TEST_F(NodeInAnotherPartition, IsDoubted_ItHasRunAServiceSinceTheWinnerSawItFenc
   EXPECT_TRUE(group_.same_everywhere());
 }
 
+TEST_F(NodeInAnotherPartition, IsExpected_ItWasFencedAndIsLostAgainBeforeItsReport) {
+  scenes::lose(group_, {1, 2}, {3});
+  scenes::fence(group_, 1, 3);
+  ASSERT_EQ(group_.node_state(1, 3).attribute("expected"), "down");
+  group_.start(3, "second");
+  group_.hold_messages();
+  group_.view({1, 2, 3}, {3}, {}, true);
+  for (int i = 0; i < 10 && !group_[1].synchronized(); ++i) group_.deliver_some(1);
+  ASSERT_TRUE(group_[1].synchronized());
+  group_.stop(3);
+  scenes::lose(group_, {1, 2}, {3});
+  group_.release_messages();
+  EXPECT_EQ(group_.node_state(1, 3).attribute("expected"), "member");
+}
+
 TEST_F(NodeInAnotherPartition, IsNotDoubted_TheWinnerHasSeenItFencedSince) {
   record_service(1);
   scenes::lose(group_, {2}, {1, 3}, false);
