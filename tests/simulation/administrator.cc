@@ -173,11 +173,16 @@ bool Administrator::has_banning_failure(xml::Element cib) const {
     const xml::Element attributes = state.first_child("transient_attributes");
     if (!attributes || !attributes.first_child()) continue;
     // A clone's or a primitive's failures of all operations add up.
-    std::map<std::string_view, int> failures;
+    std::map<std::string, int> failures;
     for (const xml::Element attribute : attributes.first_child().children("nvpair")) {
       const std::string_view name = attribute.attribute_or("name", "");
       if (!name.starts_with("fail-count-")) continue;
-      int& sum = failures[name.substr(0, name.find('#'))];
+      std::string counter(name.substr(0, name.find('#')));
+      // As in Pacemaker, the failures of a guest's connection count for its machine.
+      if (counter == base::cat("fail-count-", kGuest)) {
+        counter = "fail-count-" + at_.blueprint.resources.back().id;
+      }
+      int& sum = failures[counter];
       sum += base::parse_integer<int>(attribute.attribute_or("value", "")).value_or(threshold);
       if (sum >= threshold) return true;
     }

@@ -186,6 +186,10 @@ TEST(SimulationCheck, Orders_AllowADependentWhoseProbeHasFailedOnANodeInMaintena
   EXPECT_EQ(simulate({.seed = 188961745}).violation.value_or(""), "");
 }
 
+TEST(SimulationCheck, Healing_CleansUpAMachineThatItsConnectionHasHelpedToBan) {
+  EXPECT_EQ(simulate({.seed = 55595105}).violation.value_or(""), "");
+}
+
 TEST(SimulationCheck, Edits_CreateNoPrimitiveWithoutAnAgent) {
   EXPECT_EQ(simulate({.seed = 183288916}).violation.value_or(""), "");
 }
