@@ -89,6 +89,7 @@ class Administrator {
   std::set<std::string> acknowledged_;  ///< must be in effect or in a reported conflict file
   std::set<std::string> on_majority_;   ///< must be in effect
   std::set<std::string> overruled_;  ///< were in `on_majority_` until a minority ran the services
+  bool minority_has_worked_ = false;
   NodeNumber removed_;  ///< the node that remove_node() was called for; that change has no mark
   bool wants_ticket_ = false;  ///< the last request was to grant it
   /// Since when all nodes have had the ticket; absent once somebody has revoked it.

@@ -79,6 +79,7 @@ void Administrator::note_plan(const Machine& from) {
     const bool pending = state.attribute("in_ccm") == "true" && state.attribute("join") == "down";
     if (pending) return;
   }
+  minority_has_worked_ = true;
   const std::set<std::string> has = changes_in(cib);
   std::erase_if(on_majority_, [&](const std::string& id) {
     if (has.contains(id)) return false;
@@ -107,8 +108,12 @@ void Administrator::check_conflict(const Machine& from, const std::string& overr
 void Administrator::check_acknowledged() {
   const xml::Element cib = at_.machines.front()->controller().document().root();
   std::set<std::string> kept = changes_in(cib);
+  // Only the clocks can tell whether a minority has worked before or after a majority.
+  const bool may_seem_later = minority_has_worked_ && world_.counts()[Fault::kClockJump] > 0;
   for (const std::string& id : on_majority_) {
-    if (!kept.contains(id)) world_.violate(id, " was on a majority of disks and is overridden");
+    if (!kept.contains(id) && !world_.excuses(Exception::kMinorityWorked, may_seem_later)) {
+      world_.violate(id, " was on a majority of disks and is overridden");
+    }
   }
   for (const std::string& id : overruled_)
     world_.excuses(Exception::kMinorityWorked, !kept.contains(id));

@@ -31,6 +31,17 @@ void GroupChecks::check_coordinator(std::uint64_t group, const Members& members)
   // In the other modes a minority can take a generation, too, which this check cannot follow.
   if (at_.blueprint.quorum != QuorumMode::kMajority) return;
   if (reign_ && group < reign_->group) return;
+  // A majority can end before it is checked. Its generation then ends the reign in any later group.
+  for (const Machine* member : members) {
+    const ControllerDaemon& own = member->daemon();
+    const std::optional<NodeNumber> coordinator = member->controller().coordinator();
+    if (!reign_ || own.process().id() != reign_->process || !member->controller().synchronized() ||
+        !coordinator)
+      continue;
+    if (at_.machine(*coordinator).daemon().generation_brought() > own.generation_brought()) {
+      reign_->process = at_.machine(*coordinator).daemon().process().id();
+    }
+  }
   // Fewer cannot make their word last.
   if (members.size() * 2 <= at_.machines.size()) return;
   for (const Machine* member : members) {

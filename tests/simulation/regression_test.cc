@@ -190,6 +190,14 @@ TEST(SimulationCheck, Healing_CleansUpAMachineThatItsConnectionHasHelpedToBan) {
   EXPECT_EQ(simulate({.seed = 55595105}).violation.value_or(""), "");
 }
 
+TEST(SimulationCheck, Coordinator_MayGiveWayToAHigherGenerationInAMinority) {
+  EXPECT_EQ(simulate({.seed = 174365567}).violation.value_or(""), "");
+}
+
+TEST(SimulationCheck, Changes_MayLoseAgainstAMinorityWhoseClockIsAhead) {
+  EXPECT_EQ(simulate({.seed = 246284699}).violation.value_or(""), "");
+}
+
 TEST(SimulationCheck, Edits_CreateNoPrimitiveWithoutAnAgent) {
   EXPECT_EQ(simulate({.seed = 183288916}).violation.value_or(""), "");
 }
