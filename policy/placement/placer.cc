@@ -56,6 +56,7 @@ Placer::Placer(const Status& status, LoadWatch* watch)
   merging_.resize(count);
   merge_visits_.resize(count);
   ticket_denied_.resize(count);
+  reserved_.resize(count);
   out_.resources.reserve(count);
   for (std::size_t i = 0; i < count; ++i) {
     out_.resources.push_back(placed_resource(status, RscId(static_cast<std::uint32_t>(i))));
@@ -84,29 +85,13 @@ void Placer::assign_all() {
   }
   if (uses_capacity()) sort_by_preference();
   report_capacity(UtilizationLine::Kind::kOriginal);
+  if (uses_capacity()) reserve_capacity();
   const std::vector<RscId> order = out_.order;
   const auto goes_first = [&](RscId id) {
     return status_.has_remote_nodes && status_.resource(id).is_remote_connection;
   };
   for (const RscId id : order) {
     if (goes_first(id)) assign(id, status_.resource(id).partial_target);
-  }
-  // What is not managed cannot make way, so its capacity is taken before others ask for it.
-  for (const RscId id : order) {
-    const Resource& rsc = status_.resource(id);
-    if (!uses_capacity() || !(rsc.is_primitive() || rsc.is_group())) continue;
-    bool stays = false;
-    for_each_primitive(status_, id, [&](RscId part) {
-      stays = stays || (!out_.resource(part).managed && !status_.resource(part).active_on.empty());
-    });
-    if (!stays) continue;
-    assign(id, std::nullopt);
-    for_each_primitive(status_, id, [&](RscId part) {
-      if (out_.resource(part).managed) return;
-      for (const NodeId node : status_.resource(part).active_on) {
-        if (node != out_.resource(part).node) take_capacity(part, node, -1);
-      }
-    });
   }
   for (const RscId id : order) {
     if (goes_first(id)) continue;

@@ -200,6 +200,7 @@ class Placer {
   void collect_demanding(RscId rsc, const std::vector<RscId>& companions,
                          std::vector<RscId>& out) const;
   std::optional<NodeId> ban_small_nodes(RscId rsc);
+  void reserve_capacity();
   void take_capacity(RscId rsc, NodeId node, int sign);
   void report_capacity(UtilizationLine::Kind kind);
   void sort_by_preference();
@@ -223,6 +224,7 @@ class Placer {
   std::unordered_map<RscId, std::vector<ApartMember>> apart_members_;
   std::vector<ApartProgress> apart_progress_;  ///< by set
   std::vector<std::uint8_t> ticket_denied_;    ///< clones that may not be promoted
+  std::vector<std::uint8_t> reserved_;  ///< primitives whose capacity is taken before any is placed
   bool choosing_roles_ = false;
 };
 

@@ -84,10 +84,26 @@ int Placer::compare_capacity(NodeId a, NodeId b) const {
   return result;
 }
 
+/// What is not managed cannot make way, so its capacity is taken before others ask for it.
+void Placer::reserve_capacity() {
+  for (std::size_t i = 0; i < status_.resources.size(); ++i) {
+    const Resource& rsc = status_.resources[i];
+    if (!rsc.is_primitive() || out_.resources[i].managed || rsc.active_on.empty()) continue;
+    reserved_[i] = 1;
+    for (const NodeId node : rsc.active_on) {
+      for (const auto& [name, value] : demand_of(rsc)) {
+        add_to(out_.node(node).capacity, name, -std::int64_t{value});
+      }
+    }
+  }
+}
+
 void Placer::take_capacity(RscId rsc, NodeId node, int sign) {
   if (!status_.resource(rsc).is_primitive()) return;
-  for (const auto& [name, value] : demand_of(status_.resource(rsc))) {
-    add_to(out_.node(node).capacity, name, std::int64_t{sign} * value);
+  if (reserved_[rsc.value()] == 0) {
+    for (const auto& [name, value] : demand_of(status_.resource(rsc))) {
+      add_to(out_.node(node).capacity, name, std::int64_t{sign} * value);
+    }
   }
   if (sign > 0 || !out_.ledger.reported()) return;
   UtilizationLine line{UtilizationLine::Kind::kAssigned, rsc, node,
@@ -144,7 +160,7 @@ void Placer::collect_demanding(RscId id, const std::vector<RscId>& companions,
     return std::find(companions.begin(), companions.end(), other) != companions.end();
   };
   const Resource& rsc = status_.resource(id);
-  if (out_.resource(id).assigned) return;
+  if (out_.resource(id).assigned || reserved_[id.value()] != 0) return;
   if (rsc.is_primitive()) {
     out.push_back(id);
   } else if (rsc.is_group()) {
