@@ -89,6 +89,7 @@ class OutageList {
 
   void fail(Occasion occasion) {
     if (threat_) occasion = *std::exchange(threat_, std::nullopt);
+    if (is_down_ && disablers_.empty()) has_failed_ = true;
     if (!disablers_.empty() || !is_open() || !outages_.back().planned) return;
     occasion.node = outages_.back().node;
     close(occasion.time);
@@ -142,7 +143,7 @@ class OutageList {
   std::vector<Period> deleted_;
   std::optional<Occasion> threat_;  ///< of Turn::kMayFail
   bool is_down_ = false;
-  bool has_failed_ = false;  ///< the current downtime began with a failure
+  bool has_failed_ = false;  ///< a failure has begun or prolonged the current downtime
   std::set<std::string> disablers_;
   bool disabled_after_failure_ = false;
 };

@@ -389,6 +389,16 @@ TEST_F(HistoryOfACluster, GoesOnWithAnUnplannedOutage_WhenAFailedResourceIsAdded
   EXPECT_EQ(row("web").planned, Milliseconds(0));
 }
 
+TEST_F(HistoryOfACluster, GoesOnWithAnUnplannedOutage_WhenAResourceIsAddedAgainAfterAFailedMove) {
+  start(0, "web", "node1");
+  add(10'100, action("stop", "web", "node1", kOnlyInstance));
+  fail(15'000, "start", "web", "node2");
+  edit(20'000, "resources/primitive[@id='web']", {R"(- <primitive id="web"/>)"});
+  edit(25'000, "resources/primitive[@id='web']", {R"(+ <primitive id="web"/>)"});
+  start(30'000, "web", "node1");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(10'000));
+}
+
 TEST_F(HistoryOfACluster, GoesOnCounting_AfterADeletionThatAMergeHasOverridden) {
   start(0, "web", "node1");
   edit(20'000, "resources/primitive[@id='web']", {R"(- <primitive id="web"/>)"});
