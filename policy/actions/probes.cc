@@ -206,7 +206,10 @@ void Planner::create_probes() {
     const Node& at = status_.node(node);
     if (!status_.options.enable_startup_probes && !at.pending && at.doubted.empty()) continue;
     if (!is_online(node) && !may_hide_resources(status_, node)) {
-      if (is_connection_lost(node) || was_never_reached(status_, plan_, node)) {
+      // Another fencing would hold the stop of the connection, and so the next plan would ask
+      // again.
+      const bool is_lost = is_connection_lost(node) && !at.fenced_since_start;
+      if (is_lost || was_never_reached(status_, plan_, node)) {
         demand_fence(node, "the connection is unrecoverable");
       }
       if (const std::optional<RscId> instance = unprobed_in_bundle(status_, node)) {
