@@ -93,6 +93,15 @@ void Placer::assign_all() {
   for (const RscId id : order) {
     if (goes_first(id)) assign(id, status_.resource(id).partial_target);
   }
+  // The group of an unmanaged resource, and what it is colocated with, cannot make way either.
+  for (const RscId id : order) {
+    const Resource& rsc = status_.resource(id);
+    if (!uses_capacity() || !(rsc.is_primitive() || rsc.is_group())) continue;
+    bool stays = false;
+    for_each_primitive(status_, id,
+                       [&](RscId part) { stays = stays || reserved_[part.value()] != 0; });
+    if (stays) assign(id, std::nullopt);
+  }
   for (const RscId id : order) {
     if (goes_first(id)) continue;
     if (watch_ != nullptr) watch_->before(status_.resource(id), out_.nodes);
