@@ -35,5 +35,7 @@ class Alone(ClusterTest):
             self.lab.node(name).kill()
         labs.wait_until(lambda: self.summary(first) is not None and self.summary(first).get("with_quorum") == "false", 30,
                         "the first node knows that it has no quorum")
+        # The CIB shows the loss of quorum before it shows the members and the coordinator.
+        labs.wait_until(lambda: self.online(first) == ["node1"], 30, "the first node has lost both others")
         self.assertEqual(self.summary(first).get("name"), "node1")
         self.assertEqual(self.nodes_seen(first), (["node1"], ["node2", "node3"]))

@@ -224,6 +224,7 @@ class Unobserved(HistoryTest):
         self.settle()
         leader.run("crm_attribute", "--name", "maintenance-mode", "--update", "true")
         self.settle()
+        self.until(lambda: "maintenance-mode" in json.dumps(history.entries(leader, "changes")), "the change is recorded")
         before = history.now(leader)
         entry = self.until(lambda: history.entries(leader, "availability", "--since", before), "the row is shown")[0]
         self.assertEqual(entry["observed_seconds"], 0)

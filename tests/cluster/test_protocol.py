@@ -24,7 +24,7 @@ class Protocol(OperatedTest):
         node1.boot()
         self.until(lambda: "supports peer protocol 2, but the cluster needs level 1" in node1.log(), "node1 says why")
         self.until(lambda: not node1.pids("pacemakerd"), "the manager of node1 has exited")
-        self.assertIn("node node1 stays out of the cluster", node2.log())
+        self.until(lambda: "node node1 stays out of the cluster" in node2.log(), "node2 says why")
         node2.add("added")
         node2.run("crm_resource", "--wait")
         self.assertEqual(self.node_status("node1", node2).get("unclean"), "false")

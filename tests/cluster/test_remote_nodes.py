@@ -135,6 +135,8 @@ class EitherDaemonMixin:
         fenced = len(self.fence_events("remote1"))
         self.far.kill()
         labs.wait_until(lambda: len(self.fence_events("remote1")) > fenced, SETTLE_SECONDS, "the lost remote node is fenced")
+        # Until the DC has recorded the fencing, the status still has the service there.
+        self.settle()
         self.wait_where("web", ["remote1"])
         self.assertEqual(self.node_kind("remote1"), "remote")
 

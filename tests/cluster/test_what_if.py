@@ -136,7 +136,12 @@ class WhatIfThreeNodes(WhatIfTest):
     def test_resources_fail_and_then_two_nodes(self):
         """The failures add up, and each prediction starts from the state that the last one left."""
         nodes = ["node1", "node2", "node3"]
-        effects = self.check("pinned fails on node3", lambda: self.break_resource("node3", "Dummy-pinned"), nodes)
+
+        def gave_up():
+            # The broken state file looks like the predicted stop before a monitor has noticed it.
+            count = self.lab.node("node3").run("crm_failcount --query --quiet --resource pinned --node node3").stdout
+            return count.strip() == "INFINITY" and self.has_reacted(nodes)
+        effects = self.check("pinned fails on node3", lambda: self.break_resource("node3", "Dummy-pinned"), nodes, gave_up)
         self.assertEqual(effects, {"pinned": "stops"})
         self.lab.node("node3").run("rm", f"{STATE}/Dummy-pinned.state")
         self.lab.node("node3").run("crm_resource", "--cleanup")
