@@ -51,11 +51,16 @@ class StatusTest(OperatedTest):
         node.run("cibadmin", "--create", "--scope", "resources", "--xml-text", dummy("flaky", "ocf:heartbeat:Delay"))
         self.settle()
         self.lab.node(self.where("flaky")[0]).install("fail", b"bad \xff byte")
+        self.until(lambda: "operation_failed" in node.run("systole status --output-as=json", check=False).stdout,
+                   "the monitor fails")
+        self.settle()
         status = self.expect(node, 1, {"operation_failed"})
         self.assertRegex(status["failures"][0]["exit_reason"], "^bad .* byte$")
         self.assertIsNotNone(status["problems"][0]["since"])
 
         node.run("crm_resource --cleanup && crm_standby --node node2 --update on")
+        # A service that moves away from node2 is down for a moment.
+        self.settle()
         self.expect(node, 1, {"node_standby"})
 
     def test_split(self):
