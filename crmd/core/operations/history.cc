@@ -308,6 +308,7 @@ void on_execute(const OperationContext& state, NodeNumber sender, const message:
     reprobe_on(state, operation.node, operation.resource);
   if (!is_notification(operation)) record_pending(state, operation, message.now);
   if (message.target != state.self()) return;
+  note_stop_after_arrival(state, operation);
   if (ends_monitoring(operation)) cancel_recurring_of(state, operation);
   if (is_probe(operation)) cancel_unrecorded_recurring_of(state, operation);
   effect::Execute order{probe_as_started(state, operation).value_or(operation), remote};

@@ -13,7 +13,6 @@
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
-#include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -68,28 +67,18 @@ bool has_returned(xml::Element origin) {
   return left > 0 && arrived > left;
 }
 
-/// Whether the DC that ordered the migrate_to has had the resource stopped on the target in a later
-/// transition. Entries from below level 4 have no positions, so only their keys tell that order.
-bool was_stopped_afterwards(xml::Element origin, xml::Element target_record, bool from_remote) {
-  const std::string id(target_record.id());
+/// Whether the last operation in this node's record is a stop that was ordered after the end of the
+/// migrate_to. Entries from below level 4 have no positions, and their times prove no order.
+bool was_stopped_afterwards(const Operations& operations, xml::Element origin,
+                            xml::Element own_record) {
+  const std::string id(own_record.id());
+  const auto noted = operations.stops_after_arrival.find(id);
+  if (noted == operations.stops_after_arrival.end()) return false;
   const xml::Element migrate_to =
       origin.first_child("lrm_rsc_op", operation_key(id, "migrate_to", Milliseconds::zero()));
-  const xml::Element last = target_record.first_child("lrm_rsc_op", base::cat(id, "_last_0"));
-  if (!migrate_to || !last || last.attribute("operation") != "stop") return false;
-  if (is_pending(migrate_to) || recorded_position(migrate_to)) return false;
-  // On a remote node, the agent of a migrate_to that is recorded as failed may still run.
-  if (from_remote && migrate_to.attribute("rc-code") != "0") return false;
-  // A stop of a later transition can still overtake the migration of a source that was lost.
-  const auto number = [](xml::Element entry, const char* name) {
-    return base::parse_integer<std::uint32_t>(entry.attribute_or(name, "")).value_or(0);
-  };
-  const std::uint64_t ended =
-      std::uint64_t{number(migrate_to, "last-rc-change")} + number(migrate_to, "exec-time") / 1000;
-  if (number(last, "last-rc-change") < ended) return false;
-  const auto moved = parse_transition_key(migrate_to.attribute_or("transition-key", ""));
-  const auto stopped = parse_transition_key(last.attribute_or("transition-key", ""));
-  return moved && stopped && moved->uuid == stopped->uuid && moved->transition >= 0 &&
-         moved->transition < stopped->transition;
+  const xml::Element last = own_record.first_child("lrm_rsc_op", base::cat(id, "_last_0"));
+  return migrate_to && last && migrate_to.attribute("transition-key") == noted->second.migration &&
+         last.attribute("transition-key") == noted->second.stop;
 }
 
 /// The node's records of the resources that a migration may have left there.
@@ -114,12 +103,16 @@ std::vector<xml::Element> unfinished_arrivals(const Replica& replica, NodeNumber
   return records;
 }
 
-/// Members of every level erase a record on this request. The target's controller sends it too,
-/// because the DC may be of a release that does not.
+/// The target's controller sends requests too, because the DC may be of a release that does not.
+bool speaks_for(const OperationContext& state, const std::string& target) {
+  return coordinator_of(state.agreement, state.members) == state.self() ||
+         target == node_name(state.replica, state.self());
+}
+
+/// Members of every level erase a record on this request.
 void request_erasure(const OperationContext& state, const Arrival& arrival) {
   const auto& [target, resource] = arrival;
-  const bool is_dc = coordinator_of(state.agreement, state.members) == state.self();
-  if (!is_dc && target != node_name(state.replica, state.self())) return;
+  if (!speaks_for(state, target)) return;
   message::Resource order;
   order.now = state.now;
   order.request.task = ResourceRequest::Task::kForget;
@@ -154,6 +147,33 @@ void reprobe(const OperationContext& state, const std::set<Arrival>& arrivals,
                       Cause::kOutside);
     }
   }
+}
+
+/// No plan probes a deleted resource, so the erasure of its record on the target would leave it
+/// running there. Returns the doubts that make a plan stop it. Migrations of which it is not
+/// certain that they are unfinished get none, because such a stop lacks the parameters.
+xml::Document doubts_of_deleted_arrivals(const OperationContext& state, const std::string& node) {
+  xml::Document status = xml::Document::create("status");
+  const xml::Element configuration = state.replica.document.root().first_child("configuration");
+  for (const auto& [target, resource] : arrivals_from(state, node)) {
+    if (!speaks_for(state, target) || xml::find(configuration, "primitive", resource)) continue;
+    const xml::Element origin = recorded_resource(state.replica, node, resource);
+    if (!may_be_running(origin) || has_returned(origin) || is_connection(origin)) continue;
+    const std::string id = attribute_node_id(state.replica, target);
+    const xml::Element known = node_state(state.replica, id);
+    if (known.attribute("in_ccm") != "true" || known.attribute("crmd") == "offline") continue;
+    xml::Element entry = status.root().first_child("node_state", id);
+    if (!entry) {
+      entry = status.root().append("node_state");
+      entry.set_attribute("id", id);
+      xml::Element lrm = entry.append("lrm");
+      lrm.set_attribute("id", id);
+      lrm.append("lrm_resources");
+    }
+    append_doubt(entry.first_child("lrm").first_child("lrm_resources"),
+                 recorded_resource(state.replica, id, resource));
+  }
+  return status;
 }
 
 }  // namespace
@@ -194,6 +214,18 @@ void reprobe_on(const OperationContext& state, const std::string& node,
   request_erasure(state, {node, resource});
 }
 
+void note_stop_after_arrival(const OperationContext& state, const Operation& operation) {
+  if (operation.task != "stop" || operation.node_id != node_id(state.self())) return;
+  const xml::Element migrate_to = latest_migration_to(state.replica, operation);
+  if (!migrate_to || is_pending(migrate_to) || recorded_position(migrate_to)) return;
+  // On a remote node, the agent of a migrate_to that is recorded as failed may still run.
+  const std::string source(migrate_to.attribute_or("migrate_source", ""));
+  const bool from_remote = !remote_node_of(state.replica, source).empty();
+  if (from_remote && migrate_to.attribute("rc-code") != "0") return;
+  state.operations.stops_after_arrival[operation.resource] = {
+      std::string(migrate_to.attribute_or("transition-key", "")), operation.transition_key};
+}
+
 void doubt_own_arrivals(const OperationContext& state) {
   const xml::Document status = xml::Document::create("status");
   xml::Element lrm = append_node_state(state.replica, status.root(), state.self()).append("lrm");
@@ -203,8 +235,7 @@ void doubt_own_arrivals(const OperationContext& state) {
     const std::string_view source = record.attribute_or(kMigrationSource, "");
     const xml::Element origin = recorded_resource(state.replica, source, record.id());
     if (may_be_running(record) || is_connection(record) || has_returned(origin)) continue;
-    const bool from_remote = node_state(state.replica, source).attribute("remote_node") == "true";
-    if (was_stopped_afterwards(origin, record, from_remote)) continue;
+    if (was_stopped_afterwards(state.operations, origin, record)) continue;
     append_doubt(doubts, record);
     request_erasure(state, {node_name(state.replica, state.self()), std::string(record.id())});
   }
@@ -243,7 +274,9 @@ void reprobe_forgotten_arrivals(const OperationContext& state, NodeNumber node) 
 }
 
 void reprobe_migration_targets(const OperationContext& state, const std::string& node) {
+  const xml::Document doubts = doubts_of_deleted_arrivals(state, node);
   reprobe(state, arrivals_from(state, node), 3);
+  if (doubts.root().first_child()) request_status_change(state, doubts);
 }
 
 void reprobe_targets_stopped_early(const OperationContext& state, const std::string& remote,
@@ -261,7 +294,9 @@ void reprobe_targets_stopped_early(const OperationContext& state, const std::str
 }
 
 void reprobe_targets_of_removed(const OperationContext& state, const std::string& node) {
+  const xml::Document doubts = doubts_of_deleted_arrivals(state, node);
   for (const Arrival& arrival : arrivals_from(state, node)) request_erasure(state, arrival);
+  if (doubts.root().first_child()) request_status_change(state, doubts);
 }
 
 void reprobe_targets_of_refreshed(const OperationContext& state, const std::string& node,

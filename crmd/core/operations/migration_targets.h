@@ -36,6 +36,9 @@ bool is_target_of_unfinished_migration(const Replica& replica, NodeNumber node);
 void reprobe_on(const OperationContext& state, const std::string& node,
                 const std::string& resource);
 
+/// To be called when the order for `operation` is delivered. See `Operations::stops_after_arrival`.
+void note_stop_after_arrival(const OperationContext& state, const Operation& operation);
+
 /// To be called when this node is told to leave. Nothing can be probed there afterwards, so its own
 /// records must say that such a resource may be running.
 void doubt_own_arrivals(const OperationContext& state);

@@ -57,6 +57,12 @@ struct LastPosition {
   std::optional<std::uint64_t> value;  ///< absent: it has to be read again
 };
 
+/// The transition keys of a migrate_to, and of a stop on its target that was ordered after its end.
+struct StopAfterArrival {
+  std::string migration;
+  std::string stop;
+};
+
 /// What the group knows of operations beyond their history in the CIB.
 struct Operations {
   // The same on all members of a synchronised group.
@@ -79,6 +85,8 @@ struct Operations {
   /// Stops and demotions that were in flight when their node was lost, by the name of that node.
   /// They are kept until it gets its next order.
   std::multimap<std::string, InFlight> abandoned;
+  /// Of this node, by resource. It is needed only for migrations without a stream position.
+  std::map<std::string, StopAfterArrival> stops_after_arrival;
 };
 
 /// The executors that this node gives orders to.

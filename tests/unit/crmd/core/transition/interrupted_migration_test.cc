@@ -59,6 +59,19 @@ TEST_F(InterruptedMigration, IsNotRecovered_BeforeItsLostTargetIsFenced) {
   EXPECT_EQ(finished("start"), Names{});
 }
 
+TEST_F(InterruptedMigration, IsStoppedOnItsTarget_WhenItIsDeletedBeforeItsSourceIsFenced) {
+  place_on(2);
+  hold("migrate_to guest node2");
+  place_on(3);
+  appear("guest", 3);
+  // This delays the stop until the record of the migration is gone.
+  set_attribute("node3", "maintenance", "true");
+  configure("", "");
+  lose_node(2);
+  set_attribute("node3", "maintenance", "false");
+  EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{});
+}
+
 TEST_F(InterruptedMigration, IsRemembered_ByATargetThatIsStoppedInMaintenance) {
   place_on(1);
   hold("migrate_to guest node1");
@@ -259,6 +272,36 @@ TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItsTargetShutsDownBeforeItsSourc
   const xml::Element record = xml::find(group_.node_state(1, 2), "lrm_resource", "guest");
   ASSERT_TRUE(record);
   EXPECT_FALSE(record.attribute("was-active"));
+}
+
+TEST_F(MigrationAtLevelThree, LeavesADoubt_WhenOnlyTheClockPutsTheStopOnItsTargetAfterIt) {
+  clocks_ = {{1, 1000}, {2, 5000}};
+  place_on(1);
+  hold("migrate_to guest node1");
+  hold("stop guest node1");
+  place_on(2);
+  set_attribute("node2", "maintenance", "true");
+  // The record of a stop that a later transition has ordered while the migrate_to still runs.
+  const xml::Element probe = xml::find(group_.node_state(1, 2), "lrm_rsc_op", "guest_last_0");
+  const std::string_view key = probe.attribute_or("transition-key", "");
+  const std::string later = base::cat("1:999:0", key.substr(key.rfind(':')));
+  CibRequest request;
+  request.operation = "cib_modify";
+  request.section = "status";
+  request.input = base::cat(
+      "<node_state id='2'><lrm id='2'><lrm_resources><lrm_resource id='guest'>",
+      "<lrm_rsc_op id='guest_last_0' operation='stop' operation_key='guest_stop_0' rc-code='0'",
+      " last-rc-change='5000' transition-key='", later, "' transition-magic='0:0;", later,
+      "'/></lrm_resource></lrm_resources></lrm></node_state>");
+  group_.ask(1, request);
+  release("migrate_to guest node1");
+  group_.handle(2, event::ShutdownRequested{});
+  group_.handle(1, event::TimerFired{{TimerId::Kind::kCollected, 0}});
+  run();
+  ASSERT_EQ(group_.node_state(1, 2).attribute("expected"), "down");
+  const xml::Element record = xml::find(group_.node_state(1, 2), "lrm_resource", "guest");
+  ASSERT_TRUE(record);
+  EXPECT_EQ(record.attribute("was-active"), "true");
 }
 
 class MigrationWithChangedParameter : public RunningCluster {
