@@ -13,6 +13,7 @@
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
+#include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -65,6 +66,21 @@ bool has_returned(xml::Element origin) {
     if (task == "start" || task == "migrate_from") arrived = std::max(arrived, call_of(entry));
   }
   return left > 0 && arrived > left;
+}
+
+/// Whether the target has ended the migrate_from of the source's last migration. Its record is then
+/// newer than that migration, even if the entries have no positions.
+bool was_completed(xml::Element origin, xml::Element target_record) {
+  const auto key_of = [](xml::Element record, const char* task) -> std::optional<TransitionKey> {
+    const xml::Element entry = record.first_child(
+        "lrm_rsc_op", operation_key(std::string(record.id()), task, Milliseconds::zero()));
+    if (!entry || is_pending(entry)) return std::nullopt;
+    return parse_transition_key(entry.attribute_or("transition-key", ""));
+  };
+  const std::optional<TransitionKey> left = key_of(origin, "migrate_to");
+  const std::optional<TransitionKey> arrived = key_of(target_record, "migrate_from");
+  return left && arrived && left->uuid == arrived->uuid && left->transition >= 0 &&
+         left->transition == arrived->transition;
 }
 
 /// Whether the last operation in this node's record is a stop that was ordered after the end of the
@@ -160,6 +176,8 @@ xml::Document doubts_of_deleted_arrivals(const OperationContext& state, const st
     const xml::Element origin = recorded_resource(state.replica, node, resource);
     if (!may_be_running(origin) || has_returned(origin) || is_connection(origin)) continue;
     const std::string id = attribute_node_id(state.replica, target);
+    const xml::Element record = recorded_resource(state.replica, id, resource);
+    if (was_completed(origin, record)) continue;
     const xml::Element known = node_state(state.replica, id);
     if (known.attribute("in_ccm") != "true" || known.attribute("crmd") == "offline") continue;
     xml::Element entry = status.root().first_child("node_state", id);
@@ -170,8 +188,7 @@ xml::Document doubts_of_deleted_arrivals(const OperationContext& state, const st
       lrm.set_attribute("id", id);
       lrm.append("lrm_resources");
     }
-    append_doubt(entry.first_child("lrm").first_child("lrm_resources"),
-                 recorded_resource(state.replica, id, resource));
+    append_doubt(entry.first_child("lrm").first_child("lrm_resources"), record);
   }
   return status;
 }
@@ -235,7 +252,8 @@ void doubt_own_arrivals(const OperationContext& state) {
     const std::string_view source = record.attribute_or(kMigrationSource, "");
     const xml::Element origin = recorded_resource(state.replica, source, record.id());
     if (may_be_running(record) || is_connection(record) || has_returned(origin)) continue;
-    if (was_stopped_afterwards(state.operations, origin, record)) continue;
+    if (was_completed(origin, record) || was_stopped_afterwards(state.operations, origin, record))
+      continue;
     append_doubt(doubts, record);
     request_erasure(state, {node_name(state.replica, state.self()), std::string(record.id())});
   }

@@ -274,6 +274,18 @@ TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItsTargetShutsDownBeforeItsSourc
   EXPECT_FALSE(record.attribute("was-active"));
 }
 
+TEST_F(MigrationAtLevelThree, LeavesNoDoubt_WhenItHasEndedAndTheSourceIsLostDuringALaterStop) {
+  place_on(2);
+  place_on(3);
+  // Without allow-migrate, the guest returns by a stop and a start.
+  configure(primitive("guest"), prefer("guest", 2));
+  hold("stop guest node2");
+  configure("", "");
+  finished_.clear();
+  lose_node(2);
+  EXPECT_EQ(finished("stop guest node3"), Names{});
+}
+
 TEST_F(MigrationAtLevelThree, LeavesADoubt_WhenOnlyTheClockPutsTheStopOnItsTargetAfterIt) {
   clocks_ = {{1, 1000}, {2, 5000}};
   place_on(1);
