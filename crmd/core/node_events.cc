@@ -12,6 +12,7 @@
 #include "crmd/core/membership/node_entries.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/membership/watchdog.h"
+#include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/failed_connections.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
@@ -66,6 +67,7 @@ bool record_fencing(ControllerState& state, const message::Fenced& message) {
   if (state.exiting) return true;
   const Cause cause = awaited ? Cause::kExpected : Cause::kOutside;
   reprobe_unseen_migrations(state.operation_context(), node_id(*node));
+  reprobe_disturbed(state.operation_context());
   clear_history(state.operation_context(), *node, cause);
   clear_attributes(state.attribute_context(), *node, cause);
   show_members(state.membership_context(), cause);

@@ -248,6 +248,20 @@ bool has_successor(const OperationContext& state, const ExecutorLink& link,
   });
 }
 
+/// Keeps `ExecutorLink::disturbed`. To be called before the link forgets the operation.
+void note_disturbance(ExecutorLink& link, const OperationResult& result) {
+  const Operation& operation = result.operation;
+  if (link.remote.empty() || is_notification(operation)) return;
+  if (result.status != OpStatus::kCancelled) {
+    if (link.keys.contains(operation.transition_key)) link.disturbed.erase(operation.resource);
+    return;
+  }
+  const ExecutorLink::Recurring recurring{operation.resource, operation.task, operation.interval};
+  const auto is_cancel = [&](const auto& entry) { return entry.second == recurring; };
+  if (link.recurring.contains(recurring) && std::ranges::none_of(link.cancelled, is_cancel))
+    link.disturbed.insert(operation.resource);
+}
+
 const std::string& remote_of(const Effect& order) {
   static const std::string kOwn;
   if (const auto* execute = std::get_if<effect::Execute>(&order)) return execute->remote;
@@ -372,6 +386,26 @@ void renew_remote_monitors(const OperationContext& state, const std::string& rem
   }
 }
 
+void reprobe_disturbed(const OperationContext& state) {
+  for (auto& [remote, link] : state.executors.remote) {
+    for (const std::string& resource : std::exchange(link.disturbed, {})) {
+      const auto is_under_way = [&](const auto& entry) {
+        const Operation& operation = entry.second.operation;
+        return operation.node == link.remote && operation.resource == resource &&
+               !is_recurring(operation) && !is_notification(operation);
+      };
+      const xml::Element record = recorded_resource(state.replica, remote, resource);
+      // An operation of this group runs after that of the other partition, and tells the state.
+      if (!record || !is_recorded_as_active(record) ||
+          std::ranges::any_of(state.operations.in_flight, is_under_way)) {
+        continue;
+      }
+      request_probe(state, remote, resource);
+      state.report(report::PlanNeeded{Urgency::kHard});
+    }
+  }
+}
+
 void on_executor_connected(const OperationContext& state, const event::ExecutorConnected& event) {
   if (!event.remote.empty()) {
     state.executors.remote[event.remote] = {};
@@ -469,6 +503,7 @@ void operation_left_executor(const OperationContext& state, const OperationResul
   const Operation& operation = result.operation;
   ExecutorLink* const link = link_to(state, remote_node_of(state.replica, operation.node));
   if (link == nullptr) return;
+  note_disturbance(*link, result);
   link->keys.erase(operation.transition_key);
   link->inherited.erase(operation.transition_key);
   const ExecutorLink::Recurring recurring{operation.resource, operation.task, operation.interval};

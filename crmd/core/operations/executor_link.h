@@ -39,6 +39,11 @@ void cancel_unrecorded_recurring_of(const OperationContext& state, const Operati
 /// nobody was connected or while the cluster was split.
 void renew_remote_monitors(const OperationContext& state, const std::string& remote);
 
+/// To be called when a cluster node has been fenced. As the DC of another partition, it may have
+/// begun to stop resources on the remote nodes whose connections this node holds. They are probed
+/// before anything that waited for the fencing relies on them.
+void reprobe_disturbed(const OperationContext& state);
+
 /// An executor of this node's has told this result.
 void operation_left_executor(const OperationContext& state, const OperationResult& result);
 

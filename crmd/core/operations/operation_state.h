@@ -47,6 +47,9 @@ struct ExecutorLink {
   std::set<Recurring> recurring;
   std::map<std::string, Recurring> cancelled;  ///< not yet answered, by transition key
   std::set<std::string> resources;             ///< that a remote node's executor knows
+  /// Resources on a remote node whose monitor another partition has cancelled, as it does before a
+  /// stop. An entry stays until one of this node's own operations has reported on the resource.
+  std::set<std::string> disturbed;
   /// Results that came before this node was in the group.
   std::vector<message::Result> unsent;
 };

@@ -95,6 +95,49 @@ TEST_F(RemoteNodes, MonitorOfAnotherPartition_IsCancelled_WhenItFails) {
   EXPECT_EQ(cancels[0].remote, kFar);
 }
 
+/// Another partition has cancelled the monitor of a service, and this one has ordered it again.
+class DisturbedService : public RemoteNodes {
+ protected:
+  DisturbedService() {
+    plan({on_far("start", holder_)});
+    finish(holder_, 0);
+    GraphAction monitor = on_far("monitor", holder_);
+    monitor.attributes = model::make_attributes({{"CRM_meta_interval", "10000"}});
+    plan({monitor});
+    finish(holder_, 0);
+    event::OperationFinished cancelled;
+    cancelled.result.operation = group_.effects<effect::Execute>(holder_).back().operation;
+    cancelled.result.status = OpStatus::kCancelled;
+    group_.handle(holder_, cancelled);
+    plan({monitor});
+  }
+
+  void fence_other_node() {
+    group_.stop(other_);
+    group_.view({std::min(coordinator_, holder_), std::max(coordinator_, holder_)}, {},
+                {{NodeNumber(other_), event::LeaveReason::kNodeDown}}, true);
+    GraphAction fencing = fence_far();
+    fencing.node = keep(base::cat("node", other_));
+    fencing.node_uuid = keep(std::to_string(other_));
+    plan({fencing});
+    const auto fences = group_.effects<effect::Fence>(coordinator_);
+    ASSERT_EQ(fences.size(), 1U);
+    group_.handle(coordinator_, event::FenceFinished{fences[0].token, true, ""});
+  }
+};
+
+TEST_F(DisturbedService, IsProbed_IfItsMonitorHasNotAnsweredWhenAClusterNodeIsFenced) {
+  fence_other_node();
+  EXPECT_EQ(find(far(), "lrm_resource", "d1").attribute("was-active"), "true");
+  EXPECT_TRUE(group_.same_everywhere());
+}
+
+TEST_F(DisturbedService, IsNotProbed_IfItsMonitorHasAnswered) {
+  finish(holder_, 0);
+  fence_other_node();
+  EXPECT_EQ(service(), "start 0");
+}
+
 TEST_F(RemoteNodes, ServiceThatOnlyItsMonitorShows_IsProbed_WhenThatIsRenewed) {
   plan({on_far("stop", holder_)});
   finish(holder_, 0);
