@@ -115,7 +115,11 @@ void ControllerDaemon::step(const crmd::Event& event) {
   const crmd::Now now{clock.steady(), clock.wall(), 0};
   history_->begin_step(event, now);
   for (crmd::Effect& effect : controller_->step(event, now)) {
-    if (process_.may_continue(id)) carry_out(effect);
+    if (process_.may_continue(id)) {
+      carry_out(effect);
+    } else if (const auto* record = std::get_if<effect::Record>(&effect)) {
+      history_->lose(*record);
+    }
   }
   if (process_.id() == id) history_->end_step();
   if (is_blank && controller_->synchronized()) {

@@ -34,6 +34,12 @@ void ControllerHistory::record(const crmd::effect::Record& effect) {
   }
 }
 
+void ControllerHistory::lose(const crmd::effect::Record& effect) {
+  for (history::Record& record : maker_.make(effect.event)) {
+    machine_.site().recorders.add_lost(machine_.name(), std::move(record));
+  }
+}
+
 void ControllerHistory::send(const history::Record& record, const std::string& patchset) {
   history::Event event = history::to_event(record.position, record.body).value();
   if (auto* change = std::get_if<history::ConfigurationChange>(&event.details)) {

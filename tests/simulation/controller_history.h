@@ -22,6 +22,8 @@ class ControllerHistory {
 
   void begin_step(const crmd::Event& event, const crmd::Now& now);
   void record(const crmd::effect::Record& effect);
+  /// For an effect that the process did not carry out, because it died in the middle of a step.
+  void lose(const crmd::effect::Record& effect);
   void note_patch(const std::string& patchset);
   void end_step();
 

@@ -60,7 +60,7 @@ bool Recorders::takes_items(const std::string& node) const {
 void Recorders::add(const std::string& node, history::Record record,
                     const std::vector<std::string>& peers, bool urgent) {
   const Microseconds now = world_.now();
-  if (!takes_items(node)) return entries_.push_back({std::move(record), node, now, now, {}});
+  if (!takes_items(node)) return add_lost(node, std::move(record));
   if (!wants_state(node, record.position.time)) {
     auto& items = streams_[live_.at(node)].items;
     items.emplace_back(now, std::max(items.back().second, record.position.time));
@@ -73,6 +73,10 @@ void Recorders::add(const std::string& node, history::Record record,
     if (entry->made_at + kBatchTime < now) break;
     if (entry->node == node) entry->stored_at = std::min(entry->stored_at, now + 1ms);
   }
+}
+
+void Recorders::add_lost(const std::string& node, history::Record record) {
+  entries_.push_back({std::move(record), node, world_.now(), world_.now(), {}});
 }
 
 bool Recorders::wants_state(const std::string& node, history::Time wall) const {

@@ -40,6 +40,8 @@ class Recorders {
   /// `peers` are the nodes to which the recorder can announce it. `urgent` sends the batch at once.
   void add(const std::string& node, history::Record record, const std::vector<std::string>& peers,
            bool urgent);
+  /// Notes a record that has reached no recorder.
+  void add_lost(const std::string& node, history::Record record);
   /// Whether note_state() needs the CIB, because a stream begins.
   bool wants_state(const std::string& node, history::Time wall) const;
   /// The controller has changed its CIB, which is valid.
