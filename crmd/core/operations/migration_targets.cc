@@ -71,16 +71,24 @@ bool has_returned(xml::Element origin) {
 /// Whether the target has ended the migrate_from of the source's last migration. Its record is then
 /// newer than that migration, even if the entries have no positions.
 bool was_completed(xml::Element origin, xml::Element target_record) {
-  const auto key_of = [](xml::Element record, const char* task) -> std::optional<TransitionKey> {
-    const xml::Element entry = record.first_child(
-        "lrm_rsc_op", operation_key(std::string(record.id()), task, Milliseconds::zero()));
-    if (!entry || is_pending(entry)) return std::nullopt;
-    return parse_transition_key(entry.attribute_or("transition-key", ""));
-  };
-  const std::optional<TransitionKey> left = key_of(origin, "migrate_to");
-  const std::optional<TransitionKey> arrived = key_of(target_record, "migrate_from");
+  const std::string id(origin.id());
+  const xml::Element departure =
+      origin.first_child("lrm_rsc_op", operation_key(id, "migrate_to", Milliseconds::zero()));
+  const xml::Element arrival = target_record.first_child(
+      "lrm_rsc_op", operation_key(id, "migrate_from", Milliseconds::zero()));
+  // An operation without a call number has never reached its agent.
+  if (!departure || !arrival || is_pending(departure) || is_pending(arrival) ||
+      call_of(arrival) <= 0) {
+    return false;
+  }
+  if (departure.attribute("migrate_source") != arrival.attribute("migrate_source") ||
+      departure.attribute("migrate_target") != arrival.attribute("migrate_target")) {
+    return false;
+  }
+  const auto left = parse_transition_key(departure.attribute_or("transition-key", ""));
+  const auto arrived = parse_transition_key(arrival.attribute_or("transition-key", ""));
   return left && arrived && left->uuid == arrived->uuid && left->transition >= 0 &&
-         left->transition == arrived->transition;
+         left->transition <= arrived->transition;
 }
 
 /// Whether the last operation in this node's record is a stop that was ordered after the end of the
