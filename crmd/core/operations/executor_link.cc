@@ -253,13 +253,19 @@ void note_disturbance(ExecutorLink& link, const OperationResult& result) {
   const Operation& operation = result.operation;
   if (link.remote.empty() || is_notification(operation)) return;
   if (result.status != OpStatus::kCancelled) {
-    if (link.keys.contains(operation.transition_key)) link.disturbed.erase(operation.resource);
+    const auto mark = link.disturbed.find(operation.resource);
+    // The first result of a delayed monitor does not come from its agent.
+    const bool is_delayed = is_recurring(operation) && operation.start_delay > Milliseconds::zero();
+    if (mark != link.disturbed.end() && link.keys.contains(operation.transition_key) &&
+        !mark->second.contains(operation.transition_key) && !is_delayed) {
+      link.disturbed.erase(mark);
+    }
     return;
   }
   const ExecutorLink::Recurring recurring{operation.resource, operation.task, operation.interval};
   const auto is_cancel = [&](const auto& entry) { return entry.second == recurring; };
   if (link.recurring.contains(recurring) && std::ranges::none_of(link.cancelled, is_cancel))
-    link.disturbed.insert(operation.resource);
+    link.disturbed[operation.resource] = link.keys;
 }
 
 const std::string& remote_of(const Effect& order) {
@@ -388,19 +394,23 @@ void renew_remote_monitors(const OperationContext& state, const std::string& rem
 
 void reprobe_disturbed(const OperationContext& state) {
   for (auto& [remote, link] : state.executors.remote) {
-    for (const std::string& resource : std::exchange(link.disturbed, {})) {
+    for (const auto& mark : std::exchange(link.disturbed, {})) {
+      const std::string& resource = mark.first;
       const auto is_under_way = [&](const auto& entry) {
         const Operation& operation = entry.second.operation;
         return operation.node == link.remote && operation.resource == resource &&
-               !is_recurring(operation) && !is_notification(operation);
+               !is_recurring(operation) && !is_notification(operation) &&
+               !mark.second.contains(entry.first);
       };
       const xml::Element record = recorded_resource(state.replica, remote, resource);
-      // An operation of this group runs after that of the other partition, and tells the state.
+      // A later operation of this group runs after that of the other partition, and tells the
+      // state.
       if (!record || !is_recorded_as_active(record) ||
           std::ranges::any_of(state.operations.in_flight, is_under_way)) {
         continue;
       }
       request_probe(state, remote, resource);
+      state.operations.requested_probes.emplace(remote, resource);
       state.report(report::PlanNeeded{Urgency::kHard});
     }
   }

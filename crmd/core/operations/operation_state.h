@@ -48,8 +48,9 @@ struct ExecutorLink {
   std::map<std::string, Recurring> cancelled;  ///< not yet answered, by transition key
   std::set<std::string> resources;             ///< that a remote node's executor knows
   /// Resources on a remote node whose monitor another partition has cancelled, as it does before a
-  /// stop. An entry stays until one of this node's own operations has reported on the resource.
-  std::set<std::string> disturbed;
+  /// stop, each with the `keys` of that moment. An entry stays until a later operation of this node
+  /// has reported on the resource.
+  std::map<std::string, std::set<std::string>> disturbed;
   /// Results that came before this node was in the group.
   std::vector<message::Result> unsent;
 };
@@ -80,7 +81,8 @@ struct Operations {
   LastPosition last_position;
 
   // Known to this process only.
-  /// Nodes and resources whose records this node has asked to erase. A DC does not plan meanwhile.
+  /// Nodes and resources that this node has asked to have probed again. A DC does not plan
+  /// meanwhile.
   std::set<std::pair<std::string, std::string>> requested_probes;
   std::optional<Milliseconds> last_operation_end;    ///< on any node (steady)
   std::map<std::string, Milliseconds> remote_boots;  ///< when remote nodes were connected (steady)

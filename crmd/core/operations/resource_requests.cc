@@ -177,6 +177,9 @@ std::optional<NodeNumber> on_resource(const OperationContext& state, NodeNumber 
       forget_failures(state, attribute_node_id(state.replica, request.node), request.resource);
       break;
     case Task::kDoubt:
+      // The doubt may change nothing, and then only this report ends the wait for a plan.
+      if (state.operations.requested_probes.erase({request.node, request.resource}) != 0)
+        state.report(report::PlanNeeded{Urgency::kHard});
       reprobe_targets_of_refreshed(state, request.node, request.resource);
       doubt_resource(state, request.node, request.resource);
       break;
