@@ -1,10 +1,23 @@
 // The part of OutageTracker that follows the steps of decisions.
+#include <algorithm>
 #include <string>
 
+#include "lib/base/strings.h"
 #include "lib/history/layout.h"
 #include "lib/history/outages.h"
 
 namespace systole::history {
+namespace {
+
+/// A guest is fenced by a recovery of its resource, which need not have failed itself.
+bool fences_guest_of(const Decision& decision, const std::string& resource) {
+  const std::string ending = base::cat(" (resource: ", resource, ")");
+  return std::ranges::any_of(decision.steps, [&](const DecisionStep& step) {
+    return step.verb.starts_with("Fence") && step.subject.ends_with(ending);
+  });
+}
+
+}  // namespace
 
 void OutageTracker::add_decision(const Event& event, const Decision& decision) {
   if (decision.recovery) recoveries_.insert(event.id);
@@ -29,7 +42,8 @@ void OutageTracker::add_decision(const Event& event, const Decision& decision) {
       InstanceLog& instances = known->second.instances();
       // The status shows a failure. If the instance still counts as running, its event is missing.
       if (step.verb == "Recover" && instances.doubt_of(step.from) == nullptr &&
-          !nodes_[step.from].is_remote && nodes_.sees(decision.dc, step.from)) {
+          !nodes_[step.from].is_remote && nodes_.sees(decision.dc, step.from) &&
+          !fences_guest_of(decision, step.subject)) {
         instances.doubt(step.from, {.since = event.time});
       }
       instances.expect_stop(step.from, event.time);

@@ -94,6 +94,8 @@ void InstanceLog::found(const std::string& node, Time time, Time unseen_since) {
   if (guess_of(instance.doubt) != Guess::kRunning) instance.since = time;
   instance.doubt.reset();
   instance.vouched.reset();
+  // An ordered stop has not taken effect so far.
+  if (instance.stop_ordered_at) instance.stop_ordered_at = time;
 }
 
 void InstanceLog::ended(const Occasion& occasion, bool planned, Time reported_at) {

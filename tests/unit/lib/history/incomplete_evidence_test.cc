@@ -312,6 +312,26 @@ TEST_F(HistoryOfACluster, DoesNotKnowAService_ThatIsRecoveredFromAFailureWithout
   EXPECT_EQ(row("web").unknown, Milliseconds(20'000));
 }
 
+TEST_F(HistoryOfACluster, KnowsAVirtualMachine_WhoseGuestWasNotFencedAfterAll) {
+  add(0, RollCall{true, {"node1", "node2"}});
+  start(0, "vm", "node1");
+  add(10'000, Decision{.dc = "node2",
+                       .steps = {{"Fence (reboot)", "guest (resource: vm)", "", "", ""},
+                                 {"Recover", "vm", "node1", "", ""}}});
+  EXPECT_EQ(row("vm").unknown, Milliseconds(0));
+}
+
+TEST_F(HistoryOfACluster, KnowsAServiceUntilItsLastProbe_IfAnOrderedStopNeverCame) {
+  add(0, RollCall{true, {"node1", "node2"}});
+  start(0, "web", "node1");
+  add(10'000, Decision{.dc = "node2", .steps = {{"Stop", "web", "node1", "", ""}}});
+  add(20'000, action("monitor", "web", "node1"));
+  add(25'000, Decision{.dc = "node2", .steps = {{"Recover", "web", "node1", "", ""}}});
+  add(30'100, action("stop", "web", "node1", kOnlyInstance));
+  start(31'000, "web", "node1");
+  EXPECT_EQ(row("web").unknown, Milliseconds(10'000));
+}
+
 TEST_F(ServiceAfterAGap, StaysStopped_IfAClockIsSetBackAfterItsStop) {
   coverage_ = {{at(0), at(45'000)}, {at(50'000), at(100'000)}};
   status_ = record("node2", R"(operation="start" call-id="2" rc-code="0")");
