@@ -157,6 +157,26 @@ struct Ends {
   const model::HistoryResource* target_record;
 };
 
+/// Whether a stop on the target was ordered while `migrate_to` was running, by a DC that had lost
+/// the source. Its position precedes that of the migrate_to, but it may have taken effect later.
+bool was_stopped_meanwhile(const HistoryOperation& migrate_to, const Ends& ends) {
+  const auto moved = parse_transition_key(migrate_to.transition_key);
+  if (!moved || !migrate_to.position) return false;
+  return std::ranges::any_of(ends.target_record->operations, [&](const HistoryOperation& stop) {
+    const auto stopped = parse_transition_key(stop.transition_key);
+    if (stop.operation != "stop" || !stop.position || !stopped) return false;
+    if (stopped->engine == moved->engine) return stopped->transition > moved->transition;
+    if (ends.source_record->operations.size() == 1) return false;
+    // An earlier stop has preceded the start on the source, or has ended a migration to it.
+    return std::ranges::none_of(ends.source_record->operations, [&](const HistoryOperation& op) {
+      if (&op == &migrate_to) return false;
+      const auto key = parse_transition_key(op.transition_key);
+      return !op.position || *op.position > *stop.position ||
+             (op.operation == "migrate_from" && key && key->engine == stopped->engine);
+    });
+  });
+}
+
 /// `reference` is the newest that is known of the migration: its end on the target where that has
 /// begun, for operations of different nodes cannot be compared reliably.
 void apply_unfinished(HistoryEntry& entry, const HistoryOperation& op,
@@ -166,7 +186,9 @@ void apply_unfinished(HistoryEntry& entry, const HistoryOperation& op,
   if (target.online && !has_completed_operation(ends.target_record)) return;
   if (target.online && !has_newer_state(ends.target_record, reference, &reference != &op)) {
     add_active_node(entry.status, entry.id, ends.target);
-    if (entry.at().online) {
+    if (entry.at().online && &reference == &op && was_stopped_meanwhile(op, ends)) {
+      fail_migration(rsc);
+    } else if (entry.at().online) {
       rsc.partial_source = entry.node;
       rsc.partial_target = ends.target;
     } else if (!entry.at().unclean && !was_found_running(*ends.target_record)) {
