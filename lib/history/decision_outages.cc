@@ -9,6 +9,9 @@
 namespace systole::history {
 namespace {
 
+/// An older migration without a result has been withdrawn.
+constexpr Milliseconds kLongestMigration = std::chrono::minutes(10);
+
 /// A guest is fenced by a recovery of its resource, which need not have failed itself.
 bool fences_guest_of(const Decision& decision, const std::string& resource) {
   const std::string ending = base::cat(" (resource: ", resource, ")");
@@ -27,7 +30,10 @@ void OutageTracker::add_decision(const Event& event, const Decision& decision) {
   for (const DecisionStep& step : decision.steps) {
     const std::string id(without_instance(step.subject));
     const std::string& resource = services_.contains({step.subject, false}) ? step.subject : id;
-    if (step.verb == "Migrate") migrations_[resource] = step;
+    if (step.verb == "Migrate") {
+      migrations_[resource] = step;
+      departures_[resource] = event.time;
+    }
     if (step.verb.starts_with("Fence") && step.verb != "Fence (on)") {
       // The name of a guest node is followed by that of its resource.
       fail_expected_starts({step.subject.substr(0, step.subject.find(' ')), event.id, event.time});
@@ -76,7 +82,25 @@ void OutageTracker::fail_expected_starts(const Occasion& occasion) {
   }
 }
 
+void OutageTracker::note_unreported_arrival(const std::string& resource, const std::string& node,
+                                            Time time) {
+  const auto departure = departures_.find(resource);
+  if (departure == departures_.end() || migrations_.at(resource).to != node) return;
+  if (time - departure->second < kLongestMigration) {
+    service({resource, false}).instances().note_unseen({departure->second, time});
+  }
+}
+
+void OutageTracker::add_cleanup(const Event& event, const Notice& notice) {
+  // The text begins with the id of the resource.
+  note_unreported_arrival(notice.text.substr(0, notice.text.find(' ')), notice.node, event.time);
+}
+
 void OutageTracker::follow_migration(const Event& event, const Action& action) {
+  if (action.operation == "stop") {
+    note_unreported_arrival(action.resource, action.node, event.time - action.duration);
+  }
+  if (action.operation != "monitor") departures_.erase(action.resource);
   const auto migration = migrations_.find(action.resource);
   if (migration == migrations_.end() || action.failed) return;
   const DecisionStep& step = migration->second;

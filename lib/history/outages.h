@@ -93,6 +93,10 @@ class OutageTracker {
   /// A probe has not found an instance. Nothing has watched that since its record was erased.
   void doubt_before_probe(const Event& event, const Action& probe);
   void follow_migration(const Event& event, const Action& action);
+  /// The cluster stops or probes `resource` on `node`. If that is the target of a migration whose
+  /// migrate_to has no result, the service may have arrived there.
+  void note_unreported_arrival(const std::string& resource, const std::string& node, Time time);
+  void add_cleanup(const Event& event, const Notice& notice);
   void add_decision(const Event& event, const Decision& decision);
   void add_edit(const Event& event, const ResourceEdit& edit);
   void add_node_maintenance(const Event& event, const ResourceEdit& edit);
@@ -107,6 +111,8 @@ class OutageTracker {
   std::map<Subject, Expectation> expected_;
   std::map<std::string, Time> additions_;
   std::map<std::string, DecisionStep> migrations_;  ///< the latest of each resource
+  /// When those migrations were planned whose migrate_to has no result so far.
+  std::map<std::string, Time> departures_;
   std::map<std::string, Member> unsettled_members_;
 };
 

@@ -312,6 +312,32 @@ TEST_F(HistoryOfACluster, DoesNotKnowAService_ThatIsRecoveredFromAFailureWithout
   EXPECT_EQ(row("web").unknown, Milliseconds(20'000));
 }
 
+class MigrationOfALostSource : public HistoryOfACluster {
+ protected:
+  MigrationOfALostSource() {
+    start(0, "web", "node1");
+    add(9'000, Decision{.dc = "node2", .steps = {{"Migrate", "web", "node1", "node2", ""}}});
+    change(12'000, Kind::kLost, "node1", true, {"node2", "node3"}, {{"web", kOnlyInstance}});
+  }
+};
+
+TEST_F(MigrationOfALostSource, IsUnknownUntilItsTargetIsCleanedUp) {
+  add(20'000, Notice{Notice::Kind::kCleanup, "node2", "web cleaned up on node2"});
+  start(21'000, "web", "node3");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(1'000));
+}
+
+TEST_F(MigrationOfALostSource, IsUnknownUntilItsStopOnTheTarget) {
+  add(20'100, action("stop", "web", "node2"));
+  start(21'000, "web", "node3");
+  EXPECT_EQ(row("web").unplanned, Milliseconds(1'000));
+}
+
+TEST_F(MigrationOfALostSource, IsDown_IfItHasNotBegun) {
+  start(21'000, "web", "node3");
+  EXPECT_GE(row("web").unplanned, Milliseconds(9'000));
+}
+
 TEST_F(HistoryOfACluster, KnowsAVirtualMachine_WhoseGuestWasNotFencedAfterAll) {
   add(0, RollCall{true, {"node1", "node2"}});
   start(0, "vm", "node1");
