@@ -186,11 +186,10 @@ void apply_unfinished(HistoryEntry& entry, const HistoryOperation& op,
   if (target.online && !has_completed_operation(ends.target_record)) return;
   if (target.online && !has_newer_state(ends.target_record, reference, &reference != &op)) {
     add_active_node(entry.status, entry.id, ends.target);
-    if (entry.at().online && &reference == &op && was_stopped_meanwhile(op, ends)) {
-      fail_migration(rsc);
-    } else if (entry.at().online) {
+    if (entry.at().online) {
       rsc.partial_source = entry.node;
       rsc.partial_target = ends.target;
+      if (&reference == &op && was_stopped_meanwhile(op, ends)) fail_migration(rsc);
     } else if (!entry.at().unclean && !was_found_running(*ends.target_record)) {
       fail_migration(rsc);
     }
