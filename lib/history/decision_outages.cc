@@ -97,7 +97,8 @@ void OutageTracker::add_cleanup(const Event& event, const Notice& notice) {
 }
 
 void OutageTracker::follow_migration(const Event& event, const Action& action) {
-  if (action.operation == "stop") {
+  const bool is_probe = action.operation == "monitor" && action.interval == Milliseconds();
+  if (action.operation == "stop" || is_probe) {
     note_unreported_arrival(action.resource, action.node, event.time - action.duration);
   }
   if (action.operation != "monitor") departures_.erase(action.resource);

@@ -95,7 +95,7 @@ void InstanceLog::found(const std::string& node, Time time, Time unseen_since) {
   instance.doubt.reset();
   instance.vouched.reset();
   // An ordered stop has not taken effect so far.
-  if (instance.stop_ordered_at) instance.stop_ordered_at = time;
+  if (sure_until(time, instance.stop_ordered_at) < time) instance.stop_ordered_at = time;
 }
 
 void InstanceLog::ended(const Occasion& occasion, bool planned, Time reported_at) {
