@@ -58,11 +58,14 @@ systole_library(simulation
     saboteur_dimensions.cc
     service_truth.cc
     services.cc
+    skipped_plans.cc
 
     cluster.cc
     system_calls.cc
   DEPS simulation_shell_parts agents_executor_core lib_cib_model lib_history policy_core
 )
+target_compile_definitions(simulation PRIVATE SYSTOLE_BINARY_DIR="${CMAKE_BINARY_DIR}")
+add_dependencies(simulation schemas)
 set_source_files_properties(history_checks.cc service_truth.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # The storage code runs unchanged on a simulated file system; see system_calls.cc.
 foreach(call access close fsync link mkstemp open read rename stat unlink write)

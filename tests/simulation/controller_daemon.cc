@@ -4,16 +4,27 @@
 
 #include "crmd/core/wire/message.h"
 #include "crmd/shell/adapters/plan_calculation.h"
+#include "lib/cib/schemas.h"
 #include "lib/cib_model/snapshot_reader.h"
 #include "tests/simulation/audit.h"
 #include "tests/simulation/late_results.h"
 #include "tests/simulation/machine.h"
 #include "tests/simulation/recorders.h"
+#include "tests/simulation/skipped_plans.h"
 
 namespace systole::simulation {
 
 namespace effect = crmd::effect;
 namespace event = crmd::event;
+
+namespace {
+
+const cib::Schemas& built_schemas() {
+  static const cib::Schemas schemas(SYSTOLE_BINARY_DIR "/schemas");
+  return schemas;
+}
+
+}  // namespace
 
 ControllerDaemon::ControllerDaemon(Machine& machine)
     : machine_(machine),
@@ -52,7 +63,7 @@ void ControllerDaemon::nodes_changed() {
 
 void ControllerDaemon::start() {
   process_.begin();
-  controller_ = std::make_unique<crmd::Controller>(nullptr);
+  controller_ = std::make_unique<crmd::Controller>(&built_schemas());
   history_ = std::make_unique<ControllerHistory>(machine_, *controller_);
   views_ = {};
   configuration_ = {-1, -1, 0};
@@ -114,7 +125,13 @@ void ControllerDaemon::step(const crmd::Event& event) {
   const Clock& clock = machine_.clock();
   const crmd::Now now{clock.steady(), clock.wall(), 0};
   history_->begin_step(event, now);
+  bool changes_attributes = false;
+  bool requests_plan = false;
   for (crmd::Effect& effect : controller_->step(event, now)) {
+    const auto* notice = std::get_if<effect::NotifyCib>(&effect);
+    changes_attributes |=
+        notice != nullptr && notice->patchset.find("transient_attributes") != std::string::npos;
+    requests_plan |= std::holds_alternative<effect::Plan>(effect);
     if (process_.may_continue(id)) {
       carry_out(effect);
     } else if (const auto* record = std::get_if<effect::Record>(&effect)) {
@@ -122,10 +139,21 @@ void ControllerDaemon::step(const crmd::Event& event) {
     }
   }
   if (process_.id() == id) history_->end_step();
+  if (changes_attributes && !requests_plan && controller_->coordinator() == machine_.number()) {
+    check_skipped_plan(now);
+  }
   if (is_blank && controller_->synchronized()) {
     note_early_results(machine_, controller_->document().root());
   }
   follow_configuration();
+}
+
+void ControllerDaemon::check_skipped_plan(const crmd::Now& now) {
+  cib_model::ReadOptions reading;
+  reading.now = std::chrono::duration_cast<std::chrono::seconds>(now.wall).count();
+  reading.explicit_now = true;
+  const std::string problem = compare_skipped_plan(controller_->document().root(), reading);
+  if (!problem.empty()) world_.violate(machine_.name(), ": ", problem);
 }
 
 void ControllerDaemon::follow_configuration() {

@@ -66,6 +66,7 @@ class ControllerDaemon {
   void plan(const crmd::effect::Plan& order);
   void arm(const crmd::effect::ArmTimer& order);
   void change_checkpoint(const crmd::effect::Checkpoint& order);
+  void check_skipped_plan(const crmd::Now& now);
   void follow_configuration();
 
   // controller_clients.cc

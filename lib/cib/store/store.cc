@@ -6,6 +6,8 @@
 #include <cerrno>
 #include <utility>
 
+#include "lib/base/check.h"
+#include "lib/base/cross_check.h"
 #include "lib/base/strings.h"
 #include "lib/cib/digest.h"
 #include "lib/cib/store/durable_file.h"
@@ -48,6 +50,23 @@ struct Candidate {
   std::string problem;  ///< why the file cannot be used; empty when it is missing or good
 };
 
+Candidate judge_content(const std::string& path, std::string_view text,
+                        const std::optional<std::string>& signature) {
+  Candidate out;
+  auto document = xml::Document::parse(text);
+  if (!document) {
+    out.problem = base::cat("'", path, "' is damaged: ", document.error().message);
+  } else if (!document->root().is("cib")) {
+    out.problem = base::cat("'", path, "' is no CIB");
+  } else if (signature && base::trim(*signature) != file_digest(document->root())) {
+    out.problem = base::cat("'", path, "' does not match its signature");
+  } else {
+    if (xml::Element status = document->root().first_child("status")) status.remove();
+    out.cib = std::move(*document);
+  }
+  return out;
+}
+
 /// Errors only where the file may be good but cannot be read.
 Result<Candidate> read_candidate(const std::string& path) {
   Candidate out;
@@ -60,18 +79,7 @@ Result<Candidate> read_candidate(const std::string& path) {
   if (!text->has_value()) return out;
   auto signature = read_file(base::cat(path, kSignatureSuffix), kFileSizeMax);
   if (!signature) return signature.error();
-  auto document = xml::Document::parse(**text);
-  if (!document) {
-    out.problem = base::cat("'", path, "' is damaged: ", document.error().message);
-  } else if (!document->root().is("cib")) {
-    out.problem = base::cat("'", path, "' is no CIB");
-  } else if (signature->has_value() && base::trim(**signature) != file_digest(document->root())) {
-    out.problem = base::cat("'", path, "' does not match its signature");
-  } else {
-    if (xml::Element status = document->root().first_child("status")) status.remove();
-    out.cib = std::move(*document);
-  }
-  return out;
+  return judge_content(path, **text, *signature);
 }
 
 /// Gives a file that cannot be used, and its signature, another name that none has yet.
@@ -149,6 +157,9 @@ Result<void> Store::save(std::string_view text, std::string_view signature,
   const std::string signature_path = base::cat(path, kSignatureSuffix);
   const bool is_untouched = !previous.text.empty() && file_holds(path, previous.text) &&
                             file_holds(signature_path, previous.signature);
+  if (is_untouched && base::cross_checking) {
+    CHECK(judge_content(path, previous.text, previous.signature).problem.empty());
+  }
   auto current = is_untouched ? Candidate() : read_candidate(path);
   if (!current) return current.error();
   if (!current->problem.empty()) {
