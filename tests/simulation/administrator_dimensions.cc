@@ -220,13 +220,25 @@ void Administrator::end_maintenance() {
   if (!end.empty()) submit(machine, end, "no maintenance");
 }
 
+namespace {
+
+/// Below level 4, the old entry of a renumbered node stays, and keeps the usual id of its set.
+std::string capacity_set_id(xml::Element cib, const std::string& node, const std::string& name) {
+  const std::string usual = base::cat(name, "-capacity");
+  const xml::Element set = xml::find(cib, "utilization", usual);
+  return !set || set.parent().id() == node ? usual : base::cat(usual, "-", node);
+}
+
+}  // namespace
+
 bool Administrator::lift_dimensions(Machine& machine) {
   const xml::Element cib = machine.controller().document().root();
   std::string content = end_of_maintenance(cib);
   for (Host* host : at_.hosts) {
     const std::string id = host->services().node_id();
     if (at_.blueprint.has(Dimension::kUtilization) && capacity_of(cib, id) != kAmpleCapacity) {
-      content += in_section("nodes", capacity_xml(id, host->name(), kAmpleCapacity));
+      content += in_section("nodes", capacity_xml(id, host->name(), kAmpleCapacity,
+                                                  capacity_set_id(cib, id, host->name())));
     }
   }
   if (!content.empty()) submit(machine, content, "no maintenance, and ample capacity");

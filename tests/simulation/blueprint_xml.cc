@@ -169,10 +169,10 @@ std::string nodes_xml(const Blueprint& blueprint) {
   if (!blueprint.has(Dimension::kUtilization)) return {};
   std::string out;
   for (std::uint32_t i = 1; i <= blueprint.nodes; ++i) {
-    out += capacity_xml(cat(i), cat("node", i), blueprint.capacity);
+    out += capacity_xml(cat(i), cat("node", i), blueprint.capacity, cat("node", i, "-capacity"));
   }
   for (const std::string& name : blueprint.remote_names()) {
-    out += capacity_xml(name, name, blueprint.capacity);
+    out += capacity_xml(name, name, blueprint.capacity, cat(name, "-capacity"));
   }
   return in_section("nodes", out);
 }
@@ -257,9 +257,10 @@ std::string location_xml(const std::string& id, const Blueprint::Resource& resou
              score, "\"/>");
 }
 
-std::string capacity_xml(std::string_view node, std::string_view name, int capacity) {
+std::string capacity_xml(std::string_view node, std::string_view name, int capacity,
+                         std::string_view set) {
   return cat("<node id=\"", node, "\" uname=\"", name, "\"", node == name ? " type=\"remote\"" : "",
-             ">", setting("utilization", cat(name, "-capacity"), "cpu", cat(capacity)), "</node>");
+             ">", setting("utilization", set, "cpu", cat(capacity)), "</node>");
 }
 
 std::string nvpair(std::string_view set, std::string_view name, std::string_view value) {

@@ -24,7 +24,8 @@ std::string own_constraints_xml(const Blueprint& blueprint, const Blueprint::Res
 std::string location_xml(const std::string& id, const Blueprint::Resource& resource,
                          const std::string& host, std::string_view score);
 /// The entry of a node with its capacity. `node` is its id, which is the name of a remote node.
-std::string capacity_xml(std::string_view node, std::string_view name, int capacity);
+std::string capacity_xml(std::string_view node, std::string_view name, int capacity,
+                         std::string_view set);
 
 /// An nvpair element whose id is made of the id of its set and its name.
 std::string nvpair(std::string_view set, std::string_view name, std::string_view value);
