@@ -24,13 +24,18 @@ SIZES = {"100": Shape(3, 100), "1000": Shape(3, 1000), "5000": Shape(3, 5000), "
          "remote": Shape(3, 200, remotes=200)}
 # The witness fails during the start of this size. That slows the start down, so the other sizes are left alone.
 DISTURBED = SIZES["5000"]
+# Everything is probed again at this size, after the loss of a node.
+REPROBED = SIZES["1000"]
 LIMIT_SECONDS = 900
 PACEMAKER_SECONDS = 300
 TOKEN_MS = 3000
 
-START, DIRECT, CHANGE, RECOVERY, BUSY_RECOVERY, FLOODED_RECOVERY, STATUS, LOSS = ROWS = (
+START, DIRECT, CHANGE, RECOVERY, BUSY_RECOVERY, FLOODED_RECOVERY, STATUS, LOSS, *MORE = ROWS = (
     "probe and start all", "the same agent calls, run directly", "change an unused property", "recover one resource",
-    "recover one resource during the start", "recover one in a flood of attributes", "crm_mon -1", "lose a node")
+    "recover one resource during the start", "recover one in a flood of attributes", "crm_mon -1", "lose a node",
+    "fence a node that is down", "fence it during a re-probe", "recover one during a re-probe")
+FENCING, BUSY_FENCING, REPROBED_RECOVERY = MORE
+DISRUPTIONS = "new memberships and restarted daemons"
 
 
 def seconds_of(node, *command):
@@ -42,7 +47,7 @@ def seconds_of(node, *command):
 
 def recover_witness(lab):
     """Seconds from `crm_resource --fail` until the witness has been started again."""
-    node = next(node for node in lab.nodes if WITNESS in scale_cluster.services_on(node))
+    node = next(node for node in lab.nodes if node.init_pid is not None and WITNESS in scale_cluster.services_on(node))
     state = node.directory / "srv/scale/state" / WITNESS
     labs.wait_until(lambda: state.read_text() == "monitored\n", LIMIT_SECONDS, "the witness is monitored")
     written = state.stat().st_mtime_ns
@@ -142,6 +147,22 @@ def measure_flood(lab, figures):
     failover_lab.settle(lab.nodes[0])
 
 
+def measure_reprobe(lab, shape, figures):
+    """Measures a fencing and a recovery while all resources are probed again. One node must be down."""
+    first = lab.nodes[0]
+    survivors = [node for node in lab.nodes if node.init_pid is not None]
+    victim = next(node for node in lab.nodes if node not in survivors)
+    failover_lab.settle(first)
+    figures[FENCING] = [seconds_of(first, "stonith_admin", "--fence", victim.name) for _ in range(3)]
+    failover_lab.settle(first)
+    # The agent counts only the probes that find nothing.
+    quarter = scale_cluster.calls(survivors, "probed") + shape.resources * (len(survivors) - 1) // 4
+    first.run("crm_resource", "--refresh", timeout=LIMIT_SECONDS)
+    labs.wait_until(lambda: scale_cluster.calls(survivors, "probed") >= quarter, LIMIT_SECONDS, "the probes run", 0.01)
+    figures[REPROBED_RECOVERY] = [recover_witness(lab)]
+    figures[BUSY_FENCING] = [seconds_of(first, "stonith_admin", "--fence", victim.name)]
+
+
 def measure(args, side, shape):
     """Prints the figures of one cluster, and returns the seconds by row. LabError if a step takes too long."""
     figures = {}
@@ -154,6 +175,7 @@ def measure(args, side, shape):
         lab.nodes[0].run("cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/srv/scale.xml")
         failover_lab.settle(lab.nodes[0])
         before = scale_cluster.processor_seconds(lab.nodes + lab.remotes)
+        steady = scale_cluster.memberships_and_daemons(lab.nodes)
         start_all(lab, shape, figures, PACEMAKER_SECONDS if side == failover_lab.PACEMAKER else LIMIT_SECONDS)
         used = scale_cluster.processor_seconds(lab.nodes + lab.remotes) - before
         measure_steps(lab, args.runs, figures)
@@ -161,12 +183,17 @@ def measure(args, side, shape):
         # Pacemaker does not get through this step within minutes, even at the smallest size.
         if side != failover_lab.PACEMAKER:
             measure_flood(lab, figures)
+        disruptions = sorted(name for name, _ in scale_cluster.memberships_and_daemons(lab.nodes) - steady)
+        figures[DISRUPTIONS] = [len(disruptions)]
         figures[LOSS] = [lose_node(lab)]
+        if side == comparison.SYSTOLE and shape == REPROBED:
+            measure_reprobe(lab, shape, figures)
     if side == comparison.SYSTOLE and not shape.remotes:
         figures[DIRECT] = [run_directly(shape)]
     for row in ROWS:
         if row in figures:
             comparison.show(f"  {row}", comparison.milliseconds({side: figures[row]}))
+    comparison.show(f"  {DISRUPTIONS}", {side: " ".join(disruptions) or "none"})
     comparison.show("  memory of a node", {side: f"{min(memory):.0f} to {max(memory):.0f} MiB"})
     comparison.show("  processor time of the start, all nodes",
                     {name: f"{seconds:.1f} s" for name, seconds in used.most_common() if seconds >= 0.05})
@@ -176,7 +203,7 @@ def measure(args, side, shape):
 def check_targets(results):
     """Prints each target for which the sizes were measured. Returns whether all of those are met."""
     small, large, largest = (results.get(SIZES[name]) for name in ("100", "1000", "5000"))
-    targets = []
+    targets = [(DISRUPTIONS, sum(figures[DISRUPTIONS] for figures in results.values()), 0)]
     if small and large:
         targets += [(f"{row}, 1000 / 100", large[row] / small[row], most)
                     for row, most in ((START, 10), (CHANGE, 2), (RECOVERY, 3))]

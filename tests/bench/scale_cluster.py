@@ -5,6 +5,7 @@ import contextlib
 import dataclasses
 import os
 import pathlib
+import re
 
 from tests.harness import cluster
 from tests.harness import lab as labs
@@ -97,6 +98,13 @@ def daemons(nodes):
                 name = os.path.basename((folder / "cmdline").read_bytes().split(b"\0")[0].decode())
                 if name.startswith(DAEMONS):
                     yield name.removeprefix("pacemaker-").removeprefix("systole-"), folder
+
+
+def memberships_and_daemons(nodes):
+    """A name and an identity for each membership that Corosync has formed so far, and for each daemon that runs."""
+    logs = "".join((node.directory / "var-log/corosync.log").read_text(errors="replace") for node in nodes)
+    rings = {("membership", ring) for ring in re.findall(r"A new membership \(([^)]*)\)", logs)}
+    return rings | {(name, folder.name) for name, folder in daemons(nodes)}
 
 
 def processor_seconds(nodes):
