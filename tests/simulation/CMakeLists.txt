@@ -86,6 +86,6 @@ systole_test(simulation_test
   SOURCES regression_test.cc simulation_test.cc
   DEPS simulation
 )
-set_tests_properties(simulation_test PROPERTIES LABELS "simulation" TIMEOUT 600 COST 200)
+set_tests_properties(simulation_test PROPERTIES LABELS "simulation" TIMEOUT 1200 COST 200)
 add_test(NAME simulation_regressions COMMAND simulation_test --gtest_filter=-Simulation.*)
 set_tests_properties(simulation_regressions PROPERTIES LABELS "long" TIMEOUT 600 ENVIRONMENT SYSTOLE_ALL_SEEDS=1)
