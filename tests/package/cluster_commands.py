@@ -107,11 +107,11 @@ def grow_and_shrink(first: machines.Machine, third: machines.Machine) -> None:
     expect_exit(first, "systole cluster tune --tolerate 30s --yes", 0)
     expect_exit(first, f"systole cluster remove node3 {FORCED}", 0)
     expect_exit(first, "systole undo --yes", 3, "corosync.conf")
-    assert fence_delay(first) > 29800 / 4 > delay, "the fence delay grows with the token timeout"
+    assert fence_delay(first) > 13636 / 4 > delay, "the fence delay grows with the token timeout"
     assert "2Node" in first.output("corosync-quorumtool -s") and "node3" not in first.output("cibadmin --query")
     expect_exit(first, "systole cluster tune --tolerate 5s --yes", 0)
-    assert first.output("corosync-cmapctl -g runtime.config.totem.token").endswith("= 4800")
-    assert 4800 / 4 < fence_delay(first) < 29800 / 4, "the fence delay shrinks with the token timeout"
+    assert first.output("corosync-cmapctl -g runtime.config.totem.token").endswith("= 3334")
+    assert 3334 / 4 < fence_delay(first) < 13636 / 4, "the fence delay shrinks with the token timeout"
     scenarios.expect(first.main_pid("nginx"), server, "the process of the web server")
 
 

@@ -10,8 +10,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// corosync.conf(5): with two nodes, any consensus between `join` (50 ms) and the token is safe.
-constexpr base::Milliseconds kConsensusOfTwo = 200ms;
+/// After a pause of both nodes, knet drops the link and needs two pings to restore it. The cluster
+/// splits if the consensus timeout ends first.
+constexpr base::Milliseconds kShortestConsensus = 500ms;
 /// knet's timers have this resolution.
 constexpr base::Milliseconds kShortestPing = 200ms;
 /// The heartbeat of a quorum device is 0.8 times its timeout, and qnetd takes 1 s to 2 min.
@@ -35,8 +36,9 @@ void set_link_timeouts(ConfSection& totem, std::uint32_t link, const Timeouts& t
 
 Timeouts derive_timeouts(base::Milliseconds tolerance, const corosync_conf::Settings& cluster) {
   Timeouts timeouts{};
-  // With more nodes, the consensus must be at least 1.2 times the token.
-  timeouts.token = cluster.nodes.size() <= 2 ? tolerance - kConsensusOfTwo : tolerance * 5 / 11;
+  // corosync.conf(5): with more than two nodes, the consensus must be 1.2 times the token.
+  const base::Milliseconds consensus_of_two = std::max(tolerance / 3, kShortestConsensus);
+  timeouts.token = cluster.nodes.size() <= 2 ? tolerance - consensus_of_two : tolerance * 5 / 11;
   timeouts.consensus = tolerance - timeouts.token;
   // A link that knet has given up needs two more pings before it carries the token again. By
   // default that takes half a token timeout, so a pause of half the tolerance would be fatal.

@@ -20,6 +20,7 @@ TEST(NewCluster, HasTimeoutsWithinCorosyncsLimits) {
         corosync_conf::parse(cluster_command::make_conf({"", words, "", tolerance})->text());
     EXPECT_TRUE(two->two_node);
     EXPECT_EQ(nodes::tolerance_of(*two), tolerance);
+    EXPECT_GT(two->consensus, 2 * nodes::derive_timeouts(tolerance, *two).ping_interval);
     words.emplace_back("c=192.0.2.3");
     const auto three =
         corosync_conf::parse(cluster_command::make_conf({"", words, "", tolerance})->text());
