@@ -164,7 +164,7 @@ Result<bool> Application::seek_consent(const Review& review) {
   }
   if (!review.objections.empty() && !call_.has(kForce)) {
     call_.warn(cat("nothing was changed, because ", base::join(review.objections, ",\n  and "),
-                   ".\nTo go on anyway, add --force."));
+                   ".\n", review.advice));
   } else if (!call_.has(kYes)) {
     const auto answer = confirm(preview.interrupts() ? "This interrupts services. Apply the change?"
                                                      : "Apply the change?");

@@ -37,6 +37,8 @@ struct Review {
   /// The command has work to do even if the configuration stays as it is. That work may change the
   /// cluster, so the change is planned again after Change::prepare.
   bool has_work = false;
+  /// What a refusal advises after the objections.
+  std::string advice = "To go on anyway, add --force.";
 
   void object(const std::vector<std::string>& clauses) {
     objections.insert(objections.end(), clauses.begin(), clauses.end());
