@@ -189,8 +189,10 @@ std::map<std::string, std::string> Device::agent_input(Action action, const Targ
   const std::string_view word = parameter(cat("pcmk_", to_string(real), "_action"));
   input["action"] = word.empty() ? to_string(real) : word;
   if (target.name.empty() || real == Action::kList || real == Action::kMonitor) return input;
-  input["nodename"] = target.name;
-  if (target.nodeid) input["nodeid"] = cat(*target.nodeid);
+  // A configured value wins: to fence_pve, nodename is the Proxmox host. Only fence_legacy has no
+  // other way to learn the target.
+  if (parameter("nodename").empty() || agent == "fence_legacy") input["nodename"] = target.name;
+  if (target.nodeid && parameter("nodeid").empty()) input["nodeid"] = cat(*target.nodeid);
   const std::string_view argument = host_argument(*this);
   if (argument == "none" || agent == "fence_legacy") return input;
   const std::string_view fixed = parameter(argument);

@@ -61,6 +61,15 @@ TEST(AgentInput, KeepsWhatIsForTheClusterBack) {
                           Pair("nodename", "n1"), Pair("port", "n1")));
 }
 
+TEST(AgentInput, KeepsAConfiguredNodenameAndNodeid) {
+  Device made = device({{"nodename", "pve1"}, {"nodeid", "3"}, {"plug", "102"}});
+  EXPECT_THAT(made.agent_input(Action::kOff, {.name = "n1", .nodeid = 7}),
+              ElementsAre(Pair("action", "off"), Pair("nodeid", "3"), Pair("nodename", "pve1"),
+                          Pair("plug", "102")));
+  made.agent = "fence_legacy";
+  EXPECT_EQ(made.agent_input(Action::kOff, {.name = "n1", .nodeid = 7}).at("nodename"), "n1");
+}
+
 TEST(AgentInput, NamesTheTargetAsTheAgentWantsIt) {
   Device made = device({{"pcmk_host_map", "n1:4"}});
   made.capabilities.plug = true;
