@@ -25,6 +25,7 @@ systole_core_library(policy_core
     ordering/blocked_colocations.cc
     ordering/blocked_instances.cc
     ordering/blocked_stops.cc
+    ordering/extra_copies.cc
     ordering/failed_dependencies.cc
     ordering/collective_effects.cc
     ordering/collective_flags.cc
@@ -81,6 +82,7 @@ systole_core_library(policy_core
     status/resources.cc
     status/score_ledger.cc
     status/score_tables.cc
+    status/stateless.cc
     status/traits.cc
     status/types.cc
     status/unsure_states.cc

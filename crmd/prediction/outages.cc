@@ -7,6 +7,7 @@
 #include "crmd/prediction/reasons.h"
 #include "lib/base/strings.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::crmd::prediction {
 
@@ -66,10 +67,10 @@ class Diagnosis {
       }
       if (node.kind == policy::NodeKind::kGuest || node.kind == policy::NodeKind::kBundle) continue;
       return base::cat(node.name, " cannot be fenced: ",
-                       !view_.cluster.fencing_enabled     ? "fencing is disabled"
-                       : view_.cluster.lacks_fence_device ? "no fence device is configured"
-                       : !view_.cluster.quorate           ? "the partition has no quorum"
-                                                          : "the cluster manages no resource");
+                       !view_.cluster.fencing_enabled ? "fencing is disabled"
+                       : !status_.fencing_possible    ? "no fence device is configured"
+                       : !view_.cluster.quorate       ? "the partition has no quorum"
+                                                      : "the cluster manages no resource");
     }
     return {};
   }
@@ -87,16 +88,20 @@ class Diagnosis {
   Finding diagnose(view::ResourceIndex index) {
     const view::Resource& service = view_.resources[index];
     if (service.stop_reason) return {OutageCause::kIntended, intended_reason(*service.stop_reason)};
-    if (!view_.cluster.quorate &&
+    const view::Resource& part = first_missing(index);
+    const auto rsc = policy::find_resource(status_, part.id);
+    const bool stateless = rsc && policy::is_stateless(status_.resource(*rsc));
+    const bool needs_quorum =
+        !stateless || status_.resource(*rsc).need != policy::Requires::kNothing;
+    if (needs_quorum && !view_.cluster.quorate &&
         view_.cluster.no_quorum_policy != policy::NoQuorumPolicy::kIgnore) {
       return {OutageCause::kNoQuorum, "the partition has no quorum"};
     }
-    const view::Resource& part = first_missing(index);
     if (part.state == view::ResourceState::kUnknown && !fencing_.empty()) {
       return {OutageCause::kFencing, fencing_};
     }
     if (part.blocked) return {OutageCause::kUnmanaged, "it is blocked until it is cleaned up"};
-    if (view_.cluster.lacks_fence_device) {
+    if (view_.cluster.lacks_fence_device && !stateless) {
       return {OutageCause::kUnmanaged, "fencing is enabled, but no fence device is configured"};
     }
     if (!part.managed) {
@@ -108,7 +113,6 @@ class Diagnosis {
       return {OutageCause::kNotPromoted,
               "no running instance may be promoted (see promotion scores and constraints)"};
     }
-    const auto rsc = policy::find_resource(status_, part.id);
     if (!rsc || !part.agent) return {OutageCause::kNoNode, "it has no instance"};
     return plan_.placement->resource(*rsc).node ? blocked_start(*rsc) : no_node(part.id);
   }

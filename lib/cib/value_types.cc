@@ -39,6 +39,7 @@ constexpr ValueSpec kResourceMetaSpecs[] = {
     {"ordered", Type::kBoolean, "is read as true for a group and as false for a clone"},
     {"promotable", Type::kBoolean, kAsFalse},
     {"remote-allow-migrate", Type::kBoolean, kAsFalse},
+    {"stateless", Type::kBoolean, kAsFalse},
     {"remote-connect-timeout", Type::kTimeout, "the default of 20s is used"},
     {"clone-max", Type::kCount, kAsZero},
     {"clone-min", Type::kCount, kAsZero},

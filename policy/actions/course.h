@@ -13,6 +13,7 @@ struct Planner::Course {
   std::optional<NodeId> partial_source;
   std::optional<NodeId> partial_target;
   std::optional<NodeId> expected;  ///< the node where it may stay while it stops elsewhere
+  bool keeps_copy = false;         ///< the copies on other nodes are left to stop_extra_copies()
   bool moving = false;
   bool need_stop = false;
   bool need_promote = false;

@@ -3,6 +3,7 @@
 #include "lib/base/strings.h"
 #include "policy/actions/planner.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::policy {
 
@@ -19,11 +20,12 @@ bool any_managed(const ActionPlan& plan) {
 /// What a node counts when two halves of a cluster race to fence each other.
 std::vector<std::int64_t> node_priorities(const Status& status) {
   std::vector<std::int64_t> out(status.nodes.size());
-  for (const Resource& rsc : status.resources) {
+  for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
+    const Resource& rsc = status.resources[i];
     if (!rsc.is_primitive() || rsc.priority.value() == 0) continue;
     if (rsc.failed && !rsc.failure_ignored) continue;
     const std::int64_t value = rsc.priority.value() + (rsc.role == Role::kPromoted ? 1 : 0);
-    for (const NodeId node : rsc.active_on) {
+    for (const NodeId node : nodes_before_split(status, RscId(i))) {
       out[node.value()] += value;
       if (!status.node(node).is_guest()) continue;
       const auto container = container_of_node(status, node);
@@ -119,7 +121,7 @@ void Planner::imply_by_fencing(ActionId action, NodeId node) {
 }
 
 void Planner::order_starts_after(RscId id, ActionId action, NodeId node) {
-  if (!plan_.resource(id).managed) return;
+  if (!plan_.resource(id).managed || is_stateless(rsc(id))) return;
   const Resource& resource = rsc(id);
   for (const ActionId other : plan_.actions_of(id)) {
     const Action& at = plan_.action(other);

@@ -4,6 +4,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::policy {
 namespace {
@@ -218,6 +219,8 @@ void Planner::store(RscId first, Task first_task, RscId then, Task then_task,
 /// A container is stopped where it runs. That of a bundle may not run at all any more; a machine is
 /// then stopped where its guest failed: its agent may know of it what nobody recorded.
 void Planner::replay_stop(const Demand& demand) {
+  const std::optional<NodeId> target = placed(demand.resource).node;
+  if (demand.node != target && keeps_copy_on(rsc(demand.resource), target)) return;
   const auto& active_on = rsc(demand.resource).active_on;
   const bool bundled = bundle_of(status_, demand.resource).has_value();
   if (demand.reason == "container" && (bundled || !active_on.empty())) {

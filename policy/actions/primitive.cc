@@ -3,6 +3,7 @@
 #include "policy/actions/course.h"
 #include "policy/actions/planner.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::policy {
 
@@ -41,6 +42,11 @@ void order_stops_after_failed_sources(ActionPlan& plan, RscId id,
 
 void Planner::plan_multiple_active(RscId id, Course& course) {
   const Resource& resource = rsc(id);
+  if (keeps_copy_on(resource, course.target)) {
+    course.keeps_copy = true;
+    course.current = course.target;
+    return;
+  }
   // A lost ticket may have made a node unclean since.
   const CurrentNode current = current_node(
       status_, id, [&](NodeId node) { return is_online(node) && !plan_.node(node).unclean; });
@@ -68,7 +74,8 @@ void Planner::plan_multiple_active(RscId id, Course& course) {
       break;
     case MultipleActive::kStopUnexpected:
       course.need_stop = true;
-      course.expected = course.target;
+      // No copy of a stateless resource is on the target, so it needs a real start.
+      if (!is_stateless(resource)) course.expected = course.target;
       break;
     case MultipleActive::kStopOnly:
     case MultipleActive::kBlock:
@@ -107,7 +114,7 @@ void Planner::plan_restart(RscId id, Course& course) {
   if (course.moving) {
     course.need_stop = true;
   } else if (resource.failed && resource.must_stop) {
-    course.need_stop = true;
+    course.need_stop = !course.keeps_copy || has_failed_on(status_, id, *course.target);
   } else if (resource.failed && at.next_role == Role::kPromoted) {
     course.need_promote = true;
   } else if (at.blocked) {
@@ -162,7 +169,7 @@ void Planner::stop(RscId id, bool optional, const Course& course) {
   for (const NodeId node : resource.active_on) {
     const bool expected = course.restarting && course.expected &&
                           placed(id).next_role > Role::kStopped && *course.expected == node;
-    if (expected) continue;
+    if (expected || (course.keeps_copy && node != course.target)) continue;
     bool needed = !optional;
     if (course.partial_target) {
       if (*course.partial_target == node && course.target == node) continue;

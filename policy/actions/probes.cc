@@ -9,6 +9,7 @@
 #include "policy/placement/references.h"
 #include "policy/status/node_kinds.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::policy {
 namespace {
@@ -229,7 +230,8 @@ void Planner::create_probes() {
 void Planner::probe_tree(RscId id, NodeId node) {
   switch (rsc(id).kind) {
     case model::ResourceKind::kPrimitive:
-      probe(id, node);
+      // A probe on a pending node would hold the start until that node has joined.
+      if (!status_.node(node).pending || !is_stateless(rsc(id))) probe(id, node);
       break;
     case model::ResourceKind::kGroup:
       for (const RscId member : rsc(id).children) probe_tree(member, node);

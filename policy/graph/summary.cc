@@ -4,6 +4,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::policy {
 
@@ -87,6 +88,10 @@ class Summary {
     if (!placed.managed || (!view.current && !view.next)) return;
     if (rsc.removed && view.role == Role::kStopped) return;
     if (view.role == Role::kStopped && view.current) view.role = Role::kStarted;
+    if (keeps_copy_on(rsc, view.next)) {
+      view.current = view.next;
+      add_extra_copies(view);
+    }
     view.start = find(id, Task::kStart, view.next);
     const bool start_runs = view.start != nullptr && view.start->runnable;
     view.stop = find(id, Task::kStop, start_runs ? view.current : std::nullopt);
@@ -100,6 +105,13 @@ class Summary {
       add_unchanged_role(view);
     } else {
       add_changed_role(view);
+    }
+  }
+
+  void add_extra_copies(const View& v) {
+    for (const NodeId node : status_.resource(v.id).active_on) {
+      const Action* stop = find(v.id, Task::kStop, node);
+      if (node != v.next && required(stop)) add("Stop", v, node, {}, stop, stop);
     }
   }
 

@@ -1,6 +1,7 @@
 #include "policy/ordering/orderer.h"
 
 #include "policy/ordering/blocked_stops.h"
+#include "policy/ordering/extra_copies.h"
 #include "policy/ordering/loops.h"
 #include "policy/ordering/obligations.h"
 #include "policy/ordering/owed_work.h"
@@ -70,6 +71,7 @@ void Orderer::run() {
   resolve_loops(plan_);
   plan_.obligations = find_obligations(plan_, stored_);
   owed.describe(plan_.obligations);
+  stop_extra_copies(plan_);
 }
 
 void Orderer::store(RscId first, Task first_task, RscId then, Task then_task,

@@ -2,6 +2,7 @@
 
 #include "policy/placement/placer.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::policy {
 
@@ -140,7 +141,7 @@ std::optional<NodeId> Placer::assign_primitive(RscId id, std::optional<NodeId> p
 
 void Placer::choose_node(RscId id, std::optional<NodeId> preferred, bool trial) {
   PlacedResource& placed = out_.resource(id);
-  if (status_.options.fencing_enabled && !status_.fencing_possible) {
+  if (awaits_fence_device(status_, status_.resource(id))) {
     placed.managed = false;
     note_unmanaged(id);
   }

@@ -6,6 +6,7 @@
 #include "policy/placement/placer.h"
 #include "policy/status/fail_counts.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::policy {
 
@@ -41,10 +42,14 @@ void Placer::apply_stickiness() {
   for (std::size_t i = 0; i < status_.resources.size(); ++i) {
     const Resource& rsc = status_.resources[i];
     if (!rsc.is_primitive() || !out_.resources[i].managed) continue;
-    if (rsc.stickiness.value() < 1 || rsc.active_on.size() != 1) continue;
-    const NodeId node = rsc.active_on.front();
-    if (!status_.options.symmetric && !cell(nth(i), node).present) continue;
-    adjust(nth(i), node, rsc.stickiness, {ScoreCause::kStickiness});
+    if (rsc.stickiness.value() < 1) continue;
+    for (const NodeId node : rsc.active_on) {
+      // After a split, the node with the most complete working copy keeps a stateless service.
+      const bool sticks = rsc.active_on.size() == 1 ||
+                          (keeps_copy_on(rsc, node) && !has_failed_on(status_, nth(i), node));
+      if (!sticks || (!status_.options.symmetric && !cell(nth(i), node).present)) continue;
+      adjust(nth(i), node, rsc.stickiness, {ScoreCause::kStickiness});
+    }
   }
 }
 

@@ -1,5 +1,6 @@
 #include "policy/render/view_messages.h"
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "lib/base/strings.h"
@@ -156,6 +157,12 @@ std::string problem_message(const view::View& view, const view::Problem& problem
     case ProblemKind::kNoDc:
       return "No DC is elected; the cluster takes no action until there is one";
     case ProblemKind::kNoFenceDevice:
+      if (std::ranges::any_of(view.resources, [](const view::Resource& each) {
+            return each.agent && each.managed;
+          })) {
+        return "Fencing is enabled but no fence device is configured; the cluster starts and "
+               "recovers only stateless resources";
+      }
       return "Fencing is enabled but no fence device is configured; the cluster does not start or "
              "recover resources";
     case ProblemKind::kClusterMaintenance:

@@ -10,6 +10,7 @@
 #include "lib/cli/table.h"
 #include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
+#include "policy/view/without_fencing.h"
 
 namespace systole::policy::render {
 namespace {
@@ -36,7 +37,9 @@ std::string headline(const view::View& view, const cli::Terminal& terminal) {
                    terminal.paint(tone_of(view.health), health), " (",
                    cluster.dc ? "DC " + base::printable(*cluster.dc) : "no DC",
                    cluster.quorate ? ", quorum" : ", no quorum",
-                   cluster.fencing_enabled ? "" : ", fencing disabled", ")\n");
+                   cluster.fencing_enabled ? "" : ", fencing disabled",
+                   view::runs_without_fencing(view) ? ", stateless services without fencing" : "",
+                   ")\n");
 }
 
 std::string version_text(const view::Cluster& cluster, const cli::Terminal& terminal) {

@@ -7,6 +7,7 @@
 #include "policy/status/history_mapping.h"
 #include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 #include "policy/status/traits.h"
 #include "policy/status/unsure_states.h"
 
@@ -85,6 +86,7 @@ void read_entry(Status& status, NodeId node, const model::HistoryResource& recor
   name_after_history(status, *id, record.id);
   status.resource(*id).history.push_back({node, &record});
   if (status.options.shutdown_lock) read_shutdown_lock(status, *id, node, record);
+  if (is_abandoned_on(status, status.resource(*id), node)) return;
   HistoryEntry entry{status, *id, node, record, oldest_first(record), OnFail::kIgnore, nullptr};
   const Role before = entry.resource().role;
   entry.resource().role = Role::kUnknown;

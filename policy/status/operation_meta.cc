@@ -5,6 +5,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::policy {
 
@@ -95,6 +96,8 @@ OnFail default_on_fail(const Status& status, const Failure& failure) {
     return is_migration(failure.operation) ? OnFail::kRestart : OnFail::kResetRemote;
   }
   if (failure.operation == "stop") {
+    // A node that waits for an impossible fencing would be lost to all other services too.
+    if (!status.fencing_possible && is_stateless(failure.rsc)) return OnFail::kBlock;
     return status.options.fencing_enabled ? OnFail::kFence : OnFail::kBlock;
   }
   return OnFail::kRestart;

@@ -8,6 +8,7 @@
 #include "lib/base/strings.h"
 #include "policy/status/build.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::policy {
 
@@ -134,7 +135,8 @@ void read_clone_traits(const Status& status, Resource& clone) {
 void read_needs(Status& status, RscId id) {
   Resource& resource = status.resource(id);
   const ClusterOptions& options = status.options;
-  const Text text = resource.meta.value_or("requires", "");
+  const bool stateless = is_declared_stateless(resource);
+  const Text text = resource.meta.value_or("requires", stateless ? "nothing" : "");
   if (base::equal_ignoring_case(text, "nothing")) {
     resource.need = Requires::kNothing;
   } else if (base::equal_ignoring_case(text, "quorum")) {
@@ -151,6 +153,9 @@ void read_needs(Status& status, RscId id) {
   } else {
     resource.need = options.no_quorum_policy == NoQuorumPolicy::kIgnore ? Requires::kNothing
                                                                         : Requires::kQuorum;
+  }
+  if (is_stateless(resource) && !resource.meta.find("multiple-active")) {
+    resource.multiple_active = MultipleActive::kStopUnexpected;
   }
 }
 

@@ -3,6 +3,7 @@
 
 #include "lib/model/scalars.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 #include "policy/verify/checks.h"
 
 namespace systole::policy::verify {
@@ -123,6 +124,7 @@ void check_fencing_devices(const Subject& subject) {
   });
   const ClusterOptions& options = subject.status.options;
   if (has_device || !options.fencing_enabled || options.have_watchdog) return;
+  if (has_only_stateless_services(subject.status)) return;
   subject.problems.error("Resource start-up disabled since no STONITH resources have been defined");
   subject.problems.error(
       "Either configure some or disable STONITH with the stonith-enabled option");

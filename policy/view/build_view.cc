@@ -6,6 +6,7 @@
 #include "lib/base/release.h"
 #include "lib/model/scalars.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 #include "policy/view/parts.h"
 
 namespace systole::policy::view {
@@ -32,7 +33,7 @@ Cluster describe_cluster(const Status& status) {
   cluster.quorate = status.quorate;
   cluster.no_quorum_policy = status.options.no_quorum_policy;
   cluster.fencing_enabled = status.options.fencing_enabled;
-  cluster.lacks_fence_device = lacks_fence_device(status);
+  cluster.lacks_fence_device = lacks_fence_device(status) && !has_only_stateless_services(status);
   cluster.maintenance = status.options.maintenance_mode;
   cluster.stop_all_resources = status.options.stop_all_resources;
   cluster.versions = nodes_by_version(status);

@@ -3,6 +3,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 #include "policy/view/parts.h"
 
 namespace systole::policy::view {
@@ -106,7 +107,7 @@ class ResourceLister {
     resource.parent = position.parent;
     resource.instance = position.instance;
     resource.stop_reason = intents_[id.value()].stop_reason;
-    resource.managed = source.managed && !lacks_fence_device(status_);
+    resource.managed = source.managed;
     resource.maintenance = source.maintenance;
     resource.blocked = source.blocked || intents_[id.value()].frozen;
     resource.anonymous = source.is_clone() ? !source.unique : in_anonymous_clone(status_, id);
@@ -114,6 +115,7 @@ class ResourceLister {
     std::set<NodeId> nodes;
     for_each_primitive(status_, id, [&](RscId member) {
       const policy::Resource& primitive = status_.resource(member);
+      if (awaits_fence_device(status_, primitive)) resource.managed = false;
       for (const NodeId node : primitive.active_on) {
         // A bundle is active on the hosts of its containers, and not on its own bundle nodes.
         if (source.is_bundle() && status_.node(node).kind == NodeKind::kBundle) continue;

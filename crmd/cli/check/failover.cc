@@ -11,6 +11,7 @@
 #include "policy/digest/digest.h"
 #include "policy/status/operation_meta.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::crmd::check_command {
 namespace {
@@ -76,6 +77,10 @@ Phase fencing_phase(const Facts& facts, const std::string& target, const FenceRo
 void add_fencing_phases(const Facts& facts, std::vector<Phase>& phases) {
   if (!facts.status.options.fencing_enabled) {
     phases.push_back({"fencing", kNoTime, kNoTime, "fencing is disabled"});
+    return;
+  }
+  if (policy::has_only_stateless_services(facts.status)) {
+    phases.push_back({"fencing", kNoTime, kNoTime, "stateless services do not wait for it"});
     return;
   }
   std::vector<Phase> slowest;

@@ -6,6 +6,7 @@
 #include "fencing/core/watchdog.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
+#include "policy/status/stateless.h"
 
 namespace systole::crmd::check_command {
 namespace {
@@ -142,6 +143,9 @@ Findings find_disabled_fencing(const Facts& facts) {
 Findings find_nodes_without_fencing(const Facts& facts) {
   Findings findings;
   if (!facts.status.options.fencing_enabled) return findings;
+  if (!facts.status.fencing_possible && policy::has_only_stateless_services(facts.status)) {
+    return findings;
+  }
   for (const std::string& target : fence_targets(facts)) {
     if (!fence_routes(facts, target).empty()) continue;
     const std::vector<fencing::Level> levels = facts.fencing.levels(target);

@@ -96,8 +96,48 @@ std::string claim_of(const ocf::AgentName& agent, std::string_view address,
   return base::to_lower(agent.type) == "filesystem" ? cat("the folder ", folder) : "";
 }
 
+bool is_native_address(const Member& member) {
+  return member.agent == ocf::AgentName{"ocf", "systole", "ip"};
+}
+
+Result<void> make_stateless(Member& member) {
+  if (base::to_lower(member.agent.type) == "filesystem" ||
+      (member.agent.standard != "ocf" &&
+       (member.agent.type.ends_with(".mount") || member.agent.type.ends_with(".automount")))) {
+    return {Errc::kUsage,
+            "--stateless does not allow mounts: the service can run twice during a split, which "
+            "would corrupt the file system"};
+  }
+  member.stateless = true;
+  if (!is_native_address(member)) return {};
+  // The kernel of a node whose programs hang still answers for the address.
+  member.parameters.emplace("run_arping", "false");
+  member.parameters.emplace("nodad", "true");
+  // A second copy may have attracted the clients and then disappeared without our knowledge.
+  member.parameters.emplace("arp_count_refresh", "1");
+  return {};
+}
+
+/// The attributes are not set on the group, so that a member that is added later still needs
+/// fencing.
+void write_stateless(xml::Element primitive, const Member& member) {
+  plan_command::set_value(primitive, plan_command::kMeta, "stateless", "true");
+  // These two are implied, unless the resource defaults have other values.
+  plan_command::set_value(primitive, plan_command::kMeta, "requires", "nothing");
+  plan_command::set_value(primitive, plan_command::kMeta, "multiple-active", "stop_unexpected");
+  if (!is_native_address(member)) return;
+  // A node without its cable tries a takeover and fails. It must be usable soon after the repair.
+  plan_command::set_value(primitive, plan_command::kMeta, "failure-timeout", "10s");
+  // The interval limits how long clients send to a copy that has disappeared.
+  for (xml::Element operation : primitive.first_child("operations").children("op")) {
+    if (operation.attribute("name") == "monitor") operation.set_attribute("interval", "2s");
+  }
+}
+
 bool is_as_planned(xml::Element primitive, const Member& member) {
+  const auto stateless = plan_command::value_of(primitive, plan_command::kMeta, "stateless");
   return plan_command::agent_of(primitive) == member.agent &&
+         base::parse_bool(stateless.value_or("")).value_or(false) == member.stateless &&
          std::ranges::all_of(member.parameters, [&](const auto& parameter) {
            return plan_command::value_of(primitive, kInstance, parameter.first) == parameter.second;
          });
@@ -140,6 +180,10 @@ Result<std::vector<Member>> plan_members(const std::string& service,
     }
   }
   if (members.empty()) return {Errc::kUsage, "give --address, --mount, --unit or --agent"};
+  if (!options.stateless) return members;
+  for (Member& member : members) {
+    if (auto made = make_stateless(member); !made) return made.error();
+  }
   return members;
 }
 
@@ -183,9 +227,10 @@ Result<void> put_service(xml::Element configuration, const std::string& service,
       plan_command::set_value(primitive, kInstance, name, value);
     }
     // An address fails while a switch restarts, and must not ban the node for good.
-    if (member.agent == ocf::AgentName{"ocf", "systole", "ip"}) {
+    if (is_native_address(member)) {
       plan_command::set_value(primitive, plan_command::kMeta, "failure-timeout", "60s");
     }
+    if (member.stateless) write_stateless(primitive, member);
   }
   return {};
 }

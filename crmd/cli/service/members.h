@@ -14,6 +14,7 @@ struct ServiceOptions {
   std::vector<std::string> addresses{};
   std::vector<std::string> agents{};
   std::vector<std::string> units{};
+  bool stateless = false;
 };
 
 struct Member {
@@ -21,6 +22,7 @@ struct Member {
   ocf::AgentName agent;
   plan_command::Parameters parameters{};
   ocf::Metadata metadata{};  ///< for the caller to fill in
+  bool stateless = false;
 };
 
 /// In the order in which they start. Errors: kUsage.

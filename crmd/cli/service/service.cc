@@ -3,6 +3,7 @@
 #include "crmd/cli/apply/application.h"
 #include "crmd/cli/nodes/running_cluster.h"
 #include "crmd/cli/service/members.h"
+#include "crmd/facts/fence_agents.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/metadata_source.h"
 #include "lib/ocf/unit_name.h"
@@ -19,6 +20,8 @@ constexpr cli::CommandOption kMount{"mount", 'm', "DEVICE,DIRECTORY,TYPE",
 constexpr cli::CommandOption kAddress{"address", 'a', "ADDRESS[/PREFIX]", "Add an IP address"};
 constexpr cli::CommandOption kAgent{"agent", 0, "AGENT[,NAME=VALUE]...", "Run a resource agent"};
 constexpr cli::CommandOption kUnit{"unit", 'u', "UNIT", "Run a unit of systemd"};
+constexpr cli::CommandOption kStateless{
+    "stateless", 0, "", "Fail over without fencing; for services without shared data"};
 
 constexpr std::string_view kServiceHelp =
     "'add' makes a group whose members run on one node. They start in this order: mounts,\n"
@@ -26,11 +29,16 @@ constexpr std::string_view kServiceHelp =
     "timeouts that its agent advises. The command checks that all nodes can run the members, and\n"
     "stops and disables the units there, because only the cluster may start them.\n"
     "\n"
+    "A service with --stateless needs no fence device and no quorum, and does not wait for a\n"
+    "fencing. It can run twice during a split of the network, so it cannot have mounts.\n"
+    "\n"
     "'remove' stops a resource, and then deletes it with its constraints.\n"
     "\n"
     "Examples:\n"
     "  A web server with its address:\n"
     "    systole service add web --address 192.0.2.100 --unit nginx\n"
+    "  A proxy in a cluster without fence devices:\n"
+    "    systole service add proxy --stateless --address 192.0.2.101 --unit haproxy\n"
     "  A database on a shared disk:\n"
     "    systole service add db --mount /dev/sdb1,/srv/db,ext4 --agent mysql,datadir=/srv/db\n"
     "\n"
@@ -125,8 +133,9 @@ class NodeWork {
 };
 
 base::Result<std::vector<Member>> read_members(const cli::Call& call, const std::string& name) {
-  auto members = plan_members(
-      name, {call.values(kMount), call.values(kAddress), call.values(kAgent), call.values(kUnit)});
+  auto members =
+      plan_members(name, {call.values(kMount), call.values(kAddress), call.values(kAgent),
+                          call.values(kUnit), call.has(kStateless)});
   if (!members) return members;
   for (Member& member : *members) {
     const auto text = ocf::read_metadata_text(member.agent, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"});
@@ -153,9 +162,17 @@ base::Result<int> add_service(cli::Call& call, Application& application, const s
       // An earlier run may have been forced while a node could not be reached.
       return source.is_local() ? work.review(*members, preview, found) : base::Result<void>();
     }
-    if (preview.prediction.after.cluster.lacks_fence_device) {
+    if (call.has(kStateless)) {
+      preview.warnings.push_back(base::cat(name,
+                                           " is stateless: it can run twice during a split of the "
+                                           "network. When the split ends, one copy stays."));
+    }
+    if (preview.prediction.after.cluster.lacks_fence_device && !call.has(kStateless)) {
       found.objections.emplace_back(
-          "no service starts without a fence device; see systole fence --help");
+          "the service would not start without a fence device; see systole fence --help");
+      found.advice = base::cat(
+          facts::kFencingChoices,
+          ".\nFor a service without shared data, add --stateless; it then needs no device.");
     } else if (auto done = apply_command::object_to_outages(preview, source, found); !done) {
       return done;
     }
@@ -213,7 +230,7 @@ base::Result<int> run_service(cli::Call& call) {
   auto application = Application::open(call);
   if (!application) return application.error();
   if (arguments[0] == "add") return add_service(call, *application, arguments[1]);
-  for (const cli::CommandOption& option : {kMount, kAddress, kAgent, kUnit}) {
+  for (const cli::CommandOption& option : {kMount, kAddress, kAgent, kUnit, kStateless}) {
     if (call.has(option))
       return {base::Errc::kUsage, base::cat("'remove' does not take --", option.name)};
   }
@@ -227,8 +244,8 @@ cli::Command command() {
           .summary = "add or remove a service with its addresses and mounts",
           .usage = "add|remove NAME",
           .max_arguments = 2,
-          .options =
-              apply_command::with_verb_options({kAddress, kUnit, kMount, kAgent, nodes::kSshUser}),
+          .options = apply_command::with_verb_options(
+              {kAddress, kUnit, kMount, kAgent, kStateless, nodes::kSshUser}),
           .help = kServiceHelp,
           .run = run_service};
 }

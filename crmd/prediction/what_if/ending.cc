@@ -5,6 +5,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::crmd::what_if {
 
@@ -115,6 +116,10 @@ std::optional<std::string> Ending::duplication(std::size_t service) const {
   const auto id = policy::find_resource(baseline_.status, baseline_.services[service].id);
   if (fate.partitions < 2 || !id) return std::nullopt;
   const policy::Resource& resource = baseline_.status.resource(*id);
+  if (policy::is_stateless(resource)) {
+    return base::cat("it is stateless, and runs on ", base::join(fate.place.nodes, " and "),
+                     " until the split ends");
+  }
   if (resource.is_primitive()) {
     return base::cat("it runs on ", base::join(fate.place.nodes, " and "),
                      " at once, because no partition fences the other");

@@ -8,6 +8,7 @@
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::crmd::what_if {
 
@@ -100,6 +101,7 @@ class Simulation {
       }
     } else if (failure.kind == FailureKind::kPartition) {
       split(failure.sides);
+      note_stateless_services();
     } else if (remote) {
       fail_resource(failure.nodes.front(), {}, nullptr);
     } else {
@@ -378,6 +380,12 @@ class Simulation {
     scenario_.notes.push_back(base::cat("Each side tries to fence the other, and ",
                                         base::join(winner.nodes, " "), " is first."));
     note_fence_loop();
+  }
+
+  void note_stateless_services() {
+    if (std::ranges::none_of(baseline_.status.resources, policy::is_stateless)) return;
+    scenario_.notes.emplace_back(
+        "Stateless services can run on both sides until one side is fenced or the split ends.");
   }
 
   void note_fence_loop() {

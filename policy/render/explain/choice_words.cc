@@ -5,6 +5,7 @@
 #include "lib/base/strings.h"
 #include "policy/render/explain/words.h"
 #include "policy/render/words.h"
+#include "policy/status/stateless.h"
 
 namespace systole::policy::words {
 
@@ -71,7 +72,7 @@ std::vector<std::string> unmanaged(const Plan& plan, const Explanation& explanat
   if (options.maintenance_mode) {
     return {base::cat("the cluster is in maintenance-mode, so ", consequence)};
   }
-  if (options.fencing_enabled && !plan.status->fencing_possible) {
+  if (awaits_fence_device(*plan.status, plan.status->resource(explanation.resource))) {
     return {base::cat("fencing is enabled but no fence device is configured, so ", consequence)};
   }
   for (const NodeId node : explanation.active_on) {
