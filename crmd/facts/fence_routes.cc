@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "crmd/facts/fence_agents.h"
 #include "fencing/core/plan.h"
 #include "fencing/core/watchdog.h"
 #include "fencing/shell/cib_reader.h"
@@ -34,6 +35,12 @@ Watchdog judge_watchdog(xml::Element cib, const std::optional<SbdSettings>& sbd)
   if (!cib::property_setting(cib, model::property_named("have-watchdog")))
     return Watchdog::kAssumed;
   return cib::property_is_true(cib, "have-watchdog") ? Watchdog::kWorks : Watchdog::kNoSbd;
+}
+
+bool only_pings(const FenceRoute& route) {
+  return std::ranges::all_of(route, [](const Device* device) {
+    return fence_method(device->agent) == FenceMethod::kPing;
+  });
 }
 
 }  // namespace
@@ -95,6 +102,13 @@ FenceRoute FenceRoutes::guards(const fencing::Configuration& fencer,
 /// Why a device that is meant for `target` does not fence it; empty if it does.
 std::string FenceRoutes::refusal(const Device& device, const std::string& target,
                                  const Situation& situation) const {
+  const FenceMethod method = fence_method(device.agent);
+  if (method == FenceMethod::kOnBoard && situation.power_lost) {
+    return base::cat("device ", device.id, " has no power either if the node's plug is pulled");
+  }
+  if (method == FenceMethod::kKdump) {
+    return base::cat("device ", device.id, " only detects a node that writes a crash dump");
+  }
   if (device.id == situation.broken_device)
     return base::cat("device ", device.id, " does not work");
   if (!fencing::is_watchdog(device)) return {};
@@ -118,8 +132,8 @@ std::vector<std::pair<std::string, const Device*>> FenceRoutes::offers(
   return found;
 }
 
-std::vector<FenceRoute> FenceRoutes::routes(const std::string& target,
-                                            const Situation& situation) const {
+std::vector<FenceRoute> FenceRoutes::planned_routes(const std::string& target,
+                                                    const Situation& situation) const {
   fencing::PlanInput input;
   input.action = fencing::Action::kOff;
   input.levels = levels(target);
@@ -136,6 +150,36 @@ std::vector<FenceRoute> FenceRoutes::routes(const std::string& target,
     for (const fencing::Step& step : route.steps) steps.push_back(devices.at(step.device));
   }
   return found;
+}
+
+std::vector<FenceRoute> FenceRoutes::routes(const std::string& target,
+                                            const Situation& situation) const {
+  std::vector<FenceRoute> found = planned_routes(target, situation);
+  std::erase_if(found, only_pings);
+  return found;
+}
+
+const Device* FenceRoutes::false_success(const std::string& target,
+                                         const Situation& situation) const {
+  const std::vector<FenceRoute> found = planned_routes(target, situation);
+  const auto ping = std::ranges::find_if(found, only_pings);
+  if (ping == found.end()) return nullptr;
+  // Without levels, the order depends on where the devices were last monitored.
+  return ping == found.begin() || levels(target).empty() ? ping->front() : nullptr;
+}
+
+bool FenceRoutes::needs_own_power(const std::string& target, Situation situation) const {
+  if (routes(target, situation).empty()) return false;
+  situation.power_lost = true;
+  return routes(target, situation).empty();
+}
+
+const Device* FenceRoutes::find_device(std::string_view id) const {
+  for (const auto& [node, fencer] : fencers_) {
+    const auto found = std::ranges::find(fencer.devices, id, &Device::id);
+    if (found != fencer.devices.end()) return &*found;
+  }
+  return id == fencing::kWatchdogDevice ? &implicit_watchdog() : nullptr;
 }
 
 std::vector<std::vector<std::string>> FenceRoutes::configured_routes(
@@ -166,11 +210,17 @@ std::string FenceRoutes::obstacle(const std::string& target, const Situation& si
   for (const std::vector<std::string>& route : configured_routes(target)) {
     const auto id =
         std::ranges::find_if(route, [&](const auto& at) { return !offered.contains(at); });
-    std::string& reason =
-        reasons.emplace_back(id == route.end() ? "a fencing level has no device" : refusals[*id]);
+    std::string& reason = reasons.emplace_back(
+        id == route.end() ? "a fencing level has no device that fences" : refusals[*id]);
     if (reason.empty()) reason = base::cat("no remaining node may use device ", *id, " for it");
   }
   return reasons.empty() ? "no fence device guards it" : base::join(reasons, ", and ");
+}
+
+std::string pulled_plug_text(const std::vector<std::string>& nodes) {
+  return base::cat("If the plug of ", base::join(nodes, " or "),
+                   " is pulled, the node cannot be fenced, because its IPMI or other management "
+                   "controller loses power too.");
 }
 
 FenceDelay fence_delay(const Device& device, const std::string& target) {

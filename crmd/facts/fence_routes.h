@@ -36,6 +36,8 @@ struct Situation {
   std::string_view broken_device{};
   /// The executors have quorum and the target cannot have it, so sbd resets the target.
   bool watchdog_proves = true;
+  /// The target's plug is pulled, so its management controller does not answer either.
+  bool power_lost = false;
 };
 
 /// Whether `two_node` is in effect. Corosync turns it off if it contradicts other settings.
@@ -68,15 +70,26 @@ class FenceRoutes {
   /// Each node that has a working device for `target`, with that device.
   std::vector<std::pair<std::string, const fencing::Device*>> offers(
       const std::string& target, const Situation& situation = {}) const;
-  /// In the order in which they are tried. Empty if `target` cannot be fenced.
+  /// In the order in which they are tried. Empty if `target` cannot be fenced. Routes that cannot
+  /// stop a running node are left out: those with kdump, and those with only a ping.
   std::vector<FenceRoute> routes(const std::string& target, const Situation& situation = {}) const;
   /// Why routes() is empty.
   std::string obstacle(const std::string& target, const Situation& situation) const;
+  /// The ping that the fencer can take for the fencing of `target` before it has tried a working
+  /// device; null if there is none.
+  const fencing::Device* false_success(const std::string& target, const Situation& situation) const;
+  /// Whether `target` can be fenced, but not after its plug was pulled.
+  bool needs_own_power(const std::string& target, Situation situation) const;
+
+  /// The device with this id as some node has it; null if none may use it.
+  const fencing::Device* find_device(std::string_view id) const;
 
   /// The ids of the devices that are configured for `target`, by route, whether they work or not.
   std::vector<std::vector<std::string>> configured_routes(const std::string& target) const;
 
  private:
+  std::vector<FenceRoute> planned_routes(const std::string& target,
+                                         const Situation& situation) const;
   FenceRoute guards(const fencing::Configuration& fencer, const std::string& target) const;
   std::string refusal(const fencing::Device& device, const std::string& target,
                       const Situation& situation) const;
@@ -85,6 +98,9 @@ class FenceRoutes {
   fencing::Topology topology_;
   Watchdog watchdog_ = Watchdog::kOff;
 };
+
+/// A sentence about the nodes for which FenceRoutes::needs_own_power() holds.
+std::string pulled_plug_text(const std::vector<std::string>& nodes);
 
 /// The time before a device begins to fence a node, with the agent's own parameter `delay`.
 struct FenceDelay {

@@ -170,7 +170,9 @@ class Files(unittest.TestCase):
                 (self.node.directory / "srv/page.crm").write_text("\n".join(statements(page)) + "\n")
                 self.node.run_script("CIB_file=/srv/cib.xml crm --force configure load update /srv/page.crm")
                 self.assertIn(statements(page)[-1].split()[1], (self.node.directory / "srv/cib.xml").read_text())
-                self.assertEqual([each["problem"] for each in self.check_files()["findings"]], [])
+                findings = self.check_files()["findings"]
+                # That page uses IPMI alone, and announces the warning.
+                self.assertEqual([each["id"] for each in findings], ["fence-shares-power"] if page == PAGE else [], findings)
 
     def test_output_and_suppression(self):
         """The option and the property both suppress; the text shows the id that they take."""

@@ -109,6 +109,7 @@ def follow_page(lab: scenarios.Lab) -> None:
                 # The warning about the single link has the exit status 1.
                 scenarios.expect(type_command(site.nodes[0], command), int(command == "systole check"), command)
             print(f"This block took {time.monotonic() - began:.1f} s.", flush=True)
-        scenarios.expect(cluster_commands.findings(site.nodes[1]), {"single-link:"}, "the findings in the new cluster")
+        scenarios.expect(cluster_commands.findings(site.nodes[1]), {"single-link:", "fence-shares-power:"},
+                         "the findings in the new cluster")
         cut_power(site)
         split_repeatedly(site)

@@ -7,6 +7,7 @@ systole_library(crmd_cli_check_rules
     drbd_rule.cc
     facts.cc
     failover.cc
+    fence_level_rules.cc
     fence_paths.cc
     fencing_rules.cc
     fixes.cc

@@ -3,6 +3,7 @@
 #include "crmd/cli/check/fence_paths.h"
 #include "crmd/cli/check/fixes.h"
 #include "crmd/cli/check/rules.h"
+#include "crmd/facts/fence_agents.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -49,7 +50,8 @@ bool explain_device(const Facts& facts, const std::string& id, Finding& finding)
                           [&](const model::ResourceConfig& each) { return each.id == id; })) {
     finding.fix = cat("Create the device ", id,
                       ". Replace AGENT with one from 'stonith_admin --list-installed', and then "
-                      "set its parameters.");
+                      "set its parameters. ",
+                      facts::kFencingChoices, ".");
     finding.commands = {create_device(id, target)};
   } else if (device == nullptr) {
     finding.fix = cat("The device ", id, " is stopped, or no other node may use it. Remove the ",
@@ -136,7 +138,8 @@ Findings find_disabled_fencing(const Facts& facts) {
            .problem = "Fencing is disabled.",
            .consequence = "The cluster starts the resources of a node that stops responding, "
                           "although they may still run there. That can corrupt shared data.",
-           .fix = "Configure a fence device for each node, and then enable fencing.",
+           .fix = cat("Configure a fence device for each node, and then enable fencing. ",
+                      facts::kFencingChoices, "."),
            .commands = {set_property(facts, "stonith-enabled", "true")}}};
 }
 

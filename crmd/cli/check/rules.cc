@@ -10,6 +10,7 @@ namespace {
 constexpr Rule kRules[] = {
     {"fencing-disabled", Severity::kError, find_disabled_fencing, false},
     {"node-without-fencing", Severity::kError, find_nodes_without_fencing, true},
+    {"ping-counts-as-fencing", Severity::kError, find_pings_that_fence, true},
     {"fence-timeout-short", Severity::kError, find_short_fence_timeouts, true},
     {"watchdog-unusable", Severity::kError, find_unusable_watchdog, false},
     {"sbd-qdevice-timeout", Severity::kError, find_sbd_faster_than_qdevice, false},
@@ -23,6 +24,8 @@ constexpr Rule kRules[] = {
     {"file-differs", Severity::kWarning, find_differing_files, true},
     {"fence-race", Severity::kWarning, find_fence_race, true},
     {"quorum-ignored", Severity::kWarning, find_ignored_quorum, false},
+    {"fence-shares-power", Severity::kWarning, find_fencing_that_shares_power, true},
+    {"kdump-misplaced", Severity::kWarning, find_misplaced_kdump, true},
     {"single-link", Severity::kWarning, find_single_link, false},
     {"near-miss", Severity::kWarning, find_near_miss, false},
     {"no-stickiness", Severity::kWarning, find_missing_stickiness, true},

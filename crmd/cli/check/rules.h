@@ -63,6 +63,10 @@ Findings find_disabled_fencing(const Facts& facts);
 Findings find_nodes_without_fencing(const Facts& facts);
 Findings find_fence_race(const Facts& facts);
 Findings find_short_fence_timeouts(const Facts& facts);
+// fence_level_rules.cc
+Findings find_pings_that_fence(const Facts& facts);
+Findings find_misplaced_kdump(const Facts& facts);
+Findings find_fencing_that_shares_power(const Facts& facts);
 // watchdog_rules.cc
 Findings find_unusable_watchdog(const Facts& facts);
 Findings find_short_watchdog_timeout(const Facts& facts);

@@ -4,12 +4,18 @@
 #include <vector>
 
 #include "crmd/cli/apply/application.h"
+#include "crmd/cli/fence/arrangement.h"
 #include "crmd/cli/nodes/steps.h"
 #include "lib/ocf/metadata.h"
 
 /// The two kinds of `systole fence add`.
 namespace systole::crmd::fence_command {
 
+inline constexpr cli::CommandOption kSecondSupply{
+    "second-supply", 0, "",
+    "The switch feeds a second power supply, so both\nswitches must cut the power"};
+inline constexpr cli::CommandOption kFallback{
+    "fallback", 0, "", "Use the device when the node's other devices\nhave failed"};
 inline constexpr cli::CommandOption kPasswordFile{
     "password-file", 0, "FILE", "Read the password from this file (\"-\": standard\ninput)"};
 inline constexpr cli::CommandOption kSecret{
@@ -24,12 +30,20 @@ struct Addition {
   apply_command::Application& application;
   nodes::Steps& steps;
   std::vector<std::string> words;  ///< the arguments after the agent
+  Relation relation = Relation::kUnstated;
 };
 
 // These return the change, which may refer to `addition`. They change nothing themselves.
 base::Result<apply_command::Change> add_power_device(const Addition& addition,
                                                      const std::string& agent);
 base::Result<apply_command::Change> add_sbd(const Addition& addition);
+
+/// Adds the remarks to the plan that the user sees.
+inline void report(const Remarks& remarks, plan_command::Preview& preview,
+                   apply_command::Review& review) {
+  preview.warnings.insert(preview.warnings.end(), remarks.warnings.begin(), remarks.warnings.end());
+  review.object(remarks.objections);
+}
 
 /// Reads the metadata of a fence agent on this machine.
 base::Result<ocf::Metadata> read_fence_metadata(const std::string& agent);

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "crmd/cli/fence/levels.h"
 #include "fencing/core/device.h"
 #include "lib/base/strings.h"
+#include "lib/text/masking.h"
 
 namespace systole::crmd::fence_command {
 namespace {
@@ -38,6 +40,12 @@ std::string wiring_of(xml::Element device) {
 base::Result<void> check_wiring(xml::Element configuration, xml::Element own,
                                 const DevicePlan& device, const ocf::Metadata& metadata) {
   const auto has = [&](const char* name) { return device.parameters.contains(name); };
+  // To all agents but this one, nodename is the target.
+  if (has("nodename") && device.agent != "fence_pve" && device.targets.size() > 1) {
+    return {base::Errc::kUsage,
+            "with nodename, this device would fence the same machine for "
+            "every node; leave the parameter out"};
+  }
   // The agents that take an address in the place of a plug are those for a single machine.
   const bool is_single = metadata.parameter("port_as_ip") != nullptr && !has("port_as_ip");
   if (!is_single && !has("plug") && !has("port")) return {};
@@ -55,7 +63,62 @@ base::Result<void> check_wiring(xml::Element configuration, xml::Element own,
   return {};
 }
 
+/// Whether a parameter selects the device, or the machine that it switches. For the names that we
+/// do not know, that is assumed if the agent requires them.
+bool is_wiring(const std::string& name, const ocf::Metadata& metadata) {
+  constexpr std::string_view kKnown =
+      "ip ipaddr ipport target plug port uuid switch socket devices nodename pve_node managed "
+      "systems_uri auth_url region zone project namespace pcmk_host_map";
+  if (std::ranges::count(base::split(kKnown, " "), name) > 0) return true;
+  if (text::is_secret_name(name) || name == "username" || name == "login") return false;
+  const ocf::ParameterMetadata* described = metadata.parameter(name);
+  return described != nullptr && described->required && name != "ping_targets";
+}
+
+std::string wiring_changes(xml::Element primitive, const DevicePlan& device,
+                           const ocf::Metadata& metadata) {
+  std::vector<std::string> changes;
+  for (const auto& [name, value] : device.parameters) {
+    const auto present = plan_command::value_of(primitive, kInstance, name);
+    if (present == value || !is_wiring(name, metadata)) continue;
+    changes.push_back(base::cat(name, " from ", present.value_or("its default"), " to ", value));
+  }
+  return text::mask_text(base::join(changes, ", "));
+}
+
 }  // namespace
+
+std::optional<std::string> find_same_device(xml::Element configuration, const DevicePlan& device,
+                                            const ocf::Metadata& metadata) {
+  const ocf::AgentName agent{"stonith", "", device.agent};
+  for (const xml::Element other : plan_command::elements_in(configuration)) {
+    if (!other.is("primitive") || plan_command::agent_of(other) != agent) continue;
+    const std::string_view id = other.id();
+    // A device for all nodes keeps its id when the nodes change.
+    const bool has_our_id =
+        id == device.id || (id.starts_with(device.id + "-") &&
+                            base::parse_integer<unsigned>(id.substr(device.id.size() + 1)));
+    const std::vector<std::string> hosts =
+        fencing::parse_host_list(plan_command::value_of(other, kInstance, kHostList).value_or(""));
+    if (!has_our_id && !std::ranges::is_permutation(hosts, device.targets)) continue;
+    if (wiring_changes(other, device, metadata).empty()) return std::string(id);
+  }
+  return std::nullopt;
+}
+
+std::string rewiring(xml::Element configuration, const DevicePlan& device,
+                     const ocf::Metadata& metadata) {
+  const auto primitive = plan_command::find_resource(configuration, device.id);
+  return primitive ? wiring_changes(*primitive, device, metadata) : "";
+}
+
+std::string unused_device_id(xml::Element configuration, const std::string& wanted) {
+  std::string id = wanted;
+  for (int number = 2; plan_command::has_id(configuration, id); ++number) {
+    id = base::cat(wanted, "-", number);
+  }
+  return id;
+}
 
 base::Result<void> put_device(xml::Element configuration, const DevicePlan& device,
                               const ocf::Metadata& metadata) {
@@ -68,6 +131,8 @@ base::Result<void> put_device(xml::Element configuration, const DevicePlan& devi
   if (!primitive) {
     primitive = plan_command::append_primitive(configuration.first_child("resources"), device.id,
                                                agent, metadata);
+    // Otherwise a device that was without power for a while would never be monitored again.
+    plan_command::set_value(primitive, plan_command::kMeta, "failure-timeout", "60s");
     if (device.avoids_target) {
       xml::Element ban = plan_command::append_with_id(configuration.first_child("constraints"),
                                                       "rsc_location", device.id + "-placement");
@@ -115,12 +180,7 @@ void remove_target(xml::Element configuration, const std::string& node) {
     }
   }
   for (const xml::Element device : useless) plan_command::remove_resource(configuration, device);
-  xml::Element topology = configuration.first_child("fencing-topology");
-  if (!topology) return;
-  const auto levels = topology.children();
-  for (xml::Element level : std::vector<xml::Element>(levels.begin(), levels.end())) {
-    if (base::equal_ignoring_case(level.attribute_or("target", ""), node)) level.remove();
-  }
+  remove_levels(configuration, node);
 }
 
 }  // namespace systole::crmd::fence_command

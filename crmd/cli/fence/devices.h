@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,19 @@ struct DevicePlan {
   /// It has one target, which must not run it.
   bool avoids_target = false;
 };
+
+/// The id of a configured device that has the same agent, is wired alike, and is meant for the
+/// same nodes.
+std::optional<std::string> find_same_device(xml::Element configuration, const DevicePlan& device,
+                                            const ocf::Metadata& metadata);
+
+/// How put_device() would change which machine or outlet an existing device switches, such as
+/// "ip from 192.0.2.5 to 192.0.2.6". Empty if it would not.
+std::string rewiring(xml::Element configuration, const DevicePlan& device,
+                     const ocf::Metadata& metadata);
+
+/// `wanted`, with a number from 2 up if that id is in use.
+std::string unused_device_id(xml::Element configuration, const std::string& wanted);
 
 /// Adds the device, or gives the one with its id these parameters and keeps its others. Errors:
 /// kExists if the id belongs to something else.

@@ -16,12 +16,19 @@ constexpr std::string_view kFenceHelp =
     "The command asks for the password, tries the devices, and runs 'systole fence-test' in the\n"
     "end. On two nodes it delays the fencing of the first, so that they cannot fence each other.\n"
     "\n"
+    "Further devices form fencing levels. kdump goes first, a ping before each power device, and\n"
+    "the watchdog last. Changing the address or plug of an existing device needs --force.\n"
+    "\n"
     "Examples:\n"
     "  An IPMI device for each node:\n"
     "    systole fence add ipmilan node1=198.51.100.11 node2=198.51.100.12 username=admin\n"
     "  One power switch with a plug for each node:\n"
     "    systole fence add apc_snmp ip=198.51.100.5 node1=1 node2=2\n"
-    "  sbd with a shared disk, and with the watchdog alone:\n"
+    "  The switch of their second power supplies:\n"
+    "    systole fence add apc_snmp ip=198.51.100.6 node1=1 node2=2 --second-supply\n"
+    "  Virtual machines, through their hypervisor:\n"
+    "    systole fence add virsh ip=198.51.100.7 node1=vm1 node2=vm2 username=root\n"
+    "  sbd with a shared disk, and with the watchdog alone (two nodes need a quorum device):\n"
     "    systole fence add sbd /dev/disk/by-id/DISK\n"
     "    systole fence add sbd watchdog=/dev/watchdog0\n"
     "\n"
@@ -45,8 +52,31 @@ base::Result<void> test_fencing(cli::Call& call, apply_command::Application& app
   return {};
 }
 
+base::Result<Relation> read_relation(const cli::Call& call, const std::string& agent) {
+  using facts::FenceMethod;
+  const FenceMethod method = facts::fence_method(agent);
+  if (method == FenceMethod::kWatchdog) {
+    return {base::Errc::kUsage, "the watchdog needs sbd; run 'systole fence add sbd'"};
+  }
+  if (call.has(kSecondSupply)) {
+    if (call.has(kFallback))
+      return {base::Errc::kUsage, "give either --second-supply or --fallback"};
+    if (method == FenceMethod::kExternalPower) return Relation::kSecondSupply;
+    return {base::Errc::kUsage,
+            base::cat("--second-supply is for power switches, not for ", agent)};
+  }
+  if (!call.has(kFallback)) return Relation::kUnstated;
+  if (method != FenceMethod::kPing && method != FenceMethod::kKdump) return Relation::kFallback;
+  return {base::Errc::kUsage,
+          base::cat(agent, " cannot stop a running node, so it cannot be a fallback")};
+}
+
 base::Result<int> run_fence(cli::Call& call) {
   const std::vector<std::string>& arguments = call.arguments();
+  if (arguments.size() == 1 && arguments[0] == "add") {
+    return {base::Errc::kUsage,
+            base::cat("name a fence agent, such as ipmilan. ", facts::kFencingChoices)};
+  }
   if (arguments.size() < 2 || arguments[0] != "add") {
     return {base::Errc::kUsage,
             "say 'add' and an agent; to fence a node now, use stonith_admin --reboot NODE"};
@@ -54,8 +84,11 @@ base::Result<int> run_fence(cli::Call& call) {
   auto application = apply_command::Application::open(call);
   if (!application) return application.error();
   nodes::Steps steps(call);
-  const Addition addition{call, *application, steps, {arguments.begin() + 2, arguments.end()}};
   const std::string agent = (arguments[1].starts_with("fence_") ? "" : "fence_") + arguments[1];
+  const auto relation = read_relation(call, agent);
+  if (!relation) return relation.error();
+  const Addition addition{
+      call, *application, steps, {arguments.begin() + 2, arguments.end()}, *relation};
   const auto change = agent == "fence_sbd" ? add_sbd(addition) : add_power_device(addition, agent);
   const auto done = change ? application->run(*change) : change.error();
   if (!done) return steps.explain(done.error());
@@ -74,8 +107,8 @@ cli::Command command() {
           .summary = "add a fence device, and test it",
           .usage = "add AGENT [NODE=VALUE]... [PARAMETER=VALUE]...",
           .max_arguments = cli::kAnyNumber,
-          .options =
-              apply_command::with_verb_options({kPasswordFile, kSecret, kDelay, nodes::kSshUser}),
+          .options = apply_command::with_verb_options(
+              {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay, nodes::kSshUser}),
           .help = kFenceHelp,
           .run = run_fence};
 }

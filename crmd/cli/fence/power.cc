@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 
 #include "crmd/cli/fence/actions.h"
+#include "crmd/cli/fence/agent_error.h"
 #include "crmd/cli/fence/ipmi.h"
 #include "crmd/cli/fence/race.h"
 #include "crmd/cli/fence/request.h"
@@ -16,7 +18,6 @@
 #include "lib/ocf/answer.h"
 #include "lib/ocf/metadata_source.h"
 #include "lib/process/file.h"
-#include "lib/text/masking.h"
 #include "lib/text/time_text.h"
 
 namespace systole::crmd::fence_command {
@@ -67,10 +68,19 @@ Result<void> add_secrets(const cli::Call& call, const ocf::Metadata& metadata,
   return {};
 }
 
+/// The action that shows whether a device works, and fences nobody.
+std::string_view trial_action(const DevicePlan& plan, const ocf::Metadata& metadata) {
+  // Its monitor sends no ping, and an address that does not answer would prevent all fencing.
+  if (facts::fence_method(plan.agent) == facts::FenceMethod::kPing) return "off";
+  if (metadata.action("status") == nullptr) return "monitor";
+  // A node has no access to shared storage until the cluster has unfenced it.
+  const ocf::ActionMetadata* on = metadata.action("on");
+  return on != nullptr && on->automatic ? "validate-all" : "status";
+}
+
 /// Runs the agent as the fencer of `executor` would. Returns how long it took.
 Result<base::Milliseconds> ask_status(nodes::Session& executor, const DevicePlan& plan,
                                       const std::string& target, const ocf::Metadata& metadata) {
-  const bool has_status = metadata.action("status") != nullptr;
   const fencing::Device device{.id = plan.id,
                                .agent = plan.agent,
                                .parameters = {plan.parameters.begin(), plan.parameters.end()},
@@ -78,23 +88,24 @@ Result<base::Milliseconds> ask_status(nodes::Session& executor, const DevicePlan
                                                 .plug = metadata.parameter("plug") != nullptr,
                                                 .port = metadata.parameter("port") != nullptr}};
   nodes::Job job{.argv = {cat(ocf::AgentRoots().fence, "/", plan.agent)}};
-  // A node has no access to shared storage until the cluster has unfenced it.
-  const ocf::ActionMetadata* on = metadata.action("on");
-  const bool asks = has_status && (on == nullptr || !on->automatic);
-  for (const auto& [name, value] : device.agent_input(
-           asks ? fencing::Action::kStatus : fencing::Action::kMonitor, {target, std::nullopt})) {
-    job.input +=
-        cat(name, "=", name == "action" && !asks && has_status ? "validate-all" : value, "\n");
-  }
+  const std::string_view action = trial_action(plan, metadata);
+  const bool asks = action == "status";
+  auto input = device.agent_input(asks ? fencing::Action::kStatus : fencing::Action::kMonitor,
+                                  {target, std::nullopt});
+  if (!asks && action != "monitor") input["action"] = action;
+  for (const auto& [name, value] : input) job.input += cat(name, "=", value, "\n");
   const auto began = std::chrono::steady_clock::now();
   const auto result = executor.attempt(job);
   const auto duration = std::chrono::steady_clock::now() - began;
   if (!result) return result.error();
   if (result->code == 0) return std::chrono::ceil<base::Milliseconds>(duration);
-  std::string said = ocf::printable_output(result->out, result->err);
-  said = text::mask_text(said.substr(said.rfind('\n') + 1));
-  if (asks && result->code == 2) said = "it reports that the node is off";
-  if (result->code != 2 && plan.parameters.contains("password")) {
+  std::string said = agent_error(ocf::printable_output(result->out, result->err), plan.parameters);
+  if (said.empty()) said = cat("exit status ", result->code);
+  if (asks && result->code == 2) said = cat("it reports that the node is off: ", said);
+  if (action == "off") said += "; check that ping_targets answer";
+  if (plan.agent == "fence_kdump") said += "; check that the node was booted with crashkernel=";
+  // These two messages of the agents' library name no cause.
+  if (said.ends_with("plug is not available") || said.ends_with("Connection timed out")) {
     said += "; check the address, the user and the password";
   }
   return {Errc::kNoDevice,
@@ -106,6 +117,8 @@ struct Trial {
   base::Milliseconds slowest{};
   std::vector<std::string> failures{};
   IpmiProtocols protocols{};
+
+  bool is_measured() const { return slowest > base::Milliseconds() && failures.empty(); }
 };
 
 void try_device(nodes::RunningCluster& cluster, DevicePlan& device, const ocf::Metadata& metadata,
@@ -156,6 +169,67 @@ void allow_for(base::Milliseconds answer_time, DevicePlan& device) {
   }
 }
 
+/// fence_kdump fails after its `timeout` unless the node has crashed. That must happen only once,
+/// and before the fencer gives up on the agent. Returns that time.
+Result<base::Milliseconds> allow_for_kdump(DevicePlan& device) {
+  constexpr base::Milliseconds kAgentDefault = std::chrono::seconds(60);
+  constexpr base::Milliseconds kMargin = std::chrono::seconds(10);
+  const auto given = device.parameters.find("timeout");
+  const base::Milliseconds wait = given == device.parameters.end()
+                                      ? kAgentDefault
+                                      : base::parse_duration(given->second).value_or({});
+  if (wait <= base::Milliseconds() || wait > std::chrono::hours(1)) {
+    return {Errc::kUsage, "the timeout of fence_kdump must be from 1 to 3600 seconds"};
+  }
+  // An earlier, longer value would not fit the timeouts below.
+  device.parameters["timeout"] = cat(std::chrono::ceil<std::chrono::seconds>(wait).count());
+  for (const char* action : {"reboot", "off"}) {
+    device.parameters.try_emplace(cat("pcmk_", action, "_retries"), "1");
+    device.parameters.try_emplace(cat("pcmk_", action, "_timeout"),
+                                  base::cib_duration(wait + kMargin));
+  }
+  return wait;
+}
+
+/// Sets the timeouts that the devices need. Returns warnings about those that slow a failover.
+Result<std::vector<std::string>> set_timeouts(std::vector<DevicePlan>& devices,
+                                              const Trial& trial) {
+  std::vector<std::string> warnings;
+  for (DevicePlan& device : devices) {
+    const facts::FenceMethod method = facts::fence_method(device.agent);
+    if (method == facts::FenceMethod::kKdump) {
+      const auto wait = allow_for_kdump(device);
+      if (!wait) return wait.error();
+      warnings = {cat("Unless the node has crashed, each fencing first waits ",
+                      text::duration_text(*wait), " for kdump; timeout= changes that.")};
+    } else {
+      allow_for(trial.slowest, device);
+    }
+  }
+  return warnings;
+}
+
+void warn_of_pulled_plug(xml::Element configuration, const std::vector<std::string>& members,
+                         const corosync_conf::Settings& cluster, Remarks& remarks) {
+  const facts::FenceRoutes routes(configuration.parent(), members, {});
+  std::vector<std::string> exposed = members;
+  std::erase_if(exposed, [&](const std::string& node) {
+    return !routes.needs_own_power(node, facts::single_failure(cluster));
+  });
+  if (exposed.empty()) return;
+  remarks.warnings.push_back(facts::pulled_plug_text(exposed) +
+                             " 'systole check' names the fallbacks.");
+}
+
+/// Keeps two nodes from fencing each other. `chosen` is --delay, or zero.
+void decide_race(xml::Element configuration, const corosync_conf::Settings& cluster,
+                 const Trial& trial, base::Milliseconds chosen) {
+  const base::Milliseconds needed = nodes::race_delay(trial.slowest, cluster.token);
+  if (chosen > base::Milliseconds()) set_race_delay(configuration, cluster, chosen);
+  prevent_race(configuration, cluster,
+               trial.is_measured() ? needed : std::max(needed, kCautiousDelay));
+}
+
 /// Without Corosync's settings, two nodes are taken to have the usual ones.
 corosync_conf::Settings settings_of(const facts::Source& source, const model::Snapshot& snapshot) {
   const auto known = source.corosync();
@@ -201,27 +275,28 @@ Result<apply_command::Change> add_power_device(const Addition& addition, const s
   if (auto added = add_secrets(addition.call, *metadata, *devices); !added) return added.error();
   const auto trial = source.is_local() ? try_devices(addition, *devices, *metadata) : Trial();
   if (!trial) return trial.error();
-  for (DevicePlan& device : *devices) allow_for(trial->slowest, device);
+  const auto waits = set_timeouts(*devices, *trial);
+  if (!waits) return waits.error();
   const corosync_conf::Settings cluster = settings_of(source, *cib->snapshot);
-  const bool is_measured = trial->slowest > base::Milliseconds() && trial->failures.empty();
-  const base::Milliseconds needed = nodes::race_delay(trial->slowest, cluster.token);
-  const auto edit = [=, plans = *devices, agent_data = *metadata,
+  const Arrangement arrangement{facts::cluster_nodes(*cib->snapshot), addition.relation};
+  const auto remarks = std::make_shared<Remarks>();
+  const auto edit = [=, plans = *devices, agent_data = *metadata, tried = *trial,
                      delay = *chosen](xml::Element configuration) -> Result<void> {
-    for (const DevicePlan& plan : plans) {
-      if (auto put = put_device(configuration, plan, agent_data); !put) return put;
-    }
-    if (auto sound = check_devices(configuration, plans, agent_data); !sound) return sound;
+    auto added = arrangement.add_devices(configuration, plans, agent_data);
+    if (!added) return added.error();
+    *remarks = *std::move(added);
     enable_fencing(configuration);
-    if (delay > base::Milliseconds()) set_race_delay(configuration, cluster, delay);
-    prevent_race(configuration, cluster, is_measured ? needed : std::max(needed, kCautiousDelay));
+    decide_race(configuration, cluster, tried, delay);
+    warn_of_pulled_plug(configuration, arrangement.cluster_nodes, cluster, *remarks);
     return {};
   };
-  if (is_measured) {
+  if (trial->is_measured()) {
     addition.steps.say(cat("The device answers within ", text::duration_text(trial->slowest), "."));
   }
-  const auto review = [failures = trial->failures](plan_command::Preview&,
-                                                   apply_command::Review& found) {
-    found.objections = failures;
+  const auto review = [remarks, of_trial = Remarks{*waits, trial->failures}](
+                          plan_command::Preview& preview, apply_command::Review& found) {
+    report(*remarks, preview, found);
+    report(of_trial, preview, found);
     return Result<void>();
   };
   return apply_command::Change{.request = {.edit = edit}, .review = review};

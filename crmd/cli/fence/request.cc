@@ -4,7 +4,6 @@
 
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
-#include "lib/text/masking.h"
 
 namespace systole::crmd::fence_command {
 namespace {
@@ -28,9 +27,8 @@ bool has_any(const plan_command::Parameters& parameters, std::string_view names)
 
 base::Result<void> check_parameter(const std::string& name, const ocf::Metadata& metadata,
                                    const std::vector<std::string>& nodes) {
-  const bool is_path =
-      name.ends_with("_script") || name.ends_with("_file") || name.ends_with("_path");
-  if (text::is_secret_name(name) && !is_path) {
+  const ocf::ParameterMetadata* described = metadata.parameter(name);
+  if (holds_secret(name) || (described != nullptr && described->secret)) {
     return wrong_word(base::cat("other users can see ", name,
                                 " on a command line. Leave it out to ",
                                 "be asked for a password, or use --password-file or --secret"));
@@ -38,7 +36,7 @@ base::Result<void> check_parameter(const std::string& name, const ocf::Metadata&
   if (name == "action" || name == "pcmk_host_list") {
     return wrong_word(base::cat("the cluster sets the parameter ", name, " itself"));
   }
-  if (name.starts_with("pcmk_") || metadata.parameter(name) != nullptr) return {};
+  if (name.starts_with("pcmk_") || described != nullptr) return {};
   return wrong_word(base::cat("'", name, "' is neither a node (", base::join(nodes, ", "),
                               ") nor a parameter of ", metadata.name, "; see man ", metadata.name));
 }
@@ -72,7 +70,7 @@ base::Result<std::vector<DevicePlan>> plan_devices(const std::string& agent,
   const std::string address =
       has_any(common, "ip ipaddr") ? "" : first_known(metadata, "ip ipaddr");
   if (by_node.empty()) return std::vector<DevicePlan>{{"fence-" + kind, agent, nodes, common}};
-  const std::string own = address.empty() ? first_known(metadata, "plug port") : address;
+  const std::string own = address.empty() ? first_known(metadata, "plug port nodename") : address;
   if (own.empty() || common.contains(own)) {
     return wrong_word(base::cat(agent, " takes no value for each node; leave the nodes out"));
   }
@@ -82,6 +80,16 @@ base::Result<std::vector<DevicePlan>> plan_devices(const std::string& agent,
     devices.back().parameters[own] = value;
   }
   return devices;
+}
+
+bool holds_secret(std::string_view parameter) {
+  const std::string name = base::to_lower(parameter);
+  // Only the end counts: password_script and token_file are paths.
+  constexpr std::string_view kEndings =
+      "password passwd passphrase pass pwd secret token community apikey api_key access_key "
+      "secret_key private_key authkey hexadecimal_kg";
+  return std::ranges::any_of(base::split(kEndings, " "),
+                             [&](std::string_view ending) { return name.ends_with(ending); });
 }
 
 std::string password_parameter(const ocf::Metadata& metadata) {

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <memory>
+#include <set>
 
 #include "crmd/cli/fence/actions.h"
 #include "crmd/cli/fence/devices.h"
@@ -9,6 +10,7 @@
 #include "lib/base/cib_duration.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
+#include "lib/cib/properties.h"
 
 namespace systole::crmd::fence_command {
 namespace {
@@ -22,9 +24,10 @@ constexpr int kBlank = 2;
 /// One run of `fence add sbd`.
 class SbdSetup {
  public:
-  SbdSetup(nodes::RunningCluster cluster, nodes::Steps& steps)
+  SbdSetup(nodes::RunningCluster cluster, nodes::Steps& steps, Relation relation)
       : cluster_(std::move(cluster)),
         steps_(steps),
+        relation_(relation),
         timeouts_(nodes::derive_timeouts(nodes::tolerance_of(cluster_.settings()),
                                          cluster_.settings())) {}
 
@@ -43,7 +46,9 @@ class SbdSetup {
     if (disks_.size() > kMostDisks) return {base::Errc::kUsage, "sbd takes at most three disks"};
     if (disks_.empty() && (cluster_.settings().nodes.size() < 2 || has_race(cluster_.settings()))) {
       return {base::Errc::kUnsafe,
-              "without a disk, sbd needs three nodes or a quorum device; name a shared disk"};
+              base::cat(
+                  "without a disk, sbd needs three nodes or a quorum device; name a shared disk. ",
+                  facts::kFencingChoices)};
     }
     return {};
   }
@@ -54,6 +59,7 @@ class SbdSetup {
     auto all = seen ? cluster_.sessions() : seen.error();
     if (!all) return all.error();
     all_ = *std::move(all);
+    if (auto kept = keep_present_settings(); !kept) return kept;
     for (nodes::Session* node : all_) {
       if (auto usable = check_node(*node); !usable) return usable;
     }
@@ -72,12 +78,20 @@ class SbdSetup {
     return {};
   }
 
-  base::Result<void> edit(xml::Element configuration) const {
+  base::Result<void> edit(xml::Element configuration) {
     enable_fencing(configuration);
+    Arrangement arrangement{{}, relation_};
+    for (const corosync_conf::Node& node : cluster_.settings().nodes) {
+      arrangement.cluster_nodes.push_back(node.name);
+    }
     if (disks_.empty()) {
-      plan_command::set_property(configuration, "stonith-watchdog-timeout",
-                                 base::cib_duration(timeouts_.reset));
-      return {};
+      constexpr std::string_view kProperty = "stonith-watchdog-timeout";
+      const base::WatchdogTimeout present =
+          base::parse_watchdog_timeout(cib::property_text(configuration.parent(), kProperty));
+      if (present.wait(timeouts_.watchdog) < timeouts_.reset) {
+        plan_command::set_property(configuration, kProperty, base::cib_duration(timeouts_.reset));
+      }
+      return note(arrangement.add_watchdog(configuration));
     }
     // sbd(8) recommends twice msgwait.
     const std::chrono::seconds limit = std::max(2 * timeouts_.reset, std::chrono::seconds(60));
@@ -86,15 +100,21 @@ class SbdSetup {
     for (const char* name : {"pcmk_reboot_timeout", "pcmk_off_timeout"}) {
       device.parameters[name] = base::cib_duration(limit);
     }
-    for (const corosync_conf::Node& node : cluster_.settings().nodes)
-      device.targets.push_back(node.name);
-    if (auto put = put_device(configuration, device, metadata_); !put) return put;
+    device.targets = arrangement.cluster_nodes;
+    // A cluster has one sbd, so other disks never make a second device. check() objects to them.
+    if (const auto present = plan_command::find_resource(configuration, device.id)) {
+      plan_command::set_value(*present, plan_command::kInstance, "devices",
+                              device.parameters["devices"]);
+    }
+    if (auto added = note(arrangement.add_devices(configuration, {device}, metadata_)); !added)
+      return added;
     prevent_race(configuration, cluster_.settings(), delay());
     return {};
   }
 
   void review(plan_command::Preview& preview, apply_command::Review& found) const {
     found.objections = objections_;
+    report(remarks_, preview, found);
     found.interrupts = !restarted_.empty();
     found.has_work = found.interrupts || !blank_disks_.empty();
     for (const std::string& disk : blank_disks_) {
@@ -124,6 +144,42 @@ class SbdSetup {
  private:
   base::Milliseconds delay() const {
     return nodes::race_delay(kDiskLoop, cluster_.settings().token);
+  }
+
+  base::Result<void> note(base::Result<Remarks> remarks) {
+    if (!remarks) return remarks.error();
+    remarks_ = *std::move(remarks);
+    return {};
+  }
+
+  /// Keeps the nodes' watchdog unless another one was named, and a longer timeout. Objects to
+  /// dropping a disk.
+  base::Result<void> keep_present_settings() {
+    std::set<std::string> watchdogs;
+    std::set<std::string> dropped;
+    for (nodes::Session* node : all_) {
+      const auto text = node->read(facts::sbd_path());
+      if (!text) return text.error();
+      const auto present = facts::parse_sbd_settings(text->value_or(""));
+      if (!present) {
+        return {present.error().code,
+                base::cat(facts::sbd_path(), " on ", node->name(), ": ", present.error().message)};
+      }
+      watchdogs.insert(present->watchdog_device);
+      dropped.insert(present->devices.begin(), present->devices.end());
+      timeouts_.watchdog = std::max(
+          timeouts_.watchdog, std::chrono::ceil<std::chrono::seconds>(present->watchdog_timeout));
+    }
+    timeouts_.reset = std::max(timeouts_.reset, 2 * timeouts_.watchdog);
+    for (const std::string& disk : disks_) dropped.erase(disk);
+    for (const std::string& disk : dropped) objections_.push_back("sbd would stop using " + disk);
+    if (!watchdog_.empty()) return {};
+    if (watchdogs.size() != 1) {
+      return {base::Errc::kUsage,
+              "SBD_WATCHDOG_DEV differs between the nodes; give watchdog=DEVICE"};
+    }
+    watchdog_ = *watchdogs.begin();
+    return {};
   }
 
   nodes::Assignments settings() const {
@@ -196,14 +252,16 @@ class SbdSetup {
 
   nodes::RunningCluster cluster_;
   nodes::Steps& steps_;
+  Relation relation_;
   nodes::Timeouts timeouts_;
-  std::string watchdog_ = "/dev/watchdog";
+  std::string watchdog_;  ///< empty until it is given, or read from the nodes
   std::vector<std::string> disks_;
   std::vector<std::string> blank_disks_;
   ocf::Metadata metadata_;
   std::vector<nodes::Session*> all_;
   std::vector<nodes::Session*> restarted_;
   std::vector<std::string> objections_;
+  Remarks remarks_;  ///< of the last edit
 };
 
 }  // namespace
@@ -218,7 +276,8 @@ base::Result<apply_command::Change> add_sbd(const Addition& addition) {
   }
   auto cluster = nodes::RunningCluster::open(addition.call);
   if (!cluster) return cluster.error();
-  const auto setup = std::make_shared<SbdSetup>(*std::move(cluster), addition.steps);
+  const auto setup =
+      std::make_shared<SbdSetup>(*std::move(cluster), addition.steps, addition.relation);
   base::Result<void> usable = setup->read_words(addition.words);
   if (usable) usable = setup->check();
   if (!usable) return usable.error();

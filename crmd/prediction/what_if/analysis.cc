@@ -88,6 +88,19 @@ std::set<std::string> devices_without_host_list(const facts::FenceRoutes& routes
   return ids;
 }
 
+NodeNames nodes_needing_own_power(const Baseline& baseline) {
+  NodeNames nodes;
+  if (!baseline.status.options.fencing_enabled) return nodes;
+  for (const std::string& node : baseline.online) {
+    NodeNames others = baseline.online;
+    std::erase(others, node);
+    const facts::Situation situation{.executors = &others,
+                                     .watchdog_proves = baseline.quorum.is_exclusive(others)};
+    if (baseline.fencing.needs_own_power(node, situation)) nodes.push_back(node);
+  }
+  return nodes;
+}
+
 void add_notes(const Baseline& baseline, const prediction::Prediction& settled,
                const Options& options, Report& report) {
   std::vector<std::string>& notes = report.notes;
@@ -102,6 +115,15 @@ void add_notes(const Baseline& baseline, const prediction::Prediction& settled,
     notes.push_back(base::cat("Fence device ", device,
                               " has no list of hosts and is assumed to guard every node; "
                               "systole fence-test checks that."));
+  }
+  for (const std::string& node : baseline.online) {
+    const fencing::Device* ping = baseline.fencing.false_success(node, {});
+    if (ping == nullptr || !baseline.status.options.fencing_enabled) continue;
+    notes.push_back(base::cat("Fence device ", ping->id, " only sends a ping, but its success ",
+                              "counts as the fencing of ", node, "."));
+  }
+  if (const NodeNames nodes = nodes_needing_own_power(baseline); !nodes.empty()) {
+    notes.push_back(facts::pulled_plug_text(nodes));
   }
   if (options.kinds.contains(FailureKind::kPartition) &&
       baseline.online.size() > kMostNodesForAllPartitions) {

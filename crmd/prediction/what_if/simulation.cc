@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "crmd/facts/fence_agents.h"
 #include "crmd/prediction/what_if/ending.h"
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
@@ -120,9 +121,19 @@ class Simulation {
   facts::Situation situation(const Side& side) const {
     const Failure& failure = scenario_.failure;
     const bool broken = failure.kind == FailureKind::kFenceDevice;
+    const fencing::Device* device =
+        broken ? baseline_.fencing.find_device(failure.resource) : nullptr;
     return {.executors = &side.nodes,
             .broken_device = broken ? std::string_view(failure.resource) : std::string_view(),
-            .watchdog_proves = side.quorate && baseline_.quorum.is_exclusive(side.nodes)};
+            .watchdog_proves = side.quorate && baseline_.quorum.is_exclusive(side.nodes),
+            // That is the usual reason why a node and its management controller fail together.
+            .power_lost = device != nullptr &&
+                          facts::fence_method(device->agent) == facts::FenceMethod::kOnBoard};
+  }
+
+  /// Whether `side` counts `node` as fenced although it keeps running.
+  bool is_only_pinged(const std::string& node, const Side& side) const {
+    return baseline_.fencing.false_success(node, situation(side)) != nullptr;
   }
 
   prediction::Assumptions assumptions(const Side& side) const {
@@ -130,7 +141,7 @@ class Simulation {
                 [this, &side](std::string_view target) {
                   const std::string name(target);
                   const facts::FenceRoutes& routes = baseline_.fencing;
-                  return routes.routes(name, situation(side)).empty()
+                  return routes.routes(name, situation(side)).empty() && !is_only_pinged(name, side)
                              ? std::optional(routes.obstacle(name, situation(side)))
                              : std::nullopt;
                 },
@@ -161,7 +172,9 @@ class Simulation {
     const Prediction prediction = settle(cluster, assumptions(side));
     ending.add(prediction);
     if (!prediction.settled) ending.blame(OutageCause::kNoNode, "the cluster does not settle");
-    return fenced_in(prediction);
+    NodeNames fenced = fenced_in(prediction);
+    std::erase_if(fenced, [&](const std::string& node) { return is_only_pinged(node, side); });
+    return fenced;
   }
 
   void lose(const NodeNames& failed) {

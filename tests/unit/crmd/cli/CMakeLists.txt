@@ -10,3 +10,10 @@ systole_test(crmd_cli_test
 add_subdirectory(check)
 add_subdirectory(example)
 add_subdirectory(plan)
+
+add_test(NAME fence_add COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fence_add_test.py)
+set_tests_properties(fence_add PROPERTIES
+  LABELS "unit"
+  TIMEOUT 300
+  ENVIRONMENT "SYSTOLE=${CMAKE_BINARY_DIR}/bin/systole;PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas"
+)

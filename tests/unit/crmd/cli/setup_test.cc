@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "crmd/cli/cluster/new_conf.h"
+#include "crmd/cli/fence/agent_error.h"
 #include "crmd/cli/fence/ipmi.h"
 #include "crmd/cli/fence/request.h"
 #include "crmd/cli/nodes/protocol.h"
@@ -66,6 +67,18 @@ TEST(FenceRequest, TakesAValueAsTheAddressOrThePlug_AndNoPassword) {
   EXPECT_THAT(plan({"password=hidden"}).error().message, ::testing::Not(HasSubstr("hidden")));
   EXPECT_EQ(*fence_command::password_in("\xEF\xBB\xBFp w\r\n"), "p w");
   EXPECT_FALSE(fence_command::password_in("one\naction=off\n").ok());
+}
+
+TEST(FenceAgentError, KeepsTheCauses_WithoutNoiseOrSecrets) {
+  using fence_command::agent_error;
+  EXPECT_EQ(agent_error("2026-01-31 12:00:00,123 ERROR: Failed: You have to set login name\n\n"
+                        "2026-01-31 12:00:00,124 ERROR: Failed: You have to set login name\n"
+                        "tool -A md5 -P s3cr3t ERROR: refused\n"
+                        "2026-01-31 12:00:00,125 ERROR: Please use '-h' for usage\n",
+                        {{"password", "s3cr3t"}, {"auth", "md5"}}),
+            "Failed: You have to set login name; tool -A md5 -P **** ERROR: refused");
+  EXPECT_EQ(agent_error("Traceback (most recent call last):\n  File x\nOSError: no route\n", {}),
+            "OSError: no route");
 }
 
 TEST(IpmiProtocols, NameTheCipher_OnlyIfThatMakesASlowDeviceQuick) {

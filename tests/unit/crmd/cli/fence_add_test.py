@@ -1,0 +1,168 @@
+#!/usr/bin/python3
+"""systole fence add on a file, with Debian's fence agents, and what check and what-if say about the result.
+
+The variable SYSTOLE names the program. With a file, the agents are asked only for their metadata.
+"""
+
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+import unittest
+import xml.etree.ElementTree as ET
+
+CIB = """<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration>
+<crm_config><cluster_property_set id="cib-bootstrap-options"/></crm_config>
+<nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>
+<resources><primitive id="web" class="ocf" provider="heartbeat" type="Dummy"/></resources>
+<constraints><rsc_location id="home" rsc="web" node="a" score="10"/></constraints></configuration><status/></cib>"""
+IPMI = "ipmilan a=198.51.100.11 b=198.51.100.12"
+SWITCH = "apc_snmp ip=198.51.100.5 a=1 b=2"
+OTHER_SWITCH = "apc_snmp ip=198.51.100.6 a=1 b=2"
+PING = "heuristics_ping ping_targets=192.0.2.1"
+RULES = {"ping-counts-as-fencing", "kdump-misplaced", "fence-shares-power", "node-without-fencing"}
+FAILED, REFUSED = 1, 3
+
+
+class FenceAdd(unittest.TestCase):
+    """Each test begins with two nodes and no device."""
+
+    def setUp(self):
+        self.file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "cib.xml"  # pylint: disable=consider-using-with
+        self.file.write_text(CIB)
+
+    def systole(self, words):
+        """Runs a command on the file."""
+        return subprocess.run([os.environ["SYSTOLE"], *words.split()], env={**os.environ, "CIB_file": str(self.file)},
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+
+    def add(self, *commands):
+        """Runs each `fence add`, and returns the output."""
+        runs = [self.systole(f"fence add {words} --yes") for words in commands]
+        output = "".join(done.stdout for done in runs)
+        self.assertEqual({done.returncode for done in runs}, {0}, output)
+        return output
+
+    def assert_rejected(self, words, code, text):
+        """The command says why, and leaves the file alone."""
+        before = self.file.read_text()
+        done = self.systole(f"fence add {words} --yes")
+        self.assertIn(text, done.stdout)
+        self.assertEqual((done.returncode, self.file.read_text()), (code, before))
+
+    def insert(self, parent, text):
+        """Adds an element, as another tool would."""
+        tree = ET.parse(self.file)
+        tree.find(f".//{parent}").append(ET.fromstring(text))
+        tree.write(self.file)
+
+    def levels(self, node="a"):
+        """The devices of each level, without the common beginning of their ids."""
+        rows = sorted(ET.parse(self.file).findall(f".//fencing-level[@target='{node}']"), key=lambda row: row.get("index"))
+        return [row.get("devices").replace(f"fence-{node}-", "").replace("fence-", "") for row in rows]
+
+    def parameter(self, device, name):
+        """The configured value."""
+        return ET.parse(self.file).find(f".//primitive[@id='{device}']//nvpair[@name='{name}']").get("value")
+
+    def findings(self):
+        """Which of RULES `systole check` reports."""
+        return {finding["id"] for finding in json.loads(self.systole("check --output-as=json").stdout)["findings"]} & RULES
+
+    def test_rewiring_needs_force(self):
+        """Other parameters change freely."""
+        self.add(SWITCH, f"{SWITCH} power_wait=3")
+        self.assert_rejected(OTHER_SWITCH, REFUSED, "ip from 198.51.100.5 to 198.51.100.6")
+        self.assert_rejected("apc_snmp ip=198.51.100.5 a=3", REFUSED, "plug from 1 to 3")
+        self.assertIn("would be rewired", self.add(f"{OTHER_SWITCH} --force"))
+        self.assertEqual((self.parameter("fence-a-apc_snmp", "ip"), self.levels()), ("198.51.100.6", []))
+
+    def test_a_switch_of_another_make_needs_a_decision(self):
+        """A wrong decision can be corrected."""
+        eaton = "eaton_snmp ip=198.51.100.6 a=1 b=2"
+        self.add(SWITCH)
+        self.assert_rejected(eaton, REFUSED, "--second-supply")
+        self.add(f"{eaton} --fallback")
+        self.assertEqual(self.levels(), ["apc_snmp", "eaton_snmp"])
+        self.add(f"{eaton} --second-supply")
+        self.assertEqual(self.levels(), ["apc_snmp,eaton_snmp"])
+
+    def test_all_kinds_of_levels_together(self):
+        """A second run of the commands changes nothing."""
+        self.insert("cluster_property_set", '<nvpair id="w" name="stonith-watchdog-timeout" value="30s"/>')
+        commands = (IPMI, PING, "kdump timeout=90", f"{SWITCH} --fallback", f"{OTHER_SWITCH} --second-supply")
+        self.add(*commands)
+        for node in "ab":
+            self.assertEqual(self.levels(node),
+                             ["kdump", "heuristics_ping,ipmilan", "heuristics_ping,apc_snmp,apc_snmp-2", "watchdog"])
+        self.assertEqual([self.parameter(f"fence-a-apc_snmp{end}", "ip") for end in ("", "-2")], ["198.51.100.5", "198.51.100.6"])
+        self.assertEqual(self.parameter("fence-kdump", "pcmk_reboot_timeout"), "100s")
+        self.assertEqual(self.findings(), set())
+        before = self.file.read_text()
+        self.add(*commands, OTHER_SWITCH)
+        self.assertEqual(self.file.read_text(), before)
+
+    def test_levels_for_a_pattern_are_extended(self):
+        """The other node keeps them as they are."""
+        self.add("apc_snmp ip=198.51.100.5")
+        self.insert("configuration", '<fencing-topology><fencing-level id="all" target-pattern="." index="4" '
+                                     'devices="fence-apc_snmp"/></fencing-topology>')
+        self.add("ipmilan a=198.51.100.11 --fallback")
+        self.assertEqual((self.levels("a"), self.levels("b")), (["apc_snmp", "ipmilan"], []))
+        self.assertIn("target-pattern", self.file.read_text())
+
+    def test_requests_that_do_not_fit(self):
+        """None of them changes anything."""
+        for words, text in ((PING, "cannot stop a running node"), ("kdump", "cannot stop a running node"), ("", "hypervisor"),
+                            (f"{SWITCH} --fallback", "no other fence device"), (f"{IPMI} --second-supply", "for power switches"),
+                            ("kdump timeout=soon", "from 1 to 3600")):
+            self.assert_rejected(words, FAILED, text)
+        self.add(SWITCH)
+        self.assert_rejected(f"{SWITCH} --second-supply", FAILED, "no other power switch")
+        self.assert_rejected(f"{PING} --fallback", FAILED, "cannot be a fallback")
+        self.assert_rejected("kdump nodename=a", FAILED, "the same machine")
+
+    def test_a_ping_skips_a_node_without_a_device(self):
+        """Otherwise it would be that node's only device."""
+        self.add("ipmilan a=198.51.100.11", PING)
+        self.assertEqual(self.parameter("fence-heuristics_ping", "pcmk_host_list"), "a")
+
+    def test_only_secrets_are_refused(self):
+        """Some names only look like secrets."""
+        self.add(f"{IPMI} auth=md5 password_script=/root/print", f"{SWITCH} snmp_auth_prot=SHA", "scsi key_value=hash")
+        for words in (f"{IPMI} hexadecimal_kg=00", f"{SWITCH} community=x", f"{SWITCH} snmp_priv_passwd=x"):
+            self.assert_rejected(words, FAILED, "other users can see")
+
+    def test_ipmi_alone_is_reported(self):
+        """Redfish is served by the same controller, so it is no remedy."""
+        self.assertIn("plug of a or b is pulled", self.add(IPMI))
+        self.add("redfish a=198.51.100.11 b=198.51.100.12 --fallback")
+        self.assertEqual(self.findings(), {"fence-shares-power"})
+        self.assertRegex(self.systole("what-if").stdout, r"web \(blocked\): a cannot be fenced: .* plug is pulled")
+        self.assertIn("plug of a or b is pulled", self.systole("what-if --failures node").stdout)
+        self.add(f"{SWITCH} --fallback")
+        self.assertEqual(self.findings(), set())
+        self.assertNotIn("plug", self.systole("what-if").stdout)
+
+    def test_a_ping_without_a_level_is_reported_and_repaired(self):
+        """Release 0.3 has written such configurations."""
+        self.add(SWITCH)
+        self.insert("resources", '<primitive id="fence-heuristics_ping" class="stonith" type="fence_heuristics_ping"/>')
+        self.assertEqual(self.findings(), {"ping-counts-as-fencing"})
+        self.assertIn("DUPLICATED", self.systole("what-if").stdout)
+        self.add(PING)
+        self.assertEqual(self.findings(), set())
+        self.assertNotIn("DUPLICATED", self.systole("what-if").stdout)
+
+    def test_kdump_alone_is_no_fencing(self):
+        """A real device then goes behind it."""
+        self.insert("resources", '<primitive id="dump" class="stonith" type="fence_kdump"/>')
+        self.assertEqual(self.findings(), {"kdump-misplaced", "node-without-fencing"})
+        self.assertIn("a cannot be fenced: device dump only detects", self.systole("what-if --failures node").stdout)
+        self.add(SWITCH)
+        self.assertEqual((self.levels(), self.findings()), (["dump", "apc_snmp"], set()))
+
+
+if __name__ == "__main__":
+    unittest.main()
