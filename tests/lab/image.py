@@ -7,6 +7,7 @@ depend on this project's code, so several checkouts can share it.
 import contextlib
 import dataclasses
 import fcntl
+import os
 import pathlib
 import shutil
 
@@ -21,6 +22,13 @@ PACKAGES = ("corosync", "iproute2", "procps", "kmod", "util-linux", "mount", "e2
             # For the recipes and for the comparisons of `systole import`.
             "crmsh", "iputils-ping", "nfs-kernel-server", "nfs-common", "mariadb-server", "nginx", "curl", "open-iscsi", "sg3-utils",
             "fence-agents", "keepalived", "iptables", "nftables", "sbd")
+# For machines that boot systemd, on which the set-up commands work. They have a disk of their own, because agents and tools behave
+# differently once systemd is installed.
+SYSTEMD_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3", "user-mode-linux", "systemd-sysv", "dbus",
+                    "openssh-server", "openssh-client", "fence-agents", "ipmitool", "openipmi", "sbd", "corosync-qdevice",
+                    "corosync-qnetd")
+# The packages of each kind of disk.
+KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES}
 # The libraries that our programs need and Debian's Pacemaker does not. An installed tree cannot pull them in as a package does.
 LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g")
 FENCE_AGENT = SOURCE / "fencing/agents/fence_netns"
@@ -40,23 +48,31 @@ class Image:
     kernel: pathlib.Path
 
 
-def install(packages, work):
+def install(packages, work, kind="lab"):
     """Makes the image unless it is there. `packages`: this project's .deb files; `work` is kept between runs."""
-    disk = work / "lab-ours/disk.img"
+    disk = work / f"{kind}-ours/disk.img"
     with locked(work):
-        debian = debian_layers(work)
-        roots.made(work, "lab-ours", debian, [package.read_bytes() for package in packages],
+        debian = debian_layers(work, kind)
+        roots.made(work, f"{kind}-ours", debian, [package.read_bytes() for package in packages],
                    lambda root: install_ours(root, packages, disk))
     return Image(disk, debian[0] / "usr/bin/linux.uml")
 
 
-def base(work):
+def base(work, kind="lab"):
     """Makes the image without this project's packages unless it is there, for machines that mount an installed tree."""
-    disk = work / "lab-base/disk.img"
+    disk = work / f"{kind}-base/disk.img"
     with locked(work):
-        debian = debian_layers(work)
-        roots.made(work, "lab-base", debian, [], lambda root: write_disk(root, disk))
+        debian = debian_layers(work, kind)
+        roots.made(work, f"{kind}-base", debian, [], lambda root: write_disk(root, disk))
     return Image(disk, debian[0] / "usr/bin/linux.uml")
+
+
+def of_this_run(kind="lab"):
+    """The image for the installed tree or the packages that run.py was given. It is made when a test first needs it."""
+    work = pathlib.Path(os.environ["LAB_WORK"])
+    if os.environ["LAB_STAGE"]:
+        return base(work, kind)
+    return install(sorted(pathlib.Path(os.environ["LAB_PACKAGES"]).glob("systole*.deb")), work, kind)
 
 
 @contextlib.contextmanager
@@ -68,10 +84,10 @@ def locked(work):
         yield
 
 
-def debian_layers(work):
-    wanted = sorted({*PACKAGES, *LIBRARIES, *roots.DEBIANS})
-    return roots.made(work, "lab-debian", [roots.make_base(work)], [" ".join(wanted).encode(), INIT.encode(), FENCE_AGENT.read_bytes()],
-                      lambda root: install_debian(root, wanted))
+def debian_layers(work, kind):
+    wanted = sorted({*KINDS[kind], *LIBRARIES, *roots.DEBIANS})
+    return roots.made(work, f"{kind}-debian", [roots.make_base(work)],
+                      [" ".join(wanted).encode(), INIT.encode(), FENCE_AGENT.read_bytes()], lambda root: install_debian(root, wanted))
 
 
 def install_debian(root, packages):

@@ -6,6 +6,7 @@ import threading
 
 from tests.harness import cluster, machines
 from tests.harness import lab as labs
+from tests.lab import image
 
 ADDRESS = "10.99.0.100"
 SECONDS = 300
@@ -38,8 +39,9 @@ class MachineTest(cluster.ClusterTest):
 
     @classmethod
     def make_lab(cls):
+        made = image.of_this_run()
         # Corosync keeps quiet for longer with a long token, and leaves more of a slow machine to the others.
-        return machines.Machines(os.environ["LAB_NAME"], os.environ["LAB_KERNEL"], os.environ["LAB_DISK"], count=2, token=10000,
+        return machines.Machines(os.environ["LAB_NAME"], made.kernel, made.disk, count=2, token=10000,
                                  stage=os.environ.get("LAB_STAGE") or None, servers=cls.servers, quorum=cls.quorum)
 
     @classmethod

@@ -14,7 +14,6 @@ import sys
 
 from tests.harness import lab as labs
 from tests.harness import suite
-from tests.lab import image
 
 HERE = pathlib.Path(__file__).resolve().parent
 
@@ -33,13 +32,9 @@ def main():
     if arguments.stage:
         if not (arguments.stage / "usr/sbin/pacemakerd").exists():
             sys.exit(f"run.py: {arguments.stage} is not an installed tree: it has no usr/sbin/pacemakerd")
-        made = image.base(arguments.work.resolve())
-    else:
-        packages = sorted(arguments.packages.resolve().glob("systole*.deb"))
-        if not packages:
-            sys.exit(f"run.py: no packages in {arguments.packages}: ./dev package builds them")
-        made = image.install(packages, arguments.work.resolve())
-    os.environ.update(LAB_NAME=arguments.lab, LAB_KERNEL=str(made.kernel), LAB_DISK=str(made.disk),
+    elif not any(arguments.packages.glob("systole*.deb")):
+        sys.exit(f"run.py: no packages in {arguments.packages}: ./dev package builds them")
+    os.environ.update(LAB_NAME=arguments.lab, LAB_WORK=str(arguments.work.resolve()), LAB_PACKAGES=str(arguments.packages.resolve()),
                       LAB_STAGE=str(arguments.stage.resolve()) if arguments.stage else "")
     return suite.run(HERE, arguments.names)
 

@@ -5,6 +5,7 @@ import unittest
 
 from tests.harness import lab as labs
 from tests.harness import machines
+from tests.lab import image
 
 AGENT = "/usr/lib/ocf/resource.d/systole/lvs"
 SERVICE = "192.0.2.1:80"
@@ -16,7 +17,8 @@ class Agent(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        lab = machines.Machines(os.environ["LAB_NAME"], os.environ["LAB_KERNEL"], os.environ["LAB_DISK"], count=0, servers=1,
+        made = image.of_this_run()
+        lab = machines.Machines(os.environ["LAB_NAME"], made.kernel, made.disk, count=0, servers=1,
                                 stage=os.environ.get("LAB_STAGE") or None)
         cls.addClassCleanup(lab.destroy)
         lab.create()

@@ -5,6 +5,7 @@ import unittest
 
 from tests.harness import cluster, machines
 from tests.harness import lab as labs
+from tests.lab import image
 from tests.lab.machine_test import SECONDS, primitive
 
 AGENTS = "/usr/lib/ocf/resource.d/systole"
@@ -52,7 +53,8 @@ class Traffic(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        lab = machines.Machines(os.environ["LAB_NAME"], os.environ["LAB_KERNEL"], os.environ["LAB_DISK"], count=1, token=10000,
+        made = image.of_this_run()
+        lab = machines.Machines(os.environ["LAB_NAME"], made.kernel, made.disk, count=1, token=10000,
                                 stage=os.environ.get("LAB_STAGE") or None)
         cls.addClassCleanup(lab.destroy)
         lab.create()

@@ -1,0 +1,36 @@
+#!/bin/bash
+# Process 1 of a machine of systemd_machines.py: sets up what the lab needs, and then becomes systemd.
+# LAB_* come from the kernel's command line; /lab is the machine's folder outside.
+set -eu
+
+export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root
+
+mount -t sysfs sysfs /sys
+if [ -n "${LAB_STAGE:-}" ]; then
+    mkdir -p /stage
+    mount -t hostfs -o "ro,$LAB_STAGE/usr" stage /stage
+    modprobe overlay
+    mount -t overlay -o ro,lowerdir=/stage:/usr overlay /usr
+fi
+mount --bind /lab/var-log /var/log
+mount --bind /lab/srv /srv
+install -d -o hacluster -g haclient -m 0770 /var/log/pacemaker
+mkdir -p /var/log/corosync
+
+echo "$LAB_NODE" >/etc/hostname
+cp /lab/hosts /etc/hosts
+: >/etc/resolv.conf
+ip addr add "$LAB_ADDRESS/24" dev vec0
+ip link set vec0 up
+modprobe softdog
+
+unwanted=(apt-daily.timer apt-daily-upgrade.timer getty.target openipmi.service ipmievd.service)
+if [ "${LAB_CLUSTER:-yes}" = yes ]; then
+    unwanted+=(corosync-qnetd.service)
+else
+    unwanted+=({corosync,corosync-qdevice,pacemaker,sbd}.service)
+fi
+for unit in "${unwanted[@]}"; do ln -sf /dev/null "/etc/systemd/system/$unit"; done
+
+setsid /lab/node_shell --serve &
+exec /lib/systemd/systemd
