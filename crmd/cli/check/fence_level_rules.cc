@@ -5,6 +5,7 @@
 #include "crmd/cli/check/rules.h"
 #include "crmd/facts/fence_agents.h"
 #include "lib/base/strings.h"
+#include "policy/status/stateless.h"
 
 namespace systole::crmd::check_command {
 namespace {
@@ -73,6 +74,7 @@ Findings find_misplaced_kdump(const Facts& facts) {
 
 Findings find_fencing_that_shares_power(const Facts& facts) {
   if (!facts.status.options.fencing_enabled) return {};
+  if (policy::has_only_stateless_services(facts.status)) return {};
   std::vector<std::string> nodes = fence_targets(facts);
   std::erase_if(nodes, [&](const std::string& node) {
     return !facts.fencing.needs_own_power(node, facts::single_failure(facts.corosync));
