@@ -32,6 +32,9 @@ set_tests_properties(policy_shapes PROPERTIES LABELS "unit" TIMEOUT 300)
 add_test(NAME bench_comparison COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/comparison_test.py)
 set_tests_properties(bench_comparison PROPERTIES LABELS "unit" TIMEOUT 300)
 
+add_test(NAME bench_days COMMAND python3 -B -m tests.bench.days.outcome_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+set_tests_properties(bench_days PROPERTIES LABELS "unit" TIMEOUT 300)
+
 systole_executable(cluster_traffic
   OUTPUT cluster_traffic
   SOURCES traffic.cc

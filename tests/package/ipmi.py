@@ -1,5 +1,7 @@
 """An IPMI device for each node of a rack: Debian's ipmi_sim on the hub, wired to the power switch."""
 
+import re
+
 from tests.harness import systemd_machine as machines
 from tests.package import rack
 
@@ -31,6 +33,16 @@ case "$2 $3 ${4:-}" in
     *) exit 1 ;;
 esac
 """
+# Takes the place of ipmitool on the nodes. The folder is shared, and outlasts a power cut.
+RECORDER = """#!/bin/sh
+echo "$*" >>/power/ipmitool.log
+exec /usr/bin/ipmitool.real "$@"
+"""
+
+
+def address_of(node: machines.Machine) -> str:
+    """The address of a node's device."""
+    return f"{rack.MANAGEMENT}.1{node.number}"
 
 
 def start_devices(site: rack.Rack) -> None:
@@ -39,11 +51,31 @@ def start_devices(site: rack.Rack) -> None:
     hub.root.file("/root/chassis").write_text(CHASSIS)
     hub.root.file("/root/chassis").chmod(0o755)
     hub.root.file("/root/commands").write_text(COMMANDS)
-    for number in (node.number for node in site.nodes):
-        name, address = f"node{number}", f"{rack.MANAGEMENT}.1{number}"
+    for node in site.nodes:
+        name, address = f"node{node.number}", address_of(node)
         hub.root.file(f"/root/{name}.conf").write_text(SETTINGS.format(node=name, address=address, user=USER, password=PASSWORD))
         hub.run(f"ip address add {address}/24 dev switch && systemd-run --unit ipmi-{name} "
                 f"ipmi_sim -n -c /root/{name}.conf -f /root/commands -s /root")
         ask = f"ipmitool -I lanplus -C 3 -H {address} -U {USER} -P '{PASSWORD}' power status"
         machines.wait_until(lambda ask=ask: "is on" in hub.run(ask, check=False).stdout, 30,
                             lambda ask=ask: "the device answers: " + hub.run(f"{ask}; journalctl -n 20", check=False).stdout)
+
+
+def record_commands(site: rack.Rack) -> None:
+    """Makes the nodes record each run of ipmitool, for take_off_commands()."""
+    site.hub.root.file("/power/ipmitool.log").write_text("")
+    for node in site.nodes:
+        node.run("cp /usr/bin/ipmitool /usr/bin/ipmitool.real")
+        node.root.file("/usr/bin/ipmitool").write_text(RECORDER)
+
+
+def take_off_commands(site: rack.Rack) -> list[str]:
+    """The target of each `ipmitool chassis power off` since the last call.
+
+    The power switch can see more requests. ipmitool repeats one that has no answer after 2 s, and ipmi_sim, which answers
+    only when the machine is off, carries out every copy."""
+    log = site.hub.root.file("/power/ipmitool.log")
+    names = {address_of(node): f"node{node.number}" for node in site.nodes}
+    targets = [names[address] for address in re.findall(r"-H (\S+) .*power off", log.read_text())]
+    log.write_text("")
+    return targets

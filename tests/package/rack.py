@@ -13,7 +13,8 @@ from tests.harness import root as roots
 from tests.harness import systemd_machine as machines
 from tests.package import founding, scenarios
 
-PACKAGES = "/packages/systole*.deb systemd-sysv dbus iproute2 openssh-server openssh-client curl python3"
+SYSTEM_PACKAGES = "systemd-sysv dbus iproute2 openssh-server openssh-client curl python3"
+PACKAGES = f"/packages/systole*.deb {SYSTEM_PACKAGES}"
 # The networks of the manual's examples. Node N has the host number 1N, and the hub is its router to the second.
 NETWORK, MANAGEMENT = "192.0.2", "198.51.100"
 
@@ -26,7 +27,8 @@ class Rack:
         # The nodes whose power a fence device has cut, in order.
         self.cuts: list[str] = []
         self.locks = {node: threading.Lock() for node in self.nodes}
-        self.hub.run(f"ip link add switch up type bridge && ip address add {NETWORK}.1/24 dev switch")
+        # A bridge without an address of its own takes that of a port, and changes it when that node loses power.
+        self.hub.run(f"ip link add switch address 02:00:00:00:01:00 up type bridge && ip address add {NETWORK}.1/24 dev switch")
         for node in self.nodes:
             node.root.file("/etc/hosts").write_text("127.0.0.1 localhost\n" + "".join(
                 f"10.99.9.{each.number} node{each.number}\n" for each in self.nodes))
@@ -115,15 +117,20 @@ class Rack:
             roots.run("losetup", "--detach", device)
 
 
+def equip(root: roots.Root) -> None:
+    """Adds the ssh key that all machines share, and the client of the power switch."""
+    root.run("ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519 && cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys")
+    root.file("/root/.ssh/config").write_text("StrictHostKeyChecking accept-new\n")
+    shutil.copy(labs.SOURCE / "fencing/agents/fence_netns", root.file("/usr/sbin"))
+    root.file("/power").mkdir()
+
+
 @contextlib.contextmanager
 def new_rack(lab: scenarios.Lab, count: int, packages: str) -> Iterator[Rack]:
     """So many nodes and a hub, on which these packages have just been installed. Root may log in everywhere with one key."""
     root = lab.root("rack")
     root.install(PACKAGES, packages)
-    root.run("ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519 && cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys")
-    root.file("/root/.ssh/config").write_text("StrictHostKeyChecking accept-new\n")
-    shutil.copy(labs.SOURCE / "fencing/agents/fence_netns", root.file("/usr/sbin"))
-    root.file("/power").mkdir()
+    equip(root)
     copies = lab.copies(root, count + 1)
     copies[-1].run("systemctl mask corosync pacemaker nginx")
     folder = lab.work / "power"

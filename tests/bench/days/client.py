@@ -1,0 +1,67 @@
+"""The client, which requests the page ten times a second from the hub."""
+
+import asyncio
+import concurrent.futures
+import contextlib
+import dataclasses
+import threading
+import time
+from collections.abc import Iterator
+
+from tests.bench import failover_probes as probes
+from tests.bench.days.site import ADDRESS, Site
+
+INTERVAL_SECONDS = 0.1
+# Less than the second after which TCP repeats a lost SYN, so that a request during an outage fails.
+TIMEOUT_SECONDS = 0.9
+
+
+@dataclasses.dataclass(frozen=True)
+class Sample:
+    """One request, with times of the monotonic clock."""
+
+    sent: float
+    ended: float
+    served_by: str | None  # None if the request failed
+    holders: tuple[str, ...]  # the nodes that had the address when it was sent
+
+
+async def fetch_page() -> str | None:
+    """Returns the page, which is the name of its node, or None after an error of HTTP."""
+    reader, writer = await asyncio.open_connection(ADDRESS, 80)
+    with contextlib.closing(writer):
+        writer.write(b"GET / HTTP/1.0\r\n\r\n")
+        head, _, body = (await reader.read()).decode().partition("\r\n\r\n")
+    return body if head.startswith("HTTP/1.1 200 ") and body else None
+
+
+@contextlib.contextmanager
+def requesting(site: Site) -> Iterator[list[Sample]]:
+    """Yields a list that grows as the requests end. A request does not wait for the previous one."""
+    samples: list[Sample] = []
+    done = threading.Event()
+
+    async def request() -> None:
+        sent, holders = time.monotonic(), site.holders()
+        try:
+            page = await asyncio.wait_for(fetch_page(), TIMEOUT_SECONDS)
+        except OSError:  # This includes the timeout.
+            page = None
+        samples.append(Sample(sent, time.monotonic(), page, holders))
+
+    async def keep_requesting() -> None:
+        with open(f"/proc/{site.hub.init}/ns/net", "rb") as namespace:
+            probes.checked(probes.LIBC.setns(namespace.fileno(), probes.CLONE_NEWNET), "setns of the hub")
+        began = time.monotonic()
+        async with asyncio.TaskGroup() as requests:
+            while not done.is_set():
+                requests.create_task(request())
+                await asyncio.sleep(INTERVAL_SECONDS - (time.monotonic() - began) % INTERVAL_SECONDS)
+
+    with concurrent.futures.ThreadPoolExecutor(1) as thread:
+        client = thread.submit(asyncio.run, keep_requesting())
+        try:
+            yield samples
+        finally:
+            done.set()
+            client.result()

@@ -1,0 +1,77 @@
+"""Turns the observations of a day into its outcome. Nothing here touches a machine."""
+
+import dataclasses
+import itertools
+from collections.abc import Callable, Mapping, Sequence
+
+from tests.bench.days.client import Sample
+from tests.bench.days.rows import Day
+from tests.bench.days.server import Change, State
+
+# The client counts as served when one node has answered all its requests for so long.
+STEADY_SECONDS = 3
+
+
+@dataclasses.dataclass(frozen=True)
+class Observations:
+    """What the client, the kernels and the power switch saw from the start of the fault on."""
+
+    began: float
+    samples: Sequence[Sample]
+    changes: Sequence[Change]
+    states: Mapping[str, State]  # of each node at the end
+    stopped_managers: Sequence[str]  # the running nodes on which systemd no longer runs the product
+
+
+@dataclasses.dataclass(frozen=True)
+class Outcome:
+    """The harm of a day. All times are seconds."""
+
+    lost: float
+    moved_after: float | None  # until the first answer of the node that was idle
+    fenced_alive: list[str]
+    two_holders: float
+    served_by: str | None  # at the end
+    both_off: bool  # at the end
+    needs_person: str | None  # the reason
+
+
+def steady_server(samples: Sequence[Sample]) -> str | None:
+    """The node that has answered all recent requests, if there is one. The samples are in the order of their ends."""
+    recent = itertools.takewhile(lambda sample: sample.ended >= samples[-1].ended - STEADY_SECONDS, reversed(samples))
+    servers = {sample.served_by for sample in recent}
+    return servers.pop() if len(servers) == 1 else None
+
+
+def seconds_with(samples: Sequence[Sample], condition: Callable[[Sample], bool]) -> float:
+    """Each sample stands for the time until the next one, so a client that is late does not shorten an outage."""
+    ordered = sorted(samples, key=lambda sample: sample.sent)
+    return sum(following.sent - sample.sent for sample, following in itertools.pairwise(ordered) if condition(sample))
+
+
+def reason_for_person(day: Day, seen: Observations) -> str | None:
+    """What is left for a person to repair, apart from the fault itself."""
+    still_faulty = set(day.victims) - set(day.recovering)
+    fenced = {change.node for change in seen.changes if change.is_fencing}
+    if steady_server(seen.samples) is None:
+        return "the client is not served"
+    if len(seen.samples[-1].holders) > 1:
+        return "both nodes hold the address"
+    for node, state in seen.states.items():
+        if state is State.OFF and node in fenced:
+            return f"{node} stays off"
+        if node in seen.stopped_managers and node not in still_faulty:
+            return f"the cluster manager of {node} has stopped"
+    return None
+
+
+def judge(day: Day, seen: Observations) -> Outcome:
+    """A fenced node counts as alive unless it was hung."""
+    moved = (sample.ended - seen.began for sample in seen.samples if sample.served_by not in (None, day.serving))
+    return Outcome(lost=seconds_with(seen.samples, lambda sample: sample.served_by is None),
+                   moved_after=min(moved, default=None),
+                   fenced_alive=[change.node for change in seen.changes if change.is_fencing and change.before is not State.HUNG],
+                   two_holders=seconds_with(seen.samples, lambda sample: len(sample.holders) > 1),
+                   served_by=steady_server(seen.samples),
+                   both_off=all(state is State.OFF for state in seen.states.values()),
+                   needs_person=reason_for_person(day, seen))

@@ -1,0 +1,78 @@
+"""The text of the results: a line and a timeline for each day, and a table of all days."""
+
+import dataclasses
+import itertools
+import statistics
+from collections.abc import Sequence
+
+from tests.bench.days.managers import Keepalived
+from tests.bench.days.outcome import Observations, Outcome
+from tests.bench.days.rows import Day
+
+COLUMNS = ("row", "product", "days", "lost, s", "moved after, s", "/ keepalived", "fenced alive", "both off", "two holders, s",
+           "person")
+
+
+@dataclasses.dataclass(frozen=True)
+class Result:
+    """How one product got through one day."""
+
+    product: str
+    day: Day
+    outcome: Outcome
+
+
+def line(result: Result) -> str:
+    """The values that were drawn, and the outcome."""
+    day, outcome = result.day, result.outcome
+    length = "" if day.length is None else f" for {day.length:.1f} s"
+    facts = [f"lost {outcome.lost:.1f} s",
+             outcome.moved_after is not None and f"moved after {outcome.moved_after:.2f} s",
+             outcome.fenced_alive and f"fenced alive: {' '.join(outcome.fenced_alive)}",
+             outcome.two_holders and f"two holders for {outcome.two_holders:.1f} s",
+             outcome.both_off and "BOTH OFF",
+             outcome.served_by and f"{outcome.served_by} serves",
+             outcome.needs_person and f"needs a person: {outcome.needs_person}"]
+    return (f"{result.product} {day.name} seed {day.seed} (service on {day.serving}, fault on {' '.join(day.victims)}{length}, "
+            f"power-off {day.power_off:.1f} s): {'; '.join(filter(None, facts))}")
+
+
+def timeline(seen: Observations) -> str:
+    """Each change that was seen, with the monotonic time that the journals have too, and the time since the fault."""
+    events = [(seen.began, "the fault begins")]
+    events += [(change.time, f"{change.node} is {'fenced' if change.is_fencing else change.after.value}")
+               for change in seen.changes]
+    ordered = sorted(seen.samples, key=lambda sample: sample.sent)
+    for (server, holders), samples in itertools.groupby(ordered, lambda sample: (sample.served_by, sample.holders)):
+        events.append((next(samples).sent, f"{server or 'nobody'} answers; the address is on {' '.join(holders) or 'no node'}"))
+    return "\n".join(f"[{time:12.6f}] {time - seen.began:+6.1f} s: {text}" for time, text in sorted(events))
+
+
+def spread(values: Sequence[float], digits: int) -> str:
+    """The median, and the range if there are several values."""
+    if not values:
+        return "-"
+    extremes = f" ({min(values):.{digits}f} to {max(values):.{digits}f})" if len(values) > 1 else ""
+    return f"{statistics.median(values):.{digits}f}{extremes}"
+
+
+def cells(outcomes: Sequence[Outcome], keepalived: Sequence[Outcome]) -> list[object]:
+    """The figures of one product in one row. There is a ratio only if the address moved on every day of both products."""
+    moves, reference = ([each.moved_after for each in side if each.moved_after is not None] for side in (outcomes, keepalived))
+    has_ratio = keepalived and len(moves) == len(outcomes) and len(reference) == len(keepalived)
+    return [len(outcomes), spread([each.lost for each in outcomes], 1), spread(moves, 2),
+            f"{statistics.median(moves) / statistics.median(reference):.2f}" if has_ratio else "-",
+            sum(bool(each.fenced_alive) for each in outcomes), sum(each.both_off for each in outcomes),
+            f"{max(each.two_holders for each in outcomes):.1f}", sum(bool(each.needs_person) for each in outcomes)]
+
+
+def table(results: Sequence[Result]) -> str:
+    """A Markdown table with a line for each row and product."""
+    groups: dict[tuple[str, str], list[Outcome]] = {}
+    for result in results:
+        groups.setdefault((result.day.name, result.product), []).append(result.outcome)
+    lines = [COLUMNS, *((name, product, *map(str, cells(outcomes, groups.get((name, Keepalived.name), []))))
+                        for (name, product), outcomes in sorted(groups.items()))]
+    widths = [max(map(len, column)) for column in zip(*lines)]
+    lines.insert(1, tuple("-" * width for width in widths))
+    return "\n".join(f"| {' | '.join(map(str.ljust, each, widths))} |" for each in lines)

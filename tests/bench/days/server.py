@@ -1,0 +1,172 @@
+"""The hardware around a machine: its power supply, its firmware and its cables."""
+
+import dataclasses
+import enum
+import pathlib
+import threading
+import time
+
+from tests.harness import root as roots
+from tests.harness import systemd_machine as machines
+from tests.package import rack
+
+# The machines boot within a second. Without this pause a fenced node would be back before its peer has recovered.
+FIRMWARE_SECONDS = 10
+
+
+class State(enum.Enum):
+    """What a machine is doing. A paused machine will run again, and a hung one will not."""
+
+    OFF = "off"
+    FIRMWARE = "in its firmware"
+    RUNNING = "running"
+    PAUSED = "paused"
+    HUNG = "hung"
+
+
+@dataclasses.dataclass(frozen=True)
+class Change:
+    """A change of a server's state, at a time of the monotonic clock."""
+
+    time: float
+    node: str
+    before: State
+    after: State
+    is_fencing: bool
+
+
+class Cables:
+    """The connections of a machine. Their state outlasts its boots."""
+
+    def __init__(self, site: rack.Rack, machine: machines.Machine) -> None:
+        self.site, self.machine = site, machine
+        self.has_carrier = True
+        self.is_isolated = False
+        self.has_separate_ipmi = False
+
+    def add_management_card(self) -> None:
+        """Gives a machine that has just booted a second card, which leads to the IPMI devices without the switch."""
+        number, hub = self.machine.number, self.site.hub
+        hub.run(f"ip link delete manage{number}", check=False)
+        roots.run("nsenter", "-t", self.machine.init, "-n", "ip", "link", "add", "eth1", "up", "type", "veth",
+                  "peer", "name", f"manage{number}", "netns", hub.init)
+        hub.run(f"ip address add 10.98.{number}.1/24 dev manage{number} && ip link set manage{number} up")
+        self.machine.run(f"ip address add 10.98.{number}.2/24 dev eth1")
+
+    def apply(self) -> None:
+        """Configures the switch's port and the route to the IPMI devices. The machine must have booted."""
+        number = self.machine.number
+        self.site.hub.run(f"ip link set plug{number} {'up' if self.has_carrier else 'down'}"
+                          f" && bridge link set dev plug{number} isolated {'on' if self.is_isolated else 'off'}")
+        router = f"10.98.{number}.1" if self.has_separate_ipmi else f"{rack.NETWORK}.1"
+        self.machine.run(f"ip route replace {rack.MANAGEMENT}.0/24 via {router}")
+
+
+class Server:
+    """One thread must call step() regularly. Any thread may call the other methods."""
+
+    def __init__(self, site: rack.Rack, machine: machines.Machine) -> None:
+        self.site, self.machine = site, machine
+        self.cables = Cables(site, machine)
+        self.cables.add_management_card()
+        self.changes = [Change(time.monotonic(), self.name, State.FIRMWARE, State.RUNNING, False)]
+        # When the power will go, after a request of the fence device.
+        self.off_at: float | None = None
+        self.lock = threading.RLock()
+
+    @property
+    def name(self) -> str:
+        """The host name."""
+        return f"node{self.machine.number}"
+
+    @property
+    def state(self) -> State:
+        """The present state."""
+        return self.changes[-1].after
+
+    def _enter(self, state: State, is_fencing: bool = False) -> None:
+        self.changes.append(Change(time.monotonic(), self.name, self.state, state, is_fencing))
+
+    def _has_kernel(self) -> bool:
+        return self.state not in (State.OFF, State.FIRMWARE)
+
+    def _freeze(self, frozen: bool) -> None:
+        (self.machine.group / "cgroup.freeze").write_text(str(int(frozen)))
+
+    def _stop(self, state: State, is_fencing: bool = False) -> None:
+        if not self._has_kernel():
+            self._enter(state, is_fencing)
+            return
+        # The port goes down before the processes end, because the kernel would tell their peers.
+        self._freeze(True)
+        self.site.hub.run(f"ip link set plug{self.machine.number} down", check=False)
+        self._enter(state, is_fencing)
+        self.site.pull_plug(self.machine)
+
+    def step(self) -> None:
+        """Carries out a power-off or a boot that is due, and restarts a machine that has shut down."""
+        with self.lock:
+            now = time.monotonic()
+            if self.off_at is not None and now >= self.off_at:
+                self.power_off(is_fencing=True)
+            elif self.state is State.RUNNING and not self.site.is_on(self.machine):
+                self._stop(State.FIRMWARE)
+            elif self.state is State.FIRMWARE and now >= self.changes[-1].time + FIRMWARE_SECONDS:
+                self.site.boot(self.machine)
+                self.site.plug_in(self.machine)
+                self.cables.add_management_card()
+                self.cables.apply()
+                self._enter(State.RUNNING)
+
+    def is_changing(self) -> bool:
+        """Whether a power-off or a boot is under way."""
+        return self.off_at is not None or self.state is State.FIRMWARE
+
+    def request_off(self, seconds: float) -> None:
+        """The fence device cuts the power after this time. A repeated request changes nothing."""
+        with self.lock:
+            if self.state is not State.OFF and self.off_at is None:
+                self.off_at = time.monotonic() + seconds
+
+    def power_off(self, is_fencing: bool = False) -> None:
+        """Cuts the power at once."""
+        with self.lock:
+            if self.state is not State.OFF:
+                self._stop(State.OFF, is_fencing)
+            self.off_at = None
+
+    def power_on(self) -> None:
+        """Starts the firmware, unless the machine has power already."""
+        with self.lock:
+            if self.state is State.OFF:
+                self._enter(State.FIRMWARE)
+
+    def stand_still(self, state: State) -> None:
+        """Pauses or hangs the machine. It keeps its carrier and queues the packets that arrive, but sends none."""
+        with self.lock:
+            self._freeze(True)
+            self._enter(state)
+            self.machine.run("tc qdisc add dev eth0 root pfifo limit 0")
+
+    def resume(self) -> None:
+        """Ends a pause, unless the machine was fenced meanwhile."""
+        with self.lock:
+            if self.state is State.PAUSED:
+                self.machine.run("tc qdisc delete dev eth0 root")
+                self._freeze(False)
+                self._enter(State.RUNNING)
+
+    def rewire(self, **settings: bool) -> None:
+        """Sets attributes of the cables."""
+        with self.lock:
+            vars(self.cables).update(settings)
+            if self._has_kernel():
+                self.cables.apply()
+
+    def holds(self, address: str) -> bool:
+        """Whether the machine runs and its kernel has this address."""
+        try:
+            routes = pathlib.Path(f"/proc/{self.machine.init}/net/fib_trie").read_text(encoding="ascii")
+        except OSError:  # The machine has no power.
+            return False
+        return self.state is State.RUNNING and f"-- {address}\n" in routes

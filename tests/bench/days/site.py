@@ -1,0 +1,117 @@
+"""Two servers with IPMI devices, and a hub that has the switch and the client."""
+
+import concurrent.futures
+import contextlib
+import pathlib
+import shutil
+import tempfile
+import threading
+from collections.abc import Iterator, Sequence
+
+from tests.bench.days.server import Change, Server, State
+from tests.harness import root as roots
+from tests.harness import systemd_machine as machines
+from tests.package import founding, ipmi, rack
+
+ADDRESS = f"{rack.NETWORK}.100"
+PACKAGES = f"{rack.SYSTEM_PACKAGES} fence-agents ipmitool nginx openipmi procps"
+PASSWORD_FILE = "/root/password"
+STEP_SECONDS = 0.05
+
+Layers = list[pathlib.Path]
+
+
+class Site(rack.Rack):
+    """A rack whose power switch answers at once and acts later, as that of a real server does."""
+
+    def __init__(self, members: list[machines.Machine]) -> None:
+        super().__init__(members)
+        # Otherwise the removal of the first IPMI address would remove the second too.
+        self.hub.run("sysctl net.ipv4.conf.switch.promote_secondaries=1")
+        self.servers = [Server(self, node) for node in self.nodes]
+        self.power_off_seconds = 0.0
+        self.steppers: list[concurrent.futures.Future[None]] = []
+
+    def answer(self, words: list[str]) -> str:
+        server = next(each for each in self.servers if each.name == words[-1])
+        if words[0] == "off":
+            server.request_off(self.power_off_seconds)
+        elif words[0] == "on":
+            server.power_on()
+        return "ok off" if server.state is State.OFF else "ok on"
+
+    def set_ipmi_power(self, server: Server, has_power: bool) -> None:
+        """A device without power does not answer."""
+        self.hub.run(f"ip address {'add' if has_power else 'delete'} {ipmi.address_of(server.machine)}/24 dev switch")
+
+    def holders(self) -> tuple[str, ...]:
+        """The running nodes whose kernel has the service's address."""
+        return tuple(server.name for server in self.servers if server.holds(ADDRESS))
+
+    def changes(self, since: float = 0) -> list[Change]:
+        """The changes of both servers in order. Raises the error if a server could not be switched."""
+        for stepper in self.steppers:
+            if stepper.done():
+                stepper.result()
+        return sorted((change for server in self.servers for change in server.changes if change.time >= since),
+                      key=lambda change: change.time)
+
+    @contextlib.contextmanager
+    def running(self) -> Iterator[None]:
+        """Gives each server the thread that it needs."""
+        done = threading.Event()
+
+        def keep_stepping(server: Server) -> None:
+            while not done.wait(STEP_SECONDS):
+                server.step()
+
+        with concurrent.futures.ThreadPoolExecutor(len(self.servers)) as threads:
+            self.steppers = [threads.submit(keep_stepping, server) for server in self.servers]
+            try:
+                yield
+            finally:
+                done.set()
+
+
+def install(work: pathlib.Path, name: str, packages: str, files: Sequence[pathlib.Path] = ()) -> Layers:
+    """A root with these packages of Debian and these package files. It is kept in `work`, which must have a base."""
+    def fill_system(root: roots.Root) -> None:
+        roots.copy_apt_settings(root.path)
+        root.run("apt-get update -q")
+        root.install(PACKAGES)
+        rack.equip(root)
+        root.file(PASSWORD_FILE).write_text(ipmi.PASSWORD)
+        # The machines share the host's kernel, and have no mirror.
+        root.run("systemctl mask systemd-sysctl systemd-binfmt systemd-modules-load openipmi ipmievd"
+                 " apt-daily.timer apt-daily-upgrade.timer")
+
+    def fill(root: roots.Root) -> None:
+        root.run("apt-get update -q && mkdir /packages")
+        for file in files:
+            shutil.copy(file, root.file("/packages"))
+        root.install(packages, *(f"/packages/{file.name}" for file in files))
+        root.file("/etc/resolv.conf").write_text("")
+
+    system = roots.made(work, "days-system", [work / "base"], [PACKAGES.encode()], fill_system)
+    return roots.made(work, f"days-{name}", system, [packages.encode(), *(file.read_bytes() for file in files)], fill)
+
+
+@contextlib.contextmanager
+def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers) -> Iterator[Site]:
+    """Boots the machines. A process can have one site at a time, because the control groups are named after it."""
+    with contextlib.ExitStack() as stack:
+        folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="site-", dir=work)))
+        (folder / "power").mkdir()
+        copies = []
+        for name, layers in (("node1", node_layers), ("node2", node_layers), ("hub", hub_layers)):
+            copy = roots.Root(folder, name, *layers)
+            stack.callback(copy.unmount)
+            copies.append(copy.mount())
+            roots.run("mount", "--bind", folder / "power", copy.file("/power"))
+            copy.file("/var/www/html/index.html").write_text(name)
+        copies[-1].run("systemctl mask corosync pacemaker nginx")
+        site = Site(stack.enter_context(founding.booted(copies)))
+        stack.enter_context(site.running())
+        stack.enter_context(site.power_switch(folder / "power/socket"))
+        ipmi.start_devices(site)
+        yield site

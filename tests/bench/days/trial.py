@@ -1,0 +1,80 @@
+"""Puts a site through one day."""
+
+import concurrent.futures
+import contextlib
+import time
+from collections.abc import Callable, Sequence
+
+from tests.bench.days import client, outcome
+from tests.bench.days.managers import Manager
+from tests.bench.days.rows import Day
+from tests.bench.days.server import State
+from tests.bench.days.site import Site
+from tests.harness import systemd_machine as machines
+
+# How long a product has to serve again. That is more than a failure timeout of one minute.
+PATIENCE_SECONDS = 120
+# How long a day goes on after a boot or a power-off, since a node that returns can do harm too.
+AFTERMATH_SECONDS = 10
+
+
+def prepare(site: Site, manager: Manager, day: Day) -> None:
+    """Does what a person would do after the previous day, and arranges the site for this one."""
+    def is_up() -> bool:
+        for server in site.servers:
+            server.power_on()
+        return all(server.state is State.RUNNING and not server.is_changing()
+                   and server.machine.run(f"systemctl start {manager.unit}", check=False).returncode == 0
+                   for server in site.servers)
+
+    machines.wait_until(is_up, 120, f"{manager.unit} runs on both nodes")
+    site.power_off_seconds = day.power_off
+    for server in site.servers:
+        server.rewire(has_separate_ipmi=day.separate_ipmi)
+    manager.repair(site, next(server for server in site.servers if server.name == day.serving))
+    with client.requesting(site) as samples:
+        time.sleep(day.row.warm_up)
+        machines.wait_until(lambda: outcome.steady_server(samples) == day.serving and site.holders() == (day.serving,), 30,
+                            f"{day.serving} alone serves before the fault")
+
+
+def at_once(action: Callable[[str], object], nodes: Sequence[str]) -> None:
+    """Acts on all these nodes at the same time."""
+    with concurrent.futures.ThreadPoolExecutor() as threads:
+        list(threads.map(action, nodes))
+
+
+def wait_for_end(site: Site, day: Day, samples: Sequence[client.Sample]) -> None:
+    """Returns when the site has come to rest with the client served or with both nodes off, or when the time is up."""
+    began = time.monotonic()
+    time.sleep(day.row.watch)
+    while time.monotonic() < began + PATIENCE_SECONDS:
+        is_at_rest = (time.monotonic() > site.changes()[-1].time + AFTERMATH_SECONDS
+                      and not any(server.is_changing() for server in site.servers))
+        is_served = outcome.steady_server(samples) is not None and len(site.holders()) == 1
+        if is_at_rest and (is_served or all(server.state is State.OFF for server in site.servers)):
+            return
+        time.sleep(0.5)
+
+
+def stopped_managers(site: Site, manager: Manager) -> list[str]:
+    """The running nodes on which the product's unit is neither active nor waiting to start."""
+    command = f"systemctl show --value --property ActiveState,Job {manager.unit}"
+    return [server.name for server in site.servers if server.state is State.RUNNING
+            and server.machine.run(command, check=False).stdout.strip() in ("inactive", "failed")]
+
+
+def observe(site: Site, manager: Manager, day: Day) -> outcome.Observations:
+    """Causes the fault on a prepared site. Its cause is gone when this returns."""
+    servers = {server.name: server for server in site.servers}
+    with contextlib.ExitStack() as stack:
+        faults = {node: stack.enter_context(contextlib.ExitStack()) for node in day.victims}
+        with client.requesting(site) as samples:
+            time.sleep(day.phase)
+            began = time.monotonic()
+            at_once(lambda node: faults[node].enter_context(day.row.fault(site, servers[node])), day.victims)
+            time.sleep(max(0, began + (day.length or 0) - time.monotonic()))
+            at_once(lambda node: faults[node].close(), day.recovering)
+            wait_for_end(site, day, samples)
+            return outcome.Observations(began, [sample for sample in samples if sample.ended >= began], site.changes(began),
+                                        {node: server.state for node, server in servers.items()}, stopped_managers(site, manager))
