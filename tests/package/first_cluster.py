@@ -80,6 +80,7 @@ def cut_power(site: rack.Rack) -> None:
 def split_repeatedly(site: rack.Rack) -> None:
     """Each partition leaves one survivor, wherever the service and the DC were. Both nodes reach both IPMI devices."""
     first, second = site.nodes
+    ipmi.record_commands(site)
     for number in range(PARTITIONS):
         # The node that stays in the cluster becomes the DC.
         restarted = f"node{1 + number // 2 % 2}"
@@ -90,8 +91,9 @@ def split_repeatedly(site: rack.Rack) -> None:
         site.split()
         expect_takeover(site, first)
         rejoin(site, second)
-        scenarios.expect(site.cuts, ["node2"], f"the nodes that were fenced in partition {number + 1}")
-        print(f"partition {number + 1}: node1 survives", flush=True)
+        scenarios.expect(ipmi.take_off_commands(site), ["node2"], f"the nodes that were fenced in partition {number + 1}")
+        scenarios.expect(set(site.cuts), {"node2"}, f"the nodes that lost power in partition {number + 1}")
+        print(f"partition {number + 1}: node1 survives; IPMI repeated its request {len(site.cuts) - 1} times", flush=True)
         site.cuts.clear()
 
 
