@@ -24,11 +24,12 @@ class Observations:
 
 
 @dataclasses.dataclass(frozen=True)
-class Outcome:
+class Outcome:  # pylint: disable=too-many-instance-attributes  # These are the columns of the report.
     """The harm of a day. All times are seconds."""
 
     lost: float
-    moved_after: float | None  # until the first answer of the node that was idle
+    moved_after: float | None  # until the node that was idle has the address
+    answered_after: float | None  # until its first answer
     fenced_alive: list[str]
     two_holders: float
     served_by: str | None  # at the end
@@ -67,9 +68,10 @@ def reason_for_person(day: Day, seen: Observations) -> str | None:
 
 def judge(day: Day, seen: Observations) -> Outcome:
     """A fenced node counts as alive unless it was hung."""
-    moved = (sample.ended - seen.began for sample in seen.samples if sample.served_by not in (None, day.serving))
+    moved = (sample.sent - seen.began for sample in seen.samples if set(sample.holders) - {day.serving})
+    answered = (sample.ended - seen.began for sample in seen.samples if sample.served_by not in (None, day.serving))
     return Outcome(lost=seconds_with(seen.samples, lambda sample: sample.served_by is None),
-                   moved_after=min(moved, default=None),
+                   moved_after=min(moved, default=None), answered_after=min(answered, default=None),
                    fenced_alive=[change.node for change in seen.changes if change.is_fencing and change.before is not State.HUNG],
                    two_holders=seconds_with(seen.samples, lambda sample: len(sample.holders) > 1),
                    served_by=steady_server(seen.samples),

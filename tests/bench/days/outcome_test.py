@@ -22,11 +22,11 @@ class Judgement(unittest.TestCase):
 
     def test_a_failover_from_a_hung_node(self):
         self.assertEqual(judged("hang", [NOBODY] * 3 + [SECOND] * 5, [("node1", State.HUNG)]),
-                         outcome.Outcome(3, 3.5, [], 0, "node2", False, None))
+                         outcome.Outcome(3, 3, 3.5, [], 0, "node2", False, None))
 
     def test_a_duel(self):
         found = judged("pause-both", [NOBODY] * 5, [("node1", State.PAUSED), ("node2", State.RUNNING)], off=rows.NODES)
-        self.assertEqual(found, outcome.Outcome(4, None, ["node1", "node2"], 0, None, True, "the client is not served"))
+        self.assertEqual(found, outcome.Outcome(4, None, None, ["node1", "node2"], 0, None, True, "the client is not served"))
 
     def test_two_holders_need_a_person_only_if_they_stay(self):
         ended = judged("split", [BOTH] * 2 + [FIRST] * 5)
@@ -42,9 +42,8 @@ class Judgement(unittest.TestCase):
         self.assertIn("node2 has stopped", judged("switch-restart", [FIRST] * 5, stopped=["node2"]).needs_person)
 
     def test_a_day_without_a_move_gives_no_ratio(self):
-        slow, fast, never = (judged("hang", seconds) for seconds in ([NOBODY, SECOND], [SECOND], [NOBODY]))
-        self.assertEqual(report.cells([slow], [fast])[3], "3.00")
-        self.assertEqual(report.cells([slow, never], [fast, fast])[3], "-")
+        self.assertEqual(report.compared([6], [2]), "6.00, 3.00x")
+        self.assertEqual(report.compared([6, None], [2, 2]), "6.00")
 
     def test_a_seed_repeats_its_day(self):
         first, again, second = (rows.draw("switch-restart", seed) for seed in (1, 1, 2))

@@ -9,8 +9,7 @@ from tests.bench.days.managers import Keepalived
 from tests.bench.days.outcome import Observations, Outcome
 from tests.bench.days.rows import Day
 
-COLUMNS = ("row", "product", "days", "lost, s", "moved after, s", "/ keepalived", "fenced alive", "both off", "two holders, s",
-           "person")
+COLUMNS = ("row", "product", "days", "lost, s", "moved, s", "answered, s", "fenced alive", "both off", "two holders, s", "person")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -28,6 +27,7 @@ def line(result: Result) -> str:
     length = "" if day.length is None else f" for {day.length:.1f} s"
     facts = [f"lost {outcome.lost:.1f} s",
              outcome.moved_after is not None and f"moved after {outcome.moved_after:.2f} s",
+             outcome.answered_after is not None and f"answered after {outcome.answered_after:.2f} s",
              outcome.fenced_alive and f"fenced alive: {' '.join(outcome.fenced_alive)}",
              outcome.two_holders and f"two holders for {outcome.two_holders:.1f} s",
              outcome.both_off and "BOTH OFF",
@@ -56,12 +56,19 @@ def spread(values: Sequence[float], digits: int) -> str:
     return f"{statistics.median(values):.{digits}f}{extremes}"
 
 
+def compared(times: Sequence[float | None], reference: Sequence[float | None]) -> str:
+    """The spread of the times. The ratio of the medians follows if both sides have a time for every day."""
+    text = spread([time for time in times if time is not None], 2)
+    if not reference or None in [*times, *reference]:
+        return text
+    return f"{text}, {statistics.median(times) / statistics.median(reference):.2f}x"
+
+
 def cells(outcomes: Sequence[Outcome], keepalived: Sequence[Outcome]) -> list[object]:
-    """The figures of one product in one row. There is a ratio only if the address moved on every day of both products."""
-    moves, reference = ([each.moved_after for each in side if each.moved_after is not None] for side in (outcomes, keepalived))
-    has_ratio = keepalived and len(moves) == len(outcomes) and len(reference) == len(keepalived)
-    return [len(outcomes), spread([each.lost for each in outcomes], 1), spread(moves, 2),
-            f"{statistics.median(moves) / statistics.median(reference):.2f}" if has_ratio else "-",
+    """The figures of one product in one row."""
+    return [len(outcomes), spread([each.lost for each in outcomes], 1),
+            compared([each.moved_after for each in outcomes], [each.moved_after for each in keepalived]),
+            compared([each.answered_after for each in outcomes], [each.answered_after for each in keepalived]),
             sum(bool(each.fenced_alive) for each in outcomes), sum(each.both_off for each in outcomes),
             f"{max(each.two_holders for each in outcomes):.1f}", sum(bool(each.needs_person) for each in outcomes)]
 
