@@ -3,6 +3,7 @@ systole_library(crmd_cli_check_rules
   SOURCES
     attribute_rules.cc
     cluster_rules.cc
+    corosync_rules.cc
     dependencies.cc
     drbd_rule.cc
     facts.cc

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <future>
 
+#include "crmd/cli/nodes/conf_rollout.h"
 #include "crmd/cli/nodes/running_cluster.h"
 #include "crmd/cli/nodes/watched_paths.h"
 #include "lib/base/strings.h"
@@ -45,6 +46,12 @@ base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::N
         answers.files.emplace(file.path, file);
     }
   }
+  // A remote node has no links, and no Corosync.
+  if (machine.links.empty()) return answers;
+  const auto conf = (*node)->read(nodes::kConfPath);
+  const auto refusal = conf ? nodes::conf_refusal(**node, conf->value_or("")) : conf;
+  if (!refusal) return refusal.error();
+  answers.conf_refusal = *refusal;
   return answers;
 }
 

@@ -8,6 +8,7 @@
 #include "crmd/cli/check/boot_units.h"
 #include "crmd/cli/check/fence_paths.h"
 #include "crmd/cli/check/rules.h"
+#include "crmd/facts/node_names.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/metadata_source.h"
 #include "lib/process/child.h"
@@ -70,6 +71,7 @@ base::Result<void> gather_fencing(const Source& source, xml::Element cib, Facts&
   const auto sbd = source.sbd();
   if (!sbd) return sbd.error();
   facts.corosync = corosync->value;
+  if (facts.corosync) facts.corosync = facts::with_cib_names(*facts.corosync, facts.snapshot());
   facts.sbd = sbd->value;
   add_fencing(cib, facts);
   if (!facts.corosync) gaps.push_back(cat("Corosync's settings: ", corosync->why_missing, "."));

@@ -58,6 +58,11 @@ Findings find_single_link(const Facts& facts);
 Findings find_leftover_constraints(const Facts& facts);
 Findings find_enabled_units(const Facts& facts);
 Findings find_maintenance(const Facts& facts);
+// corosync_rules.cc
+Findings find_short_consensus(const Facts& facts);
+Findings find_refused_corosync_conf(const Facts& facts);
+Findings find_qdevice_without_vote(const Facts& facts);
+Findings find_qdevice_with_odd_nodes(const Facts& facts);
 // fencing_rules.cc
 Findings find_disabled_fencing(const Facts& facts);
 Findings find_nodes_without_fencing(const Facts& facts);

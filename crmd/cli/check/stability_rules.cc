@@ -67,9 +67,8 @@ Findings find_near_miss(const Facts& facts) {
                                 ", a healthy node is considered lost and is fenced."),
        .fix = base::cat(paused ? "Look for load, swapping, snapshots or migrations of that node"
                                : "Look for interruptions of the network and pauses of other nodes",
-                        " at that time. If they cannot be avoided, raise token in corosync.conf "
-                        "on all nodes, and reload it."),
-       .commands = {"corosync-cfgtool -R"}}};
+                        " at that time. If they cannot be avoided, tolerate a longer silence."),
+       .commands = {"systole cluster tune --tolerate DURATION"}}};
 }
 
 Findings find_missing_stickiness(const Facts& facts) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -29,6 +30,7 @@ struct NodeAnswers {
   std::map<std::string, nodes::AgentReport> agents{};  ///< by resource
   std::map<std::string, nodes::Depth> asked{};
   std::map<std::string, nodes::FileInfo> files{};  ///< by path
+  std::optional<std::string> conf_refusal{};       ///< why Corosync refuses its corosync.conf
 };
 
 }  // namespace systole::crmd::check_command

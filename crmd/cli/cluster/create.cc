@@ -9,6 +9,7 @@
 #include "crmd/cli/cluster/new_node.h"
 #include "crmd/cli/cluster/quorum_device.h"
 #include "crmd/cli/nodes/timeouts.h"
+#include "crmd/facts/fence_agents.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
 #include "lib/process/file.h"
@@ -19,6 +20,9 @@ namespace {
 
 /// As corosync-keygen makes it. getrandom() never returns less of up to this many bytes.
 constexpr std::size_t kKeySize = 256;
+
+/// Snapshots and live migrations pause a virtual machine for seconds.
+constexpr std::chrono::seconds kToleranceOfGuests{10};
 
 /// One run of `cluster create`.
 class Creation {
@@ -68,6 +72,12 @@ class Creation {
       if (done && settings_.device) done = await_quorum_device(*node);
     }
     return done;
+  }
+
+  bool has_virtual_machine() const {
+    return std::ranges::any_of(machines_, [](const Machine& machine) {
+      return machine.session->run({{"systemd-detect-virt", "--vm", "--quiet"}}).ok();
+    });
   }
 
  private:
@@ -127,7 +137,14 @@ base::Result<int> create(const Invocation& invocation) {
   steps.say(base::cat("The cluster ", settings->cluster_name, " is running."));
   steps.say(base::cat("A node that is silent for ", text::duration_text(*tolerance),
                       " is fenced, even if it has only paused; see --tolerate."));
+  if (*tolerance < kToleranceOfGuests && creation.has_virtual_machine()) {
+    steps.say(
+        base::cat("A snapshot or a migration can pause a virtual machine for longer. To "
+                  "allow for that, run: systole cluster tune --tolerate ",
+                  kToleranceOfGuests.count(), "s"));
+  }
   steps.say("Services start only when the cluster can fence; see systole fence --help.");
+  steps.say(base::cat(facts::kFencingChoices, "."));
   return steps.finish();
 }
 

@@ -11,11 +11,11 @@
 #include "crmd/cli/fence/race.h"
 #include "crmd/cli/nodes/sbd.h"
 #include "crmd/cli/nodes/timeouts.h"
+#include "crmd/cli/plan/editing.h"
 #include "crmd/cli/plan/operations.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
-#include "lib/corosync_conf/parse.h"
 #include "lib/ocf/unit_name.h"
 
 namespace systole::crmd::cluster_command {
@@ -33,13 +33,13 @@ struct Revision {
   corosync_conf::Settings settings;
 };
 
-/// `conf` with the timeouts that keep the cluster's tolerance.
+/// `conf` with the changes that its new nodelist requires.
 Result<Revision> revise(const RunningCluster& cluster, nodes::ConfSection conf) {
   if (conf.text() != cluster.conf().text()) {
-    const auto set = nodes::set_timeouts(conf, nodes::tolerance_of(cluster.settings()));
+    const auto set = nodes::adapt_to_nodelist(conf, cluster.settings());
     if (!set) return set.error();
   }
-  auto settings = corosync_conf::parse(conf.text());
+  auto settings = cluster.settings_of(conf);
   if (!settings) return settings.error();
   return Revision{std::move(conf), *std::move(settings)};
 }
@@ -48,8 +48,10 @@ Result<Revision> with_node(const RunningCluster& cluster, const corosync_conf::N
   nodes::ConfSection conf = cluster.conf();
   const corosync_conf::Node* known = cluster.find(node.name);
   const auto same_address = [](const auto& a, const auto& b) { return a.second == b.second; };
-  if (known == nullptr || !std::ranges::equal(known->links, node.links, same_address)) {
+  if (known == nullptr) {
     if (auto added = append_node(conf, node); !added) return added.error();
+  } else if (!std::ranges::equal(known->links, node.links, same_address)) {
+    return {Errc::kUsage, cat("there are two nodes with the name ", node.name)};
   }
   return revise(cluster, std::move(conf));
 }
@@ -61,6 +63,56 @@ Result<void> copy_sbd(Session& from, Session& to) {
   const auto written = text ? to.update({facts::sbd_path()}, text->value_or("")) : text.error();
   const auto enabled = written ? to.run({{"systemctl", "enable", "sbd"}}) : written.error();
   return enabled ? Result<void>() : enabled.error();
+}
+
+/// The key for remote nodes, and Corosync's key if corosync.conf gives it another path.
+Result<void> copy_other_keys(Session& from, Session& to, nodes::ConfSection conf) {
+  const std::string keyfile(conf.section("totem").value("keyfile"));
+  for (const std::string path : {"/etc/pacemaker", "/etc/pacemaker/authkey", keyfile.c_str()}) {
+    if (path.empty()) continue;
+    if (auto copied = copy_files(from, to, path, nodes::Depth::kItself); !copied) return copied;
+  }
+  return {};
+}
+
+/// The new node has got the sbd disks of the others, so their fence device can fence it too.
+Result<void> extend_sbd_host_lists(Session& member, const nodes::Observation& seen,
+                                   const std::string& name, nodes::Steps& steps) {
+  const xml::Element configuration = seen.cib.document.root().first_child("configuration");
+  for (const xml::Element device : plan_command::elements_in(configuration)) {
+    if (!device.is("primitive") || device.attribute("type") != "fence_sbd") continue;
+    const auto list = plan_command::value_of(device, plan_command::kInstance, "pcmk_host_list");
+    if (!list || std::ranges::count(base::split(*list, " ,;\t"), name) > 0) continue;
+    steps.change(cat("Adding ", name, " to the fence device ", device.id(), "."));
+    const auto done = member.run(
+        {{"crm_resource", cat("--resource=", device.id()), "--set-parameter=pcmk_host_list",
+          cat("--parameter-value=", *list, " ", name)}});
+    if (!done) return done.error();
+  }
+  return {};
+}
+
+/// Why the quorum device or sbd would not fit the larger cluster, as clauses.
+Result<std::vector<std::string>> objections_to_growth(Session& member,
+                                                      const corosync_conf::Settings& before,
+                                                      const corosync_conf::Settings& after) {
+  std::vector<std::string> objections;
+  if (after.nodes.size() == before.nodes.size()) return objections;
+  if (after.device && after.device->algorithm == "ffsplit" && after.nodes.size() % 2 != 0) {
+    objections.emplace_back("the quorum device (ffsplit) helps only with an even number of nodes");
+  }
+  const auto enabled = nodes::read_enabled_sbd(member);
+  if (!enabled) return enabled.error();
+  const std::optional<facts::SbdSettings>& sbd = *enabled;
+  // With token_coefficient, each node makes Corosync's timeouts longer.
+  const base::Milliseconds silence = nodes::tolerance_of(after);
+  if (sbd && sbd->devices.empty() && silence > nodes::tolerance_of(before) &&
+      silence >= sbd->watchdog_timeout) {
+    objections.push_back(cat("Corosync would need ", silence.count(),
+                             " ms to form a membership, which exceeds sbd's watchdog timeout ",
+                             "(see systole cluster tune)"));
+  }
+  return objections;
 }
 
 Result<void> check_sbd_installed(Session& member, Session& newcomer) {
@@ -101,6 +153,7 @@ Result<void> equip(Session& member, const Machine& newcomer, const Revision& rev
   if (newcomer.state == Machine::State::kUnused) done = clear_machine(session);
   if (done && revision.settings.device) done = copy_certificate(member, session);
   if (done) done = copy_sbd(member, session);
+  if (done) done = copy_other_keys(member, session, revision.conf);
   return done ? install_cluster_files(session, key->value_or(""), revision.conf.text(),
                                       revision.settings)
               : done;
@@ -159,8 +212,9 @@ class Removal {
       return {Errc::kUsage, cat(name_, " is a remote or guest node; remove its resource instead")};
     }
     if (has_entry_ && node->state == policy::view::NodeState::kUnclean) {
-      return {Errc::kBusy, cat(name_, " has not been fenced yet. If it is off, run: stonith_admin ",
-                               "--confirm ", name_)};
+      return {
+          Errc::kBusy,
+          cat(name_, " has not been fenced yet. If it is off, run: systole fence confirm ", name_)};
     }
     if (has_entry_ && !seen->is_online(name_) &&
         (node->maintenance || seen->view.cluster.maintenance)) {
@@ -293,13 +347,22 @@ Result<int> add(const Invocation& invocation) {
       objections ? cluster->objections_to_publish(revision->conf, *members) : objections.error();
   if (!differing) return differing.error();
   objections->insert(objections->end(), differing->begin(), differing->end());
+  const auto unfit =
+      objections_to_growth(*members->back(), cluster->settings(), revision->settings);
+  if (!unfit) return unfit.error();
+  objections->insert(objections->end(), unfit->begin(), unfit->end());
   if (!objections->empty() && !invocation.call.has(apply_command::kForce)) {
     return steps.refuse(*objections);
+  }
+  if (revision->settings.token != cluster->settings().token) {
+    steps.say(cat("With this node, Corosync's token timeout is ", revision->settings.token.count(),
+                  " ms and its consensus timeout ", revision->settings.consensus.count(), " ms."));
   }
   Result<void> done;
   if (*state != Machine::State::kRunning) done = disable_managed_units(**session, *seen, steps);
   if (done) done = equip(*members->back(), {*node, session->get(), *state}, *revision, steps);
   if (done) done = cluster->publish(revision->conf, *members, steps);
+  if (done) done = extend_sbd_host_lists(*members->back(), *seen, node->name, steps);
   if (done) done = nodes::start_nodes({members->back(), session->get()}, revision->settings, steps);
   if (!done) return done.error();
   steps.say(cat(node->name, " is online."));

@@ -145,6 +145,7 @@ base::Result<nodes::ConfSection> make_conf(const NewCluster& cluster) {
     net.set("algorithm", "ffsplit");
     net.set("tls", "required");
   }
+  if (auto adapted = nodes::adapt_to_nodelist(conf, {}); !adapted) return adapted.error();
   if (auto set = nodes::set_timeouts(conf, cluster.tolerance); !set) return set.error();
   return conf;
 }

@@ -4,6 +4,7 @@
 #include <set>
 #include <thread>
 
+#include "crmd/cli/nodes/conf_rollout.h"
 #include "crmd/cli/nodes/network.h"
 #include "crmd/cli/nodes/sbd.h"
 #include "lib/base/md5.h"
@@ -194,12 +195,27 @@ Result<void> clear_machine(Session& session) {
   return done ? session.set_aside("/run/crm", "systole-*") : done;
 }
 
+Result<void> copy_files(Session& from, Session& to, const std::string& path, nodes::Depth depth) {
+  const auto files = from.list(path, depth);
+  if (!files) return files.error();
+  for (const nodes::FileInfo& file : *files) {
+    const auto content = file.kind == nodes::FileInfo::Kind::kFile ? from.read(file.path)
+                                                                   : std::optional<std::string>();
+    if (!content) return content.error();
+    if (auto written = to.write(file, content->value_or("")); !written) return written;
+  }
+  return {};
+}
+
 Result<void> install_cluster_files(Session& session, const std::string& key,
                                    const std::string& text,
                                    const corosync_conf::Settings& settings) {
-  auto written = session.update({.path = nodes::kKeyPath, .mode = 0400}, key);
-  if (written) written = session.update({nodes::kConfPath}, text);
-  if (!written) return written.error();
+  if (!key.empty()) {
+    const auto written = session.update({.path = nodes::kKeyPath, .mode = 0400}, key);
+    if (!written) return written.error();
+  }
+  if (auto valid = nodes::test_new_conf(session, text); !valid) return valid;
+  if (auto written = session.update({nodes::kConfPath}, text); !written) return written.error();
   nodes::Job enable{units_of(settings)};
   enable.argv.insert(enable.argv.begin(), {"systemctl", "enable"});
   const auto enabled = session.run(enable);

@@ -32,7 +32,12 @@ base::Result<std::vector<std::string>> check_machines(const std::vector<Machine>
 /// Stops the example cluster of an unused machine, and sets its state aside.
 base::Result<void> clear_machine(nodes::Session& session);
 
-/// Writes the key and then corosync.conf, and enables the cluster services at boot.
+/// Copies a file or a folder with its owner and mode, if `from` has it.
+base::Result<void> copy_files(nodes::Session& from, nodes::Session& to, const std::string& path,
+                              nodes::Depth depth);
+
+/// Writes the key unless it is empty, tests and writes corosync.conf, and enables the cluster
+/// services at boot.
 base::Result<void> install_cluster_files(nodes::Session& session, const std::string& key,
                                          const std::string& text,
                                          const corosync_conf::Settings& settings);

@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "crmd/cli/cluster/new_node.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {
@@ -56,15 +57,7 @@ base::Result<void> issue_certificate(nodes::Session& qnetd, nodes::Session& node
 }
 
 base::Result<void> copy_certificate(nodes::Session& from, nodes::Session& to) {
-  const auto files = from.list(kNodeDatabase, nodes::Depth::kTree);
-  if (!files) return files.error();
-  for (const nodes::FileInfo& file : *files) {
-    const auto content = file.kind == nodes::FileInfo::Kind::kFile ? from.read(file.path)
-                                                                   : std::optional<std::string>();
-    if (!content) return content.error();
-    if (auto written = to.write(file, content->value_or("")); !written) return written;
-  }
-  return {};
+  return copy_files(from, to, kNodeDatabase, nodes::Depth::kTree);
 }
 
 base::Result<void> await_quorum_device(nodes::Session& node) {

@@ -10,7 +10,6 @@
 #include "crmd/facts/fence_routes.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
-#include "lib/corosync_conf/parse.h"
 #include "lib/text/time_text.h"
 
 namespace systole::crmd::cluster_command {
@@ -31,7 +30,7 @@ class Tuning {
   /// Changes nothing.
   base::Result<void> check() {
     if (auto set = nodes::set_timeouts(conf_, tolerance_); !set) return set;
-    auto wanted = corosync_conf::parse(conf_.text());
+    auto wanted = cluster_.settings_of(conf_);
     const auto seen = wanted ? cluster_.require_online() : wanted.error();
     auto all = seen ? cluster_.sessions() : seen.error();
     const auto sbd = all ? nodes::read_enabled_sbd(*all->back()) : all.error();
@@ -69,8 +68,9 @@ class Tuning {
     const auto review = [this](plan_command::Preview& preview, apply_command::Review& found) {
       found.objections = objections_;
       found.interrupts = !restarted_.empty();
-      found.has_work =
-          found.interrupts || !objections_.empty() || conf_.text() != cluster_.conf().text();
+      found.has_work = found.interrupts || !objections_.empty() ||
+                       conf_.text() != cluster_.conf().text() ||
+                       tolerance_ != nodes::tolerance_of(cluster_.settings());
       if (found.has_work) describe(preview.warnings);
       return base::Result<void>();
     };
@@ -132,10 +132,15 @@ class Tuning {
 
   void describe(std::vector<std::string>& warnings) const {
     const base::Milliseconds before = nodes::tolerance_of(cluster_.settings());
-    warnings.push_back(base::cat("A node will be fenced after ", text::duration_text(tolerance_),
-                                 " of silence instead of ", text::duration_text(before),
-                                 ". corosync.conf gets token: ", timeouts_.token.count(),
-                                 " and consensus: ", timeouts_.consensus.count(), "."));
+    warnings.push_back(
+        base::cat("A node will be fenced after ", text::duration_text(tolerance_), " of silence",
+                  before == tolerance_ ? "" : " instead of " + text::duration_text(before),
+                  ". corosync.conf gets token: ", wanted_.token.count(),
+                  " and consensus: ", wanted_.consensus.count(), "."));
+    if (wanted_.device != cluster_.settings().device) {
+      warnings.push_back(base::cat("The quorum device gets timeout: ", timeouts_.device.count(),
+                                   " and sync_timeout: ", timeouts_.device_sync.count(), "."));
+    }
     if (tolerance_ < before) {
       warnings.emplace_back(
           "Failovers become faster, but a shorter pause of a healthy node or of the network is "

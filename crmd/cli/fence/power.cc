@@ -12,6 +12,7 @@
 #include "crmd/cli/nodes/running_cluster.h"
 #include "crmd/cli/nodes/timeouts.h"
 #include "crmd/facts/fence_routes.h"
+#include "crmd/facts/node_names.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
 #include "lib/client/password_prompt.h"
@@ -233,7 +234,9 @@ void decide_race(xml::Element configuration, const corosync_conf::Settings& clus
 /// Without Corosync's settings, two nodes are taken to have the usual ones.
 corosync_conf::Settings settings_of(const facts::Source& source, const model::Snapshot& snapshot) {
   const auto known = source.corosync();
-  if (known && known->value) return known->value.value_or(corosync_conf::Settings());
+  if (known && known->value) {
+    return facts::with_cib_names(known->value.value_or(corosync_conf::Settings()), snapshot);
+  }
   corosync_conf::Settings assumed;
   for (const std::string& name : facts::cluster_nodes(snapshot))
     assumed.nodes.push_back({0, name, 1, {}});

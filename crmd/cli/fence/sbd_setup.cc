@@ -29,7 +29,11 @@ class SbdSetup {
         steps_(steps),
         relation_(relation),
         timeouts_(nodes::derive_timeouts(nodes::tolerance_of(cluster_.settings()),
-                                         cluster_.settings())) {}
+                                         cluster_.settings())) {
+    // The quorum device keeps its timeouts, which may differ from the derived ones.
+    timeouts_.watchdog = nodes::watchdog_needed(cluster_.settings());
+    timeouts_.reset = 2 * timeouts_.watchdog;
+  }
 
   base::Result<void> read_words(const std::vector<std::string>& words) {
     for (const std::string& word : words) {

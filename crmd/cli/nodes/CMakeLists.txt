@@ -3,6 +3,7 @@ systole_library(crmd_cli_nodes
   SOURCES
     agent_check.cc
     conf_file.cc
+    conf_rollout.cc
     connector.cc
     files.cc
     foreground.cc

@@ -1,10 +1,13 @@
 #include "crmd/cli/nodes/running_cluster.h"
 
 #include <algorithm>
-#include <thread>
 
+#include "crmd/cli/nodes/network.h"
+#include "crmd/cli/nodes/retry.h"
+#include "crmd/facts/node_names.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
+#include "lib/client/cib_file.h"
 #include "lib/corosync_conf/parse.h"
 #include "lib/process/file.h"
 #include "policy/view/build_view.h"
@@ -19,18 +22,6 @@ using base::Result;
 constexpr base::Milliseconds kJoinTimeout = std::chrono::seconds(90);
 /// As TimeoutStopSec of pacemaker.service.
 constexpr base::Milliseconds kServicesTimeout = std::chrono::minutes(30);
-constexpr base::Milliseconds kBetweenLooks{100};
-
-/// Repeats `attempt` until it succeeds, and otherwise returns its last error.
-Result<void> retry(base::Milliseconds timeout, const std::function<Result<void>()>& attempt) {
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
-  for (;;) {
-    Result<void> result = attempt();
-    if (result || result.error().code == Errc::kNotConnected) return result;
-    if (std::chrono::steady_clock::now() > deadline) return result;
-    std::this_thread::sleep_for(kBetweenLooks);
-  }
-}
 
 std::string names_of(const std::vector<Session*>& nodes) {
   std::vector<std::string> names;
@@ -55,7 +46,10 @@ Result<void> expect_online(const std::vector<Session*>& nodes) {
   const auto seen = observe(*nodes.front());
   if (!seen) return seen.error();
   for (const Session* node : nodes) {
-    if (seen->is_online(node->name())) continue;
+    // A node that the nodelist does not name joins with its host name.
+    const bool is_unnamed = canonical_address(node->name()).has_value();
+    if (seen->is_online(node->name()) || (is_unnamed && seen->is_online(node->greeting()[2])))
+      continue;
     return {Errc::kTimeout,
             cat(node->name(), " has not joined ", nodes.front()->name(),
                 ". Check the UDP ports from 5405 up, and run there: journalctl -u corosync")};
@@ -63,22 +57,13 @@ Result<void> expect_online(const std::vector<Session*>& nodes) {
   return {};
 }
 
-/// Whether Corosync on `node` runs with the timeouts and the nodes of `wanted`.
-Result<void> expect_loaded(Session& node, const corosync_conf::Settings& wanted) {
-  const auto keys = node.run({{"corosync-cmapctl", "runtime.config.totem.", "nodelist.node."}});
-  if (!keys) return keys.error();
-  const std::vector<std::string_view> lines = base::split(*keys, "\n");
-  const auto is_node = [](std::string_view line) { return line.find(".nodeid ") != line.npos; };
-  const auto has = [&](std::string_view key, base::Milliseconds value) {
-    return std::ranges::count(lines, cat("runtime.config.totem.", key, " (u32) = ", value.count()));
-  };
-  if (has("token", wanted.token) > 0 && has("consensus", wanted.consensus) > 0 &&
-      std::ranges::count_if(lines, is_node) == std::ssize(wanted.nodes)) {
-    return {};
-  }
-  return {Errc::kInternal, cat(node.name(),
-                               ": Corosync has not loaded the new corosync.conf; run "
-                               "there: journalctl -u corosync")};
+/// The CIB of this machine, also while its cluster services are stopped.
+Result<model::Snapshot> own_snapshot(Session& own) {
+  auto text = own.run({{"cibadmin", "--query"}});
+  if (!text) text = own.run({{"cat", cat(client::kCibDirectory, "/cib.xml")}});
+  const auto document = text ? xml::Document::parse(*text) : text.error();
+  if (!document) return document.error();
+  return facts::Source().read_snapshot(document->root(), false);
 }
 
 }  // namespace
@@ -113,7 +98,8 @@ Result<void> start_nodes(const std::vector<Session*>& nodes,
   if (!stopped) return stopped.error();
   if (!stopped->empty()) steps.change(cat("Starting the cluster on ", names_of(*stopped), "."));
   Job start{{"systemctl", "start", "corosync", "pacemaker"}, "", kServicesTimeout};
-  if (settings.device) start.argv.emplace_back("corosync-qdevice");
+  // After `cluster unblock` the device may have no vote, and its daemon would exit.
+  if (settings.device && settings.device->votes > 0) start.argv.emplace_back("corosync-qdevice");
   if (auto started = run_on_all(nodes, start); !started) return started;
   return retry(kJoinTimeout + settings.token + settings.consensus,
                [&] { return expect_online(nodes); });
@@ -145,7 +131,41 @@ Result<RunningCluster> RunningCluster::open(const cli::Call& call) {
     return {Errc::kNotFound, cat("this machine is not in the nodelist of ", kConfPath,
                                  "; run this on a cluster node")};
   }
+  // The file may have been edited without a reload.
+  if (const auto running = facts::Source().corosync().value_or({}).value) {
+    cluster.settings_.token = running->token;
+    cluster.settings_.consensus = running->consensus;
+    std::optional<corosync_conf::QuorumDevice>& device = cluster.settings_.device;
+    if (device && running->device) device->votes = running->device->votes;
+  }
+  if (auto named = cluster.learn_names(); !named) return named.error();
   return cluster;
+}
+
+Result<void> RunningCluster::learn_names() {
+  const auto is_complete = [](const corosync_conf::Node& node) {
+    return node.id != 0 && !facts::is_unnamed(node);
+  };
+  if (std::ranges::all_of(settings_.nodes, is_complete)) return {};
+  const auto own = own_session();
+  if (!own) return own.error();
+  // A cluster that has never run has no CIB, and its nodes go by their addresses.
+  if (const auto snapshot = own_snapshot(**own)) {
+    settings_ = facts::with_cib_names(settings_, *snapshot);
+  }
+  // The session has the old name.
+  sessions_.clear();
+  return {};
+}
+
+Result<corosync_conf::Settings> RunningCluster::settings_of(const ConfSection& conf) const {
+  auto settings = corosync_conf::parse(conf.text());
+  if (!settings) return settings;
+  for (corosync_conf::Node& node : settings->nodes) {
+    const auto known = std::ranges::find(settings_.nodes, node.links, &corosync_conf::Node::links);
+    if (known != settings_.nodes.end()) node.name = known->name;
+  }
+  return settings;
 }
 
 const corosync_conf::Node* RunningCluster::find(const std::string& name) const {
@@ -246,6 +266,7 @@ Result<std::vector<std::string>> RunningCluster::objections_to_publish(
     const ConfSection& wanted, const std::vector<Session*>& nodes) const {
   std::vector<std::string> objections;
   for (Session* node : nodes) {
+    if (auto valid = test_new_conf(*node, wanted.text()); !valid) return valid.error();
     const auto present = node->read(kConfPath);
     if (!present) return present.error();
     if (*present == conf_.text() || *present == wanted.text()) continue;
@@ -284,27 +305,11 @@ Result<void> RunningCluster::restart(Session& node, Steps& steps) {
 
 Result<void> RunningCluster::publish(const ConfSection& conf, const std::vector<Session*>& nodes,
                                      Steps& steps) {
-  const std::string text = conf.text();
-  auto wanted = corosync_conf::parse(text);
+  auto wanted = settings_of(conf);
   if (!wanted) return wanted.error();
-  bool is_loaded = true;
-  for (Session* node : nodes) {
-    const auto present = node->read(kConfPath);
-    if (!present) return present.error();
-    is_loaded = is_loaded && *present == text && expect_loaded(*node, *wanted);
-    if (*present == text) continue;
-    steps.change(cat("Writing corosync.conf on ", node->name(), "."));
-    if (auto written = node->write({kConfPath}, text); !written) return written;
-  }
+  if (auto done = roll_out_conf(conf.text(), nodes, steps); !done) return done;
   conf_ = conf;
   settings_ = *std::move(wanted);
-  if (is_loaded) return {};
-  steps.change("Reloading Corosync on all nodes.");
-  if (auto done = nodes.back()->run({{"corosync-cfgtool", "-R"}}); !done) return done.error();
-  for (Session* node : nodes) {
-    auto loaded = retry(std::chrono::seconds(10), [&] { return expect_loaded(*node, settings_); });
-    if (!loaded) return loaded;
-  }
   return {};
 }
 

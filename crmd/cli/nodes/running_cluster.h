@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "crmd/cli/nodes/conf_file.h"
+#include "crmd/cli/nodes/conf_rollout.h"
 #include "crmd/cli/nodes/connector.h"
 #include "crmd/cli/nodes/steps.h"
 #include "crmd/facts/source.h"
@@ -13,7 +14,6 @@
 
 namespace systole::crmd::nodes {
 
-inline constexpr const char* kConfPath = "/etc/corosync/corosync.conf";
 inline constexpr const char* kKeyPath = "/etc/corosync/authkey";
 
 /// The cluster as one node sees it.
@@ -42,7 +42,11 @@ class RunningCluster {
  public:
   static base::Result<RunningCluster> open(const cli::Call& call);
 
+  /// With the timeouts and the device's votes of the running Corosync, and the CIB's names for
+  /// nodes that have none.
   const corosync_conf::Settings& settings() const { return settings_; }
+  /// What an edited corosync.conf says, with the node names of settings().
+  base::Result<corosync_conf::Settings> settings_of(const ConfSection& conf) const;
   const ConfSection& conf() const { return conf_; }
   Connector& connector() { return connector_; }
 
@@ -68,6 +72,7 @@ class RunningCluster {
   static std::vector<std::string> objections_to_leave(const Observation& seen,
                                                       const std::vector<std::string>& names);
   /// A clause for each of `nodes` whose corosync.conf is neither this machine's nor `wanted`.
+  /// Errors: kInvalidArgument if the Corosync of one of them refuses `wanted`.
   base::Result<std::vector<std::string>> objections_to_publish(
       const ConfSection& wanted, const std::vector<Session*>& nodes) const;
 
@@ -76,12 +81,14 @@ class RunningCluster {
   /// Stops and starts a node, and waits until the cluster has settled.
   base::Result<void> restart(Session& node, Steps& steps);
 
-  /// Writes corosync.conf on `nodes` in their order, and has Corosync load it unless it has.
+  /// See roll_out_conf(). Call objections_to_publish() before the first change to any machine.
   base::Result<void> publish(const ConfSection& conf, const std::vector<Session*>& nodes,
                              Steps& steps);
 
  private:
   explicit RunningCluster(const cli::Call& call) : connector_(call) {}
+
+  base::Result<void> learn_names();
 
   /// A node other than these on which the cluster runs; null if none can be reached.
   Session* running_beside(const std::vector<Session*>& nodes);

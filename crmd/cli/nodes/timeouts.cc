@@ -32,6 +32,49 @@ void set_link_timeouts(ConfSection& totem, std::uint32_t link, const Timeouts& t
   section.set("knet_ping_timeout", base::cat(timeouts.ping_timeout.count()));
 }
 
+std::chrono::seconds watchdog_for(base::Milliseconds tolerance,
+                                  std::optional<base::Milliseconds> device_sync) {
+  // sbd gets no sign of quorum while Corosync forms a membership or waits for the device's vote.
+  const base::Milliseconds blind = device_sync ? std::max(*device_sync + 3s, tolerance) : tolerance;
+  return std::max(std::chrono::ceil<std::chrono::seconds>(blind) + 2s, 5s);
+}
+
+/// The consensus must leave time to repeat a join message, and for knet to restore a link.
+base::Milliseconds least_consensus(ConfSection& totem, base::Milliseconds ping_interval) {
+  const auto number = [](const ConfSection& section, std::string_view key) {
+    return base::parse_integer<std::uint32_t>(section.value(key)).value_or(0);
+  };
+  base::Milliseconds least = 2 * base::Milliseconds(number(totem, "join"));
+  for (const ConfSection* link : totem.sections("interface")) {
+    least = std::max(least, number(*link, "knet_pong_count") * ping_interval + kShortestPing / 2);
+  }
+  return least;
+}
+
+base::Result<void> set_totem_timeouts(ConfSection& totem, const corosync_conf::Settings& cluster,
+                                      base::Milliseconds tolerance) {
+  Timeouts timeouts = derive_timeouts(tolerance, cluster);
+  const base::Milliseconds least = least_consensus(totem, timeouts.ping_interval);
+  if (least > timeouts.consensus) {
+    // The token must still outlast knet's timeout for a link that has a spare.
+    if (5 * least > 3 * tolerance) {
+      return {base::Errc::kInvalidArgument,
+              base::cat("join or knet_pong_count in corosync.conf needs a consensus of ",
+                        least.count(), " ms; lower that setting, or choose a longer tolerance")};
+    }
+    timeouts.consensus = least;
+    timeouts.token = tolerance - least;
+  }
+  totem.set("token", base::cat(timeouts.token.count()));
+  totem.set("token_coefficient", "0");
+  totem.set("consensus", base::cat(timeouts.consensus.count()));
+  if (cluster.transport != "knet") return {};
+  for (const auto& [link, address] : cluster.nodes.front().links) {
+    set_link_timeouts(totem, link, timeouts);
+  }
+  return {};
+}
+
 }  // namespace
 
 Timeouts derive_timeouts(base::Milliseconds tolerance, const corosync_conf::Settings& cluster) {
@@ -47,9 +90,8 @@ Timeouts derive_timeouts(base::Milliseconds tolerance, const corosync_conf::Sett
   timeouts.ping_timeout = has_spare ? std::max(timeouts.token / 2, 2 * kShortestPing) : tolerance;
   timeouts.device = std::clamp(tolerance, kShortestDeviceTimeout, kLongestDeviceTimeout);
   timeouts.device_sync = 3 * timeouts.device;
-  // sbd gets no sign of quorum while Corosync forms a membership or waits for the device's vote.
-  const base::Milliseconds blind = cluster.device ? timeouts.device_sync + 3s : tolerance;
-  timeouts.watchdog = std::max(std::chrono::ceil<std::chrono::seconds>(blind) + 2s, 5s);
+  timeouts.watchdog =
+      watchdog_for(tolerance, cluster.device ? std::optional(timeouts.device_sync) : std::nullopt);
   timeouts.reset = 2 * timeouts.watchdog;
   return timeouts;
 }
@@ -58,30 +100,40 @@ base::Milliseconds tolerance_of(const corosync_conf::Settings& cluster) {
   return std::max(cluster.token + cluster.consensus, kLeastTolerance);
 }
 
+std::chrono::seconds watchdog_needed(const corosync_conf::Settings& cluster) {
+  return watchdog_for(tolerance_of(cluster),
+                      cluster.device ? std::optional(cluster.device->sync_timeout) : std::nullopt);
+}
+
+bool has_short_consensus(const corosync_conf::Settings& cluster) {
+  if (cluster.nodes.size() > 2) return cluster.consensus <= cluster.token;
+  return cluster.nodes.size() == 2 && cluster.transport == "knet" &&
+         cluster.consensus < std::min(kShortestConsensus, cluster.token);
+}
+
 base::Result<void> set_timeouts(ConfSection& conf, base::Milliseconds tolerance) {
   const auto cluster = corosync_conf::parse(conf.text());
   if (!cluster) return cluster.error();
-  const Timeouts timeouts = derive_timeouts(tolerance, *cluster);
-  ConfSection& totem = conf.section("totem");
-  totem.set("token", base::cat(timeouts.token.count()));
-  totem.set("token_coefficient", "0");
-  totem.set("consensus", base::cat(timeouts.consensus.count()));
-  if (cluster->transport == "knet" && !cluster->nodes.empty()) {
-    for (const auto& [link, address] : cluster->nodes.front().links) {
-      set_link_timeouts(totem, link, timeouts);
-    }
-  }
-  ConfSection& quorum = conf.section("quorum");
-  const bool two_node =
-      cluster->nodes.size() == 2 && !cluster->device && !cluster->auto_tie_breaker;
-  // A running Corosync keeps the old value of a key that has disappeared.
-  if (two_node || !quorum.value("two_node").empty()) quorum.set("two_node", two_node ? "1" : "0");
+  if (auto set = set_totem_timeouts(conf.section("totem"), *cluster, tolerance); !set) return set;
   if (cluster->device) {
-    ConfSection& device = quorum.section("device");
+    const Timeouts timeouts = derive_timeouts(tolerance, *cluster);
+    ConfSection& device = conf.section("quorum").section("device");
     device.set("timeout", base::cat(timeouts.device.count()));
     device.set("sync_timeout", base::cat(timeouts.device_sync.count()));
   }
   return {};
+}
+
+base::Result<void> adapt_to_nodelist(ConfSection& conf, const corosync_conf::Settings& before) {
+  const auto cluster = corosync_conf::parse(conf.text());
+  if (!cluster) return cluster.error();
+  const std::vector<corosync_conf::Node>& nodes = cluster->nodes;
+  const bool two_node = nodes.size() == 2 && nodes[0].votes == nodes[1].votes && !cluster->device &&
+                        !cluster->auto_tie_breaker;
+  // A running Corosync keeps the old value of a key that has disappeared.
+  if (two_node != cluster->two_node) conf.section("quorum").set("two_node", two_node ? "1" : "0");
+  if (nodes.size() <= before.nodes.size() || !has_short_consensus(*cluster)) return {};
+  return set_totem_timeouts(conf.section("totem"), *cluster, tolerance_of(before));
 }
 
 base::Milliseconds race_delay(base::Milliseconds device_time, base::Milliseconds token) {

@@ -30,8 +30,21 @@ Timeouts derive_timeouts(base::Milliseconds tolerance, const corosync_conf::Sett
 /// The tolerance that a cluster has now.
 base::Milliseconds tolerance_of(const corosync_conf::Settings& cluster);
 
-/// Sets Corosync's timeouts and `two_node` for the nodes that `conf` lists.
+/// The shortest watchdog timeout with which sbd outlasts a change of membership. It follows from
+/// the timeouts that `cluster` has, which need not be those of derive_timeouts().
+std::chrono::seconds watchdog_needed(const corosync_conf::Settings& cluster);
+
+/// Whether the consensus timeout is too short for the number of nodes: two would split after a
+/// pause, and more need a consensus above the token (corosync.conf(5)).
+bool has_short_consensus(const corosync_conf::Settings& cluster);
+
+/// Sets the timeouts of Corosync and of the quorum device, and nothing else. Errors:
+/// kInvalidArgument if `join` or `knet_pong_count` in `conf` needs a longer tolerance.
 base::Result<void> set_timeouts(ConfSection& conf, base::Milliseconds tolerance);
+
+/// Makes the changes that a new number of nodes requires: `two_node`, and another division of the
+/// tolerance of `before` if the consensus timeout has become too short.
+base::Result<void> adapt_to_nodelist(ConfSection& conf, const corosync_conf::Settings& before);
 
 /// How much later than the other one a node of two must begin to fence, so that it is off before
 /// it can. `device_time` is how long the fence device takes to report the power status.

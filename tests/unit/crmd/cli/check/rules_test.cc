@@ -57,7 +57,7 @@ TEST_F(Rules, FenceRace_UnlessADelayDecides) {
   EXPECT_EQ(with(""), "");
   properties = "";
   corosync.two_node = false;
-  corosync.device.emplace();
+  corosync.device.emplace().votes = 1;
   EXPECT_EQ(with(""), "");
 }
 
@@ -75,6 +75,20 @@ TEST_F(Rules, SingleLink) {
   EXPECT_EQ(found(), "single-link");
   corosync.nodes.erase(corosync.nodes.begin());
   EXPECT_EQ(found(), "");
+}
+
+TEST_F(Rules, ConsensusShort_DependsOnTheNumberOfNodes) {
+  corosync.token = 2800ms;
+  corosync.consensus = 200ms;
+  EXPECT_EQ(found(), "consensus-short");
+  EXPECT_EQ(with_facts(find_short_consensus).at(0).commands.at(0),
+            "systole cluster tune --tolerate 3s");
+  corosync.consensus = 1000ms;
+  EXPECT_EQ(found(), "");
+  corosync.nodes.push_back({3, "c", 1, {{0, "c0"}, {1, "c1"}}});
+  EXPECT_EQ(with_facts(find_short_consensus).size(), 1U);
+  corosync.consensus = 3360ms;
+  EXPECT_EQ(with_facts(find_short_consensus).size(), 0U);
 }
 
 TEST_F(Rules, NearMiss_FromHalfOfThePresentLimit) {
