@@ -6,6 +6,7 @@
 #include "lib/base/strings.h"
 #include "policy/render/times.h"
 #include "policy/render/view_names.h"
+#include "policy/view/without_fencing.h"
 
 namespace systole::policy::render {
 namespace {
@@ -27,6 +28,17 @@ std::string down_message(const view::Resource& resource) {
   }
 }
 
+std::string unblocking_advice(const view::Resource& resource) {
+  if (resource.stop_reason == view::StopReason::kTicket)
+    return " (grant its ticket; see crm_ticket --info)";
+  if (resource.multiple_active) {
+    return base::cat(" (stop all copies but one, then run crm_resource --refresh --resource ",
+                     resource.configured_id, ")");
+  }
+  return base::cat(" (repair or stop it by hand, then run systole cleanup ", resource.configured_id,
+                   ")");
+}
+
 std::string resource_message(const view::Resource& resource, ProblemKind kind) {
   const view::InstanceCounts counts = resource.instances.value_or(view::InstanceCounts{});
   const std::string nodes = base::join(resource.nodes, ", ");
@@ -41,10 +53,15 @@ std::string resource_message(const view::Resource& resource, ProblemKind kind) {
     case ProblemKind::kMultipleActive:
       return base::cat(resource.id, " is active on more than one node: ", nodes);
     case ProblemKind::kResourceBlocked:
-      return base::cat(resource.id, " is blocked; the cluster will not recover it by itself");
+      return base::cat(resource.id, " is blocked; the cluster will not recover it by itself",
+                       unblocking_advice(resource));
     case ProblemKind::kResourceUnmanaged:
       return base::cat(resource.id, resource.maintenance ? " is in maintenance" : " is unmanaged",
-                       "; the cluster will not recover it");
+                       "; the cluster will not recover it",
+                       resource.maintenance
+                           ? base::cat(" (to end that, run systole maintenance off ",
+                                       resource.configured_id, ")")
+                           : "");
     case ProblemKind::kResourceNotStopped:
       return base::cat(resource.id, " should be stopped (",
                        stop_reason_text(resource.stop_reason.value_or(view::StopReason{})),
@@ -70,12 +87,12 @@ std::string fencing_message(const view::FailedFencing& failure) {
   const std::string reason = failure.reason.empty() ? "" : ": " + failure.reason;
   if (failure.action == "on") {
     return base::cat("Unfencing of ", failure.node, " failed", reason,
-                     " (repair the fence device)");
+                     " (repair the fence device; systole fence-test tries it)");
   }
   return base::cat("Fencing of ", failure.node, " failed", reason,
                    " (repair the fence device, or power the node off and only then run "
-                   "stonith_admin --confirm ",
-                   failure.node, ")");
+                   "systole fence confirm ",
+                   failure.node, " or stonith_admin --confirm ", failure.node, ")");
 }
 
 std::string link_message(const view::LostLink& lost) {
@@ -90,13 +107,21 @@ std::string node_message(const view::Node& node, ProblemKind kind) {
                        node.unclean_reason.value_or("the cluster has not seen it yet"),
                        node.can_be_fenced ? "" : "; this partition cannot fence it");
     case ProblemKind::kNodePending:
-      return base::cat("Node ", node.name, " has not finished joining the cluster");
+      return base::cat(
+          "Node ", node.name, " has not finished joining the cluster",
+          node.kind == NodeKind::kCluster
+              ? base::cat(" (if this lasts, run systole cluster start ", node.name, ")")
+              : "");
     case ProblemKind::kNodeShuttingDown:
       return base::cat("Node ", node.name, " is shutting down");
     case ProblemKind::kNodeStandby:
-      return base::cat("Node ", node.name, " is in standby");
+      return base::cat("Node ", node.name, " is in standby (to end that, run systole resume ",
+                       node.name, ")");
     case ProblemKind::kNodeMaintenance:
-      return base::cat("Node ", node.name, " is in maintenance; its resources are not recovered");
+      return base::cat("Node ", node.name,
+                       " is in maintenance; its resources are not recovered (to end that, run "
+                       "systole maintenance off ",
+                       node.name, ")");
     case ProblemKind::kConfigurationConflict:
       return base::cat("Configuration changes on ", node.name,
                        " were overridden by another partition; they are saved on that node in ",
@@ -129,7 +154,8 @@ std::string failure_message(const view::Failure& failure) {
 
 std::string threshold_message(const view::FailCount& count) {
   return base::cat(count.resource, " may not run on ", count.node, ": its fail count is ",
-                   base::to_string(count.count), " (crm_resource --cleanup resets it)");
+                   base::to_string(count.count), " (systole cleanup ", count.resource,
+                   " resets it)");
 }
 
 std::string action_phrase(const view::PlannedAction& action) {
@@ -148,12 +174,74 @@ std::string action_phrase(const view::PlannedAction& action) {
   return text;
 }
 
+bool serves_without_fencing(const view::View& view) {
+  return view::runs_without_fencing(view) && view.health != view::Health::kDown;
+}
+
+bool needs_quorum(const view::View& view) {
+  return view.cluster.no_quorum_policy != NoQuorumPolicy::kIgnore && !serves_without_fencing(view);
+}
+
+std::string no_quorum_message(const view::View& view) {
+  std::string text =
+      "This partition has no quorum; other nodes may have a different view of the cluster";
+  if (!needs_quorum(view)) return text;
+  std::vector<std::string> absent;
+  for (const view::Node& node : view.nodes) {
+    const bool is_absent =
+        node.state == view::NodeState::kOffline || node.state == view::NodeState::kUnclean;
+    if (is_absent && node.kind == NodeKind::kCluster) absent.push_back(node.name);
+  }
+  return base::cat(
+      text, ". It waits for ", absent.empty() ? "more nodes" : base::join(absent, ", "),
+      " (to fence the absent nodes and go on without them, run systole cluster unblock)");
+}
+
+/// Whether `member` is the resource `id`, or lies inside it.
+bool belongs_to(const view::View& view, const std::string& member, std::string_view id) {
+  for (const view::Resource& resource : view.resources) {
+    if (resource.id != member && resource.configured_id != member) continue;
+    for (const view::Resource* at = &resource; at != nullptr;
+         at = at->parent ? &view.resources[*at->parent] : nullptr) {
+      if (at->id == id || at->configured_id == id) return true;
+    }
+  }
+  return false;
+}
+
+bool waits_for_person(const view::View& view, const view::Problem& problem) {
+  switch (problem.kind) {
+    case ProblemKind::kNoQuorum:
+      return needs_quorum(view);
+    case ProblemKind::kNodeUnclean:
+      return view.cluster.quorate && !view.nodes[problem.subject].can_be_fenced &&
+             !serves_without_fencing(view);
+    case ProblemKind::kNoFenceDevice:
+    case ProblemKind::kClusterMaintenance:
+    case ProblemKind::kAllResourcesStopped:
+    case ProblemKind::kFencingFailed:
+    case ProblemKind::kNodePending:
+    case ProblemKind::kResourceBlocked:
+    case ProblemKind::kThresholdReached:
+      return true;
+    default:
+      return false;
+  }
+}
+
+std::string unclean_message(const view::View& view, const view::Problem& problem) {
+  const view::Node& node = view.nodes[problem.subject];
+  if (!waits_for_person(view, problem)) return node_message(node, problem.kind);
+  return base::cat(node_message(node, problem.kind),
+                   " (power the node off and only then run systole fence confirm ", node.name, ")");
+}
+
 }  // namespace
 
 std::string problem_message(const view::View& view, const view::Problem& problem) {
   switch (problem.kind) {
     case ProblemKind::kNoQuorum:
-      return "This partition has no quorum; other nodes may have a different view of the cluster";
+      return no_quorum_message(view);
     case ProblemKind::kNoDc:
       return "No DC is elected; the cluster takes no action until there is one";
     case ProblemKind::kNoFenceDevice:
@@ -161,26 +249,40 @@ std::string problem_message(const view::View& view, const view::Problem& problem
             return each.agent && each.managed;
           })) {
         return "Fencing is enabled but no fence device is configured; the cluster starts and "
-               "recovers only stateless resources";
+               "recovers only stateless resources (add a device with systole fence add)";
       }
       return "Fencing is enabled but no fence device is configured; the cluster does not start or "
-             "recover resources";
+             "recover resources (add one with systole fence add)";
     case ProblemKind::kClusterMaintenance:
-      return "The cluster is in maintenance mode and does not recover resources";
+      return "The cluster is in maintenance mode and does not recover resources (to end that, run "
+             "systole maintenance off)";
     case ProblemKind::kAllResourcesStopped:
-      return "The cluster property stop-all-resources is set";
+      return "The cluster property stop-all-resources is set (to end that, run crm_attribute "
+             "--name stop-all-resources --delete)";
     case ProblemKind::kOperationFailed:
       return failure_message(view.failures[problem.subject]);
     case ProblemKind::kThresholdReached:
       return threshold_message(view.fail_counts[problem.subject]);
     case ProblemKind::kFencingFailed:
       return fencing_message(view.failed_fencings[problem.subject]);
+    case ProblemKind::kNodeUnclean:
+      return unclean_message(view, problem);
     case ProblemKind::kLinkDown:
       return link_message(view.lost_links[problem.subject]);
     default:
       return problem.resource ? resource_message(view.resources[problem.subject], problem.kind)
                               : node_message(view.nodes[problem.subject], problem.kind);
   }
+}
+
+std::vector<std::string> waiting_messages(const view::View& view, std::string_view resource) {
+  std::vector<std::string> messages;
+  for (const view::Problem& problem : view.problems) {
+    if (!waits_for_person(view, problem)) continue;
+    if (problem.resource && !belongs_to(view, *problem.resource, resource)) continue;
+    messages.push_back(problem_message(view, problem));
+  }
+  return messages;
 }
 
 std::string action_message(const view::PlannedAction& action) {

@@ -164,14 +164,29 @@ def set_up_cluster(lab: scenarios.Lab) -> None:
         scenarios.expect(site.cuts, ["node2"], "the nodes that were fenced")
 
 
+def unblock_without_arbiter(first: machines.Machine, arbiter: machines.Machine) -> None:
+    """node2 is stopped, and the arbiter fails. The commands that `unblock` names give the device its vote back."""
+    restore = "corosync-cfgtool -R && systole cluster start --all"
+    arbiter.run("systemctl stop corosync-qnetd")
+    founding.expect_status(first, "WITHOUT quorum")
+    expect_exit(first, "systole cluster unblock --confirm --yes", 0, restore)
+    arbiter.run("systemctl start corosync-qnetd")
+    expect_exit(first, "systole cluster start node2", 0, "The nodes are online.")
+    expect_exit(first, restore, 0)
+    machines.wait_until(lambda: first.run("corosync-quorumtool -s", check=False).stdout.count("A,V,") == 2, 60, "the device votes")
+    assert "qdevice-no-vote:" not in findings(first)
+    expect_exit(first, "systole cluster stop node2 && corosync-quorumtool -s", 0, "Quorate Qdevice")
+
+
 def with_quorum_device(lab: scenarios.Lab) -> None:
     """The third machine votes for the other two, also after the timeouts have changed, and one node alone keeps quorum."""
     with rack.new_rack(lab, 3, PACKAGES) as site:
-        first, second, _ = site.nodes
+        first, second, arbiter = site.nodes
         expect_exit(first, f"{CREATE} --qdevice node3", 0)
         expect_exit(first, "systole cluster tune --tolerate 4s --yes", 0, "Restarting corosync-qdevice on node2")
         expect_exit(first, "systole cluster stop node2", 0)
         assert "Quorate Qdevice" in first.output("corosync-quorumtool -s")
+        unblock_without_arbiter(first, arbiter)
         expect_exit(first, "systole cluster start --all", 0, "The nodes are online.")
         expect_exit(first, "systole cluster stop --all", 0)
         scenarios.expect([machine.main_pid("corosync") for machine in (first, second)], [0, 0], "Corosync after the stop")
@@ -182,15 +197,18 @@ def with_sbd_disk(lab: scenarios.Lab) -> None:
 
     The machines share the host's kernel, so they have no watchdog device, and sbd resets a node by itself."""
     add = f"systole fence add sbd /dev/shared watchdog=/dev/null {FORCED}"
-    with rack.new_rack(lab, 2, "nginx sbd fence-agents") as site, site.shared_disk("/dev/shared"):
+    with rack.new_rack(lab, 3, "nginx sbd fence-agents") as site, site.shared_disk("/dev/shared"):
         first = site.nodes[0]
         expect_exit(first, CREATE, 0)
         expect_exit(first, add, 3, "no watchdog would reset")
         expect_exit(first, f"{add} --force", 0, "Formatting /dev/shared")
         scenarios.expect(json.loads(first.output(f"{add} --force --output-as=json"))["result"], "unchanged", "a second run")
         expect_exit(first, SERVICE, 0)
+        expect_exit(first, "systole cluster add node3=10.99.9.3", 0, "Adding node3 to the fence device")
+        assert "node-without-fencing:node3" not in findings(first)
+        expect_exit(first, f"systole cluster remove node3 {FORCED}", 0)
         expect_exit(first, f"systole cluster tune --tolerate 2s {FORCED}", 0)
         first.run(f"systole move web node2 {FORCED}")
         site.split()
         founding.expect_status(first, "web-nginx.*Started node1")
-        scenarios.expect([site.is_on(node) for node in site.nodes], [True, False], "the machines that run")
+        scenarios.expect([site.is_on(node) for node in site.nodes[:2]], [True, False], "the machines that run")

@@ -8,5 +8,7 @@ systole_library(crmd_cli_cluster
     new_node.cc
     quorum_device.cc
     tune.cc
+    unblock.cc
+    votes.cc
   DEPS crmd_cli_apply crmd_cli_fence crmd_cli_nodes
 )

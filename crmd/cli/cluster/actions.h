@@ -19,6 +19,8 @@ inline constexpr cli::CommandOption kAll{"all", 'a', "", "start, stop: all nodes
 inline constexpr cli::CommandOption kRolling{"rolling", 0, "",
                                              "restart: one node after the other, while the\n"
                                              "services run on the others"};
+inline constexpr cli::CommandOption kConfirm{
+    "confirm", 0, "", "unblock: you have switched the absent nodes off,\nso they need no fencing"};
 
 struct Invocation {
   cli::Call& call;
@@ -33,5 +35,6 @@ base::Result<int> tune(const Invocation& invocation);
 base::Result<int> start(const Invocation& invocation);
 base::Result<int> stop(const Invocation& invocation);
 base::Result<int> restart(const Invocation& invocation);
+base::Result<int> unblock(const Invocation& invocation);
 
 }  // namespace systole::crmd::cluster_command

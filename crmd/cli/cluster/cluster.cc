@@ -18,6 +18,7 @@ constexpr std::string_view kClusterHelp =
     "  tune --tolerate DURATION           change all timeouts\n"
     "  start, stop NAME...|--all          start or stop the cluster services\n"
     "  restart --rolling [NAME...]        restart them\n"
+    "  unblock [--confirm]                switch the absent nodes off, and go on without them\n"
     "\n"
     "The command reaches the other machines with your ssh, and uses sudo unless it logs in as\n"
     "root. After a failure or an interruption, run it again. A second address of each node gives\n"
@@ -30,8 +31,9 @@ constexpr std::string_view kClusterHelp =
     "  Print its corosync.conf, and touch no machine:\n"
     "    systole cluster create node1=192.0.2.11 node2=192.0.2.12 --dry-run\n"
     "\n"
-    "'remove' and 'tune' have the options, the exit status and the JSON of 'systole apply'. The\n"
-    "other actions do not ask. Their exit status: 0 done or nothing to do, 1 error, 3 refused.";
+    "'remove' and 'tune' have the options, the exit status and the JSON of 'systole apply'. Of "
+    "the\n"
+    "others, only 'unblock' asks. Their exit status: 0 done or nothing to do, 1 error, 3 refused.";
 
 struct ActionRow {
   std::string_view name;
@@ -48,11 +50,12 @@ constexpr std::array kActionRows = {
     ActionRow{"start", start, "all yes"},
     ActionRow{"stop", stop, "all yes"},
     ActionRow{"restart", restart, "rolling yes"},
+    ActionRow{"unblock", unblock, "confirm yes allow-interruption"},
 };
 
 std::vector<cli::CommandOption> cluster_options() {
   std::vector<cli::CommandOption> options = apply_command::with_verb_options(
-      {kTolerate, kName, kQdevice, kAll, kRolling, nodes::kSshUser});
+      {kTolerate, kName, kQdevice, kAll, kRolling, kConfirm, nodes::kSshUser});
   std::erase_if(options, [](const cli::CommandOption& option) {
     return option.name == facts::kFile.name || option.name == facts::kLive.name ||
            option.name == "no-wait";
@@ -67,7 +70,7 @@ base::Result<int> run_action(cli::Call& call) {
   const auto* row = std::ranges::find(kActionRows, action, &ActionRow::name);
   if (row == kActionRows.end()) {
     return {base::Errc::kUsage,
-            "name an action: create, add, remove, tune, start, stop or restart"};
+            "name an action: create, add, remove, tune, start, stop, restart or unblock"};
   }
   const std::string allowed = base::cat(row->options, " force ssh-user");
   for (const cli::CommandOption& option : cluster_options()) {

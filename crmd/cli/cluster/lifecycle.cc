@@ -56,7 +56,8 @@ base::Result<int> start(const Invocation& invocation) {
   if (!seen) return seen.error();
   invocation.steps.say(seen->view.cluster.quorate
                            ? "The nodes are online."
-                           : "The nodes are online, but need more nodes for quorum.");
+                           : "The nodes are online, but need more nodes for quorum. To go on "
+                             "without the others, run: systole cluster unblock");
   return invocation.steps.finish();
 }
 

@@ -1,5 +1,3 @@
-#include <algorithm>
-
 #include "crmd/facts/failed_fencings.h"
 #include "crmd/facts/source.h"
 #include "lib/base/strings.h"
@@ -95,19 +93,15 @@ base::Result<Question> read_question(const std::vector<std::string>& arguments,
   return out;
 }
 
-/// Without this, a resource seems to wait for a fencing that is about to happen.
-void print_failed_fencings(const facts::Source& source, const facts::Cib& cib,
-                           const policy::Plan& plan, cli::Output& output) {
-  const auto is_fencing = [](const policy::SummaryLine& line) {
-    return line.verb.starts_with("Fence");
-  };
-  if (std::none_of(plan.summary.begin(), plan.summary.end(), is_fencing)) return;
+/// The plan alone does not tell that the cluster waits for a person, or which command helps.
+void print_waits(const facts::Source& source, const facts::Cib& cib, const policy::Plan& plan,
+                 policy::RscId resource, cli::Output& output) {
   const auto view = facts::status_view(plan, cib.document.root(), cib.is_partial,
                                        [&] { return facts::read_failed_fencings(source); });
-  for (const policy::view::Problem& problem : view.problems) {
-    if (problem.kind != policy::view::ProblemKind::kFencingFailed) continue;
+  for (const std::string& message :
+       policy::render::waiting_messages(view, plan.status->resource(resource).id)) {
     output.line();
-    cli::print_line(output, policy::render::problem_message(view, problem));
+    cli::print_line(output, message);
   }
 }
 
@@ -134,7 +128,7 @@ base::Result<int> run(cli::Call& call) {
   } else {
     call.print(source->heading());
     print_explanation(view, call.output());
-    print_failed_fencings(*source, *cib, plan, call.output());
+    print_waits(*source, *cib, plan, question->resource, call.output());
   }
   return 0;
 }

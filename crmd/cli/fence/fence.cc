@@ -1,4 +1,5 @@
 #include "crmd/cli/fence/actions.h"
+#include "crmd/cli/fence/manual.h"
 #include "crmd/cli/fence_test/ask_fencer.h"
 #include "crmd/cli/fence_test/result_text.h"
 #include "crmd/cli/nodes/connector.h"
@@ -6,9 +7,21 @@
 #include "lib/base/strings.h"
 
 namespace systole::crmd::fence_command {
+
+cli::Command command();
+
 namespace {
 
 constexpr std::string_view kFenceHelp =
+    "Actions:\n"
+    "  add AGENT ...   add a fence device, and test it\n"
+    "  node NODE       fence a node now\n"
+    "  confirm NODE    tell the cluster that you have switched a node off\n"
+    "\n"
+    "'node' and 'confirm' ask unless you give --yes. Their exit status: 0 done, 1 error, 3 "
+    "refused.\n"
+    "The rest of this text is about 'add'.\n"
+    "\n"
     "AGENT is a fence agent, with or without 'fence_'. NODE=VALUE gives a node a device of its\n"
     "own: VALUE is the device's address, or the node's plug if ip= is given. Without such words,\n"
     "one device fences all nodes. The other words are parameters of the agent.\n"
@@ -73,13 +86,15 @@ base::Result<Relation> read_relation(const cli::Call& call, const std::string& a
 
 base::Result<int> run_fence(cli::Call& call) {
   const std::vector<std::string>& arguments = call.arguments();
+  if (!arguments.empty() && (arguments[0] == "node" || arguments[0] == "confirm")) {
+    return run_manual_action(call, command());
+  }
   if (arguments.size() == 1 && arguments[0] == "add") {
     return {base::Errc::kUsage,
             base::cat("name a fence agent, such as ipmilan. ", facts::kFencingChoices)};
   }
   if (arguments.size() < 2 || arguments[0] != "add") {
-    return {base::Errc::kUsage,
-            "say 'add' and an agent; to fence a node now, use stonith_admin --reboot NODE"};
+    return {base::Errc::kUsage, "say 'add AGENT', 'node NODE' or 'confirm NODE'"};
   }
   auto application = apply_command::Application::open(call);
   if (!application) return application.error();
@@ -104,8 +119,8 @@ base::Result<int> run_fence(cli::Call& call) {
 
 cli::Command command() {
   return {.name = "fence",
-          .summary = "add a fence device, and test it",
-          .usage = "add AGENT [NODE=VALUE]... [PARAMETER=VALUE]...",
+          .summary = "add a fence device, fence a node, or confirm that it is off",
+          .usage = "add AGENT [NODE=VALUE]... [PARAMETER=VALUE]... | node NODE | confirm NODE",
           .max_arguments = cli::kAnyNumber,
           .options = apply_command::with_verb_options(
               {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay, nodes::kSshUser}),

@@ -8,6 +8,7 @@
 #include "crmd/cli/verbs/temporary.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
+#include "policy/render/view_messages.h"
 
 namespace systole::crmd::verbs {
 namespace {
@@ -74,13 +75,18 @@ Result<void> enable(xml::Element configuration, const std::string& id) {
   return {};
 }
 
+void say_why_stopped(Preview& preview, const std::string& id) {
+  const auto waits = policy::render::waiting_messages(preview.prediction.after, id);
+  if (preview.changes.empty()) {
+    preview.warnings.push_back(
+        cat(id, " is not disabled, but cannot run; see systole explain ", id, "."));
+  }
+  for (const std::string& message : waits) preview.warnings.push_back(message + ".");
+}
+
 void object_unless_running(Preview& preview, const std::string& id, Review& review) {
   for (const policy::view::Resource& resource : preview.prediction.after.resources) {
-    if (resource.id == id && resource.nodes.empty() && preview.changes.empty()) {
-      preview.warnings.push_back(cat(id,
-                                     " is not disabled, but cannot run. After a failure, clean ",
-                                     "it up; otherwise see systole explain ", id, "."));
-    }
+    if (resource.id == id && resource.nodes.empty()) say_why_stopped(preview, id);
     if (resource.id != id || resource.should_run()) continue;
     review.objections.push_back(cat(id, " would stay stopped (see systole explain ", id, ")"));
   }

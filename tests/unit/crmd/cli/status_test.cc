@@ -43,6 +43,18 @@ TEST(SystoleStatus, ExitsWithTheHealth) {
   EXPECT_EQ(silent.out, "");
 }
 
+TEST(SystoleStatus, NamesTheCommand_WhenTheClusterWaitsForAPerson) {
+  policy::Cluster cluster = running_web();
+  cluster.quorate = false;
+  EXPECT_THAT(status_of(cluster.xml()).out, HasSubstr("run systole cluster unblock"));
+  cluster = running_web();
+  cluster.history_a = policy::history("web", policy::done("web", "stop", 2, 1));
+  EXPECT_THAT(status_of(cluster.xml()).out, HasSubstr("by hand, then run systole cleanup web"));
+  cluster = running_web();
+  cluster.attributes_a = policy::nvpair("maintenance", "true");
+  EXPECT_THAT(status_of(cluster.xml()).out, HasSubstr("run systole maintenance off a"));
+}
+
 TEST(SystoleStatus, PrintsOneJsonDocument) {
   const ToolRun result = status_of(running_web().xml(), "--output-as=json");
   EXPECT_THAT(result.out, StartsWith("{\n  \"version\": 1,"));

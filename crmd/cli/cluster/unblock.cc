@@ -1,0 +1,197 @@
+// systole cluster unblock. Decision 0048 explains why it is safe.
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/cluster/actions.h"
+#include "crmd/cli/cluster/votes.h"
+#include "crmd/cli/fence/manual.h"
+#include "crmd/cli/fence/node_fencer.h"
+#include "crmd/cli/nodes/retry.h"
+#include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/facts/node_names.h"
+#include "lib/base/strings.h"
+#include "policy/status/node_named.h"
+
+namespace systole::crmd::cluster_command {
+namespace {
+
+/// For so long, `systole fence confirm` stands in for the fencing of a node.
+constexpr std::chrono::minutes kConfirmationLasts{5};
+constexpr std::chrono::seconds kQuorumTimeout{30};
+
+/// One run of `cluster unblock`.
+class Unblocking {
+ public:
+  Unblocking(const Invocation& invocation, nodes::Session& own,
+             const corosync_conf::Settings& settings, const policy::Status& status, Votes votes)
+      : call_(invocation.call),
+        steps_(invocation.steps),
+        own_(own),
+        settings_(settings),
+        status_(status),
+        votes_(std::move(votes)) {}
+
+  base::Result<int> run() {
+    const std::vector<std::string> absent = awaited_nodes();
+    if (absent.empty() && votes_.quorate) {
+      steps_.say("The cluster has quorum and waits for no absent node; see systole status.");
+      return steps_.finish();
+    }
+    if (absent.empty()) {
+      return {base::Errc::kNoQuorum,
+              "all nodes are present, but have no quorum; check expected_votes and the quorum "
+              "device in corosync.conf"};
+    }
+    // Each member would give the device its votes back.
+    if (is_outvoted_by_device() && votes_.members.size() > 1) {
+      return {base::Errc::kNoQuorum,
+              "several nodes cannot override the votes of the quorum device; repair the device, or "
+              "stop Corosync on the other nodes and run this command again"};
+    }
+    const std::string names = base::join(absent, ", ");
+    if (risks_second_partition() && !call_.has(apply_command::kForce)) {
+      return steps_.refuse({base::cat(
+          "the services could run twice if you switch on ", names,
+          " before the network works: without fencing by power, only quorum protects them")});
+    }
+    base::Result<void> done = fence_command::ask_unless_yes(call_, question(names));
+    for (const std::string& name : absent) {
+      if (done) done = ensure_off(name);
+    }
+    if (done) done = gain_quorum();
+    if (!done) return done.error();
+    steps_.say(base::cat("The cluster goes on without ", names, "; see systole status."));
+    steps_.say(
+        "Switch an absent node on only when it can reach this one. It then rejoins, and its vote "
+        "counts again.");
+    return steps_.finish();
+  }
+
+ private:
+  bool is_unclean(const std::string& name) const {
+    const auto id = policy::node_named(status_, name);
+    return id && status_.node(*id).unclean;
+  }
+
+  /// Without quorum, a node that stopped cleanly counts too: it may run again in another partition.
+  std::vector<std::string> awaited_nodes() const {
+    std::vector<std::string> names;
+    for (const corosync_conf::Node& node : settings_.nodes) {
+      const auto id = policy::node_named(status_, node.name);
+      // With udp and udpu, the nodelist need not have ids.
+      const std::uint32_t number =
+          node.id != 0 || !id
+              ? node.id
+              : base::parse_integer<std::uint32_t>(status_.node(*id).id).value_or(0);
+      if (votes_.members.contains(number) || nodes::is_this_machine(node)) continue;
+      if (!votes_.quorate || is_unclean(node.name)) names.push_back(node.name);
+    }
+    return names;
+  }
+
+  /// Whether the absent nodes could later gain quorum, and start services while this node runs.
+  bool risks_second_partition() const {
+    const policy::ClusterOptions& options = status_.options;
+    return !votes_.quorate && votes_.present < votes_.needed && !settings_.wait_for_all &&
+           settings_.expected_votes >= votes_.present + votes_.needed &&
+           (!options.fencing_enabled || !options.startup_fencing || options.have_watchdog);
+  }
+
+  /// Corosync always expects the votes of the quorum device, even if the device does not answer.
+  bool is_outvoted_by_device() const {
+    return !votes_.quorate && votes_.present < votes_.needed && settings_.device &&
+           settings_.device->votes >= votes_.present;
+  }
+
+  base::Result<void> suspend_device() {
+    steps_.change(
+        "Taking the vote from the quorum device. When all nodes are back, restore it with: "
+        "corosync-cfgtool -R && systole cluster start --all");
+    const auto done = own_.run({{"corosync-cmapctl", "-s", "quorum.device.votes", "u32", "0"}});
+    return done ? base::Result<void>() : done.error();
+  }
+
+  std::string question(const std::string& names) const {
+    if (call_.has(kConfirm)) return fence_command::power_question(names);
+    return base::cat("If only the network has failed, the services may be running on ", names,
+                     ".\nSwitch off ", names, ", and run the services here?");
+  }
+
+  base::Result<void> ensure_off(const std::string& name) {
+    if (call_.has(kConfirm)) {
+      steps_.change(base::cat("Recording that ", name, " is off."));
+      return fence_command::confirm_off(name);
+    }
+    if (!is_unclean(name) && fence_command::was_confirmed_off(name, kConfirmationLasts)) {
+      steps_.say(base::cat(name, " has just been confirmed to be off."));
+      return {};
+    }
+    steps_.change(base::cat("Switching off ", name, "."));
+    // After a reboot behind a broken network, the absent nodes could gain quorum of their own.
+    const auto fenced = fence_command::fence_now(
+        name, "off", status_.options,
+        votes_.quorate ? fence_command::Delays::kKept : fence_command::Delays::kSkipped);
+    if (fenced) return {};
+    return {fenced.error().code,
+            base::cat(fenced.error().message, "\nRepair the fence device. Or power off all absent ",
+                      "nodes, and only then run: systole cluster unblock --confirm")};
+  }
+
+  /// Changes only Corosync's memory. Corosync raises the expected votes again as nodes join.
+  base::Result<void> gain_quorum() {
+    const auto now = read_votes(own_);
+    if (!now) return now.error();
+    if (now->quorate) return {};
+    // A node that has left in the meantime has not been fenced.
+    if (now->members != votes_.members) {
+      return {base::Errc::kBusy, "a node has joined or left, so the quorum was not changed"};
+    }
+    if (is_outvoted_by_device()) {
+      if (auto suspended = suspend_device(); !suspended) return suspended;
+    }
+    if (now->present < now->needed) {
+      steps_.change(base::cat("Lowering the expected votes to ", now->present, "."));
+      const auto done = own_.run({{"corosync-quorumtool", "-e", base::cat(now->present)}});
+      if (!done) return done.error();
+    }
+    if (settings_.wait_for_all || now->present >= now->needed) {
+      steps_.change("Ending Corosync's wait for all nodes.");
+      const auto done =
+          own_.run({{"corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1"}});
+      if (!done) return done.error();
+    }
+    return nodes::retry(kQuorumTimeout, [this]() -> base::Result<void> {
+      const auto seen = nodes::observe(own_);
+      if (!seen) return seen.error();
+      if (seen->view.cluster.quorate) return {};
+      return {base::Errc::kNoQuorum, "there is still no quorum; see corosync-quorumtool -s"};
+    });
+  }
+
+  const cli::Call& call_;
+  nodes::Steps& steps_;
+  nodes::Session& own_;
+  const corosync_conf::Settings& settings_;
+  const policy::Status& status_;
+  Votes votes_;  ///< when the command began
+};
+
+}  // namespace
+
+base::Result<int> unblock(const Invocation& invocation) {
+  if (!invocation.words.empty()) {
+    return {base::Errc::kUsage, "'unblock' takes no node; run it on a node that is to go on"};
+  }
+  const auto cib = facts::Source().read_cib();
+  auto cluster = cib ? nodes::RunningCluster::open(invocation.call) : cib.error();
+  const auto own = cluster ? cluster->own_session() : cluster.error();
+  const auto votes = own ? read_votes(**own) : own.error();
+  // A node that was deleted from corosync.conf without a reload must be fenced too.
+  const auto running = votes ? facts::Source().corosync() : votes.error();
+  if (!running) return running.error();
+  const corosync_conf::Settings settings =
+      facts::with_cib_names(running->value.value_or(cluster->settings()), *cib->snapshot);
+  const policy::Plan plan = policy::plan(*cib->snapshot);
+  return Unblocking(invocation, **own, settings, *plan.status, *votes).run();
+}
+
+}  // namespace systole::crmd::cluster_command

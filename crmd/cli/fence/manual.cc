@@ -1,0 +1,99 @@
+#include "crmd/cli/fence/manual.h"
+
+#include <algorithm>
+#include <array>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/fence/node_fencer.h"
+#include "crmd/cli/nodes/steps.h"
+#include "lib/base/strings.h"
+#include "policy/status/node_named.h"
+
+namespace systole::crmd::fence_command {
+namespace {
+
+constexpr std::array<std::string_view, 3> kManualOptions = {"yes", "force", "allow-interruption"};
+
+base::Result<void> fence_by_hand(const cli::Call& call, const policy::Status& status,
+                                 const policy::Node& node, nodes::Steps& steps) {
+  const std::string name(node.name);
+  const bool stays_off = status.options.fence_with_off;
+  auto done = ask_unless_yes(call, base::cat(name, stays_off ? " is switched off" : " is reset",
+                                             " at once, without stopping its services. Fence it?"));
+  if (!done) return done;
+  steps.change(base::cat("Fencing ", name, "."));
+  const bool may_race = status.quorate && node.unclean && !node.online;
+  done = fence_now(name, stays_off ? "off" : "reboot", status.options,
+                   may_race ? Delays::kKept : Delays::kSkipped);
+  if (!done) {
+    return {done.error().code,
+            base::cat(done.error().message, "\nRepair the fence device. Or power the node off, ",
+                      "and only then run: systole fence confirm ", name)};
+  }
+  steps.say(base::cat(name, " has been fenced."));
+  return {};
+}
+
+base::Result<void> confirm_by_hand(const cli::Call& call, const std::string& name,
+                                   nodes::Steps& steps) {
+  if (auto agreed = ask_unless_yes(call, power_question(name)); !agreed) return agreed;
+  steps.change(base::cat("Recording that ", name, " is off."));
+  return confirm_off(name);
+}
+
+}  // namespace
+
+base::Result<void> ask_unless_yes(const cli::Call& call, const std::string& question) {
+  if (call.has(apply_command::kYes)) return {};
+  if (!call.wants_text()) return {base::Errc::kUsage, "cannot ask without text output; use --yes"};
+  return apply_command::confirm(question);
+}
+
+std::string power_question(const std::string& nodes) {
+  return base::cat(
+      "Confirming a node that still runs starts its services twice, which can corrupt data.\n",
+      "Have you checked that the power of ", nodes, " is off?");
+}
+
+base::Result<int> run_manual_action(cli::Call& call, const cli::Command& command) {
+  if (call.arguments().size() != 2) return {base::Errc::kUsage, "name one node"};
+  const std::string& action = call.arguments()[0];
+  for (const cli::CommandOption& option : command.options) {
+    if (!call.has(option) || std::ranges::count(kManualOptions, option.name) > 0) continue;
+    return {base::Errc::kUsage, base::cat("'", action, "' does not take --", option.name)};
+  }
+  const auto source = facts::choose_source(call);
+  if (source && !source->is_local()) {
+    return {base::Errc::kUsage,
+            "CIB_file, CIB_shadow or CIB_port is set, but this command changes real machines"};
+  }
+  const auto cib = source ? source->read_cib() : source.error();
+  if (!cib) return cib.error();
+  const policy::Plan plan = policy::plan(*cib->snapshot);
+  const policy::Status& status = *plan.status;
+  const auto id = policy::node_named(status, call.arguments()[1]);
+  if (!id)
+    return {base::Errc::kNotFound, base::cat("there is no node '", call.arguments()[1], "'")};
+  const policy::Node& node = status.node(*id);
+  const std::string name(node.name);
+  const bool confirms = action == "confirm";
+  if (!confirms && node.is_guest()) {
+    return {base::Errc::kUsage, base::cat(name, " is a guest node; restart its resource instead")};
+  }
+  nodes::Steps steps(call);
+  const bool answers = node.pending || (node.online && !(node.is_remote_kind() && node.unclean));
+  if (confirms && answers && !call.has(apply_command::kForce)) {
+    return steps.refuse({base::cat(name, " is still a member of the cluster, so it is not off")});
+  }
+  const auto done =
+      confirms ? confirm_by_hand(call, name, steps) : fence_by_hand(call, status, node, steps);
+  if (!done) return done.error();
+  if (!status.quorate) {
+    steps.say(
+        "This partition has no quorum. To go on without the absent nodes, run: systole cluster "
+        "unblock");
+  }
+  return steps.finish();
+}
+
+}  // namespace systole::crmd::fence_command
