@@ -9,12 +9,15 @@ systole_core_library(fencing_core
     negotiation.cc
     plan.cc
     registry.cc
+    rejoin.cc
     requests.cc
     runs.cc
+    split.cc
     state.cc
     step.cc
     sync.cc
     topology.cc
+    turns.cc
     unfencing.cc
     watchdog.cc
   DEPS lib_base

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "fencing/core/rejoin.h"
 #include "fencing/core/runs.h"
+#include "fencing/core/split.h"
 #include "fencing/core/unfencing.h"
 #include "lib/base/strings.h"
 
@@ -57,6 +59,7 @@ void fail_here(Context& context, const Operation& operation, ExecutionStatus sta
 }
 
 void run_here(Context& context, const Operation& operation) {
+  if (cancel_if_rejoined(context, operation)) return;
   const Step& step = operation.step();
   const auto found = context.state.devices.find(step.device);
   if (found == context.state.devices.end()) {
@@ -73,14 +76,15 @@ void run_here(Context& context, const Operation& operation) {
                            " has other parameters than the request was made for"));
     }
   }
-  start_run(context, {.purpose = RunForAttempt{.operation = operation.entry.id,
-                                               .attempt = operation.attempt},
-                      .device = step.device,
-                      .action = step.action,
-                      .target = operation.entry.target,
-                      .timeout = step.timeout,
-                      .delay = delay_here(context, operation, found->second.device),
-                      .definition = std::move(definition)});
+  start_attempt_run(
+      context, operation,
+      {.purpose = RunForAttempt{.operation = operation.entry.id, .attempt = operation.attempt},
+       .device = step.device,
+       .action = step.action,
+       .target = operation.entry.target,
+       .timeout = step.timeout,
+       .delay = delay_here(context, operation, found->second.device),
+       .definition = std::move(definition)});
 }
 
 milliseconds attempt_time(const Operation& operation) {

@@ -90,6 +90,20 @@ std::vector<std::string> parse_host_list(std::string_view text) {
   return names;
 }
 
+bool cuts_off(const Device& device) {
+  return device.agent.find("kdump") == std::string::npos &&
+         !device.agent.starts_with("fence_heuristics_");
+}
+
+bool reboots_by_off_and_on(const Device& device) {
+  const auto has = [&](std::string_view name) { return !device.parameter(name).empty(); };
+  const AgentCapabilities& agent = device.capabilities;
+  return (has("ip") || has("ipaddr")) && agent.known && agent.on && !agent.automatic_on &&
+         !agent.on_on_target && device.effective_action(Action::kReboot) == Action::kReboot &&
+         !has("provides") && !has("pcmk_reboot_action") && !has("pcmk_off_action") &&
+         !has("pcmk_on_action");
+}
+
 Result<void> check_device(const Device& device) {
   if (device.id.empty()) return {Errc::kInvalidArgument, "a fence device needs an id"};
   if (device.agent.empty()) {

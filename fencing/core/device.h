@@ -108,6 +108,13 @@ std::vector<std::string> parse_host_list(std::string_view text);
 inline constexpr std::string_view kWatchdogDevice = "watchdog";
 inline constexpr std::string_view kWatchdogAgent = "fence_watchdog";
 
+/// False for the agents that only observe: kdump and the heuristics.
+bool cuts_off(const Device& device);
+
+/// Whether a reboot is the same as "off" and then "on". That holds for power switches on the
+/// network, unless their actions are redefined. It does not hold for sbd or for storage fencing.
+bool reboots_by_off_and_on(const Device& device);
+
 /// Refuses a device without id or agent, or with an agent that is no plain file name.
 Result<void> check_device(const Device& device);
 

@@ -11,6 +11,7 @@
 #include "fencing/core/device.h"
 #include "fencing/core/message.h"
 #include "fencing/core/topology.h"
+#include "fencing/core/turns.h"
 #include "lib/base/watchdog_timeout.h"
 
 namespace systole::fencing {
@@ -20,7 +21,7 @@ using RunId = base::Id<struct RunTag, std::uint64_t>;
 
 /// Names a timer of the core; equal keys are the same timer.
 struct TimerKey {
-  enum class Kind { kAnswers, kTotal, kAttempt, kDelay, kSilence, kWatchdog };
+  enum class Kind { kAnswers, kTotal, kAttempt, kDelay, kSilence, kWatchdog, kPoll, kTurn };
   Kind kind = Kind::kTotal;
   std::string operation;
   std::uint64_t number = 0;
@@ -37,6 +38,7 @@ struct Configuration {
   std::map<std::string, std::uint32_t> node_ids;  ///< Corosync's numbers by node name
   base::WatchdogTimeout watchdog_timeout;
   bool watchdog_configured = false;  ///< the device "watchdog" is a resource, here or elsewhere
+  milliseconds turn{0};              ///< see turns.h; zero if the nodes take no turns
   bool operator==(const Configuration&) const = default;
 };
 
@@ -53,6 +55,15 @@ struct VersionRead {
 /// sbd on this node has begun or ceased to follow the CIB.
 struct SbdChanged {
   bool follows = false;
+};
+/// This node's standing by the CIB. It precedes the ViewChanged that leaves this node alone: later,
+/// each side stops and starts resources by itself, and that must not change who wins.
+struct StandingRead {
+  Standing standing = Standing::kIdle;
+};
+/// While runs are held (split.h), this precedes each AgentFinished.
+struct ServiceNetworkRead {
+  bool is_lost = false;
 };
 /// The members of the fencers' group. `joined` holds those that are new, also when an earlier
 /// process of the same node left at the same moment.
@@ -137,7 +148,7 @@ using Event =
     std::variant<ConfigurationChanged, ViewChanged, Delivered, FenceRequested, ConfirmRequested,
                  CleanupRequested, ExecRequested, QueryRequested, AgentDescribed, DeviceRegistered,
                  DeviceRemoved, LevelAdded, LevelRemoved, AgentFinished, TimerFired, QuorumChanged,
-                 VersionRead, SbdChanged>;
+                 VersionRead, SbdChanged, StandingRead, ServiceNetworkRead>;
 
 /// An event with what the world adds to it.
 struct Input {

@@ -38,7 +38,8 @@ struct FenceOrder {
   bool allow_self = true;
   /// Of the DC's unfencing: the version whose device parameters the agent must get (unfencing.h).
   std::optional<ConfigurationVersion> configuration{};
-  std::string devices{};  ///< the digest of those parameters; empty if the sender has none
+  std::string devices{};      ///< the digest of those parameters; empty if the sender has none
+  bool lost_contact = false;  ///< the target's absence is the only cause; see rejoin.h
   bool operator==(const FenceOrder&) const = default;
 };
 

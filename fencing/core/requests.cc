@@ -6,6 +6,7 @@
 
 #include "fencing/core/attempts.h"
 #include "fencing/core/checks.h"
+#include "fencing/core/rejoin.h"
 #include "fencing/core/runs.h"
 #include "lib/base/strings.h"
 
@@ -103,6 +104,7 @@ bool merge(Context& context, const RequestMessage& message, const Requester& req
     if (known) return true;
     const bool orphan = operation.requesters.empty();
     operation.requesters.push_back(requester);
+    operation.order.lost_contact = operation.order.lost_contact && message.order.lost_contact;
     context.log(base::LogLevel::kNotice,
                 cat("request of ", message.entry.client, " to fence (",
                     to_string(message.entry.action), ") ", message.entry.target,
@@ -118,7 +120,7 @@ bool merge(Context& context, const RequestMessage& message, const Requester& req
 
 void choose(Context& context, Operation& operation, bool final_choice) {
   const State& state = context.state;
-  if (awaits_target(state, operation)) return;
+  if (awaits_target(state, operation) || cancel_if_rejoined(context, operation)) return;
   PlanInput input{.action = operation.entry.action,
                   .timeout = operation.order.timeout,
                   .owner = state.self.number,

@@ -5,6 +5,7 @@
 
 #include "fencing/core/checks.h"
 #include "fencing/core/requests.h"
+#include "fencing/core/split.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/strings.h"
 
@@ -100,6 +101,7 @@ bool try_again(const Context& context, const Run& run, const ActionResult& resul
   if (result.ok() || result.status != ExecutionStatus::kError) return false;
   // A status of 1 or 2 is an answer.
   if (run.action == Action::kStatus) return false;
+  if (!run.may_retry || std::holds_alternative<RunForDelay>(run.purpose)) return false;
   const auto found = context.state.devices.find(run.device);
   if (found == context.state.devices.end()) return false;
   if (run.tries >= found->second.device.tries_of(run.action)) return false;
@@ -120,6 +122,13 @@ void skip_delay(Context& context, RunId id) {
   context.log(base::LogLevel::kNotice,
               cat("skipping the fence delay, because device '", found->second.device,
                   "' reports that ", found->second.target, " is off"));
+  // The recovery need not wait for the seconds that a device takes to switch the node on.
+  Run& run = found->second;
+  if (run.action == Action::kReboot &&
+      reboots_by_off_and_on(context.state.devices.at(run.device).device)) {
+    run.action = Action::kOff;
+    run.then_on = true;
+  }
   context.emit(CancelTimer{delay_timer(id)});
   run_delay_over(context, id);
 }
@@ -131,13 +140,24 @@ void deliver(Context& context, const Run& run, const ActionResult& result) {
                                          .attempt = attempt->attempt,
                                          .result = result,
                                          .date = context.input.wall}});
+    if (run.then_on && result.ok()) {
+      start_run(context, {.purpose = RunForPowerOn{},
+                          .device = run.device,
+                          .action = Action::kOn,
+                          .target = run.target,
+                          .timeout = run.timeout});
+    }
   } else if (const auto* client = std::get_if<RunForClient>(&run.purpose)) {
     context.emit(ExecReply{.token = client->token, .device = run.device, .result = result});
   } else if (const auto* status = std::get_if<RunForStatus>(&run.purpose)) {
     status_known(context, status->check, run.device, result);
   } else if (const auto* delay = std::get_if<RunForDelay>(&run.purpose)) {
-    if (reports_off(result)) skip_delay(context, delay->delayed);
-  } else {
+    if (run.action == Action::kStatus && reports_off(result)) {
+      skip_delay(context, delay->delayed);
+    } else {
+      on_device_polled(context, delay->delayed, result);
+    }
+  } else if (std::holds_alternative<RunForList>(run.purpose)) {
     list_known(context, run.device, result);
   }
 }
@@ -167,6 +187,7 @@ void enqueue(Context& context, RunId id) {
 }
 
 void drop_status_run(Context& context, RunId delayed) {
+  context.state.split.holds.erase(delayed);
   std::erase_if(context.state.runs, [&](const auto& item) {
     const auto* purpose = std::get_if<RunForDelay>(&item.second.purpose);
     if (purpose == nullptr || purpose->delayed != delayed) return false;
@@ -201,28 +222,34 @@ void erase_runs(Context& context, const std::vector<RunId>& ids) {
 
 }  // namespace
 
-void start_run(Context& context, RunOrder order) {
+Run& add_run(Context& context, RunOrder order) {
   const RunId id(++context.state.last_run);
-  const bool delayed = order.delay > milliseconds(0);
-  context.state.runs.emplace(id, Run{.id = id,
-                                     .purpose = std::move(order.purpose),
-                                     .device = order.device,
-                                     .action = order.action,
-                                     .target = std::move(order.target),
-                                     .timeout = order.timeout,
-                                     .phase = delayed ? Run::Phase::kDelayed : Run::Phase::kQueued,
-                                     .tries = 0,
-                                     .first_start = std::nullopt,
-                                     .definition = std::move(order.definition)});
-  if (delayed) {
-    context.log(base::LogLevel::kNotice,
-                cat("waiting ", order.delay.count(), " ms before fencing with device '",
-                    order.device, "'"));
-    context.emit(ArmTimer{.timer = delay_timer(id), .after = order.delay});
-    start_status_run(context, context.state.runs.at(id), order.timeout);
-    return;
-  }
-  enqueue(context, id);
+  return context.state.runs[id] = {.id = id,
+                                   .purpose = std::move(order.purpose),
+                                   .device = std::move(order.device),
+                                   .action = order.action,
+                                   .target = std::move(order.target),
+                                   .timeout = order.timeout,
+                                   .phase = Run::Phase::kDelayed,
+                                   .tries = 0,
+                                   .first_start = std::nullopt,
+                                   .definition = std::move(order.definition)};
+}
+
+void start_run(Context& context, RunOrder order) {
+  const milliseconds delay = order.delay;
+  const Run& run = add_run(context, std::move(order));
+  if (delay <= milliseconds(0)) return run_delay_over(context, run.id);
+  context.log(base::LogLevel::kNotice,
+              cat("waiting ", delay.count(), " ms before fencing with device '", run.device, "'"));
+  context.emit(ArmTimer{.timer = delay_timer(run.id), .after = delay});
+  start_status_run(context, run, run.timeout);
+}
+
+void fail_run(Context& context, RunId id, const ActionResult& result) {
+  const Run run = context.state.runs.at(id);
+  erase_runs(context, {id});
+  deliver(context, run, result);
 }
 
 bool reports_off(const ActionResult& result) {

@@ -25,6 +25,12 @@ struct RunOrder {
 /// if the device reports that the target is off.
 void start_run(Context& context, RunOrder order);
 
+/// Adds a run that waits until run_delay_over() is called for it.
+Run& add_run(Context& context, RunOrder order);
+
+/// Ends a run that has not started, and reports `result` for it.
+void fail_run(Context& context, RunId id, const ActionResult& result);
+
 /// The shell's result of a run.
 void agent_finished(Context& context, const AgentFinished& event);
 

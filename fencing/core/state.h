@@ -10,6 +10,7 @@
 
 #include "fencing/core/effect.h"
 #include "fencing/core/event.h"
+#include "fencing/core/split_state.h"
 
 namespace systole::fencing {
 
@@ -40,7 +41,10 @@ struct RunForStatus {
 struct RunForDelay {
   RunId delayed;
 };
-using RunPurpose = std::variant<RunForAttempt, RunForClient, RunForList, RunForStatus, RunForDelay>;
+/// Switches a node on after its fencing has been reported.
+struct RunForPowerOn {};
+using RunPurpose =
+    std::variant<RunForAttempt, RunForClient, RunForList, RunForStatus, RunForDelay, RunForPowerOn>;
 
 /// An agent's run on this node, from asking for it to its result: delay, queue, tries.
 struct Run {
@@ -54,6 +58,8 @@ struct Run {
   int tries = 0;
   std::optional<SteadyTime> first_start;
   std::optional<Device> definition{};  ///< used instead of the device's current one, if set
+  bool may_retry = true;  ///< false in a turn, because a second try could fall into the peer's
+  bool then_on = false;   ///< this "off" is the first half of a reboot
 };
 
 /// Finding out which devices of this node can do `action` on `target`.
@@ -149,6 +155,7 @@ struct State {
   std::map<std::uint64_t, Check> checks;
   std::uint64_t last_check = 0;
   Watchdogs watchdogs;
+  Split split;
 };
 
 /// All of history with what is running, as clients see it; `target` empty for all.

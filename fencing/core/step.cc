@@ -7,6 +7,7 @@
 #include "fencing/core/registry.h"
 #include "fencing/core/requests.h"
 #include "fencing/core/runs.h"
+#include "fencing/core/split.h"
 #include "fencing/core/sync.h"
 #include "fencing/core/unfencing.h"
 #include "fencing/core/watchdog.h"
@@ -36,6 +37,10 @@ struct Dispatcher {
     on_version_read(context, event.version, event.devices);
   }
   void operator()(const SbdChanged& event) { on_sbd_changed(context, event.follows); }
+  void operator()(const StandingRead& event) { context.state.split.standing = event.standing; }
+  void operator()(const ServiceNetworkRead& event) {
+    context.state.split.lacks_service_network = event.is_lost;
+  }
   void operator()(const AgentDescribed& event) { describe_agent(context, event); }
   void operator()(const DeviceRegistered& event) { register_device(context, event.device); }
   void operator()(const DeviceRemoved& event) { remove_device(context, event.id); }
@@ -103,6 +108,10 @@ struct Dispatcher {
         return run_delay_over(context, RunId(timer.number));
       case TimerKey::Kind::kWatchdog:
         return on_watchdog_due(context, RunId(timer.number));
+      case TimerKey::Kind::kPoll:
+        return on_poll_due(context, RunId(timer.number));
+      case TimerKey::Kind::kTurn:
+        return on_turn_due(context, RunId(timer.number));
     }
   }
 };

@@ -6,7 +6,9 @@
 
 #include "fencing/core/attempts.h"
 #include "fencing/core/negotiation.h"
+#include "fencing/core/rejoin.h"
 #include "fencing/core/requests.h"
+#include "fencing/core/split.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/strings.h"
 
@@ -351,6 +353,7 @@ void on_view(Context& context, const ViewChanged& event) {
   });
   for (const NodeNumber node : sync.left_out) sync.members.erase(node);
   tell_change(context, lost, event);
+  note_split(context);
   if (!lost.empty()) forget_members(context, lost);
   if (sync.component.empty()) sync.component.insert(context.state.self.number);
   // A target may leave again before the exchange ends. That exchange replaces all operations with
@@ -359,6 +362,7 @@ void on_view(Context& context, const ViewChanged& event) {
   if (!sync.complete || !event.joined.empty()) hold_back(context);
   withdraw_offers(context);
   on_fencers_changed(context, lost);
+  cancel_waiting_for_rejoined(context);
 }
 
 void on_delivery(Context& context, const Delivery& delivery) {

@@ -1,6 +1,6 @@
 # What the CIB says about fencing. `systole check` reads it too.
 systole_library(fencing_configuration
-  SOURCES cib_reader.cc node_rule.cc
+  SOURCES cib_reader.cc node_rule.cc standing.cc
   DEPS fencing_core lib_base lib_model lib_xml lib_cib
 )
 
@@ -17,8 +17,9 @@ systole_library(fencing_shell
     permission.cc
     replies.cc
     request_reader.cc
+    service_network.cc
     stonith_service.cc
-  DEPS fencing_configuration fencing_fence_test fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib
+  DEPS fencing_configuration fencing_fence_test fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib lib_netlink
 )
 systole_executable(pacemaker_fenced OUTPUT pacemaker-fenced
   SOURCES main.cc

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "fencing/shell/node_rule.h"
+#include "fencing/shell/standing.h"
 #include "lib/base/pattern.h"
 #include "lib/base/score.h"
 #include "lib/base/strings.h"
@@ -243,6 +244,7 @@ Configuration Reader::read() {
   read_nodes();
   if (const Element resources = section("resources")) read_devices(resources, {}, false);
   read_levels();
+  result_.turn = read_turn(cib_);
   result_.watchdog_timeout =
       base::parse_watchdog_timeout(cib::property_text(cib_, "stonith-watchdog-timeout"));
   // One of a template says no type of its own.

@@ -60,6 +60,7 @@ void put(Element element, const FenceOrder& order) {
   element.set_attribute("tolerance", order.tolerance.count());
   if (order.delay) element.set_attribute("delay", order.delay->count());
   element.set_attribute("self", order.allow_self ? 1 : 0);
+  if (order.lost_contact) element.set_attribute("lost-contact", 1);
   if (!order.configuration) return;
   element.set_attribute("admin-epoch", order.configuration->admin_epoch);
   element.set_attribute("epoch", order.configuration->epoch);
@@ -291,6 +292,7 @@ FenceOrder order(Element parent) {
   read.delay.reset();
   if (element.attribute("delay")) read.delay = duration(element, "delay");
   read.allow_self = number<int>(element, "self") != 0;
+  read.lost_contact = number<int>(element, "lost-contact") != 0;
   if (element.attribute("epoch")) {
     read.configuration = {number<int>(element, "admin-epoch"), number<int>(element, "epoch")};
     read.devices = element.attribute_or("devices", "");

@@ -9,6 +9,7 @@
 #include "fencing/shell/cib_reader.h"
 #include "fencing/shell/codec.h"
 #include "fencing/shell/permission.h"
+#include "fencing/shell/service_network.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cib/fence_devices.h"
@@ -58,6 +59,7 @@ FencerDaemon::FencerDaemon(daemon::EventLoop& loop, cluster::Cluster& cluster, O
       failed_(std::move(failed)),
       runner_(loop, {.agents = options_.agents_folder, .secrets = options_.secrets_folder},
               [this](RunId run, ActionResult result) {
+                read_service_network();
                 feed(AgentFinished{.run = run, .result = std::move(result)});
               }),
       service_(
@@ -218,6 +220,10 @@ void FencerDaemon::act(const ResetNode& effect) {
 }
 
 void FencerDaemon::on_view(const cluster::View& view) {
+  if (const xml::Document* cib = watcher_ ? watcher_->cib() : nullptr;
+      cib != nullptr && view.members.size() == 1) {
+    feed(StandingRead{read_standing(cib->root(), state_.self.name)});
+  }
   ViewChanged event;
   for (const cluster::Member& member : view.members) event.members.insert(member.node);
   for (const cluster::Member& member : view.joined) event.joined.insert(member.node);
@@ -305,6 +311,12 @@ void FencerDaemon::configure(Configuration configuration) {
     feed(ConfigurationChanged{std::move(configuration)});
   }
   describe_agents();
+}
+
+void FencerDaemon::read_service_network() {
+  const xml::Document* cib = watcher_ ? watcher_->cib() : nullptr;
+  if (state_.split.holds.empty() || cib == nullptr) return;
+  feed(ServiceNetworkRead{lacks_service_network(read_service_addresses(cib->root()))});
 }
 
 void FencerDaemon::describe_agents() {

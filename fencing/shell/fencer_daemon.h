@@ -62,6 +62,7 @@ class FencerDaemon {
   void watch_sbd(bool follows);
   void watch_for_hangs();
   void describe_agents();
+  void read_service_network();
   void serve_when_ready();
 
   void act(const Multicast& effect);

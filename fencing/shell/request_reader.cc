@@ -129,6 +129,7 @@ base::Result<FenceRequested> read_fence(Element request) {
     fence.order.delay = seconds(input, "st_delay", 0);
   }
   fence.order.allow_self = (call_options(request) & wire::kAllowSelf) != 0;
+  fence.order.lost_contact = input.attribute(wire::kLostContact) == "1";
   const auto admin_epoch = base::parse_integer<int>(input.attribute_or(wire::kAdminEpoch, ""));
   const auto epoch = base::parse_integer<int>(input.attribute_or(wire::kEpoch, ""));
   if (admin_epoch && epoch && fence.action == Action::kOn) {

@@ -115,6 +115,7 @@ Document fence_input(const FenceRequest& request) {
   root.set_attribute("st_timeout", request.timeout.count());
   root.set_attribute("st_tolerance", request.tolerance.count());
   root.set_attribute("st_delay", request.delay.count());
+  if (request.lost_contact) root.set_attribute(fencer_wire::kLostContact, 1);
   if (request.configuration) {
     root.set_attribute(fencer_wire::kAdminEpoch, request.configuration->admin_epoch);
     root.set_attribute(fencer_wire::kEpoch, request.configuration->epoch);

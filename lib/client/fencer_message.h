@@ -31,6 +31,7 @@ inline constexpr const char* kSbdFollows = "follows";
 inline constexpr const char* kAdminEpoch = "systole_admin_epoch";
 inline constexpr const char* kEpoch = "systole_epoch";
 inline constexpr const char* kDevices = "systole_devices";
+inline constexpr const char* kLostContact = "systole_lost_contact";
 inline constexpr const char* kTargetReturned = "systole_target_returned";
 
 inline constexpr int kVerbose = 0x1;
@@ -66,7 +67,8 @@ struct FenceRequest {
   std::chrono::seconds delay{0};
   /// Of an unfencing: the version of the CIB whose device parameters the agent must get.
   std::optional<cib::Version> configuration{};
-  std::string devices{};  ///< cib::fence_devices_digest() of that CIB
+  std::string devices{};      ///< cib::fence_devices_digest() of that CIB
+  bool lost_contact = false;  ///< the fencing may be cancelled if the target rejoins
 };
 
 /// One fencing, running or ended.

@@ -206,6 +206,12 @@ constexpr Property kProperties[] = {
      .summary = "Delay the fencing of the partition with the more important resources",
      .detail = "Added to delays that devices have; two nodes that lost each other do not kill each "
                "other when one is slower by at least this time"},
+    {.name = "two-node-fencing-delay",
+     .type = Type::kDuration,
+     .default_value = "0",
+     .summary = "Let two nodes that have lost contact take turns of this length to fence",
+     .detail = "The node that can serve goes first. A power-off must fit into one turn. It "
+               "replaces pcmk_delay_base, pcmk_delay_max and priority-fencing-delay in a split"},
     {.name = "node-pending-timeout",
      .type = Type::kDuration,
      .default_value = "0",

@@ -11,6 +11,7 @@ systole_library(simulation_shell_parts
     ${CMAKE_SOURCE_DIR}/fencing/shell/cib_reader.cc
     ${CMAKE_SOURCE_DIR}/fencing/shell/codec.cc
     ${CMAKE_SOURCE_DIR}/fencing/shell/node_rule.cc
+    ${CMAKE_SOURCE_DIR}/fencing/shell/standing.cc
     ${CMAKE_SOURCE_DIR}/lib/cluster/cluster.cc
     ${CMAKE_SOURCE_DIR}/lib/cluster/fragments.cc
   DEPS crmd_core crmd_shell_history fencing_core lib_cib lib_cib_store policy_core
@@ -59,6 +60,7 @@ systole_library(simulation
     service_truth.cc
     services.cc
     skipped_plans.cc
+    split_trial.cc
 
     cluster.cc
     system_calls.cc

@@ -85,6 +85,7 @@ struct Blueprint {
   Protocol protocol = Protocol::kCurrent;
   Devices devices = Devices::kShared;
   bool watchdogs = false;
+  bool takes_turns = false;  ///< two-node-fencing-delay is set
   std::vector<Resource> resources;
   std::vector<Constraint> constraints;
   Dimensions dimensions;

@@ -13,6 +13,7 @@
 #include "tests/simulation/late_results.h"
 #include "tests/simulation/liveness.h"
 #include "tests/simulation/saboteur.h"
+#include "tests/simulation/split_trial.h"
 
 namespace systole::simulation {
 namespace {
@@ -29,6 +30,7 @@ class Cluster : private Surroundings {
         at_(options, *this),
         administrator_(at_),
         saboteur_(at_, administrator_),
+        splits_(at_, administrator_),
         checks_(at_),
         fencing_checks_(at_),
         guest_(at_),
@@ -47,8 +49,9 @@ class Cluster : private Surroundings {
   RemoteMachine& remote(const std::string& name) override {
     return dynamic_cast<RemoteMachine&>(at_.host(name));
   }
-  void run_fence_agent(const fencing::RunAgent& order, std::function<bool()> runs,
-                       std::function<void(bool)> done) override {
+  void run_fence_agent(const Machine& from, const fencing::RunAgent& order,
+                       std::function<bool()> runs, std::function<void(bool)> done) override {
+    if (options_.splits) return splits_.run_fence_agent(from, order, runs, done);
     saboteur_.run_fence_agent(order, std::move(runs), std::move(done));
   }
   bool has_power(const std::string& host) override { return at_.host(host).powered(); }
@@ -70,6 +73,7 @@ class Cluster : private Surroundings {
   bool all_work() const;
   bool set_up();
   void watch_last_man_standing();
+  void cause_faults();
   bool heal();
   void report();
 
@@ -77,6 +81,7 @@ class Cluster : private Surroundings {
   Installation at_;
   Administrator administrator_;
   Saboteur saboteur_;
+  SplitTrial splits_;
   GroupChecks checks_;
   FencingChecks fencing_checks_;
   Guest guest_;
@@ -202,15 +207,21 @@ void Cluster::report() {
   }
 }
 
+void Cluster::cause_faults() {
+  if (options_.splits) return splits_.run([this] { return heal(); });
+  World& world = at_.world;
+  // Often the first faults hit the first start of the resources.
+  at_.run_for(world.between(0s, 4s));
+  saboteur_.begin();
+  const Microseconds drawn = world.between(5s, world.chance(85) ? 30s : 90s);
+  at_.run_for(options_.faulty ? *options_.faulty : drawn);
+  saboteur_.end();
+}
+
 Verdict Cluster::run() {
   World& world = at_.world;
   if (set_up()) {
-    // Often the first faults hit the first start of the resources.
-    at_.run_for(world.between(0s, 4s));
-    saboteur_.begin();
-    const Microseconds drawn = world.between(5s, world.chance(85) ? 30s : 90s);
-    at_.run_for(options_.faulty ? *options_.faulty : drawn);
-    saboteur_.end();
+    cause_faults();
     if (heal() && options_.history) verdict_.history = check_history(at_, truth_);
     if (!world.violation() && options_.liveness) {
       verdict_.liveness_checked = check_recovery_does_not_wait(at_);
@@ -224,7 +235,16 @@ Verdict Cluster::run() {
 
 Verdict simulate(const Options& options) {
   base::cross_checking = true;
-  return Cluster(options).run();
+  Options chosen = options;
+  if (options.splits) {
+    chosen.nodes = 2;
+    chosen.quorum = QuorumMode::kTwoNode;
+    chosen.remotes = 0;
+    chosen.watchdogs = false;
+    chosen.basic = true;
+    chosen.with.clear();
+  }
+  return Cluster(chosen).run();
 }
 
 }  // namespace systole::simulation

@@ -122,7 +122,7 @@ void ControllerDaemon::list_fencings_in_flight() {
 
 void ControllerDaemon::ask_fencer(const effect::Fence& order) {
   if (fencer_ == 0 || fencer_ != machine_.fencer().process().id()) return;
-  fencing::FenceOrder wanted{.timeout = order.timeout};
+  fencing::FenceOrder wanted{.timeout = order.timeout, .lost_contact = order.lost_contact};
   wanted.delay = order.delay < 0ms ? std::nullopt : std::optional(order.delay);
   if (order.action == "on") {
     const cib::Version version = machine_.controller().document().version();
@@ -135,7 +135,9 @@ void ControllerDaemon::ask_fencer(const effect::Fence& order) {
     post(event::FenceFinished{.token = token,
                               .succeeded = entry.result.ok(),
                               .reason = entry.result.reason,
-                              .by_hand = entry.delegate == fencing::kHumanDelegate},
+                              .by_hand = entry.delegate == fencing::kHumanDelegate,
+                              .cancelled =
+                                  entry.result.status == fencing::ExecutionStatus::kCancelled},
          kLocalDelay);
   };
   const fencing::Action action =

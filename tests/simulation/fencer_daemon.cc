@@ -6,6 +6,7 @@
 #include "fencing/core/watchdog.h"
 #include "fencing/shell/cib_reader.h"
 #include "fencing/shell/codec.h"
+#include "fencing/shell/standing.h"
 #include "lib/cib/fence_devices.h"
 #include "tests/simulation/audit.h"
 #include "tests/simulation/machine.h"
@@ -13,8 +14,9 @@
 namespace systole::simulation {
 
 namespace {
-/// Only controllers ask for unfencing here, and the fencer recognizes them by this name.
-constexpr const char* kUnfencingClient = "pacemaker-controld.1";
+/// Only controllers unfence or report a loss of contact here, and the fencer recognizes them by
+/// this name.
+constexpr const char* kControllerClient = "pacemaker-controld.1";
 }  // namespace
 
 FencerDaemon::FencerDaemon(Machine& machine)
@@ -96,14 +98,15 @@ void FencerDaemon::fence(const std::string& target, fencing::Action action,
   const fencing::Token token(++serial_);
   if (answer) answers_[token] = std::move(answer);
   process_.later(100us, [this, token, target, action, order] {
-    feed(fencing::FenceRequested{
-        .token = token,
-        .id = base::cat(machine_.name(), "-", token.value()),
-        .target = target,
-        .action = action,
-        .order = order,
-        .client = action == fencing::Action::kOn ? kUnfencingClient : "client",
-        .client_id = "1"});
+    feed(fencing::FenceRequested{.token = token,
+                                 .id = base::cat(machine_.name(), "-", token.value()),
+                                 .target = target,
+                                 .action = action,
+                                 .order = order,
+                                 .client = action == fencing::Action::kOn || order.lost_contact
+                                               ? kControllerClient
+                                               : "client",
+                                 .client_id = "1"});
   });
 }
 
@@ -119,6 +122,10 @@ void FencerDaemon::confirm(const std::string& target) {
 }
 
 void FencerDaemon::on_view(const cluster::View& view) {
+  if (state_.configuration.turn > 0ms && machine_.has_controller()) {
+    feed(fencing::StandingRead{
+        fencing::read_standing(machine_.controller().document().root(), machine_.name())});
+  }
   fencing::ViewChanged event;
   for (const cluster::Member& member : view.members) event.members.insert(member.node);
   for (const cluster::Member& member : view.joined) event.joined.insert(member.node);
@@ -209,19 +216,23 @@ void FencerDaemon::run_agent(const fencing::RunAgent& order) {
   const auto finish = [this, runs, run = order.run](const fencing::ActionResult& result) {
     if (!runs()) return;
     agents_.erase(run);
-    process_.run([this, run, result] { feed(fencing::AgentFinished{run, result}); });
+    process_.run([this, run, result] {
+      if (!state_.split.holds.empty()) feed(fencing::ServiceNetworkRead{!has_service_network_});
+      feed(fencing::AgentFinished{run, result});
+    });
   };
   world_.after(order.timeout, [finish] {
     finish(fencing::failure(fencing::ExecutionStatus::kTimeout, "the agent timed out"));
   });
-  machine_.site().surroundings.run_fence_agent(order, runs, [this, order, finish](bool succeeded) {
-    if (succeeded && order.action == fencing::Action::kStatus &&
-        !machine_.site().surroundings.has_power(order.input.at("plug"))) {
-      return finish({fencing::ExecutionStatus::kError, 2, "the target is off", ""});
-    }
-    finish(succeeded ? fencing::success()
-                     : fencing::failure(fencing::ExecutionStatus::kDone, "the device failed"));
-  });
+  machine_.site().surroundings.run_fence_agent(
+      machine_, order, runs, [this, order, finish](bool succeeded) {
+        if (succeeded && order.action == fencing::Action::kStatus &&
+            !machine_.site().surroundings.has_power(order.input.at("plug"))) {
+          return finish({fencing::ExecutionStatus::kError, 2, "the target is off", ""});
+        }
+        finish(succeeded ? fencing::success()
+                         : fencing::failure(fencing::ExecutionStatus::kDone, "the device failed"));
+      });
 }
 
 }  // namespace systole::simulation

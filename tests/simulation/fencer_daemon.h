@@ -35,6 +35,7 @@ class FencerDaemon {
   /// Reads the configuration from the local controller, if that runs.
   void read_configuration();
   void nodes_changed();
+  void set_service_network(bool works) { has_service_network_ = works; }
   /// `answer` may be empty. It is never called if this process ends first.
   void fence(const std::string& target, fencing::Action action, const fencing::FenceOrder& order,
              Answer answer);
@@ -57,6 +58,7 @@ class FencerDaemon {
   GroupLink link_;
   fencing::State state_;
   bool serving_ = false;
+  bool has_service_network_ = true;
   std::uint64_t serial_ = 0;  ///< numbers tokens and timers
   std::map<fencing::Token, Answer> answers_;
   std::map<fencing::TimerKey, std::uint64_t> timers_;

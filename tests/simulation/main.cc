@@ -39,6 +39,7 @@ Each seed draws its own cluster. These options fix parts of it:
   --nodes N  --remotes N (each up to 32)  --resources N  --seconds N (of faults)  --watchdogs
   --protocol 1|mixed|current
   --quorum majority|two-node|two-node-no-wait|device|tie-breaker|last-man-standing|weighted|lowered-votes
+  --splits             two nodes that only lose contact, with slow and unreachable fence devices
   --basic              draw none of the following dimensions
   --with DIMENSION     add this one to each run, even with --basic; may be repeated:
       resource-changes|node-changes|anti-colocation|sets|utilization|tickets|maintenance|unfencing|
@@ -66,6 +67,8 @@ bool parse_flag(std::string_view word, Arguments& out) {
     out.options.liveness = word == "--liveness";
   } else if (word == "--no-history") {
     out.options.history = false;
+  } else if (word == "--splits") {
+    out.options.splits = true;
   } else if (word == "--basic") {
     out.options.basic = true;
   } else if (word == "--help") {
@@ -232,7 +235,7 @@ bool summarize(const Totals& totals, const Options& options) {
   // Options that fix a part of the cluster rule some faults out.
   const bool all_drawn = !options.nodes && !options.quorum && !options.protocol &&
                          !options.remotes && !options.faulty && !options.watchdogs &&
-                         !options.basic;
+                         !options.splits && !options.basic;
   std::string missing;
   for (std::size_t i = 0; i < kFaultNames.size(); ++i) {
     if (totals.sum.faults.values.at(i) == 0) missing += cat(" ", kFaultNames.at(i));

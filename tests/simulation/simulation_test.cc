@@ -42,6 +42,10 @@ TEST(Simulation, KeepsItsPromises_TwoNodesInEveryQuorumMode) {
   }
 }
 
+TEST(Simulation, OneOfTwoNodesSurvives_TheyLoseContact) {
+  EXPECT_GT(run_seeds({.seed = 6500, .splits = true}, 3).fencings, 0U);
+}
+
 TEST(Simulation, KeepsItsPromises_LargerClustersInEveryQuorumMode) {
   run_seeds({.seed = 7000, .nodes = 4, .quorum = QuorumMode::kTieBreaker}, 1);
   run_seeds({.seed = 7100, .nodes = 4, .quorum = QuorumMode::kLastManStanding}, 1);

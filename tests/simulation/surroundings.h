@@ -22,7 +22,8 @@ class Surroundings {
   /// The machine behind a connection resource.
   virtual RemoteMachine& remote(const std::string& name) = 0;
   /// A fence agent runs. It acts only while `runs` returns true, and ends by calling `done`.
-  virtual void run_fence_agent(const fencing::RunAgent& order, std::function<bool()> runs,
+  virtual void run_fence_agent(const Machine& from, const fencing::RunAgent& order,
+                               std::function<bool()> runs,
                                std::function<void(bool succeeded)> done) = 0;
 
   virtual bool has_power(const std::string& host) = 0;

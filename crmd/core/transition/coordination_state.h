@@ -42,6 +42,7 @@ struct PendingFence {
 struct FailedFencings {
   int count = 0;
   Milliseconds next_try{};  ///< steady
+  bool cancelled = false;   ///< the last one ended because the target's fencer had rejoined
 };
 
 /// Successful fencings of a node after which no plan has found it clean; see repeated_fencings.h.

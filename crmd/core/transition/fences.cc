@@ -20,6 +20,8 @@ constexpr Milliseconds kFencingShows = std::chrono::seconds(60);
 /// So long a device's word is doubted while its target seems to be alive. A node that can still act
 /// has left or reset itself by then.
 constexpr Milliseconds kDoubt = std::chrono::seconds(30);
+/// After a cancelled fencing, the target's controller has this long to follow its fencer.
+constexpr Milliseconds kControllerFollows = std::chrono::seconds(3);
 
 std::string incarnation_of(const TransitionContext& state, std::string_view name) {
   const std::optional<NodeNumber> node = node_number(state.replica, name);
@@ -91,6 +93,21 @@ bool is_too_early(const TransitionContext& state, const std::string& target,
   return kind != "on" && withholds_fencing(state, target);
 }
 
+/// Whether the fencing may be cancelled if its target rejoins. If the node has to be fenced for
+/// another reason too, such as a failed stop, the plan after its report asks again.
+bool is_only_out_of_contact(const TransitionContext& state, const PendingFence& pending) {
+  const std::optional<NodeNumber> node = node_number(state.replica, pending.target);
+  if (!node || in_view(state.agreement, *node)) return false;
+  const auto peer = state.members.peers.find(*node);
+  if (peer != state.members.peers.end() && peer->second.state != Peer::State::kLost) return false;
+  // A node that has come back with its fencer but without its controller must not escape forever.
+  const auto& failures = state.coordination.failed_fencings;
+  const auto failed = failures.find({pending.target, pending.action});
+  const bool was_just_cancelled = failed != failures.end() && failed->second.cancelled &&
+                                  state.now.steady < failed->second.next_try + kFencingShows;
+  return !was_just_cancelled || !state.quorum.members.contains(*node);
+}
+
 /// An earlier DC can still report an unfencing that it has requested with other parameters.
 bool answers(const message::Fenced& message, const PendingFence& pending) {
   return pending.target == message.target && pending.action == message.action &&
@@ -139,6 +156,7 @@ void request_fencing(const TransitionContext& state, const Transition& transitio
   fence.target = action.node;
   fence.target_id = action.node_uuid;
   fence.action = kind;
+  fence.lost_contact = kind != "on" && is_only_out_of_contact(state, pending);
   fence.timeout =
       base::parse_duration(transition.graph().stonith_timeout).value_or(std::chrono::seconds(60));
   const std::string_view delay = attribute_of(action, "CRM_meta_priority_fencing_delay");
@@ -296,6 +314,16 @@ void on_fence_finished(const TransitionContext& state, const event::FenceFinishe
   const PendingFence pending = found->second;
   coordination.fencing.erase(found);
   FailedFencings& failed = coordination.failed_fencings[{pending.target, pending.action}];
+  failed.cancelled = event.cancelled && pending.action != "on";
+  if (failed.cancelled) {
+    failed.count = 0;
+    failed.next_try = state.now.steady + kControllerFollows;
+    state.out.push_back(
+        effect::ArmTimer{{TimerId::Kind::kFence, coordination.next_fence++}, kControllerFollows});
+    state.log(base::LogLevel::kNotice,
+              base::cat("node ", pending.target, " has rejoined, so its fencing is cancelled"));
+    return need_plan(state, Urgency::kHard);
+  }
   const Milliseconds wait = kFirstRetry * (1 << std::min(failed.count++, kMostDoublings));
   failed.next_try = state.now.steady + wait;
   state.out.push_back(effect::ArmTimer{{TimerId::Kind::kFence, coordination.next_fence++}, wait});

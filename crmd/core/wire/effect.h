@@ -104,6 +104,7 @@ struct Fence {
   Milliseconds timeout{};
   /// To wait before the fencing, from priority-fencing-delay; negative: none at all.
   Milliseconds delay{};
+  bool lost_contact = false;  ///< the fencing may be cancelled if the target rejoins
 };
 
 /// Write the configuration (the document without status) and the stamp, atomically and durably:

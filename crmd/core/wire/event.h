@@ -167,6 +167,7 @@ struct FenceFinished {
   bool succeeded = false;
   std::string reason;
   bool by_hand = false;  ///< a person's word, no device's
+  bool cancelled = false;
 };
 
 /// Any fencing that ended, whoever asked for it, as the fencers of all nodes announce it.

@@ -56,6 +56,7 @@ void FencerAdapter::fence(const effect::Fence& request, xml::Element cib) {
   client::FenceRequest wanted;
   wanted.target = request.target;
   wanted.action = request.action;
+  wanted.lost_contact = request.lost_contact;
   wanted.timeout = whole_seconds(request.timeout);
   wanted.delay =
       request.delay.count() < 0 ? std::chrono::seconds(-1) : whole_seconds(request.delay);
@@ -80,6 +81,8 @@ void FencerAdapter::ask(FenceToken token, const client::FenceRequest& request) {
     if (requests_.erase(token) == 0) return;
     event::FenceFinished finished{token, answer && answer->ok(), ""};
     finished.by_hand = answer && answer->delegate == client::kHumanDelegate;
+    finished.cancelled =
+        answer && answer->status == static_cast<int>(model::ExecutionStatus::kCancelled);
     if (!finished.succeeded) finished.reason = answer ? reason_of(*answer) : answer.error().message;
     deliver_(std::move(finished));
   });

@@ -10,6 +10,7 @@ systole_test(fencing_core_test
     negotiation_test.cc
     plan_test.cc
     silence_test.cc
+    split_test.cc
     topology_test.cc
     unfencing_test.cc
     watchdog_test.cc

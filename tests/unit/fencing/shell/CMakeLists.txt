@@ -8,6 +8,7 @@ systole_test(fencing_shell_test
     metadata_test.cc
     permission_test.cc
     request_reader_test.cc
+    standing_test.cc
     stonith_service_test.cc
   DEPS fencing_shell fencing_tools
 )

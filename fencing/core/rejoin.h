@@ -1,0 +1,18 @@
+#pragma once
+
+#include "fencing/core/state.h"
+
+/// Cancels a fencing whose only cause was a loss of contact, once the target is a member again.
+///
+/// A cancelled fencing has failed, so nobody concludes from it that the target is down. An agent
+/// that runs is never interrupted: it could leave the target off.
+namespace systole::fencing {
+
+/// Call it before this node plans the operation or runs a device for it. Returns true if the
+/// operation is being cancelled instead.
+bool cancel_if_rejoined(Context& context, const Operation& operation);
+
+/// Cancels the operations whose runs still wait on this node. Call it when members have joined.
+void cancel_waiting_for_rejoined(Context& context);
+
+}  // namespace systole::fencing

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "fencing/core/event.h"
+
+namespace systole::fencing {
+
+/// A run that is held back because its target may fence this node too; see split.h.
+struct Hold {
+  milliseconds turn{0};   ///< the length of a turn; zero if the nodes take no turns
+  milliseconds delay{0};  ///< the least time for which the device must have answered
+  std::size_t route = 0;
+  bool is_fallback = false;
+  bool has_fallback = false;
+  SteadyTime since{};
+
+  Action query = Action::kStatus;  ///< of the next poll
+  milliseconds poll_timeout{0};
+  SteadyTime polled_at{};
+  std::optional<SteadyTime> answered_at{};
+  int failures = 0;                 ///< polls that have failed since the last answer
+  std::optional<SteadyTime> due{};  ///< absent while the device is silent
+};
+
+/// What this node knows about a split of two nodes. It is neither replicated nor stored.
+struct Split {
+  bool alone = false;
+  SteadyTime since{};  ///< when this fencer was last left alone; the turns count from here
+  Standing standing = Standing::kIdle;
+  bool lacks_service_network = false;
+  std::map<RunId, Hold> holds;  ///< each of these runs exists, and is in the phase kDelayed
+  /// The operation and route that have last used a turn. Their further devices do not wait again.
+  std::pair<std::string, std::size_t> started_route;
+};
+
+}  // namespace systole::fencing

@@ -1,0 +1,28 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "fencing/core/turns.h"
+#include "lib/xml/element.h"
+
+/// What the CIB says about the winner of a split of two nodes. A wrong answer can choose the wrong
+/// winner but never causes a duel, so rules are not evaluated.
+namespace systole::fencing {
+
+/// The length of a turn; zero if the nodes take no turns.
+std::chrono::milliseconds read_turn(xml::Element cib);
+
+/// Never kNoNetwork, which only the node itself can tell.
+Standing read_standing(xml::Element cib, std::string_view node);
+
+struct ServiceAddress {
+  std::string address;
+  std::string interface;  ///< empty if the agent chooses it
+};
+
+/// The addresses of the IP resources that are not disabled.
+std::vector<ServiceAddress> read_service_addresses(xml::Element cib);
+
+}  // namespace systole::fencing
