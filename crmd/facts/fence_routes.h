@@ -65,6 +65,10 @@ class FenceRoutes {
   /// What the fencer of each cluster node reads from the CIB, by node name.
   const std::map<std::string, fencing::Configuration>& fencers() const { return fencers_; }
   Watchdog watchdog() const { return watchdog_; }
+  /// The length of a turn in a split of two nodes; zero if they take none.
+  base::Milliseconds turn() const {
+    return fencers_.size() == 2 ? fencers_.begin()->second.turn : base::Milliseconds();
+  }
   std::vector<fencing::Level> levels(const std::string& target) const;
 
   /// Each node that has a working device for `target`, with that device.

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "crmd/facts/split_turns.h"
+#include "fencing/shell/standing.h"
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 #include "lib/cib/storage_notices.h"
@@ -246,6 +248,8 @@ policy::view::View status_view(const policy::Plan& plan, xml::Element cib, bool 
     for (auto& [name, value] : node.attributes) value = text::mask_value(name, value);
   }
   if (failed_fencings && awaits_fencing(view)) add_failed_fencings(failed_fencings(), view);
+  const std::vector<NodeTurn> turns = predict_turns(view, fencing::read_turn(cib));
+  if (!turns.empty() && !is_partial) view.cluster.split_winner = turns.front().node;
   if (is_partial) mark_as_partial(view);
   return view;
 }

@@ -68,6 +68,7 @@ Json json_object(const view::Cluster& cluster) {
           {"fencing_enabled", cluster.fencing_enabled},
           {"maintenance", cluster.maintenance},
           {"stop_all_resources", cluster.stop_all_resources},
+          {"split_winner", json_value(cluster.split_winner)},
           {"versions", versions},
           {"version_message", cli::or_null(version_message(cluster))}};
 }

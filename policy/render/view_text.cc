@@ -49,6 +49,12 @@ std::string version_text(const view::Cluster& cluster, const cli::Terminal& term
   return terminal.paint(Tone::kWarning, message) + "\n";
 }
 
+std::string split_text(const view::Cluster& cluster) {
+  if (!cluster.split_winner) return {};
+  return base::cat("If the nodes lose contact, ", base::printable(*cluster.split_winner),
+                   " wins unless its service network is down.\n");
+}
+
 std::string problems_text(const view::View& view, const cli::Terminal& terminal) {
   if (view.problems.empty()) return {};
   std::string text = "\nProblems:\n";
@@ -178,10 +184,11 @@ std::vector<Row> ticket_table(const view::View& view) {
 }  // namespace
 
 std::string view_text(const view::View& view, const cli::Terminal& terminal) {
-  return base::cat(
-      headline(view, terminal), version_text(view.cluster, terminal), problems_text(view, terminal),
-      next_actions_text(view), section_text(resource_table(view), terminal),
-      section_text(node_table(view), terminal), section_text(ticket_table(view), terminal));
+  return base::cat(headline(view, terminal), version_text(view.cluster, terminal),
+                   split_text(view.cluster), problems_text(view, terminal), next_actions_text(view),
+                   section_text(resource_table(view), terminal),
+                   section_text(node_table(view), terminal),
+                   section_text(ticket_table(view), terminal));
 }
 
 }  // namespace systole::policy::render

@@ -45,6 +45,9 @@ struct Cluster {
   /// The names of the online cluster nodes by their version of Systole, which is empty for a
   /// release before 0.3. The map is empty if no node announces a version.
   std::map<std::string, std::vector<std::string>> versions;
+  /// Which of two online nodes would fence the other if they lost contact. Absent unless the nodes
+  /// take turns.
+  std::optional<std::string> split_winner;
 };
 
 enum class NodeState : std::uint8_t {

@@ -72,6 +72,7 @@ BROKEN = (
     ("node-without-fencing", cib(fencing=device("node1"), more=LEVEL)),
     ("fence-race", cib(fencing=device())),
     ("fence-race", cib(fencing=device(pcmk_delay_base="9", pcmk_delay_max="5"))),
+    ("fence-delay-short", cib(fencing=device(pcmk_delay_base="node1:2300ms"))),
     ("fence-timeout-short", cib(fencing=device(delay="70"))),
     ("fence-timeout-short", cib(fencing=device(delay="20", pcmk_reboot_timeout="10"))),
     ("quorum-ignored", cib(no__quorum__policy="ignore")),

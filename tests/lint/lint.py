@@ -51,7 +51,7 @@ LAYERS = {
     "crmd/tools": ["lib", "policy", "crmd/prediction"],
     "crmd/tools/input": ["lib"],
     "crmd/prediction": ["lib", "policy", "crmd/tools/input"],
-    "crmd/facts": ["lib", "policy", "fencing/core", "fencing/shell/cib_reader.h"],
+    "crmd/facts": ["lib", "policy", "fencing/core", "fencing/shell/cib_reader.h", "fencing/shell/standing.h"],
     "crmd/prediction/what_if": ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core"],
     # One row for all commands. The dashboard and the command line may not use each other.
     "crmd/cli": ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core", "agents/native", "agents/tester"],

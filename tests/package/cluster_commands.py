@@ -93,7 +93,7 @@ def refusals(first: machines.Machine, second: machines.Machine) -> None:
 
 def fence_delay(machine: machines.Machine) -> int:
     """In milliseconds."""
-    value = machine.output("crm_resource --resource fence-node1-netns --get-parameter pcmk_delay_base").removeprefix("node1:")
+    value = machine.output("crm_attribute --query --quiet --name two-node-fencing-delay")
     return int(value[:-2]) if value.endswith("ms") else 1000 * int(value[:-1])
 
 
@@ -107,11 +107,11 @@ def grow_and_shrink(first: machines.Machine, third: machines.Machine) -> None:
     expect_exit(first, "systole cluster tune --tolerate 30s --yes", 0)
     expect_exit(first, f"systole cluster remove node3 {FORCED}", 0)
     expect_exit(first, "systole undo --yes", 3, "corosync.conf")
-    assert fence_delay(first) > 13636 / 4 > delay, "the fence delay grows with the token timeout"
+    assert fence_delay(first) > 14000 + 13636 / 4 > delay, "the fence delay grows with the token timeout"
     assert "2Node" in first.output("corosync-quorumtool -s") and "node3" not in first.output("cibadmin --query")
     expect_exit(first, "systole cluster tune --tolerate 5s --yes", 0)
     assert first.output("corosync-cmapctl -g runtime.config.totem.token").endswith("= 3334")
-    assert 3334 / 4 < fence_delay(first) < 13636 / 4, "the fence delay shrinks with the token timeout"
+    assert 3334 / 4 < fence_delay(first) - 14000 < 13636 / 4, "the fence delay shrinks with the token timeout"
     scenarios.expect(first.main_pid("nginx"), server, "the process of the web server")
 
 

@@ -35,6 +35,12 @@ void add_corosync_phases(const Facts& facts, std::vector<Phase>& phases) {
 }
 
 Phase delay_phase(const Facts& facts, const std::string& target, const fencing::Device& device) {
+  const Milliseconds turn = facts.fencing.turn();
+  if (turn > kNoTime && (!facts.corosync || facts.corosync->two_node)) {
+    const Milliseconds wait =
+        fencing::turn_begins(fencing::first_turn(fencing::Standing::kIdle, true), turn);
+    return {"fence-delay", wait, wait, cat(fencing::kTurnProperty, ", unless the node is off")};
+  }
   // It protects the node with the resources when half of the nodes are lost.
   const Milliseconds priority =
       facts.fencing.fencers().size() == 2 ? priority_delay(facts) : kNoTime;

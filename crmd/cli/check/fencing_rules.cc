@@ -15,7 +15,7 @@ namespace {
 using base::cat;
 
 /// Long enough for a usual device to cut the power before the other node begins.
-constexpr Milliseconds kRaceDelay{5000};
+constexpr Milliseconds kRaceDelay = std::chrono::seconds(15);
 
 std::string create_device(const std::string& id, const std::string& target) {
   const std::string hosts =
@@ -90,19 +90,31 @@ bool both_nodes_may_fence(const Facts& facts) {
   return !facts.corosync || (facts.corosync->two_node && !facts.corosync->auto_tie_breaker);
 }
 
-/// Makes the fencing of `favoured` by `device` begin later, and leaves that of `other` as it is.
-std::vector<std::string> delay_commands(const fencing::Device& device, const std::string& favoured,
-                                        const std::string& other) {
-  std::string delays = cat(favoured, ":", cib_duration(device.delay_for(favoured, 0) + kRaceDelay));
-  if (const Milliseconds kept = device.delay_for(other, 0); kept > Milliseconds::zero()) {
-    delays += cat(";", other, ":", cib_duration(kept));
+/// By how much the delays of the devices let one of two nodes fence before the other. Absent if
+/// there is no race, or if something else decides it.
+std::optional<Milliseconds> fixed_lead(const Facts& facts) {
+  if (!facts.status.options.fencing_enabled || facts.fencing.fencers().size() != 2) return {};
+  if (!both_nodes_may_fence(facts) || priority_delay(facts) > Milliseconds::zero()) return {};
+  if (facts.fencing.turn() > Milliseconds::zero()) return {};
+  std::vector<Milliseconds> delays;
+  for (const auto& [node, fencer] : facts.fencing.fencers()) {
+    const std::vector<FenceRoute> routes = fence_routes(facts, node);
+    if (routes.empty() || fencing::is_watchdog(*routes.front().front())) return {};
+    const FenceDelay delay = fence_delay(*routes.front().front(), node);
+    if (delay.least != delay.most) return {};
+    delays.push_back(delay.least);
   }
-  std::vector<std::string> commands = {set_parameter(device.id, "pcmk_delay_base", delays)};
-  // The maximum would cap the new delay.
-  if (device.delay_max() > Milliseconds::zero()) {
-    commands.push_back(set_parameter(device.id, "pcmk_delay_max", "0"));
-  }
-  return commands;
+  return std::chrono::abs(delays[0] - delays[1]);
+}
+
+Finding race_finding(const Facts& facts, const std::string& problem) {
+  return {.subject = "",
+          .problem = cat(problem, facts.corosync ? "" : " This assumes Corosync's two_node."),
+          .consequence =
+              "When the network between them fails, the nodes can power each other "
+              "off at the same time, and all resources stop.",
+          .fix = "Let the nodes take turns, so that the one that can serve survives.",
+          .commands = {"systole fence delay --yes"}};
 }
 
 std::optional<Finding> judge_fence_timeout(const Facts& facts, const fencing::Device& device) {
@@ -171,27 +183,17 @@ Findings find_nodes_without_fencing(const Facts& facts) {
 }
 
 Findings find_fence_race(const Facts& facts) {
-  if (!facts.status.options.fencing_enabled || facts.fencing.fencers().size() != 2) return {};
-  if (!both_nodes_may_fence(facts) || priority_delay(facts) > Milliseconds::zero()) return {};
-  const std::string& first = facts.fencing.fencers().begin()->first;
-  const std::string& second = facts.fencing.fencers().rbegin()->first;
-  const std::vector<FenceRoute> to_first = fence_routes(facts, first);
-  const std::vector<FenceRoute> to_second = fence_routes(facts, second);
-  if (to_first.empty() || to_second.empty()) return {};
-  const fencing::Device& device = *to_first.front().front();
-  const FenceDelay one = fence_delay(device, first);
-  const FenceDelay other = fence_delay(*to_second.front().front(), second);
-  if (fencing::is_watchdog(device) || one.least != one.most || other.least != other.most ||
-      one.least != other.least) {
-    return {};
-  }
-  return {{.subject = "",
-           .problem = cat("No delay decides whether ", first, " or ", second, " fences first.",
-                          facts.corosync ? "" : " This assumes Corosync's two_node."),
-           .consequence = "When the network between them fails, the nodes can power each other "
-                          "off at the same time, and all resources stop.",
-           .fix = cat("Delay the fencing of ", first, ", so that it survives."),
-           .commands = delay_commands(device, first, second)}};
+  if (fixed_lead(facts) != Milliseconds::zero()) return {};
+  return {
+      race_finding(facts, cat("No delay decides whether ", facts.fencing.fencers().begin()->first,
+                              " or ", facts.fencing.fencers().rbegin()->first, " fences first."))};
+}
+
+Findings find_short_fence_delay(const Facts& facts) {
+  const Milliseconds lead = fixed_lead(facts).value_or(kRaceDelay);
+  if (lead == Milliseconds::zero() || lead >= kRaceDelay) return {};
+  return {race_finding(facts, cat("One of the two nodes fences only ", cib_duration(lead),
+                                  " before the other, whether it can serve or not."))};
 }
 
 Findings find_short_fence_timeouts(const Facts& facts) {

@@ -25,6 +25,7 @@ constexpr Rule kRules[] = {
     {"agent-invalid", Severity::kWarning, find_invalid_agents, true},
     {"file-differs", Severity::kWarning, find_differing_files, true},
     {"fence-race", Severity::kWarning, find_fence_race, true},
+    {"fence-delay-short", Severity::kWarning, find_short_fence_delay, true},
     {"quorum-ignored", Severity::kWarning, find_ignored_quorum, false},
     {"fence-shares-power", Severity::kWarning, find_fencing_that_shares_power, true},
     {"kdump-misplaced", Severity::kWarning, find_misplaced_kdump, true},

@@ -67,6 +67,7 @@ Findings find_qdevice_with_odd_nodes(const Facts& facts);
 Findings find_disabled_fencing(const Facts& facts);
 Findings find_nodes_without_fencing(const Facts& facts);
 Findings find_fence_race(const Facts& facts);
+Findings find_short_fence_delay(const Facts& facts);
 Findings find_short_fence_timeouts(const Facts& facts);
 // fence_level_rules.cc
 Findings find_pings_that_fence(const Facts& facts);

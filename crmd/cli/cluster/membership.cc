@@ -228,18 +228,17 @@ class Removal {
     const facts::FenceRoutes fencing(seen->cib.document.root(),
                                      facts::cluster_nodes(*seen->cib.snapshot), {});
     loses_watchdog_ = revision_.settings.two_node && fencing.watchdog() == facts::Watchdog::kWorks;
-    if (fence_command::has_race(revision_.settings) && cluster_.find(name_) != nullptr) {
-      delay_ = fence_command::measure_race_delay(revision_.settings);
-    }
     return {};
   }
 
   /// The node gives up its services, and the delay is in place before the others are only two.
   apply_command::Change drain(const facts::Source& source) {
     const auto edit = [this](xml::Element configuration) -> Result<void> {
-      if (delay_) {
-        fence_command::prevent_race(configuration, revision_.settings, *delay_);
-        fence_command::lengthen_race_delay(configuration, revision_.settings, *delay_);
+      if (cluster_.find(name_) != nullptr) {
+        fence_command::adapt_race_delay(
+            configuration, revision_.settings,
+            std::min(cluster_.settings().token, revision_.settings.token));
+        fence_command::prevent_race(configuration, revision_.settings);
       }
       return has_entry_ ? plan_command::put_in_standby(configuration, name_) : Result<void>();
     };
@@ -299,7 +298,6 @@ class Removal {
   Session* target_ = nullptr;  ///< null if it is off
   bool has_entry_ = false;
   bool loses_watchdog_ = false;
-  std::optional<base::Milliseconds> delay_;
 };
 
 Result<void> forget_references(xml::Element configuration, const std::string& name) {

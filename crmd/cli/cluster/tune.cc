@@ -40,10 +40,6 @@ class Tuning {
     auto differing = cluster_.objections_to_publish(conf_, all_);
     if (!differing) return differing.error();
     objections_ = *std::move(differing);
-    // A new measurement would differ a little, and a second run must change nothing.
-    delay_ = fence_command::has_race(wanted_) && wanted_.token > old_token_
-                 ? fence_command::measure_race_delay(wanted_)
-                 : nodes::race_delay({}, std::max(wanted_.token, old_token_));
     const std::optional<facts::SbdSettings>& settings = *sbd;
     if (!settings) return {};
     if (!settings->devices.empty()) return check_disks(*settings);
@@ -62,7 +58,8 @@ class Tuning {
 
   apply_command::Change first_change() {
     const auto edit = [this](xml::Element configuration) -> base::Result<void> {
-      fence_command::lengthen_race_delay(configuration, wanted_, delay_);
+      if (wanted_.token > old_token_)
+        fence_command::adapt_race_delay(configuration, wanted_, old_token_);
       return raises_watchdog_ ? set_reset_time(configuration) : base::Result<void>();
     };
     const auto review = [this](plan_command::Preview& preview, apply_command::Review& found) {
@@ -92,7 +89,8 @@ class Tuning {
 
   apply_command::Change last_change() const {
     return {.request = {.edit = [this](xml::Element configuration) {
-              fence_command::shorten_race_delay(configuration, wanted_, old_token_);
+              if (wanted_.token < old_token_)
+                fence_command::adapt_race_delay(configuration, wanted_, old_token_);
               return set_reset_time(configuration);
             }}};
   }
@@ -162,7 +160,6 @@ class Tuning {
   std::vector<nodes::Session*> all_;
   std::vector<nodes::Session*> restarted_;  ///< for a new watchdog timeout
   std::vector<std::string> objections_;
-  base::Milliseconds delay_{};
   bool fences_by_watchdog_ = false;
   bool raises_watchdog_ = false;
 };

@@ -21,9 +21,8 @@ inline constexpr cli::CommandOption kPasswordFile{
 inline constexpr cli::CommandOption kSecret{
     "secret", 0, "PARAMETER[=FILE]",
     "Ask for another secret, such as a token, or read\nit from a file"};
-inline constexpr cli::CommandOption kDelay{
-    "delay", 0, "DURATION",
-    "On two nodes: the delay against the fence race,\ninstead of the measured one"};
+inline constexpr cli::CommandOption kDelay{"delay", 0, "DURATION",
+                                           "On two nodes: the same as 'systole fence delay'"};
 
 struct Addition {
   cli::Call& call;

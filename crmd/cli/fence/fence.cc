@@ -1,4 +1,5 @@
 #include "crmd/cli/fence/actions.h"
+#include "crmd/cli/fence/delay.h"
 #include "crmd/cli/fence/manual.h"
 #include "crmd/cli/fence_test/ask_fencer.h"
 #include "crmd/cli/fence_test/result_text.h"
@@ -15,6 +16,7 @@ namespace {
 constexpr std::string_view kFenceHelp =
     "Actions:\n"
     "  add AGENT ...   add a fence device, and test it\n"
+    "  delay [TIME]    let two nodes take turns of this length to fence (default: 15s)\n"
     "  node NODE       fence a node now\n"
     "  confirm NODE    tell the cluster that you have switched a node off\n"
     "\n"
@@ -27,7 +29,7 @@ constexpr std::string_view kFenceHelp =
     "one device fences all nodes. The other words are parameters of the agent.\n"
     "\n"
     "The command asks for the password, tries the devices, and runs 'systole fence-test' in the\n"
-    "end. On two nodes it delays the fencing of the first, so that they cannot fence each other.\n"
+    "end. On two nodes it sets the delay, which must be longer than a machine needs to go off.\n"
     "\n"
     "Further devices form fencing levels. kdump goes first, a ping before each power device, and\n"
     "the watchdog last. Changing the address or plug of an existing device needs --force.\n"
@@ -89,12 +91,13 @@ base::Result<int> run_fence(cli::Call& call) {
   if (!arguments.empty() && (arguments[0] == "node" || arguments[0] == "confirm")) {
     return run_manual_action(call, command());
   }
+  if (!arguments.empty() && arguments[0] == "delay") return set_delay(call);
   if (arguments.size() == 1 && arguments[0] == "add") {
     return {base::Errc::kUsage,
             base::cat("name a fence agent, such as ipmilan. ", facts::kFencingChoices)};
   }
   if (arguments.size() < 2 || arguments[0] != "add") {
-    return {base::Errc::kUsage, "say 'add AGENT', 'node NODE' or 'confirm NODE'"};
+    return {base::Errc::kUsage, "say 'add AGENT', 'delay', 'node NODE' or 'confirm NODE'"};
   }
   auto application = apply_command::Application::open(call);
   if (!application) return application.error();
@@ -120,7 +123,7 @@ base::Result<int> run_fence(cli::Call& call) {
 cli::Command command() {
   return {.name = "fence",
           .summary = "add a fence device, fence a node, or confirm that it is off",
-          .usage = "add AGENT [NODE=VALUE]... [PARAMETER=VALUE]... | node NODE | confirm NODE",
+          .usage = "add AGENT [NODE=VALUE]... [PARAMETER=VALUE]... | ACTION ...",
           .max_arguments = cli::kAnyNumber,
           .options = apply_command::with_verb_options(
               {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay, nodes::kSshUser}),

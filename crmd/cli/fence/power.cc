@@ -10,7 +10,6 @@
 #include "crmd/cli/fence/race.h"
 #include "crmd/cli/fence/request.h"
 #include "crmd/cli/nodes/running_cluster.h"
-#include "crmd/cli/nodes/timeouts.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/node_names.h"
 #include "lib/base/cib_duration.h"
@@ -222,15 +221,6 @@ void warn_of_pulled_plug(xml::Element configuration, const std::vector<std::stri
                              " 'systole check' names the fallbacks.");
 }
 
-/// Keeps two nodes from fencing each other. `chosen` is --delay, or zero.
-void decide_race(xml::Element configuration, const corosync_conf::Settings& cluster,
-                 const Trial& trial, base::Milliseconds chosen) {
-  const base::Milliseconds needed = nodes::race_delay(trial.slowest, cluster.token);
-  if (chosen > base::Milliseconds()) set_race_delay(configuration, cluster, chosen);
-  prevent_race(configuration, cluster,
-               trial.is_measured() ? needed : std::max(needed, kCautiousDelay));
-}
-
 /// Without Corosync's settings, two nodes are taken to have the usual ones.
 corosync_conf::Settings settings_of(const facts::Source& source, const model::Snapshot& snapshot) {
   const auto known = source.corosync();
@@ -283,13 +273,14 @@ Result<apply_command::Change> add_power_device(const Addition& addition, const s
   const corosync_conf::Settings cluster = settings_of(source, *cib->snapshot);
   const Arrangement arrangement{facts::cluster_nodes(*cib->snapshot), addition.relation};
   const auto remarks = std::make_shared<Remarks>();
-  const auto edit = [=, plans = *devices, agent_data = *metadata, tried = *trial,
+  const auto edit = [=, plans = *devices, agent_data = *metadata,
                      delay = *chosen](xml::Element configuration) -> Result<void> {
     auto added = arrangement.add_devices(configuration, plans, agent_data);
     if (!added) return added.error();
     *remarks = *std::move(added);
     enable_fencing(configuration);
-    decide_race(configuration, cluster, tried, delay);
+    if (delay > base::Milliseconds() && has_race(cluster)) set_race_delay(configuration, delay);
+    prevent_race(configuration, cluster);
     warn_of_pulled_plug(configuration, arrangement.cluster_nodes, cluster, *remarks);
     return {};
   };

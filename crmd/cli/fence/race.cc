@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "crmd/cli/fence_test/ask_fencer.h"
-#include "crmd/cli/nodes/timeouts.h"
 #include "crmd/cli/plan/editing.h"
 #include "crmd/facts/fence_routes.h"
 #include "lib/base/cib_duration.h"
+#include "lib/base/strings.h"
+#include "lib/cib/properties.h"
 
 namespace systole::crmd::fence_command {
 namespace {
@@ -47,58 +47,65 @@ void write_delay(xml::Element configuration, const std::vector<Side>& sides,
   plan_command::set_value(*device, plan_command::kInstance, "pcmk_delay_base", value);
 }
 
+base::Milliseconds delay_property(xml::Element configuration, std::string_view name) {
+  return base::parse_duration(cib::property_text(configuration.parent(), name)).value_or({});
+}
+
 }  // namespace
 
 bool has_race(const corosync_conf::Settings& cluster) {
   return cluster.nodes.size() == 2 && facts::uses_two_node(cluster);
 }
 
-base::Milliseconds measure_race_delay(const corosync_conf::Settings& cluster) {
-  std::vector<std::string> names;
-  names.reserve(cluster.nodes.size());
-  for (const corosync_conf::Node& node : cluster.nodes) names.push_back(node.name);
-  const auto test = fence_test_command::ask_fencer(names, std::chrono::seconds(20)).value_or({});
-  base::Milliseconds slowest{};
-  for (const model::FenceTestTarget& target : test.targets) {
-    for (const model::FencePath& path : target.paths) {
-      if (path.works()) slowest = std::max(slowest, path.duration);
-    }
-  }
-  const base::Milliseconds measured = nodes::race_delay(slowest, cluster.token);
-  return slowest > base::Milliseconds() ? measured : std::max(measured, kCautiousDelay);
+base::Milliseconds cautious_delay(base::Milliseconds token) {
+  // The nodes notice the split at different times, because one of them holds the token for up to a
+  // fifth of its timeout.
+  using std::chrono::seconds;
+  return seconds(14) + std::max(std::chrono::ceil<seconds>(token / 4), seconds(1));
 }
 
-void prevent_race(xml::Element configuration, const corosync_conf::Settings& cluster,
-                  base::Milliseconds delay) {
+void prevent_race(xml::Element configuration, const corosync_conf::Settings& cluster) {
   const std::vector<Side> sides = sides_of(configuration, cluster);
   if (sides.empty()) return;
   const auto is_random = [](const Side& side) { return side.delay.least != side.delay.most; };
-  if (std::ranges::any_of(sides, is_random) || sides[0].delay.least != sides[1].delay.least) return;
-  write_delay(configuration, sides, delay);
+  if (std::ranges::any_of(sides, is_random) || sides[0].delay.least != sides[1].delay.least ||
+      delay_property(configuration, fencing::kTurnProperty) > base::Milliseconds()) {
+    return;
+  }
+  plan_command::set_property(configuration, fencing::kTurnProperty,
+                             base::cib_duration(cautious_delay(cluster.token)));
 }
 
-void lengthen_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
-                         base::Milliseconds delay) {
+void set_race_delay(xml::Element configuration, base::Milliseconds delay) {
+  plan_command::set_property(configuration, fencing::kTurnProperty, base::cib_duration(delay));
+  std::vector<xml::Element> devices = plan_command::elements_in(configuration);
+  std::erase_if(devices, [](xml::Element element) {
+    return !element.is("primitive") || element.attribute("class") != "stonith";
+  });
+  for (const xml::Element device : devices) {
+    for (const char* name : {"pcmk_delay_base", "pcmk_delay_max", "delay"}) {
+      plan_command::remove_value(device, plan_command::kInstance, name);
+    }
+  }
+}
+
+void adapt_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
+                      base::Milliseconds before) {
+  const base::Milliseconds none{};
+  const base::Milliseconds change = cautious_delay(cluster.token) - cautious_delay(before);
+  const auto may_change = [&](base::Milliseconds delay) {
+    return change > none || (change < none && delay + change > cluster.token / 4);
+  };
+  // Also with more than two nodes, because they may become two again.
+  if (const auto turn = delay_property(configuration, fencing::kTurnProperty); turn > none) {
+    if (!may_change(turn)) return;
+    return plan_command::set_property(configuration, fencing::kTurnProperty,
+                                      base::cib_duration(turn + change));
+  }
   const std::vector<Side> sides = sides_of(configuration, cluster);
-  if (sides.empty() || sides[0].device.delay_max() > base::Milliseconds()) return;
+  if (sides.empty() || sides[0].device.delay_max() > none) return;
   const base::Milliseconds lead = sides[0].delay.least - sides[1].delay.most;
-  if (lead > base::Milliseconds() && lead < delay) write_delay(configuration, sides, delay);
-}
-
-void shorten_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
-                        base::Milliseconds before) {
-  const std::vector<Side> sides = sides_of(configuration, cluster);
-  if (sides.empty() || sides[0].device.delay_max() > base::Milliseconds()) return;
-  const base::Milliseconds lead = sides[0].delay.least - sides[1].delay.most;
-  const base::Milliseconds for_device = lead - nodes::race_delay({}, before);
-  if (before <= cluster.token || for_device < base::Milliseconds()) return;
-  write_delay(configuration, sides, for_device + nodes::race_delay({}, cluster.token));
-}
-
-void set_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
-                    base::Milliseconds delay) {
-  const std::vector<Side> sides = sides_of(configuration, cluster);
-  if (!sides.empty()) write_delay(configuration, sides, delay);
+  if (lead > none && may_change(lead)) write_delay(configuration, sides, lead + change);
 }
 
 }  // namespace systole::crmd::fence_command

@@ -3,30 +3,24 @@
 #include "lib/corosync_conf/settings.h"
 #include "lib/xml/element.h"
 
-/// When two nodes lose contact, both keep quorum and fence each other. A delay before the first
-/// node is fenced lets that one win.
+/// When two nodes lose contact, both keep quorum and try to fence each other. These functions set
+/// the length of the turns that decide that race (fencing/core/turns.h).
 namespace systole::crmd::fence_command {
-
-/// For a device that could not be measured.
-inline constexpr base::Milliseconds kCautiousDelay = std::chrono::seconds(5);
 
 bool has_race(const corosync_conf::Settings& cluster);
 
-/// The delay for the devices of the running cluster, from a fence test.
-base::Milliseconds measure_race_delay(const corosync_conf::Settings& cluster);
+/// Long enough for a machine whose power-off nobody has measured. The time that a device needs to
+/// report the status says nothing about that.
+base::Milliseconds cautious_delay(base::Milliseconds token);
 
-// These do nothing unless has_race(), and both nodes have a fence device.
-/// Sets the delay, unless one is set already.
-void prevent_race(xml::Element configuration, const corosync_conf::Settings& cluster,
-                  base::Milliseconds delay);
-/// Raises a fixed delay that is shorter.
-void lengthen_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
-                         base::Milliseconds delay);
-/// Lowers a fixed delay by the part that the longer token timeout `before` has needed.
-void shorten_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
-                        base::Milliseconds before);
-/// Sets the delay in any case.
-void set_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
-                    base::Milliseconds delay);
+/// Sets the cautious delay if has_race(), unless some delay decides the race already.
+void prevent_race(xml::Element configuration, const corosync_conf::Settings& cluster);
+
+/// Sets the delay, and removes the delays of the devices, which it replaces.
+void set_race_delay(xml::Element configuration, base::Milliseconds delay);
+
+/// Lengthens or shortens a fixed delay by what the change from the token timeout `before` needs.
+void adapt_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
+                      base::Milliseconds before);
 
 }  // namespace systole::crmd::fence_command

@@ -16,8 +16,6 @@ namespace systole::crmd::fence_command {
 namespace {
 
 constexpr std::size_t kMostDisks = 3;
-/// sbd reads its disk once a second.
-constexpr base::Milliseconds kDiskLoop = std::chrono::seconds(1);
 /// blkid found no signature.
 constexpr int kBlank = 2;
 
@@ -28,8 +26,8 @@ class SbdSetup {
       : cluster_(std::move(cluster)),
         steps_(steps),
         relation_(relation),
-        timeouts_(nodes::derive_timeouts(nodes::tolerance_of(cluster_.settings()),
-                                         cluster_.settings())) {
+        timeouts_(
+            nodes::derive_timeouts(nodes::tolerance_of(cluster_.settings()), cluster_.settings())) {
     // The quorum device keeps its timeouts, which may differ from the derived ones.
     timeouts_.watchdog = nodes::watchdog_needed(cluster_.settings());
     timeouts_.reset = 2 * timeouts_.watchdog;
@@ -112,7 +110,7 @@ class SbdSetup {
     }
     if (auto added = note(arrangement.add_devices(configuration, {device}, metadata_)); !added)
       return added;
-    prevent_race(configuration, cluster_.settings(), delay());
+    prevent_race(configuration, cluster_.settings());
     return {};
   }
 
@@ -146,10 +144,6 @@ class SbdSetup {
   }
 
  private:
-  base::Milliseconds delay() const {
-    return nodes::race_delay(kDiskLoop, cluster_.settings().token);
-  }
-
   base::Result<void> note(base::Result<Remarks> remarks) {
     if (!remarks) return remarks.error();
     remarks_ = *std::move(remarks);

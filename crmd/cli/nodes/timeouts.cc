@@ -136,12 +136,4 @@ base::Result<void> adapt_to_nodelist(ConfSection& conf, const corosync_conf::Set
   return set_totem_timeouts(conf.section("totem"), *cluster, tolerance_of(before));
 }
 
-base::Milliseconds race_delay(base::Milliseconds device_time, base::Milliseconds token) {
-  // An agent asks for the status before it cuts the power, and the machine takes a moment to go
-  // off. The nodes also notice the split at different times, because one of them holds the token
-  // for up to a fifth of its timeout.
-  using Tenths = std::chrono::duration<std::int64_t, std::deci>;
-  return std::chrono::ceil<Tenths>(2 * device_time + 1s + token / 4);
-}
-
 }  // namespace systole::crmd::nodes

@@ -46,8 +46,4 @@ base::Result<void> set_timeouts(ConfSection& conf, base::Milliseconds tolerance)
 /// tolerance of `before` if the consensus timeout has become too short.
 base::Result<void> adapt_to_nodelist(ConfSection& conf, const corosync_conf::Settings& before);
 
-/// How much later than the other one a node of two must begin to fence, so that it is off before
-/// it can. `device_time` is how long the fence device takes to report the power status.
-base::Milliseconds race_delay(base::Milliseconds device_time, base::Milliseconds token);
-
 }  // namespace systole::crmd::nodes

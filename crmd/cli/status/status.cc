@@ -30,9 +30,14 @@ base::Result<int> run(cli::Call& call) {
   if (!source) return source.error();
   const auto cib = source->read_cib();
   if (!cib) return cib.error();
-  const auto view =
+  auto view =
       facts::status_view(policy::plan(*cib->snapshot), cib->document.root(), cib->is_partial,
                          [&] { return facts::read_failed_fencings(*source); });
+  if (view.cluster.split_winner) {
+    // A quorum device or a tie breaker decides instead of the turns.
+    const auto corosync = source->corosync().value_or({}).value;
+    if (corosync && !corosync->two_node) view.cluster.split_winner.reset();
+  }
   call.print(call.wants_json()
                  ? policy::render::view_json(view)
                  : source->heading() + policy::render::view_text(view, call.terminal()));

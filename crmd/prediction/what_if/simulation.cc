@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "crmd/facts/fence_agents.h"
+#include "crmd/facts/split_turns.h"
 #include "crmd/prediction/what_if/ending.h"
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
@@ -307,6 +308,9 @@ class Simulation {
       Shot& shot = shots[static_cast<std::size_t>(target - sides.begin())];
       if (shot.possible && shot.earliest <= delay.least + priority) continue;
       shot = {true, delay.least + priority, delay.most + priority};
+      for (const auto& turn : facts::predict_turns(baseline_.view, baseline_.fencing.turn())) {
+        if (contains(shooter.nodes, turn.node)) shot = {true, turn.begins, turn.begins};
+      }
     }
     return shots;
   }
@@ -392,6 +396,9 @@ class Simulation {
   void note_winner(const Side& winner) {
     scenario_.notes.push_back(base::cat("Each side tries to fence the other, and ",
                                         base::join(winner.nodes, " "), " is first."));
+    if (baseline_.fencing.turn() > milliseconds(0)) {
+      scenario_.notes.emplace_back("A node that has lost its service network goes last instead.");
+    }
     note_fence_loop();
   }
 
@@ -410,8 +417,7 @@ class Simulation {
   void add_mutual_fencing() {
     Ending ending(baseline_);
     ending.blame(OutageCause::kNoNode,
-                 "the nodes fence each other at the same time; set pcmk_delay_base or "
-                 "priority-fencing-delay");
+                 "the nodes fence each other at the same time; run systole fence delay");
     scenario_.outcomes.push_back(ending.finish(baseline_.online));
     scenario_.outcomes.back().condition = "all are fenced";
   }

@@ -59,7 +59,7 @@ struct Example {
   std::string properties;
   std::string nodes = "<node id='1' uname='a'/><node id='2' uname='b'/>";
   std::string devices =
-      device("fa", "pcmk_host_list=a pcmk_delay_base=5s") + device("fb", "pcmk_host_list=b");
+      device("fa", "pcmk_host_list=a pcmk_delay_base=15s") + device("fb", "pcmk_host_list=b");
   std::string resources = primitive("web", "ocf:test:web", "port=80");
   std::string constraints;
   std::string sections;  ///< further children of <configuration>

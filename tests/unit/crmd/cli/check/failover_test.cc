@@ -21,7 +21,7 @@ class FailoverTime : public testing::Test, public Example {
 };
 
 TEST_F(FailoverTime, LeavesUnmeasuredPhasesOpen) {
-  EXPECT_EQ(phases(), "3000/3000 3600/3600 5000/5000 ?/60000 ?/20000 pcmk_delay_base of fa");
+  EXPECT_EQ(phases(), "3000/3000 3600/3600 15000/15000 ?/60000 ?/20000 pcmk_delay_base of fa");
 }
 
 TEST_F(FailoverTime, TakesTheLongestChainAndTheLastFencing) {

@@ -49,8 +49,11 @@ TEST_F(Rules, FenceRace_UnlessADelayDecides) {
   EXPECT_EQ(with(""), "fence-race");
   EXPECT_EQ(with("pcmk_delay_base=5"), "fence-race");
   EXPECT_EQ(with("pcmk_delay_base=9 pcmk_delay_max=5"), "fence-race");
-  EXPECT_EQ(with("pcmk_delay_base=a:5"), "");
+  EXPECT_EQ(with("pcmk_delay_base=a:5"), "fence-delay-short");
+  EXPECT_EQ(with("pcmk_delay_base=a:15"), "");
   EXPECT_EQ(with("pcmk_delay_max=10"), "");
+  properties = "two-node-fencing-delay=5";
+  EXPECT_EQ(with(""), "");
   properties = "priority-fencing-delay=15";
   EXPECT_EQ(with(""), "fence-race");
   resources = primitive("web", "ocf:test:web", "port=80", kMonitor, "priority=1");

@@ -198,6 +198,9 @@ TEST(WhatIfRaces, AreDecidedByDelays) {
   EXPECT_EQ(with(nvpair("pcmk_delay_base", "n1:5s")).after(kSplit), "stays");
   EXPECT_EQ(with(nvpair("pcmk_delay_base", "n2:5s")).after(kSplit), "moves: n2");
   EXPECT_EQ(with(nvpair("pcmk_delay_max", "15s")).after(kSplit), "stays / moves: n2");
+  Site turns = with(nvpair("pcmk_delay_base", "n2:5s"));
+  turns.properties = nvpair("two-node-fencing-delay", "15s");
+  EXPECT_EQ(turns.after(kSplit), "stays");
   Site site = with(nvpair("pcmk_delay_max", "5s"));
   site.properties = nvpair("priority-fencing-delay", "15s");
   site.resources = primitive("web", meta("priority", "1"));

@@ -1,0 +1,57 @@
+#include "crmd/cli/fence/delay.h"
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/fence/actions.h"
+#include "crmd/cli/fence/race.h"
+#include "crmd/facts/fence_routes.h"
+#include "lib/base/cib_duration.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::fence_command {
+namespace {
+
+base::Result<base::Milliseconds> read_delay(const std::string& text) {
+  const auto delay = base::parse_duration(text);
+  if (delay && *delay >= std::chrono::seconds(1) && *delay <= std::chrono::hours(1)) return *delay;
+  return {base::Errc::kUsage, base::cat("'", text, "' is not a duration from 1s to 1h")};
+}
+
+}  // namespace
+
+base::Result<int> set_delay(cli::Call& call) {
+  const std::vector<std::string>& arguments = call.arguments();
+  if (arguments.size() > 2) return {base::Errc::kUsage, "'delay' takes at most one duration"};
+  for (const cli::CommandOption& option :
+       {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay}) {
+    if (call.has(option))
+      return {base::Errc::kUsage, base::cat("'delay' does not take --", option.name)};
+  }
+  auto application = apply_command::Application::open(call);
+  if (!application) return application.error();
+  const auto cib = application->source().read_cib();
+  if (!cib) return cib.error();
+  if (facts::cluster_nodes(*cib->snapshot).size() > 2) {
+    return {base::Errc::kUsage, "this cluster has more than two nodes, and needs no fence delay"};
+  }
+  const auto corosync = application->source().corosync().value_or({}).value;
+  const base::Milliseconds cautious =
+      cautious_delay(corosync.value_or(corosync_conf::Settings()).token);
+  const base::Result<base::Milliseconds> delay =
+      arguments.size() == 2 ? read_delay(arguments[1]) : cautious;
+  if (!delay) return delay.error();
+  const auto edit = [&](xml::Element configuration) -> base::Result<void> {
+    set_race_delay(configuration, *delay);
+    return {};
+  };
+  const auto review = [&](plan_command::Preview& preview,
+                          apply_command::Review&) -> base::Result<void> {
+    if (*delay >= cautious) return {};
+    preview.warnings.push_back(
+        base::cat("The nodes can switch each other off unless a power-off takes clearly less than ",
+                  base::cib_duration(*delay), "."));
+    return {};
+  };
+  return application->complete({.request = {.edit = edit}, .review = review});
+}
+
+}  // namespace systole::crmd::fence_command
