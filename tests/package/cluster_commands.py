@@ -203,6 +203,9 @@ def with_sbd_disk(lab: scenarios.Lab) -> None:
         expect_exit(first, add, 3, "no watchdog would reset")
         expect_exit(first, f"{add} --force", 0, "Formatting /dev/shared")
         scenarios.expect(json.loads(first.output(f"{add} --force --output-as=json"))["result"], "unchanged", "a second run")
+        for node in site.nodes:
+            node.run("ln -s shared /dev/other")
+        expect_exit(first, f"systole fence add sbd /dev/other {FORCED}", 3, "sbd would stop using /dev/shared")
         expect_exit(first, SERVICE, 0)
         expect_exit(first, "systole cluster add node3=10.99.9.3", 0, "Adding node3 to the fence device")
         assert "node-without-fencing:node3" not in findings(first)
