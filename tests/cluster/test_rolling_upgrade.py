@@ -1,4 +1,4 @@
-"""Clusters of earlier releases are upgraded. LAB_RELEASE_1 and LAB_RELEASE_2 name their trees; `./dev upgrade` builds them."""
+"""Clusters of earlier releases are upgraded. LAB_RELEASE_1 to LAB_RELEASE_3 name their trees; `./dev upgrade` builds them."""
 
 import os
 import re
@@ -9,14 +9,22 @@ from tests.harness.operated import OperatedTest
 
 RELEASE_1 = os.environ.get("LAB_RELEASE_1")
 RELEASE_2 = os.environ.get("LAB_RELEASE_2")
+RELEASE_3 = os.environ.get("LAB_RELEASE_3")
+NOT_BUILT = "needs a build of that release: ./dev upgrade"
+LEVEL = 5  # the highest peer protocol level of this build
 
 
-@unittest.skipUnless(RELEASE_1 and RELEASE_2, "needs builds of the earlier releases: ./dev upgrade")
 class ThreeNodes(OperatedTest):
     """The configuration is changed at each step, on an old and on a new node where there are both."""
 
     release = RELEASE_1
     level = 1  # the highest peer protocol level of that release
+    version = "0.2 or older"  # as the status shows it
+
+    def setUp(self):
+        if not self.release:
+            self.skipTest(NOT_BUILT)
+        super().setUp()
 
     def change(self, resources):
         """Adds a resource through each running node."""
@@ -43,7 +51,7 @@ class ThreeNodes(OperatedTest):
         for node in self.lab.nodes:
             self.assertEqual(self.fence_events(node.name), [])
             levels = [line for line in node.log().splitlines() if "the controllers use peer protocol level" in line]
-            self.assertTrue(levels[-1].endswith("level 5"), levels)
+            self.assertTrue(levels[-1].endswith(f"level {LEVEL}"), levels)
             self.assertNotIn("unknown kind of message", node.log())
 
     def test_services_keep_running_and_nothing_is_lost(self):
@@ -67,7 +75,9 @@ class ThreeNodes(OperatedTest):
         node2.stage = None
         node2.boot()
         version = node2.run("systole", "--version").stdout.split()[1]
-        line = f"The nodes run different versions of Systole: 0.2 or older on {old}; {version} on node2"
+        if version == self.version:
+            self.skipTest("this build still has the version number of that release")
+        line = f"The nodes run different versions of Systole: {self.version} on {old}; {version} on node2"
         self.until(lambda: line in node2.run("systole", "status", check=False).stdout, "the status names both versions")
         self.settle()
         node2.run("systole", "status")
@@ -78,7 +88,27 @@ class ThreeNodes(OperatedTest):
         node2.stage = self.release
         node2.boot()
         self.wait_for_coordinator()
-        self.assertNotIn("systole-version", node1.run("cibadmin", "--query").stdout)
+        versions = re.findall(r'systole-version" value="(.*?)"', node1.run("cibadmin", "--query").stdout)
+        self.assertEqual(set(versions), set() if self.version == ThreeNodes.version else {self.version})
+
+    def test_old_and_new_nodes_fence_each_other(self):
+        """In the middle of the upgrade, Corosync hangs on the service's node: first a new node, then an old one."""
+        self.set_up_release()
+        old, new = self.lab.nodes[:2]
+        new.shut_down()
+        new.stage = None
+        new.boot()
+        for victim, survivor in ((new, old), (old, new)):
+            self.wait_for_coordinator()
+            survivor.run("cibadmin", "--modify", "--allow-create", "--scope", "constraints", "--xml-text",
+                         f'<rsc_location id="home" rsc="service" node="{victim.name}" score="INFINITY"/>')
+            self.wait_where("service", [victim.name])
+            self.settle()
+            victim.run("sh", "-c", f"kill -STOP {victim.pids('corosync')[0]}")
+            self.wait_for_move("service", [node.name for node in self.lab.nodes if node is not victim])
+            self.assertFalse(victim.is_on())
+            self.assertEqual(len(self.fence_events(victim.name, survivor)), 1)
+            victim.boot()
 
     def test_the_files_of_a_stopped_cluster_open(self):
         """No old node is left from which the new daemons could get the configuration or the history."""
@@ -104,6 +134,8 @@ class ThreeNodes(OperatedTest):
 
     def test_a_node_that_needs_a_higher_level_stays_out(self):
         """The new node must leave before it is taken for a member, also by release 1, which cannot negotiate."""
+        if self.level == LEVEL:
+            self.skipTest("this build has no higher level than that release")
         resources = self.set_up_release()
         node1, node2 = self.lab.nodes[:2]
         node2.shut_down()
@@ -138,7 +170,20 @@ class TwoNodesOfRelease2(ThreeNodesOfRelease2):
     lab_options = TwoNodes.lab_options
 
 
-@unittest.skipUnless(RELEASE_1 and RELEASE_2, "needs builds of the earlier releases: ./dev upgrade")
+class ThreeNodesOfRelease3(ThreeNodes):
+    """The same from release 3."""
+
+    release = RELEASE_3
+    level = 5
+    version = "0.3.0"
+
+
+class TwoNodesOfRelease3(ThreeNodesOfRelease3):
+    """The same with Corosync's defaults for two nodes."""
+
+    lab_options = TwoNodes.lab_options
+
+
 class RunningNode(OperatedTest):
     """The packages are installed on a running node, and its daemons die. Their successors read the files below /run."""
 
@@ -160,16 +205,24 @@ class RunningNode(OperatedTest):
             self.until(lambda name=program, gone=old: node.pids(name) not in ([], gone), f"{program} is back")
         node.kill_controller()
         self.settle()
-        self.assertIn("the controllers use peer protocol level 5", node.log())
+        self.assertIn(f"the controllers use peer protocol level {LEVEL}", node.log())
         self.assertEqual(self.where("service"), [node.name])
         self.assertEqual(node.run("sh", "-c", "stat --format=%i,%y /run/resource-agents/Dummy-service.state").stdout, started)
         return node
 
+    @unittest.skipUnless(RELEASE_1, NOT_BUILT)
     def test_release_1(self):
         """The executor's journal opens."""
         self.replace_daemons(RELEASE_1)
 
+    @unittest.skipUnless(RELEASE_2, NOT_BUILT)
     def test_release_2(self):
         """The controller's checkpoint opens too."""
         node = self.replace_daemons(RELEASE_2)
+        self.assertIn('value="kept"', node.run("attrd_updater", "--name", "note", "--query").stdout)
+
+    @unittest.skipUnless(RELEASE_3, NOT_BUILT)
+    def test_release_3(self):
+        """Both files open."""
+        node = self.replace_daemons(RELEASE_3)
         self.assertIn('value="kept"', node.run("attrd_updater", "--name", "note", "--query").stdout)
