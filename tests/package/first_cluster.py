@@ -78,22 +78,24 @@ def cut_power(site: rack.Rack) -> None:
 
 
 def split_repeatedly(site: rack.Rack) -> None:
-    """Each partition leaves one survivor, wherever the service and the DC were. Both nodes reach both IPMI devices."""
+    """The serving node survives each partition, wherever the DC was. Both nodes reach both IPMI devices."""
     first, second = site.nodes
     ipmi.record_commands(site)
     for number in range(PARTITIONS):
+        survivor, victim = (second, first) if number % 2 else (first, second)
         # The node that stays in the cluster becomes the DC.
         restarted = f"node{1 + number // 2 % 2}"
         first.run(f"systole cluster stop {restarted} && systole cluster start {restarted}")
-        first.run(f"systole move web node{1 + number % 2} {cluster_commands.FORCED}")
+        first.run(f"systole move web node{survivor.number} {cluster_commands.FORCED}")
         # The split can come at any moment of the token's round.
         time.sleep(1 + random.random())
         site.split()
-        expect_takeover(site, first)
-        rejoin(site, second)
-        scenarios.expect(ipmi.take_off_commands(site), ["node2"], f"the nodes that were fenced in partition {number + 1}")
-        scenarios.expect(set(site.cuts), {"node2"}, f"the nodes that lost power in partition {number + 1}")
-        print(f"partition {number + 1}: node1 survives; IPMI repeated its request {len(site.cuts) - 1} times", flush=True)
+        expect_takeover(site, survivor)
+        rejoin(site, victim)
+        fenced = f"node{victim.number}"
+        scenarios.expect(ipmi.take_off_commands(site), [fenced], f"the nodes that were fenced in partition {number + 1}")
+        scenarios.expect(set(site.cuts), {fenced}, f"the nodes that lost power in partition {number + 1}")
+        print(f"partition {number + 1}: {fenced} was fenced; IPMI repeated its request {len(site.cuts) - 1} times", flush=True)
         site.cuts.clear()
 
 
