@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "lib/client/fencer_client.h"
+#include "lib/history/cancelled_fencing.h"
 #include "lib/model/execution.h"
 #include "lib/text/masking.h"
 
@@ -72,7 +73,7 @@ FailedFencings failed_fencings_before(const Source& source, history::Time time) 
     if (fencing == nullptr) continue;
     attempts.add({fencing->target, fencing->action, fencing->reason,
                   std::chrono::floor<std::chrono::seconds>(event.time)},
-                 fencing->succeeded, 0);
+                 fencing->succeeded || history::is_cancelled(*fencing), 0);
   }
   return attempts.failures();
 }

@@ -250,6 +250,7 @@ policy::view::View status_view(const policy::Plan& plan, xml::Element cib, bool 
   if (failed_fencings && awaits_fencing(view)) add_failed_fencings(failed_fencings(), view);
   const std::vector<NodeTurn> turns = predict_turns(view, fencing::read_turn(cib));
   if (!turns.empty() && !is_partial) view.cluster.split_winner = turns.front().node;
+  if (fencing::read_turn(cib).count() > 0) explain_turns(view);
   if (is_partial) mark_as_partial(view);
   return view;
 }

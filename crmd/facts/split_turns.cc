@@ -50,4 +50,17 @@ std::vector<NodeTurn> predict_turns(const policy::view::View& view,
   return turns;
 }
 
+void explain_turns(policy::view::View& view) {
+  if (std::ranges::count(view.nodes, policy::NodeKind::kCluster, &policy::view::Node::kind) != 2)
+    return;
+  for (policy::view::PlannedAction& action : view.planned_actions) {
+    if (action.kind != policy::view::ActionKind::kFence || !action.reason ||
+        action.reason->find("no longer part of the cluster") == std::string::npos) {
+      continue;
+    }
+    *action.reason +=
+        "; unless it is off, this waits for the fence delay, and is cancelled if it rejoins";
+  }
+}
+
 }  // namespace systole::crmd::facts

@@ -19,4 +19,7 @@ struct NodeTurn {
 std::vector<NodeTurn> predict_turns(const policy::view::View& view,
                                     std::chrono::milliseconds length);
 
+/// Adds to the planned fencing of a lost node, one of two, why it may not begin at once.
+void explain_turns(policy::view::View& view);
+
 }  // namespace systole::crmd::facts

@@ -225,7 +225,8 @@ void finish(Context& context, std::string id, FinishedAs how) {
   drop_checks_of(context, id);
   state.answers_due.erase(id);
   state.history.add(entry);
-  context.log(entry.result.ok() ? base::LogLevel::kNotice : base::LogLevel::kError,
+  const bool is_cancelled = entry.result.status == ExecutionStatus::kCancelled;
+  context.log(entry.result.ok() || is_cancelled ? base::LogLevel::kNotice : base::LogLevel::kError,
               cat("fencing (", to_string(entry.action), ") of ", entry.target, " by ",
                   entry.delegate.empty() ? "nobody" : entry.delegate, " for ", entry.client, "@",
                   entry.origin, entry.result.ok() ? ": done" : ": failed: ", entry.result.reason));

@@ -17,6 +17,8 @@ constexpr milliseconds kPollPause{1000};
 constexpr milliseconds kPollMargin{3000};
 /// Corosync needs up to this long to merge two nodes after their network has returned.
 constexpr milliseconds kRejoinTime{10000};
+/// A first answer that takes longer than this may come from an agent that retried during an outage.
+constexpr milliseconds kSlowFirstAnswer{5000};
 /// The last device is polled for this long before the attempt fails and an administrator is told.
 constexpr milliseconds kLastDevicePatience{30000};
 /// The device counts as silent when both of its queries, status and monitor, have failed.
@@ -79,12 +81,20 @@ void on_device_answered(Context& context, const Run& run, Hold& hold) {
   const SteadyTime now = context.input.steady;
   if (!hold.due || hold.failures > 0) {
     // The peer may have been cut off for as long as the device was.
-    const milliseconds silence = now - hold.answered_at.value_or(context.state.split.since);
+    milliseconds silence = now - hold.answered_at.value_or(context.state.split.since);
+    if (hold.failures == 0) {
+      silence = std::max(silence - kSlowFirstAnswer, std::min(silence, kPollPause));
+    }
     const SteadyTime earliest = now + std::min(silence, kRejoinTime);
     schedule_hold(context, run, hold,
                   hold.due && hold.turn > milliseconds(0)
                       ? same_turn_from(hold, *hold.due, earliest)
                       : end_of_delay(context.state, run, hold, earliest));
+  }
+  // Only the status shows that the target is off, so it gets another chance after a silence.
+  if ((!hold.answered_at || hold.failures >= kSilentAfter) &&
+      context.state.devices.at(run.device).device.capabilities.status) {
+    hold.query = Action::kStatus;
   }
   hold.failures = 0;
   hold.answered_at = now;
@@ -115,8 +125,10 @@ void start_attempt_run(Context& context, const Operation& operation, RunOrder or
   const milliseconds turn = state.configuration.turn;
   const std::pair route(operation.entry.id, operation.cursor.route);
   if (turn > milliseconds(0)) {
-    // Delays of devices and priorities would move a fencing into the peer's turn.
+    // Delays of devices, agents and priorities would move a fencing into the peer's turn.
     order.delay = milliseconds(0);
+    order.definition = device;
+    order.definition->parameters.erase("delay");
     if (!cuts_off(device) || state.split.started_route == route) {
       return start_run(context, std::move(order));
     }

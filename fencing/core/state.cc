@@ -10,7 +10,10 @@ std::vector<HistoryEntry> visible_history(const State& state, const std::string&
     return target.empty() || base::equal_ignoring_case(entry.target, target);
   };
   for (const HistoryEntry& entry : state.history.entries()) {
-    if (wanted(entry)) entries.push_back(entry);
+    // Clients would list it as a failure until somebody cleans it up.
+    const bool is_cancelled =
+        entry.action != Action::kOn && entry.result.status == ExecutionStatus::kCancelled;
+    if (wanted(entry) && !is_cancelled) entries.push_back(entry);
   }
   for (const Operation& operation : state.operations) {
     if (wanted(operation.entry)) entries.push_back(operation.entry);

@@ -13,7 +13,7 @@ int first_turn(Standing standing, bool has_lower_id) {
 
 std::chrono::milliseconds turn_begins(int turn, std::chrono::milliseconds length) {
   // Even with short turns, the device needs time for its first answer.
-  constexpr std::chrono::milliseconds kShortestLeadTime{2000};
+  constexpr std::chrono::milliseconds kShortestLeadTime{4000};
   return std::max(length / 2, kShortestLeadTime) + turn * length;
 }
 

@@ -3,6 +3,7 @@
 #include <variant>
 
 #include "lib/base/strings.h"
+#include "lib/history/cancelled_fencing.h"
 #include "lib/history/sightings.h"
 #include "lib/model/execution.h"
 #include "lib/text/time_text.h"
@@ -56,6 +57,7 @@ struct Describer {
     const std::string request =
         cat(" (", fencing.action, ", requested by ", fencing.client, " on ", fencing.origin, ")");
     if (fencing.succeeded) return cat(fencing.target, on ? " unfenced" : " fenced", by, request);
+    if (is_cancelled(fencing)) return cat("fencing of ", fencing.target, " ", fencing.reason);
     return cat(on ? "unfencing of " : "fencing of ", fencing.target, " failed", request,
                fencing.reason.empty() ? "" : ": ", fencing.reason);
   }

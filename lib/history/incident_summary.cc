@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "lib/base/strings.h"
+#include "lib/history/cancelled_fencing.h"
 #include "lib/history/event_text.h"
 #include "lib/history/resource_edits.h"
 #include "lib/history/sightings.h"
@@ -158,6 +159,8 @@ class Story {
   }
 
   void add(const Fencing& fencing) {
+    if (is_cancelled(fencing))
+      return fencings_.add(cat(fencing.target, " rejoined without a fencing"));
     if (!fencing.succeeded) return fencings_.add(cat("fencing of ", fencing.target, " failed"));
     if (fencing.action == "on") return;
     const bool by_cluster =

@@ -39,7 +39,8 @@ Phase delay_phase(const Facts& facts, const std::string& target, const fencing::
   if (turn > kNoTime && (!facts.corosync || facts.corosync->two_node)) {
     const Milliseconds wait =
         fencing::turn_begins(fencing::first_turn(fencing::Standing::kIdle, true), turn);
-    return {"fence-delay", wait, wait, cat(fencing::kTurnProperty, ", unless the node is off")};
+    return {"fence-delay", wait, wait,
+            cat(fencing::kTurnProperty, " (a hung node; none if it is off)")};
   }
   // It protects the node with the resources when half of the nodes are lost.
   const Milliseconds priority =

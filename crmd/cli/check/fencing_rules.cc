@@ -190,6 +190,12 @@ Findings find_fence_race(const Facts& facts) {
 }
 
 Findings find_short_fence_delay(const Facts& facts) {
+  // A longer turn may have been measured, but no power-off fits into this one.
+  const Milliseconds turn = facts.fencing.turn();
+  if (turn > Milliseconds::zero() && turn < std::chrono::seconds(3) &&
+      both_nodes_may_fence(facts)) {
+    return {race_finding(facts, cat(fencing::kTurnProperty, " is only ", cib_duration(turn), "."))};
+  }
   const Milliseconds lead = fixed_lead(facts).value_or(kRaceDelay);
   if (lead == Milliseconds::zero() || lead >= kRaceDelay) return {};
   return {race_finding(facts, cat("One of the two nodes fences only ", cib_duration(lead),

@@ -136,7 +136,7 @@ base::Result<int> create(const Invocation& invocation) {
   if (auto done = creation.carry_out(); !done) return done.error();
   steps.say(base::cat("The cluster ", settings->cluster_name, " is running."));
   steps.say(base::cat("A node that is silent for ", text::duration_text(*tolerance),
-                      " is fenced, even if it has only paused; see --tolerate."));
+                      " counts as lost, even if it has only paused; see --tolerate."));
   if (*tolerance < kToleranceOfGuests && creation.has_virtual_machine()) {
     steps.say(
         base::cat("A snapshot or a migration can pause a virtual machine for longer. To "

@@ -130,11 +130,11 @@ class Tuning {
 
   void describe(std::vector<std::string>& warnings) const {
     const base::Milliseconds before = nodes::tolerance_of(cluster_.settings());
-    warnings.push_back(
-        base::cat("A node will be fenced after ", text::duration_text(tolerance_), " of silence",
-                  before == tolerance_ ? "" : " instead of " + text::duration_text(before),
-                  ". corosync.conf gets token: ", wanted_.token.count(),
-                  " and consensus: ", wanted_.consensus.count(), "."));
+    warnings.push_back(base::cat(
+        "A node will count as lost after ", text::duration_text(tolerance_), " of silence",
+        before == tolerance_ ? "" : " instead of " + text::duration_text(before),
+        ". corosync.conf gets token: ", wanted_.token.count(),
+        " and consensus: ", wanted_.consensus.count(), "."));
     if (wanted_.device != cluster_.settings().device) {
       warnings.push_back(base::cat("The quorum device gets timeout: ", timeouts_.device.count(),
                                    " and sync_timeout: ", timeouts_.device_sync.count(), "."));

@@ -1,10 +1,12 @@
 #include "crmd/cli/fence/delay.h"
 
+#include <algorithm>
+#include <iterator>
+
 #include "crmd/cli/apply/application.h"
 #include "crmd/cli/fence/actions.h"
 #include "crmd/cli/fence/race.h"
 #include "crmd/facts/fence_routes.h"
-#include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::fence_command {
@@ -12,8 +14,8 @@ namespace {
 
 base::Result<base::Milliseconds> read_delay(const std::string& text) {
   const auto delay = base::parse_duration(text);
-  if (delay && *delay >= std::chrono::seconds(1) && *delay <= std::chrono::hours(1)) return *delay;
-  return {base::Errc::kUsage, base::cat("'", text, "' is not a duration from 1s to 1h")};
+  if (delay && *delay >= std::chrono::seconds(3) && *delay <= std::chrono::hours(1)) return *delay;
+  return {base::Errc::kUsage, base::cat("'", text, "' is not a duration from 3s to 1h")};
 }
 
 }  // namespace
@@ -34,8 +36,9 @@ base::Result<int> set_delay(cli::Call& call) {
     return {base::Errc::kUsage, "this cluster has more than two nodes, and needs no fence delay"};
   }
   const auto corosync = application->source().corosync().value_or({}).value;
-  const base::Milliseconds cautious =
-      cautious_delay(corosync.value_or(corosync_conf::Settings()).token);
+  const base::Milliseconds token = corosync.value_or(corosync_conf::Settings()).token;
+  const facts::FenceRoutes routes(cib->document.root(), facts::cluster_nodes(*cib->snapshot), {});
+  const base::Milliseconds cautious = std::max(cautious_delay(token), routes.turn());
   const base::Result<base::Milliseconds> delay =
       arguments.size() == 2 ? read_delay(arguments[1]) : cautious;
   if (!delay) return delay.error();
@@ -45,10 +48,7 @@ base::Result<int> set_delay(cli::Call& call) {
   };
   const auto review = [&](plan_command::Preview& preview,
                           apply_command::Review&) -> base::Result<void> {
-    if (*delay >= cautious) return {};
-    preview.warnings.push_back(
-        base::cat("The nodes can switch each other off unless a power-off takes clearly less than ",
-                  base::cib_duration(*delay), "."));
+    std::ranges::copy(warnings_about_delay(*delay, token), std::back_inserter(preview.warnings));
     return {};
   };
   return application->complete({.request = {.edit = edit}, .review = review});

@@ -18,11 +18,12 @@ base::Result<void> fence_by_hand(const cli::Call& call, const policy::Status& st
                                  const policy::Node& node, nodes::Steps& steps) {
   const std::string name(node.name);
   const bool stays_off = status.options.fence_with_off;
+  const bool may_race = status.quorate && node.unclean && !node.online;
   auto done = ask_unless_yes(call, base::cat(name, stays_off ? " is switched off" : " is reset",
-                                             " at once, without stopping its services. Fence it?"));
+                                             may_race ? " after the fence delay" : " at once",
+                                             ", without stopping its services. Fence it?"));
   if (!done) return done;
   steps.change(base::cat("Fencing ", name, "."));
-  const bool may_race = status.quorate && node.unclean && !node.online;
   done = fence_now(name, stays_off ? "off" : "reboot", status.options,
                    may_race ? Delays::kKept : Delays::kSkipped);
   if (!done) {

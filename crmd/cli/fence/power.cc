@@ -279,7 +279,11 @@ Result<apply_command::Change> add_power_device(const Addition& addition, const s
     if (!added) return added.error();
     *remarks = *std::move(added);
     enable_fencing(configuration);
-    if (delay > base::Milliseconds() && has_race(cluster)) set_race_delay(configuration, delay);
+    if (delay > base::Milliseconds() && has_race(cluster)) {
+      set_race_delay(configuration, delay);
+      std::ranges::copy(warnings_about_delay(delay, cluster.token),
+                        std::back_inserter(remarks->warnings));
+    }
     prevent_race(configuration, cluster);
     warn_of_pulled_plug(configuration, arrangement.cluster_nodes, cluster, *remarks);
     return {};

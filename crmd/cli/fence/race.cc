@@ -26,8 +26,12 @@ std::vector<Side> sides_of(xml::Element configuration, const corosync_conf::Sett
   std::vector<Side> sides;
   for (const std::string& name : names) {
     const std::vector<facts::FenceRoute> routes = fencing.routes(name);
-    if (routes.empty() || routes.front().empty()) return {};
-    const fencing::Device& device = *routes.front().front();
+    facts::FenceRoute devices;
+    for (const facts::FenceRoute& route : routes)
+      devices.insert(devices.end(), route.begin(), route.end());
+    std::erase_if(devices, [](const fencing::Device* each) { return !fencing::cuts_off(*each); });
+    if (devices.empty()) return {};
+    const fencing::Device& device = *devices.front();
     sides.push_back({name, device, facts::fence_delay(device, name)});
   }
   if (sides[1].delay.least > sides[0].delay.least) std::swap(sides[0], sides[1]);
@@ -72,21 +76,26 @@ void prevent_race(xml::Element configuration, const corosync_conf::Settings& clu
       delay_property(configuration, fencing::kTurnProperty) > base::Milliseconds()) {
     return;
   }
-  plan_command::set_property(configuration, fencing::kTurnProperty,
-                             base::cib_duration(cautious_delay(cluster.token)));
+  const bool has_priorities =
+      std::ranges::any_of(plan_command::elements_in(configuration), [](xml::Element element) {
+        return element.is("nvpair") && element.attribute("name") == "priority";
+      });
+  if (has_priorities && delay_property(configuration, "priority-fencing-delay").count() > 0) return;
+  set_race_delay(configuration, cautious_delay(cluster.token));
 }
 
 void set_race_delay(xml::Element configuration, base::Milliseconds delay) {
   plan_command::set_property(configuration, fencing::kTurnProperty, base::cib_duration(delay));
-  std::vector<xml::Element> devices = plan_command::elements_in(configuration);
-  std::erase_if(devices, [](xml::Element element) {
-    return !element.is("primitive") || element.attribute("class") != "stonith";
-  });
-  for (const xml::Element device : devices) {
-    for (const char* name : {"pcmk_delay_base", "pcmk_delay_max", "delay"}) {
-      plan_command::remove_value(device, plan_command::kInstance, name);
-    }
-  }
+}
+
+std::vector<std::string> warnings_about_delay(base::Milliseconds delay, base::Milliseconds token) {
+  if (delay >= cautious_delay(token)) return {};
+  const base::Milliseconds left = delay - std::chrono::seconds(2) - token / 4;
+  return {left.count() > 0
+              ? base::cat("With this delay, the nodes can switch each other off unless a power-off "
+                          "takes less than ",
+                          base::cib_duration(left), ".")
+              : "This delay is too short to keep the nodes from switching each other off."};
 }
 
 void adapt_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,
@@ -99,8 +108,7 @@ void adapt_race_delay(xml::Element configuration, const corosync_conf::Settings&
   // Also with more than two nodes, because they may become two again.
   if (const auto turn = delay_property(configuration, fencing::kTurnProperty); turn > none) {
     if (!may_change(turn)) return;
-    return plan_command::set_property(configuration, fencing::kTurnProperty,
-                                      base::cib_duration(turn + change));
+    return set_race_delay(configuration, turn + change);
   }
   const std::vector<Side> sides = sides_of(configuration, cluster);
   if (sides.empty() || sides[0].device.delay_max() > none) return;

@@ -16,8 +16,11 @@ base::Milliseconds cautious_delay(base::Milliseconds token);
 /// Sets the cautious delay if has_race(), unless some delay decides the race already.
 void prevent_race(xml::Element configuration, const corosync_conf::Settings& cluster);
 
-/// Sets the delay, and removes the delays of the devices, which it replaces.
+/// The delays of the devices stay, for a node that still runs an older release.
 void set_race_delay(xml::Element configuration, base::Milliseconds delay);
+
+/// Empty unless `delay` is shorter than the cautious one.
+std::vector<std::string> warnings_about_delay(base::Milliseconds delay, base::Milliseconds token);
 
 /// Lengthens or shortens a fixed delay by what the change from the token timeout `before` needs.
 void adapt_race_delay(xml::Element configuration, const corosync_conf::Settings& cluster,

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "crmd/facts/near_misses.h"
+#include "lib/history/cancelled_fencing.h"
 #include "lib/history/event_order.h"
 #include "lib/history/incidents.h"
 #include "lib/history/outages.h"
@@ -91,7 +92,8 @@ void HistorySeries::count(const Event& event) {
     if (action->failed) ++counts.failures;
   } else if (const auto* decision = event.as<history::Decision>()) {
     plans_.observe(decision->duration);
-  } else if (const auto* fencing = event.as<history::Fencing>()) {
+  } else if (const auto* fencing = event.as<history::Fencing>();
+             fencing != nullptr && !history::is_cancelled(*fencing)) {
     ++fencings_[{fencing->action, fencing->succeeded}];
   } else if (const auto* link = event.as<history::LinkChange>()) {
     if (!link->up) ++link_failures_;

@@ -23,11 +23,12 @@ class SplitPair {
     cluster.run();
     cluster.behave = [this](unsigned node, const RunAgent& run) {
       if (changes_power(run.action)) {
+        EXPECT_FALSE(run.input.contains("delay"));
         shots.push_back(base::cat(name_of(node), " ", run.device, " ", to_string(run.action), " ",
                                   cluster.now.count()));
         return AgentBehaviour{.duration = seconds(8)};
       }
-      if (answers(run)) return AgentBehaviour{.result = status};
+      if (answers(run)) return AgentBehaviour{.duration = answer_time, .result = status};
       return AgentBehaviour{.result = failure(ExecutionStatus::kError, "no route")};
     };
   }
@@ -57,6 +58,7 @@ class SplitPair {
   FakeCluster cluster{1};
   std::function<bool(const RunAgent&)> answers = [](const RunAgent&) { return true; };
   ActionResult status = success();
+  milliseconds answer_time{100};
   std::vector<std::string> shots;
 };
 
@@ -97,6 +99,7 @@ TEST(Split, CancelsBothFencings_TheNodesMeetAfterTheDeviceHasReturned) {
   for (const auto& reply : pair.cluster.replies) {
     EXPECT_EQ(reply.entry.result.status, ExecutionStatus::kCancelled);
   }
+  EXPECT_THAT(visible_history(pair.cluster.state(1), ""), testing::IsEmpty());
 }
 
 TEST(Split, GoesOnAfterTheRejoin_AnotherClientHasAskedToo) {
@@ -133,6 +136,26 @@ TEST(Split, CountsADeviceDelayAnew_TheDeviceWasSilent) {
   pair.answers = [&](const RunAgent&) { return pair.cluster.now >= seconds(22); };
   pair.fence_from(1);
   EXPECT_EQ(pair.finish(), "n1 f reboot 37100");
+}
+
+TEST(Split, KeepsTheTurn_TheDeviceIsSlowAndHasItsOwnDelays) {
+  Device device = make_device("f", "n1 n2");
+  device.parameters["delay"] = device.parameters["pcmk_delay_base"] = "15";
+  SplitPair pair(SplitPair::with_turns({device}));
+  pair.answer_time = seconds(6);
+  pair.fence_from(1);
+  EXPECT_EQ(pair.finish(), "n1 f reboot 7500");
+}
+
+TEST(Split, SeesThatTheTargetIsOff_TheFirstStatusHasFailed) {
+  SplitPair pair;
+  pair.answers = [&](const RunAgent& run) {
+    if (pair.cluster.now == milliseconds(0)) return false;
+    if (run.action == Action::kStatus) pair.status = {ExecutionStatus::kError, 2, "off", ""};
+    return true;
+  };
+  pair.fence_from(2);
+  EXPECT_EQ(pair.finish(), "n2 f reboot 2300");
 }
 
 TEST(Split, Fences_OnlyTheStatusActionIsBroken) {

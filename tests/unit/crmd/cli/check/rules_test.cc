@@ -52,6 +52,8 @@ TEST_F(Rules, FenceRace_UnlessADelayDecides) {
   EXPECT_EQ(with("pcmk_delay_base=a:5"), "fence-delay-short");
   EXPECT_EQ(with("pcmk_delay_base=a:15"), "");
   EXPECT_EQ(with("pcmk_delay_max=10"), "");
+  properties = "two-node-fencing-delay=1";
+  EXPECT_EQ(with(""), "fence-delay-short");
   properties = "two-node-fencing-delay=5";
   EXPECT_EQ(with(""), "");
   properties = "priority-fencing-delay=15";
