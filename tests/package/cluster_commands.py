@@ -173,7 +173,7 @@ def unblock_without_arbiter(first: machines.Machine, arbiter: machines.Machine) 
     arbiter.run("systemctl start corosync-qnetd")
     expect_exit(first, "systole cluster start node2", 0, "The nodes are online.")
     expect_exit(first, restore, 0)
-    machines.wait_until(lambda: first.run("corosync-quorumtool -s", check=False).stdout.count("A,V,") == 2, 60, "the device votes")
+    machines.wait_until(lambda: first.run("corosync-quorumtool -s", check=False).stdout.count("A,V,") == 2, 60, "it votes")
     assert "qdevice-no-vote:" not in findings(first)
     expect_exit(first, "systole cluster stop node2 && corosync-quorumtool -s", 0, "Quorate Qdevice")
 

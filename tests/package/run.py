@@ -15,7 +15,8 @@ import traceback
 
 from tests.harness import lab as labs
 from tests.harness import root as roots
-from tests.package import bad_days, cluster_commands, fence_levels, first_cluster, foreign_cluster, founding, live, pair, remote, scenarios, units
+from tests.package import (bad_days, cluster_commands, fence_levels, first_cluster, foreign_cluster, founding, live, pair,
+                           remote, scenarios, units)
 
 TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
          "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote, "days": bad_days.survive,

@@ -106,6 +106,9 @@ class Unblocking {
     steps_.change(
         "Taking the vote from the quorum device. When all nodes are back, restore it with: "
         "corosync-cfgtool -R && systole cluster start --all");
+    // The daemon would fail until systemd refuses to start it. It need not be run by systemd.
+    const auto stopped = own_.attempt({{"systemctl", "stop", "corosync-qdevice"}});
+    if (!stopped && stopped.error().code != base::Errc::kNoSuchFile) return stopped.error();
     const auto done = own_.run({{"corosync-cmapctl", "-s", "quorum.device.votes", "u32", "0"}});
     return done ? base::Result<void>() : done.error();
   }
