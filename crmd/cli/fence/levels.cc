@@ -62,7 +62,7 @@ NodeLevels::NodeLevels(const facts::FenceRoutes& routes, std::string node)
     levels_ = std::move(found);
     return;
   }
-  std::ranges::stable_partition(found, stops_running_node);
+  std::stable_partition(found.begin(), found.end(), stops_running_node);
   for (const Level& level : found) insert(level.front());
 }
 
