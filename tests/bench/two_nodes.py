@@ -71,7 +71,7 @@ def created_lab(args):
 
 
 def with_systole(args, run, phase):
-    """The victims alternate, because the fencing of the first node has a delay."""
+    """The victims alternate, because the two nodes have different turns to fence."""
     with failover_lab.running_cluster(args, SYSTOLE, created_lab(args), count=2) as lab:
         node, victim = lab.nodes[0], lab.nodes[run % 2]
         node.run("cibadmin --query >/srv/cib.xml"
