@@ -3,6 +3,7 @@
 import json
 import re
 import subprocess
+from datetime import datetime
 from time import sleep
 
 from tests.harness import flaky, history
@@ -28,6 +29,12 @@ ACLS = """<acls>
 def prefer(resource, node):
     """A location constraint."""
     return f'<rsc_location id="prefer-{resource}" rsc="{resource}" node="{node}" score="100"/>'
+
+
+def halfway(first, second):
+    """The time between two events, as --at takes it."""
+    begin, end = (datetime.fromisoformat(event["time"]) for event in (first, second))
+    return (begin + (end - begin) / 2).isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
 class HistoryTest(OperatedTest):
@@ -97,8 +104,10 @@ class Timeline(HistoryTest):
             self.assertEqual((report["incidents"], report["gaps"]), ([incident], []), node.name)
         self.assertIn(incident["summary"], leader.run("systole", "history", "--node", leader.name, "--since", "1h").stdout)
 
+        # Each node dates a state when it applies it, so it may record the loss a moment after the DC's decision.
+        lost = halfway(decision, next(event for event in incident["events"] if event["kind"] == "fencing"))
         for node in (survivor, leader):
-            self.assertEqual([self.past(node, time, leader.name) for time in (before, decision["time"], after)],
+            self.assertEqual([self.past(node, time, leader.name) for time in (before, lost, after)],
                              [("online", [leader.name]), ("unclean", [leader.name]), ("offline", [holder])])
         self.assertEqual(self.status_at(leader, before)["planned_actions"], [])
         self.assertIn("prefer-service", leader.run("systole", "explain", "--at", before, "service").stdout)
