@@ -25,6 +25,7 @@ TEST_F(FailoverTime, LeavesUnmeasuredPhasesOpen) {
 }
 
 TEST_F(FailoverTime, TakesTheLongestChainAndTheLastFencing) {
+  devices = device("fa", "pcmk_host_list=a pcmk_delay_base=5s") + device("fb", "pcmk_host_list=b");
   resources = cat("<group id='g'>", primitive("x", "ocf:t:t"), primitive("y", "ocf:t:t"),
                   "</group>", primitive("z", "ocf:t:t"), primitive("alone", "ocf:t:t"));
   constraints = "<rsc_order id='o' first='g' then='z'/>";
