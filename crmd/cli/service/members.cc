@@ -219,6 +219,7 @@ Result<void> put_service(xml::Element configuration, const std::string& service,
       plan_command::append_with_id(configuration.first_child("resources"), "group", service);
   // Without stickiness, the service would be interrupted again when a failed node returns.
   plan_command::set_value(group, plan_command::kMeta, "resource-stickiness", "100");
+  plan_command::set_value(group, plan_command::kMeta, "failure-policy", "retry");
   for (const Member& member : members) {
     if (auto free = check_unclaimed(configuration, member); !free) return free;
     const xml::Element primitive =
