@@ -31,7 +31,7 @@ struct ProtocolRange {
 inline constexpr ProtocolRange kReleaseOneProtocol{1, 1};
 
 /// The levels that this release implements.
-inline constexpr ProtocolRange kSupportedProtocol{1, 5};
+inline constexpr ProtocolRange kSupportedProtocol{1, 6};
 
 /// Formats a range as "2" or "1-2".
 std::string to_string(const ProtocolRange& range);

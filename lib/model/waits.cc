@@ -27,11 +27,22 @@ constexpr std::array kWaitNames = {
     WaitName{WaitReason::kNextPlan, "next_plan"},
     WaitName{WaitReason::kStartup, "startup"},
     WaitName{WaitReason::kTransitionDelay, "transition_delay"},
+    WaitName{WaitReason::kInterlock, "interlock"},
 };
 
 std::string describe_operation(const Wait& wait) {
   if (wait.resource.empty()) return base::cat("the operations on ", wait.node);
   return base::cat("the ", wait.operation, " of ", wait.resource, " on ", wait.node);
+}
+
+std::string describe_refusal(const Wait& wait) {
+  if (wait.node.empty()) return "quorum (interlock)";
+  if (wait.resource.empty()) {
+    return base::cat("the return or the fencing of ", wait.node, " (interlock)");
+  }
+  return base::cat("proof that ", wait.resource, " is not ",
+                   wait.operation == "promote" ? "promoted" : "running", " on ", wait.node,
+                   " (interlock)");
 }
 
 }  // namespace
@@ -81,6 +92,8 @@ std::string describe(const Wait& wait) {
       return "nodes that have not joined yet (dc-deadtime)";
     case WaitReason::kTransitionDelay:
       return "the end of transition-delay";
+    case WaitReason::kInterlock:
+      return describe_refusal(wait);
   }
   return {};
 }

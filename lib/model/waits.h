@@ -24,6 +24,9 @@ enum class WaitReason : std::uint8_t {
   kNextPlan,        ///< only a later plan knows the result of a probe, connection or restart
   kStartup,         ///< dc-deadtime: some nodes have not been seen yet
   kTransitionDelay,
+  /// The interlock has refused the operation, because the resource may be running on the node.
+  /// Without a resource, the node's state is unknown. Without a node, there is no quorum.
+  kInterlock,
 };
 
 /// The names are part of the status section and of the JSON of `systole status`.
