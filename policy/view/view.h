@@ -28,8 +28,8 @@ using ResourceIndex = std::size_t;
 /// Ordered from best to worst.
 enum class Health : std::uint8_t {
   kHealthy,
-  kDegraded,  ///< everything that should run does, but something needs attention
-  kDown,      ///< a resource that should run does not, or is not known to
+  kDegraded,  ///< every service runs, but something needs attention
+  kDown,      ///< a service that should run does not, or is not known to
 };
 
 struct Cluster {
@@ -125,6 +125,8 @@ struct Resource {
   Health health = Health::kHealthy;
   /// When a primitive failed or stopped, if the operation history proves it.
   std::optional<Time> since;
+  /// When failure-policy=retry tries it again, if it waits for that.
+  std::optional<Time> next_attempt;
   /// Where it is active, in the order of View::nodes.
   std::vector<std::string> nodes;
   Role role = Role::kStopped;             ///< never kUnknown; the highest role of its members
