@@ -146,6 +146,8 @@ std::string_view name_of(view::ProblemKind kind) {
       return "disk_low";
     case view::ProblemKind::kClockOffset:
       return "clock_offset";
+    case view::ProblemKind::kInterlockRefusal:
+      return "interlock_refusal";
   }
   return {};
 }

@@ -227,6 +227,13 @@ struct LostLink {
   std::optional<Time> since;
 };
 
+/// A start, promotion or migration that the interlock refuses.
+struct Refusal {
+  std::string resource;
+  std::string node;  ///< on which it was to run
+  model::Wait cause;
+};
+
 enum class ProblemKind : std::uint8_t {
   kResourceDown,
   kNotPromoted,  ///< a promotable clone has fewer promoted instances than expected
@@ -254,6 +261,7 @@ enum class ProblemKind : std::uint8_t {
   kLinkDown,
   kDiskLow,
   kClockOffset,
+  kInterlockRefusal,
 };
 
 /// One reason why the cluster is not healthy.
@@ -265,8 +273,8 @@ struct Problem {
   std::optional<Time> since = {};
   /// The position of its subject in View::resources; for a node's problem in View::nodes, for
   /// kOperationFailed in View::failures, for kThresholdReached in View::fail_counts, for
-  /// kFencingFailed in View::failed_fencings, and for kLinkDown in View::lost_links. Unused for a
-  /// problem of the whole cluster.
+  /// kFencingFailed in View::failed_fencings, for kLinkDown in View::lost_links, and for
+  /// kInterlockRefusal in View::refusals. Unused for a problem of the whole cluster.
   std::size_t subject = 0;
 };
 
@@ -286,6 +294,7 @@ struct View {
   std::vector<Ticket> tickets;
   std::vector<FailedFencing> failed_fencings;  ///< of the nodes that still need it
   std::vector<LostLink> lost_links;
+  std::vector<Refusal> refusals;
   /// Access control hides a part of the CIB. There are no planned actions then.
   bool partial = false;
 };
