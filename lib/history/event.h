@@ -142,7 +142,7 @@ struct ConfigurationChange {
   std::vector<DiffHunk> hunks{};
 };
 
-/// A storage problem, or a change of the status that led to a decision.
+/// A storage problem, an act of the interlock, or a change of the status that led to a decision.
 struct Notice {
   enum class Kind : std::uint8_t {
     kAttribute,
@@ -152,6 +152,9 @@ struct Notice {
     kConflict,
     kDiskFailed,
     kDiskRecovered,
+    kInterlockRefusal,
+    kInterlockWarning,
+    kClaimReleased,
   };
   Kind kind = Kind::kAttribute;
   std::string node;  ///< empty for a ticket
@@ -243,7 +246,8 @@ struct IsProblem {
   bool operator()(const Fencing& it) const { return !it.succeeded; }
   bool operator()(const ConfigurationChange&) const { return false; }
   bool operator()(const Notice& it) const {
-    return it.kind == Notice::Kind::kConflict || it.kind == Notice::Kind::kDiskFailed;
+    return it.kind == Notice::Kind::kConflict || it.kind == Notice::Kind::kDiskFailed ||
+           it.kind == Notice::Kind::kInterlockRefusal || it.kind == Notice::Kind::kInterlockWarning;
   }
   bool operator()(const FenceTest&) const { return false; }
   // These are warnings. They begin no incident, but one that follows names them.
