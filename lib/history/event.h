@@ -154,6 +154,7 @@ struct Notice {
     kDiskRecovered,
     kInterlockRefusal,
     kInterlockWarning,
+    kImpairment,  ///< see lib/model/impairments.h
     kClaimReleased,
   };
   Kind kind = Kind::kAttribute;

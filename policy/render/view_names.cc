@@ -148,6 +148,8 @@ std::string_view name_of(view::ProblemKind kind) {
       return "clock_offset";
     case view::ProblemKind::kInterlockRefusal:
       return "interlock_refusal";
+    case view::ProblemKind::kNodeImpaired:
+      return "node_impaired";
   }
   return {};
 }

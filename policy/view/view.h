@@ -83,6 +83,8 @@ struct Node {
   /// These two are absent while the node is offline.
   std::optional<model::LowDisk> low_disk;
   std::optional<model::ClockOffset> clock_offset;
+  /// What hinders the cluster software on an online node, such as "/run is full".
+  std::vector<std::string> impairments;
 };
 
 enum class ResourceState : std::uint8_t {
@@ -262,6 +264,7 @@ enum class ProblemKind : std::uint8_t {
   kDiskLow,
   kClockOffset,
   kInterlockRefusal,
+  kNodeImpaired,
 };
 
 /// One reason why the cluster is not healthy.
