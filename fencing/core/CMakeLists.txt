@@ -20,6 +20,7 @@ systole_core_library(fencing_core
     turns.cc
     unfencing.cc
     watchdog.cc
+    invariants.cc
   DEPS lib_base
 )
 

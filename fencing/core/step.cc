@@ -4,6 +4,7 @@
 
 #include "fencing/core/attempts.h"
 #include "fencing/core/checks.h"
+#include "fencing/core/invariants.h"
 #include "fencing/core/registry.h"
 #include "fencing/core/requests.h"
 #include "fencing/core/runs.h"
@@ -11,6 +12,7 @@
 #include "fencing/core/sync.h"
 #include "fencing/core/unfencing.h"
 #include "fencing/core/watchdog.h"
+#include "lib/base/check.h"
 #include "lib/base/strings.h"
 
 namespace systole::fencing {
@@ -122,8 +124,11 @@ Effects step(State& state, const Input& input) {
   Effects effects;
   if (state.negotiation.excluded) return effects;
   Context context{.state = state, .input = input, .effects = effects};
+  const bool has_proof = can_prove_success(state, input.event);
   std::visit(Dispatcher{.context = context}, input.event);
   if (state.sync.complete && state.watchdogs.quorum.quorate) state.negotiation.incumbent = true;
+  CHECK(has_proof || !announces_success(effects));
+  check_invariants(state);
   return effects;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "fencing/core/attempts.h"
+#include "fencing/core/invariants.h"
 #include "fencing/core/negotiation.h"
 #include "fencing/core/rejoin.h"
 #include "fencing/core/requests.h"
@@ -188,7 +189,9 @@ void merge_states(State& state) {
   std::vector<Operation> operations;
   for (const auto& [sender, message] : state.sync.received) {
     merge_history(history, message.state.history);
-    for (const Operation& operation : message.state.operations) merge(operations, operation);
+    for (const Operation& operation : message.state.operations) {
+      if (is_consistent(operation)) merge(operations, operation);
+    }
   }
   state.history = std::move(history);
   state.operations = std::move(operations);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "fencing/core/invariants.h"
 #include "lib/base/strings.h"
 #include "lib/xml/document.h"
 
@@ -333,15 +334,6 @@ Plan plan(Element parent) {
     }
   }
   return read;
-}
-
-/// Whether the cursor of an operation lies within its plan; others would be walked past the end.
-bool is_consistent(const Operation& operation) {
-  if (!operation.plan) return !operation.executing;
-  const Cursor& cursor = operation.cursor;
-  if (cursor.route >= operation.plan->routes.size()) return false;
-  const auto& steps = operation.plan->routes[cursor.route].steps;
-  return cursor.step < steps.size() && cursor.executor < steps[cursor.step].executors.size();
 }
 
 Operation operation(Element element) {

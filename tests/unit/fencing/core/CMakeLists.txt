@@ -14,6 +14,7 @@ systole_test(fencing_core_test
     topology_test.cc
     unfencing_test.cc
     watchdog_test.cc
+    invariants_test.cc
   DEPS fencing_core
 )
 add_subdirectory(fence_test)
