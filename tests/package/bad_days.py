@@ -2,6 +2,7 @@
 
 from tests.bench.days import report, runner
 from tests.bench.days.managers import Systole
+from tests.bench.days.results import Result
 from tests.bench.days.rows import draw
 from tests.package import scenarios
 
@@ -16,7 +17,7 @@ DAYS = [
 ]
 
 
-def is_right(result: report.Result) -> bool:
+def is_right(result: Result) -> bool:
     """Whether the right node has survived and serves."""
     day, outcome = result.day, result.outcome
     if outcome.needs_person or outcome.two_holders:
@@ -31,7 +32,7 @@ def is_right(result: report.Result) -> bool:
 
 def survive(lab: scenarios.Lab) -> None:
     """Runs all days before it reports the wrong ones."""
-    results, errors = runner.run_days(lab.work, lab.packages, [Systole()], DAYS, JOBS)
+    results, errors = runner.run_days(lab.work, lab.packages, [(Systole(), DAYS)], JOBS)
     wrong = errors + [report.line(result) for result in results if not is_right(result)]
     assert not wrong, "\n".join([f"these days went wrong, see {lab.work / runner.LOGS}:", *wrong])
     scenarios.expect(len(results), len(DAYS), "the days that were judged")

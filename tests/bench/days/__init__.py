@@ -1,1 +1,1 @@
-"""Judges a two-node cluster by what its client sees in ordinary faults. See "Ordinary faults" in doc/measurements.md."""
+"""Judges a cluster by what its client sees. See "Ordinary faults" and "Sick machines" in doc/measurements.md."""

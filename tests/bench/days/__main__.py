@@ -1,7 +1,7 @@
-"""Puts the tutorial's two-node cluster through ordinary faults, and reports what its client saw.
+"""Puts a cluster through ordinary faults and those of sick machines, and reports what its client saw.
 
 The exit status is 1 if Systole left both nodes off, or had two holders without --stateless. It is 2 if a site could not be
-set up or repaired. doc/measurements.md describes the method.
+set up or repaired, or if a fault had no effect. doc/measurements.md describes the method.
 """
 
 import argparse
@@ -10,8 +10,10 @@ import pathlib
 import random
 import re
 import sys
+import textwrap
 
-from tests.bench.days import report, rows, runner
+from tests.bench.days import report, rows, runner, verdicts
+from tests.bench.days import results as saved
 from tests.bench.days.managers import Keepalived, Pacemaker, Systole
 from tests.harness import lab as labs
 from tests.harness import root as roots
@@ -27,34 +29,58 @@ def seconds_range(text: str) -> rows.Range:
     return float(found[1]), float(found[2] or found[1])
 
 
+def listing() -> str:
+    """The rows and their groups, for --help."""
+    lines = ["rows:"]
+    for name, row in rows.ROWS.items():
+        variants = dict.fromkeys(rows.draw(name, seed).description for seed in range(2)) if row.layout else [row.description]
+        lines.append(f"  {name:19}{'; with an odd seed, '.join(variants)}")
+    return "\n".join([*lines, "", "groups:", *(textwrap.fill(f"  {name:19}{' '.join(members)}", 120, subsequent_indent=" " * 21,
+                                                             break_on_hyphens=False) for name, members in rows.GROUPS.items())])
+
+
 def parse_arguments() -> argparse.Namespace:
     """Parses the command line, and exits if it is wrong."""
-    listing = "rows:\n" + "\n".join(f"  {name:16}{row.description}" for name, row in rows.ROWS.items())
-    parser = argparse.ArgumentParser("./dev bench days", description=__doc__, epilog=listing, allow_abbrev=False,
+    parser = argparse.ArgumentParser("./dev bench days", description=__doc__, epilog=listing(), allow_abbrev=False,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
-    add("rows", nargs="*", metavar="ROW", help="default: all")
+    add("rows", nargs="*", metavar="ROW", help="rows or groups (default: ordinary)")
     add("--products", type=lambda text: text.split(","), default=[Systole.name], metavar="LIST",
         help=f"some of {','.join(PRODUCTS)} (default: systole)")
     add("--runs", type=int, default=1, help="days for each row, with successive seeds (default: 1)")
-    add("--seed", type=int, default=random.randrange(10 ** 6), help="the first seed (default: a new one)")
+    add("--seed", type=int, help="the first seed (default: a new one)")
     add("--jobs", type=int, default=2, help="how many sites run at a time (default: 2)")
     add("--stateless", action="store_true", help="add Systole's service with --stateless")
     add("--no-fence-device", action="store_true", help="with --stateless: leave out 'systole fence add'")
-    add("--ipmi", choices=["switch", "separate"], help="the network of the IPMI devices (default: separate in the cable rows)")
+    add("--ipmi", choices=["switch", "separate"],
+        help="the network of the IPMI devices (default: separate in the cable and sick rows)")
     add("--power-off", type=seconds_range, default=rows.POWER_OFF_SECONDS, metavar="SECONDS",
         help="how long a fenced machine takes to go off (default: 0-8)")
-    add("--length", type=seconds_range, metavar="SECONDS", help="the length of the faults that end (default: the row's)")
+    add("--length", type=lambda text: [seconds_range(each) for each in text.split(",")], default=[None], metavar="SECONDS",
+        help="the length of the faults that end (default: the row's); a list such as 1,2-29,30 gives a day for each item")
+    add("--results", type=pathlib.Path, metavar="FILE",
+        help="add each result to this file, and report all that it has; a day with the same seed and length replaces the earlier")
+    add("--resume", action="store_true", help="with --results and --seed: leave out the days that the file has")
+    add("--report", action="store_true", help="with --results: run nothing")
     add("--packages", type=pathlib.Path, default="build/package", metavar="DIR", help="judge these packages, and build none")
     add("--work", type=pathlib.Path, default="build/roots", metavar="DIR", help="keeps the roots and logs (default: build/roots)")
     args = parser.parse_intermixed_args()
-    for kind, given, known in (("row", args.rows, rows.ROWS), ("product", args.products, PRODUCTS)):
+    for kind, given, known in (("row", args.rows, [*rows.GROUPS, *rows.ROWS]), ("product", args.products, PRODUCTS)):
         if unknown := [name for name in given if name not in known]:
             parser.error(f"unknown {kind} '{unknown[0]}': choose from {', '.join(known)}")
     if args.runs < 1 or args.jobs < 1:
         parser.error("--runs and --jobs must be positive")
     if args.no_fence_device and not args.stateless:
         parser.error("--no-fence-device needs --stateless")
+    args.rows = [name for given in args.rows or ["ordinary"] for name in rows.GROUPS.get(given, [given])]
+    if Keepalived.name in args.products and any(rows.ROWS[name].layout for name in args.rows):
+        parser.error("keepalived has only the ordinary rows")
+    if args.resume and (not args.results or args.seed is None):
+        parser.error("--resume needs --results and --seed")
+    if args.report:
+        if not args.results or not args.results.is_file():
+            parser.error("--report needs --results with a file that exists")
+        return args
     args.package_files = sorted(args.packages.resolve().glob("systole*.deb"))
     if not args.package_files:
         parser.error(f"no packages in {args.packages}: ./dev package builds them")
@@ -63,22 +89,38 @@ def parse_arguments() -> argparse.Namespace:
     return args
 
 
-def main() -> int:
-    """Runs the days and returns the exit status."""
-    args = parse_arguments()
+def run(args: argparse.Namespace) -> tuple[list[saved.Result], list[str]]:
+    """Runs the days that the command line asks for. Returns their results and the errors."""
     roots.enter_mount_namespace()
     work = args.work.resolve()
     roots.make_base(work)
     managers = [each for each in (Systole(args.stateless, not args.no_fence_device), Pacemaker(), Keepalived())
                 if each.name in args.products]
     separate_ipmi = args.ipmi == "separate" if args.ipmi else None
-    days = [rows.draw(name, args.seed + run, args.length, args.power_off, separate_ipmi)
-            for name in args.rows or rows.ROWS for run in range(args.runs)]
-    print(f"The first seed is {args.seed}. The logs are in {work / runner.LOGS}.", flush=True)
-    results, errors = runner.run_days(work, args.package_files, managers, days, args.jobs)
-    print(f"\n{report.table(results)}")
+    seed = random.randrange(10 ** 6) if args.seed is None else args.seed
+    days = dict.fromkeys(rows.draw(name, seed + number, length, args.power_off, separate_ipmi)
+                         for name in args.rows for number in range(args.runs) for length in args.length)
+    known = set()
+    if args.results:
+        # A file that cannot be used must fail now, and not after the days.
+        args.results.touch()
+        known = {(each.product, each.day.label) for each in saved.load(args.results) if args.resume}
+    plan = [(manager, [day for day in days if (manager.name, day.label) not in known]) for manager in managers]
+    print(f"The first seed is {seed}. The logs are in {work / runner.LOGS}.", flush=True)
+    return runner.run_days(work, args.package_files, plan, args.jobs, args.results)
+
+
+def main() -> int:
+    """Prints the report and returns the exit status."""
+    args = parse_arguments()
+    results, errors = ([], []) if args.report else run(args)
+    if args.results:
+        results = saved.load(args.results)
+    ordinary = [result for result in results if not result.day.row.layout]
+    for part in filter(None, (report.table(ordinary), verdicts.comparison(results), verdicts.recoveries(results))):
+        print(f"\n{part}")
     if errors:
-        print(f"{len(results)} of {len(days) * len(managers)} days were judged; see the errors above")
+        print("\nSome days were not judged:", *(error.splitlines()[0] for error in errors), sep="\n  ")
         return 2
     ours = [result.outcome for result in results if result.product == Systole.name]
     return int(any(each.both_off or (each.two_holders and not args.stateless) for each in ours))
@@ -87,6 +129,6 @@ def main() -> int:
 if __name__ == "__main__":
     try:
         sys.exit(main())
-    except labs.LabError as error:
+    except (labs.LabError, OSError) as error:
         print(f"bench days: {error}", file=sys.stderr)
         sys.exit(2)

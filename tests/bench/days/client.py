@@ -9,7 +9,7 @@ import time
 from collections.abc import Iterator
 
 from tests.bench import failover_probes as probes
-from tests.bench.days.site import ADDRESS, Site
+from tests.bench.days.site import Site
 
 INTERVAL_SECONDS = 0.1
 # Less than the second after which TCP repeats a lost SYN, so that a request during an outage fails.
@@ -24,15 +24,16 @@ class Sample:
     ended: float
     served_by: str | None  # None if the request failed
     holders: tuple[str, ...]  # the nodes that had the address when it was sent
+    process: str = ""  # the id of the process that answered, if the page has it
 
 
-async def fetch_page() -> str | None:
-    """Returns the page, which is the name of its node, or None after an error of HTTP."""
-    reader, writer = await asyncio.open_connection(ADDRESS, 80)
+async def fetch_page(address: str) -> str:
+    """Returns the page, which is the name of its node and perhaps a process id. It is empty after an error of HTTP."""
+    reader, writer = await asyncio.open_connection(address, 80)
     with contextlib.closing(writer):
         writer.write(b"GET / HTTP/1.0\r\n\r\n")
         head, _, body = (await reader.read()).decode().partition("\r\n\r\n")
-    return body if head.startswith("HTTP/1.1 200 ") and body else None
+    return body if head.startswith("HTTP/1.1 200 ") else ""
 
 
 @contextlib.contextmanager
@@ -44,10 +45,12 @@ def requesting(site: Site) -> Iterator[list[Sample]]:
     async def request() -> None:
         sent, holders = time.monotonic(), site.holders()
         try:
-            page = await asyncio.wait_for(fetch_page(), TIMEOUT_SECONDS)
+            async with asyncio.timeout(TIMEOUT_SECONDS):
+                page = await fetch_page(site.address)
         except OSError:  # This includes the timeout.
-            page = None
-        samples.append(Sample(sent, time.monotonic(), page, holders))
+            page = ""
+        node, _, process = page.partition(" ")
+        samples.append(Sample(sent, time.monotonic(), node or None, holders, process))
 
     async def keep_requesting() -> None:
         with open(f"/proc/{site.hub.init}/ns/net", "rb") as namespace:

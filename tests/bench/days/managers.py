@@ -5,10 +5,11 @@ import dataclasses
 import re
 
 from tests.bench import two_nodes
+from tests.bench.days import layout as layouts
 from tests.bench.days.server import Server
-from tests.bench.days.site import ADDRESS, PASSWORD_FILE, Site
+from tests.bench.days.site import GATEWAY, PASSWORD_FILE, Site
 from tests.harness import lab as labs
-from tests.package import first_cluster, founding, ipmi
+from tests.package import first_cluster, founding, ipmi, rack
 from tests.package.cluster_commands import FORCED
 
 WAIT = "crm_resource --wait --timeout 120s"
@@ -17,16 +18,31 @@ WAIT = "crm_resource --wait --timeout 120s"
 PACEMAKER_CONFIGURATION = """<configuration>
 <crm_config><cluster_property_set id="cib-bootstrap-options">
   <nvpair id="delay" name="priority-fencing-delay" value="10s"/></cluster_property_set></crm_config>
-<resources>{devices}<group id="web">
+<resources>{devices}{ping}<group id="web">
   <meta_attributes id="web-meta"><nvpair id="priority" name="priority" value="1"/>
     <nvpair id="stickiness" name="resource-stickiness" value="100"/>
     <nvpair id="expiry" name="failure-timeout" value="60s"/></meta_attributes>
   <primitive id="web-address" class="ocf" provider="heartbeat" type="IPaddr2">
     <instance_attributes id="address"><nvpair id="ip" name="ip" value="{address}"/></instance_attributes>
     <operations><op id="address-monitor" name="monitor" interval="10s" timeout="20s"/></operations></primitive>
-  <primitive id="web-nginx" class="systemd" type="nginx">
-    <operations><op id="nginx-monitor" name="monitor" interval="60s" timeout="100s"/></operations></primitive>
-</group></resources></configuration>"""
+  {daemon}
+</group></resources><constraints>{constraints}</constraints></configuration>"""
+PACEMAKER_UNIT = """<primitive id="web-{unit}" class="systemd" type="{unit}">
+  <operations><op id="unit-monitor" name="monitor" interval="60s" timeout="100s"/></operations></primitive>"""
+PACEMAKER_AGENT = """<primitive id="web-daemon" class="ocf" provider="bench" type="daemon">
+  <instance_attributes id="daemon"><nvpair id="pidfile" name="pidfile" value="{pidfile}"/>
+    <nvpair id="url" name="url" value="{url}"/></instance_attributes>
+  <operations><op id="daemon-monitor" name="monitor" interval="10s" timeout="20s"/></operations></primitive>"""
+PACEMAKER_PING = f"""<clone id="pings"><primitive id="ping" class="ocf" provider="pacemaker" type="ping">
+  <instance_attributes id="ping-values"><nvpair id="hosts" name="host_list" value="{GATEWAY}"/></instance_attributes>
+  <operations><op id="ping-monitor" name="monitor" interval="10s" timeout="60s"/></operations></primitive></clone>"""
+PACEMAKER_PING_RULE = """<rsc_location id="connected" rsc="web"><rule id="cut-off" score="-INFINITY" boolean-op="or">
+  <expression id="unknown" attribute="pingd" operation="not_defined"/>
+  <expression id="unreachable" attribute="pingd" operation="lt" value="1"/></rule></rsc_location>"""
+# Saves most of the 20 s that a new cluster waits for a DC. The set-up removes the property again.
+PACEMAKER_FIRST_CIB = """<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>
+<cluster_property_set id="cib-bootstrap-options"><nvpair id="deadtime" name="dc-deadtime" value="2s"/></cluster_property_set>
+</crm_config><nodes/><resources/><constraints/></configuration><status/></cib>"""
 
 
 def tutorial_command(beginning: str) -> str:
@@ -35,6 +51,21 @@ def tutorial_command(beginning: str) -> str:
     if not found:
         raise labs.LabError(f"{first_cluster.PAGE} has no command '{beginning}'")
     return found[0]
+
+
+def for_all_nodes(site: Site, beginning: str, network: str) -> str:
+    """A command of the tutorial, with the addresses of any further nodes in this network."""
+    return tutorial_command(beginning) + "".join(f" node{node.number}={network}.1{node.number}" for node in site.nodes[2:])
+
+
+def all_online(site: Site) -> str:
+    """The pattern of crm_mon's line."""
+    return rf"Online: \[ {' '.join(server.name for server in site.servers)} \]"
+
+
+def coordinator(site: Site) -> str:
+    """The name of the DC."""
+    return site.nodes[0].output("crmadmin --dc_lookup --quiet").split()[-1]
 
 
 class Manager(abc.ABC):
@@ -46,17 +77,21 @@ class Manager(abc.ABC):
 
     @abc.abstractmethod
     def set_up(self, site: Site) -> None:
-        """Configures two new machines."""
+        """Configures new machines."""
 
     @abc.abstractmethod
     def repair(self, site: Site, serving: Server) -> None:
-        """Clears all failures and moves the service to a node. The unit runs on both nodes."""
+        """Clears all failures and moves the service to a node. The unit runs on all nodes."""
 
 
 def clear_failures(site: Site) -> None:
-    """Waits for both nodes of a Corosync cluster, and makes it forget the previous day."""
+    """Waits for all nodes of a Corosync cluster, and makes it forget the previous day."""
+    if site.layout:  # Such a site is new.
+        labs.wait_until(site.holders, 60, "a node has the address", 0.3)
+        site.nodes[0].run(WAIT)
+        return
     for node in site.nodes:
-        founding.expect_status(node, r"Online: \[ node1 node2 \]", "partition with quorum")
+        founding.expect_status(node, all_online(site), "partition with quorum")
     site.nodes[0].run(f"crm_resource --cleanup && stonith_admin --cleanup --history '*' && {WAIT}")
 
 
@@ -68,12 +103,26 @@ class Systole(Manager):
     has_fence_device: bool = True
     name = "systole"
 
+    @staticmethod
+    def service_command(site: Site) -> str:
+        """The command that adds the service."""
+        if not site.layout:
+            return tutorial_command("systole service add")
+        return " ".join([
+            f"systole service add web --address {site.address}",
+            f"--unit {layouts.UNIT}" if site.layout.has_unit else f"--agent {layouts.AGENT},pidfile={layouts.PID_FILE}",
+            f"--needs {GATEWAY}" if site.layout.needs_gateway else "",
+            f"--check http://{site.address}/" if site.layout.has_check else ""])
+
     def set_up(self, site: Site) -> None:
         first = site.nodes[0]
-        first.run(tutorial_command("systole cluster create"))
+        first.run(for_all_nodes(site, "systole cluster create", rack.NETWORK))
         if self.has_fence_device:
-            first.run(f"{tutorial_command('systole fence add')} --password-file {PASSWORD_FILE} --yes")
-        first.run(f"{tutorial_command('systole service add')} {FORCED}{' --stateless' if self.is_stateless else ''}")
+            # The command finds these values by itself, but waits for several timeouts on the way.
+            known = "lanplus=1 cipher=3" if site.layout else ""
+            first.run(f"{for_all_nodes(site, 'systole fence add', rack.MANAGEMENT)} {known}"
+                      f" --password-file {PASSWORD_FILE} --yes")
+        first.run(f"{self.service_command(site)} {FORCED}{' --stateless' if self.is_stateless else ''}")
 
     def repair(self, site: Site, serving: Server) -> None:
         clear_failures(site)
@@ -97,18 +146,31 @@ class Pacemaker(Manager):
         return (f'<primitive id="{name}" class="stonith" type="fence_ipmilan">'
                 f'<instance_attributes id="{name}-values">{pairs}</instance_attributes></primitive>')
 
+    def configuration(self, site: Site) -> str:
+        """The XML of the fence devices and the service."""
+        layout = site.layout
+        if layout and not layout.has_unit:
+            daemon = PACEMAKER_AGENT.format(pidfile=layouts.PID_FILE, url=f"http://{site.address}/" if layout.has_check else "")
+        else:
+            daemon = PACEMAKER_UNIT.format(unit=layouts.UNIT if layout else "nginx")
+        ping, rule = (PACEMAKER_PING, PACEMAKER_PING_RULE) if layout and layout.needs_gateway else ("", "")
+        return PACEMAKER_CONFIGURATION.format(devices="".join(map(self.device, site.servers)), address=site.address,
+                                              daemon=daemon, ping=ping, constraints=rule)
+
     def set_up(self, site: Site) -> None:
-        site.hub.run(f"{tutorial_command('systole cluster create')} --dry-run >/root/corosync.conf")
+        site.hub.run(f"{for_all_nodes(site, 'systole cluster create', rack.NETWORK)} --dry-run >/root/corosync.conf")
         for node in site.nodes:
-            # Debian's packages have started a cluster of one node.
-            node.run("systemctl disable --now nginx && systemctl kill --signal KILL pacemaker"
-                     " && systemctl stop pacemaker corosync && rm -f /var/lib/pacemaker/cib/*")
+            if not site.layout:  # Debian's packages have started a cluster of one node.
+                node.run("systemctl disable --now nginx && systemctl kill --signal KILL pacemaker"
+                         " && systemctl stop pacemaker corosync && rm -f /var/lib/pacemaker/cib/*")
+            node.root.file("/var/lib/pacemaker/cib/cib.xml").write_text(PACEMAKER_FIRST_CIB)
             node.root.file("/etc/corosync/corosync.conf").write_text(site.hub.root.file("/root/corosync.conf").read_text())
             node.root.file("/etc/corosync/authkey").write_bytes(bytes(range(256)))
-            node.run("systemctl enable --now corosync pacemaker")
-        founding.expect_status(site.nodes[0], r"Online: \[ node1 node2 \]")
-        text = PACEMAKER_CONFIGURATION.format(devices="".join(map(self.device, site.servers)), address=ADDRESS)
-        site.nodes[0].run(f"cibadmin --modify --allow-create --scope configuration --xml-text '{text}'")
+            node.run("chown hacluster: /var/lib/pacemaker/cib/cib.xml && systemctl enable --now --no-reload corosync pacemaker")
+        labs.wait_until(lambda: re.search(all_online(site), site.nodes[0].run("crm_mon -1", check=False).stdout), 120,
+                        "all nodes are online", 1)
+        site.nodes[0].run("crm_attribute --name dc-deadtime --delete &&"
+                          f" cibadmin --modify --allow-create --scope configuration --xml-text '{self.configuration(site)}'")
 
     def repair(self, site: Site, serving: Server) -> None:
         clear_failures(site)
@@ -125,7 +187,7 @@ class Keepalived(Manager):
     def set_up(self, site: Site) -> None:
         for node in site.nodes:
             node.root.file("/etc/keepalived/keepalived.conf").write_text(
-                two_nodes.KEEPALIVED_CONF.format(priority=100, address=ADDRESS))
+                two_nodes.KEEPALIVED_CONF.format(priority=100, address=site.address))
 
     def repair(self, site: Site, serving: Server) -> None:
         other = next(server for server in site.servers if server is not serving)

@@ -2,13 +2,14 @@
 
 import dataclasses
 import itertools
+import math
 from collections.abc import Callable, Mapping, Sequence
 
 from tests.bench.days.client import Sample
 from tests.bench.days.rows import Day
 from tests.bench.days.server import Change, State
 
-# The client counts as served when one node has answered all its requests for so long.
+# The client counts as served when one process has answered all its requests for so long.
 STEADY_SECONDS = 3
 
 
@@ -21,6 +22,8 @@ class Observations:
     changes: Sequence[Change]
     states: Mapping[str, State]  # of each node at the end
     stopped_managers: Sequence[str]  # the running nodes on which systemd no longer runs the product
+    ended: float | None = None  # when the fault ended, unless it lasts
+    process: str = ""  # the id of the process that answered before the fault, if the page has it
 
 
 @dataclasses.dataclass(frozen=True)
@@ -35,13 +38,15 @@ class Outcome:  # pylint: disable=too-many-instance-attributes  # These are the 
     served_by: str | None  # at the end
     both_off: bool  # at the end
     needs_person: str | None  # the reason
+    restarted_healthy: bool = False  # more new processes answered than the fault made necessary
+    back_after: float | None = None  # from the end of the fault until no request fails any more
 
 
 def steady_server(samples: Sequence[Sample]) -> str | None:
     """The node that has answered all recent requests, if there is one. The samples are in the order of their ends."""
     recent = itertools.takewhile(lambda sample: sample.ended >= samples[-1].ended - STEADY_SECONDS, reversed(samples))
-    servers = {sample.served_by for sample in recent}
-    return servers.pop() if len(servers) == 1 else None
+    servers = {(sample.served_by, sample.process) for sample in recent}
+    return servers.pop()[0] if len(servers) == 1 else None
 
 
 def seconds_with(samples: Sequence[Sample], condition: Callable[[Sample], bool]) -> float:
@@ -66,6 +71,19 @@ def reason_for_person(day: Day, seen: Observations) -> str | None:
     return None
 
 
+def restarts(day: Day, seen: Observations) -> int:
+    """How many processes have answered besides the one from before the fault."""
+    return len({(sample.served_by, sample.process) for sample in seen.samples if sample.process} - {(day.serving, seen.process)})
+
+
+def back_after(seen: Observations) -> float | None:
+    """The time from the end of the fault to the answer that follows the last failure. None if either is missing."""
+    if seen.ended is None or steady_server(seen.samples) is None:
+        return None
+    last_failure = max((sample.sent for sample in seen.samples if sample.served_by is None), default=-math.inf)
+    return max(0, min(sample.ended for sample in seen.samples if sample.sent > last_failure) - seen.ended)
+
+
 def judge(day: Day, seen: Observations) -> Outcome:
     """A fenced node counts as alive unless it was hung."""
     moved = (sample.sent - seen.began for sample in seen.samples if set(sample.holders) - {day.serving})
@@ -76,4 +94,5 @@ def judge(day: Day, seen: Observations) -> Outcome:
                    two_holders=seconds_with(seen.samples, lambda sample: len(sample.holders) > 1),
                    served_by=steady_server(seen.samples),
                    both_off=all(state is State.OFF for state in seen.states.values()),
-                   needs_person=reason_for_person(day, seen))
+                   needs_person=reason_for_person(day, seen),
+                   restarted_healthy=restarts(day, seen) > day.row.necessary_restarts, back_after=back_after(seen))

@@ -1,10 +1,13 @@
 """Checks the judgement of a day on observations that are made up."""
 
+import pathlib
+import tempfile
 import unittest
 
-from tests.bench.days import outcome, report, rows
+from tests.bench.days import outcome, report, results, rows, verdicts
 from tests.bench.days.client import Sample
 from tests.bench.days.server import Change, State
+from tests.harness import lab as labs
 
 FIRST, SECOND, NOBODY, BOTH = ("node1", ("node1",)), ("node2", ("node2",)), (None, ()), ("node2", rows.NODES)
 
@@ -50,6 +53,59 @@ class Judgement(unittest.TestCase):
         self.assertEqual(first, again)
         self.assertNotEqual(first.length, second.length)
         self.assertNotEqual(first.serving, second.serving)
+
+
+def sick_day(row, processes, product="systole", seed=0):
+    """`processes` has a letter for the process that answers in each second, or a dot. "a" has answered before the fault."""
+    day = rows.draw(row, seed)
+    samples = [Sample(second, second, None, ()) if each == "." else Sample(second, second, day.serving, (day.serving,), each)
+               for second, each in enumerate(processes)]
+    seen = outcome.Observations(0, samples, [], dict.fromkeys(rows.NODES, State.RUNNING), [], day.length, "a")
+    return results.Result(product, day, outcome.judge(day, seen))
+
+
+class SickMachines(unittest.TestCase):
+    """The verdicts on the rows of sick machines."""
+
+    def test_only_a_restart_that_the_fault_did_not_require_is_harm(self):
+        for row, processes, harm in (("no-fork", "aaaaa", "ok"), ("no-fork", "abbbb", "restarted"), ("run-full", ".bbbb", "ok"),
+                                     ("run-full", ".bcccc", "restarted"), ("crash-loop", "bcdddd", "ok"),
+                                     ("service-cable", "..bbbb", "ok"), ("carrier-all", "..bbbb", "restarted")):
+            self.assertEqual(str(verdicts.harm(sick_day(row, processes))), harm, (row, processes))
+
+    def test_a_crash_loop_needs_a_person_even_if_no_request_fails(self):
+        self.assertEqual(verdicts.harm(sick_day("crash-loop", "bcdefg")), verdicts.Harm.PERSON)
+
+    def test_a_day_is_worse_by_its_harm_or_by_its_lost_time(self):
+        for ours, theirs, is_worse in (("bbbb", "..aaaa", True), ("...aaaa", "aaaa", False), ("....aaaa", "bbbb", True),
+                                       (".........aaaa", "....", False)):
+            self.assertEqual(verdicts.is_worse(sick_day("no-fork", ours), sick_day("no-fork", theirs)), is_worse, (ours, theirs))
+
+    def test_the_recovery_counts_from_the_end_of_the_fault_to_the_last_failure(self):
+        for processes, is_prompt in (("aaaa", True), (".......aaaa", True), ("..aaaaa.aaaa", False), ("..aa....", False)):
+            self.assertEqual(verdicts.is_prompt(sick_day("carrier-all", processes)), is_prompt, processes)
+
+    def test_a_good_day_does_not_hide_a_bad_one(self):
+        text = verdicts.comparison([sick_day("no-fork", "bbbb"), sick_day("no-fork", "aaaa", seed=1), sick_day("loss-5", "aaaa"),
+                                    sick_day("no-fork", "aaaa", "pacemaker")])
+        self.assertIn("Systole: 1 of 2 rows end well, and 32 were not run.", text)
+        self.assertIn("Of 1 compared rows, worse than Pacemaker's: 1 (no-fork).", text)
+
+    def test_the_roles_follow_the_dc(self):
+        for coordinator in rows.NODES:
+            stalled, starved = (rows.draw(name, 0).around(coordinator) for name in ("var-stalls", "starved-90"))
+            self.assertEqual((stalled.victims, starved.victims, starved.serving), ((coordinator,), (coordinator,), coordinator))
+            self.assertNotEqual(stalled.serving, coordinator)
+
+    def test_a_repeated_day_replaces_the_saved_one(self):
+        days = [sick_day("no-fork", "bbbb"), sick_day("no-fork", "aaaa"), sick_day("no-fork", "aaaa", seed=1)]
+        with tempfile.TemporaryDirectory() as folder:
+            path = pathlib.Path(folder, "results")
+            for day in days:
+                results.append(path, day)
+            self.assertEqual(results.load(path), days[1:])
+            path.write_bytes(path.read_bytes()[:-9])
+            self.assertRaisesRegex(labs.LabError, "line 3", results.load, path)
 
 
 if __name__ == "__main__":

@@ -1,24 +1,14 @@
 """The text of the results: a line and a timeline for each day, and a table of all days."""
 
-import dataclasses
 import itertools
 import statistics
 from collections.abc import Sequence
 
 from tests.bench.days.managers import Keepalived
 from tests.bench.days.outcome import Observations, Outcome
-from tests.bench.days.rows import Day
+from tests.bench.days.results import Result
 
 COLUMNS = ("row", "product", "days", "lost, s", "moved, s", "answered, s", "fenced alive", "both off", "two holders, s", "person")
-
-
-@dataclasses.dataclass(frozen=True)
-class Result:
-    """How one product got through one day."""
-
-    product: str
-    day: Day
-    outcome: Outcome
 
 
 def line(result: Result) -> str:
@@ -29,6 +19,7 @@ def line(result: Result) -> str:
              outcome.moved_after is not None and f"moved after {outcome.moved_after:.2f} s",
              outcome.answered_after is not None and f"answered after {outcome.answered_after:.2f} s",
              outcome.fenced_alive and f"fenced alive: {' '.join(outcome.fenced_alive)}",
+             outcome.restarted_healthy and "the healthy service was restarted",
              outcome.two_holders and f"two holders for {outcome.two_holders:.1f} s",
              outcome.both_off and "BOTH OFF",
              outcome.served_by and f"{outcome.served_by} serves",
@@ -39,12 +30,14 @@ def line(result: Result) -> str:
 
 def timeline(seen: Observations) -> str:
     """Each change that was seen, with the monotonic time that the journals have too, and the time since the fault."""
-    events = [(seen.began, "the fault begins")]
+    events = [(seen.began, "the fault begins")] + ([(seen.ended, "the fault ends")] if seen.ended else [])
     events += [(change.time, f"{change.node} is {'fenced' if change.is_fencing else change.after.value}")
                for change in seen.changes]
     ordered = sorted(seen.samples, key=lambda sample: sample.sent)
-    for (server, holders), samples in itertools.groupby(ordered, lambda sample: (sample.served_by, sample.holders)):
-        events.append((next(samples).sent, f"{server or 'nobody'} answers; the address is on {' '.join(holders) or 'no node'}"))
+    for _, samples in itertools.groupby(ordered, lambda sample: (sample.served_by, sample.process, sample.holders)):
+        first = next(samples)
+        server = f"process {first.process} on {first.served_by}" if first.process else first.served_by or "nobody"
+        events.append((first.sent, f"{server} answers; the address is on {' '.join(first.holders) or 'no node'}"))
     return "\n".join(f"[{time:12.6f}] {time - seen.began:+6.1f} s: {text}" for time, text in sorted(events))
 
 
@@ -74,12 +67,17 @@ def cells(outcomes: Sequence[Outcome], keepalived: Sequence[Outcome]) -> list[ob
 
 
 def table(results: Sequence[Result]) -> str:
-    """A Markdown table with a line for each row and product."""
+    """A Markdown table with a line for each row and product. It is empty without results."""
     groups: dict[tuple[str, str], list[Outcome]] = {}
     for result in results:
         groups.setdefault((result.day.name, result.product), []).append(result.outcome)
     lines = [COLUMNS, *((name, product, *map(str, cells(outcomes, groups.get((name, Keepalived.name), []))))
                         for (name, product), outcomes in sorted(groups.items()))]
-    widths = [max(map(len, column)) for column in zip(*lines)]
-    lines.insert(1, tuple("-" * width for width in widths))
-    return "\n".join(f"| {' | '.join(map(str.ljust, each, widths))} |" for each in lines)
+    return markdown(lines) if results else ""
+
+
+def markdown(lines: Sequence[Sequence[str]]) -> str:
+    """A table whose first line is the heading."""
+    widths = [max(3, *map(len, column)) for column in zip(*lines)]
+    ruled = [lines[0], ["-" * width for width in widths], *lines[1:]]
+    return "\n".join(f"| {' | '.join(map(str.ljust, each, widths))} |" for each in ruled)

@@ -1,14 +1,17 @@
-"""The table of ordinary faults, and how a seed turns one of its rows into a day."""
+"""The tables of faults, and how a seed turns a row into a day."""
 
 import dataclasses
+import math
 import random
+from functools import partial
 
-from tests.bench.days import faults
+from tests.bench.days.faults import Fault, hardware, limits, network, service, storage
+from tests.bench.days.layout import Layout, node_names
 
 Range = tuple[float, float]
 
 POWER_OFF_SECONDS = (0, 8)
-NODES = ("node1", "node2")
+NODES = node_names(None)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -16,28 +19,116 @@ class Row:  # pylint: disable=too-many-instance-attributes  # These are the colu
     """A kind of day. All times are seconds."""
 
     description: str
-    fault: faults.Fault
-    victims: str  # "serving", "idle", "either" or "both"
+    fault: Fault
+    victims: str  # "serving", "idle", "either" or "all"
     length: Range | None = None  # None if the fault lasts until the day has been judged
     ends_on_one: bool = False  # the fault ends on one victim only
     separate_ipmi: bool = False  # the IPMI devices have their own network
     warm_up: float = 6  # the calm before the fault; agents and keepalived repeat their announcements for 5 s
     watch: float = 60  # the least time for a late fencing to show, from the end of the fault or the start of a lasting one
+    layout: Layout | None = None  # each day gets a new site of this kind; None for the tutorial's, which is used again
+    coordinator: str = "either"  # with a layout, which node is the DC: "serving", "idle" or "either"
+    then: Fault | None = None  # hits the serving node as soon as the fault is in effect
+    cuts_client: bool = False  # the serving node cannot answer during the fault
+    repeats: bool = False  # the fault also kills the service after a restart
+    alternative: "Row | None" = None  # takes the place of this row if the seed is odd
 
+    @property
+    def necessary_restarts(self) -> float:
+        """How often the service must be started again, here or elsewhere, for the client to be served."""
+        return math.inf if self.repeats else int(self.then is not None or (self.cuts_client and self.length is None))
+
+
+def sick(description: str, fault: Fault, victims: str, seconds: float | None = None, **more) -> Row:
+    """A row of a sick machine, with a fault of a fixed length."""
+    return Row(description, fault, victims, (seconds, seconds) if seconds else None,
+               **{"layout": Layout(), "separate_ipmi": True, **more})
+
+
+def paused(victims: str, seconds: float, **more) -> Row:
+    """A row in which the serving node or all nodes stand still."""
+    return sick("all nodes pause" if victims == "all" else "the node pauses", hardware.pause, victims, seconds,
+                warm_up=20, cuts_client=True, **more)
+
+
+def blackout(seconds: float, **more) -> Row:
+    """A row in which Corosync's network drops everything."""
+    return sick("Corosync's network drops all packets", network.loss, "all", seconds, warm_up=20, **more)
+
+
+def crash_with(description: str, fault: Fault, victims: str, seconds: float | None = None, **more) -> Row:
+    """A row in which the cluster must recover the web server during the fault."""
+    return sick(f"crash; {description}", fault, victims, seconds, then=service.crash, **more)
+
+
+ORDINARY = {
+    "power-off": Row("the serving node goes off", hardware.power_off, "serving", watch=10),
+    "pulled-plug": Row("the serving node and its IPMI device lose power", hardware.pulled_plug, "serving", watch=10),
+    "hang": Row("the kernel of the serving node hangs", hardware.hang, "serving", watch=10),
+    "switch-restart": Row("the switch drops all links", hardware.no_carrier, "all", (4, 40)),
+    "serving-cable": Row("the cable of the serving node is pulled", hardware.no_carrier, "serving", separate_ipmi=True),
+    "idle-cable": Row("the cable of the idle node is pulled", hardware.no_carrier, "idle", separate_ipmi=True),
+    "split": Row("the nodes reach everything but each other", hardware.isolation, "all"),
+    # knet does not give up the links of a cluster that has only just formed.
+    "pause-one": Row("one node stands still", hardware.pause, "either", (1, 10), warm_up=20),
+    "pause-both": Row("both nodes stand still", hardware.pause, "all", (4, 10), warm_up=20),
+    "reboot": Row("one node is rebooted", hardware.reboot, "either"),
+    "one-returns": Row("both nodes lose power, and one returns", hardware.pulled_plug, "all", (5, 20), ends_on_one=True),
+}
+
+DISK, GATEWAY, THREE = Layout(has_disk=True), Layout(needs_gateway=True), Layout(nodes=3)
+FULL_RUN = partial(storage.full_tmpfs, folder="/run")
+SICK = {
+    "starved-10": sick("the manager is starved", limits.starvation, "serving", 10),
+    "starved-30": sick("the DC's manager is starved", limits.starvation, "serving", 30, coordinator="serving"),
+    "starved-90": sick("the DC's manager is starved", limits.starvation, "serving", 90, coordinator="serving"),
+    "no-fork": sick("the manager cannot fork", limits.no_fork, "serving", 12),
+    "no-descriptors": sick("the manager cannot open files", limits.no_descriptors, "serving", 12),
+    "one-hog": sick("one process takes all memory", partial(limits.memory_hogs, mib=300), "serving", 10),
+    "small-hogs": sick("4 MiB hogs beside the manager", partial(limits.memory_hogs, mib=4, with_corosync=False), "serving", 10),
+    "medium-hogs": sick("30 MiB hogs beside Corosync", partial(limits.memory_hogs, mib=30), "serving", 10),
+    "var-unwritable": crash_with("/var is full", storage.full_disk, "serving", layout=DISK,
+                                 alternative=crash_with("/var is read-only", storage.read_only_disk, "serving", layout=DISK)),
+    "run-full": crash_with("/run is full", FULL_RUN, "serving"),
+    "run-full-failover": sick("the node dies; the other's /run is full", FULL_RUN, "idle", then=hardware.breakdown),
+    "shm-filled": sick("/dev/shm is filled once", partial(storage.full_tmpfs, folder="/dev/shm"), "serving", 40),
+    "shm-kept-full": sick("the DC's /dev/shm is kept full", storage.shm_kept_full, "serving", 40, coordinator="serving"),
+    "var-stalls": crash_with("the idle DC's /var stalls", storage.frozen_disk, "idle", coordinator="idle", layout=DISK),
+    "syslog-stalls": crash_with("the idle DC's syslog stalls", storage.stalled_syslog, "idle", coordinator="idle"),
+    "silent-dns": crash_with("DNS does not answer", network.silent_dns, "all"),
+    "silence-2": paused("serving", 2, alternative=blackout(2)),
+    "pause-4": paused("serving", 4),
+    "blackout": blackout(4),
+    "silence-8": paused("serving", 8, alternative=blackout(8)),
+    "pause-all": paused("all", 4, alternative=paused("all", 8)),
+    "loss-5": sick("Corosync loses 5 % of its packets", partial(network.loss, percent=5), "all", 60),
+    "loss-20": sick("Corosync loses 20 % of its packets", partial(network.loss, percent=20), "all", 130),
+    "mtu-black-hole": crash_with("Corosync's large packets vanish", network.mtu_black_hole, "serving", 45, warm_up=20),
+    "monitor-timeout": sick("one monitor times out", partial(service.agent_fault, name="slow-monitor"), "serving"),
+    "service-cable": sick("the service cable is pulled", hardware.no_service_carrier, "serving", cuts_client=True,
+                          layout=GATEWAY),
+    "service-port-dead": sick("the service port dies, with carrier", network.dead_service_port, "serving", cuts_client=True,
+                              layout=GATEWAY),
+    "carrier-one": sick("the service carrier is lost", hardware.no_service_carrier, "serving", 0.5, cuts_client=True),
+    "carrier-all": sick("all service carriers are lost", hardware.no_service_carrier, "all", 2, cuts_client=True),
+    "crash-loop": crash_with("again after each start on that node", partial(service.agent_fault, name="crash-loop"), "serving",
+                             repeats=True),
+    "start-fails": crash_with("one start fails on each node", partial(service.agent_fault, name="failed-start"), "all"),
+    "backend-away": crash_with("the unit can start nowhere", service.no_backend, "all", 8, cuts_client=True,
+                               layout=Layout(has_unit=True)),
+    "three-silence": sick("the node is cut off", network.silence, "serving", 2, warm_up=20, layout=THREE,
+                          alternative=paused("all", 8, layout=THREE)),
+    "three-blackout": blackout(4, layout=THREE),
+}
 
 ROWS = {
-    "power-off": Row("the serving node goes off", faults.power_off, "serving", watch=10),
-    "pulled-plug": Row("the serving node and its IPMI device lose power", faults.pulled_plug, "serving", watch=10),
-    "hang": Row("the kernel of the serving node hangs", faults.hang, "serving", watch=10),
-    "switch-restart": Row("the switch drops all links", faults.no_carrier, "both", (4, 40)),
-    "serving-cable": Row("the cable of the serving node is pulled", faults.no_carrier, "serving", separate_ipmi=True),
-    "idle-cable": Row("the cable of the idle node is pulled", faults.no_carrier, "idle", separate_ipmi=True),
-    "split": Row("the nodes reach everything but each other", faults.isolation, "both"),
-    # knet does not give up the links of a cluster that has only just formed.
-    "pause-one": Row("one node stands still", faults.pause, "either", (1, 10), warm_up=20),
-    "pause-both": Row("both nodes stand still", faults.pause, "both", (4, 10), warm_up=20),
-    "reboot": Row("one node is rebooted", faults.reboot, "either"),
-    "one-returns": Row("both nodes lose power, and one returns", faults.pulled_plug, "both", (5, 20), ends_on_one=True),
+    **ORDINARY, **SICK,
+    "daemon-hangs": sick("the web server hangs", service.hang, "serving", cuts_client=True, layout=Layout(has_check=True)),
+}
+GROUPS = {
+    "ordinary": list(ORDINARY),
+    "sick": list(SICK),
+    "all-nodes": ["carrier-all", "backend-away", "pause-all", "blackout", "three-blackout"],
 }
 
 
@@ -53,11 +144,32 @@ class Day:  # pylint: disable=too-many-instance-attributes  # These are the valu
     phase: float  # added to the warm-up, so that the fault meets the heartbeats at any point of their period
     power_off: float  # from a fence device's request until the power is gone
     separate_ipmi: bool
+    is_alternative: bool
+    serves_on_coordinator: bool  # applies only to a row with a layout
 
     @property
     def row(self) -> Row:
         """Its row of the table."""
-        return ROWS[self.name]
+        return ROWS[self.name].alternative if self.is_alternative else ROWS[self.name]
+
+    @property
+    def label(self) -> str:
+        """Names the day's log, and identifies the day among saved results."""
+        return f"{self.name}-{self.seed}" + ("" if self.length is None else f"-{self.length:.1f}s")
+
+    @property
+    def description(self) -> str:
+        """The fault with its length."""
+        return ("three nodes: " if len(node_names(self.row.layout)) == 3 else "") + self.row.description + (
+            "" if self.length is None else f" for {round(self.length, 1):g} s")
+
+    def around(self, coordinator: str) -> "Day":
+        """The same day with two nodes exchanged if necessary, so that the DC has the role that was drawn."""
+        if (self.serving == coordinator) == self.serves_on_coordinator:
+            return self
+        serving = coordinator if self.serves_on_coordinator else next(node for node in NODES if node != coordinator)
+        swap = {self.serving: serving, serving: self.serving}
+        return dataclasses.replace(self, serving=serving, victims=tuple(swap.get(node, node) for node in self.victims))
 
     @property
     def recovering(self) -> tuple[str, ...]:
@@ -71,10 +183,14 @@ def draw(name: str, seed: int, length: Range | None = None, power_off: Range = P
          separate_ipmi: bool | None = None) -> Day:
     """The day of a row and a seed. `length` and `separate_ipmi` replace the values of the row; a lasting fault stays so."""
     row, dice = ROWS[name], random.Random(f"{name} {seed}")
+    is_alternative = row.alternative is not None and seed % 2 == 1
+    row = row.alternative if is_alternative else row
+    nodes = node_names(row.layout)
     # Successive seeds alternate, so that two runs cover both nodes.
     serving, idle = NODES[seed % 2], NODES[1 - seed % 2]
-    both = tuple(dice.sample(NODES, 2))
-    victims = {"serving": (serving,), "idle": (idle,), "either": both[:1], "both": both}[row.victims]
+    shuffled = tuple(dice.sample(nodes, len(nodes)))
+    victims = {"serving": (serving,), "idle": (idle,), "either": shuffled[:1], "all": shuffled}[row.victims]
     return Day(name, seed, serving, victims, length=dice.uniform(*(length or row.length)) if row.length else None,
                phase=dice.random(), power_off=dice.uniform(*power_off),
-               separate_ipmi=row.separate_ipmi if separate_ipmi is None else separate_ipmi)
+               separate_ipmi=row.separate_ipmi if separate_ipmi is None else separate_ipmi, is_alternative=is_alternative,
+               serves_on_coordinator=dice.random() < 0.5 if row.coordinator == "either" else row.coordinator == "serving")

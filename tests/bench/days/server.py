@@ -1,10 +1,12 @@
 """The hardware around a machine: its power supply, its firmware and its cables."""
 
+import contextlib
 import dataclasses
 import enum
 import pathlib
 import threading
 import time
+from collections.abc import Iterator
 
 from tests.harness import root as roots
 from tests.harness import systemd_machine as machines
@@ -12,6 +14,7 @@ from tests.package import rack
 
 # The machines boot within a second. Without this pause a fenced node would be back before its peer has recovered.
 FIRMWARE_SECONDS = 10
+SERVICE_NETWORK = "203.0.113"
 
 
 class State(enum.Enum):
@@ -38,40 +41,57 @@ class Change:
 class Cables:
     """The connections of a machine. Their state outlasts its boots."""
 
-    def __init__(self, site: rack.Rack, machine: machines.Machine) -> None:
+    def __init__(self, site: rack.Rack, machine: machines.Machine, has_service_card: bool) -> None:
         self.site, self.machine = site, machine
-        self.has_carrier = True
+        self.has_service_card = has_service_card
+        self.has_carrier = self.has_service_carrier = True
         self.is_isolated = False
         self.has_separate_ipmi = False
 
-    def add_management_card(self) -> None:
-        """Gives a machine that has just booted a second card, which leads to the IPMI devices without the switch."""
+    def add_card(self, card: str, port: str, address: str) -> None:
+        """Gives the machine a card with a cable to the hub. The card has the same hardware address after each boot."""
+        self.site.hub.run(f"ip link delete {port}", check=False)
+        roots.run("nsenter", "-t", self.machine.init, "-n", "ip", "link", "add", card, "up",
+                  "address", f"02:00:00:0{card[-1]}:00:0{self.machine.number}", "type", "veth",
+                  "peer", "name", port, "netns", self.site.hub.init)
+        self.machine.run(f"ip address add {address}/24 dev {card}")
+
+    def add_cards(self) -> None:
+        """Connects a machine that has just booted to the IPMI devices without the switch, and to the service network."""
         number, hub = self.machine.number, self.site.hub
-        hub.run(f"ip link delete manage{number}", check=False)
-        roots.run("nsenter", "-t", self.machine.init, "-n", "ip", "link", "add", "eth1", "up", "type", "veth",
-                  "peer", "name", f"manage{number}", "netns", hub.init)
+        self.add_card("eth1", f"manage{number}", f"10.98.{number}.2")
         hub.run(f"ip address add 10.98.{number}.1/24 dev manage{number} && ip link set manage{number} up")
-        self.machine.run(f"ip address add 10.98.{number}.2/24 dev eth1")
+        if self.has_service_card:
+            self.add_card("eth2", f"serve{number}", f"{SERVICE_NETWORK}.1{number}")
+            hub.run(f"ip link set serve{number} master service {'up' if self.has_service_carrier else 'down'}")
+
+    def on_cards(self, command: str) -> None:
+        """Runs a command for each card that leads to the other nodes. {} stands for its name."""
+        self.machine.run(" && ".join(map(command.format, ["eth0", "eth2"] if self.has_service_card else ["eth0"])))
 
     def apply(self) -> None:
         """Configures the switch's port and the route to the IPMI devices. The machine must have booted."""
         number = self.machine.number
+        if self.has_service_card:
+            self.site.hub.run(f"ip link set serve{number} {'up' if self.has_service_carrier else 'down'}")
         self.site.hub.run(f"ip link set plug{number} {'up' if self.has_carrier else 'down'}"
                           f" && bridge link set dev plug{number} isolated {'on' if self.is_isolated else 'off'}")
         router = f"10.98.{number}.1" if self.has_separate_ipmi else f"{rack.NETWORK}.1"
         self.machine.run(f"ip route replace {rack.MANAGEMENT}.0/24 via {router}")
 
 
-class Server:
+class Server:  # pylint: disable=too-many-instance-attributes  # One lock guards them all.
     """One thread must call step() regularly. Any thread may call the other methods."""
 
-    def __init__(self, site: rack.Rack, machine: machines.Machine) -> None:
+    def __init__(self, site: rack.Rack, machine: machines.Machine, has_service_card: bool) -> None:
         self.site, self.machine = site, machine
-        self.cables = Cables(site, machine)
-        self.cables.add_management_card()
+        self.cables = Cables(site, machine, has_service_card)
+        self.cables.add_cards()
         self.changes = [Change(time.monotonic(), self.name, State.FIRMWARE, State.RUNNING, False)]
         # When the power will go, after a request of the fence device.
         self.off_at: float | None = None
+        self.can_boot = True
+        self.at_power_loss = contextlib.ExitStack()
         self.lock = threading.RLock()
 
     @property
@@ -99,8 +119,9 @@ class Server:
             return
         # The port goes down before the processes end, because the kernel would tell their peers.
         self._freeze(True)
-        self.site.hub.run(f"ip link set plug{self.machine.number} down", check=False)
+        self.site.hub.run(f"for port in plug serve; do ip link set ${{port}}{self.machine.number} down; done", check=False)
         self._enter(state, is_fencing)
+        self.at_power_loss.close()
         self.site.pull_plug(self.machine)
 
     def step(self) -> None:
@@ -111,16 +132,16 @@ class Server:
                 self.power_off(is_fencing=True)
             elif self.state is State.RUNNING and not self.site.is_on(self.machine):
                 self._stop(State.FIRMWARE)
-            elif self.state is State.FIRMWARE and now >= self.changes[-1].time + FIRMWARE_SECONDS:
+            elif self.state is State.FIRMWARE and self.can_boot and now >= self.changes[-1].time + FIRMWARE_SECONDS:
                 self.site.boot(self.machine)
                 self.site.plug_in(self.machine)
-                self.cables.add_management_card()
+                self.cables.add_cards()
                 self.cables.apply()
                 self._enter(State.RUNNING)
 
     def is_changing(self) -> bool:
         """Whether a power-off or a boot is under way."""
-        return self.off_at is not None or self.state is State.FIRMWARE
+        return self.off_at is not None or (self.state is State.FIRMWARE and self.can_boot)
 
     def request_off(self, seconds: float) -> None:
         """The fence device cuts the power after this time. A repeated request changes nothing."""
@@ -146,13 +167,13 @@ class Server:
         with self.lock:
             self._freeze(True)
             self._enter(state)
-            self.machine.run("tc qdisc add dev eth0 root pfifo limit 0")
+            self.cables.on_cards("tc qdisc add dev {} root pfifo limit 0")
 
     def resume(self) -> None:
         """Ends a pause, unless the machine was fenced meanwhile."""
         with self.lock:
             if self.state is State.PAUSED:
-                self.machine.run("tc qdisc delete dev eth0 root")
+                self.cables.on_cards("tc qdisc delete dev {} root")
                 self._freeze(False)
                 self._enter(State.RUNNING)
 
@@ -162,6 +183,24 @@ class Server:
             vars(self.cables).update(settings)
             if self._has_kernel():
                 self.cables.apply()
+
+    @contextlib.contextmanager
+    def until_off(self) -> Iterator[contextlib.ExitStack]:
+        """Yields a stack for the end of a fault that a reset cures. A loss of power closes it early, while systemd is frozen."""
+        undo = self.at_power_loss.enter_context(contextlib.ExitStack())
+        try:
+            yield undo
+        finally:
+            with self.lock:
+                undo.close()
+
+    def file(self, path: str) -> pathlib.Path:
+        """A file as the running machine sees it. The path must not contain an absolute symbolic link."""
+        return pathlib.Path(f"/proc/{self.machine.init}/root{path}")
+
+    def has_carrier(self, card: str) -> bool:
+        """Asks the kernel of the running machine."""
+        return self.file(f"/sys/class/net/{card}/carrier").read_text("ascii") == "1\n"
 
     def holds(self, address: str) -> bool:
         """Whether the machine runs and its kernel has this address."""

@@ -1,4 +1,4 @@
-"""Two servers with IPMI devices, and a hub that has the switch and the client."""
+"""Servers with IPMI devices, and a hub that has the switch and the client."""
 
 import concurrent.futures
 import contextlib
@@ -8,13 +8,14 @@ import tempfile
 import threading
 from collections.abc import Iterator, Sequence
 
-from tests.bench.days.server import Change, Server, State
+from tests.bench.days import layout as layouts
+from tests.bench.days.server import SERVICE_NETWORK, Change, Server, State
 from tests.harness import root as roots
 from tests.harness import systemd_machine as machines
 from tests.package import founding, ipmi, rack
 
-ADDRESS = f"{rack.NETWORK}.100"
-PACKAGES = f"{rack.SYSTEM_PACKAGES} fence-agents ipmitool nginx openipmi procps"
+GATEWAY = f"{SERVICE_NETWORK}.1"
+PACKAGES = f"{rack.SYSTEM_PACKAGES} fence-agents ipmitool iputils-ping nginx openipmi procps"
 PASSWORD_FILE = "/root/password"
 STEP_SECONDS = 0.05
 
@@ -24,11 +25,16 @@ Layers = list[pathlib.Path]
 class Site(rack.Rack):
     """A rack whose power switch answers at once and acts later, as that of a real server does."""
 
-    def __init__(self, members: list[machines.Machine]) -> None:
+    def __init__(self, members: list[machines.Machine], layout: layouts.Layout | None) -> None:
         super().__init__(members)
+        self.layout = layout
+        self.address = f"{SERVICE_NETWORK if layout else rack.NETWORK}.100"
+        if layout:
+            self.hub.run(f"ip link add service address 02:00:00:00:02:00 up type bridge"
+                         f" && ip address add {GATEWAY}/24 dev service")
         # Otherwise the removal of the first IPMI address would remove the second too.
         self.hub.run("sysctl net.ipv4.conf.switch.promote_secondaries=1")
-        self.servers = [Server(self, node) for node in self.nodes]
+        self.servers = [Server(self, node, layout is not None) for node in self.nodes]
         self.power_off_seconds = 0.0
         self.steppers: list[concurrent.futures.Future[None]] = []
 
@@ -46,10 +52,10 @@ class Site(rack.Rack):
 
     def holders(self) -> tuple[str, ...]:
         """The running nodes whose kernel has the service's address."""
-        return tuple(server.name for server in self.servers if server.holds(ADDRESS))
+        return tuple(server.name for server in self.servers if server.holds(self.address))
 
     def changes(self, since: float = 0) -> list[Change]:
-        """The changes of both servers in order. Raises the error if a server could not be switched."""
+        """The changes of all servers in order. Raises the error if a server could not be switched."""
         for stepper in self.steppers:
             if stepper.done():
                 stepper.result()
@@ -97,20 +103,26 @@ def install(work: pathlib.Path, name: str, packages: str, files: Sequence[pathli
 
 
 @contextlib.contextmanager
-def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers) -> Iterator[Site]:
+def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers, layout: layouts.Layout | None = None) -> Iterator[Site]:
     """Boots the machines. A process can have one site at a time, because the control groups are named after it."""
     with contextlib.ExitStack() as stack:
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="site-", dir=work)))
+        # On a shared disk, the writes of one site would delay those of the others.
+        roots.run("mount", "-t", "tmpfs", "-o", "size=2g", "tmpfs", folder)
+        stack.callback(roots.run, "umount", "--lazy", folder)
         (folder / "power").mkdir()
         copies = []
-        for name, layers in (("node1", node_layers), ("node2", node_layers), ("hub", hub_layers)):
-            copy = roots.Root(folder, name, *layers)
-            stack.callback(copy.unmount)
+        for name in (*layouts.node_names(layout), "hub"):
+            copy = roots.Root(folder, name, *(hub_layers if name == "hub" else node_layers))
             copies.append(copy.mount())
             roots.run("mount", "--bind", folder / "power", copy.file("/power"))
             copy.file("/var/www/html/index.html").write_text(name)
+            if layout:
+                layouts.trim(copy)
+            if layout and name != "hub":
+                layouts.equip(copy, layout)
         copies[-1].run("systemctl mask corosync pacemaker nginx")
-        site = Site(stack.enter_context(founding.booted(copies)))
+        site = Site(stack.enter_context(founding.booted(copies)), layout)
         stack.enter_context(site.running())
         stack.enter_context(site.power_switch(folder / "power/socket"))
         ipmi.start_devices(site)

@@ -2,24 +2,27 @@
 
 import concurrent.futures
 import contextlib
+import itertools
 import time
 from collections.abc import Callable, Sequence
 
 from tests.bench.days import client, outcome
-from tests.bench.days.managers import Manager
+from tests.bench.days.managers import Manager, coordinator
 from tests.bench.days.rows import Day
 from tests.bench.days.server import State
 from tests.bench.days.site import Site
+from tests.harness import lab as labs
 from tests.harness import systemd_machine as machines
 
 # How long a product has to serve again. That is more than a failure timeout of one minute.
 PATIENCE_SECONDS = 120
 # How long a day goes on after a boot or a power-off, since a node that returns can do harm too.
 AFTERMATH_SECONDS = 10
+LONGEST_STALL_SECONDS = 1
 
 
-def prepare(site: Site, manager: Manager, day: Day) -> None:
-    """Does what a person would do after the previous day, and arranges the site for this one."""
+def prepare(site: Site, manager: Manager, day: Day) -> Day:
+    """Does what a person would do after the previous day, and arranges the site. Returns the day with the nodes' real roles."""
     def is_up() -> bool:
         for server in site.servers:
             server.power_on()
@@ -27,15 +30,19 @@ def prepare(site: Site, manager: Manager, day: Day) -> None:
                    and server.machine.run(f"systemctl start {manager.unit}", check=False).returncode == 0
                    for server in site.servers)
 
-    machines.wait_until(is_up, 120, f"{manager.unit} runs on both nodes")
+    machines.wait_until(is_up, 120, f"{manager.unit} runs on all nodes")
     site.power_off_seconds = day.power_off
     for server in site.servers:
         server.rewire(has_separate_ipmi=day.separate_ipmi)
+    if site.layout:
+        day = day.around(coordinator(site))
     manager.repair(site, next(server for server in site.servers if server.name == day.serving))
+    time.sleep(day.row.warm_up - outcome.STEADY_SECONDS)
     with client.requesting(site) as samples:
-        time.sleep(day.row.warm_up)
+        time.sleep(outcome.STEADY_SECONDS)
         machines.wait_until(lambda: outcome.steady_server(samples) == day.serving and site.holders() == (day.serving,), 30,
                             f"{day.serving} alone serves before the fault")
+    return day
 
 
 def at_once(action: Callable[[str], object], nodes: Sequence[str]) -> None:
@@ -64,17 +71,31 @@ def stopped_managers(site: Site, manager: Manager) -> list[str]:
             and server.machine.run(command, check=False).stdout.strip() in ("inactive", "failed")]
 
 
+def reject_stalled_host(samples: Sequence[client.Sample]) -> None:
+    """A host that holds up the client holds up the nodes too, which is a fault that the day does not have."""
+    longest = max(later - earlier for earlier, later in itertools.pairwise(sorted(sample.sent for sample in samples)))
+    if longest > LONGEST_STALL_SECONDS:
+        raise labs.LabError(f"the host held up the client for {longest:.1f} s; repeat the day with fewer --jobs")
+
+
 def observe(site: Site, manager: Manager, day: Day) -> outcome.Observations:
     """Causes the fault on a prepared site. Its cause is gone when this returns."""
     servers = {server.name: server for server in site.servers}
     with contextlib.ExitStack() as stack:
         faults = {node: stack.enter_context(contextlib.ExitStack()) for node in day.victims}
         with client.requesting(site) as samples:
+            first = machines.wait_until(lambda: next((each for each in samples if each.served_by), None), 10, "a node answers")
             time.sleep(day.phase)
             began = time.monotonic()
             at_once(lambda node: faults[node].enter_context(day.row.fault(site, servers[node])), day.victims)
-            time.sleep(max(0, began + (day.length or 0) - time.monotonic()))
+            if day.row.then:
+                stack.enter_context(day.row.then(site, servers[day.serving]))
+            time.sleep(day.length or 0)
+            ended = time.monotonic() if day.recovering else None
             at_once(lambda node: faults[node].close(), day.recovering)
             wait_for_end(site, day, samples)
+            if site.layout:
+                reject_stalled_host(samples)
             return outcome.Observations(began, [sample for sample in samples if sample.ended >= began], site.changes(began),
-                                        {node: server.state for node, server in servers.items()}, stopped_managers(site, manager))
+                                        {node: server.state for node, server in servers.items()}, stopped_managers(site, manager),
+                                        ended, first.process)

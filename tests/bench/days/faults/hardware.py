@@ -1,12 +1,11 @@
-"""The faults. Each is a context manager that causes the fault on one server, and removes its cause at the end."""
+"""A server loses its power or a cable, or stands still."""
 
 import contextlib
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
+from tests.bench.days.faults import verify
 from tests.bench.days.server import Server, State
 from tests.bench.days.site import Site
-
-Fault = Callable[[Site, Server], contextlib.AbstractContextManager[None]]
 
 
 @contextlib.contextmanager
@@ -15,6 +14,15 @@ def power_off(_site: Site, server: Server) -> Iterator[None]:
     server.power_off()
     yield
     server.power_on()
+
+
+@contextlib.contextmanager
+def breakdown(site: Site, server: Server) -> Iterator[None]:
+    """The machine goes off, and does not get past its firmware if a fence device switches it on."""
+    server.can_boot = False
+    with power_off(site, server):
+        yield
+    server.can_boot = True
 
 
 @contextlib.contextmanager
@@ -40,6 +48,7 @@ def hang(_site: Site, server: Server) -> Iterator[None]:
 def pause(_site: Site, server: Server) -> Iterator[None]:
     """The machine stands still while its clock runs on, like a virtual machine whose host stalls."""
     server.stand_still(State.PAUSED)
+    verify(lambda: "frozen 1" in (server.machine.group / "cgroup.events").read_text(), "all processes stand still")
     yield
     server.resume()
 
@@ -48,8 +57,18 @@ def pause(_site: Site, server: Server) -> Iterator[None]:
 def no_carrier(_site: Site, server: Server) -> Iterator[None]:
     """The machine's port of the switch is down."""
     server.rewire(has_carrier=False)
+    verify(lambda: not server.has_carrier("eth0"), "the card has no carrier")
     yield
     server.rewire(has_carrier=True)
+
+
+@contextlib.contextmanager
+def no_service_carrier(_site: Site, server: Server) -> Iterator[None]:
+    """The machine's port of the service network is down."""
+    server.rewire(has_service_carrier=False)
+    verify(lambda: not server.has_carrier("eth2"), "the card has no carrier")
+    yield
+    server.rewire(has_service_carrier=True)
 
 
 @contextlib.contextmanager
