@@ -4,6 +4,7 @@ usage: python3 -m tests.bench.failover --stage DIR [--baseline DIR] [--runs N] [
 
   pair     one of two nodes loses power; as `systole cluster create` sets them up, beside keepalived
   faults   a process is killed, an address is deleted, a mount is removed; Debian's agents with 10 s monitors
+  process  only the killed process, and only with Systole; the limit for each run is 100 ms
   remote   a process on a remote node is killed; the limit for Systole's daemon is 50 ms
   node     the node that has an address is killed; token 300 ms, fencing included
   overlap  the same recoveries, with and without an unrelated start of 25 s in flight
@@ -41,6 +42,7 @@ IDLE_RESOURCES = 200
 SLOW_SECONDS = 25
 OVERLAP_NOISE_SECONDS = 0.1
 REMOTE_LIMIT_SECONDS = 0.05
+PROCESS_LIMIT_SECONDS = 0.1
 
 # The name of each fault, with its resource, its agent and the command that causes it.
 FAULTS = {
@@ -79,7 +81,7 @@ def fault_delays(args):
     return [(MONITOR_SECONDS - 2) * (run + 0.5) / args.runs for run in range(args.runs)]
 
 
-def measure_faults(args, side):
+def measure_faults(args, side, names=tuple(FAULTS)):
     """Returns the results of all runs for each fault."""
     parameters = {"web": {"configfile": "/srv/nginx.conf"}, "address": ADDRESS,
                   "data": {"device": "tmpfs", "fstype": "tmpfs", "directory": "/run/data"}}
@@ -87,7 +89,8 @@ def measure_faults(args, side):
     with running_cluster(args, side, token=3000) as lab:
         node = lab.nodes[1]
         node.run("mkdir", "/run/data")
-        for fault, (resource, agent, _) in FAULTS.items():
+        for fault in names:
+            resource, agent, _ = FAULTS[fault]
             agent_file = probes.make_agent_observable(node, agent)
             resources += primitive(resource, f"ocf:heartbeat:{agent}", parameters[resource], f"{MONITOR_SECONDS}s")
             constraints += f'<rsc_location id="{resource}-home" rsc="{resource}" node="{node.name}" score="INFINITY"/>'
@@ -107,6 +110,12 @@ def faults(args):
         return {side: [run[index] for run in each[fault]] for side, each in results.items()}
     held = [show_times(f"{fault}: the monitor starts", column(fault, 0)) for fault in FAULTS]
     return all([*held, show_times("address deleted: IPaddr2 has it back", column("address deleted", 1))])
+
+
+def killed_process(args):
+    """A process is killed, and Systole must notice that at once."""
+    seconds = [run[0] for run in measure_faults(args, SYSTOLE, ["process killed"])["process killed"]]
+    return show("process killed: the monitor starts", milliseconds({SYSTOLE: seconds}), max(seconds) > PROCESS_LIMIT_SECONDS)
 
 
 def measure_remote_fault(args, debian_remotes):
@@ -310,8 +319,8 @@ def lvs(args):
     return lvs_checks.main(["--stage", str(args.stage), "--runs", str(args.runs), *baseline]) == 0
 
 
-CASES = {"pair": two_nodes.compare, "faults": faults, "remote": remote, "node": node_loss, "overlap": overlap,
-         "agent": agent_actions, "idle": idle, "lvs": lvs}
+CASES = {"pair": two_nodes.compare, "faults": faults, "process": killed_process, "remote": remote, "node": node_loss,
+         "overlap": overlap, "agent": agent_actions, "idle": idle, "lvs": lvs}
 
 
 def main():

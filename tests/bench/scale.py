@@ -1,6 +1,6 @@
 """Measures how the cost of each step grows with the size of the cluster.
 
-usage: python3 -m tests.bench.scale --stage DIR [--baseline DIR] [--no-pacemaker] [--runs N] [SIZE...]
+usage: python3 -m tests.bench.scale --stage DIR [--baseline DIR] [--no-pacemaker] [--start-only] [--runs N] [SIZE...]
 
 Debian's Pacemaker is measured beside each size until it needs more than five minutes to start the resources.
 The last lines compare ratios of this run with their targets. The exit status is 1 if one is missed.
@@ -35,7 +35,7 @@ START, DIRECT, CHANGE, RECOVERY, BUSY_RECOVERY, FLOODED_RECOVERY, STATUS, LOSS, 
     "recover one resource during the start", "recover one in a flood of attributes", "crm_mon -1", "lose a node",
     "fence a node that is down", "fence it during a re-probe", "recover one during a re-probe")
 FENCING, BUSY_FENCING, REPROBED_RECOVERY = MORE
-DISRUPTIONS = "new memberships and restarted daemons"
+DISRUPTIONS = "memberships, lost daemons and fencings"
 
 
 def seconds_of(node, *command):
@@ -163,6 +163,22 @@ def measure_reprobe(lab, shape, figures):
     figures[BUSY_FENCING] = [seconds_of(first, "stonith_admin", "--fence", victim.name)]
 
 
+@contextlib.contextmanager
+def counting_disruptions(lab, side, figures):
+    """Prints what has disturbed the cluster meanwhile, also after an error, which it may explain."""
+    before = scale_cluster.memberships_and_daemons(lab.nodes)
+    try:
+        yield
+    finally:
+        after = scale_cluster.memberships_and_daemons(lab.nodes)
+        found = {"new memberships": [ring for name, ring in after - before if name == "membership"],
+                 "daemons that were killed or have ended": [name for name, _ in before - after],
+                 "fenced nodes": scale_cluster.fenced_nodes(lab)}
+        figures[DISRUPTIONS] = [sum(map(len, found.values()))]
+        for what, names in found.items():
+            comparison.show(f"  {what}", {side: " ".join(sorted(names)) or "none"})
+
+
 def measure(args, side, shape):
     """Prints the figures of one cluster, and returns the seconds by row. LabError if a step takes too long."""
     figures = {}
@@ -175,25 +191,26 @@ def measure(args, side, shape):
         lab.nodes[0].run("cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/srv/scale.xml")
         failover_lab.settle(lab.nodes[0])
         before = scale_cluster.processor_seconds(lab.nodes + lab.remotes)
-        steady = scale_cluster.memberships_and_daemons(lab.nodes)
-        start_all(lab, shape, figures, PACEMAKER_SECONDS if side == failover_lab.PACEMAKER else LIMIT_SECONDS)
-        used = scale_cluster.processor_seconds(lab.nodes + lab.remotes) - before
-        measure_steps(lab, args.runs, figures)
-        memory = [scale_cluster.memory_mib(node) for node in lab.nodes]
-        # Pacemaker does not get through this step within minutes, even at the smallest size.
-        if side != failover_lab.PACEMAKER:
-            measure_flood(lab, figures)
-        disruptions = sorted(name for name, _ in scale_cluster.memberships_and_daemons(lab.nodes) - steady)
-        figures[DISRUPTIONS] = [len(disruptions)]
-        figures[LOSS] = [lose_node(lab)]
-        if side == comparison.SYSTOLE and shape == REPROBED:
-            measure_reprobe(lab, shape, figures)
+        with counting_disruptions(lab, side, figures):
+            start_all(lab, shape, figures, PACEMAKER_SECONDS if side == failover_lab.PACEMAKER else LIMIT_SECONDS)
+            used = scale_cluster.processor_seconds(lab.nodes + lab.remotes) - before
+            if args.start_only:
+                failover_lab.settle(lab.nodes[0])
+            else:
+                measure_steps(lab, args.runs, figures)
+            memory = [scale_cluster.memory_mib(node) for node in lab.nodes]
+            # Pacemaker does not get through this step within minutes, even at the smallest size.
+            if side != failover_lab.PACEMAKER and not args.start_only:
+                measure_flood(lab, figures)
+        if not args.start_only:
+            figures[LOSS] = [lose_node(lab)]
+            if side == comparison.SYSTOLE and shape == REPROBED:
+                measure_reprobe(lab, shape, figures)
     if side == comparison.SYSTOLE and not shape.remotes:
         figures[DIRECT] = [run_directly(shape)]
     for row in ROWS:
         if row in figures:
             comparison.show(f"  {row}", comparison.milliseconds({side: figures[row]}))
-    comparison.show(f"  {DISRUPTIONS}", {side: " ".join(disruptions) or "none"})
     comparison.show("  memory of a node", {side: f"{min(memory):.0f} to {max(memory):.0f} MiB"})
     comparison.show("  processor time of the start, all nodes",
                     {name: f"{seconds:.1f} s" for name, seconds in used.most_common() if seconds >= 0.05})
@@ -206,10 +223,10 @@ def check_targets(results):
     targets = [(DISRUPTIONS, sum(figures[DISRUPTIONS] for figures in results.values()), 0)]
     if small and large:
         targets += [(f"{row}, 1000 / 100", large[row] / small[row], most)
-                    for row, most in ((START, 10), (CHANGE, 2), (RECOVERY, 3))]
+                    for row, most in ((START, 10), (CHANGE, 2), (RECOVERY, 3)) if row in large]
     if large:
         targets.append((f"{START} / direct, 1000", large[START] / large[DIRECT], 3))
-    if largest:
+    if largest and RECOVERY in largest:
         targets.append(("delay of a recovery by the start of 5000, s", largest[BUSY_RECOVERY] - largest[RECOVERY], 1))
     for what, value, most in targets:
         print(f"{what:46} {value:6.2f}   target {most}{'' if value <= most else '   MISSED'}")
@@ -222,6 +239,7 @@ def main():
     comparison.add_stage_options(parser)
     parser.add_argument("--lab", default="bench", help="name of the lab: two runs at a time need two")
     parser.add_argument("--no-pacemaker", action="store_true", help="leave Debian's Pacemaker out")
+    parser.add_argument("--start-only", action="store_true", help="end when all resources have started")
     parser.add_argument("--runs", type=int, default=7, help="samples of each small step")
     parser.add_argument("sizes", nargs="*", choices=[*SIZES, []], metavar="SIZE", help=", ".join(SIZES))
     args = parser.parse_args()

@@ -33,9 +33,12 @@ class Shape:
 
 
 class ScaleLab(labs.Lab):
-    """A lab with addresses for more than 200 remote nodes."""
+    """A lab with addresses for more than 200 remote nodes. Its token comes to rest as early as with `systole cluster create`."""
 
     remote_numbers = 32
+
+    def corosync_conf(self):
+        return super().corosync_conf().replace("totem {\n", "totem {\n    seqno_unchanged_const: 2\n")
 
 
 def make_folder(folder):
@@ -91,7 +94,7 @@ def configuration(lab, resources):
 
 def daemons(nodes):
     """Yields the name and the folder in /proc of each daemon on these nodes."""
-    namespaces = {os.readlink(f"/proc/{node.init_pid}/ns/pid") for node in nodes}
+    namespaces = {os.readlink(f"/proc/{node.init_pid}/ns/pid") for node in nodes if node.init_pid}
     for folder in pathlib.Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):
             if os.readlink(folder / "ns/pid") in namespaces:
@@ -105,6 +108,11 @@ def memberships_and_daemons(nodes):
     logs = "".join((node.directory / "var-log/corosync.log").read_text(errors="replace") for node in nodes)
     rings = {("membership", ring) for ring in re.findall(r"A new membership \(([^)]*)\)", logs)}
     return rings | {(name, folder.name) for name, folder in daemons(nodes)}
+
+
+def fenced_nodes(lab):
+    """The nodes that the power switch has switched off so far."""
+    return re.findall(r" off (\S+)$", (lab.directory / "power.log").read_text(), re.M)
 
 
 def processor_seconds(nodes):
