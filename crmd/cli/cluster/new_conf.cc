@@ -123,6 +123,9 @@ base::Result<nodes::ConfSection> make_conf(const NewCluster& cluster) {
   totem.set("cluster_name", name);
   totem.set("crypto_cipher", "aes256");
   totem.set("crypto_hash", "sha256");
+  // By default the token circles 30 more times after each message, which takes most of the
+  // processor time of a mass start. See "Corosync's idle token" in doc/measurements.md.
+  totem.set("seqno_unchanged_const", "2");
   conf.section("quorum").set("provider", "corosync_votequorum");
   conf.section("logging").set("to_syslog", "yes");
   for (const std::string& word : cluster.nodes) {

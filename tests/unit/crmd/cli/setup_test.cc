@@ -31,6 +31,11 @@ TEST(NewCluster, HasTimeoutsWithinCorosyncsLimits) {
   }
 }
 
+TEST(NewCluster, LetsTheIdleTokenRestEarly) {
+  auto conf = cluster_command::make_conf({"", {"a=192.0.2.1", "b=192.0.2.2"}, "", 3s});
+  EXPECT_EQ(conf->section("totem").value("seqno_unchanged_const"), "2");
+}
+
 TEST(NewCluster, RefusesNodesThatDoNotFit) {
   for (const char* word :
        {"A=192.0.2.2", "b=192.0.2.1", "b=2001:db8::1", "b=192.0.2.2,10.0.0.2", "b",
