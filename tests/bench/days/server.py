@@ -198,6 +198,13 @@ class Server:  # pylint: disable=too-many-instance-attributes  # One lock guards
         """A file as the running machine sees it. The path must not contain an absolute symbolic link."""
         return pathlib.Path(f"/proc/{self.machine.init}/root{path}")
 
+    def processor_seconds(self) -> float:
+        """The processor time of the machine since its boot."""
+        try:
+            return int((self.machine.group / "cpu.stat").read_text().split("usage_usec")[1].split()[0]) / 1e6
+        except OSError:  # The machine has no power.
+            return 0
+
     def has_carrier(self, card: str) -> bool:
         """Asks the kernel of the running machine."""
         return self.file(f"/sys/class/net/{card}/carrier").read_text("ascii") == "1\n"

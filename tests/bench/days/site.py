@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 
 from tests.bench.days import layout as layouts
 from tests.bench.days.server import SERVICE_NETWORK, Change, Server, State
+from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.harness import systemd_machine as machines
 from tests.package import founding, ipmi, rack
@@ -18,6 +19,8 @@ GATEWAY = f"{SERVICE_NETWORK}.1"
 PACKAGES = f"{rack.SYSTEM_PACKAGES} fence-agents ipmitool iputils-ping nginx openipmi procps"
 PASSWORD_FILE = "/root/password"
 STEP_SECONDS = 0.05
+# The limit for the nodes of a site that has one day. They usually need about a tenth of it.
+MOST_PROCESSOR_SECONDS = 60
 
 Layers = list[pathlib.Path]
 
@@ -55,12 +58,21 @@ class Site(rack.Rack):
         return tuple(server.name for server in self.servers if server.holds(self.address))
 
     def changes(self, since: float = 0) -> list[Change]:
-        """The changes of all servers in order. Raises the error if a server could not be switched."""
+        """The changes of all servers in order. Raises the error if a server could not be switched, or was too busy."""
         for stepper in self.steppers:
             if stepper.done():
                 stepper.result()
         return sorted((change for server in self.servers for change in server.changes if change.time >= since),
                       key=lambda change: change.time)
+
+    def limit_processor_time(self, done: threading.Event) -> None:
+        """Switches the servers off for good and raises an error if they are so busy that they disturb the other sites."""
+        while self.layout and not done.wait(1):
+            if sum(server.processor_seconds() for server in self.servers) > MOST_PROCESSOR_SECONDS:
+                for server in self.servers:
+                    server.can_boot = False
+                    server.power_off()
+                raise labs.LabError(f"the nodes were switched off after {MOST_PROCESSOR_SECONDS} s of processor time")
 
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
@@ -71,12 +83,16 @@ class Site(rack.Rack):
             while not done.wait(STEP_SECONDS):
                 server.step()
 
-        with concurrent.futures.ThreadPoolExecutor(len(self.servers)) as threads:
+        with concurrent.futures.ThreadPoolExecutor(len(self.servers) + 1) as threads:
             self.steppers = [threads.submit(keep_stepping, server) for server in self.servers]
+            self.steppers.append(threads.submit(self.limit_processor_time, done))
             try:
                 yield
             finally:
                 done.set()
+                # An error of a thread is the cause of any error that the caller has had since.
+                concurrent.futures.wait(self.steppers)
+                self.changes()
 
 
 def install(work: pathlib.Path, name: str, packages: str, files: Sequence[pathlib.Path] = ()) -> Layers:
