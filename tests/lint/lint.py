@@ -15,7 +15,8 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 CORE_LIBRARIES = ["lib/base", "lib/model", "lib/cib", "lib/xml", "lib/history/event.h", "lib/history/activity.h"]
 # The parts of the controller's core, lowest first. A part may use only those before it, and none of the files in
 # crmd/core itself, where the whole state is.
-CORE_PARTS = [f"crmd/core/{part}" for part in ("wire", "replication", "membership", "attributes", "operations", "transition")]
+CORE_PARTS = [f"crmd/core/{part}" for part in
+              ("wire", "interlock", "replication", "membership", "attributes", "operations", "transition")]
 
 # Folder -> folders whose headers it may include (itself always). The longest matching prefix holds.
 LAYERS = {

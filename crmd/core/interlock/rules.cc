@@ -1,0 +1,246 @@
+#include "crmd/core/interlock/rules.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "crmd/core/interlock/discovery.h"
+#include "lib/base/strings.h"
+#include "lib/cib/attribute_sets.h"
+#include "lib/cib/properties.h"
+#include "lib/model/plan_units.h"
+#include "lib/model/scalars.h"
+
+namespace systole::crmd::interlock {
+namespace {
+
+constexpr std::size_t kMostReplicas = 1000;
+
+/// The values that each attribute may have.
+class Settings {
+ public:
+  /// Takes the sets of `owner`, and inherits what they leave open.
+  Settings(xml::Element configuration, xml::Element owner, const Settings* outer,
+           std::string_view kind = "meta_attributes")
+      : outer_(outer) {
+    if (!owner) return;
+    for (const xml::Element set : cib::ranked_sets(configuration, owner, kind)) {
+      if (!set.first_child("rule")) {
+        cib::collect_values(configuration, set, certain_);
+      } else {
+        cib::collect_values(configuration, set, conditional_.emplace_back());
+      }
+    }
+  }
+
+  std::vector<std::string_view> conditional(std::string_view name) const {
+    std::vector<std::string_view> out;
+    for (const cib::Values& set : conditional_) {
+      if (const auto found = set.find(name); found != set.end()) out.push_back(found->second);
+    }
+    return out;
+  }
+
+  /// An empty text among them means that the attribute may be unset.
+  std::vector<std::string_view> values(std::string_view name) const {
+    std::vector<std::string_view> out = conditional(name);
+    if (const auto found = certain_.find(name); found != certain_.end()) {
+      out.push_back(found->second);
+    } else if (outer_ != nullptr) {
+      for (const std::string_view value : outer_->values(name)) out.push_back(value);
+    } else {
+      out.emplace_back();
+    }
+    return out;
+  }
+
+  bool may_be(std::string_view name, std::string_view wanted) const {
+    return std::ranges::any_of(values(name), [&](std::string_view value) {
+      return base::equal_ignoring_case(value, wanted);
+    });
+  }
+
+  bool may_be_true(std::string_view name) const {
+    return std::ranges::any_of(values(name), model::is_true);
+  }
+
+ private:
+  const Settings* outer_;
+  cib::Values certain_;
+  std::vector<cib::Values> conditional_;
+};
+
+std::size_t largest(const std::vector<std::string_view>& values, std::size_t unset) {
+  std::size_t out = 1;
+  for (const std::string_view value : values) {
+    const std::int64_t number =
+        std::max<std::int64_t>(model::leading_integer(value).value_or(0), 0);
+    out = std::max(out, value.empty() ? unset : static_cast<std::size_t>(number));
+  }
+  return out;
+}
+
+class RuleReader {
+ public:
+  explicit RuleReader(xml::Element configuration)
+      : configuration_(configuration),
+        properties_(configuration, configuration.first_child("crm_config"), nullptr,
+                    "cluster_property_set"),
+        operation_defaults_(configuration, configuration.first_child("op_defaults"), nullptr) {}
+
+  Rules read() && {
+    rules_.enforced = !property_may_be("interlock", "warn");
+    rules_.ignores_quorum = property_may_be("no-quorum-policy", "ignore");
+    rules_.startup_fencing = !property_may_be("startup-fencing", "false");
+    rules_.unconfigured.needs_fencing = !property_may_be("stonith-enabled", "false");
+    const Settings defaults(configuration_, configuration_.first_child("rsc_defaults"), nullptr);
+    if (const xml::Element resources = configuration_.first_child("resources")) {
+      read_children(resources, defaults, rules_.unconfigured);
+    }
+    if (!property_may_be("enable-startup-probes", "false")) add_candidates(configuration_, rules_);
+    return std::move(rules_);
+  }
+
+ private:
+  bool property_may_be(std::string_view name, std::string_view wanted) const {
+    const auto is_wanted = [&](std::string_view value) {
+      if (wanted == "false") return !base::parse_bool(value).value_or(true);
+      return base::equal_ignoring_case(value, wanted);
+    };
+    for (const std::string_view spelling : model::property_named(name).spellings()) {
+      if (std::ranges::any_of(properties_.conditional(spelling), is_wanted)) return true;
+    }
+    return is_wanted(cib::property_text(configuration_.parent(), name));
+  }
+
+  void read_children(xml::Element parent, const Settings& outer, const ResourceRule& inherited) {
+    for (const xml::Element child : parent.children()) {
+      if (child.is("primitive")) {
+        read_primitive(child, outer, inherited);
+      } else if (child.is("group")) {
+        read_children(child, Settings(configuration_, child, &outer), inherited);
+      } else if (child.is("clone") || child.is("master")) {
+        read_clone(child, Settings(configuration_, child, &outer), inherited);
+      } else if (child.is("bundle")) {
+        read_bundle(child, Settings(configuration_, child, &outer), inherited);
+      }
+    }
+  }
+
+  void read_clone(xml::Element clone, const Settings& meta, ResourceRule rule) {
+    rule.most_active = largest(meta.values("clone-max"), kUnlimited);
+    rule.most_promoted =
+        largest(meta.values("promoted-max"), largest(meta.values("master-max"), 1));
+    rule.promotable = clone.is("master") || meta.may_be_true("promotable");
+    rule.unique =
+        meta.may_be_true("globally-unique") ||
+        (meta.may_be("globally-unique", "") && largest(meta.values("clone-node-max"), 1) > 1);
+    read_children(clone, meta, rule);
+  }
+
+  void read_bundle(xml::Element bundle, const Settings& meta, ResourceRule rule) {
+    for (const char* technology : {"docker", "podman", "rkt"}) {
+      const xml::Element container = bundle.first_child(technology);
+      if (!container) continue;
+      const auto number = [&](std::string_view name, std::size_t unset) {
+        return largest({container.attribute_or(name, "")}, unset);
+      };
+      ResourceRule part = rule;
+      part.needs_fencing = rule.needs_fencing && requires_fencing(meta);
+      part.agent = {"ocf", "heartbeat", "IPaddr2"};
+      rules_.addresses.emplace(bundle.id(), part);
+      part.agent.type = technology;
+      rule.promotable = container.attribute("promoted-max") || container.attribute("masters");
+      rule.most_promoted = number("promoted-max", number("masters", 1));
+      rule.most_active = number("replicas", rule.most_promoted);
+      rule.unique = number("replicas-per-host", 1) > 1;
+      for (std::size_t i = 0; i < std::min(rule.most_active, kMostReplicas); ++i) {
+        const std::string id = base::cat(bundle.id(), "-", technology, "-", i);
+        rules_.resources[id] = part;
+        if (bundle.first_child("primitive"))
+          rules_.remotes[base::cat(bundle.id(), "-", i)].machine = id;
+      }
+    }
+    read_children(bundle, meta, rule);
+  }
+
+  static bool requires_fencing(const Settings& meta) {
+    return !meta.may_be("requires", "quorum") && !meta.may_be("requires", "nothing");
+  }
+
+  bool may_ignore_failure(xml::Element owner, std::string_view task) const {
+    xml::Element operations = owner ? owner.first_child("operations") : owner;
+    if (operations) operations = cib::resolve_reference(configuration_, operations);
+    if (!operations) return false;
+    for (const xml::Element op : operations.children("op")) {
+      if (op.attribute("name") != task) continue;
+      if (op.attribute("on-fail") == "ignore") return true;
+      if (Settings(configuration_, op, nullptr).may_be("on-fail", "ignore")) return true;
+    }
+    return false;
+  }
+
+  void read_primitive(xml::Element primitive, const Settings& outer, ResourceRule rule) {
+    const auto name = primitive.attribute("template");
+    const xml::Element pattern =
+        name ? configuration_.first_child("resources").first_child("template", *name)
+             : xml::Element();
+    const xml::Element source = pattern ? pattern : primitive;
+    rule.agent = {std::string(source.attribute_or("class", "")),
+                  std::string(source.attribute_or("provider", "")),
+                  std::string(source.attribute_or("type", ""))};
+    const std::string id(primitive.id());
+    if (!is_service(rule.agent)) {
+      if (rule.agent.type == "remote") rules_.remotes.try_emplace(id);
+      return;
+    }
+    const Settings of_template(configuration_, pattern, &outer);
+    const Settings meta(configuration_, primitive, &of_template);
+    for (const std::string_view guest : meta.values("remote-node")) {
+      if (!guest.empty()) rules_.remotes[std::string(guest)].machine = id;
+    }
+    const bool stateless = meta.may_be_true("stateless") && !rule.promotable &&
+                           meta.may_be("remote-node", "") &&
+                           (meta.may_be("requires", "") || !requires_fencing(meta)) &&
+                           !base::equal_ignoring_case(rule.agent.type, "filesystem");
+    if (stateless) rule.most_active = kUnlimited;
+    rule.needs_fencing = rule.needs_fencing && requires_fencing(meta) && !stateless;
+    rule.gated = meta.may_be("container", "");
+    const auto ignores = [&](std::string_view task) {
+      return operation_defaults_.may_be("on-fail", "ignore") ||
+             may_ignore_failure(primitive, task) || may_ignore_failure(pattern, task);
+    };
+    rule.ignores_failed_stop = ignores("stop");
+    rule.ignores_failed_probe = ignores("monitor");
+    rules_.resources[id] = std::move(rule);
+  }
+
+  xml::Element configuration_;
+  Settings properties_;
+  Settings operation_defaults_;
+  Rules rules_;
+};
+
+}  // namespace
+
+const ResourceRule* Rules::find(std::string_view id) const {
+  const auto found = resources.find(model::without_instance(id));
+  if (found != resources.end()) return &found->second;
+  const std::size_t infix = id.rfind("-ip-");
+  const auto address = addresses.find(id.substr(0, infix));
+  return infix != std::string_view::npos && address != addresses.end() ? &address->second : nullptr;
+}
+
+const ResourceRule& Rules::of(std::string_view id) const {
+  const ResourceRule* const rule = find(id);
+  return rule != nullptr ? *rule : unconfigured;
+}
+
+bool is_service(const Agent& agent) {
+  return agent.standard != "stonith" && !(agent.provider == "pacemaker" && agent.type == "remote");
+}
+
+Rules read_rules(xml::Element configuration) {
+  return configuration ? RuleReader(configuration).read() : Rules();
+}
+
+}  // namespace systole::crmd::interlock

@@ -1,0 +1,67 @@
+#pragma once
+
+#include <cstddef>
+#include <limits>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "lib/xml/element.h"
+
+/// What the configuration allows (rule 2). It is read without the planner, so that a mistake there
+/// cannot raise a limit. Where a value depends on a rule expression, the most permissive one
+/// counts.
+namespace systole::crmd::interlock {
+
+inline constexpr std::size_t kUnlimited = std::numeric_limits<std::size_t>::max();
+
+struct Agent {
+  std::string standard;
+  std::string provider;
+  std::string type;
+
+  bool operator==(const Agent&) const = default;
+};
+
+/// Of one primitive, with all its instances.
+struct ResourceRule {
+  Agent agent;
+  std::size_t most_active = 1;
+  std::size_t most_promoted = 1;
+  bool promotable = false;
+  bool unique = false;        ///< each numbered instance is a service of its own
+  bool needs_fencing = true;  ///< otherwise unreachable machines and quorum do not count
+  bool gated = true;          ///< false for a resource that only watches its container
+  bool ignores_failed_stop = false;
+  bool ignores_failed_probe = false;
+};
+
+/// Of a remote node, a guest or a bundle's node.
+struct RemoteRule {
+  std::string machine;  ///< the resource that runs the guest; empty for a remote node
+  /// The primitives that may run there until a probe shows otherwise (rule 16).
+  std::set<std::string> candidates;
+};
+
+struct Rules {
+  bool enforced = true;
+  bool ignores_quorum = false;
+  bool startup_fencing = true;
+  std::map<std::string, ResourceRule, std::less<>> resources;
+  std::map<std::string, ResourceRule, std::less<>> addresses;  ///< of bundles, by the bundle's id
+  ResourceRule unconfigured;
+  std::map<std::string, RemoteRule> remotes;
+
+  /// Null if the resource is not configured. `id` may have the number of an instance.
+  const ResourceRule* find(std::string_view id) const;
+  const ResourceRule& of(std::string_view id) const;
+};
+
+/// Fence devices and connections may be active in several places, and are never gated.
+bool is_service(const Agent& agent);
+
+/// `configuration` is that element of the CIB, or null.
+Rules read_rules(xml::Element configuration);
+
+}  // namespace systole::crmd::interlock
