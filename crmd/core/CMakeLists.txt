@@ -1,5 +1,6 @@
 # The parts, lowest first. The link test of each proves that it uses none above it.
 add_subdirectory(wire)
+add_subdirectory(interlock)
 add_subdirectory(replication)
 add_subdirectory(membership)
 add_subdirectory(attributes)
@@ -9,7 +10,6 @@ add_subdirectory(transition)
 # Target crmd_core: the controller as a deterministic state machine, which connects the parts.
 systole_core_library(crmd_core
   SOURCES
-    absent_nodes.cc
     calls.cc
     checkpoint.cc
     controller.cc
@@ -17,7 +17,7 @@ systole_core_library(crmd_core
     dispatch.cc
     handover.cc
     image.cc
-    late_refresh.cc
+    ledger_events.cc
     node_changes.cc
     node_events.cc
     renumbering.cc

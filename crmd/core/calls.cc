@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/core/attributes/attribute_queue.h"
+#include "crmd/core/ledger_events.h"
 #include "crmd/core/membership/member_states.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/node_removal.h"
@@ -161,9 +162,10 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   base::Result<ParsedRequest> parsed =
       parse_request(state.replica, message.request,
                     origin_of(node_name(state.replica, sender), message.request, message.now));
-  const base::Result<void> allowed =
+  base::Result<void> allowed =
       parsed ? check_deletion(state.replica, state.agreement, state.members, parsed->request)
              : base::Result<void>(parsed.error());
+  if (allowed) allowed = check_claims_of_deleted(state, parsed->request);
   if (!allowed) {
     if (!ours) return;
     state.storage.calls.erase(message.token);
@@ -198,6 +200,8 @@ void on_cib_change(ControllerState& state, NodeNumber sender, const message::Cib
   if (outcome.changed) complete(state, outcome, parsed->request, message.now);
   // A node that Corosync knows only by its address may have been given a name.
   if (outcome.configuration_changed) announce_node_names(state);
+  if (outcome.configuration_changed || (outcome.changed && cause != Cause::kExpected))
+    update_ledger(state, outcome.configuration_changed);
   pass_reports_on(state);
   if (!ours) return;
   if (outcome.verdict && changed_stored(outcome)) {
@@ -232,6 +236,11 @@ void on_resource_call(ControllerState& state, const event::ResourceCall& call) {
   if (!in_group(state.agreement)) {
     state.out.push_back(effect::ReplyResource{
         call.token, call.request, unreachable("the controller has not joined the cluster yet")});
+    return;
+  }
+  if (call.request.task == ResourceRequest::Task::kReleaseClaim && !state.ledger.active) {
+    state.out.push_back(effect::ReplyResource{
+        call.token, call.request, unreachable("there are no claims until all nodes are upgraded")});
     return;
   }
   const auto [parts, notice] = spare_offline_records(state.operation_context(), call.request);

@@ -6,6 +6,7 @@
 
 #include "crmd/core/dispatch.h"
 #include "crmd/core/image.h"
+#include "crmd/core/interlock/store.h"
 #include "crmd/core/replication/ancestry.h"
 #include "crmd/core/replication/takeover.h"
 #include "crmd/core/wire/codec.h"
@@ -26,17 +27,21 @@ struct CheckpointBase {
   bool quorate = false;
   Lineage lineage;
   std::string image;
+  std::string ledger;  ///< from level 6 on; the messages would have other effects without it
 };
 
 template <typename Codec>
 void code_checkpoint(Codec& codec, CheckpointBase& v) {
   codec(v.incarnation, v.level, v.round.leader, v.round.process, v.round.count, v.quorate,
         v.lineage, v.image);
+  if (v.level >= interlock::kProtocolLevel) codec(v.ledger);
 }
 
 std::string encode_checkpoint_base(const ControllerState& state) {
-  CheckpointBase base{state.boot.incarnation, state.agreement.level,       state.agreement.round,
-                      state.replica.quorate,  state.replica.stamp.lineage, encode_image(state)};
+  CheckpointBase base{state.boot.incarnation,          state.agreement.level,
+                      state.agreement.round,           state.replica.quorate,
+                      state.replica.stamp.lineage,     encode_image(state),
+                      encode_shared_part(state.ledger)};
   Encoder encoder;
   code_checkpoint(encoder, base);
   return encoder.take();
@@ -62,6 +67,13 @@ base::Result<void> replay(ControllerState& copy, const std::vector<std::string>&
   copy.agreement.group = copy.agreement.view = {copy.self()};
   copy.agreement.round = base.round;
   copy.agreement.level = copy.replica.level = base.level;
+  if (has_interlock(copy.agreement)) {
+    if (!decode_shared_part(base.ledger, copy.ledger))
+      return {base::Errc::kProtocol, "it is damaged"};
+    copy.ledger.rules =
+        interlock::read_rules(copy.replica.document.root().first_child("configuration"));
+    commit_rows(copy.ledger);
+  }
   for (auto record = records.begin() + 1; record != records.end(); ++record) {
     base::Result<Message> message = decode(*record);
     if (!message) return message.error();
@@ -144,6 +156,7 @@ void restore_checkpoint(ControllerState& state, const std::vector<std::string>& 
   state.operations.remote_boots.clear();
   state.members.peers[state.self()].state = Peer::State::kGrace;
   state.agreement.level = copy.agreement.level;
+  state.ledger.active = copy.ledger.active;
   state.step().log(base::LogLevel::kNotice,
                    "restored the cluster status from the previous controller");
 }

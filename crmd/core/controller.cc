@@ -11,6 +11,8 @@
 #include "crmd/core/checkpoint.h"
 #include "crmd/core/dispatch.h"
 #include "crmd/core/handover.h"
+#include "crmd/core/interlock/store.h"
+#include "crmd/core/ledger_events.h"
 #include "crmd/core/membership/condemnation.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/pending_nodes.h"
@@ -19,6 +21,7 @@
 #include "crmd/core/membership/watchdog.h"
 #include "crmd/core/node_changes.h"
 #include "crmd/core/operations/executor_link.h"
+#include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/alerts.h"
@@ -68,6 +71,8 @@ void load_stored(ControllerState& state, const event::StoredCib& stored) {
 void on_started(ControllerState& state, const event::Started& event) {
   state.boot = event;
   state.replica.nodelist = std::exchange(state.boot.nodes, {});
+  state.ledger = interlock::load_ledger(std::exchange(state.boot.claims, {}),
+                                        own_name(state.replica, state.self()), event.incarnation);
   if (event.stored) load_stored(state, *event.stored);
   if (!require_usable_cib(state.replica_context(), event.protocol.highest)) return;
   state.boot.stored.reset();
@@ -135,6 +140,9 @@ void on_timer(ControllerState& state, const TimerId& timer) {
       break;
     case TimerId::Kind::kCollected:
       on_attributes_collected(state.attribute_context());
+      break;
+    case TimerId::Kind::kPins:
+      tell_ended_pins(state.operation_context());
       break;
     case TimerId::Kind::kPersist:
       on_persist_retry(state.storage_context());
@@ -237,6 +245,7 @@ void check_parts(const ControllerState& state) {
   check_invariants(state.members, state.agreement, state.self());
   check_invariants(state.attributes);
   check_invariants(state.executors);
+  check_invariants(state.ledger);
   check_invariants(state.coordination);
 }
 
@@ -269,6 +278,7 @@ Effects Controller::step(const Event& event, const Now& now) {
   const bool applied = delivered != nullptr && delivered->sender == state.self();
   update_checkpoint(state, applied ? std::string_view(delivered->bytes) : std::string_view());
   update_handover(state);
+  save_claims(state);
   date_records(state);
   Effects effects;
   effects.swap(state.out);
@@ -322,6 +332,26 @@ std::size_t Controller::size_by_pattern(const AttributeRequest& change) const {
   }
   for (const std::string& name : state_->attributes.queue.names) total += each + name.size();
   return total;
+}
+
+std::optional<std::vector<ClaimView>> Controller::claims() const {
+  if (!synchronized() || !state_->ledger.active) return std::nullopt;
+  std::vector<ClaimView> out;
+  for (const auto& [node, row] : state_->ledger.rows) {
+    for (const auto& [resource, claim] : row.claims) {
+      if (claim.level == interlock::Level::kNone) continue;
+      const auto& [standard, provider, type] = claim.service.agent;
+      out.push_back({node, resource,
+                     base::cat(standard, ":", provider, provider.empty() ? "" : ":", type),
+                     claim.level == interlock::Level::kPromoted, claim.is_pinned(), claim.assumed,
+                     claim.deleted, row.state == interlock::Row::State::kDown});
+    }
+  }
+  return out;
+}
+
+std::vector<std::string> Controller::unknown_nodes() const {
+  return interlock::unknown_nodes(state_->ledger);
 }
 
 bool Controller::synchronized() const {

@@ -28,6 +28,18 @@ struct NodeView {
   bool controller = false;  ///< its controller is in the group and has the replica
 };
 
+/// A resource that may be running on a node, by the interlock's ledger.
+struct ClaimView {
+  std::string node;
+  std::string resource;
+  std::string agent;
+  bool promoted = false;
+  bool pinned = false;   ///< an operation may still start it
+  bool assumed = false;  ///< nobody has looked since the ledger was lost
+  bool deleted = false;  ///< it is no longer configured
+  bool node_down = false;
+};
+
 /// The controller of one node: CIB replica, membership, attributes, coordinator and transitions, as
 /// a deterministic state machine without clock, network or disk. The same events with the same
 /// times give the same effects, bit for bit.
@@ -63,6 +75,10 @@ class Controller {
   /// one change of each attribute that there is or that is on its way.
   std::size_t size_by_pattern(const AttributeRequest& change) const;
 
+  /// Nothing during a round, and below the interlock's protocol level.
+  std::optional<std::vector<ClaimView>> claims() const;
+  /// The cluster nodes whose claims are not known.
+  std::vector<std::string> unknown_nodes() const;
   /// Joined, and the replica is that of the group.
   bool synchronized() const;
 

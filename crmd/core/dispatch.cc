@@ -4,18 +4,22 @@
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/attributes/node_lifecycle.h"
 #include "crmd/core/calls.h"
-#include "crmd/core/late_refresh.h"
+#include "crmd/core/interlock/claims.h"
+#include "crmd/core/ledger_events.h"
 #include "crmd/core/membership/condemnation.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/node_removal.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/node_changes.h"
 #include "crmd/core/node_events.h"
+#include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history.h"
-#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/node_reports.h"
+#include "crmd/core/operations/old_levels/late_refresh.h"
+#include "crmd/core/operations/old_levels/migration_guards.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/resource_requests.h"
+#include "crmd/core/operations/shown_claims.h"
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/durability.h"
 #include "crmd/core/replication/node_names.h"
@@ -52,6 +56,7 @@ struct Applier {
   }
   void operator()(const message::Execute& m) const {
     on_execute(state.operation_context(), sender, m);
+    if (m.operation.task == "delete") show_claims(state.operation_context(), m.operation.resource);
   }
   void operator()(const message::Cancel& m) const {
     on_cancel(state.operation_context(), sender, m);
@@ -59,17 +64,31 @@ struct Applier {
   void operator()(const message::Leave& m) const { handle_leave(state, sender, m); }
   void operator()(const message::GivenUp& m) const {
     on_given_up(state.membership_context(), sender, m);
+    update_ledger(state);
   }
   void operator()(const message::Result& m) const {
     keep_or_release_result(state.operation_context(), sender, m);
-    if (!take_receipt(state.membership_context(), sender, m)) {
-      return repeat_overwritten_result(state.operation_context(), sender, m);
+    enter_result(state.operation_context(), sender, m);
+    const Operation& operation = m.result.operation;
+    if (take_receipt(state.membership_context(), sender, m)) {
+      on_result(state.operation_context(), sender, m,
+                expects_result(state.transition_context(), operation.transition_key));
+    } else {
+      repeat_overwritten_result(state.operation_context(), sender, m);
     }
-    on_result(state.operation_context(), sender, m,
-              expects_result(state.transition_context(), m.result.operation.transition_key));
+    show_claims(state.operation_context(), is_connection(operation) ? "" : operation.resource);
+  }
+  void operator()(const message::ClaimsSaved& m) const {
+    note_saved(state.ledger, m.transition_key, node_name(state.replica, sender));
+    execute_saved_orders(state.operation_context());
+  }
+  void operator()(const message::Unpinned& m) const {
+    unpin(state.ledger, {m.machine, m.resource}, m.transition_key);
+    show_claims(state.operation_context(), m.resource);
   }
   void operator()(const message::OperationLost& m) const {
     on_operation_lost(state.operation_context(), m);
+    show_claims(state.operation_context(), m.operation.resource);
   }
   void operator()(const message::Fenced& m) const { handle_fenced(state, m); }
   void operator()(const message::Condemned& m) const {
@@ -77,9 +96,10 @@ struct Applier {
       shut_down_condemned(state.attribute_context(), m);
   }
   void operator()(const message::Resource& m) const {
-    keep_own_records(state);
+    if (state.shutdown.wished) keep_own_records(state.operation_context());
     if (const auto asked = on_resource(state.operation_context(), sender, m))
       state.questions[m.token] = {*asked, m.request};
+    show_claims(state.operation_context(), m.request.resource);
   }
   void operator()(const message::ResourceReply& m) const { on_resource_reply(state, m); }
   void operator()(const message::Ping& m) const {
@@ -92,10 +112,12 @@ struct Applier {
   }
   void operator()(const message::RemoveNode& m) const {
     const std::optional<NodeNumber> node = node_named(state.replica, m.name, m.id);
+    if (node && !check_claims_of_removed(state, node_name(state.replica, *node))) return;
     const std::optional<std::string> name = on_remove_node(state.membership_context(), m);
     if (!node || !name) return;
     state.attributes.table.erase_node(*name);
     reprobe_targets_of_removed(state.operation_context(), node_id(*node));
+    update_ledger(state);
   }
   void operator()(const message::NodeNames& m) const { handle_node_names(state, sender, m); }
   void operator()(const message::Pending& m) const {
@@ -112,6 +134,7 @@ struct Applier {
   void operator()(const message::Summary&) const {}
   void operator()(const message::ReplicaImage&) const {}
   void operator()(const message::Configuration&) const {}
+  void operator()(const message::Goodbye&) const {}
 };
 
 }  // namespace
@@ -126,6 +149,8 @@ void dispatch(ControllerState& state, NodeNumber sender, Message message) {
   note_word(state.transition_context(), sender, message);
   if (auto* summary = std::get_if<message::Summary>(&message)) {
     handle_summary(state, sender, std::move(*summary));
+  } else if (const auto* goodbye = std::get_if<message::Goodbye>(&message)) {
+    handle_goodbye(state, sender, *goodbye);
   } else if (const auto* image = std::get_if<message::ReplicaImage>(&message)) {
     if (on_replica_image(state.agreement_context(), sender, *image))
       complete_when_transferred(state);

@@ -10,7 +10,7 @@
 #include "crmd/core/membership/roster.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/node_events.h"
-#include "crmd/core/operations/migration_targets.h"
+#include "crmd/core/operations/old_levels/migration_guards.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -120,13 +120,6 @@ void restore_stopped_node(ControllerState& state, NodeNumber node, const std::st
   peer.leaving = true;
 }
 
-/// Whether a fencing of this node ends its boot, and with it the record. Fabric fencing does not,
-/// and sbd does not reset a node whose cluster manager was stopped.
-bool fencing_erases_record(const ControllerState& state) {
-  return state.boot.watchdog == Milliseconds::zero() &&
-         !state.attributes.table.attributes().contains("#node-unfenced");
-}
-
 /// The nodes that cannot start services until this node, which is leaving, starts again. There are
 /// none unless it is the last to leave: only then does every other node have to wait for it, or
 /// fence it, before it starts anything.
@@ -147,7 +140,11 @@ std::map<NodeNumber, std::string> nodes_that_stay_stopped(const ControllerState&
     if (!erased && !state.quorum.members.contains(node)) continue;
     // The history of a node that was stopped in maintenance mode is not in the record.
     if (may_run_services(state.replica, node) || !state.replica.names.contains(node)) continue;
-    if (is_target_of_unfinished_migration(state.replica, node)) continue;
+    const auto row = state.ledger.rows.find(node_name(state.replica, node));
+    const bool is_empty = state.ledger.active
+                              ? row != state.ledger.rows.end() && row->second.claims.empty()
+                              : !is_target_of_unfinished_migration(state.replica, node);
+    if (!is_empty) continue;
     nodes[node] = node_name(state.replica, node);
   }
   return nodes;
@@ -185,6 +182,11 @@ std::string current_record(const ControllerState& state) {
 }
 
 }  // namespace
+
+bool fencing_erases_record(const ControllerState& state) {
+  return state.boot.watchdog == Milliseconds::zero() &&
+         !state.attributes.table.attributes().contains("#node-unfenced");
+}
 
 void load_handover(ControllerState& state, std::string_view record) {
   if (record.empty()) return;

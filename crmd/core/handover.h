@@ -12,6 +12,10 @@
 /// outdated. Decisions 0017 (tickets) and 0033 (stopped nodes) explain the conditions.
 namespace systole::crmd {
 
+/// Whether a fencing of this node ends its boot, and with it the record. Fabric fencing does not,
+/// and sbd does not reset a node whose cluster manager was stopped.
+bool fencing_erases_record(const ControllerState& state);
+
 /// Reads the record of the previous controller. One that cannot be used is logged and ignored.
 void load_handover(ControllerState& state, std::string_view record);
 

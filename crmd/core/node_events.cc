@@ -6,7 +6,8 @@
 
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/attributes/node_lifecycle.h"
-#include "crmd/core/late_refresh.h"
+#include "crmd/core/interlock/members.h"
+#include "crmd/core/ledger_events.h"
 #include "crmd/core/membership/member_states.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/node_entries.h"
@@ -14,13 +15,16 @@
 #include "crmd/core/membership/watchdog.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/failed_connections.h"
+#include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
-#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/operations/offline_records.h"
+#include "crmd/core/operations/old_levels/late_refresh.h"
+#include "crmd/core/operations/old_levels/migration_guards.h"
+#include "crmd/core/operations/old_levels/unseen_migrations.h"
 #include "crmd/core/operations/remote_nodes.h"
-#include "crmd/core/operations/unseen_migrations.h"
+#include "crmd/core/operations/shown_claims.h"
 #include "crmd/core/replication/ancestry.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/durability.h"
@@ -30,6 +34,7 @@
 #include "crmd/core/reports.h"
 #include "crmd/core/transition/coordination.h"
 #include "crmd/core/transition/fences.h"
+#include "lib/base/strings.h"
 
 namespace systole::crmd {
 namespace {
@@ -93,6 +98,7 @@ void handle_report(ControllerState& state, NodeNumber sender, const message::Rep
   show_members(state.membership_context());
   pass_reports_on(state);
   write_attributes_of(state.attribute_context(), node_name(state.replica, sender));
+  show_claims(state.operation_context());
   if (sender == state.self()) finish_own_report(state.operation_context());
   need_plan(state.transition_context(), Urgency::kHard);
 }
@@ -102,10 +108,20 @@ void handle_fenced(ControllerState& state, const message::Fenced& message) {
   bool counts = true;
   if (message.succeeded && message.action == "on") {
     record_unfencing(state.attribute_context(), message);
+  } else if (message.succeeded && is_void_fencing(state.ledger, message.target, message.stamp)) {
+    state.step().log(base::LogLevel::kNotice,
+                     base::cat("the fencing of ", message.target,
+                               " does not count, because the members have changed meanwhile"));
+    counts = false;
   } else if (message.succeeded) {
     effect::Record record = fenced_record(state.replica, message);
     counts = record_fencing(state, message);
     if (counts) state.out.push_back(std::move(record));
+    if (counts && !state.exiting) {
+      note_fencing(state.ledger, message.target, message.stamp);
+      update_ledger(state);
+      tell_ended_pins(state.operation_context());
+    }
   }
   pass_reports_on(state);
   fencing_told(state.transition_context(), message, counts);
@@ -129,21 +145,23 @@ void handle_leave(ControllerState& state, NodeNumber sender, const message::Leav
     // The group waits until the node has left Corosync, not only until its controller has ended.
     if (state.agreement.level >= 4) return;
   }
+  if (is_valid && !peer->second.condemned && postpones_leave(state, message.target)) return;
   if (is_valid && message.target == state.self()) {
     // sbd stops watching after a clean shutdown, and a node that is cut off cannot tell the others.
     if (may_be_counted_as_reset(state.membership_context()) &&
         (keeps_services(state.replica.document.root(), state.self()) ||
-         has_unrecorded_services(state))) {
+         has_unrecorded_services(state.operation_context()))) {
       state.exiting = true;
       state.out.push_back(effect::Exit{effect::After::kReset,
                                        "this node has lost quorum and still runs resources that "
                                        "are not managed; the other nodes count on its watchdog"});
       return;
     }
-    restore_own_records(state);
-    doubt_own_failures(state);
+    restore_own_records(state.operation_context());
+    doubt_own_failures(state.operation_context());
     doubt_own_arrivals(state.operation_context());
     forget_own_failed_connections(state.operation_context());
+    send_goodbye(state);
   }
   on_leave_order(state.membership_context(), sender, message);
 }
@@ -168,6 +186,7 @@ void handle_quorum(ControllerState& state, NodeNumber sender, const message::Quo
     end_generation(state.storage_context(), message.disks);
   }
   show_members(state.membership_context());
+  update_ledger(state);
   // It may have changed again since this was sent.
   tell_quorum(state.membership_context(), state.storage.durability.needed);
 }

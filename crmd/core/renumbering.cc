@@ -6,8 +6,8 @@
 
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/membership/membership.h"
-#include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/node_reports.h"
+#include "crmd/core/operations/old_levels/migration_guards.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_state.h"
 #include "lib/base/strings.h"

@@ -7,6 +7,7 @@
 #include "crmd/core/operations/node_reports.h"
 #include "crmd/core/replication/durability.h"
 #include "crmd/core/transition/coordination.h"
+#include "crmd/core/transition/refusals.h"
 
 namespace systole::crmd {
 namespace {
@@ -36,6 +37,9 @@ struct Recipient {
   void operator()(const report::OperationRefused& r) const {
     operation_refused(state.transition_context(), r.transition_key);
   }
+  void operator()(const report::InterlockObjects& r) const {
+    on_interlock_objection(state.transition_context(), r);
+  }
   void operator()(const report::OperationUnreachable& r) const {
     operation_unreachable(state.transition_context(), r.transition_key);
   }
@@ -44,6 +48,9 @@ struct Recipient {
 }  // namespace
 
 void pass_reports_on(ControllerState& state) {
+  if (std::exchange(state.ledger.eased, false) && !state.coordination.refused.empty()) {
+    need_plan(state.transition_context(), Urgency::kAfterwards);
+  }
   while (!state.reports.empty()) {
     for (const Report& news : std::exchange(state.reports, {})) std::visit(Recipient{state}, news);
   }

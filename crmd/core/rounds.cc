@@ -3,19 +3,20 @@
 #include <map>
 #include <utility>
 
-#include "crmd/core/absent_nodes.h"
 #include "crmd/core/attributes/attribute_queue.h"
 #include "crmd/core/attributes/node_lifecycle.h"
 #include "crmd/core/calls.h"
 #include "crmd/core/dispatch.h"
 #include "crmd/core/handover.h"
 #include "crmd/core/image.h"
+#include "crmd/core/ledger_events.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/pending_nodes.h"
 #include "crmd/core/membership/roster.h"
 #include "crmd/core/node_changes.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/node_reports.h"
+#include "crmd/core/operations/old_levels/absent_nodes.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/renumbering.h"
 #include "crmd/core/replication/agreement.h"
@@ -68,6 +69,7 @@ void send_summary(ControllerState& state) {
   summary.working = was_working(state);
   summary.roster = state.members.roster;
   offer_handover(state, summary);
+  summary.claims = offer_claims(state);
   state.step().multicast(summary);
 }
 
@@ -86,7 +88,7 @@ base::Result<void> take_over_replica(ControllerState& state) {
     if (auto adopted = adopt_image(state, *agreement.image); !adopted) return adopted;
     state.operations.report = std::move(report);
     report_remote_resources(state.operation_context(), old.root());
-    report_absent_nodes(state, old.root(), old_peers);
+    report_absent_nodes(state.operation_context(), old.root(), old_peers);
   }
   if (agreement.configuration) {
     const Stamp& stamp = agreement.summaries.at(agreement.source).stamp;
@@ -112,6 +114,8 @@ void complete_round(ControllerState& state) {
   accept_handovers(state);
   adopt_own_values(state.attribute_context());
   settle_members(state.membership_context());
+  pass_reports_on(state);
+  merge_claims(state);
   pass_reports_on(state);
   restart_redundancy(state.storage_context());
   begin_generation(state.storage_context(), highest_promise(state.agreement),
@@ -140,6 +144,7 @@ void handle_view(ControllerState& state, const event::ViewChanged& event) {
   pass_reports_on(state);
   note_unheard(state, event);
   for (const NodeNumber node : event.joined) state.delays.forget(node);
+  if (!event.joined.empty()) state.ledger.own.saw_join = true;
   pause_coordination(state.transition_context());
   state.attributes.published = false;
   on_view(state.agreement_context(), event);

@@ -66,6 +66,7 @@ struct ControllerState {
   Attributes attributes;
   Operations operations;
   Executors executors;
+  interlock::Ledger ledger;
   Coordination coordination;
   Observations observations;
 
@@ -86,10 +87,12 @@ struct ControllerState {
   AttributeContext attribute_context() {
     return {replica_context(), agreement, members, attributes};
   }
-  OperationContext operation_context() { return {attribute_context(), operations, executors}; }
+  OperationContext operation_context() {
+    return {attribute_context(), operations, executors, ledger};
+  }
   TransitionContext transition_context() {
-    return {step(),     replica,    agreement,    quorum,      members,
-            attributes, operations, coordination, observations};
+    return {step(),     replica,    agreement, quorum,       members,
+            attributes, operations, ledger,    coordination, observations};
   }
 };
 

@@ -96,6 +96,7 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
                    [this](event::Persisted done) { deliver(std::move(done)); }),
       checkpoint_(settings_.run + "/systole-checkpoint"),
       handover_(settings_.run + "/systole-handover"),
+      claims_(settings_.run + "/systole-claims", CheckpointFile::AfterError::kEmptyFile),
       planner_(
           loop, settings_.plan_inputs,
           [this](const model::Snapshot& snapshot) { return calculate(snapshot); },
@@ -153,6 +154,9 @@ Result<event::Started> Shell::make_started() {
   if (!handover) log(LogLevel::kWarning, handover.error().message, ", ignoring");
   if (handover && !handover->empty()) started.handover = std::move(handover->front());
   started.respawned = settings_.respawned;
+  auto claims = claims_.read();
+  if (!claims) log(LogLevel::kWarning, claims.error().message, "; all resources will be probed");
+  started.claims = claims ? std::move(*claims) : std::vector<std::string>(1);
   return started;
 }
 
@@ -372,6 +376,15 @@ void Shell::carry_out(const effect::Handover& effect) {
   if (auto written = handover_.apply({action, effect.record}); !written) {
     log(LogLevel::kWarning,
         "Tickets and cleanly stopped nodes would be forgotten if all controllers restarted: ",
+        written.error().message);
+  }
+}
+
+void Shell::carry_out(effect::SaveClaims effect) {
+  using Action = effect::Checkpoint::Action;
+  const Action action = effect.replaces ? Action::kReplace : Action::kAppend;
+  if (auto written = claims_.apply({action, std::move(effect.record)}); !written) {
+    log(LogLevel::kWarning, "All resources would be probed after a restart of the controller: ",
         written.error().message);
   }
 }

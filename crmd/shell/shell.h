@@ -90,6 +90,7 @@ class Shell {
   void carry_out(effect::KeepConflict effect);
   void carry_out(const effect::Checkpoint& effect);
   void carry_out(const effect::Handover& effect);
+  void carry_out(effect::SaveClaims effect);
   void carry_out(const effect::Plan& effect);
   void carry_out(const effect::Alert& effect);
   void carry_out(const effect::Exit& effect);
@@ -115,6 +116,7 @@ class Shell {
   Persistence persistence_;
   CheckpointFile checkpoint_;
   CheckpointFile handover_;  ///< has one record
+  CheckpointFile claims_;
   Planner planner_;
   AgentCatalogue agents_;
   ExecutorAdapter executor_;

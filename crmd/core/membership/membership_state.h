@@ -66,7 +66,6 @@ struct OwnShutdown {
   bool stays_down = false;                       ///< once this node has left; see watchdog.h
   std::optional<cib::Version> watchdog_checked;  ///< the configuration for which that was looked at
   std::optional<Milliseconds> time_to_leave;     ///< what this node was given, once condemned
-  std::map<std::string, std::string> kept_records;  ///< XML by resource; see late_refresh.h
 };
 
 struct MembershipContext : ReplicaContext {

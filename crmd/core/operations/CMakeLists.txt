@@ -15,8 +15,14 @@ systole_core_library(crmd_core_operations
     resource_requests.cc
     shutdown_locks.cc
     stream_positions.cc
-    unseen_migrations.cc
-  DEPS crmd_core_attributes
+    gated_orders.cc
+    shown_claims.cc
+    old_levels/absent_nodes.cc
+    old_levels/first_ledger.cc
+    old_levels/late_refresh.cc
+    old_levels/migration_guards.cc
+    old_levels/unseen_migrations.cc
+  DEPS crmd_core_attributes crmd_core_interlock
 )
 # When GCC 12 inlines the move of a Report, it also warns about the alternatives that the variant does not hold.
 target_compile_options(crmd_core_operations PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-error=maybe-uninitialized>)

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "crmd/core/attributes/attribute_queue.h"
+#include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_times.h"
@@ -311,6 +312,7 @@ void take_over(const OperationContext& state, const event::ExecutorConnected& ev
     if (state.executors.local.keys.contains(key) && is_connection(flight.operation))
       keys.insert(key);
   }
+  state.executors.local.unanswered = keys;
   state.executors.local.keys = std::move(keys);
   std::erase_if(state.executors.local.recurring, [&](const ExecutorLink::Recurring& recurring) {
     return !state.executors.connections.contains(recurring.resource);
@@ -447,6 +449,9 @@ void on_executor_lost(const OperationContext& state, const event::ExecutorLost& 
     return;
   }
   const auto lost = state.executors.remote.extract(event.remote);
+  std::erase_if(state.executors.unsaved,
+                [&](const auto& entry) { return entry.second.remote == event.remote; });
+  tell_ended_pins(state);
   if (state.agreement.phase == Agreement::Phase::kAlone) return;
   if (!lost.empty()) {
     const ExecutorLink& link = lost.mapped();
@@ -486,6 +491,8 @@ void to_executor(const OperationContext& state, Effect order) {
   if (const auto* execute = std::get_if<effect::Execute>(&order)) {
     const Operation& operation = execute->operation;
     link->keys.insert(operation.transition_key);
+    if (interlock::level_of(operation) != interlock::Level::kNone)
+      link->unanswered.insert(operation.transition_key);
     link->resources.insert(operation.resource);
     if (is_connection(operation)) {
       state.executors.connections.insert(operation.resource);
@@ -533,6 +540,7 @@ void reconcile_operations(const OperationContext& state) {
   if (!state.executors.local.connected || !state.agreement.synchronized()) return;
   const auto self = state.members.peers.find(state.self());
   if (self == state.members.peers.end() || self->second.state != Peer::State::kMember) return;
+  tell_ended_pins(state);
   resend_lost_monitors(state);
   reconcile_recurring(state, state.executors.local);
   forget_unknown(state, state.executors.local);
@@ -541,7 +549,7 @@ void reconcile_operations(const OperationContext& state) {
     forget_unknown(state, link);
   }
   for (const auto& [key, flight] : state.operations.in_flight) {
-    if (flight.target != state.self()) continue;
+    if (flight.target != state.self() || state.executors.unsaved.contains(key)) continue;
     const ExecutorLink* link = link_to(state, remote_node_of(state.replica, flight.operation.node));
     if (link == nullptr || !link->keys.contains(key)) give_up(state, flight.operation);
   }

@@ -8,14 +8,16 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/operations/executor_link.h"
+#include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/migration_times.h"
+#include "crmd/core/operations/old_levels/migration_guards.h"
+#include "crmd/core/operations/old_levels/unseen_migrations.h"
 #include "crmd/core/operations/probe_parameters.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/operations/shutdown_locks.h"
 #include "crmd/core/operations/stream_positions.h"
-#include "crmd/core/operations/unseen_migrations.h"
 #include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
@@ -300,6 +302,7 @@ void on_execute(const OperationContext& state, NodeNumber sender, const message:
     state.report(report::OperationEnded{operation.transition_key, true});
     return;
   }
+  if (!passes_interlock(state, message)) return;
   state.operations.in_flight[operation.transition_key] = InFlight{message.target, operation};
   state.operations.abandoned.erase(operation.node);
   note_order(state.operations.running[operation.node_id], operation);
@@ -314,7 +317,7 @@ void on_execute(const OperationContext& state, NodeNumber sender, const message:
   effect::Execute order{probe_as_started(state, operation).value_or(operation), remote};
   std::erase_if(order.operation.parameters,
                 [](const auto& each) { return each.first == model::kKeptTiesParameter; });
-  to_executor(state, std::move(order));
+  execute_when_saved(state, std::move(order));
 }
 
 void on_cancel(const OperationContext& state, NodeNumber sender, const message::Cancel& message) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "crmd/core/attributes/attribute_state.h"
+#include "crmd/core/interlock/ledger.h"
 #include "crmd/core/wire/running_parameters.h"
 
 namespace systole::crmd {
@@ -35,6 +36,8 @@ struct ExecutorLink {
   std::vector<Effect> waiting;  ///< until it is connected
   /// Operations that it has, or will be given.
   std::set<std::string> keys;
+  /// Those that may start a service. Unlike `keys`, a timeout at the DC does not remove one.
+  std::set<std::string> unanswered;
   /// Those of `keys` that run once, and that it already had when this process connected.
   std::set<std::string> inherited;
   /// What it repeats, as far as this process knows.
@@ -67,6 +70,12 @@ struct StopAfterArrival {
   std::string stop;
 };
 
+/// After a probe that a refusal has caused.
+struct ProbePause {
+  Milliseconds until{};  ///< by the DC's steady clock
+  Milliseconds length{};
+};
+
 /// What the group knows of operations beyond their history in the CIB.
 struct Operations {
   // The same on all members of a synchronised group.
@@ -79,6 +88,9 @@ struct Operations {
 
   /// See stream_positions.h. Derived from the status, and so the same on all members.
   LastPosition last_position;
+  // These begin anew with each round.
+  std::map<interlock::Place, ProbePause> probe_pauses;
+  std::set<NodeNumber> postponed_leaves;  ///< for the probes of their claims
 
   // Known to this process only.
   /// Nodes and resources that this node has asked to have probed again. A DC does not plan
@@ -92,6 +104,7 @@ struct Operations {
   std::multimap<std::string, InFlight> abandoned;
   /// Of this node, by resource. It is needed only for migrations without a stream position.
   std::map<std::string, StopAfterArrival> stops_after_arrival;
+  std::map<std::string, std::string> kept_records;  ///< XML by resource; see late_refresh.h
 };
 
 /// The executors that this node gives orders to.
@@ -102,13 +115,22 @@ struct Executors {
   /// Resources that are connections and that this process has dealt with.
   std::set<std::string> connections;
   std::uint64_t own_cancels = 0;
+  // By transition key; see gated_orders.h.
+  std::map<std::string, effect::Execute> unsaved;
+  std::map<std::string, Milliseconds> delayed_pins;  ///< when they end (steady)
 };
 
 /// Fail counts are attributes, which this part changes through attributes.h.
 struct OperationContext : AttributeContext {
   Operations& operations;
   Executors& executors;
+  interlock::Ledger& ledger;
 };
+
+/// The guards in old_levels/ do nothing then.
+inline bool has_interlock(const Agreement& agreement) {
+  return agreement.level >= interlock::kProtocolLevel;
+}
 
 /// Notes an operation whose result will never come, although its agent may still run.
 void abandon(Operations& operations, const InFlight& flight);

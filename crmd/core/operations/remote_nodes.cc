@@ -5,7 +5,7 @@
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
-#include "crmd/core/operations/migration_targets.h"
+#include "crmd/core/operations/old_levels/migration_guards.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
@@ -113,7 +113,9 @@ void reprobe_outdated_records(const OperationContext& state, const std::string& 
       const Operation& operation = entry.second.operation;
       return operation.node == name && operation.resource == resource;
     });
-    if (record && !is_busy && is_ahead_of(own, record)) request_probe(state, name, resource);
+    const bool is_open = was_doubted(own) && !has_result(own);
+    if (record && !is_busy && (is_open || is_ahead_of(own, record)))
+      request_probe(state, name, resource);
   }
 }
 

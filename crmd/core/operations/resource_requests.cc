@@ -5,9 +5,11 @@
 
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/executor_link.h"
+#include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
-#include "crmd/core/operations/migration_targets.h"
+#include "crmd/core/operations/old_levels/late_refresh.h"
+#include "crmd/core/operations/old_levels/migration_guards.h"
 #include "crmd/core/replication/bootstrap.h"
 #include "crmd/core/replication/change.h"
 #include "crmd/core/replication/node_names.h"
@@ -51,7 +53,8 @@ bool has_resource(const Replica& replica, const ResourceRequest& request) {
 /// The node whose controller carries the request out and answers.
 std::optional<NodeNumber> responsible(const OperationContext& state,
                                       const ResourceRequest& request) {
-  if (request.cib_only) return coordinator_of(state.agreement, state.members);
+  if (request.cib_only || request.task == ResourceRequest::Task::kReleaseClaim)
+    return coordinator_of(state.agreement, state.members);
   return node_number(state.replica, request.router.empty() ? request.node : request.router);
 }
 
@@ -64,30 +67,6 @@ void forget_at_executor(const OperationContext& state, const std::string& node,
     to_executor(state, effect::ForgetResource{std::string(resource.id()),
                                               remote_node_of(state.replica, node)});
   }
-}
-
-/// A remote node can lose its connection before the probe that follows a refresh, and need not be
-/// fenced for that. Its active resources must not count as stopped meanwhile (decision 0015).
-xml::Document doubts_after_refresh(const OperationContext& state, const std::string& node,
-                                   std::string_view resource) {
-  xml::Document status = xml::Document::create("status");
-  if (state.agreement.level < 4 || remote_node_of(state.replica, node).empty()) return status;
-  const xml::Element records = recorded_resources(state.replica, node);
-  if (!records || node_state(state.replica, node).attribute("in_ccm") != "true") return status;
-  xml::Element entry = status.root().append("node_state");
-  entry.set_attribute("id", node);
-  xml::Element lrm = entry.append("lrm");
-  lrm.set_attribute("id", node);
-  const xml::Element doubts = lrm.append("lrm_resources");
-  for (const xml::Element record : records.children("lrm_resource")) {
-    if (!resource.empty() && record.id() != resource) continue;
-    // A failed stop does not count, because a refresh is the way to clear it.
-    const xml::Element last = record.first_child("lrm_rsc_op");
-    const bool still_doubted = was_doubted(record) && (!last || is_pending(last));
-    if (is_recorded_as_active(record) || still_doubted) append_doubt(doubts, record);
-  }
-  if (!doubts.first_child()) entry.remove();
-  return status;
 }
 
 void restore_doubts(const OperationContext& state, const xml::Document& doubts) {
@@ -197,6 +176,9 @@ std::optional<NodeNumber> on_resource(const OperationContext& state, NodeNumber 
         failure.result = failed_monitor(state.replica, request, message.now);
         state.multicast(failure);
       }
+      break;
+    case Task::kReleaseClaim:
+      answer = release_claim(state, request);
       break;
     case Task::kReprobe:
       reprobe(state, request);

@@ -37,6 +37,8 @@ bool worth_resending(const Message& message) {
          !std::holds_alternative<message::Promised>(message) &&
          !std::holds_alternative<message::Stored>(message) &&
          !std::holds_alternative<message::Pending>(message) &&
+         !std::holds_alternative<message::ClaimsSaved>(message) &&
+         !std::holds_alternative<message::Unpinned>(message) &&
          !std::holds_alternative<message::Report>(message);
 }
 

@@ -15,5 +15,6 @@ systole_core_library(crmd_core_transition
     shown_waits.cc
     transition.cc
     unfinished_work.cc
+    refusals.cc
   DEPS crmd_core_operations
 )

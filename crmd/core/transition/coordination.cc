@@ -18,6 +18,7 @@
 #include "crmd/core/transition/fences.h"
 #include "crmd/core/transition/owed_work.h"
 #include "crmd/core/transition/recovery_first.h"
+#include "crmd/core/transition/refusals.h"
 #include "crmd/core/transition/repeated_fencings.h"
 #include "crmd/core/transition/shown_waits.h"
 #include "crmd/core/transition/transition.h"
@@ -75,6 +76,7 @@ void drop_plans(Coordination& coordination) {
 void stop_coordinating(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   coordination.active = false;
+  coordination.refused.clear();
   coordination.collecting_since.reset();
   drop_plans(coordination);
 }
@@ -159,7 +161,8 @@ void request_plan(const TransitionContext& state) {
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kReplan, 0}});
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kUnreachable, 0}});
   state.out.push_back(effect::Plan{coordination.planning->id, wall_seconds(state.now),
-                                   state.now.utc_offset, state.agreement.level < 3});
+                                   state.now.utc_offset,
+                                   state.agreement.level < 3 || has_stuck_migration(state)});
 }
 
 /// Starts what the transition may start now. Returns whether it has ended.
@@ -254,6 +257,8 @@ void accept_plan(const TransitionContext& state, const model::TransitionGraph& g
     unfinished.push_back(
         {.resource = {}, .task = std::string(model::kFencingInFlight), .node = target});
   }
+  for (model::UnfinishedWork& move : hold_refused_moves(state, graph))
+    unfinished.push_back(std::move(move));
   model::TransitionGraph reordered = graph;
   model::order_after_abandoned_stops(reordered, list_abandoned_stops(state));
   const model::Holds holds = model::find_holds(reordered, unfinished);
@@ -442,6 +447,8 @@ bool expects_result(const TransitionContext& state, const std::string& transitio
 
 void operation_started(const TransitionContext& state, const Operation& operation) {
   state.coordination.sent.erase(operation.transition_key);
+  if (interlock::level_of(operation) != interlock::Level::kNone)
+    state.coordination.refused.erase(model::wait_subject(operation.resource, operation.node));
   if (is_coordinator(state)) watch_operation(state, operation);
 }
 

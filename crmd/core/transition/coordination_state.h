@@ -28,6 +28,7 @@ struct PendingFence {
   std::string target;
   std::string action;
   std::string incarnation;  ///< of the target when it was asked for
+  std::string stamp;        ///< as in message::Fenced
   std::uint32_t action_id = 0;
   std::uint32_t transition = 0;
   std::string device_digests;  ///< as in message::Fenced
@@ -140,6 +141,7 @@ struct Coordination {
   std::optional<Milliseconds> unreachable_at;
   std::optional<PlanRequest> planning;
   HeldWork held;
+  model::Waits refused;  ///< by the interlock; see refusals.h
   ShownWaits shown;
   std::uint32_t transitions = 0;  ///< transitions of this process so far
   /// By number. No two of them act on resources that are tied to each other, which is checked
@@ -179,6 +181,7 @@ struct TransitionContext : Step {
   const Members& members;
   const Attributes& attributes;
   const Operations& operations;
+  const interlock::Ledger& ledger;
   Coordination& coordination;
   Observations& observations;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "crmd/core/interlock/members.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/transition/coordination.h"
@@ -146,6 +147,7 @@ void request_fencing(const TransitionContext& state, const Transition& transitio
   pending.target = action.node;
   pending.action = kind;
   pending.incarnation = incarnation_of(state, action.node);
+  if (kind != "on") pending.stamp = fencing_stamp(state.ledger, pending.target);
   pending.action_id = action.id;
   pending.transition = transition.number();
   pending.device_digests = attribute_of(action, "CRM_meta_digests_all");
@@ -196,8 +198,8 @@ void request_postponed_fencings(const TransitionContext& state) {
 namespace {
 
 message::Fenced success_of(const Now& now, const PendingFence& pending) {
-  return {now,  pending.target,         pending.incarnation,        pending.action,
-          true, pending.device_digests, pending.open_device_digests};
+  return {now,  pending.target,         pending.incarnation,         pending.action,
+          true, pending.device_digests, pending.open_device_digests, pending.stamp};
 }
 
 void doubt(const TransitionContext& state, PendingFence& pending) {
@@ -212,6 +214,7 @@ void fencing_succeeded(const TransitionContext& state, const event::FenceFinishe
   const auto found = coordination.fencing.find(event.token);
   PendingFence& pending = found->second;
   coordination.failed_fencings.erase({pending.target, pending.action});
+  if (event.by_hand && !pending.stamp.empty()) pending.stamp = interlock::kConfirmed;
   const message::Fenced fenced = success_of(state.now, pending);
   const bool kills = pending.action != "on";
   if (kills) note_fencing_succeeded(state, pending.target);
@@ -348,6 +351,10 @@ void on_fence_observed(const TransitionContext& state, const event::FenceObserve
       message::Fenced{state.now, event.target, incarnation_of(state, event.target), event.action,
                       true},
       state.now.steady, event.by_hand};
+  // No node has joined since the launch, or the fencer would have set `target_returned`.
+  state.observations.fenced[event.target].fenced.stamp =
+      event.by_hand && state.ledger.active ? std::string(interlock::kConfirmed)
+                                           : fencing_stamp(state.ledger, event.target);
   // Corosync needs its token and consensus timeouts to miss the target, and they have no upper
   // limit. It delivers nothing meanwhile, so the fencing starts to age when this ping comes back.
   const std::optional<NodeNumber> node = node_number(state.replica, event.target);

@@ -62,7 +62,7 @@ void add_waits_of(const TransitionContext& state, const Transition& transition,
 
 model::Waits list_waits(const TransitionContext& state,
                         std::optional<model::WaitReason> before_planning) {
-  model::Waits waits;
+  model::Waits waits = state.coordination.refused;
   for (const auto& [number, running] : state.coordination.running) {
     add_waits_of(state, running.transition, waits);
   }
@@ -124,7 +124,8 @@ void show_waits(const TransitionContext& state, std::optional<model::WaitReason>
   Coordination& coordination = state.coordination;
   ShownWaits::Timer& timer = coordination.shown.timer;
   const TimerId id{TimerId::Kind::kWaits, 0};
-  if (coordination.running.empty() && coordination.held.waits.empty() && !before_planning) {
+  if (coordination.running.empty() && coordination.held.waits.empty() &&
+      coordination.refused.empty() && !before_planning) {
     if (std::exchange(timer, ShownWaits::Timer::kOff) == ShownWaits::Timer::kArmed) {
       state.out.push_back(effect::CancelTimer{id});
     }

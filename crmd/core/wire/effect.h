@@ -136,6 +136,14 @@ struct Handover {
   std::string record;
 };
 
+/// Write to the file of claims (crmd/core/interlock/store.h) before the next effect is carried out.
+/// It has to survive this process, but not a reboot. After a failure, leave an empty file until a
+/// replacement succeeds.
+struct SaveClaims {
+  bool replaces = false;  ///< otherwise the record is appended
+  std::string record;
+};
+
 /// Calculate. The document to use is `Controller::document()` as it is when the effect is handled:
 /// the shell takes its snapshot before it delivers the next event. Answered by event PlanReady; a
 /// new Plan makes an unanswered one worthless.
@@ -188,7 +196,7 @@ using Effect =
                  effect::CancelTimer, effect::Execute, effect::CancelOperation,
                  effect::ForgetResource, effect::ReleaseResult, effect::Fence, effect::Persist,
                  effect::KeepConflict, effect::Checkpoint, effect::Plan, effect::Alert,
-                 effect::Exit, effect::Log, effect::Record, effect::Handover>;
+                 effect::Exit, effect::Log, effect::Record, effect::Handover, effect::SaveClaims>;
 
 using Effects = std::vector<Effect>;
 

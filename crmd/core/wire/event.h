@@ -45,6 +45,8 @@ struct Started {
   std::vector<std::string> checkpoint;
   std::string handover;    ///< the last effect::Handover of the previous controller, if any
   bool respawned = false;  ///< this process replaces one that has just died
+  /// The records of effect::SaveClaims. A file that cannot be read is one empty record.
+  std::vector<std::string> claims;
 };
 
 /// The nodelist of Corosync was changed while running.

@@ -37,6 +37,10 @@ void extension_fields(Codec& codec, Summary& v) {
     if (codec.at_end()) return;
   }
   codec(v.stamp.lineage.majority_generation);
+  if constexpr (std::is_same_v<Codec, Decoder>) {
+    if (codec.at_end()) return;
+  }
+  if (v.protocol.highest >= 6) codec(v.claims);
 }
 
 template <typename Codec>
@@ -136,6 +140,11 @@ template <typename Codec>
 void fields(Codec& codec, Fenced& v) {
   codec(v.now, v.target, v.incarnation, v.action, v.succeeded, v.device_digests,
         v.open_device_digests);
+  if constexpr (std::is_same_v<Codec, Decoder>) {
+    if (!codec.at_end()) codec(v.stamp);
+  } else if (!v.stamp.empty()) {
+    codec(v.stamp);
+  }
 }
 
 template <typename Codec>
@@ -191,6 +200,18 @@ void fields(Codec& codec, Stored& v) {
 template <typename Codec>
 void fields(Codec& codec, Pending& v) {
   codec(v.round, v.now, v.nodes);
+}
+template <typename Codec>
+void fields(Codec& codec, Goodbye& v) {
+  codec(v.row);
+}
+template <typename Codec>
+void fields(Codec& codec, ClaimsSaved& v) {
+  codec(v.transition_key);
+}
+template <typename Codec>
+void fields(Codec& codec, Unpinned& v) {
+  codec(v.machine, v.resource, v.transition_key);
 }
 
 }  // namespace message

@@ -82,6 +82,8 @@ struct Summary {
   // Releases without level 4 send none of the following.
   std::set<NodeNumber> roster;  ///< see roster.h
   Handover handover;
+  // Releases without level 6 do not send this.
+  std::string claims;  ///< an interlock::Offer
 };
 
 /// The authoritative replica, for those whose digests differ.
@@ -205,6 +207,9 @@ struct Fenced {
   /// come.
   std::string device_digests{};
   std::string open_device_digests{};  ///< the same without secret parameters
+  /// Level 6: interlock::fencing_stamp() from before the device was used. It is sent only if it is
+  /// not empty.
+  std::string stamp{};
 };
 
 /// A node is said to have been fenced and speaks to the group: it has to leave, before what it runs
@@ -278,6 +283,23 @@ struct Pending {
   std::set<NodeNumber> nodes;
 };
 
+/// Level 6: the sender leaves in good order, and has erased its copy of the ledger.
+struct Goodbye {
+  std::string row;  ///< an interlock::Row
+};
+
+/// Level 6: the sender's file has the claim of this order.
+struct ClaimsSaved {
+  std::string transition_key;
+};
+
+/// Level 6: an operation without a result is not going to begin any more.
+struct Unpinned {
+  std::string machine;
+  std::string resource;
+  std::string transition_key;
+};
+
 }  // namespace systole::crmd::message
 
 namespace systole::crmd {
@@ -291,7 +313,8 @@ using Message =
                  message::Fenced, message::Resource, message::ResourceReply, message::Ping,
                  message::Pong, message::ShutdownWish, message::RemoveNode, message::Condemned,
                  message::NodeNames, message::OperationLost, message::Configuration,
-                 message::Stored, message::Pending>;
+                 message::Stored, message::Pending, message::Goodbye, message::ClaimsSaved,
+                 message::Unpinned>;
 
 std::string encode(const Message& message);
 

@@ -65,6 +65,14 @@ struct OperationRefused {
   std::string transition_key;
 };
 
+/// The operation does not pass the interlock's gate. It is refused, unless interlock=warn is set.
+struct InterlockObjects {
+  Operation operation;
+  // The first obstacle; see interlock::Verdict.
+  std::string machine;
+  std::string resource;
+};
+
 /// The operation's node is no member, or there was no connection to its remote node.
 struct OperationUnreachable {
   std::string transition_key;
@@ -74,9 +82,9 @@ struct OperationUnreachable {
 
 /// What a part of the core has to tell the other parts. A part never calls one above it: the
 /// controller takes these from the step and passes them on, in order.
-using Report =
-    std::variant<report::PlanNeeded, report::ConfigurationChanged, report::MembersShown,
-                 report::NodeArrived, report::NodeGone, report::OperationStarted,
-                 report::OperationEnded, report::OperationRefused, report::OperationUnreachable>;
+using Report = std::variant<report::PlanNeeded, report::ConfigurationChanged, report::MembersShown,
+                            report::NodeArrived, report::NodeGone, report::OperationStarted,
+                            report::OperationEnded, report::OperationRefused,
+                            report::OperationUnreachable, report::InterlockObjects>;
 
 }  // namespace systole::crmd

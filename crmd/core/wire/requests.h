@@ -79,7 +79,14 @@ struct AttributeAnswer {
 /// A request about one resource on one node (lrm_delete, lrm_fail), or about all of them
 /// (probe_again).
 struct ResourceRequest {
-  enum class Task : std::uint8_t { kForget, kFail, kReprobe, kForgetFailure, kDoubt };
+  enum class Task : std::uint8_t {
+    kForget,
+    kFail,
+    kReprobe,
+    kForgetFailure,
+    kDoubt,
+    kReleaseClaim
+  };
   Task task = Task::kForget;
   std::string node;      ///< whose resource; empty for kReprobe of all nodes
   std::string router;    ///< the cluster node that reaches a remote one; empty: `node` itself

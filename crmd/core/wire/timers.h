@@ -25,6 +25,7 @@ struct TimerId {
     kShutdown,     ///< this node was asked to leave, and is still there
     kDiskStalled,  ///< a write to the disk is taking too long
     kWaits,        ///< the waits in the status section are updated
+    kPins,         ///< the start delay of a lost remote operation is over
   };
   Kind kind = Kind::kSync;
   std::uint64_t number = 0;

@@ -24,8 +24,13 @@ std::string framed(const std::string& record) {
 }  // namespace
 
 base::Result<std::vector<std::string>> CheckpointFile::take() {
-  const auto text = cib::read_file(path_, kMaxCheckpointBytes);
+  auto records = read();
   if (auto discarded = discard(); !discarded) return discarded.error();
+  return records;
+}
+
+base::Result<std::vector<std::string>> CheckpointFile::read() const {
+  const auto text = cib::read_file(path_, kMaxCheckpointBytes);
   if (!text) return text.error();
   std::vector<std::string> records;
   if (!text->has_value()) return records;
@@ -53,7 +58,8 @@ base::Result<void> CheckpointFile::apply(const effect::Checkpoint& change) {
       change.action == Action::kReplace ? replace(change.record) : append(framed(change.record));
   // A checkpoint that lacks a message would restore a wrong status.
   if (!done) {
-    if (auto discarded = discard(); !discarded) return discarded;
+    auto cleared = after_error_ == AfterError::kEmptyFile ? truncate() : discard();
+    if (!cleared) return cleared;
   }
   return done;
 }
@@ -74,6 +80,15 @@ base::Result<void> CheckpointFile::replace(const std::string& record) {
 base::Result<void> CheckpointFile::append(std::string_view bytes) {
   if (!process::write_all(file_.get(), bytes)) return cib::file_error("write", path_);
   return {};
+}
+
+base::Result<void> CheckpointFile::truncate() {
+  file_ = process::UniqueFd();
+  // Neither call needs a file descriptor, of which there may be none.
+  if (::truncate(path_.c_str(), 0) == 0 ||
+      ::mknod(path_.c_str(), S_IFREG | S_IRUSR | S_IWUSR, 0) == 0)
+    return {};
+  return cib::file_error("truncate", path_);
 }
 
 base::Result<void> CheckpointFile::discard() {

@@ -73,3 +73,10 @@ systole_test(crmd_nodes_test
     renumbering_test.cc
   DEPS crmd_core lib_cib_model policy_core
 )
+
+systole_test(crmd_interlock_test
+  SOURCES
+    interlock/ledger_test.cc
+    interlock/shown_claims_test.cc
+  DEPS crmd_core lib_cib_model policy_core
+)

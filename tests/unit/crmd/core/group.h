@@ -55,6 +55,7 @@ class Group {
     checkpoints.erase(node);
     started.handover = std::exchange(handovers[node], {});
     started.respawned = std::exchange(respawned_, false);
+    started.claims = claims[node];
     step(node, started);
     step(node, event::ExecutorConnected{});
   }
@@ -222,6 +223,7 @@ class Group {
   std::map<std::uint32_t, base::ProtocolRange> protocols;  ///< of controllers started later
   std::map<std::uint32_t, std::vector<std::string>> checkpoints;
   std::map<std::uint32_t, std::string> handovers;
+  std::map<std::uint32_t, std::vector<std::string>> claims;
   void pass(Milliseconds time) { now_.steady += time, now_.wall += time; }
 
  private:
@@ -247,6 +249,9 @@ class Group {
         if (checkpoint->action != Action::kDiscard) checkpoints[node].push_back(checkpoint->record);
       } else if (const auto* handover = std::get_if<effect::Handover>(&effect)) {
         handovers[node] = handover->record;
+      } else if (const auto* save = std::get_if<effect::SaveClaims>(&effect)) {
+        if (save->replaces) claims[node].clear();
+        claims[node].push_back(save->record);
       }
     }
   }

@@ -106,6 +106,7 @@ TEST_F(StoppedInMaintenance, IsPending_TheOtherManagerRestarts) {
 }
 
 TEST_F(StoppedInMaintenance, IsPending_OnlyTheSourceRecordsTheMigrationToIt) {
+  use_level(5);
   create(2, "node1");
   set_attribute(2, "maintenance", "true");
   change("cib_modify", "status",

@@ -50,7 +50,9 @@ TEST_F(PartitionedNode, IsProbedAgain_ItsControllerReturnsAndDiesBeforeItsReport
 /// No disk stores anything, so no view gets a generation of its own.
 class NodeInAnotherPartition : public testing::Test {
  protected:
+  /// From level 6 on, the ledger decides which nodes are down.
   NodeInAnotherPartition() {
+    for (const std::uint32_t node : {1U, 2U, 3U}) group_.protocols[node] = {1, 5};
     group_.form({1, 2, 3});
     for (const std::uint32_t node : {1U, 2U, 3U}) group_.hold_disk(node);
   }

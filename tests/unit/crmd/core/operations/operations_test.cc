@@ -461,8 +461,8 @@ TEST_F(Operations, BatchLimit_HoldsOrdersBack) {
   const auto requests = group_.effects<effect::Plan>(coordinator_);
   model::TransitionGraph graph;
   graph.batch_limit = "1";
-  graph.synapses.push_back({0, action(0, "start", 2), {}});
-  graph.synapses.push_back({0, action(1, "start", 3), {}});
+  graph.synapses.push_back({0, action(0, "stop", 2), {}});
+  graph.synapses.push_back({0, action(1, "stop", 3), {}});
   group_.handle(coordinator_, event::PlanReady{requests.back().id, graph});
   EXPECT_EQ(group_.effects<effect::Execute>(2).size(), 1U);
   EXPECT_TRUE(group_.effects<effect::Execute>(3).empty());

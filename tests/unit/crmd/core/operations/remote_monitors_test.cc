@@ -179,6 +179,11 @@ TEST_F(RemoteNodes, StopThatAnotherClientCancels_DoesNotCountAsDone) {
 }
 
 TEST_F(RemoteNodes, Refresh_KeepsThatAResourceWasActive_UntilItIsProbed) {
+  CibRequest request;
+  request.operation = "cib_create";
+  request.section = "resources";
+  request.input = R"(<primitive id="d1" class="ocf" provider="pacemaker" type="Dummy"/>)";
+  group_.ask(coordinator_, request);
   for (const auto task : {ResourceRequest::Task::kForget, ResourceRequest::Task::kReprobe}) {
     plan({});
     plan({on_far("start", holder_)});

@@ -248,6 +248,8 @@ TEST_F(RemoteNodes, ServiceThatWasToStop_IsTakenForRunning_WhenTheHolderIsLost) 
 }
 
 TEST_F(RemoteNodes, MigrationWhoseAnswerIsLost_KeepsItsTargetOnRecord) {
+  plan({on_far("start", holder_)});
+  finish(holder_, 0);
   GraphAction migration = on_far("migrate_to", holder_);
   migration.attributes = model::make_attributes(
       {{"CRM_meta_migrate_source", kFar}, {"CRM_meta_migrate_target", "node1"}});
@@ -259,11 +261,16 @@ TEST_F(RemoteNodes, MigrationWhoseAnswerIsLost_KeepsItsTargetOnRecord) {
   EXPECT_EQ(entry.attribute("rc-code"), "1");
 }
 
-class MigrationThatRunsOn : public RemoteNodes {
+class MigrationThatRunsOn : public RemoteNodes,
+                            public testing::WithParamInterface<base::ProtocolLevel> {
  protected:
+  MigrationThatRunsOn() : RemoteNodes({1, GetParam()}) {}
+
   /// The connection is lost during a migration to another node, where a stop then succeeds.
   void SetUp() override {
     configure_connection();
+    plan({on_far("start", holder_)});
+    finish(holder_, 0);
     GraphAction migration = on_far("migrate_to", holder_);
     migration.attributes = model::make_attributes(
         {{"CRM_meta_migrate_source", kFar}, {"CRM_meta_migrate_target", target_}});
@@ -279,13 +286,15 @@ class MigrationThatRunsOn : public RemoteNodes {
 
   xml::Element record_on_target() {
     const xml::Element root = group_[coordinator_].document().root();
-    return find(find(root, "node_state", std::to_string(other_)), "lrm_resource", "d1");
+    return find(find(root, "node_state", std::to_string(other_)), "lrm_rsc_op", "d1_last_0");
   }
 
   std::string target_ = base::cat("node", other_);
 };
 
-TEST_F(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceHasStopped) {
+INSTANTIATE_TEST_SUITE_P(Levels, MigrationThatRunsOn, testing::Values(5, 6));
+
+TEST_P(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceHasStopped) {
   connect(holder_, "start", {"d1"});
   plan({on_far("stop", holder_)});
   finish(holder_, 0);
@@ -293,7 +302,7 @@ TEST_F(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceHasStopped) {
   EXPECT_TRUE(group_.same_everywhere());
 }
 
-TEST_F(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceIsFenced) {
+TEST_P(MigrationThatRunsOn, HasItsTargetProbed_WhenItsSourceIsFenced) {
   plan({fence_far()});
   const auto fencings = group_.effects<effect::Fence>(coordinator_);
   ASSERT_EQ(fencings.size(), 1U);

@@ -122,6 +122,7 @@ TEST_F(Limits, HoldNoFencingBack) {
 
 TEST_F(Limits, OfMigrations_HoldForTheirTargetsToo) {
   form();
+  set_property("interlock", "warn");
   graph_.migration_limit = "1";
   add_migration("node1", "node3");
   add_migration("node2", "node3");
@@ -134,13 +135,14 @@ TEST_F(Limits, OfMigrations_HoldForTheirTargetsToo) {
 
 TEST_F(Limits, OfMigrations_HoldNothingElseBack) {
   form();
+  set_property("interlock", "warn");
   graph_.migration_limit = "1";
   add_migration("node2", "node1");
   add_migration("node2", "node3");
   add("stop", "node2");
   carry_out_graph();
   ASSERT_EQ(orders(2), 2U);
-  EXPECT_EQ(group_.effects<effect::Execute>(2).back().operation.task, "stop");
+  EXPECT_EQ(group_.effects<effect::Execute>(2).front().operation.task, "stop");
 }
 
 }  // namespace

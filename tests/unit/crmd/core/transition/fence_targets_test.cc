@@ -50,6 +50,9 @@ TEST_F(FenceTarget, LosesItsServices_WhenItsFencingSucceeds) {
   lose_node(3);
   group_.handle(1, event::FenceFinished{FenceToken(1), true, ""});
   run();
+  EXPECT_EQ(finished_, Names{}) << "that fencing began before the node returned";
+  group_.handle(1, event::FenceFinished{FenceToken(2), true, ""});
+  run();
   EXPECT_EQ(finished_, Names{"start db node2"});
 }
 

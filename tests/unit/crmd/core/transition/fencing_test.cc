@@ -116,6 +116,13 @@ TEST_F(Fencing, OfAnEarlierBootByAnotherDc_DoesNotEndTheOwnRequest) {
 }
 
 TEST_F(Fencing, ThatFailed_IsTriedAgainLater_WhileTheRestOfThePlanGoesOn) {
+  CibRequest request;
+  request.operation = "cib_create";
+  request.section = "resources";
+  request.input =
+      "<primitive id='d2' class='ocf' provider='pacemaker' type='Dummy'><meta_attributes id='m'>"
+      "<nvpair id='n' name='requires' value='quorum'/></meta_attributes></primitive>";
+  group_.ask(1, request);
   lose();
   plan_recovery();
   const auto first = group_.effects<effect::Fence>(1);

@@ -122,7 +122,12 @@ TEST_F(InterruptedMigration, IsLookedForOnItsTarget_WhenThatWasCutOffDuringARefr
   EXPECT_EQ(nodes_of("guest"), std::vector<std::uint32_t>{2});
 }
 
-TEST_F(InterruptedMigration, IsLookedForEverywhere_WhenANodeIsFencedBeforeItsProbe) {
+class MigrationAtLevelFive : public InterruptedMigration {
+ protected:
+  MigrationAtLevelFive() : InterruptedMigration(base::ProtocolRange{1, 5}) {}
+};
+
+TEST_F(MigrationAtLevelFive, IsLookedForEverywhere_WhenANodeIsFencedBeforeItsProbe) {
   configure(primitive("guest", meta("allow-migrate")), prefer("guest", 3) + prefer("guest", 1, 50));
   hold("monitor guest node3");
   refresh("guest", 3);

@@ -7,6 +7,8 @@ namespace {
 
 class UnknownState : public RunningCluster {
  protected:
+  using RunningCluster::RunningCluster;
+
   /// The next plan sees this together with the next change, and its probe stays in flight.
   void erase_history(const std::string& resource, const std::string& node) {
     event::ResourceCall call;
@@ -78,7 +80,12 @@ TEST_F(UnknownState, OfOneResource_DoesNotDelayAnUnrelatedStop) {
   EXPECT_EQ(finished_, Names{"stop web node3"});
 }
 
-TEST_F(UnknownState, OfAnUnmanagedResource_IsKnownAgainWhenItsNodeLeavesBeforeTheProbe) {
+class UnknownStateAtLevelFive : public UnknownState {
+ protected:
+  UnknownStateAtLevelFive() : UnknownState(base::ProtocolRange{1, 5}) {}
+};
+
+TEST_F(UnknownStateAtLevelFive, OfAnUnmanagedResource_IsKnownAgainWhenItsNodeLeavesBeforeTheProbe) {
   configure(primitive("web"), prefer("web", 2));
   set_attribute("node2", "maintenance", "true");
   group_.handle(2, event::ShutdownRequested{});

@@ -70,6 +70,7 @@ TEST(WindingDown, TellsOfAPromotion_WhileANodeIsLostAndNotToBeFenced) {
 TEST(WindingDown, IsNotWaitedFor_WhileANodeHasToBeFenced) {
   Group group(3);
   group.form({1, 2, 3});
+  group.ask(1, Group::option("interlock", "warn"));
   group.view({1, 2}, {}, {{NodeNumber(3), LeaveReason::kNodeDown}}, true);
   EXPECT_EQ(overtake(group), "promote");
 }

@@ -40,7 +40,8 @@ TEST(Message, EveryKind_ComesBackAsTheSameKind) {
       message::Ping{},           message::Pong{},          message::ShutdownWish{},
       message::RemoveNode{},     message::Condemned{},     message::NodeNames{},
       message::OperationLost{},  message::Configuration{}, message::Stored{},
-      message::Pending{}};
+      message::Pending{},        message::Goodbye{},       message::ClaimsSaved{},
+      message::Unpinned{}};
   EXPECT_EQ(kinds.size(), std::variant_size_v<Message>);
   for (const Message& kind : kinds) {
     const base::Result<Message> decoded = decode(encode(kind));

@@ -1,4 +1,4 @@
-#include "crmd/core/operations/unseen_migrations.h"
+#include "crmd/core/operations/old_levels/unseen_migrations.h"
 
 #include <set>
 #include <string_view>
@@ -8,6 +8,7 @@
 #include "crmd/core/operations/history.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
+#include "crmd/core/operations/old_levels/migration_guards.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/node_state.h"
 #include "lib/base/strings.h"
@@ -63,6 +64,7 @@ bool has_only_a_probe(xml::Element record) {
 }  // namespace
 
 void reprobe_unseen_migrations(const OperationContext& state, const std::string& node) {
+  if (has_interlock(state.agreement)) return;
   const xml::Element cib = state.replica.document.root();
   const xml::Element status = cib.first_child("status");
   const std::set<std::string_view> migrating =
@@ -93,6 +95,7 @@ void reprobe_after_late_migration(const OperationContext& state, const Operation
 }
 
 void repeat_overtaken_probe(const OperationContext& state, const Operation& operation) {
+  if (has_interlock(state.agreement)) return;
   if (!is_probe(operation) || is_connection(operation)) return;
   if (is_recorded_as_pending(state.replica, operation)) return;
   const xml::Element status = state.replica.document.root().first_child("status");

@@ -3,7 +3,7 @@
 #include <map>
 
 #include "crmd/core/membership/membership_state.h"
-#include "crmd/core/state.h"
+#include "crmd/core/operations/operation_state.h"
 #include "lib/xml/element.h"
 
 /// A partition acts as soon as it has quorum, but its generation counts only when a majority of
@@ -14,7 +14,7 @@ namespace systole::crmd {
 /// Call it when this node has taken over another replica, with the CIB and the peers of its own.
 /// If its partition has had quorum more recently, it asks the group to doubt the resources that
 /// it knew on absent nodes. The DC waits for this node's report, and then fences those nodes.
-void report_absent_nodes(ControllerState& state, xml::Element old_cib,
+void report_absent_nodes(const OperationContext& state, xml::Element old_cib,
                          const std::map<NodeNumber, Peer>& old_peers);
 
 }  // namespace systole::crmd

@@ -1,4 +1,4 @@
-#include "crmd/core/absent_nodes.h"
+#include "crmd/core/operations/old_levels/absent_nodes.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -17,7 +17,7 @@ namespace {
 
 /// Each view with quorum promises more than all its members have, so the promises order the views.
 /// They can be equal for two views if these shared only a node without a controller.
-bool may_know_more(const ControllerState& state, const Peer& own, const Peer& adopted) {
+bool may_know_more(const OperationContext& state, const Peer& own, const Peer& adopted) {
   const Agreement& agreement = state.agreement;
   const Stamp& ours = agreement.summaries.at(state.self()).stamp;
   const Stamp& theirs = agreement.summaries.at(agreement.authority).stamp;
@@ -34,7 +34,7 @@ bool is_not_known_as_stopped(xml::Element record) {
   return may_be_running(record);
 }
 
-void doubt_old_records(ControllerState& state, NodeNumber node, xml::Element old_records) {
+void doubt_old_records(const OperationContext& state, NodeNumber node, xml::Element old_records) {
   const xml::Document status = xml::Document::create("status");
   xml::Element lrm = append_node_state(state.replica, status.root(), node).append("lrm");
   lrm.set_attribute("id", node_id(node));
@@ -45,19 +45,20 @@ void doubt_old_records(ControllerState& state, NodeNumber node, xml::Element old
     if (adopted && may_be_running(adopted)) continue;
     // A doubt counts only in a record without results.
     if (adopted && quotable(record.id())) {
-      request_deletion(state.step(),
+      request_deletion(state,
                        base::cat(node_state_path(node), "/lrm/lrm_resources/lrm_resource[@id='",
                                  record.id(), "']"));
     }
     append_doubt(doubts, record);
   }
-  if (doubts.first_child()) request_status_change(state.step(), status);
+  if (doubts.first_child()) request_status_change(state, status);
 }
 
 }  // namespace
 
-void report_absent_nodes(ControllerState& state, xml::Element old_cib,
+void report_absent_nodes(const OperationContext& state, xml::Element old_cib,
                          const std::map<NodeNumber, Peer>& old_peers) {
+  if (has_interlock(state.agreement)) return;
   const xml::Element old_status = old_cib.first_child("status");
   if (!old_status) return;
   for (const auto& [node, peer] : state.members.peers) {
