@@ -62,6 +62,7 @@ systole_library(simulation
     skipped_plans.cc
     split_trial.cc
 
+    hostile_planner.cc
     cluster.cc
     system_calls.cc
   DEPS simulation_shell_parts agents_executor_core lib_cib_model lib_history policy_core

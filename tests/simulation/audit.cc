@@ -83,7 +83,8 @@ void Audit::check_limits(Services& host, const executor::Operation& operation) {
   const Sent& sent = sent_.at(operation.user_data);
   const bool promotes = operation.action == "promote";
   check_limit(primitive, sent, promotes);
-  if (resource->load != 0 && !promotes) check_capacity(host, operation, sent);
+  if (resource->load != 0 && !promotes && !blueprint_.hostile)
+    check_capacity(host, operation, sent);
 }
 
 std::string Audit::judge(const Order& order) {
@@ -126,6 +127,7 @@ void Audit::operation_sent(const Sender& sender, const crmd::Operation& operatio
   Sent& sent = sent_[operation.transition_key];
   sent.at = world_.now();
   sent.members = network_.quorum(sender.node).members;
+  if (blueprint_.hostile) return;
   if (order.task == "stop") sent.needs = needs_of(order);
   if (order.task == "start") note_capacity(order, *order.host, sent);
   for (const auto& [name, value] : operation.parameters) {

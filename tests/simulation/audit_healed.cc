@@ -59,6 +59,7 @@ void Audit::check_running(const Blueprint::Resource& resource, xml::Element cib)
     for (Services* host : hosts) {
       const Instance& instance = host->at(primitive);
       if (!instance.healthy) world_.violate(primitive, " is not recovered on ", host->host());
+      if (blueprint_.hostile) continue;
       // A probe cannot tell with which parameters a service was started. As in Pacemaker, the
       // parameters are not compared while the last operation is a demotion.
       if (instance.parameter != value_of(cib, primitive + "-values-p") &&
@@ -201,8 +202,9 @@ void Audit::check_healed(xml::Element cib) {
   const std::vector<bool> runnable = find_runnable(cib);
   for (std::size_t i = 0; i < runnable.size(); ++i) {
     const Blueprint::Resource& resource = blueprint_.resources[i];
+    if (runnable[i]) check_running(resource, cib);
+    if (blueprint_.hostile) continue;
     if (runnable[i]) {
-      check_running(resource, cib);
       check_notified(resource);
     } else {
       check_stopped(resource, cib);
@@ -210,7 +212,7 @@ void Audit::check_healed(xml::Element cib) {
     for (const std::string& primitive : resource.primitives) check_monitors(primitive, cib);
   }
   for (const Blueprint::Constraint& constraint : blueprint_.constraints) {
-    if (!is_in_effect(cib, blueprint_, constraint)) continue;
+    if (blueprint_.hostile || !is_in_effect(cib, blueprint_, constraint)) continue;
     if (constraint.is_order()) {
       check_restart(constraint, cib);
     } else {

@@ -42,6 +42,8 @@ QuorumMode draw_quorum(const Options& options, std::uint32_t nodes, Random& rand
 }
 
 void draw_cluster(const Options& options, Random& random, Blueprint& out) {
+  out.hostile = options.hostile;
+  out.only_warns = options.only_warns;
   out.nodes = options.nodes.value_or(draw_nodes(options, random));
   out.quorum = options.quorum.value_or(draw_quorum(options, out.nodes, random));
   out.protocol =

@@ -89,6 +89,9 @@ struct Blueprint {
   std::vector<Resource> resources;
   std::vector<Constraint> constraints;
   Dimensions dimensions;
+  // As in Options.
+  bool hostile = false;
+  bool only_warns = false;
   NodeChange node_change = NodeChange::kNone;
   std::vector<base::ProtocolLevel> old_levels = {1};  ///< the highest that an old daemon may offer
   int capacity = 0;                                   ///< of each node, until the healing

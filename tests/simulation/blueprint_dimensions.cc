@@ -200,11 +200,8 @@ Dimensions draw_dimensions(const Options& options, const Blueprint& blueprint, R
 void add_levels(const Options& options, Random& random, Blueprint& out) {
   out.protocol = options.protocol.value_or(Protocol::kMixed);
   if (out.protocol != Protocol::kMixed) return;
-  out.old_levels.clear();
   // Level 4 differs from level 5 only in requests that no simulated client sends.
-  for (base::ProtocolLevel level = 1; level < 4; ++level) {
-    out.old_levels.push_back(level);
-  }
+  out.old_levels = {1, 2, 3, 5};
   // Most upgrades begin with one release on all nodes.
   if (random.chance(75)) out.old_levels = {random.one_of(out.old_levels)};
   for (Resource& resource : out.resources) {

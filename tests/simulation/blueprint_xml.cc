@@ -133,6 +133,7 @@ std::string properties_xml(const Blueprint& blueprint, Random& random) {
   if (blueprint.watchdogs) {
     properties.emplace_back("stonith-watchdog-timeout", cat(2 * kWatchdogTime.count(), "s"));
   }
+  if (blueprint.only_warns) properties.emplace_back("interlock", "warn");
   if (blueprint.takes_turns) properties.emplace_back("two-node-fencing-delay", "15s");
   if (!blueprint.placement.empty())
     properties.emplace_back("placement-strategy", blueprint.placement);

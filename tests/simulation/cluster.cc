@@ -9,6 +9,7 @@
 #include "tests/simulation/group_checks.h"
 #include "tests/simulation/guest.h"
 #include "tests/simulation/history_checks.h"
+#include "tests/simulation/hostile_planner.h"
 #include "tests/simulation/installation.h"
 #include "tests/simulation/late_results.h"
 #include "tests/simulation/liveness.h"
@@ -31,12 +32,14 @@ class Cluster : private Surroundings {
         administrator_(at_),
         saboteur_(at_, administrator_),
         splits_(at_, administrator_),
+        hostile_(at_),
         checks_(at_),
         fencing_checks_(at_),
         guest_(at_),
         truth_(at_) {
     at_.after_event = [this] {
       guest_.follow_machine();
+      if (options_.hostile) return;
       checks_.check();
       truth_.follow();
     };
@@ -56,9 +59,13 @@ class Cluster : private Surroundings {
   }
   bool has_power(const std::string& host) override { return at_.host(host).powered(); }
   void plan_requested(Machine& from, crmd::PlanId plan) override;
+  void plan_made(const Machine& by, model::TransitionGraph& graph) override {
+    hostile_.corrupt(by, graph);
+  }
+  void interlock_refused() override { ++verdict_.refusals; }
   void fencing_requested(Machine& from, const crmd::effect::Fence& order) override {
     at_.world.note_activity();
-    fencing_checks_.check(from, order);
+    if (!options_.hostile) fencing_checks_.check(from, order);
   }
   void manager_stopped(Machine& machine) override { fencing_checks_.manager_stopped(machine); }
   void node_added() override { fencing_checks_.node_added(); }
@@ -67,7 +74,7 @@ class Cluster : private Surroundings {
   }
   void conflict_found(Machine& from, const std::string& overridden) override {
     ++verdict_.conflicts;
-    administrator_.check_conflict(from, overridden);
+    if (!options_.hostile) administrator_.check_conflict(from, overridden);
   }
 
   bool all_work() const;
@@ -82,6 +89,7 @@ class Cluster : private Surroundings {
   Administrator administrator_;
   Saboteur saboteur_;
   SplitTrial splits_;
+  HostilePlanner hostile_;
   GroupChecks checks_;
   FencingChecks fencing_checks_;
   Guest guest_;
@@ -110,8 +118,9 @@ void Cluster::plan_requested(Machine& from, crmd::PlanId plan) {
   const auto second = std::chrono::duration_cast<std::chrono::seconds>(world.now());
   plans_in_second_ = second == plan_second_ ? plans_in_second_ + 1 : 1;
   plan_second_ = second;
-  if (plans_in_second_ > kMostInASecond) world.violate("plans in a circle");
-  administrator_.note_plan(from);
+  if (plans_in_second_ > kMostInASecond && !hostile_.is_active())
+    world.violate("plans in a circle");
+  if (!options_.hostile) administrator_.note_plan(from);
   at_.audit.note_unmanaged(from.controller().document().root());
   note_missing_records(at_, from.controller().document().root());
   if (options_.plan_inputs.empty()) return;
@@ -173,12 +182,19 @@ bool Cluster::heal() {
   for (int round = 0; round < kMostRounds; ++round) {
     if (!at_.run_until(is_quiet, kHealingLimit)) break;
     if (administrator_.lift_restrictions()) continue;
-    checks_.check_healed();
-    administrator_.check_acknowledged();
+    if (!options_.hostile) {
+      checks_.check_healed();
+      administrator_.check_acknowledged();
+    }
     at_.audit.check_healed(at_.machines.front()->controller().document().root());
     return !at_.world.violation();
   }
-  at_.world.violate("the cluster does not settle after healing");
+  const bool refuses = std::ranges::any_of(at_.machines, [](const auto& machine) {
+    return machine->has_controller() && machine->controller().document().xml().compact().find(
+                                            "reason=\"interlock\"") != std::string::npos;
+  });
+  at_.world.violate(refuses ? "a refusal of the interlock outlasts the healing"
+                            : "the cluster does not settle after healing");
   return false;
 }
 
@@ -213,9 +229,11 @@ void Cluster::cause_faults() {
   // Often the first faults hit the first start of the resources.
   at_.run_for(world.between(0s, 4s));
   saboteur_.begin();
+  if (options_.hostile) hostile_.begin();
   const Microseconds drawn = world.between(5s, world.chance(85) ? 30s : 90s);
   at_.run_for(options_.faulty ? *options_.faulty : drawn);
   saboteur_.end();
+  hostile_.end();
 }
 
 Verdict Cluster::run() {
@@ -234,7 +252,7 @@ Verdict Cluster::run() {
 }  // namespace
 
 Verdict simulate(const Options& options) {
-  base::cross_checking = true;
+  base::cross_checking = !options.hostile;
   Options chosen = options;
   if (options.splits) {
     chosen.nodes = 2;
@@ -243,6 +261,11 @@ Verdict simulate(const Options& options) {
     chosen.watchdogs = false;
     chosen.basic = true;
     chosen.with.clear();
+  }
+  if (options.hostile) {
+    // Older protocol levels have no interlock.
+    chosen.protocol = Protocol::kCurrent;
+    chosen.history = chosen.liveness = false;
   }
   return Cluster(chosen).run();
 }

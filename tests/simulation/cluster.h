@@ -30,6 +30,7 @@ struct Verdict {
   std::uint64_t acknowledged = 0;
   std::uint64_t fencings = 0;
   std::uint64_t conflicts = 0;
+  std::uint64_t refusals = 0;  ///< of the interlock
   bool liveness_checked = false;
   PerFault<std::uint64_t> faults;
   HistoryTotals history;

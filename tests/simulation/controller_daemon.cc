@@ -80,6 +80,7 @@ void ControllerDaemon::start() {
   started.checkpoint = std::exchange(checkpoint_, {});
   started.handover = std::exchange(handover_, {});
   started.respawned = std::exchange(respawned_, true);
+  started.claims = claims_;
   link_.join(machine_.number(), GroupName::kControllers);
   step(std::move(started));
   disk_.list_conflicts(true);
@@ -149,6 +150,7 @@ void ControllerDaemon::step(const crmd::Event& event) {
 }
 
 void ControllerDaemon::check_skipped_plan(const crmd::Now& now) {
+  if (machine_.site().blueprint.hostile) return;
   cib_model::ReadOptions reading;
   reading.now = std::chrono::duration_cast<std::chrono::seconds>(now.wall).count();
   reading.explicit_now = true;
@@ -198,6 +200,11 @@ void ControllerDaemon::carry_out(crmd::Effect& effect) {
     change_checkpoint(*checkpoint);
   } else if (auto* handover = std::get_if<effect::Handover>(&effect)) {
     handover_ = std::move(handover->record);
+  } else if (auto* claims = std::get_if<effect::SaveClaims>(&effect)) {
+    save_claims(std::move(*claims));
+  } else if (const auto* alert = std::get_if<effect::Alert>(&effect)) {
+    const auto* const news = std::get_if<crmd::ConfigurationAlert>(&alert->event);
+    if (news != nullptr && news->task == "interlock-refusal") surroundings.interlock_refused();
   } else if (const auto* record = std::get_if<effect::Record>(&effect)) {
     history_->record(*record);
   } else if (const auto* notice = std::get_if<effect::NotifyCib>(&effect)) {
@@ -240,6 +247,7 @@ void ControllerDaemon::plan(const effect::Plan& order) {
   snapshot->limited_status = order.limited_status;
   history_->maker().note_plan_request();
   crmd::CalculatedPlan plan = crmd::calculate_plan(*snapshot);
+  machine_.site().surroundings.plan_made(machine_, plan.graph);
   if (world_.verbose()) {
     std::string text = base::cat(machine_.name(), " plans ", order.id.value(), ":");
     for (const model::Synapse& synapse : plan.graph.synapses) {
@@ -266,6 +274,11 @@ void ControllerDaemon::arm(const effect::ArmTimer& order) {
 void ControllerDaemon::change_checkpoint(const effect::Checkpoint& order) {
   if (order.action != effect::Checkpoint::Action::kAppend) checkpoint_.clear();
   if (order.action != effect::Checkpoint::Action::kDiscard) checkpoint_.push_back(order.record);
+}
+
+void ControllerDaemon::save_claims(effect::SaveClaims order) {
+  if (order.replaces) claims_.clear();
+  claims_.push_back(std::move(order.record));
 }
 
 void ControllerDaemon::set_score(const std::string& primitive, std::optional<int> score) {

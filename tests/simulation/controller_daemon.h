@@ -43,6 +43,8 @@ class ControllerDaemon {
     respawned_ = false;
   }
 
+  /// A boot empties /run.
+  void forget_claims() { claims_.clear(); }
   /// Delivers an event after those that are on their way.
   void post(crmd::Event event, Microseconds delay = {});
 
@@ -66,6 +68,7 @@ class ControllerDaemon {
   void plan(const crmd::effect::Plan& order);
   void arm(const crmd::effect::ArmTimer& order);
   void change_checkpoint(const crmd::effect::Checkpoint& order);
+  void save_claims(crmd::effect::SaveClaims order);
   void check_skipped_plan(const crmd::Now& now);
   void follow_configuration();
 
@@ -86,6 +89,7 @@ class ControllerDaemon {
   Disk disk_;
   std::vector<std::string> checkpoint_;
   std::string handover_;
+  std::vector<std::string> claims_;
   bool respawned_ = false;  ///< the next start replaces a controller that has just died
   std::unique_ptr<crmd::Controller> controller_;
   std::unique_ptr<ControllerHistory> history_;

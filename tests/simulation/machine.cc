@@ -71,6 +71,7 @@ void Machine::on_power_loss() {
   controller_.end(cluster::LeaveReason::kProcessDown);
   fencer_.end(cluster::LeaveReason::kProcessDown);
   controller_.disk().lose_power();
+  controller_.forget_claims();
   site_.recorders.power_lost(name());
   site_.network.stop_node(number_);
   first_start_.reset();

@@ -44,6 +44,9 @@ Each seed draws its own cluster. These options fix parts of it:
   --with DIMENSION     add this one to each run, even with --basic; may be repeated:
       resource-changes|node-changes|anti-colocation|sets|utilization|tickets|maintenance|unfencing|
       guests|one-way|levels
+  --with hostile       corrupt the plans and the status; check only that nothing runs twice, and
+                       that everything runs after the healing
+  --interlock enforce|warn
 )";
 
 /// From so many seeds on, a run fails if a kind of fault has never struck.
@@ -123,6 +126,15 @@ bool parse_value(std::string_view option, std::string_view value, Arguments& out
     if (value == "current") out.options.protocol = Protocol::kCurrent;
     return out.options.protocol.has_value();
   }
+  if (option == "--with" && value == "hostile") {
+    out.options.hostile = true;
+    out.options.liveness = false;
+    return true;
+  }
+  if (option == "--interlock") {
+    out.options.only_warns = value == "warn";
+    return value == "warn" || value == "enforce";
+  }
   if (option == "--with") {
     const auto* const found = std::find(kDimensionNames.begin(), kDimensionNames.end(), value);
     if (found == kDimensionNames.end()) return false;
@@ -174,7 +186,7 @@ double processor_seconds() {
 std::string counts_of(const Verdict& verdict) {
   return cat(verdict.events, " events, ", verdict.plans, " plans, ", verdict.acknowledged,
              " changes acknowledged, ", verdict.fencings, " fencings, ", verdict.conflicts,
-             " conflicts");
+             " conflicts, ", verdict.refusals, " refusals");
 }
 
 /// The sums over all seeds.
@@ -196,6 +208,7 @@ struct Totals {
     sum.acknowledged += verdict.acknowledged;
     sum.fencings += verdict.fencings;
     sum.conflicts += verdict.conflicts;
+    sum.refusals += verdict.refusals;
     sum.history.incidents += verdict.history.incidents;
     sum.history.outages += verdict.history.outages;
     sum.history.downtime += verdict.history.downtime;
@@ -235,7 +248,7 @@ bool summarize(const Totals& totals, const Options& options) {
   // Options that fix a part of the cluster rule some faults out.
   const bool all_drawn = !options.nodes && !options.quorum && !options.protocol &&
                          !options.remotes && !options.faulty && !options.watchdogs &&
-                         !options.splits && !options.basic;
+                         !options.splits && !options.hostile && !options.basic;
   std::string missing;
   for (std::size_t i = 0; i < kFaultNames.size(); ++i) {
     if (totals.sum.faults.values.at(i) == 0) missing += cat(" ", kFaultNames.at(i));

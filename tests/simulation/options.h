@@ -27,6 +27,10 @@ struct Options {
   std::optional<int> resources{};          ///< a group or a clone counts as one
   bool watchdogs = false;                  ///< nothing but their watchdogs fences the nodes
   bool verbose = false;
+  /// Plans are corrupted. The run checks only that nothing runs twice, and that everything runs
+  /// after the healing.
+  bool hostile = false;
+  bool only_warns = false;  ///< the property interlock is warn
   /// A folder for the input of each plan, as NODE-PLAN-MILLISECONDS.xml; empty: they are not kept.
   std::string plan_inputs{};
   /// Ends with a recovery while an unrelated operation is in flight.

@@ -29,6 +29,9 @@ class Surroundings {
   virtual bool has_power(const std::string& host) = 0;
 
   virtual void plan_requested(Machine& from, crmd::PlanId plan) = 0;
+  /// The graph may be changed before the DC gets it.
+  virtual void plan_made(const Machine& by, model::TransitionGraph& graph) = 0;
+  virtual void interlock_refused() = 0;
   virtual void fencing_requested(Machine& from, const crmd::effect::Fence& order) = 0;
   /// The cluster manager of the machine stops in good order.
   virtual void manager_stopped(Machine& machine) = 0;
