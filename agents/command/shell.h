@@ -36,7 +36,7 @@ struct Answer {
 /// group, so this class passes on the SIGTERM that the executor sends to the agent's group.
 class Shell {
  public:
-  /// `call` must outlive this object, and its table must have kUserParameter.
+  /// `call` must outlive this object. For run() and validate(), its table must have kUserParameter.
   explicit Shell(const native::Call& call);
 
   /// Runs a command line with /bin/sh as the configured user. A `limit` of zero means the rest of

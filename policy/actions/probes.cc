@@ -7,6 +7,7 @@
 #include "lib/base/strings.h"
 #include "policy/actions/planner.h"
 #include "policy/placement/references.h"
+#include "policy/status/health_checks.h"
 #include "policy/status/node_kinds.h"
 #include "policy/status/queries.h"
 #include "policy/status/stateless.h"
@@ -359,7 +360,8 @@ bool Planner::may_probe(RscId id, NodeId node) {
   const Resource& resource = rsc(id);
   const Node& at = status_.node(node);
   if (!can_run_on_kind(status_, id, node)) return false;
-  if (resource.launcher && !resource.is_remote_connection) return false;
+  if (resource.launcher && !resource.is_remote_connection && !is_health_check(resource))
+    return false;
   if (resource.removed || is_known_on(resource, node)) return false;
   if (is_doubted_on(status_, id, node)) return true;
   return wants_discovery(id, node) && (!at.is_guest() || may_probe_guest(id, node));

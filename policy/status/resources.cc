@@ -4,6 +4,7 @@
 #include "lib/base/strings.h"
 #include "policy/status/build.h"
 #include "policy/status/copies.h"
+#include "policy/status/health_checks.h"
 #include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
 #include "policy/status/traits.h"
@@ -273,6 +274,10 @@ void set_launcher(Status& status, RscId rsc, RscId launcher) {
   }
   status.resource(rsc).launcher = launcher;
   status.resource(launcher).launched.push_back(rsc);
+  // A guest node can run anything. A health check does not change what its service may do.
+  AttributeTable& meta = status.resource(launcher).meta;
+  if (meta.contains("stateless") && !is_health_check(status.resource(rsc)))
+    meta.set("stateless", "false");
 }
 
 void enter_known_nodes(Status& status, RscId rsc) {

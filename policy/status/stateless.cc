@@ -4,6 +4,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
+#include "policy/status/health_checks.h"
 #include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
 #include "policy/status/unsure_states.h"
@@ -13,9 +14,9 @@ namespace systole::policy {
 bool is_declared_stateless(const Resource& resource) {
   const auto value = resource.meta.find("stateless");
   if (!value || !model::is_true(*value)) return false;
-  return resource.is_primitive() && resource.instance < 0 && !resource.internal &&
-         !resource.allow_migrate && !resource.is_fence_device() && !resource.is_remote_connection &&
-         resource.launched.empty() && !resource.removed &&
+  return resource.is_primitive() && (resource.instance < 0 || is_health_check(resource)) &&
+         !resource.internal && !resource.allow_migrate && !resource.is_fence_device() &&
+         !resource.is_remote_connection && !resource.removed &&
          !base::equal_ignoring_case(resource.agent.type, "filesystem");
 }
 

@@ -11,7 +11,7 @@ namespace systole::policy {
 
 /// Whether the resource has the meta-attribute and is of a kind to which it applies. It does not
 /// apply to collectives, clone instances, mounts, fence devices, remote connections, guest machines
-/// and resources that migrate live.
+/// and resources that migrate live. A cloned health check is an exception.
 bool is_declared_stateless(const Resource& resource);
 
 /// Whether the declaration is in effect. `requires=fencing` overrides it.

@@ -11,6 +11,7 @@ PARAMETERS = {
     "lvs-realserver": ["ip=10.98.0.2"],
     "check": ["command=true"],
     "hooks": ["name=web", "position=clone", "on_backup=true"],
+    "reach": ["hosts=127.0.0.1", "attribute=reach"],
     "route": ["entry=10.97.0.0/16"],
     "script": ["start_cmd=touch /run/service", "stop_cmd=rm -f /run/service", "monitor_cmd=test -e /run/service"],
 }

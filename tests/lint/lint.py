@@ -60,6 +60,7 @@ LAYERS = {
     "crmd/dashboard": ["lib", "policy", "crmd/facts", "crmd/prediction"],
     "agents/command": ["lib", "agents/native/common"],
     "agents/native": ["lib"],
+    "agents/native/health": ["lib", "agents/command", "agents/native"],
     "agents/tester": ["lib", "agents/executor"],
     "agents/remote": ["lib", "agents/executor"],
     "agents/executor/core": ["lib/base", "lib/model"],

@@ -18,6 +18,7 @@ systole_library(crmd_cli_check_rules
     stability_rules.cc
     standby_rules.cc
     watchdog_rules.cc
+    unit_rules.cc
   DEPS crmd_cli_nodes crmd_facts lib_ocf
 )
 

@@ -7,6 +7,7 @@
 #include "crmd/cli/nodes/running_cluster.h"
 #include "crmd/cli/nodes/watched_paths.h"
 #include "lib/base/strings.h"
+#include "lib/ocf/unit_name.h"
 
 namespace systole::crmd::check_command {
 namespace {
@@ -30,12 +31,38 @@ base::Result<void> ask_agents(nodes::Session& node, const NodeQuestions& questio
   return {};
 }
 
+base::Result<void> ask_units(nodes::Session& node, const NodeQuestions& questions,
+                             NodeAnswers& answers) {
+  const auto is_unit = [](const nodes::AgentRequest& request) {
+    return request.agent.standard == "systemd" || request.agent.standard == "service";
+  };
+  nodes::UnitNames managed;
+  for (const nodes::AgentRequest& request : questions.agents) {
+    if (is_unit(request)) managed.insert(ocf::unit_name(request.agent.type));
+  }
+  nodes::UnitSurvey survey(node, std::move(managed));
+  for (const nodes::AgentRequest& request : questions.agents) {
+    // A clone is meant to run on several nodes.
+    const bool is_cloned = questions.cloned.contains(request.resource);
+    const auto origin = survey.find_boot_mount(request);
+    if (!origin) return origin.error();
+    if (!origin->empty() && !is_cloned) answers.boot_mounts.emplace(request.resource, *origin);
+    if (!is_unit(request)) continue;
+    auto report = survey.report(ocf::unit_name(request.agent.type));
+    if (!report) return report.error();
+    if (is_cloned) report->starters.clear();
+    answers.units.emplace(request.resource, *std::move(report));
+  }
+  return {};
+}
+
 base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::Node& machine,
                                    const NodeQuestions& questions) {
   const auto node = nodes::Connector(call, nodes::Prompts::kNever).connect(machine);
   if (!node) return node.error();
   NodeAnswers answers{.asked = questions.paths};
   if (auto asked = ask_agents(**node, questions, answers); !asked) return asked.error();
+  if (auto asked = ask_units(**node, questions, answers); !asked) return asked.error();
   for (const auto& [path, depth] : answers.asked) {
     const auto files = (*node)->list(path, depth);
     if (!files) return files.error();

@@ -140,6 +140,19 @@ std::string label_of(const Operation& op) {
   return cat(op.name, " every ", cib_duration(Milliseconds(op.interval_ms)));
 }
 
+/// The longest timeout that the resource's unit needs on any node, or zero.
+Milliseconds needed_by_unit(const Facts& facts, std::string_view resource,
+                            std::string_view operation) {
+  Milliseconds longest{};
+  for (const auto& [node, answers] : facts.standby) {
+    const auto report = answers.units.find(std::string(resource));
+    // If the unit has no limit, any timeout is the administrator's choice.
+    if (report == answers.units.end() || report->second.unit.has_unlimited(operation)) continue;
+    longest = std::max(longest, report->second.unit.needed_timeout(operation).value_or(longest));
+  }
+  return longest;
+}
+
 constexpr std::string_view kTimeoutConsequence =
     "An operation that times out counts as failed, and a stop that fails gets the node fenced.";
 
@@ -216,6 +229,33 @@ Findings find_timeouts_below_advice(const Facts& facts) {
                         .consequence = std::string(kTimeoutConsequence),
                         .fix = "Raise the timeouts.",
                         .commands = std::move(commands)});
+  }
+  return findings;
+}
+
+Findings find_timeouts_below_unit(const Facts& facts) {
+  Findings findings;
+  for (const policy::RscId id : facts.primitives) {
+    const policy::Resource& resource = facts.status.resource(id);
+    std::vector<std::string> parts;
+    std::vector<std::string> commands;
+    for (const std::string_view name : {"start", "stop"}) {
+      const Operation op{name, 0, false, policy::find_operation(resource, name, 0)};
+      const Milliseconds needed = needed_by_unit(facts, resource.base_id, name);
+      const Milliseconds timeout = timeout_of(facts, id, op);
+      if (timeout >= needed) continue;
+      parts.push_back(
+          cat(name, " has ", cib_duration(timeout), " instead of ", cib_duration(needed)));
+      commands.push_back(set_timeout(facts, resource, op, needed));
+    }
+    if (parts.empty()) continue;
+    findings.push_back(
+        {.subject = std::string(resource.base_id),
+         .problem = cat(resource.base_id, " has less time than systemd gives its unit: ",
+                        base::join(parts, ", "), "."),
+         .consequence = std::string(kTimeoutConsequence),
+         .fix = "Raise the timeouts, or lower those of the unit.",
+         .commands = std::move(commands)});
   }
   return findings;
 }

@@ -82,6 +82,7 @@ Findings find_short_msgwait(const Facts& facts);
 Findings find_missing_monitors(const Facts& facts);
 Findings find_missing_role_monitors(const Facts& facts);
 Findings find_timeouts_below_advice(const Facts& facts);
+Findings find_timeouts_below_unit(const Facts& facts);
 Findings find_timeouts_near_durations(const Facts& facts);
 // attribute_rules.cc
 Findings find_unknown_parameters(const Facts& facts);
@@ -94,6 +95,10 @@ Findings find_missing_stickiness(const Facts& facts);
 Findings find_missing_agents(const Facts& facts);
 Findings find_invalid_agents(const Facts& facts);
 Findings find_differing_files(const Facts& facts);
+// unit_rules.cc
+Findings find_umbrella_units(const Facts& facts);
+Findings find_other_starters(const Facts& facts);
+Findings find_boot_mounts(const Facts& facts);
 // drbd_rule.cc
 Findings find_unconstrained_drbd_mounts(const Facts& facts);
 

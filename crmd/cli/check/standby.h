@@ -8,6 +8,7 @@
 
 #include "crmd/cli/nodes/agent_check.h"
 #include "crmd/cli/nodes/files.h"
+#include "crmd/cli/nodes/unit_survey.h"
 
 /// Whether each node could take over: what it is asked, and what it has answered.
 namespace systole::crmd::check_command {
@@ -29,8 +30,10 @@ std::map<std::string, NodeQuestions> standby_questions(const Facts& facts);
 struct NodeAnswers {
   std::map<std::string, nodes::AgentReport> agents{};  ///< by resource
   std::map<std::string, nodes::Depth> asked{};
-  std::map<std::string, nodes::FileInfo> files{};  ///< by path
-  std::optional<std::string> conf_refusal{};       ///< why Corosync refuses its corosync.conf
+  std::map<std::string, nodes::FileInfo> files{};    ///< by path
+  std::optional<std::string> conf_refusal{};         ///< why Corosync refuses its corosync.conf
+  std::map<std::string, nodes::UnitReport> units{};  ///< by resource
+  std::map<std::string, std::string> boot_mounts{};  ///< what else mounts it, by resource
 };
 
 }  // namespace systole::crmd::check_command

@@ -16,5 +16,7 @@ systole_library(crmd_cli_nodes
     steps.cc
     timeouts.cc
     watched_paths.cc
+    unit.cc
+    unit_survey.cc
   DEPS crmd_facts crmd_prediction lib_ocf lib_process_child
 )

@@ -100,8 +100,9 @@ AgentReport check_unit(const std::string& unit) {
       return script;
     }
   }
+  // A link of a generator is "enabled-runtime". UnitSurvey finds out whether that starts the unit.
   return {.program = values["FragmentPath"],
-          .is_enabled = values["UnitFileState"].starts_with("enabled"),
+          .is_enabled = values["UnitFileState"] == "enabled",
           .is_active = values["ActiveState"] != "inactive" && values["ActiveState"] != "failed"};
 }
 

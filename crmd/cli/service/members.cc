@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cctype>
 
+#include "agents/native/health/target.h"
 #include "crmd/cli/nodes/network.h"
+#include "crmd/cli/service/needs.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/unit_name.h"
 #include "lib/xml/name.h"
@@ -57,7 +59,7 @@ Result<Member> agent_member(const std::string& text) {
     return {Errc::kUsage,
             cat("'", name, "' is not a resource agent, such as ocf:heartbeat:apache")};
   }
-  Member member{agent->type, *agent};
+  Member member{.id = agent->type, .agent = *agent, .kind = Member::Kind::kProgram};
   std::string* value = nullptr;
   for (std::size_t i = 1; i < parts.size(); ++i) {
     const std::size_t equals = parts[i].find('=');
@@ -83,7 +85,27 @@ Result<Member> unit_member(const std::string& text) {
     return {Errc::kUsage,
             cat(unit, " is a part of the cluster, and cannot be one of its services")};
   }
-  return Member{unit, {"systemd", "", unit}};
+  return Member{.id = unit, .agent = {"systemd", "", unit}, .kind = Member::Kind::kProgram};
+}
+
+Result<Member> check_member(const std::string& service, const std::string& url,
+                            const ServiceOptions& options) {
+  const auto target = health::parse_url(url);
+  if (!target) return target.error();
+  Member member{.id = service + "-check",
+                .agent = {"ocf", "systole", "url"},
+                .parameters = {{"url", url}},
+                .kind = Member::Kind::kCheck};
+  // A name is not resolved, so that a fault of the DNS restarts nothing.
+  if (!nodes::canonical_address(target->host) && target->host != "localhost" &&
+      !options.addresses.empty()) {
+    const std::string& first = options.addresses.front();
+    member.parameters["address"] = first.substr(0, first.find('/'));
+  }
+  std::vector<std::string> units(options.units.size());
+  std::ranges::transform(options.units, units.begin(), ocf::unit_name);
+  if (!units.empty()) member.parameters["units"] = base::join(units, " ");
+  return member;
 }
 
 /// What only one resource may manage; empty if that is not known for the agent.
@@ -180,6 +202,16 @@ Result<std::vector<Member>> plan_members(const std::string& service,
     }
   }
   if (members.empty()) return {Errc::kUsage, "give --address, --mount, --unit or --agent"};
+  for (const std::string& url : options.checks) {
+    auto member = check_member(service, url, options);
+    if (!member) return member.error();
+    members.push_back(*std::move(member));
+  }
+  if (!options.needs.empty()) {
+    auto member = plan_needs(service, options);
+    if (!member) return member.error();
+    members.push_back(*std::move(member));
+  }
   if (!options.stateless) return members;
   for (Member& member : members) {
     if (auto made = make_stateless(member); !made) return made.error();
@@ -206,7 +238,11 @@ Result<void> put_service(xml::Element configuration, const std::string& service,
   if (plan_command::has_id(configuration, service)) {
     const xml::Element known =
         plan_command::find_resource(configuration, service).value_or(configuration);
-    const auto primitives = known.children("primitive");
+    const auto children = known.children("primitive");
+    std::vector<xml::Element> primitives(children.begin(), children.end());
+    if (const xml::Element clone = find_needs(configuration, service)) {
+      primitives.push_back(clone.first_child("primitive"));
+    }
     if (std::equal(primitives.begin(), primitives.end(), members.begin(), members.end(),
                    is_as_planned)) {
       return {};
@@ -220,10 +256,20 @@ Result<void> put_service(xml::Element configuration, const std::string& service,
   // Without stickiness, the service would be interrupted again when a failed node returns.
   plan_command::set_value(group, plan_command::kMeta, "resource-stickiness", "100");
   plan_command::set_value(group, plan_command::kMeta, "failure-policy", "retry");
+  std::string first_program;
   for (const Member& member : members) {
     if (auto free = check_unclaimed(configuration, member); !free) return free;
+    const auto parent =
+        member.kind == Member::Kind::kNeeds ? put_needs(configuration, group) : group;
+    if (!parent) return parent.error();
     const xml::Element primitive =
-        plan_command::append_primitive(group, member.id, member.agent, member.metadata);
+        plan_command::append_primitive(*parent, member.id, member.agent, member.metadata);
+    if (member.kind == Member::Kind::kProgram && first_program.empty())
+      first_program = primitive.id();
+    // A failure then restarts that resource with all that follow it, and counts as its failure.
+    if (member.kind == Member::Kind::kCheck && !first_program.empty()) {
+      plan_command::set_value(primitive, plan_command::kMeta, "container", first_program);
+    }
     for (const auto& [name, value] : member.parameters) {
       plan_command::set_value(primitive, kInstance, name, value);
     }

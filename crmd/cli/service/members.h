@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -15,14 +16,23 @@ struct ServiceOptions {
   std::vector<std::string> agents{};
   std::vector<std::string> units{};
   bool stateless = false;
+  std::vector<std::string> checks{};
+  std::vector<std::string> needs{};
 };
 
 struct Member {
+  enum class Kind : std::uint8_t {
+    kSupport,  ///< a mount or an address
+    kProgram,  ///< an agent or a unit
+    kCheck,    ///< its failure restarts the programs
+    kNeeds,    ///< runs on all nodes, outside the group
+  };
   std::string id;
   ocf::AgentName agent;
   plan_command::Parameters parameters{};
   ocf::Metadata metadata{};  ///< for the caller to fill in
   bool stateless = false;
+  Kind kind = Kind::kSupport;
 };
 
 /// In the order in which they start. Errors: kUsage.

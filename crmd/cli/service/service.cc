@@ -3,10 +3,11 @@
 #include "crmd/cli/apply/application.h"
 #include "crmd/cli/nodes/running_cluster.h"
 #include "crmd/cli/service/members.h"
+#include "crmd/cli/service/needs.h"
+#include "crmd/cli/service/node_work.h"
 #include "crmd/facts/fence_agents.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/metadata_source.h"
-#include "lib/ocf/unit_name.h"
 
 namespace systole::crmd::service_command {
 namespace {
@@ -20,14 +21,25 @@ constexpr cli::CommandOption kMount{"mount", 'm', "DEVICE,DIRECTORY,TYPE",
 constexpr cli::CommandOption kAddress{"address", 'a', "ADDRESS[/PREFIX]", "Add an IP address"};
 constexpr cli::CommandOption kAgent{"agent", 0, "AGENT[,NAME=VALUE]...", "Run a resource agent"};
 constexpr cli::CommandOption kUnit{"unit", 'u', "UNIT", "Run a unit of systemd"};
+constexpr cli::CommandOption kCheck{
+    "check", 0, "URL", "Recover the service when this http, https\nor tcp URL does not answer"};
+constexpr cli::CommandOption kNeeds{"needs", 0, "HOST",
+                                    "Move the service when only other nodes\nreach this host"};
 constexpr cli::CommandOption kStateless{
     "stateless", 0, "", "Fail over without fencing; for services without shared data"};
 
 constexpr std::string_view kServiceHelp =
     "'add' makes a group whose members run on one node. They start in this order: mounts,\n"
     "addresses, agents, units. Each option may be repeated. Each member gets a monitor and the\n"
-    "timeouts that its agent advises. The command checks that all nodes can run the members, and\n"
-    "stops and disables the units there, because only the cluster may start them.\n"
+    "timeouts that its agent or unit needs. The command checks that all nodes can run the\n"
+    "members. It stops and disables the units there, with their sockets and timers, and objects\n"
+    "if anything but the cluster would still start a member.\n"
+    "\n"
+    "--check sends a request every 5 seconds. Three failures in a row restart the agents and\n"
+    "units. A host name in the URL stands for the service's first address.\n"
+    "\n"
+    "--needs pings a host from all nodes, or connects to tcp://HOST:PORT. If no node reaches the\n"
+    "host, the service keeps running where it is.\n"
     "\n"
     "A service with --stateless needs no fence device and no quorum, and does not wait for a\n"
     "fencing. It can run twice during a split of the network, so it cannot have mounts.\n"
@@ -37,6 +49,8 @@ constexpr std::string_view kServiceHelp =
     "Examples:\n"
     "  A web server with its address:\n"
     "    systole service add web --address 192.0.2.100 --unit nginx\n"
+    "  An application that must answer, on a node that reaches the router:\n"
+    "    systole service add app --unit app --check http://localhost:8080/ --needs 192.0.2.1\n"
     "  A proxy in a cluster without fence devices:\n"
     "    systole service add proxy --stateless --address 192.0.2.101 --unit haproxy\n"
     "  A database on a shared disk:\n"
@@ -44,98 +58,10 @@ constexpr std::string_view kServiceHelp =
     "\n"
     "The options, the exit status and the JSON are those of 'systole apply'.";
 
-/// What the nodes say about a new service, and the work on them.
-class NodeWork {
- public:
-  NodeWork(const cli::Call& call, nodes::Steps& steps) : call_(call), steps_(steps) {}
-
-  base::Result<void> review(const std::vector<Member>& members, Preview& preview, Review& found) {
-    is_new_ = !preview.changes.empty();
-    auto cluster = nodes::RunningCluster::open(call_);
-    if (!cluster) return cluster.error();
-    nodes::RunningCluster& opened = cluster_.emplace(*std::move(cluster));
-    for (const corosync_conf::Node& node : opened.settings().nodes) {
-      const auto session = opened.session(node.name);
-      const auto asked = session ? ask(**session, members, preview, found) : session.error();
-      if (asked) continue;
-      if (asked.error().code == base::Errc::kExists) return asked.error();
-      found.objections.push_back(base::cat("a node could not be checked: ", asked.error().message));
-    }
-    found.has_work = !is_new_ && !units_.empty();
-    return {};
-  }
-
-  base::Result<void> disable_units() {
-    for (const auto& [node, unit] : units_) {
-      steps_.change(base::cat("Disabling ", unit, " on ", node->name(), "."));
-      nodes::Job job{{"systemctl", "disable", "--", unit}};
-      if (is_new_) job.argv.insert(job.argv.begin() + 1, "--now");
-      const auto done = node->run(job);
-      if (!done) return done.error();
-    }
-    return {};
-  }
-
- private:
-  /// A unit can have several names, such as mysql and mariadb.
-  static base::Result<void> check_aliases(nodes::Session& node, const Member& member,
-                                          const Preview& preview) {
-    if (member.agent.standard != "systemd") return {};
-    const std::string unit = ocf::unit_name(member.agent.type);
-    const std::string names =
-        node.run({{"systemctl", "show", "--value", "--property=Names", "--", unit}}).value_or("");
-    for (const std::string_view name : base::split(names, " \n")) {
-      if (name == unit) continue;
-      const auto free =
-          check_unclaimed(preview.configuration.root(), {"", {"systemd", "", std::string(name)}});
-      if (!free) return {free.error().code, base::cat(free.error().message, ", which is ", unit)};
-    }
-    return {};
-  }
-
-  base::Result<void> ask(nodes::Session& node, const std::vector<Member>& members, Preview& preview,
-                         Review& found) {
-    using State = nodes::AgentReport::State;
-    bool follows_mount = false;
-    for (const Member& member : members) {
-      const auto report = node.check_agent({member.agent, member.id, member.parameters});
-      if (!report) return report.error();
-      if (auto distinct = check_aliases(node, member, preview); !distinct) return distinct;
-      // What lies on the file system cannot be validated before that is mounted.
-      const bool is_sure = report->state == State::kIncomplete ||
-                           (report->state == State::kInvalid && member.agent.provider == "systole");
-      if (report->state == State::kMissing || (is_sure && !follows_mount)) {
-        found.objections.push_back(
-            base::cat(node.name(), " cannot run ", member.id, " (", report->reason, ")"));
-      } else if (report->state == State::kInvalid && !follows_mount) {
-        // Some agents of others refuse parameters with which they run well.
-        preview.warnings.push_back(
-            base::cat(member.id, " does not validate on ", node.name(), ": ", report->reason, "."));
-      }
-      follows_mount = follows_mount || member.agent.type == "filesystem";
-      const bool stops = report->is_active && is_new_;
-      if (!report->is_enabled && !stops) continue;
-      const std::string unit = ocf::unit_name(member.agent.type);
-      units_.emplace_back(&node, unit);
-      found.interrupts = found.interrupts || stops;
-      preview.warnings.push_back(base::cat(unit, stops ? " is stopped and" : " is", " disabled on ",
-                                           node.name(), " first."));
-    }
-    return {};
-  }
-
-  const cli::Call& call_;
-  nodes::Steps& steps_;
-  /// The units of a service that exists are the cluster's, and must not be stopped.
-  bool is_new_ = false;
-  std::optional<nodes::RunningCluster> cluster_;
-  std::vector<std::pair<nodes::Session*, std::string>> units_;
-};
-
 base::Result<std::vector<Member>> read_members(const cli::Call& call, const std::string& name) {
-  auto members =
-      plan_members(name, {call.values(kMount), call.values(kAddress), call.values(kAgent),
-                          call.values(kUnit), call.has(kStateless)});
+  auto members = plan_members(
+      name, {call.values(kMount), call.values(kAddress), call.values(kAgent), call.values(kUnit),
+             call.has(kStateless), call.values(kCheck), call.values(kNeeds)});
   if (!members) return members;
   for (Member& member : *members) {
     const auto text = ocf::read_metadata_text(member.agent, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"});
@@ -152,11 +78,17 @@ base::Result<std::vector<Member>> read_members(const cli::Call& call, const std:
 }
 
 base::Result<int> add_service(cli::Call& call, Application& application, const std::string& name) {
-  const auto members = read_members(call, name);
+  auto members = read_members(call, name);
   if (!members) return members.error();
   nodes::Steps steps(call);
   NodeWork work(call, steps);
   const facts::Source& source = application.source();
+  if (source.is_local()) {
+    const auto cib = source.read_cib();
+    if (!cib) return cib.error();
+    const auto asked = work.survey(cib->document.root(), *members);
+    if (!asked) return asked.error();
+  }
   const auto review = [&](Preview& preview, Review& found) -> base::Result<void> {
     if (preview.changes.empty()) {
       // An earlier run may have been forced while a node could not be reached.
@@ -183,7 +115,7 @@ base::Result<int> add_service(cli::Call& call, Application& application, const s
   const auto code = application.complete(
       {.request = {.edit = [&](xml::Element root) { return put_service(root, name, *members); }},
        .review = review,
-       .prepare = [&](const Preview&) { return work.disable_units(); }});
+       .prepare = [&](const Preview&) { return work.take_over_units(); }});
   return code ? code : steps.explain(code.error());
 }
 
@@ -199,6 +131,8 @@ base::Result<int> remove_service(Application& application, const std::string& na
   // Once they are deleted, the members would no longer stop in their order.
   const auto stop = [&](xml::Element configuration) {
     if (const auto resource = find(configuration)) plan_command::disable_resource(*resource);
+    if (const xml::Element clone = find_needs(configuration, name))
+      plan_command::disable_resource(clone);
     return base::Result<void>();
   };
   const auto review = [&](Preview& preview, Review& found) {
@@ -213,6 +147,8 @@ base::Result<int> remove_service(Application& application, const std::string& na
   const auto erase = [&](xml::Element configuration) {
     if (const auto resource = find(configuration))
       plan_command::remove_resource(configuration, *resource);
+    if (const xml::Element clone = find_needs(configuration, name))
+      plan_command::remove_resource(configuration, clone);
     return base::Result<void>();
   };
   const auto stopped =
@@ -230,7 +166,8 @@ base::Result<int> run_service(cli::Call& call) {
   auto application = Application::open(call);
   if (!application) return application.error();
   if (arguments[0] == "add") return add_service(call, *application, arguments[1]);
-  for (const cli::CommandOption& option : {kMount, kAddress, kAgent, kUnit, kStateless}) {
+  for (const cli::CommandOption& option :
+       {kMount, kAddress, kAgent, kUnit, kCheck, kNeeds, kStateless}) {
     if (call.has(option))
       return {base::Errc::kUsage, base::cat("'remove' does not take --", option.name)};
   }
@@ -245,7 +182,7 @@ cli::Command command() {
           .usage = "add|remove NAME",
           .max_arguments = 2,
           .options = apply_command::with_verb_options(
-              {kAddress, kUnit, kMount, kAgent, kStateless, nodes::kSshUser}),
+              {kAddress, kUnit, kMount, kAgent, kCheck, kNeeds, kStateless, nodes::kSshUser}),
           .help = kServiceHelp,
           .run = run_service};
 }

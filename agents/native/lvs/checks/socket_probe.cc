@@ -12,7 +12,6 @@
 #include "lib/process/unique_fd.h"
 
 namespace systole::lvs {
-namespace {
 
 int connect_to(int fd, const ipvs::Endpoint& target) {
   const auto bytes = target.address.bytes();
@@ -29,6 +28,8 @@ int connect_to(int fd, const ipvs::Endpoint& target) {
   std::memcpy(&address.sin_addr, bytes.data(), sizeof address.sin_addr);
   return connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof address);
 }
+
+namespace {
 
 class SocketProbe final : public Probe {
  public:

@@ -2,3 +2,4 @@
 add_subdirectory(common)
 add_subdirectory(filesystem)
 add_subdirectory(lvs)
+add_subdirectory(health)

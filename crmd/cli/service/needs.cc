@@ -1,0 +1,75 @@
+#include "crmd/cli/service/needs.h"
+
+#include "agents/native/health/target.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::service_command {
+namespace {
+
+/// A node gets this score once unless it is isolated, and once more if it reaches the hosts. The
+/// stickiness lies between one and two steps, so the service moves only from an isolated node to
+/// one that reaches the hosts. No score is negative, because that would stop the service.
+constexpr int kReachStep = 10000;
+constexpr int kReachStickiness = kReachStep * 3 / 2;
+
+ocf::AgentName reach_agent() {
+  return {"ocf", "systole", "reach"};
+}
+
+/// Both the id of the clone and the name of the node attribute.
+std::string needs_name(std::string_view service) {
+  return base::cat(service, "-needs");
+}
+
+void prefer_nodes(xml::Element configuration, xml::Element group, std::string_view operation,
+                  std::string_view value) {
+  using plan_command::append_with_id;
+  const std::string attribute = needs_name(group.id());
+  const std::string id = base::cat(attribute, operation == "ne" ? "-not-" : "-", value);
+  xml::Element location =
+      append_with_id(configuration.first_child("constraints"), "rsc_location", id);
+  location.set_attribute("rsc", group.first_child("primitive").id());
+  xml::Element rule = append_with_id(location, "rule", id + "-rule");
+  rule.set_attribute("score", base::cat(kReachStep));
+  xml::Element expression = append_with_id(rule, "expression", id + "-expression");
+  expression.set_attribute("attribute", attribute);
+  expression.set_attribute("operation", operation);
+  expression.set_attribute("value", value);
+}
+
+}  // namespace
+
+base::Result<Member> plan_needs(const std::string& service, const ServiceOptions& options) {
+  for (const std::string& host : options.needs) {
+    if (const auto target = health::parse_host_or_url(host); !target) return target.error();
+  }
+  return Member{
+      .id = service + "-reach",
+      .agent = reach_agent(),
+      .parameters = {{"hosts", base::join(options.needs, " ")}, {"attribute", needs_name(service)}},
+      .kind = Member::Kind::kNeeds};
+}
+
+xml::Element find_needs(xml::Element configuration, const std::string& service) {
+  const xml::Element clone =
+      plan_command::find_resource(configuration, needs_name(service)).value_or({});
+  const xml::Element primitive = clone ? clone.first_child("primitive") : clone;
+  return primitive && plan_command::agent_of(primitive) == reach_agent() ? clone : xml::Element();
+}
+
+base::Result<xml::Element> put_needs(xml::Element configuration, xml::Element group) {
+  const std::string id = needs_name(group.id());
+  if (plan_command::has_id(configuration, id)) {
+    return {base::Errc::kExists, base::cat("the name ", id, " is in use, and --needs requires it")};
+  }
+  // On the group, the stickiness would count once for each member.
+  plan_command::set_value(group.first_child("primitive"), plan_command::kMeta,
+                          "resource-stickiness", base::cat(kReachStickiness));
+  prefer_nodes(configuration, group, "ne", health::kIsolated);
+  prefer_nodes(configuration, group, "eq", health::kReachable);
+  xml::Element clone = plan_command::append_with_id(group.parent(), "clone", id);
+  plan_command::set_value(clone, plan_command::kMeta, "failure-policy", "retry");
+  return clone;
+}
+
+}  // namespace systole::crmd::service_command

@@ -1,0 +1,245 @@
+#include "crmd/cli/service/node_work.h"
+
+#include <algorithm>
+
+#include "lib/base/strings.h"
+#include "lib/ocf/unit_name.h"
+
+namespace systole::crmd::service_command {
+namespace {
+
+using apply_command::Review;
+using base::cat;
+using base::Result;
+using nodes::Starter;
+using plan_command::Preview;
+
+bool is_unit(const ocf::AgentName& agent) {
+  return agent.standard == "systemd" ||
+         (agent.standard == "service" && ocf::resolved_standard(agent) == "systemd");
+}
+
+void raise_timeouts(const nodes::Unit& unit, ocf::Metadata& metadata) {
+  for (ocf::ActionMetadata& action : metadata.actions) {
+    if (action.name != "start" && action.name != "stop") continue;
+    action.timeout = std::max(action.timeout, unit.needed_timeout(action.name));
+  }
+}
+
+/// A unit can have several names, such as mysql and mariadb.
+Result<void> check_aliases(const std::string& name, const nodes::Unit& unit,
+                           const Preview& preview) {
+  for (const std::string& alias : unit.related("Names")) {
+    if (alias == name) continue;
+    const auto free = check_unclaimed(preview.configuration.root(), {"", {"systemd", "", alias}});
+    if (!free) return {free.error().code, cat(free.error().message, ", which is ", name)};
+  }
+  return {};
+}
+
+Result<void> validate_members(nodes::Session& node, const std::vector<Member>& members,
+                              Preview& preview, Review& found) {
+  using State = nodes::AgentReport::State;
+  bool follows_mount = false;
+  for (const Member& member : members) {
+    const auto report = node.check_agent({member.agent, member.id, member.parameters});
+    if (!report) return report.error();
+    const bool is_invalid = report->state == State::kInvalid;
+    // What lies on the file system cannot be validated before that is mounted.
+    const bool is_sure =
+        report->state == State::kIncomplete || (is_invalid && member.agent.provider == "systole");
+    if (is_invalid && member.kind == Member::Kind::kNeeds) {
+      preview.warnings.push_back(cat(node.name(), ": ", report->reason, "."));
+    } else if (report->state == State::kMissing || (is_sure && !follows_mount)) {
+      found.objections.push_back(
+          cat(node.name(), " cannot run ", member.id, " (", report->reason, ")"));
+    } else if (is_invalid && !follows_mount) {
+      // Some agents of others refuse parameters with which they run well.
+      preview.warnings.push_back(
+          cat(member.id, " does not validate on ", node.name(), ": ", report->reason, "."));
+    }
+    follows_mount = follows_mount || member.agent.type == "filesystem";
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<void> NodeWork::survey(xml::Element cib, std::vector<Member>& members) {
+  auto cluster = nodes::RunningCluster::open(call_);
+  if (!cluster) return cluster.error();
+  for (const xml::Element element : plan_command::elements_in(cib)) {
+    if (!element.is("primitive") && !element.is("template")) continue;
+    const ocf::AgentName agent = plan_command::agent_of(element);
+    if (is_unit(agent)) managed_.insert(ocf::unit_name(agent.type));
+  }
+  for (const Member& member : members) {
+    if (is_unit(member.agent)) managed_.insert(ocf::unit_name(member.agent.type));
+  }
+  nodes::RunningCluster& opened = cluster_.emplace(*std::move(cluster));
+  for (const corosync_conf::Node& machine : opened.settings().nodes) {
+    const auto session = opened.session(machine.name);
+    auto node = session ? survey_node(**session, members) : session.error();
+    if (node) {
+      nodes_.push_back(*std::move(node));
+    } else {
+      unreachable_.push_back(node.error().message);
+    }
+  }
+  return {};
+}
+
+Result<NodeWork::Node> NodeWork::survey_node(nodes::Session& session,
+                                             std::vector<Member>& members) {
+  Node node{&session};
+  nodes::UnitSurvey units(session, managed_);
+  for (Member& member : members) {
+    const auto origin = units.find_boot_mount({member.agent, member.id, member.parameters});
+    if (!origin) return origin.error();
+    if (!origin->empty()) {
+      risks_.insert(cat(*origin, " on ", session.name(), " also mounts the device or directory of ",
+                        member.id, "; ", nodes::advice_on_boot_mount(*origin)));
+    }
+    if (!is_unit(member.agent)) continue;
+    const std::string name = ocf::unit_name(member.agent.type);
+    auto report = units.report(name);
+    if (!report) return report.error();
+    raise_timeouts(report->unit, member.metadata);
+    note_unit(session.name(), *report);
+    node.units.emplace(name, *std::move(report));
+  }
+  return node;
+}
+
+void NodeWork::note_unit(const std::string& node, const nodes::UnitReport& report) {
+  const nodes::Unit& unit = report.unit;
+  if (!report.real_units.empty()) {
+    risks_.insert(cat(unit.id(),
+                      " only starts other units, so a crash would go unnoticed; use --unit ",
+                      base::join(report.real_units, " --unit ")));
+  } else if (unit.value("Type") == "oneshot" && unit.value("RemainAfterExit") == "no") {
+    risks_.insert(cat(unit.id(), " ends by itself, which counts as a failure; give its timer ",
+                      "to --unit, or set RemainAfterExit=yes"));
+  }
+  if (unit.has_unlimited("stop") || unit.value("SendSIGKILL") == "no") {
+    warnings_.insert(
+        cat("systemd never kills ", unit.id(), ". If its stop hangs, the node is fenced."));
+  }
+  for (const Starter& starter : report.starters) {
+    if (starter.kind == Starter::Kind::kDependent) {
+      risks_.insert(cat(starter.unit, " on ", node, " also starts ", unit.id(), "; ",
+                        nodes::advice_on_dependent(starter.unit)));
+    } else if (starter.kind == Starter::Kind::kTrigger) {
+      const nodes::TriggerDropIn file = nodes::trigger_drop_in(unit.id(), starter.unit);
+      drop_ins_.emplace(file.path, file.content);
+      warnings_.insert(
+          cat(starter.unit, " will start and stop with ", unit.id(), ", through ", file.path, "."));
+    }
+  }
+}
+
+void NodeWork::plan_disablings(Node& node, Preview& preview, Review& found) {
+  const bool is_new = !preview.changes.empty();
+  const auto add = [&](const std::string& unit, bool stops) {
+    node.disablings.push_back({unit, stops});
+    preview.warnings.push_back(cat(unit, stops ? " is stopped and" : " is", " disabled on ",
+                                   node.session->name(), " first."));
+  };
+  // The units of a service that exists are the cluster's, and must not be stopped.
+  const auto may_stop = [&](const std::string& name) {
+    return node.units.contains(name) && (is_new || !node.units.at(name).unit.is_active());
+  };
+  for (const auto& [name, report] : node.units) {
+    const bool stops = is_new && report.unit.is_active();
+    for (const Starter& starter : report.starters) {
+      if (starter.kind == Starter::Kind::kDependent) continue;
+      // An umbrella that stays active would start the service at the next upgrade of its package.
+      add(starter.unit, may_stop(name) && std::ranges::all_of(starter.parts, may_stop));
+    }
+    if (stops || report.unit.is_enabled()) add(name, stops);
+    found.interrupts = found.interrupts || stops;
+  }
+  found.has_work = found.has_work || (!is_new && !node.disablings.empty());
+}
+
+Result<void> NodeWork::review(const std::vector<Member>& members, Preview& preview, Review& found) {
+  for (Node& node : nodes_) {
+    for (const auto& [name, report] : node.units) {
+      if (auto distinct = check_aliases(name, report.unit, preview); !distinct) return distinct;
+    }
+    if (const auto asked = validate_members(*node.session, members, preview, found); asked) {
+      plan_disablings(node, preview, found);
+    } else {
+      unreachable_.push_back(asked.error().message);
+    }
+  }
+  for (const std::string& message : unreachable_) {
+    found.objections.push_back(cat("a node could not be checked: ", message));
+  }
+  preview.warnings.insert(preview.warnings.end(), warnings_.begin(), warnings_.end());
+  for (const std::string& clause : risks_) {
+    if (preview.changes.empty()) {
+      preview.warnings.push_back(clause + ".");
+    } else {
+      found.objections.push_back(clause);
+    }
+  }
+  return {};
+}
+
+Result<void> NodeWork::disable_on(const Node& node) {
+  nodes::Session& session = *node.session;
+  for (const auto& [path, content] : drop_ins_) {
+    steps_.change(cat("Writing ", path, " on ", session.name(), "."));
+    if (const auto written = session.update({path}, content); !written) return written.error();
+    if (const auto done = session.run({{"systemctl", "daemon-reload"}}); !done) return done.error();
+  }
+  for (const Disabling& each : node.disablings) {
+    steps_.change(cat("Disabling ", each.unit, " on ", session.name(), "."));
+    if (const auto done = session.run({{"systemctl", "disable", "--", each.unit}}); !done) {
+      return done.error();
+    }
+  }
+  return {};
+}
+
+/// `systemctl disable` removes only the links in /etc, and succeeds even if others remain.
+Result<void> NodeWork::verify_on(const Node& node) const {
+  if (node.disablings.empty() || !risks_.empty() || call_.has(apply_command::kForce)) return {};
+  nodes::UnitSurvey units(*node.session, managed_);
+  for (const Disabling& each : node.disablings) {
+    if (!units.starts_at_boot(each.unit)) continue;
+    return {base::Errc::kExists,
+            cat(node.session->name(), " still starts ", each.unit, " at boot, although it is ",
+                "disabled; see systemctl list-dependencies --reverse ", each.unit)};
+  }
+  return {};
+}
+
+Result<void> NodeWork::stop_on(const Node& node) {
+  if (std::ranges::none_of(node.disablings, &Disabling::stops)) return {};
+  nodes::Job job{{"systemctl", "stop", "--"}};
+  for (const Disabling& each : node.disablings) {
+    if (each.stops) job.argv.push_back(each.unit);
+  }
+  for (const auto& [name, report] : node.units) {
+    job.timeout = std::max(job.timeout, report.unit.needed_timeout("stop").value_or(job.timeout));
+  }
+  steps_.change(cat("Stopping the units on ", node.session->name(), "."));
+  const auto done = node.session->run(job);
+  return done ? Result<void>() : done.error();
+}
+
+Result<void> NodeWork::take_over_units() {
+  for (const Node& node : nodes_) {
+    if (auto done = disable_on(node); !done) return done;
+    if (auto done = verify_on(node); !done) return done;
+  }
+  // The service is interrupted only after everything else has succeeded.
+  for (const Node& node : nodes_) {
+    if (auto done = stop_on(node); !done) return done;
+  }
+  return {};
+}
+
+}  // namespace systole::crmd::service_command

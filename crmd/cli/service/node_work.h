@@ -1,0 +1,62 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/cli/nodes/unit_survey.h"
+#include "crmd/cli/service/members.h"
+
+namespace systole::crmd::service_command {
+
+/// What the nodes say about a service, and the work on them. Call the functions in this order.
+class NodeWork {
+ public:
+  NodeWork(const cli::Call& call, nodes::Steps& steps) : call_(call), steps_(steps) {}
+
+  /// Reads the units on each node, and raises the members' timeouts to what the units need.
+  /// A node that cannot be asked becomes an objection of review().
+  base::Result<void> survey(xml::Element cib, std::vector<Member>& members);
+
+  base::Result<void> review(const std::vector<Member>& members, plan_command::Preview& preview,
+                            apply_command::Review& found);
+
+  /// Disables the units and their triggers, and verifies that they no longer start by themselves.
+  base::Result<void> take_over_units();
+
+ private:
+  struct Disabling {
+    std::string unit;
+    bool stops = false;
+  };
+  struct Node {
+    nodes::Session* session = nullptr;
+    std::map<std::string, nodes::UnitReport> units{};  ///< by the name that the member has
+    std::vector<Disabling> disablings{};
+  };
+
+  base::Result<Node> survey_node(nodes::Session& session, std::vector<Member>& members);
+  void note_unit(const std::string& node, const nodes::UnitReport& report);
+  static void plan_disablings(Node& node, plan_command::Preview& preview,
+                              apply_command::Review& found);
+  base::Result<void> disable_on(const Node& node);
+  base::Result<void> verify_on(const Node& node) const;
+  base::Result<void> stop_on(const Node& node);
+
+  const cli::Call& call_;
+  nodes::Steps& steps_;
+  std::optional<nodes::RunningCluster> cluster_;
+  nodes::UnitNames managed_;
+  std::vector<Node> nodes_;
+  std::vector<std::string> unreachable_;  ///< an error message for each other node
+  std::set<std::string> risks_;           ///< clauses; a new service is refused for them
+  std::set<std::string> warnings_;
+  /// The contents by path. A trigger that one node uses must follow the service to all nodes.
+  std::map<std::string, std::string> drop_ins_;
+};
+
+}  // namespace systole::crmd::service_command

@@ -1,0 +1,14 @@
+#pragma once
+
+#include "policy/status/status.h"
+
+namespace systole::policy {
+
+/// Whether the resource is a check of `service add --check` or `--needs`. Those only observe, and
+/// run on the node itself even if they name a container.
+inline bool is_health_check(const Resource& resource) {
+  return resource.agent.provider == "systole" &&
+         (resource.agent.type == "url" || resource.agent.type == "reach");
+}
+
+}  // namespace systole::policy

@@ -1,0 +1,1 @@
+systole_test(agents_native_health_test SOURCES health_test.cc DEPS agents_native_health)
