@@ -65,6 +65,7 @@ int main() {
   options.keeper_path = program_folder() + "/systole-agent-keeper";
   options.finder_path = program_folder() + "/systole-watch-finder";
   options.marker_folder = "/run/crm";
+  options.reserve_folder = "/run";
   options.environment = own_environment();
   systole::executor::FencerDevices fence_devices(loop);
   systole::executor::SystemdUnits units(loop, {.open = systole::executor::open_system_bus});

@@ -34,6 +34,12 @@ systole_library(crmd_shell_warnings
   SYSTEM PkgConfig::COROSYNC Threads::Threads
 )
 
+# Finds the address resources that have no carrier.
+systole_library(crmd_shell_carrier
+  SOURCES carrier/address_resources.cc carrier/carrier_survey.cc
+  DEPS lib_cib lib_model lib_netlink lib_xml
+)
+
 systole_library(crmd_shell
   SOURCES
     adapters/agent_catalogue.cc
@@ -74,7 +80,8 @@ systole_library(crmd_shell
     worker.cc
     remote/request_log.cc
     remote/resumable_connection.cc
-  DEPS crmd_shell_history crmd_shell_protocol crmd_shell_warnings crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
+    carrier/carrier_watch.cc
+  DEPS crmd_shell_carrier crmd_shell_history crmd_shell_protocol crmd_shell_warnings crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
        lib_ocf lib_process lib_remote policy_core
 )
 

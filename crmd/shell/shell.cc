@@ -112,6 +112,11 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
       fencer_(
           loop, [this](Event event) { deliver(std::move(event)); },
           [this](const model::FenceTest& test) { history_.record(test); }),
+      carriers_({.loop = loop,
+                 .controller = controller_,
+                 .cluster = cluster_.cluster(),
+                 .marker_folder = settings_.run,
+                 .deliver = [this](Event event) { deliver(std::move(event)); }}),
       warnings_({.loop = loop,
                  .controller = controller_,
                  .history = history_,
@@ -184,6 +189,7 @@ Result<void> Shell::start() {
   executor_.start();
   fencer_.start();
   warnings_.start();
+  carriers_.note_change();
   return {};
 }
 
@@ -314,6 +320,7 @@ void Shell::carry_out(const effect::NotifyCib& effect) {
   if (cib_endpoint_) cib_endpoint_->notify(effect);
   history_.note_patch(effect.patchset);
   warnings_.note_change();
+  carriers_.note_change();
 }
 
 void Shell::carry_out(const effect::ArmTimer& effect) {

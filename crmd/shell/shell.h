@@ -11,6 +11,7 @@
 #include "crmd/shell/adapters/fencer_adapter.h"
 #include "crmd/shell/adapters/planner.h"
 #include "crmd/shell/adapters/timers.h"
+#include "crmd/shell/carrier/carrier_watch.h"
 #include "crmd/shell/endpoints/attribute_endpoint.h"
 #include "crmd/shell/endpoints/cib_endpoint.h"
 #include "crmd/shell/endpoints/controller_endpoint.h"
@@ -122,6 +123,7 @@ class Shell {
   ExecutorAdapter executor_;
   RemoteConnections remotes_;
   FencerAdapter fencer_;
+  CarrierWatch carriers_;
   NodeWarnings warnings_;
   std::unique_ptr<CibEndpoint> cib_endpoint_;
   std::unique_ptr<AttributeEndpoint> attribute_endpoint_;

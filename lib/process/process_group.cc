@@ -19,7 +19,16 @@ struct Stat {
   Survivor process;
   pid_t group = 0;
   pid_t session = 0;
+  std::string layout{};
 };
+
+/// `fields` begin with the state. The kernel shows the stack as 0 to a reader without permission.
+std::string layout_in(const std::vector<std::string_view>& fields) {
+  constexpr std::size_t kStartCode = 23;
+  constexpr std::size_t kStartStack = 25;
+  if (fields.size() <= kStartStack || fields[kStartStack] == "0") return {};
+  return base::cat(fields[kStartCode], " ", fields[kStartStack]);
+}
 
 /// proc(5): "pid (name) state ppid pgrp session ..."; the name may contain blanks and parentheses.
 std::optional<Stat> parse_stat(pid_t pid, std::string_view text) {
@@ -37,7 +46,8 @@ std::optional<Stat> parse_stat(pid_t pid, std::string_view text) {
                           .name = std::string(text.substr(open + 1, close - open - 1)),
                           .state = fields[0][0]},
               .group = *group,
-              .session = *session};
+              .session = *session,
+              .layout = layout_in(fields)};
 }
 
 std::optional<Stat> read_stat(pid_t pid) {
@@ -72,6 +82,16 @@ std::vector<Survivor> group_members(pid_t group) {
 
 std::vector<Survivor> session_members(pid_t session) {
   return live_processes([session](const Stat& stat) { return stat.session == session; });
+}
+
+std::string memory_layout(pid_t pid) {
+  const std::optional<Stat> stat = read_stat(pid);
+  return stat ? stat->layout : std::string();
+}
+
+std::vector<Survivor> processes_with_layout(const std::string& layout) {
+  if (layout.empty()) return {};
+  return live_processes([&layout](const Stat& stat) { return stat.layout == layout; });
 }
 
 }  // namespace systole::process

@@ -97,10 +97,19 @@ class NativeNetwork(unittest.TestCase):  # pylint: disable=too-many-public-metho
     def test_fails_without_a_carrier(self):
         self.expect(0, "start", ip=V4)
         self.shell(self.peer, "ip link set eth0 down")
-        self.assertIn("no carrier", self.expect(1, "monitor", ip=V4))
+        self.assertIn("no carrier", self.expect(1, "monitor", ip=V4, carrier_grace="100ms"))
         self.expect(0, "monitor", ip=V4, check_carrier="false")
         self.expect(0, "stop", ip=V4)
         self.expect(1, "start", ip=V4)
+
+    def test_keeps_its_claims_on_a_full_file_system(self):
+        labs.run("mount", "-t", "tmpfs", "-o", "size=4k", "tmpfs", self.state)
+        self.addCleanup(labs.run, "umount", "--lazy", self.state)
+        labs.run("fallocate", "--length=4k", f"{self.state}/filler")
+        self.expect(0, "start", ip=V4, nic="eth0")
+        self.expect(7, "monitor", instance="other", ip=V4)
+        self.expect(0, "stop", ip=V4, nic="eth0")
+        self.assertEqual(self.holders(V4), [])
 
     def test_stop_keeps_the_other_addresses_of_the_network(self):
         self.shell(self.node, "for c in all eth0; do echo 0 >/proc/sys/net/ipv4/conf/$c/promote_secondaries; done")

@@ -9,5 +9,6 @@ systole_core_library(agents_executor_core
     results.cc
     step.cc
     watch_target.cc
+    repetition.cc
   DEPS lib_model lib_base
 )

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "agents/executor/core/repetition.h"
 #include "lib/base/check.h"
 
 namespace systole::executor {
@@ -19,20 +20,21 @@ void start(Step& step, ResourceState& resource, Action& action) {
   action.queue_time = step.now.steady - action.queued_at;
   if (!action.lost_before) action.began_at = step.now.steady;
   action.last_run = step.now.epoch;
+  action.starved_before = step.now.starved;
   action.again = false;
   action.stale_run = false;
   resource.running = action.call;
   state.runs.emplace(action.run, action.call);
   state.slots.emplace(step.now.steady + state.settings.slot_time, action.run);
-  if (action.operation.timeout.count() > 0) {
-    set_timer(state, action,
-              step.now.steady + action.operation.timeout + state.settings.watcher_slack);
+  const Operation operation = operation_to_run(action, step.now.steady);
+  if (operation.timeout.count() > 0) {
+    set_timer(state, action, step.now.steady + operation.timeout + state.settings.watcher_slack);
   }
   step.effects.push_back(Persist{record_of(action)});
   step.effects.push_back(StartAgent{.run = action.run,
                                     .call = action.call,
                                     .agent = resource.resource.agent,
-                                    .operation = action.operation});
+                                    .operation = operation});
 }
 
 }  // namespace
@@ -56,8 +58,9 @@ void set_timer(State& state, Action& action, std::optional<Milliseconds> at) {
 
 void update_ready(State& state, const std::string& resource) {
   const auto found = state.resources.find(resource);
-  const bool movable =
-      found != state.resources.end() && !found->second.running && !found->second.queue.empty();
+  const bool movable = found != state.resources.end() && !found->second.running &&
+                       !found->second.queue.empty() &&
+                       !state.actions.at(found->second.queue.front()).timer;
   const auto place = std::find(state.ready.begin(), state.ready.end(), resource);
   if (movable && place == state.ready.end()) {
     state.ready.push_back(resource);
@@ -72,6 +75,13 @@ void enqueue(State& state, Action& action, Milliseconds now) {
   action.phase = Action::Phase::kQueued;
   action.queued_at = now;
   state.resources.at(action.operation.resource).queue.push_back(action.call);
+  update_ready(state, action.operation.resource);
+}
+
+void enqueue_first(State& state, Action& action, Milliseconds now) {
+  action.phase = Action::Phase::kQueued;
+  action.queued_at = now;
+  state.resources.at(action.operation.resource).queue.push_front(action.call);
   update_ready(state, action.operation.resource);
 }
 

@@ -23,6 +23,9 @@ void set_timer(State& state, Action& action, std::optional<Milliseconds> at);
 /// Puts an operation that does not run at the end of its resource's queue.
 void enqueue(State& state, Action& action, Milliseconds now);
 
+/// Puts it at the head of the queue. The queue does not move while the operation has a timer.
+void enqueue_first(State& state, Action& action, Milliseconds now);
+
 /// Lets a recurring operation wait for its next turn.
 void wait_until(State& state, Action& action, Milliseconds at);
 

@@ -33,6 +33,7 @@ Action* most_frequent_monitor(State& state, const std::string& resource) {
 void on_resource_changed(Step& step, const std::string& resource) {
   Action* monitor = most_frequent_monitor(step.state, resource);
   if (monitor == nullptr) return;
+  monitor->attempts.alarmed = true;
   if (monitor->phase == Action::Phase::kRunning) monitor->again = true;
   if (monitor->phase == Action::Phase::kWaiting) run_early(step, *monitor);
 }

@@ -60,6 +60,7 @@ void merge(Step& step, Action& old, const Execute& event) {
   action.originator = event.client;
   action.operation = event.operation;
   action.reported = false;
+  action.attempts = {};
   ResourceState& resource = state.resources.at(event.operation.resource);
   for (CallId& queued : resource.queue) {
     if (queued == before) queued = event.call;

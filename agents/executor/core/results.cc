@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "agents/executor/core/early_monitor.h"
+#include "agents/executor/core/repetition.h"
 #include "lib/base/strings.h"
 
 namespace systole::executor {
@@ -57,6 +58,7 @@ void remove_if_doomed(Step& step, const std::string& name) {
 }
 
 void continue_recurring(Step& step, Action& action) {
+  action.attempts = {.alarmed = action.again};
   wait_until(step.state, action, step.now.steady + action.operation.interval);
   if (std::exchange(action.again, false)) run_early(step, action);
   step.effects.push_back(Persist{record_of(action)});
@@ -129,14 +131,18 @@ void on_run_ended(Step& step, RunId run, const AgentResult& ended) {
   const bool removed = step.state.resources.at(resource).removed;
   release(step, action);
   AgentResult result = ended;
+  result.inconclusive = false;
   // The lost run may already have stopped the service, so the operation began with it.
   if (std::exchange(action.lost_before, false) && action.began_at) {
     result.run_time = step.now.steady - *action.began_at;
   }
+  if (action.attempts.first_at) result.run_time = step.now.steady - *action.attempts.first_at;
   if (action.cancelled || (removed && action.operation.recurring())) {
     cancel_idle(step, call, removed);
   } else if (action.stale_run) {
     enqueue(step.state, action, step.now.steady);
+    step.effects.push_back(Persist{record_of(action)});
+  } else if (!removed && repeat_instead_of_report(step, action, ended)) {
     step.effects.push_back(Persist{record_of(action)});
   } else if (action.operation.recurring()) {
     end_recurring(step, action, result);
@@ -164,11 +170,7 @@ void on_run_lost(Step& step, RunId run) {
   }
   release(step, action);
   action.lost_before = true;
-  action.phase = Action::Phase::kQueued;
-  action.queued_at = step.now.steady;
-  ResourceState& resource = step.state.resources.at(action.operation.resource);
-  resource.queue.push_front(action.call);
-  update_ready(step.state, action.operation.resource);
+  enqueue_first(step.state, action, step.now.steady);
   step.effects.push_back(Persist{record_of(action)});
 }
 

@@ -27,6 +27,16 @@ struct Settings {
   Milliseconds early_reset{60000};
 };
 
+/// The runs of an operation since its last result that counted (repetition.h). Not persisted.
+struct Attempts {
+  std::optional<Milliseconds> first_at{};  ///< when the first inconclusive run began
+  Milliseconds pause{0};                   ///< after the last inconclusive run
+  int timeouts = 0;
+  bool alarmed = false;  ///< the kernel has reported that a part of the resource is gone
+
+  bool any() const { return pause.count() > 0 || timeouts > 0; }
+};
+
 /// An operation between being asked for and its last result.
 struct Action {
   enum class Phase {
@@ -39,7 +49,8 @@ struct Action {
   ClientId originator{};  ///< 0 after a restart
   Operation operation{};
   Phase phase = Phase::kWaiting;
-  std::optional<Milliseconds> timer{};  ///< kWaiting: until; kRunning: when its watcher is given up
+  /// kWaiting: until; kQueued: it holds up its queue until; kRunning: when its watcher is given up
+  std::optional<Milliseconds> timer{};
   Milliseconds queued_at{0};
   Milliseconds queue_time{0};
   RunId run{};
@@ -48,6 +59,8 @@ struct Action {
   bool stale_run = false;  ///< what runs now was started for parameters that were replaced since
   bool reported = false;   ///< at least one result was sent
   bool lost_before = false;
+  Attempts attempts{};
+  Milliseconds starved_before{0};  ///< Now::starved when the run began
   /// When the run began, or the lost run that it repeats. It is not persisted.
   std::optional<Milliseconds> began_at{};
   /// No early run starts before `next_early`, which is `early_pause` after the last one. Neither is

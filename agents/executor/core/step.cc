@@ -25,6 +25,9 @@ void fire_timers(Step& step) {
     Action& action = state.actions.at(state.timers.begin()->second);
     if (action.phase == Action::Phase::kRunning) {
       give_up_watcher(step, action);
+    } else if (action.phase == Action::Phase::kQueued) {
+      set_timer(state, action, std::nullopt);
+      update_ready(state, action.operation.resource);
     } else {
       enqueue(state, action, step.now.steady);
     }

@@ -23,10 +23,11 @@ using RunId = base::Id<struct RunIdTag, std::uint64_t>;
 /// One result of an operation; a recurring one has many. Not reused, across restarts too.
 using ResultId = base::Id<struct ResultIdTag, std::uint64_t>;
 
-/// The two clocks, read by the shell.
+/// The clocks, read by the shell.
 struct Now {
   Milliseconds steady{0};         ///< never set back; from any origin
   std::chrono::seconds epoch{0};  ///< since 1970, for people and the CIB
+  Milliseconds starved{0};  ///< how long this process has waited for a processor since its start
 };
 
 struct Agent {
@@ -71,6 +72,9 @@ struct AgentResult {
   std::string exit_reason{};
   std::string output{};
   Milliseconds run_time{0};
+  /// A passing obstacle has caused this failure, such as a lack of processes, so it says nothing
+  /// about the service (repetition.h). It is false in the results that clients get.
+  bool inconclusive = false;
   bool operator==(const AgentResult&) const = default;
 };
 

@@ -90,6 +90,12 @@ WatchUpdate::Monitor monitor_outcome(const OperationRecord& record) {
   return active ? WatchUpdate::Monitor::kActive : WatchUpdate::Monitor::kNotHealthy;
 }
 
+/// The record of such a monitor still has the result of an earlier run.
+bool is_being_repeated(const State& state, CallId call) {
+  const auto found = state.actions.find(call);
+  return found != state.actions.end() && found->second.attempts.any();
+}
+
 /// The result in an effect. A cancellation is delivered, persisted, or both.
 const OperationResult* result_in(const Effect& effect) {
   if (const auto* deliver = std::get_if<Deliver>(&effect)) return &deliver->result;
@@ -131,6 +137,7 @@ std::vector<WatchUpdate> watch_updates(const State& state, const Effects& effect
         persist == nullptr ? nullptr : std::get_if<OperationRecord>(&persist->record);
     if (record == nullptr || !is_recurring_monitor(record->operation)) continue;
     WatchUpdate::Monitor& outcome = touched[record->operation.resource];
+    if (is_being_repeated(state, record->call)) continue;
     if (outcome == WatchUpdate::Monitor::kNoResult) outcome = monitor_outcome(*record);
   }
   std::vector<WatchUpdate> updates;

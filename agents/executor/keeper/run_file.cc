@@ -134,7 +134,9 @@ std::string path_of_open_file(int fd) {
 base::Result<RunFile> read_run_file(const std::string& path) {
   const process::UniqueFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!file) {
-    return {errno == ENOENT ? Errc::kNoSuchFile : Errc::kIo,
+    const bool is_short = errno == EMFILE || errno == ENFILE || errno == ENOMEM;
+    const Errc code = is_short ? Errc::kBusy : Errc::kIo;
+    return {errno == ENOENT ? Errc::kNoSuchFile : code,
             base::cat("cannot read ", path, ": ", strerror(errno))};
   }
   RunFile run;

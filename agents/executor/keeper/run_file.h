@@ -41,7 +41,7 @@ base::Result<process::UniqueFd> reopen_without_lock(int fd);
 std::string path_of_open_file(int fd);
 
 /// Reads a run file. kNoSuchFile when there is none, kVersion when a newer release wrote it. A file
-/// whose end is missing has no outcome.
+/// whose end is missing has no outcome. kBusy when descriptors or memory are short.
 base::Result<RunFile> read_run_file(const std::string& path);
 
 /// For the keeper: says who keeps this run.

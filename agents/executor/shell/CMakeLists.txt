@@ -15,6 +15,8 @@ systole_library(agents_executor_shell
     secrets.cc
     systemd_units.cc
     watcher.cc
+    orphans.cc
+    space_reserve.cc
   DEPS agents_executor_core agents_executor_run_file lib_client lib_ocf lib_process lib_ipc lib_xml
        lib_mounts lib_netlink
   SYSTEM PkgConfig::SYSTEMD

@@ -22,13 +22,22 @@ AgentResult not_started(const Agent& agent, const base::Error& error) {
     case Errc::kPermission:
       return refused(ExitCode::kInsufficientPrivilege, ExecutionStatus::kError, error.message);
     default:
-      return refused(ExitCode::kGenericError, ExecutionStatus::kError, error.message);
+      return not_launched(error);
   }
 }
 
 ExitCode exit_code(const Agent& agent, const Operation& operation, int code) {
   if (agent.standard == "lsb") return ocf::lsb_answer(operation.action, code);
   return static_cast<ExitCode>(code);
+}
+
+/// Whether dash or bash has aborted the script because it could not create a process. The exit code
+/// is then not the agent's answer. A monitor or a stop can safely begin again.
+bool shell_could_not_fork(const Operation& operation, int code, std::string_view errors) {
+  if (code == 0 || (operation.action != "monitor" && operation.action != "stop")) return false;
+  return errors.ends_with(": Cannot fork\n") ||
+         errors.ends_with(": fork: Resource temporarily unavailable\n") ||
+         errors.ends_with(": fork: Cannot allocate memory\n");
 }
 
 /// What the agent said itself comes first: it knows why it hung.
@@ -48,6 +57,17 @@ AgentResult refused(ExitCode code, ExecutionStatus status, std::string reason) {
   return {.code = code, .status = status, .exit_reason = std::move(reason)};
 }
 
+AgentResult inconclusive(std::string reason) {
+  AgentResult result = refused(ExitCode::kGenericError, ExecutionStatus::kError, std::move(reason));
+  result.inconclusive = true;
+  return result;
+}
+
+AgentResult not_launched(const base::Error& error) {
+  if (error.code == Errc::kBusy) return inconclusive(error.message);
+  return refused(ExitCode::kGenericError, ExecutionStatus::kError, error.message);
+}
+
 AgentResult agent_result(const Agent& agent, const Operation& operation,
                          const base::Result<process::Outcome>& outcome) {
   if (!outcome) return not_started(agent, outcome.error());
@@ -59,6 +79,11 @@ AgentResult agent_result(const Agent& agent, const Operation& operation,
                      .run_time = outcome->run_time};
   switch (outcome->end) {
     case process::End::kExited:
+      if (shell_could_not_fork(operation, outcome->code, errors)) {
+        result.inconclusive = true;
+        add_reason(result, "the agent could not create a process");
+        break;
+      }
       result.code = exit_code(agent, operation, outcome->code);
       result.status = ExecutionStatus::kDone;
       break;

@@ -13,6 +13,12 @@ AgentResult agent_result(const Agent& agent, const Operation& operation,
 /// The result of an operation that could not even be tried.
 AgentResult refused(model::ExitCode code, model::ExecutionStatus status, std::string reason);
 
+/// The result of an operation that a passing obstacle has kept from its work.
+AgentResult inconclusive(std::string reason);
+
+/// The result of an operation whose launch has failed. It is inconclusive if the error is kBusy.
+AgentResult not_launched(const base::Error& error);
+
 /// "ocf:heartbeat:IPaddr2"
 std::string agent_text(const Agent& agent);
 

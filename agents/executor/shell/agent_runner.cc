@@ -30,6 +30,7 @@ namespace fs = std::filesystem;
 
 /// How long a keeper that was found alive, but has not said its number yet, is left alone.
 constexpr base::Milliseconds kKeeperStart{10};
+constexpr base::Milliseconds kShortagePause{100};
 constexpr mode_t kAgentUmask = 026;
 
 ocf::AgentName name_of(const Agent& agent) {
@@ -136,30 +137,36 @@ void AgentRunner::start_program(const StartAgent& start) {
     return;
   }
   const base::Result<pid_t> keeper = start_keeper(start, *path);
-  if (!keeper) {
-    finish_soon(start.run,
-                refused(ExitCode::kGenericError, ExecutionStatus::kError, keeper.error().message));
-    return;
-  }
-  Run& run = runs_.at(start.run);
-  run.keeper = *keeper;
+  if (!keeper) return finish_soon(start.run, not_launched(keeper.error()));
+  runs_.at(start.run).keeper = *keeper;
+  await_keeper(start.run);
+}
+
+void AgentRunner::await_keeper(RunId id) {
+  Run& run = runs_.at(id);
   base::Result<daemon::Watch> watch =
-      loop_.on_child_exit(*keeper, [this, id = start.run](int) { look(id); });
+      loop_.on_child_exit(run.keeper, [this, id](int) { look(id); });
   if (watch) {
     run.watch = std::move(*watch);
   } else {
-    // It cannot be watched, so it must not run.
-    kill(*keeper, SIGTERM);
-    finish_soon(start.run,
-                refused(ExitCode::kGenericError, ExecutionStatus::kError, watch.error().message));
+    // The keeper enforces the timeout and keeps the result until a descriptor is free.
+    run.timer = loop_.call_after(kShortagePause, [this, id] { await_keeper(id); });
   }
+}
+
+void AgentRunner::decline(RunId run, AgentResult result) {
+  runs_.try_emplace(run);
+  finish_soon(run, std::move(result));
 }
 
 base::Result<process::UniqueFd> AgentRunner::make_run_file(RunId run) {
   base::Result<process::UniqueFd> file = create_run_file(run_path(run));
+  const bool failed_before = std::exchange(run_folder_fails_, !file);
   if (file) return file;
-  base::log(base::LogLevel::kError, file.error().message,
-            "; a kill of this process would lose the result of what starts now");
+  if (!failed_before) {
+    base::log(base::LogLevel::kError, file.error().message,
+              "; a kill of this process would lose the result of what starts now");
+  }
   base::Result<process::UniqueFd> unnamed = create_unnamed_run_file();
   if (!unnamed) return unnamed;
   base::Result<process::UniqueFd> ours = reopen_without_lock(unnamed->get());
@@ -170,7 +177,8 @@ base::Result<process::UniqueFd> AgentRunner::make_run_file(RunId run) {
 
 base::Result<pid_t> AgentRunner::start_keeper(const StartAgent& start, const std::string& path) {
   const base::Result<process::UniqueFd> file = make_run_file(start.run);
-  if (!file) return file.error();
+  // A file in memory fails only for lack of memory or descriptors.
+  if (!file) return {Errc::kBusy, file.error().message};
   const process::UniqueFd null(open("/dev/null", O_RDWR | O_CLOEXEC));
   if (!null) return {Errc::kBusy, base::cat("cannot open /dev/null: ", strerror(errno))};
   const std::string action(start.agent.standard == "lsb" ? ocf::lsb_action(start.operation.action)
@@ -224,6 +232,8 @@ void AgentRunner::look(RunId id) {
   }
   if (file && file->kept) {
     run.timer = loop_.call_after(kKeeperStart, [this, id] { look(id); });
+  } else if (!file && file.error().code == Errc::kBusy) {
+    run.timer = loop_.call_after(kShortagePause, [this, id] { look(id); });
   } else if (file && file->outcome) {
     finish(id, agent_result(run.agent, run.operation, *file->outcome));
   } else {

@@ -51,6 +51,8 @@ class AgentRunner {
   base::Result<void> check_run_files() const;
 
   void start(const StartAgent& asked);
+  /// Ends a run with this result, without starting its agent.
+  void decline(RunId run, AgentResult result);
   /// Takes up a run that an earlier process started.
   void adopt(RunId run, const Agent& agent, const Operation& operation);
   /// Ends a run before its time. One that has no program to be killed, as the fencer or systemd
@@ -77,6 +79,7 @@ class AgentRunner {
   base::Result<process::UniqueFd> make_run_file(RunId run);
   void start_program(const StartAgent& start);
   base::Result<pid_t> start_keeper(const StartAgent& start, const std::string& path);
+  void await_keeper(RunId run);
   void finish_soon(RunId run, AgentResult result);
   void finish(RunId run, const AgentResult& result);
   void lose(RunId run);
@@ -87,6 +90,7 @@ class AgentRunner {
   /// The keeper as it was installed at the start. A package upgrade replaces the file, and a newer
   /// keeper may take other arguments or write another format. If it is not open, the path is used.
   process::UniqueFd keeper_program_;
+  bool run_folder_fails_ = false;
   Managers managers_;
   Handlers handlers_;
   std::map<RunId, Run> runs_;

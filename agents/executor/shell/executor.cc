@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
@@ -33,6 +34,16 @@ Now read_clocks() {
               std::chrono::steady_clock::now().time_since_epoch()),
           .epoch = std::chrono::duration_cast<std::chrono::seconds>(
               std::chrono::system_clock::now().time_since_epoch())};
+}
+
+/// The second field of /proc/self/schedstat, or 0 if the kernel does not have that file.
+Milliseconds time_starved(const process::UniqueFd& statistics) {
+  std::array<char, 128> text{};
+  if (pread(statistics.get(), text.data(), text.size() - 1, 0) <= 0) return {};
+  const std::vector<std::string_view> fields = base::split(text.data(), " ");
+  if (fields.size() < 2) return {};
+  return std::chrono::duration_cast<Milliseconds>(
+      std::chrono::nanoseconds(base::parse_integer<std::int64_t>(fields[1]).value_or(0)));
 }
 
 std::string run_folder(const ExecutorOptions& options) {
@@ -100,10 +111,12 @@ base::Result<std::unique_ptr<Executor>> Executor::start(daemon::EventLoop& loop,
 Executor::Executor(daemon::EventLoop& loop, ExecutorOptions options, AgentRunner::Managers managers)
     : loop_(loop),
       options_(std::move(options)),
+      scheduler_statistics_(open("/proc/self/schedstat", O_RDONLY | O_CLOEXEC)),
+      reserve_(options_.reserve_folder),
       agents_(loop, runner_settings(options_), managers,
               {.ended =
                    [this](RunId run, const AgentResult& result) {
-                     feed(RunEnded{.run = run, .result = result});
+                     end_run(run, orphans_.after_run(run, result));
                      // Its result is in the journal now.
                      agents_.clean_up(run);
                    },
@@ -112,8 +125,12 @@ Executor::Executor(daemon::EventLoop& loop, ExecutorOptions options, AgentRunner
                      feed(RunLost{run});
                      agents_.clean_up(run);
                    }}),
-      watcher_(loop, options_.finder_path, managers.units,
-               [this](const std::string& resource) { feed(ResourceChanged{resource}); }),
+      watcher_(
+          loop, options_.finder_path, managers.units,
+          [this](const std::string& resource) { feed(ResourceChanged{resource}); },
+          [this](const std::string& resource, const std::string& layout) {
+            orphans_.note_exit(resource, layout, read_clocks().steady);
+          }),
       alerts_(loop),
       endpoint_({.take_call = [this] { return take_number(); },
                  .feed = [this](const Event& event) { feed(event); },
@@ -212,16 +229,42 @@ CallId Executor::take_number() {
 
 void Executor::feed(const Event& event) {
   if (const auto* execute = std::get_if<Execute>(&event)) check_event_driven(execute->operation);
-  const Effects effects = step(state_, event, read_clocks());
+  Now now = read_clocks();
+  now.starved = time_starved(scheduler_statistics_);
+  const Effects effects = step(state_, event, now);
   // The watch comes first, so that no change is lost between a monitor's check and its result.
   update_watches(effects);
   carry_out(effects);
   arm_timer();
 }
 
+void Executor::end_run(RunId run, const AgentResult& result) {
+  const auto known = state_.runs.find(run);
+  if (known == state_.runs.end()) return;
+  const CallId call = known->second;
+  const bool was_repeated = state_.actions.at(call).attempts.any();
+  feed(RunEnded{.run = run, .result = result});
+  const auto action = state_.actions.find(call);
+  if (was_repeated || action == state_.actions.end() || !action->second.attempts.any()) return;
+  const Operation& operation = action->second.operation;
+  base::log(LogLevel::kWarning, "Repeating the ", operation.action, " of ", operation.resource,
+            " before it counts as failed: ", result.exit_reason);
+}
+
+void Executor::carry_out(const StartAgent& effect) {
+  if (std::optional<AgentResult> early = orphans_.before_run(effect, read_clocks().steady)) {
+    return agents_.decline(effect.run, *std::move(early));
+  }
+  if (effect.operation.action != "monitor") reserve_.make_room();
+  agents_.start(effect);
+}
+
 void Executor::update_watches(const Effects& effects) {
   if (options_.finder_path.empty()) return;
-  for (const WatchUpdate& update : watch_updates(state_, effects)) watcher_.update(update);
+  for (const WatchUpdate& update : watch_updates(state_, effects)) {
+    if (update.monitor == WatchUpdate::Monitor::kActive) orphans_.forget(update.resource);
+    watcher_.update(update);
+  }
 }
 
 void Executor::carry_out(const Effects& effects) {

@@ -11,6 +11,8 @@
 #include "agents/executor/shell/agent_runner.h"
 #include "agents/executor/shell/endpoint.h"
 #include "agents/executor/shell/journal.h"
+#include "agents/executor/shell/orphans.h"
+#include "agents/executor/shell/space_reserve.h"
 #include "agents/executor/shell/transport.h"
 #include "agents/executor/shell/watcher.h"
 #include "lib/daemon/event_loop.h"
@@ -30,6 +32,8 @@ struct ExecutorOptions {
   std::function<void()> on_journal_failure{};
   /// The folder of the activity marker (lib/daemon/activity_marker.h); empty for no marker.
   std::string marker_folder{};
+  /// A folder on the file system in which space is reserved for services; empty for none.
+  std::string reserve_folder{};
   std::string keeper_path{};
   /// The program systole-watch-finder; empty if no resource is to be watched.
   std::string finder_path{};
@@ -72,6 +76,7 @@ class Executor {
   base::Result<void> serve();
   CallId take_number();
   void feed(const Event& event);
+  void end_run(RunId run, const AgentResult& result);
   void carry_out(const Effects& effects);
   void update_watches(const Effects& effects);
   void record(const base::Result<void>& written);
@@ -84,7 +89,7 @@ class Executor {
   void carry_out(const Reply& effect) { endpoint_.reply(effect); }
   void carry_out(const Announce& effect) { endpoint_.announce(effect); }
   void carry_out(const Deliver& effect) { endpoint_.deliver(effect); }
-  void carry_out(const StartAgent& effect) { agents_.start(effect); }
+  void carry_out(const StartAgent& effect);
   void carry_out(const StopAgent& effect) { agents_.stop(effect.run, effect.abandoned); }
   void carry_out(const Persist& effect) { record(journal_->persist(effect.record)); }
   void carry_out(const Forget& effect) { record(journal_->forget(effect.key)); }
@@ -95,6 +100,9 @@ class Executor {
   process::UniqueFd lock_;
   std::unique_ptr<Journal> journal_;
   bool journal_fails_ = false;
+  process::UniqueFd scheduler_statistics_;
+  SpaceReserve reserve_;
+  Orphans orphans_;
   AgentRunner agents_;
   Watcher watcher_;
   process::Runner alerts_;

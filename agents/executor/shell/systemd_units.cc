@@ -70,6 +70,12 @@ std::uint32_t read_variant_number(sd_bus_message* message) {
   return sd_bus_message_read(message, "v", "u", &number) > 0 ? number : 0;
 }
 
+/// Whether a unit's property Job is set.
+bool names_job(sd_bus_message* message) {
+  std::uint32_t number = 0;
+  return sd_bus_message_read(message, "v", "(uo)", &number, nullptr) > 0 && number != 0;
+}
+
 /// The process ids in the reply to GetProcesses.
 std::vector<std::uint32_t> read_processes(sd_bus_message* message) {
   std::vector<std::uint32_t> processes;
@@ -137,7 +143,9 @@ base::Result<BusHandle> open_system_bus() {
   sd_bus* bus = nullptr;
   const int code = sd_bus_open_system(&bus);
   if (code >= 0) return BusHandle(bus);
-  return {Errc::kNotConnected, base::cat("cannot connect to the system bus: ", strerror(-code))};
+  const bool is_short = code == -EMFILE || code == -ENFILE || code == -ENOMEM || code == -EAGAIN;
+  return {is_short ? Errc::kBusy : Errc::kNotConnected,
+          base::cat("cannot connect to the system bus: ", strerror(-code))};
 }
 
 SystemdUnits::SystemdUnits(daemon::EventLoop& loop, SystemdSettings settings)
@@ -156,6 +164,7 @@ void SystemdUnits::run(const Agent& agent, const Operation& operation, Done done
   task.action = operation.action;
   task.done = std::move(done);
   task.begun = std::chrono::steady_clock::now();
+  task.yields_until = task.begun + std::min(settings_.job_patience, operation.timeout / 4);
   if (operation.timeout.count() > 0) {
     task.timer = loop_.call_after(operation.timeout, [this, id] { time_out(id); });
   }
@@ -180,7 +189,7 @@ base::Result<void> SystemdUnits::connect() {
       BusConnection::attach(loop_, std::move(*opened), [this](const base::Error& why) {
         base::log(base::LogLevel::kWarning, why.message);
         bus_.reset();
-        while (!tasks_.empty()) fail(tasks_.begin()->first, why.message);
+        while (!tasks_.empty()) finish(tasks_.begin()->first, inconclusive(why.message));
       });
   if (!bus) return bus.error();
   bus_ = std::move(*bus);
@@ -208,7 +217,7 @@ void SystemdUnits::begin(TaskId id) {
   }
   if (const base::Result<void> connected = connect(); !connected) {
     bus_.reset();
-    fail(id, connected.error().message);
+    finish(id, not_launched(connected.error()));
     return;
   }
   ask_manager(id, "LoadUnit", {found->second.unit}, [this, id](sd_bus_message* message) {
@@ -240,11 +249,14 @@ void SystemdUnits::start(TaskId id) {
   if (const base::Result<void> written = write_drop_in(tasks_.at(id).unit); !written) {
     base::log(base::LogLevel::kWarning, written.error().message, ", ignoring");
   }
-  ask_manager(id, "Reload", {}, [this, id](sd_bus_message*) {
+  reload(id, [this, id] {
     // Not before the reload: its file may have come just now, with a shared disk.
     ask_property(id, kUnit, "LoadState", [this, id](const std::string& state) {
-      if (state == kLoaded) return run_job(id, "StartUnit");
-      finish(id, not_loaded(tasks_.at(id).unit, state));
+      if (state != kLoaded) return finish(id, not_loaded(tasks_.at(id).unit, state));
+      // This resets the unit's start limit. The cluster has pauses of its own between attempts.
+      bus_->call({destination(), kManagerPath, kManager, "ResetFailedUnit"}, {tasks_.at(id).unit},
+                 [](const base::Result<sd_bus_message*>&) {});
+      run_job(id, "StartUnit");
     });
   });
 }
@@ -254,20 +266,48 @@ void SystemdUnits::start(TaskId id) {
 void SystemdUnits::stop(TaskId id, const std::string& load_state) {
   if (remove_drop_in(tasks_.at(id).unit)) {
     // The unit may not be loaded any more after this.
-    ask_manager(id, "Reload", {}, [this, id](sd_bus_message*) { look_at_unit(id); });
+    reload(id, [this, id] { look_at_unit(id); });
   } else if (load_state == kLoaded) {
     // Also when it is inactive: a start of it may be queued.
-    run_job(id, "StopUnit");
+    run_stop_job(id);
   } else {
     // What runs goes on when its file is masked, removed or broken.
     ask_property(id, kUnit, "ActiveState", [this, id](const std::string& state) {
       if (state == "inactive") {
         confirm_stop(id, state);  // systemd refuses a job for what it does not know.
       } else {
-        run_job(id, "StopUnit");
+        run_stop_job(id);
       }
     });
   }
+}
+
+/// systemd refuses to reload when /run is nearly full. The unit also works without the drop-in.
+void SystemdUnits::reload(TaskId id, const std::function<void()>& next) {
+  ask(
+      id, {destination(), kManagerPath, kManager, "Reload"}, {},
+      [next](sd_bus_message*) { next(); },
+      [next](const base::Error& error) {
+        base::log(base::LogLevel::kWarning, "Cannot reload systemd: ", error.message, ", ignoring");
+        next();
+      });
+}
+
+void SystemdUnits::begin_again(TaskId id) {
+  tasks_.at(id).pause = loop_.call_after(kBeforeAskingAgain, [this, id] { begin(id); });
+}
+
+bool SystemdUnits::yields(TaskId id) const {
+  return std::chrono::steady_clock::now() < tasks_.at(id).yields_until;
+}
+
+/// In the mode "fail", systemd refuses a job that would cancel another, such as a script's start.
+void SystemdUnits::run_stop_job(TaskId id) {
+  if (!yields(id)) return run_job(id, "StopUnit");
+  ask(
+      id, {destination(), kManagerPath, kManager, "StopUnit"}, {tasks_.at(id).unit, "fail"},
+      [this, id](sd_bus_message* message) { tasks_.at(id).job = read_path(message); },
+      [this, id](const base::Error&) { begin_again(id); });
 }
 
 void SystemdUnits::run_job(TaskId id, const char* method) {
@@ -291,7 +331,10 @@ void SystemdUnits::job_ended(sd_bus_message* message) {
 
 void SystemdUnits::conclude(TaskId id, std::string_view result) {
   const Task& task = tasks_.at(id);
-  if (result != "done" && result != "skipped") {
+  if (result == "canceled") {
+    finish(id, inconclusive(
+                   base::cat("another job has cancelled the ", task.action, " of ", task.unit)));
+  } else if (result != "done" && result != "skipped") {
     finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kDone,
                        base::cat("systemd's ", task.action, " job of ", task.unit,
                                  " ended: ", result)));
@@ -323,6 +366,8 @@ void SystemdUnits::confirm(TaskId id) {
       confirm_stop(id, state);
     } else if (found->code == wanted) {
       finish(id, succeeded());
+    } else if (task.action == "stop") {
+      finish(id, inconclusive(base::cat(task.unit, " is ", state, " after its stop")));
     } else {
       finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kDone,
                          base::cat(task.unit, " is ", state, " after its ", task.action)));
@@ -372,14 +417,30 @@ void SystemdUnits::monitor(TaskId id) {
       active_units_[task.path].insert(task.unit);
       finish(id, *std::move(result));
     } else {
-      find_survivor(id, state, [this, id, state, stopped = *result](std::uint32_t survivor) {
-        if (survivor == 0) return finish(id, stopped);
-        finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kDone,
-                           base::cat("the unit is ", state, ", but its process ", survivor,
-                                     " still runs")));
-      });
+      confirm_inactive(id, state, *result);
     }
   });
+}
+
+/// A unit is also inactive in the middle of a restart, while its start waits for other units.
+void SystemdUnits::confirm_inactive(TaskId id, const std::string& state,
+                                    const AgentResult& stopped) {
+  const auto with_survivor = [this, id, state, stopped](std::uint32_t survivor) {
+    if (survivor == 0) return finish(id, stopped);
+    // The process may belong to a start that has begun since the state was read.
+    ask_property(id, kUnit, "ActiveState", [this, id, state, survivor](const std::string& later) {
+      if (later != state) return monitor(id);
+      finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kDone,
+                         base::cat("the unit is ", state, ", but its process ", survivor,
+                                   " still runs")));
+    });
+  };
+  const std::string path = tasks_.at(id).path;
+  ask(id, {destination(), path.c_str(), kProperties, "Get"}, {kUnit, "Job"},
+      [this, id, state, with_survivor](sd_bus_message* message) {
+        if (names_job(message) && yields(id)) return begin_again(id);
+        find_survivor(id, state, with_survivor);
+      });
 }
 
 void SystemdUnits::state_changed(sd_bus_message* message) {
@@ -441,18 +502,25 @@ void SystemdUnits::ask_property(TaskId id, const char* interface, const char* pr
 }
 
 void SystemdUnits::ask(TaskId id, const BusConnection::Method& method,
-                       const std::vector<std::string>& arguments, const Next& next) {
-  bus_->call(method, arguments, [this, id, next](const base::Result<sd_bus_message*>& reply) {
-    if (!tasks_.contains(id)) return;  // It ran out of time.
-    if (reply) {
-      next(*reply);
-    } else if (reply.error().code == Errc::kBusy) {
-      // systemd executes itself anew, as after each upgrade of libc: that says nothing of the unit.
-      tasks_.at(id).pause = loop_.call_after(kBeforeAskingAgain, [this, id] { begin(id); });
-    } else {
-      fail(id, reply.error().message);
-    }
-  });
+                       const std::vector<std::string>& arguments, const Next& next,
+                       const std::function<void(const base::Error&)>& on_refusal) {
+  bus_->call(method, arguments,
+             [this, id, next, on_refusal](const base::Result<sd_bus_message*>& reply) {
+               if (!tasks_.contains(id)) return;  // It ran out of time.
+               if (reply) {
+                 next(*reply);
+               } else if (reply.error().code == Errc::kBusy) {
+                 // systemd executes itself anew, as after each upgrade of libc: that says nothing
+                 // of the unit.
+                 begin_again(id);
+               } else if (reply.error().code == Errc::kNotConnected) {
+                 finish(id, inconclusive(reply.error().message));
+               } else if (on_refusal) {
+                 on_refusal(reply.error());
+               } else {
+                 fail(id, reply.error().message);
+               }
+             });
 }
 
 void SystemdUnits::fail(TaskId id, std::string why) {

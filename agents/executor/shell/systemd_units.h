@@ -28,9 +28,13 @@ struct SystemdSettings {
   std::string drop_in_folder = "/run/systemd/system";
   /// How long a service that does not tell when it is ready has to last to count as started.
   Milliseconds probation{500};
+  /// How long a monitor or a stop waits for a job that somebody else has given to the unit. It is
+  /// at most a quarter of the operation's timeout.
+  Milliseconds job_patience{3000};
 };
 
-/// The system bus of this machine ($DBUS_SYSTEM_BUS_ADDRESS). kNotConnected.
+/// The system bus of this machine ($DBUS_SYSTEM_BUS_ADDRESS). kNotConnected, or kBusy when
+/// descriptors or memory are short.
 base::Result<BusHandle> open_system_bus();
 
 /// Units of systemd as resources, over D-Bus. While the cluster runs a unit, systemd does not
@@ -51,8 +55,9 @@ class SystemdUnits final : public UnitManager {
     std::string action{};
     Done done{};
     std::chrono::steady_clock::time_point begun{};
-    std::string path{};  ///< of the unit, once it is loaded
-    std::string job{};   ///< once systemd has made one
+    std::chrono::steady_clock::time_point yields_until{};  ///< to the jobs of others
+    std::string path{};                                    ///< of the unit, once it is loaded
+    std::string job{};                                     ///< once systemd has made one
     bool waits_for_state = false;
     std::uint32_t survivor = 0;  ///< a process for whose end the stop waits
     daemon::Timer timer{};
@@ -65,6 +70,10 @@ class SystemdUnits final : public UnitManager {
   void time_out(TaskId id);
   void look_at_unit(TaskId id);
   void start(TaskId id);
+  void reload(TaskId id, const std::function<void()>& next);
+  void begin_again(TaskId id);
+  bool yields(TaskId id) const;
+  void run_stop_job(TaskId id);
   void run_job(TaskId id, const char* method);
   void job_ended(sd_bus_message* message);
   void conclude(TaskId id, std::string_view result);
@@ -76,6 +85,7 @@ class SystemdUnits final : public UnitManager {
   void find_survivor(TaskId id, const std::string& active_state,
                      const std::function<void(std::uint32_t)>& next);
   void monitor(TaskId id);
+  void confirm_inactive(TaskId id, const std::string& state, const AgentResult& stopped);
   void state_changed(sd_bus_message* message);
   void report_if_down(const std::string& path, sd_bus_message* message);
 
@@ -86,8 +96,10 @@ class SystemdUnits final : public UnitManager {
                    const Next& next);
   void ask_property(TaskId id, const char* interface, const char* property,
                     const std::function<void(const std::string&)>& next);
+  /// If systemd answers with an error, `on_refusal` gets it; without that, the task fails.
   void ask(TaskId id, const BusConnection::Method& method,
-           const std::vector<std::string>& arguments, const Next& next);
+           const std::vector<std::string>& arguments, const Next& next,
+           const std::function<void(const base::Error&)>& on_refusal = {});
   void finish(TaskId id, AgentResult result);
   void fail(TaskId id, std::string why);
   const char* destination() const;

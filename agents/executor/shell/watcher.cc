@@ -10,6 +10,7 @@
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/unit_name.h"
+#include "lib/process/process_group.h"
 
 namespace systole::executor {
 namespace {
@@ -51,10 +52,11 @@ std::optional<netlink::IpAddress> address_in(std::string_view text) {
 }  // namespace
 
 Watcher::Watcher(daemon::EventLoop& loop, std::string finder_path, UnitManager* units,
-                 Changed changed)
+                 Changed changed, Exited exited)
     : loop_(loop),
       units_(units),
       changed_(std::move(changed)),
+      exited_(std::move(exited)),
       finder_(loop, std::move(finder_path)) {
   if (units_ == nullptr) return;
   units_->set_unit_down_handler([this](const std::string& unit) {
@@ -224,7 +226,10 @@ void Watcher::watch_processes(const std::string& resource, Watched& watched,
   pid_t missing = 0;
   for (const pid_t pid : pids) {
     base::Result<daemon::Watch> watch =
-        loop_.on_process_exit(pid, [this, resource, pid] { on_process_exit(resource, pid); });
+        loop_.on_process_exit(pid, [this, resource, pid, layout = process::memory_layout(pid)] {
+          if (exited_) exited_(resource, layout);
+          on_process_exit(resource, pid);
+        });
     if (watch) {
       base::log(LogLevel::kInfo, "Watching process ", pid, " of resource ", resource);
       watched.processes.emplace(pid, std::move(*watch));

@@ -30,9 +30,12 @@ class Watcher {
  public:
   /// Gets the id of a resource. It is called from the event loop, never from within update().
   using Changed = std::function<void(const std::string&)>;
+  /// Gets a resource and the process::memory_layout() of its process that has exited.
+  using Exited = std::function<void(const std::string& resource, const std::string& layout)>;
 
   /// `units` may be nullptr. It and `loop` outlive this.
-  Watcher(daemon::EventLoop& loop, std::string finder_path, UnitManager* units, Changed changed);
+  Watcher(daemon::EventLoop& loop, std::string finder_path, UnitManager* units, Changed changed,
+          Exited exited = {});
   ~Watcher();
   Watcher(const Watcher&) = delete;
   Watcher& operator=(const Watcher&) = delete;
@@ -84,6 +87,7 @@ class Watcher {
   daemon::EventLoop& loop_;
   UnitManager* units_;
   Changed changed_;
+  Exited exited_;
   FinderClient finder_;
   std::map<std::string, Watched> watched_;
   std::uint64_t last_search_ = 0;

@@ -1,20 +1,52 @@
 #include "agents/native/common/small_file.h"
 
 #include <fcntl.h>
+#include <linux/limits.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
 
 #include "lib/base/strings.h"
 #include "lib/process/unique_fd.h"
 
 namespace systole::native {
+namespace {
+
+constexpr const char* kContentAttribute = "trusted.systole.content-1";
+
+bool replace_without_space(const std::string& path, std::string_view content) {
+  const std::string temporary = base::cat(path.substr(0, path.rfind('/') + 1), ".new-", gettid());
+  const bool replaced =
+      process::create_file(temporary, "") &&
+      lsetxattr(temporary.c_str(), kContentAttribute, content.data(), content.size(), 0) == 0 &&
+      std::rename(temporary.c_str(), path.c_str()) == 0;
+  if (!replaced) unlink(temporary.c_str());
+  return replaced;
+}
+
+}  // namespace
+
+base::Result<std::string> read_file(const std::string& path) {
+  const process::UniqueFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (const int number = errno; !file) return system_error("read " + path, number);
+  base::Result<std::string> content = process::read_all(file.get(), path);
+  if (!content || !content->empty()) return content;
+  content->resize(XATTR_SIZE_MAX);
+  const ssize_t size = fgetxattr(file.get(), kContentAttribute, content->data(), content->size());
+  content->resize(size > 0 ? static_cast<std::size_t>(size) : 0);
+  return content;
+}
 
 base::Result<void> replace_file(const std::string& path, std::string_view content) {
   // If this fails for a reason that matters, the write reports it.
   mkdir(path.substr(0, path.rfind('/')).c_str(), 0755);
-  return process::replace_file(path, content);
+  base::Result<void> written = process::replace_file(path, content);
+  const bool is_full = !written && written.error().code == base::Errc::kNoSpace;
+  if (is_full && replace_without_space(path, content)) return {};
+  return written;
 }
 
 base::Result<void> remove_file(const std::string& path) {

@@ -9,11 +9,16 @@
 /// State files and kernel settings. A missing file gives kNoSuchFile, a forbidden one kPermission.
 namespace systole::native {
 
-using process::read_file;
 using process::system_error;
+
+/// Also reads a file that replace_file() has written to a full file system.
+base::Result<std::string> read_file(const std::string& path);
 
 /// Replaces the file atomically, and creates its directory if only that is missing. The file is not
 /// synced to disk, so this is for state that need not survive a reboot.
+///
+/// On a full file system the file stays empty, and the content goes into its extended attribute
+/// "trusted.systole.content-1". A tmpfs does not count that against its size.
 base::Result<void> replace_file(const std::string& path, std::string_view content);
 
 /// Succeeds if the file does not exist.

@@ -40,7 +40,7 @@ Outcome check_holding(const Call& call, const Holding& holding) {
     return {Exit::kGeneric, base::cat("Address ", holding.entry.address.text(),
                                       " failed duplicate address detection")};
   }
-  return check_link(call, holding.link);
+  return {};
 }
 
 Outcome check_collision(const Call& call, netlink::Socket& socket, Neighbours& neighbours,
@@ -252,6 +252,7 @@ Outcome start(const Call& call) {
   }
   try_to_adopt(call, config->identity, *holdings);
   if (Outcome state = check_holding(call, holdings->own.front()); !state.ok()) return state;
+  if (Outcome usable = check_link(call, holdings->own.front().link); !usable.ok()) return usable;
   announce(call, neighbours, holdings->own.front().link, "arp_count");
   return {};
 }
@@ -284,6 +285,9 @@ Outcome monitor(const Call& call) {
   try_to_adopt(call, *identity, *holdings);
   const Holding& holding = holdings->own.front();
   if (Outcome state = check_holding(call, holding); !state.ok()) return state;
+  if (Outcome usable = check_link(call, holding.link); !usable.ok()) {
+    return outlasts_carrier_loss(call, *socket, holding.link) ? Outcome{} : usable;
+  }
   Neighbours neighbours(identity->address);
   if (call.check_level().value_or(0) >= 10) {
     Outcome alone = check_collision(call, *socket, neighbours, holding.link);

@@ -56,7 +56,16 @@ constexpr std::array kParameters = {
               .default_value = "true",
               .reloadable = true,
               .summary = "Require a carrier",
-              .description = "Start and monitor fail if the interface has no carrier."},
+              .description = "Start and monitor fail if the interface has no carrier. "
+                             "The address stays if no other node has a carrier either."},
+    Parameter{
+        .name = "carrier_grace",
+        .type = Type::kDuration,
+        .default_value = "2s",
+        .reloadable = true,
+        .summary = "How long the carrier may be missing",
+        .description =
+            "A monitor waits this long for a lost carrier, but at most a third of its timeout."},
     Parameter{.name = "run_arping",
               .type = Type::kBoolean,
               .default_value = "true",

@@ -1,11 +1,15 @@
 #include "agents/native/ip/interface.h"
 
+#include <unistd.h>
+
+#include <algorithm>
 #include <thread>
 
 #include "agents/native/common/file_lock.h"
 #include "agents/native/common/small_file.h"
 #include "agents/native/network/service_address.h"
 #include "lib/base/strings.h"
+#include "lib/model/carrier.h"
 
 namespace systole::native::ip {
 namespace {
@@ -55,6 +59,26 @@ base::Result<netlink::Link> bring_up(const Call& call, netlink::Socket& socket,
     return current;
   }
   return await_carrier(socket, link.index, deadline);
+}
+
+bool outlasts_carrier_loss(const Call& call, netlink::Socket& socket, const netlink::Link& link) {
+  const auto grace = std::min(call.duration("carrier_grace"), call.timeout() / 3);
+  const std::string marker = model::keep_address_marker(call.instance());
+  const auto began = std::chrono::steady_clock::now();
+  // The ports of a switch do not return together, so another node's lead also gets the grace.
+  auto last_kept = began;
+  while (true) {
+    const auto now = std::chrono::steady_clock::now();
+    const auto current = netlink::find_link(socket, link.index);
+    if (!current || !current->up) return false;
+    if (current->carrier) return true;
+    if (access(marker.c_str(), F_OK) == 0) {
+      if (now - began >= grace) return true;
+      last_kept = now;
+    }
+    if (now - last_kept >= grace) return false;
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  }
 }
 
 base::Result<netlink::Link> create_vmac(netlink::Socket& socket, const netlink::IpAddress& address,

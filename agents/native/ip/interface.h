@@ -17,6 +17,10 @@ bool is_vmac(const netlink::Link& link);
 base::Result<netlink::Link> bring_up(const Call& call, netlink::Socket& socket,
                                      const netlink::Link& link, std::chrono::milliseconds wait);
 
+/// Waits for a lost carrier, for up to twice the parameter `carrier_grace`. Returns whether the
+/// address should stay: the carrier is back, or the controller knows no node that has one.
+bool outlasts_carrier_loss(const Call& call, netlink::Socket& socket, const netlink::Link& link);
+
 /// Creates the address's macvlan interface on `parent` and sets it up.
 base::Result<netlink::Link> create_vmac(netlink::Socket& socket, const netlink::IpAddress& address,
                                         const netlink::MacAddress& mac, const netlink::Link& parent,

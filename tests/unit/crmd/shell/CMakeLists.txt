@@ -24,6 +24,7 @@ systole_test(crmd_shell_test
     worker_test.cc
   DEPS crmd_shell
 )
+systole_test(crmd_shell_carrier_test SOURCES carrier/address_resources_test.cc DEPS crmd_shell_carrier)
 systole_test(crmd_shell_history_test
   SOURCES history/event_maker_test.cc history/cause_tracker_test.cc
   DEPS crmd_shell

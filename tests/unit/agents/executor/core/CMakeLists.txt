@@ -7,5 +7,6 @@ systole_test(agents_executor_core_test
     resources_test.cc
     restart_test.cc
     watch_target_test.cc
+    repetition_test.cc
   DEPS agents_executor_core
 )

@@ -10,6 +10,7 @@ systole_test(agents_executor_shell_test
     secrets_test.cc
     stored_formats_test.cc
     systemd_units_test.cc
+    orphans_test.cc
   DEPS agents_executor_shell
 )
 add_dependencies(agents_executor_shell_test agents_executor_keeper)

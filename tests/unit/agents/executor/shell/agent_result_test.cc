@@ -64,5 +64,16 @@ TEST(AgentResult, NamesTheAgent_WhenItIsNotInstalled) {
   EXPECT_THAT(result.exit_reason, HasSubstr("ocf:heartbeat:nginx"));
 }
 
+TEST(AgentResult, OnlyAShortageIsInconclusive) {
+  const Agent agent{"ocf", "heartbeat", "Dummy"};
+  EXPECT_TRUE(agent_result(agent, {}, base::Error{base::Errc::kBusy, ""}).inconclusive);
+  EXPECT_FALSE(agent_result(agent, {}, base::Error{base::Errc::kIo, ""}).inconclusive);
+  process::Outcome outcome{.end = process::End::kExited, .code = 2};
+  EXPECT_FALSE(agent_result(agent, {.action = "stop"}, outcome).inconclusive);
+  outcome.err.head = "Dummy: 12: Cannot fork\n";
+  EXPECT_TRUE(agent_result(agent, {.action = "stop"}, outcome).inconclusive);
+  EXPECT_FALSE(agent_result(agent, {.action = "migrate_to"}, outcome).inconclusive);
+}
+
 }  // namespace
 }  // namespace systole::executor

@@ -25,6 +25,7 @@ class FakeSystemd {
     std::string kill_mode = "control-group";
     std::uint32_t main_process = 0;
     std::uint32_t remaining_process = 0;  ///< 0 for none
+    std::uint32_t foreign_job = 0;        ///< 0 for none
   };
 
   explicit FakeSystemd(daemon::EventLoop& loop) {
@@ -91,6 +92,7 @@ class FakeSystemd {
   std::map<std::string, Unit> units;
   std::vector<std::string> calls;
   std::string job_result = "done";  ///< empty: jobs last until end_job()
+  bool refuses_reload = false;
   std::string leaves_at;  ///< the method whose next call gets the bus's answer for one who left
 
  private:
@@ -118,6 +120,10 @@ class FakeSystemd {
       const std::uint32_t pid = unit_of(message).remaining_process;
       return sd_bus_reply_method_return(message, "a(sus)", pid == 0 ? 0 : 1, "/", pid, "daemon");
     }
+    if (member == "ResetFailedUnit") return sd_bus_reply_method_return(message, "");
+    if (member == "Reload" && refuses_reload) {
+      return sd_bus_reply_method_errorf(message, "org.freedesktop.systemd1.DiskFull", "No space");
+    }
     const char* unit = "";
     if (member != "Reload" && member != "Subscribe") sd_bus_message_read(message, "s", &unit);
     calls.push_back(unit[0] == '\0' ? member : base::cat(member, " ", unit));
@@ -131,6 +137,14 @@ class FakeSystemd {
         units[unit].active_state == "inactive") {
       return sd_bus_reply_method_errorf(message, "org.freedesktop.systemd1.NoSuchUnit",
                                         "Unit %s not loaded.", unit);
+    }
+    if (member == "StopUnit" && units[unit].foreign_job != 0) {
+      const char* mode = "";
+      sd_bus_message_read(message, "s", &mode);
+      if (std::string_view(mode) == "fail") {
+        return sd_bus_reply_method_errorf(
+            message, "org.freedesktop.systemd1.TransactionIsDestructive", "A job is queued");
+      }
     }
     if (member == "StartUnit" || member == "StopUnit") {
       if (job_result == "done") {
@@ -155,6 +169,9 @@ class FakeSystemd {
     const Unit& unit = unit_of(message);
     if (std::string_view(property) == "ExecMainPID") {
       return sd_bus_reply_method_return(message, "v", "u", unit.main_process);
+    }
+    if (std::string_view(property) == "Job") {
+      return sd_bus_reply_method_return(message, "v", "(uo)", unit.foreign_job, "/");
     }
     const std::map<std::string, std::string> values = {{"LoadState", unit.load_state},
                                                        {"ActiveState", unit.active_state},

@@ -82,6 +82,31 @@ TEST_F(SystemdUnitsTest, AJobThatFailsSaysHow) {
   EXPECT_THAT(result.exit_reason, HasSubstr("web.service ended: failed"));
 }
 
+TEST_F(SystemdUnitsTest, OnlyACancelledJobIsInconclusive) {
+  for (const std::string result : {"canceled", "failed"}) {
+    systemd_.job_result = result;
+    EXPECT_EQ(run("stop").inconclusive, result == "canceled");
+  }
+}
+
+TEST_F(SystemdUnitsTest, StartAndStopWork_WhenSystemdRefusesToReload) {
+  systemd_.refuses_reload = true;
+  EXPECT_EQ(run("start").code, ExitCode::kOk);
+  EXPECT_EQ(run("stop").code, ExitCode::kOk);
+}
+
+TEST_F(SystemdUnitsTest, MonitorAndStopWaitForAnotherJob_ButNotForEver) {
+  for (const char* action : {"monitor", "stop"}) {
+    systemd_.units["web.service"] = {.foreign_job = 7};
+    begin(action, 60s);
+    EXPECT_FALSE(loop_.run_until([this] { return result_.has_value(); }, 50ms));
+    systemd_.units["web.service"] = {.active_state = "active"};
+    EXPECT_EQ(wait().code, ExitCode::kOk);
+  }
+  systemd_.units["web.service"] = {.foreign_job = 7};
+  EXPECT_EQ(run("stop").code, ExitCode::kOk);
+}
+
 TEST_F(SystemdUnitsTest, AJobThatIsDoneFails_WhenTheUnitIsNotAsWanted) {
   systemd_.job_result = "";
   const auto ending_as = [this](const std::string& action, const std::string& state) {

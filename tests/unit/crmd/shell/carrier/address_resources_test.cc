@@ -1,0 +1,45 @@
+#include "crmd/shell/carrier/address_resources.h"
+
+#include <gtest/gtest.h>
+
+#include "lib/xml/document.h"
+
+namespace systole::crmd {
+namespace {
+
+std::string address_xml(const std::string& id, const std::string& more) {
+  return "<primitive id='" + id + "' provider='systole' type='ip'><instance_attributes>" + more +
+         "<nvpair name='ip' value='192.0.2.1'/></instance_attributes></primitive>";
+}
+
+TEST(AddressResources, OnlyThoseWithCertainParametersAreRead) {
+  const auto document = xml::Document::parse(
+      "<cib><configuration><resources><group id='g'>"
+      "<meta_attributes><nvpair name='stateless' value='true'/></meta_attributes>" +
+      address_xml("plain", "<nvpair name='nic' value='eth1:web'/>") +
+      address_xml("ruled", "<rule/>") +
+      address_xml("unchecked", "<nvpair name='check_carrier' value='false'/>") +
+      address_xml("invalid", "<nvpair name='ip' value='web'/>") +
+      "</group></resources></configuration></cib>");
+  ASSERT_TRUE(document);
+  const std::vector<AddressResource> found = read_address_resources(document->root());
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found[0].id, "plain");
+  EXPECT_EQ(found[0].nic, "eth1");
+  EXPECT_TRUE(found[0].stateless);
+}
+
+TEST(AddressResources, AnAddressLeaves_OnlyForANodeThatCanServeIt) {
+  const AddressResource address{.id = "a"};
+  const NodeCarriers cut{.lacking = {"a"}};
+  const NodeCarriers connected{.lacking = {"b"}};
+  const NodeCarriers lost{.is_present = false};
+  EXPECT_FALSE(should_keep_address(address, cut, {cut, connected}));
+  EXPECT_TRUE(should_keep_address(address, cut, {cut, lost, {.is_standby = true}}));
+  EXPECT_TRUE(should_keep_address(address, connected, {connected})) << "our report is stuck";
+  EXPECT_TRUE(should_keep_address({.id = "a", .stateless = true}, cut, {cut}));
+  EXPECT_FALSE(should_keep_address({.id = "a", .stateless = true}, cut, {lost}));
+}
+
+}  // namespace
+}  // namespace systole::crmd
