@@ -139,7 +139,7 @@ void update_ledger(ControllerState& state, bool configuration_changed) {
   if (configuration_changed) follow_rules(ledger, configured_rules(state.replica));
   if (!ledger.active) return;
   follow_roll(ledger, roll_of(state));
-  if (ledger.quorate && ledger.rules.unconfigured.needs_fencing) {
+  if (ledger.quorate && ledger.rules.enforced && ledger.rules.unconfigured.needs_fencing) {
     for (const std::string& name : unknown_nodes(ledger)) stop_showing_as_down(state, name);
   }
   show_claims(state.operation_context());

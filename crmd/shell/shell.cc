@@ -35,6 +35,7 @@ namespace {
 // What clients may have on its way to the group: less than half of what it lets wait, so that what
 // the controllers tell each other always has room, and less than one message may have.
 constexpr std::size_t kClientBytesMax = std::size_t{120} << 20;
+constexpr Milliseconds kGoodbyeTime = std::chrono::seconds(10);
 
 std::int64_t wall_clock_seconds() {
   return std::chrono::duration_cast<std::chrono::seconds>(
@@ -438,8 +439,21 @@ void Shell::carry_out(const effect::Exit& effect) {
   const bool asked_for = effect.after == effect::After::kEnd;
   log(asked_for ? LogLevel::kNotice : LogLevel::kCritical, "Leaving the cluster: ", effect.reason);
   // A node that is reset has stopped nothing: its end must not look like a good one.
-  if (effect.after != effect::After::kReset) cluster_.leave();
-  stop(end_code_of(effect.after));
+  if (effect.after == effect::After::kReset) return stop(end_code_of(effect.after));
+  const bool says_goodbye = has_leave_order(controller_.document().root(), context_.self);
+  leave_when_heard(end_code_of(effect.after),
+                   now().steady + (says_goodbye ? kGoodbyeTime : Milliseconds::zero()));
+}
+
+/// A node whose goodbye is lost would be fenced, and Corosync takes no message while a ring forms.
+void Shell::leave_when_heard(EndCode code, Milliseconds deadline) {
+  if (now().steady < deadline && cluster_.waiting_bytes() != 0) {
+    goodbye_ = loop_.call_after(Milliseconds(5),
+                                [this, code, deadline] { leave_when_heard(code, deadline); });
+    return;
+  }
+  cluster_.leave();
+  stop(code);
 }
 
 void Shell::carry_out(const effect::Log& effect) {

@@ -65,6 +65,7 @@ class Shell {
   void deliver(Event event);
   Now now() const;
   void stop(base::EndCode code);
+  void leave_when_heard(base::EndCode code, Milliseconds deadline);
   void open_when_ready();
   void take_start_state();
   void alert_of_link(const LinkAlert& alert);
@@ -114,6 +115,7 @@ class Shell {
   EndpointContext context_;
   HistoryFeed history_;
   Timers timers_;
+  daemon::Timer goodbye_;
   Persistence persistence_;
   CheckpointFile checkpoint_;
   CheckpointFile handover_;  ///< has one record

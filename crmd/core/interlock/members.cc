@@ -132,7 +132,9 @@ void merge_offers(Ledger& ledger, const std::map<std::string, Offer>& offers, co
     if (offer.row) {
       row.claims = offer.row->claims;
     } else {
-      for (const auto& [id, rule] : ledger.rules.resources) assume(row, id, rule);
+      for (const auto& [id, rule] : ledger.rules.resources) {
+        if (!rule.bundled) assume(row, id, rule);
+      }
     }
   }
   add_remote_rows(ledger, false);
@@ -197,6 +199,7 @@ bool is_void_fencing(const Ledger& ledger, const std::string& target, const std:
   if (stamp.empty()) return false;
   // Older members cannot read its message.
   if (!ledger.active) return true;
+  if (!ledger.rules.enforced) return false;
   const auto row = ledger.rows.find(target);
   const bool is_no_news =
       row != ledger.rows.end() && row->second.belongs_in_copy() && row->second.claims.empty();

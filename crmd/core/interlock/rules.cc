@@ -15,18 +15,27 @@ namespace {
 
 constexpr std::size_t kMostReplicas = 1000;
 
+/// Whether a rule is meant for fence devices, or for another operation than `task`.
+bool is_for_others(xml::Element rule, std::string_view task) {
+  if (rule.attribute("boolean-op") == "or") return false;
+  const xml::Element resource = rule.first_child("rsc_expression");
+  const xml::Element operation = rule.first_child("op_expression");
+  return (resource && resource.attribute("class") == "stonith") ||
+         (operation && operation.attribute("name") != task);
+}
+
 /// The values that each attribute may have.
 class Settings {
  public:
   /// Takes the sets of `owner`, and inherits what they leave open.
   Settings(xml::Element configuration, xml::Element owner, const Settings* outer,
-           std::string_view kind = "meta_attributes")
+           std::string_view kind = "meta_attributes", std::string_view task = {})
       : outer_(outer) {
     if (!owner) return;
     for (const xml::Element set : cib::ranked_sets(configuration, owner, kind)) {
       if (!set.first_child("rule")) {
         cib::collect_values(configuration, set, certain_);
-      } else {
+      } else if (!is_for_others(set.first_child("rule"), task)) {
         cib::collect_values(configuration, set, conditional_.emplace_back());
       }
     }
@@ -84,8 +93,7 @@ class RuleReader {
   explicit RuleReader(xml::Element configuration)
       : configuration_(configuration),
         properties_(configuration, configuration.first_child("crm_config"), nullptr,
-                    "cluster_property_set"),
-        operation_defaults_(configuration, configuration.first_child("op_defaults"), nullptr) {}
+                    "cluster_property_set") {}
 
   Rules read() && {
     rules_.enforced = !property_may_be("interlock", "warn");
@@ -160,6 +168,7 @@ class RuleReader {
           rules_.remotes[base::cat(bundle.id(), "-", i)].machine = id;
       }
     }
+    rule.bundled = true;
     read_children(bundle, meta, rule);
   }
 
@@ -189,12 +198,13 @@ class RuleReader {
                   std::string(source.attribute_or("provider", "")),
                   std::string(source.attribute_or("type", ""))};
     const std::string id(primitive.id());
-    if (!is_service(rule.agent)) {
-      if (rule.agent.type == "remote") rules_.remotes.try_emplace(id);
-      return;
-    }
     const Settings of_template(configuration_, pattern, &outer);
     const Settings meta(configuration_, primitive, &of_template);
+    if (!is_service(rule.agent)) {
+      if (rule.agent.type == "remote")
+        rules_.remotes[id].machine = meta.values("container").front();
+      return;
+    }
     for (const std::string_view guest : meta.values("remote-node")) {
       if (!guest.empty()) rules_.remotes[std::string(guest)].machine = id;
     }
@@ -206,8 +216,10 @@ class RuleReader {
     rule.needs_fencing = rule.needs_fencing && requires_fencing(meta) && !stateless;
     rule.gated = meta.may_be("container", "");
     const auto ignores = [&](std::string_view task) {
-      return operation_defaults_.may_be("on-fail", "ignore") ||
-             may_ignore_failure(primitive, task) || may_ignore_failure(pattern, task);
+      const Settings defaults(configuration_, configuration_.first_child("op_defaults"), nullptr,
+                              "meta_attributes", task);
+      return defaults.may_be("on-fail", "ignore") || may_ignore_failure(primitive, task) ||
+             may_ignore_failure(pattern, task);
     };
     rule.ignores_failed_stop = ignores("stop");
     rule.ignores_failed_probe = ignores("monitor");
@@ -216,7 +228,6 @@ class RuleReader {
 
   xml::Element configuration_;
   Settings properties_;
-  Settings operation_defaults_;
   Rules rules_;
 };
 

@@ -30,6 +30,7 @@ struct ResourceRule {
   std::size_t most_active = 1;
   std::size_t most_promoted = 1;
   bool promotable = false;
+  bool bundled = false;       ///< it runs only inside its containers
   bool unique = false;        ///< each numbered instance is a service of its own
   bool needs_fencing = true;  ///< otherwise unreachable machines and quorum do not count
   bool gated = true;          ///< false for a resource that only watches its container

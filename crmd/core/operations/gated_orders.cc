@@ -142,6 +142,12 @@ void tell_ended_pins(const OperationContext& state) {
 }
 
 ResourceAnswer release_claim(const OperationContext& state, const ResourceRequest& request) {
+  const interlock::Claim* const claim = find_claim(state.ledger, {request.node, request.resource});
+  if (claim != nullptr && !claim->pins.empty() && is_reachable(state.ledger, request.node)) {
+    return {1, static_cast<int>(OpStatus::kError),
+            base::cat("an operation of ", request.resource, " is running on ", request.node,
+                      "; wait for its end")};
+  }
   if (!state.ledger.active || !interlock::release(state.ledger, {request.node, request.resource})) {
     return {1, static_cast<int>(OpStatus::kError),
             base::cat(request.resource, " has no claim on ", request.node)};

@@ -97,9 +97,10 @@ bool is_shown_by_source(const Replica& replica, const Place& place, const Claim&
 void show_claim(const OperationContext& state, const Place& place, const Claim& claim,
                 Doubts& doubts) {
   const Row& row = state.ledger.rows.at(place.machine);
-  // Plans probe a new remote node by themselves.
-  if (claim.level == interlock::Level::kNone || (claim.assumed && row.state == Row::State::kRemote))
-    return;
+  if (claim.level == interlock::Level::kNone) return;
+  const interlock::ResourceRule& rule = state.ledger.rules.of(place.resource);
+  // Plans probe a new remote node by themselves, and only they know the numbers of instances.
+  if (claim.assumed && (row.state == Row::State::kRemote || rule.unique)) return;
   const xml::Element record = record_at(state.replica, place);
   if (record && may_be_running(record)) {
     // A failure can expire, and then would not show that the stopped node has kept the service.
@@ -108,7 +109,7 @@ void show_claim(const OperationContext& state, const Place& place, const Claim& 
     return;
   }
   const bool can_probe = takes_operations(state, place.machine);
-  const bool counts = state.ledger.rules.of(place.resource).needs_fencing && row.machine.empty();
+  const bool counts = row.state == Row::State::kDown || (rule.needs_fencing && row.machine.empty());
   if (can_probe ? is_shown_by_source(state.replica, place, claim) : !counts) return;
   if (!record || !has_result(record)) {
     // People delete a resource and its record in order to keep the service.

@@ -170,6 +170,8 @@ struct Observations {
   std::map<std::string, SeenFencing> fenced;
   /// The targets of the fencings that the local fencer knows to be in flight, without unfencings.
   std::set<std::string> fence_targets;
+  /// interlock::fencing_stamp() from when each of them was first listed, until its result.
+  std::map<std::string, std::string> launch_stamps;
   AwaitedWord awaited_word = AwaitedWord::kNone;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/core/interlock/members.h"
 #include "crmd/core/transition/coordination.h"
 #include "lib/model/plan_units.h"
 
@@ -30,6 +31,11 @@ std::set<std::string> fence_targets(const TransitionContext& state) {
 void on_fencings_in_flight(const TransitionContext& state,
                            const std::vector<std::string>& targets) {
   const std::set<std::string> known = fence_targets(state);
+  for (const std::string& target : targets) {
+    if (!state.observations.fence_targets.contains(target))
+      state.observations.launch_stamps.erase(target);
+    state.observations.launch_stamps.try_emplace(target, fencing_stamp(state.ledger, target));
+  }
   state.observations.fence_targets = {targets.begin(), targets.end()};
   // The start itself would wait anyway, but the service must not be stopped elsewhere for it.
   const auto spoils_a_plan = [&](const std::string& target) {

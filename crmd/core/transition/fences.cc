@@ -243,6 +243,19 @@ void condemn(const TransitionContext& state, const message::Fenced& fenced, bool
   state.multicast(message::Condemned{state.now, fenced.target, fenced.incarnation, by_hand});
 }
 
+/// The stamp for a fencing that somebody else has asked for; nothing if it is void already.
+std::optional<std::string> take_stamp(const TransitionContext& state,
+                                      const event::FenceObserved& event) {
+  const auto launch = state.observations.launch_stamps.extract(event.target);
+  std::string stamp = fencing_stamp(state.ledger, event.target);
+  if (stamp.empty()) return stamp;
+  if (!event.by_hand && launch && launch.mapped() != stamp) return std::nullopt;
+  // A node that a person has switched off stays off. Another fencing could switch it on.
+  const bool by_person = !event.client.empty() && !event.client.starts_with("pacemaker-controld");
+  if (event.by_hand || (by_person && event.action == "off")) stamp = interlock::kConfirmed;
+  return stamp;
+}
+
 /// What others did, as far as it shows that the target is gone.
 void announce_observed(const TransitionContext& state) {
   std::erase_if(state.observations.fenced, [&](const auto& entry) {
@@ -336,7 +349,9 @@ void on_fence_finished(const TransitionContext& state, const event::FenceFinishe
 }
 
 void on_fence_observed(const TransitionContext& state, const event::FenceObserved& event) {
-  if (!event.succeeded || event.action == "on") return;
+  if (event.action == "on") return;
+  const std::optional<std::string> stamp = take_stamp(state, event);
+  if (!event.succeeded || !stamp) return;
   if (is_being_fenced(state.coordination, event.target)) return;
   // The device may have hit an earlier boot. If the node is lost again, the DC fences it itself.
   if (event.target_returned && !event.by_hand) return;
@@ -351,10 +366,7 @@ void on_fence_observed(const TransitionContext& state, const event::FenceObserve
       message::Fenced{state.now, event.target, incarnation_of(state, event.target), event.action,
                       true},
       state.now.steady, event.by_hand};
-  // No node has joined since the launch, or the fencer would have set `target_returned`.
-  state.observations.fenced[event.target].fenced.stamp =
-      event.by_hand && state.ledger.active ? std::string(interlock::kConfirmed)
-                                           : fencing_stamp(state.ledger, event.target);
+  state.observations.fenced[event.target].fenced.stamp = *stamp;
   // Corosync needs its token and consensus timeouts to miss the target, and they have no upper
   // limit. It delivers nothing meanwhile, so the fencing starts to age when this ping comes back.
   const std::optional<NodeNumber> node = node_number(state.replica, event.target);

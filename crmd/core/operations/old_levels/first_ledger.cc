@@ -59,6 +59,15 @@ interlock::Rows seed_ledger(const OperationContext& state,
       add_recorded_services(state, node_id(node), rows[name]);
     }
   }
+  // A node that is no longer in the nodelist has no peer, and may have been confirmed as down.
+  if (const xml::Element status = state.replica.document.root().first_child("status")) {
+    for (const xml::Element entry : status.children("node_state")) {
+      const std::string name(entry.attribute_or("uname", ""));
+      const bool is_down =
+          entry.attribute("in_ccm") == "false" && entry.attribute("expected") == "down";
+      if (is_down && !node_number(state.replica, name)) rows[name].state = RowState::kDown;
+    }
+  }
   state.ledger.own.copy.reset();
   for (const std::string& name : remote_nodes(state.replica)) {
     if (!state.ledger.rules.remotes.contains(name)) continue;

@@ -197,6 +197,20 @@ TEST_F(LedgerRule, Guest_EndsOnlyWithItsMachine) {
   EXPECT_TRUE(passes("start db b"));
 }
 
+TEST_F(LedgerRule, Guest_MayHaveAConfiguredConnection) {
+  configure(service("vm") + "<primitive id='far' class='ocf' provider='pacemaker' type='remote'>" +
+            meta(pair("container", "vm")) + "</primitive>");
+  load("next boot");
+  round({"a", "b", "c"});
+  EXPECT_TRUE(passes("start vm a"));
+}
+
+TEST_F(LedgerRule, SettingForFenceDevices_DoesNotApplyToServices) {
+  configure(service(
+      "db", meta("<rule><rsc_expression class='stonith'/></rule>" + pair("requires", "quorum"))));
+  EXPECT_TRUE(ledger_.rules.of("db").needs_fencing);
+}
+
 TEST_F(LedgerRule, Bundle_HasContainersAndGuests) {
   configure("<bundle id='box'><podman replicas='2' promoted-max='1'/>" + service("db") +
             "</bundle>");

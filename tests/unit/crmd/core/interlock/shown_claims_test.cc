@@ -59,6 +59,23 @@ TEST_F(ShownClaims, BlockNoMove_WhenTheFileCouldNotBeWritten) {
   EXPECT_EQ(web_, Ids{1});
 }
 
+TEST_F(ShownClaims, OfNodesThatAPersonHasSwitchedOff_StayEmptyWhenQuorumReturns) {
+  quorate_ = false;
+  power_off({2, 3});
+  for (const char* node : {"node2", "node3"}) {
+    group_.pass(std::chrono::minutes(2));
+    group_.handle(1, event::FenceObserved{.target = node,
+                                          .action = "off",
+                                          .succeeded = true,
+                                          .origin = "node1",
+                                          .client = "systole"});
+  }
+  quorate_ = true;
+  start_corosync({});
+  EXPECT_EQ(fenced_, Names{});
+  EXPECT_EQ(web_, Ids{1});
+}
+
 TEST_F(ShownClaims, LeaveAServiceRunning_WhoseMoveWouldBeRefused) {
   kill_controllers({3});
   power_off({1});
