@@ -52,13 +52,16 @@ class ShortFaults(ClusterTest):
         self.assertEqual(self.where("address"), ["node1"])
 
     def carrier(self, state, *nodes):
+        """Sets the nodes' ports "up" or "down"."""
         for node in nodes:
             node.run(f"ip link set port {state}")
 
     def wait_logged(self, text):
+        """Waits until the log of node1 has the text."""
         labs.wait_until(lambda: text in self.first.log(), SETTLE_SECONDS, f"node1 logs '{text}'")
 
     def failures(self, resource):
+        """The resource's fail count on node1."""
         return self.first.run(f"crm_failcount --resource {resource} --query --quiet").stdout.strip()
 
     def test_an_address_stays_through_a_blip_and_a_switch_restart(self):
