@@ -86,6 +86,8 @@ systole_core_library(policy_core
     status/traits.cc
     status/types.cc
     status/unsure_states.cc
+    status/retry_policy.cc
+    placement/failure_bans.cc
   DEPS lib_model lib_base
 )
 

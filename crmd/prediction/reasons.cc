@@ -9,6 +9,7 @@
 #include "policy/explain/contributions.h"
 #include "policy/status/node_named.h"
 #include "policy/status/queries.h"
+#include "policy/status/retry_policy.h"
 
 namespace systole::crmd::prediction {
 
@@ -75,8 +76,14 @@ std::string ban_clause(const Plan& plan, RscId rsc, const policy::ScoreEntry& en
     case ScoreCause::kHealth:
       return base::cat(node, " is unhealthy");
     case ScoreCause::kFailure:
-    case ScoreCause::kMigrationThreshold:
-      return base::cat(entry.why.other.value_or(rsc) == rsc ? "it" : other, " failed on ", node);
+    case ScoreCause::kMigrationThreshold: {
+      const RscId failed = entry.why.other.value_or(rsc);
+      const bool is_tried_again = entry.why.cause == ScoreCause::kMigrationThreshold &&
+                                  policy::is_retried(plan.status->resource(failed)) &&
+                                  !plan.placement->resource(failed).node;
+      return base::cat(failed == rsc ? "it" : other, " failed on ", node,
+                       is_tried_again ? " and waits for its next attempt" : "");
+    }
     case ScoreCause::kMultipleActive:
       return "it is active on several nodes";
     case ScoreCause::kRemoved:

@@ -48,6 +48,7 @@ systole_library(lib_history
     service_log.cc
     sightings.cc
     warnings.cc
+    failure_series.cc
   DEPS lib_history_store lib_model
 )
 # The JSON library takes longer to compile than all the rest.

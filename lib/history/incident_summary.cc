@@ -9,6 +9,7 @@
 #include "lib/base/strings.h"
 #include "lib/history/cancelled_fencing.h"
 #include "lib/history/event_text.h"
+#include "lib/history/failure_series.h"
 #include "lib/history/resource_edits.h"
 #include "lib/history/sightings.h"
 #include "lib/history/warnings.h"
@@ -252,6 +253,14 @@ std::string outage_text(const Outage& outage) {
 std::string summarize(const Incident& incident, const Layout& layout) {
   std::string text = Story(incident, layout).text();
   if (text.empty()) text = describe(incident.events.front());
+  for (const FailureSeries& series : find_failure_series(incident.events)) {
+    if (!series.is_loop()) continue;
+    const Event& first = incident.events[series.failures.front()];
+    const Event& last = incident.events[series.failures.back()];
+    text += cat("; ", first.as<Action>()->resource, " failed ", series.failures.size(),
+                " times in ", text::duration_text(last.time - first.time));
+    break;
+  }
   if (const Outage* longest = longest_outage(incident)) text += outage_text(*longest);
   const std::string warnings = warnings_text(incident);
   return warnings.empty() ? text : cat(text, "; ", warnings);

@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "lib/history/failure_series.h"
 #include "lib/history/incident_summary.h"
 
 namespace systole::history {
@@ -46,6 +47,17 @@ class Groups {
   std::unordered_map<EventId, std::size_t> positions_;
 };
 
+/// A crash has no recorded cause, and neither has the decision to try again after a pause.
+void link_series(const std::vector<Event>& events, const FailureSeries& series, Groups& groups) {
+  const EventId first = events[series.failures.front()].id;
+  for (const auto* positions : {&series.failures, &series.recoveries}) {
+    for (const std::size_t position : *positions) {
+      const bool is_timed = events[groups.first(position)].as<Decision>() != nullptr;
+      if (is_timed || series.is_loop()) groups.link(position, first);
+    }
+  }
+}
+
 Groups link_events(const std::vector<Event>& events) {
   Groups groups(events);
   for (std::size_t i = 0; i < events.size(); ++i) {
@@ -55,6 +67,9 @@ Groups link_events(const std::vector<Event>& events) {
     }
     const auto* change = events[i].as<NodeChange>();
     if (change != nullptr && is_problem(events[i])) groups.link(i, change->membership);
+  }
+  for (const FailureSeries& series : find_failure_series(events)) {
+    link_series(events, series, groups);
   }
   return groups;
 }

@@ -13,6 +13,7 @@
 #include "lib/history/event_filter.h"
 #include "lib/history/event_order.h"
 #include "lib/history/event_text.h"
+#include "lib/history/failure_series.h"
 #include "lib/history/incident_summary.h"
 #include "lib/history/periods.h"
 #include "lib/history/warnings.h"
@@ -30,6 +31,7 @@ constexpr Milliseconds kMargin = std::chrono::hours(1);
 struct Range {
   Position begin;
   Position end;
+  bool is_oldest = true;  ///< the query reads no range before this one
 };
 
 /// Drops the oldest entries beyond the limit, and returns the cursor for them.
@@ -87,7 +89,14 @@ base::Result<void> follow_outages(Source& source, Position from, OutageTracker& 
   return {};
 }
 
-/// The incidents that begin in `range`.
+bool has_loop_after(const Incident& incident, Time time) {
+  return std::ranges::any_of(find_failure_series(incident.events), [&](const FailureSeries& each) {
+    return each.is_loop() && incident.events[each.failures.back()].time >= time;
+  });
+}
+
+/// The incidents that begin in `range`. A crash loop can last for days, so the oldest range also
+/// has the loops that continue into it.
 base::Result<std::vector<Incident>> incidents_in(Source& source, Range range,
                                                  const EventFilter& filter, const Layout& layout) {
   const Position end{std::min(range.end.time + kMargin, kLatest)};
@@ -110,7 +119,9 @@ base::Result<std::vector<Incident>> incidents_in(Source& source, Range range,
       return std::ranges::any_of(incident.events,
                                  [&](const Event& event) { return (filter.*about)(event); });
     };
-    return position < range.begin || position >= range.end || !any(&EventFilter::about_resource) ||
+    const bool is_earlier =
+        position < range.begin && !(range.is_oldest && has_loop_after(incident, range.begin.time));
+    return is_earlier || position >= range.end || !any(&EventFilter::about_resource) ||
            !any(&EventFilter::about_node);
   });
   for (Incident& incident : incidents) {
@@ -131,8 +142,8 @@ base::Result<std::vector<Incident>> newest_incidents(Source& source, const Query
     if (!newest) return newest.error();
     if (newest->empty()) break;
     const Time last = newest->front().time;
-    const Range day{std::max(range.begin, Position{last - std::chrono::days(1)}),
-                    position_of(newest->front()).next()};
+    const Position begin = std::max(range.begin, Position{last - std::chrono::days(1)});
+    const Range day{begin, position_of(newest->front()).next(), begin == range.begin};
     auto incidents = incidents_in(source, day, filter, layout);
     if (!incidents) return incidents.error();
     std::move(incidents->rbegin(), incidents->rend(), std::back_inserter(found));

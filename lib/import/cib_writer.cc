@@ -83,6 +83,7 @@ void write_group(XmlText& xml, Group group) {
   // relation to the location scores however long the group is.
   write_pairs(xml, "meta_attributes", group.id + ".meta",
               {{"resource-stickiness", "0"},
+               {"failure-policy", "retry"},
                {"failure-timeout", base::cib_duration(group.failure_timeout)}});
   if (group.stickiness != 0) {
     group.members.front().meta.emplace_back("resource-stickiness", cat(group.stickiness));
@@ -146,7 +147,9 @@ std::string cib_text(const Cluster& cluster) {
   for (const Clone& clone : cluster.clones) {
     xml.open("clone", {{"id", clone.id}});
     write_pairs(xml, "meta_attributes", clone.id + ".meta",
-                {{"interleave", "true"}, {"failure-timeout", base::cib_duration(kQuickRetry)}});
+                {{"interleave", "true"},
+                 {"failure-policy", "retry"},
+                 {"failure-timeout", base::cib_duration(kQuickRetry)}});
     write_primitive(xml, clone.primitive);
     xml.close();
   }

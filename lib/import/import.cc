@@ -99,6 +99,7 @@ void describe_nodes(Conversion& conversion) {
 
 void describe_fencing(Conversion& conversion, Place place) {
   for (Primitive& device : conversion.cluster().fence_devices) {
+    device.meta.emplace_back("failure-policy", "retry");
     device.meta.emplace_back("failure-timeout", "60s");
   }
   if (!conversion.cluster().fence_devices.empty()) {

@@ -4,11 +4,13 @@
 
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
+#include "lib/model/failure_policy.h"
 #include "policy/digest/digest.h"
 #include "policy/ordering/inputs.h"
 #include "policy/status/history_keys.h"
 #include "policy/status/operation_meta.h"
 #include "policy/status/queries.h"
+#include "policy/status/retry_policy.h"
 
 namespace systole::policy {
 
@@ -273,6 +275,9 @@ class ActionWriter::Attributes {
     const std::int64_t timeout =
         timeout_ms(status_, *action_.resource, operation, action_.key.interval_ms, meta);
     add("CRM_meta_timeout", number(timeout));
+    if (is_retried(status_.resource(*action_.resource))) {
+      add(model::kFailurePolicyParameter, model::kRetryPolicy);
+    }
     for (const model::NameValue& entry : meta) {
       if (entry.name == "interval") {
         if (action_.key.interval_ms > 0) {

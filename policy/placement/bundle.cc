@@ -26,7 +26,7 @@ void Placer::assign_replica(RscId bundle, const Replica& replica) {
     if (!at.present) continue;
     if (node != *replica.node) {
       replace(*replica.instance, node, base::Score::minus_infinity(), {ScoreCause::kNodeKind});
-    } else if (!failed_too_often(*replica.instance, node)) {
+    } else if (!failure_bans_->contains(*replica.instance, node)) {
       // Only its own container can hold it: other bans are void there.
       replace(*replica.instance, node, base::Score::infinity(), {ScoreCause::kOwnNode});
     }

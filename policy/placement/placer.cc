@@ -64,7 +64,8 @@ Placer::Placer(const Status& status, LoadWatch* watch)
   for (const Node& node : status.nodes) out_.nodes.push_back(placed_node(node));
 }
 
-Placement Placer::run() && {
+Placement Placer::run(const FailureBans& failure_bans) && {
+  failure_bans_ = &failure_bans;
   add_health_locations();
   read_locations();
   read_colocations();
@@ -115,8 +116,12 @@ Placement place(const Status& status) {
 }
 
 Placement place(const Status& status, LoadWatch* watch) {
-  if (watch != nullptr) ++watch->placements;
-  return Placer(status, watch).run();
+  FailureBans bans(status);
+  for (;;) {
+    if (watch != nullptr) ++watch->placements;
+    Placement placement = Placer(status, watch).run(bans);
+    if (!bans.lift_next(placement)) return placement;
+  }
 }
 
 void Placer::adjust(RscId rsc, NodeId node, base::Score score, const ScoreWhy& why) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "policy/placement/clone_presence.h"
+#include "policy/placement/failure_bans.h"
 #include "policy/placement/load_watch.h"
 #include "policy/placement/locations.h"
 #include "policy/placement/placement.h"
@@ -25,7 +26,7 @@ struct MergeMode {
 class Placer {
  public:
   explicit Placer(const Status& status, LoadWatch* watch = nullptr);
-  Placement run() &&;
+  Placement run(const FailureBans& failure_bans) &&;
   /// The location constraints alone, in the order of the configuration.
   std::vector<Location> locations() &&;
 
@@ -62,7 +63,6 @@ class Placer {
   void apply_ticket(const model::TicketConstraint& config, RscId rsc, model::Text role);
   void apply_shutdown_locks();
   void apply_stickiness();
-  bool failed_too_often(RscId rsc, NodeId node) const;
   void apply_failure_bans();
   void apply_exclusive_discovery();
   void add_implied_constraints();
@@ -207,6 +207,7 @@ class Placer {
 
   const Status& status_;
   LoadWatch* const watch_;
+  const FailureBans* failure_bans_ = nullptr;  ///< set by run()
   const ClonePresence presence_;
   Placement out_;
   std::vector<Location> locations_;

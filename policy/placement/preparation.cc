@@ -16,19 +16,6 @@ RscId nth(std::size_t i) {
   return RscId(static_cast<std::uint32_t>(i));
 }
 
-bool has_fail_counts(const Node& node) {
-  return std::any_of(node.attributes.begin(), node.attributes.end(), [](const auto& attribute) {
-    return attribute.name.starts_with("fail-count-");
-  });
-}
-
-bool is_clearing(const Status& status, RscId rsc, NodeId node) {
-  return std::any_of(status.demands.begin(), status.demands.end(), [&](const Demand& demand) {
-    return demand.kind == Demand::Kind::kClearFailures && demand.resource == rsc &&
-           demand.node == node;
-  });
-}
-
 bool may_be_locked(const Status& status, const Resource& rsc) {
   if (!rsc.is_primitive() || rsc.is_fence_device() || rsc.is_remote_connection) return false;
   if (!rsc.parent) return true;
@@ -53,27 +40,14 @@ void Placer::apply_stickiness() {
   }
 }
 
-bool Placer::failed_too_often(RscId id, NodeId node) const {
-  const Resource& rsc = status_.resource(id);
-  if (rsc.migration_threshold.value() == 0 || rsc.failure_ignored) return false;
-  const FailCount failed = fail_count(status_, id, node, Expiry::kApplied);
-  if (failed.count.value() <= 0 || failed.count < rsc.migration_threshold) return false;
-  return !is_clearing(status_, id, node);
-}
-
 void Placer::apply_failure_bans() {
-  for (const NodeId node : status_.node_order) {
-    if (!has_fail_counts(status_.node(node))) continue;
-    for (std::size_t i = 0; i < status_.resources.size(); ++i) {
-      const Resource& rsc = status_.resources[i];
-      if (!rsc.is_primitive() || !failed_too_often(nth(i), node)) continue;
-      const FailCount failed = fail_count(status_, nth(i), node, Expiry::kApplied);
-      const RscId banned = rsc.unique ? nth(i) : clone_of(status_, nth(i)).value_or(nth(i));
-      out_.remarks.add(
-          remark::ThresholdReached{banned, node, failed.count, rsc.migration_threshold});
-      adjust_tree(banned, node, base::Score::minus_infinity(),
-                  {ScoreCause::kMigrationThreshold, {}, nth(i)});
-    }
+  for (const auto& [id, node] : failure_bans_->list()) {
+    const Resource& rsc = status_.resource(id);
+    const FailCount failed = fail_count(status_, id, node, Expiry::kApplied);
+    const RscId banned = rsc.unique ? id : clone_of(status_, id).value_or(id);
+    out_.remarks.add(remark::ThresholdReached{banned, node, failed.count, rsc.migration_threshold});
+    adjust_tree(banned, node, base::Score::minus_infinity(),
+                {ScoreCause::kMigrationThreshold, {}, id});
   }
 }
 

@@ -4,6 +4,7 @@
 #include "policy/placement/placer.h"
 #include "policy/status/history_keys.h"
 #include "policy/status/queries.h"
+#include "policy/status/retry_policy.h"
 #include "policy/status/unsure_states.h"
 
 namespace systole::policy {
@@ -43,6 +44,21 @@ bool has_promoted_part(const Status& status, RscId instance) {
   bool found = false;
   for_each_primitive(status, instance, [&](RscId part) {
     found = found || status.resource(part).role == Role::kPromoted;
+  });
+  return found;
+}
+
+/// The part of the instance that the retry policy has let back to a node on which it failed too
+/// often, unless that part works in the promoted role.
+std::optional<RscId> part_on_trial(const Status& status, const Placement& placement,
+                                   RscId instance) {
+  std::optional<RscId> found;
+  for_each_primitive(status, instance, [&](RscId id) {
+    const Resource& part = status.resource(id);
+    const PlacedResource& placed = placement.resource(id);
+    if (!placed.node || !placed.managed || !is_retried(part)) return;
+    if (part.role == Role::kPromoted && !part.failed) return;
+    if (has_reached_threshold(status, id, *placed.node)) found = id;
   });
   return found;
 }
@@ -252,6 +268,9 @@ void Placer::choose_promoted(RscId id) {
     set_promotion_priority(id, instance);
   }
   sort_for_promotion(id, instances);
+  // Each attempt would otherwise take the role from an instance that works.
+  std::stable_partition(instances.begin(), instances.end(),
+                        [&](RscId it) { return !part_on_trial(status_, out_, it); });
   // The promotion of a successor would be blocked, so a switchover would end without any.
   const auto keeps_role = [&](RscId it) { return keeps_promoted_role(status_, out_, it); };
   if (std::ranges::any_of(instances, keeps_role)) {
@@ -282,6 +301,11 @@ void Placer::choose_promoted(RscId id) {
       }
     } else {
       set_next_role(instance, Role::kUnknown, Role::kUnpromoted);
+      if (const auto part = part_on_trial(status_, out_, instance); part && promoted >= limit) {
+        out_.resource(instance).promotion = base::Score::minus_infinity();
+        out_.ledger.set_value(instance, *placed.node, placed.promotion,
+                              {ScoreCause::kMigrationThreshold, {}, part});
+      }
     }
   }
   for (const RscId instance : instances) {

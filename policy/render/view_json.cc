@@ -103,6 +103,7 @@ Json json_object(const view::View& view, const view::Resource& resource) {
           {"state", json_value(resource.state)},
           {"health", json_value(resource.health)},
           {"since", json_value(resource.since)},
+          {"next_attempt", json_value(resource.next_attempt)},
           {"nodes", resource.nodes},
           {"role", json_value(resource.role)},
           {"should_run", resource.should_run()},

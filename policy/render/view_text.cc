@@ -73,7 +73,16 @@ std::string problems_text(const view::View& view, const cli::Terminal& terminal)
 }
 
 std::string next_actions_text(const view::View& view) {
-  if (view.pending_operations.empty() && view.planned_actions.empty() && !view.partial) {
+  std::string attempts;
+  for (const view::Resource& resource : view.resources) {
+    if (!resource.next_attempt) continue;
+    const std::string id = base::printable(resource.id);
+    attempts +=
+        base::cat("  * Try ", id, " again in ", (*resource.next_attempt - view.time).count(),
+                  " s (systole cleanup ", id, " tries it now)\n");
+  }
+  if (view.pending_operations.empty() && view.planned_actions.empty() && attempts.empty() &&
+      !view.partial) {
     return view.problems.empty() ? "" : "\nNext: the cluster plans no changes.\n";
   }
   std::string text = "\nNext:\n";
@@ -85,6 +94,7 @@ std::string next_actions_text(const view::View& view) {
   for (const view::PlannedAction& action : view.planned_actions) {
     text += base::cat("  * ", base::printable(action_message(action)), "\n");
   }
+  text += attempts;
   if (view.partial) {
     text +=
         "  * The plan is unknown, because access control hides a part of the CIB from you. The\n"

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/strings.h"
+#include "lib/model/failure_policy.h"
 #include "policy/status/history_keys.h"
 #include "policy/status/queries.h"
 
@@ -72,7 +73,8 @@ FailCount own_count(const Status& status, const Resource& rsc, NodeId node) {
   for (const model::NameValue& attribute : status.node(node).attributes) {
     if (is_about(attribute.name, kCountPrefix, name, !rsc.unique)) {
       out.count += model::read_score(attribute.value, {}).value_or(base::Score());
-    } else if (is_about(attribute.name, kTimePrefix, name, !rsc.unique)) {
+    } else if (is_about(attribute.name, kTimePrefix, name, !rsc.unique) &&
+               !attribute.name.ends_with(model::kStreakSuffix)) {
       out.last_failure =
           std::max(out.last_failure, model::leading_time(attribute.value).value_or(0));
     }

@@ -7,6 +7,7 @@
 #include "policy/status/history_mapping.h"
 #include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
+#include "policy/status/retry_policy.h"
 #include "policy/status/stateless.h"
 #include "policy/status/traits.h"
 #include "policy/status/unsure_states.h"
@@ -94,6 +95,7 @@ void read_entry(Status& status, NodeId node, const model::HistoryResource& recor
   if (entry.resource().role == Role::kUnknown && is_in_doubt(entry)) read_doubt(entry);
   find_recurring(entry);
   conclude(entry, before);
+  fade_failures(entry);
 }
 
 bool is_readable(const Status& status, NodeId id) {

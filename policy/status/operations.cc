@@ -8,6 +8,7 @@
 #include "policy/status/history_keys.h"
 #include "policy/status/operation_meta.h"
 #include "policy/status/queries.h"
+#include "policy/status/retry_policy.h"
 
 namespace systole::policy {
 
@@ -159,13 +160,15 @@ void apply_masked(HistoryEntry& entry, Outcome& outcome) {
 void apply_final(HistoryEntry& entry, Outcome& outcome) {
   OnFail on_fail = on_fail_of(entry.status, entry.id, outcome.op.operation, outcome.op.interval_ms);
   const bool is_stop = outcome.op.operation == "stop";
+  // Agents also report a missing interface or mount as a permanent error.
+  const bool may_ban = is_stop || !is_retried(entry.resource());
   if (outcome.status == op_status::kNotInstalled) {
     if (on_fail == OnFail::kIgnore) {
       on_fail = OnFail::kBan;
       add_remark(entry, outcome, Meaning::kNoAgent);
     }
     apply_failure(entry, outcome, on_fail);
-    ban_after_failure(entry, outcome.op, false);
+    if (may_ban) ban_after_failure(entry, outcome.op, false);
     record(entry, outcome);
     return;
   }
@@ -188,7 +191,7 @@ void apply_final(HistoryEntry& entry, Outcome& outcome) {
   apply_failure(entry, outcome, on_fail);
   record(entry, outcome);
   const bool nowhere = outcome.status == op_status::kFatalError;
-  if (!nowhere && outcome.status != op_status::kHardError) return;
+  if (!may_ban || (!nowhere && outcome.status != op_status::kHardError)) return;
   add_remark(entry, outcome, nowhere ? Meaning::kNowhere : Meaning::kNotHere);
   ban_after_failure(entry, outcome.op, nowhere);
 }

@@ -8,6 +8,7 @@
 #include "lib/base/strings.h"
 #include "policy/status/build.h"
 #include "policy/status/queries.h"
+#include "policy/status/retry_policy.h"
 #include "policy/status/stateless.h"
 
 namespace systole::policy {
@@ -71,7 +72,7 @@ MultipleActive read_multiple_active(const Resource& resource) {
 
 base::Score read_threshold(const Status& status, const Resource& resource) {
   const auto value = chosen(resource, "migration-threshold");
-  if (!value) return base::Score::infinity();
+  if (!value) return is_retried(resource) ? base::Score(kRetryThreshold) : base::Score::infinity();
   const auto parsed = model::read_score(*value, status.options.health);
   if (!parsed) return base::Score::infinity();
   return parsed->value() >= 0 ? *parsed : base::Score(1);
@@ -95,7 +96,6 @@ void read_traits(Status& status, RscId id) {
   read_management(status, resource);
   resource.priority = score(status, resource, "priority");
   resource.stickiness = score(status, resource, "resource-stickiness");
-  resource.migration_threshold = read_threshold(status, resource);
   resource.multiple_active = read_multiple_active(resource);
   resource.critical = flag(resource, "critical", true);
   resource.allow_unhealthy = flag(resource, "allow-unhealthy-nodes", false);
@@ -113,6 +113,7 @@ void read_traits(Status& status, RscId id) {
     resource.collocated = collocated.value_or(true);
   }
   if (resource.is_primitive()) read_connection(status, id, resource);
+  resource.migration_threshold = read_threshold(status, resource);
   apply_target_role(status, id);
 }
 

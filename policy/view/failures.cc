@@ -4,6 +4,7 @@
 
 #include "lib/model/scalars.h"
 #include "policy/status/fail_counts.h"
+#include "policy/status/retry_policy.h"
 #include "policy/view/parts.h"
 
 namespace systole::policy::view {
@@ -99,7 +100,10 @@ std::vector<FailCount> list_fail_counts(const Status& status) {
       count.resource = resource.executor_name();
       count.node = status.nodes[i].name;
       count.count = recorded.count;
-      if (resource.migration_threshold.value() > 0) count.threshold = resource.migration_threshold;
+      // With the retry policy, no count keeps the resource off a node that it needs.
+      if (resource.migration_threshold.value() > 0 && !is_retried(resource)) {
+        count.threshold = resource.migration_threshold;
+      }
       count.last_failure = recorded_time(recorded.last_failure);
     }
   }

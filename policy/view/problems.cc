@@ -56,7 +56,9 @@ void add_link_problems(const View& view, std::vector<Problem>& problems) {
 std::optional<ProblemKind> availability_problem(const Resource& resource) {
   if (resource.health == Health::kHealthy) return std::nullopt;
   if (!resource.instances) {
-    if (!resource.agent || resource.health != Health::kDown) return std::nullopt;
+    if (!resource.agent) return std::nullopt;
+    const bool is_lone_device = resource.agent->starts_with("stonith:") && !resource.anonymous;
+    if (resource.health != Health::kDown && !is_lone_device) return std::nullopt;
     return ProblemKind::kResourceDown;
   }
   const InstanceCounts& counts = *resource.instances;

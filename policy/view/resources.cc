@@ -2,6 +2,7 @@
 #include <set>
 
 #include "lib/base/strings.h"
+#include "policy/placement/failure_bans.h"
 #include "policy/status/queries.h"
 #include "policy/status/stateless.h"
 #include "policy/view/parts.h"
@@ -66,7 +67,13 @@ class ResourceLister {
       : plan_(plan), status_(*plan.status), intents_(intents) {}
 
   std::vector<Resource> list() && {
-    for (const RscId id : ordered_top_level(status_)) add(id, {});
+    const auto attempts = FailureBans(status_).next_attempts(*plan_.placement);
+    for (const RscId id : ordered_top_level(status_)) {
+      const std::optional<ResourceIndex> index = add(id, {});
+      if (index && list_[*index].should_run() && attempts.contains(id)) {
+        list_[*index].next_attempt = recorded_time(attempts.at(id));
+      }
+    }
     return std::move(list_);
   }
 
@@ -161,10 +168,27 @@ class ResourceLister {
     resource.multiple_active = current_node(status_, id).clean > 1 && !migrating;
     if (resource.state == ResourceState::kRunning || !is_missed(id, resource)) return;
     if (!redundant) {
-      resource.health = Health::kDown;
+      resource.health = health_when_missing(id, resource);
     } else if (resource.state != ResourceState::kStopped || is_placed(id)) {
       resource.health = Health::kDegraded;
     }
+  }
+
+  /// A fence device serves no client. One that merely waits for its node to return is no problem
+  /// of its own, because the node is reported.
+  Health health_when_missing(RscId id, const Resource& resource) const {
+    bool is_service = false;
+    for_each_primitive(status_, id, [&](RscId member) {
+      is_service = is_service || !status_.resource(member).is_fence_device();
+    });
+    if (is_service) return Health::kDown;
+    const auto may_return_to = [&](NodeId node) {
+      const TableCell& cell = plan_.placement->tables.at(id, node);
+      return !status_.node(node).available() && cell.present && cell.score.value() >= 0;
+    };
+    const bool waits = resource.state == ResourceState::kStopped && !is_placed(id) &&
+                       std::ranges::any_of(status_.node_order, may_return_to);
+    return waits ? Health::kHealthy : Health::kDegraded;
   }
 
   bool is_placed(RscId id) const {
@@ -257,9 +281,10 @@ class ResourceLister {
     }
     resource.instances = counts;
     if (!is_missed(id, resource)) return;
-    const auto judge = [&resource](int actual, int expected) {
+    const auto judge = [&](int actual, int expected) {
       if (actual >= expected) return;
-      resource.health = std::max(resource.health, actual == 0 ? Health::kDown : Health::kDegraded);
+      resource.health = std::max(
+          resource.health, actual == 0 ? health_when_missing(id, resource) : Health::kDegraded);
     };
     judge(counts.running, counts.expected);
     judge(counts.promoted, counts.promoted_expected);

@@ -204,7 +204,7 @@ bool Administrator::lift_restrictions() {
     submit(machine, in_section("nodes", nodes) + in_section("constraints", bans),
            "no restrictions");
   }
-  if (!has_banning_failure(cib)) return restricted;
+  if (at_.blueprint.retries || !has_banning_failure(cib)) return restricted;
   world_.trace("the failures are cleaned up");
   world_.note_activity();
   crmd::AttributeRequest request;

@@ -175,6 +175,7 @@ Blueprint draw_blueprint(const Options& options, Random& random, Random& extra) 
   draw_cluster(options, random, out);
   // By the seed itself, so that the other draws of a seed stay the same.
   out.takes_turns = options.splits || (out.nodes == 2 && options.seed % 2 == 1);
+  out.retries = options.retries;
   draw_resources(options, random, out);
   add_dimensions(options, extra, out);
   out.configuration = configuration_xml(out, random);

@@ -85,6 +85,7 @@ struct Blueprint {
   Protocol protocol = Protocol::kCurrent;
   Devices devices = Devices::kShared;
   bool watchdogs = false;
+  bool retries = false;      ///< see Options
   bool takes_turns = false;  ///< two-node-fencing-delay is set
   std::vector<Resource> resources;
   std::vector<Constraint> constraints;

@@ -146,11 +146,12 @@ std::string properties_xml(const Blueprint& blueprint, Random& random) {
   return cat("<crm_config>", set_xml("cluster_property_set", "drawn", properties), "</crm_config>");
 }
 
-std::string defaults_xml(Random& random) {
+std::string defaults_xml(const Blueprint& blueprint, Random& random) {
   Pairs meta{{"resource-stickiness", random.one_of<std::string>({"0", "1", "100"})}};
   if (random.chance(30))
     meta.emplace_back("migration-threshold", random.one_of<std::string>({"1", "2"}));
   if (random.chance(30)) meta.emplace_back("priority", "1");
+  if (blueprint.retries) meta.emplace_back("failure-policy", "retry");
   const Pairs timeout{{"timeout", cat(kOperationTimeout.count(), "s")}};
   return cat("<rsc_defaults>", set_xml("meta_attributes", "resource-defaults", meta),
              "</rsc_defaults><op_defaults>", set_xml("meta_attributes", "op-defaults", timeout),
@@ -207,7 +208,7 @@ std::string configuration_xml(const Blueprint& blueprint, Random& random) {
   out += nodes_xml(blueprint);
   out += resources_xml(blueprint, random);
   out += constraints_xml(blueprint);
-  out += defaults_xml(random);
+  out += defaults_xml(blueprint, random);
   return out + topology_xml(blueprint);
 }
 

@@ -40,6 +40,7 @@ Each seed draws its own cluster. These options fix parts of it:
   --protocol 1|mixed|current
   --quorum majority|two-node|two-node-no-wait|device|tie-breaker|last-man-standing|weighted|lowered-votes
   --splits             two nodes that only lose contact, with slow and unreachable fence devices
+  --retry, --no-retry  with or without failure-policy=retry (default: every third seed, unless --basic)
   --basic              draw none of the following dimensions
   --with DIMENSION     add this one to each run, even with --basic; may be repeated:
       resource-changes|node-changes|anti-colocation|sets|utilization|tickets|maintenance|unfencing|
@@ -57,6 +58,7 @@ struct Arguments {
   std::uint64_t seeds = 10;
   std::uint64_t cpu_seconds = 0;  ///< 0: no limit
   bool help = false;
+  std::optional<bool> retries;
   bool quiet = false;
   bool stop_at_failure = false;
 };
@@ -72,6 +74,8 @@ bool parse_flag(std::string_view word, Arguments& out) {
     out.options.history = false;
   } else if (word == "--splits") {
     out.options.splits = true;
+  } else if (word == "--retry" || word == "--no-retry") {
+    out.retries = word == "--retry";
   } else if (word == "--basic") {
     out.options.basic = true;
   } else if (word == "--help") {
@@ -288,6 +292,8 @@ int main(int argc, char** argv) {
     last_words.fill('\0');
     cat("FAILED seed ", options.seed, ": the program aborted\n")
         .copy(last_words.data(), last_words.size() - 1);
+    // By the seed itself, so that the other draws of a seed stay the same.
+    options.retries = arguments.retries.value_or(!options.basic && options.seed % 3 == 0);
     const Verdict verdict = systole::simulation::simulate(options);
     totals.add(verdict);
     if (verdict.violation) {

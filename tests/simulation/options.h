@@ -39,7 +39,8 @@ struct Options {
   std::optional<std::chrono::seconds> faulty{};  ///< how long things go wrong
   bool basic = false;                            ///< no dimension is drawn
   Dimensions with{};                             ///< the run has these, even if it is basic
-  bool splits = false;  ///< two nodes, and no faults but those of SplitTrial
+  bool splits = false;   ///< two nodes, and no faults but those of SplitTrial
+  bool retries = false;  ///< all resources have failure-policy=retry, and nobody cleans up
 };
 
 }  // namespace systole::simulation

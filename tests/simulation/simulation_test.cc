@@ -27,6 +27,10 @@ TEST(Simulation, KeepsItsPromises_RandomClusters) {
   EXPECT_GT(sum.fencings, 5U);
 }
 
+TEST(Simulation, HealsWithoutACleanup_WithTheRetryPolicy) {
+  run_seeds({.seed = 1, .retries = true}, 3);
+}
+
 TEST(Simulation, KeepsItsPromises_WithRemoteNodes) {
   run_seeds({.seed = 4000, .nodes = 3, .remotes = 2}, 3);
 }

@@ -28,7 +28,6 @@ constexpr cli::CommandOption kAllowInterruption{
     "With --yes: accept stops, restarts, moves,\ndemotions and fencing"};
 constexpr cli::CommandOption kExpect{
     "expect", 0, "ID", "Apply only the plan that 'systole plan' printed\nwith this id"};
-constexpr cli::CommandOption kNoWait{"no-wait", 0, "", "Return as soon as the change is committed"};
 constexpr cli::CommandOption kProgressFd{
     "progress-fd", 0, "NUMBER",
     "Also write each step after the commit as a line\nto this open descriptor"};

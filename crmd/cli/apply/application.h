@@ -20,6 +20,8 @@ inline constexpr cli::CommandOption kForce{"force", 'f', "",
                                            "Go on despite the objections that the command has"};
 inline constexpr cli::CommandOption kDryRun{
     "dry-run", 'n', "", "Only show the plan, with the exit status of\n'systole plan'"};
+inline constexpr cli::CommandOption kNoWait{"no-wait", 0, "",
+                                            "Return as soon as the change is committed"};
 inline constexpr cli::CommandOption kTimeout{
     "timeout", 'T', "DURATION", "How long to wait for the cluster to settle\n(default: 30min)"};
 

@@ -46,13 +46,26 @@ std::string place_text(const std::vector<std::string>& places) {
   return places.empty() ? "stopped" : cat("on ", base::join(places, ", "));
 }
 
+/// The parts of the services that the cluster keeps trying, whatever the change does. The result of
+/// an attempt cannot be predicted.
+std::set<std::string_view> retried_resources(const view::View& predicted) {
+  std::set<std::string_view> ids;
+  bool waits = false;
+  for (const view::Resource& resource : predicted.resources) {
+    if (!resource.parent) waits = resource.next_attempt.has_value();
+    if (waits) ids.insert(resource.configured_id);
+  }
+  return ids;
+}
+
 void compare_places(const view::View& predicted, const view::View& actual,
+                    const std::set<std::string_view>& ignored,
                     std::vector<std::string>& differences) {
   auto expected = places_of(predicted);
   auto found = places_of(actual);
   for (const auto& entry : found) expected.try_emplace(entry.first);
   for (const auto& [resource, places] : expected) {
-    if (places == found[resource]) continue;
+    if (places == found[resource] || ignored.contains(configured_id(resource))) continue;
     differences.push_back(
         cat(resource, " is ", place_text(found[resource]), "; predicted: ", place_text(places)));
   }
@@ -121,10 +134,13 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
                                           const std::vector<Operation>& operations) {
   std::set<std::string_view> planned;
   for (const prediction::Step& step : prediction.steps) planned.insert(step.configured_id);
+  std::set<std::string_view> ignored = retried_resources(prediction.after);
+  for (const std::string_view id : planned) ignored.erase(id);
   std::set<std::string_view> touched;
   std::vector<std::string> differences;
   for (const Operation& operation : operations) {
     const std::string_view resource = configured_id(operation.resource);
+    if (ignored.contains(resource)) continue;
     touched.insert(resource);
     if (operation.failed) {
       differences.push_back(operation.text());
@@ -140,7 +156,7 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
       differences.push_back(cat(step.configured_id, " was not restarted on ", step.action.node));
     }
   }
-  compare_places(prediction.after, actual, differences);
+  compare_places(prediction.after, actual, ignored, differences);
   return differences;
 }
 

@@ -19,6 +19,7 @@ systole_library(crmd_cli_check_rules
     standby_rules.cc
     watchdog_rules.cc
     unit_rules.cc
+    suggestions.cc
   DEPS crmd_cli_nodes crmd_facts lib_ocf
 )
 

@@ -24,7 +24,7 @@ const Names& resource_meta_names() {
   static const Names kNames = names_in(
       "allow-migrate allow-unhealthy-nodes clone-max clone-min clone-node-max collocated container "
       "container-attribute-target critical description event-driven failure-timeout "
-      "globally-unique interleave "
+      "failure-policy globally-unique interleave "
       "is-managed maintenance master-max master-node-max migration-threshold multiple-active "
       "notify ordered priority promotable promoted-max promoted-node-max provides remote-addr "
       "remote-allow-migrate remote-connect-timeout remote-node remote-port requires "

@@ -1,5 +1,6 @@
 #include "crmd/cli/check/gather.h"
 #include "crmd/cli/check/report.h"
+#include "crmd/cli/check/suggestions.h"
 #include "crmd/cli/check/switch_check.h"
 #include "crmd/cli/nodes/connector.h"
 #include "crmd/facts/source.h"
@@ -66,6 +67,7 @@ base::Result<Report> make_report(const cli::Call& call) {
   Report report{run_rules(facts, *suppressions), std::nullopt, *std::move(gaps)};
   if (facts.whole_cib && facts.fencing.fencers().size() > 1)
     report.failover = estimate_failover(facts);
+  report.suggestions = list_suggestions(facts);
   report.silences = facts.silences;
   if (facts.corosync && facts.corosync->nodes.size() > 1) {
     report.silence_limit = facts.corosync->token + facts.corosync->consensus;

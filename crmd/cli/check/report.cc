@@ -126,6 +126,9 @@ std::string report_text(const Report& report, const cli::Terminal& terminal) {
   if (report.silences.are_recorded && report.silence_limit) {
     out += silence_text(report.silences, *report.silence_limit);
   }
+  for (const std::string& suggestion : report.suggestions) {
+    out += cat("Suggestion: ", printable(suggestion), "\n\n");
+  }
   if (!report.not_checked.empty()) {
     out += "Not checked:\n";
     for (const std::string& gap : report.not_checked) out += cat("  ", printable(gap), "\n");
@@ -143,6 +146,7 @@ std::string report_json(const Report& report) {
                          {"findings", cli::json_array(report.findings, finding_json)},
                          {"failover", report.failover ? failover_json(*report.failover) : Json()},
                          {"silence", silence_json(report)},
+                         {"suggestions", report.suggestions},
                          {"not_checked", report.not_checked}});
 }
 

@@ -17,6 +17,7 @@ struct Report {
   Silences silences{};
   /// The silence after which a node is lost; absent without Corosync's settings or a second node.
   std::optional<Milliseconds> silence_limit{};
+  std::vector<std::string> suggestions{};
 
   /// Of the findings that are not suppressed.
   int count(Severity severity) const;

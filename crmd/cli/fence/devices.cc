@@ -132,6 +132,8 @@ base::Result<void> put_device(xml::Element configuration, const DevicePlan& devi
     primitive = plan_command::append_primitive(configuration.first_child("resources"), device.id,
                                                agent, metadata);
     // Otherwise a device that was without power for a while would never be monitored again.
+    plan_command::set_value(primitive, plan_command::kMeta, "failure-policy", "retry");
+    // A DC of an earlier release knows only this one.
     plan_command::set_value(primitive, plan_command::kMeta, "failure-timeout", "60s");
     if (device.avoids_target) {
       xml::Element ban = plan_command::append_with_id(configuration.first_child("constraints"),

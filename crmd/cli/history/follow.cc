@@ -22,7 +22,7 @@ class Printed {
   /// Removes from `report` what was printed before, and remembers the rest.
   void keep_new(history::Report& report) {
     std::erase_if(report.incidents, [&](const history::Incident& incident) {
-      return !note(incident.id, incident.time, incident.summary);
+      return !note(incident.id, incident.end, incident.summary);
     });
     std::erase_if(report.events,
                   [&](const history::Event& event) { return !note(event.id, event.time, {}); });
@@ -40,6 +40,7 @@ class Printed {
 
   bool note(history::EventId id, history::Time time, const std::string& summary) {
     const auto [entry, added] = entries_.try_emplace(id, Entry{time, summary});
+    entry->second.time = time;
     return added || std::exchange(entry->second.summary, summary) != summary;
   }
 

@@ -21,7 +21,7 @@ constexpr std::string_view kHelp =
     "  Print JSON (its schema is /usr/share/systole/schemas/status-1.schema.json):\n"
     "    systole status --output-as=json\n"
     "\n"
-    "Exit status: 0 healthy, 1 degraded, 2 a resource that should run is down. Errors have codes\n"
+    "Exit status: 0 healthy, 1 degraded, 2 a service that should run is down. Errors have codes\n"
     "from 64 up: 64 incorrect usage, 65 the input is not a CIB, 77 permission denied, 102 the\n"
     "cluster cannot be reached, 105 the file cannot be read or the time was not recorded.";
 

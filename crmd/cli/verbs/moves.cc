@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/cli/plan/editing.h"
+#include "crmd/cli/verbs/running.h"
 #include "crmd/cli/verbs/temporary.h"
 #include "lib/base/strings.h"
 #include "policy/view/build_view.h"
@@ -237,7 +238,7 @@ Result<int> run_restart(cli::Call& call) {
   };
   const auto steered = steer(*application, id, steps, review);
   if (!steered) return steered.error();
-  return application->finish();
+  return finish_if_running(call, *application, {subject->id});
 }
 
 }  // namespace

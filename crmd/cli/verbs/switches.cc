@@ -5,6 +5,7 @@
 #include "crmd/cli/apply/application.h"
 #include "crmd/cli/plan/editing.h"
 #include "crmd/cli/plan/operations.h"
+#include "crmd/cli/verbs/running.h"
 #include "crmd/cli/verbs/temporary.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
@@ -28,8 +29,11 @@ using Switch = std::function<Result<void>(xml::Element configuration, const std:
 /// Adds objections or warnings that concern one argument.
 using Scrutiny = std::function<void(Preview&, const std::string& name, Review&)>;
 
+/// What must be true for the command to succeed.
+enum class Aim : std::uint8_t { kAsPredicted, kRunning };
+
 Result<int> apply_switch(cli::Call& call, const std::vector<std::string>& names, const Switch& edit,
-                         const Scrutiny& scrutinize = {}) {
+                         const Scrutiny& scrutinize = {}, Aim aim = Aim::kAsPredicted) {
   if (names.empty())
     return {Errc::kUsage, cat("a name is missing; see ", call.program(), " --help")};
   auto application = Application::open(call);
@@ -46,7 +50,10 @@ Result<int> apply_switch(cli::Call& call, const std::vector<std::string>& names,
     }
     return apply_command::object_to_outages(preview, application->source(), found);
   };
-  return application->complete({.request = {.edit = edit_all}, .review = review});
+  const auto done = application->run({.request = {.edit = edit_all}, .review = review});
+  if (!done) return done.error();
+  if (aim == Aim::kRunning) return finish_if_running(call, *application, names);
+  return application->finish();
 }
 
 Result<void> disable(xml::Element configuration, const std::string& id) {
@@ -201,12 +208,13 @@ namespace systole::crmd::start_command {
 cli::Command command() {
   return verbs::switch_command(
       "start", "start resources that were stopped", "RESOURCE...",
-      "Removes the target-role Stopped from each resource and its members.\n"
+      "Removes the target-role Stopped from each resource and its members. The exit status is 4\n"
+      "if a resource does not run afterwards.\n"
       "\n"
       "The options, the exit status and the JSON are those of 'systole apply'.",
       [](cli::Call& call) {
         return verbs::apply_switch(call, call.arguments(), verbs::enable,
-                                   verbs::object_unless_running);
+                                   verbs::object_unless_running, verbs::Aim::kRunning);
       });
 }
 }  // namespace systole::crmd::start_command

@@ -8,6 +8,7 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/shutdown.h"
 #include "crmd/core/operations/executor_link.h"
+#include "crmd/core/operations/failure_streaks.h"
 #include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/migration_targets.h"
@@ -159,6 +160,7 @@ void count_failure(const OperationContext& state, const message::Result& message
   set_attribute(state, operation.node, base::cat("fail-count-", subject),
                 fatal ? "INFINITY" : "value++");
   set_attribute(state, operation.node, base::cat("last-failure-", subject), std::to_string(at));
+  count_in_streak(state, operation, at);
 }
 
 }  // namespace

@@ -138,7 +138,9 @@ export function showOverview(status, query) {
   const failures = status.failures.filter((each) => matches(query, each.resource, each.node, each.operation, each.exit_reason));
   failures.sort((a, b) => (b.time ?? "").localeCompare(a.time ?? ""));
   card("failures", "Failures", failures, (each) => failureEntry(each, status));
-  card("planned", "Planned actions", status.planned_actions.filter((each) => matches(query, each.message)), (action) => [
+  const attempts = status.resources.filter((each) => each.next_attempt)
+    .map((each) => ({ message: `Try ${each.id} again at ${new Date(each.next_attempt).toLocaleTimeString()}` }));
+  card("planned", "Planned actions", [...status.planned_actions, ...attempts].filter((each) => matches(query, each.message)), (action) => [
     el(`span.mark.${action.blocked ? "bad" : "info"}`, { role: "img", "aria-label": action.blocked ? "Blocked" : "Planned" },
       icon(action.blocked ? "pause" : "arrow")),
     el("span", sentence(action.message))]);

@@ -6,6 +6,7 @@
 #include "lib/base/strings.h"
 #include "policy/explain/changer.h"
 #include "policy/render/explain/words.h"
+#include "policy/status/retry_policy.h"
 
 namespace systole::policy::words {
 
@@ -41,7 +42,9 @@ std::string node_change(const Plan& plan, NodeId node) {
 std::string failures_of(const Plan& plan, const ScoreEntry& entry, RscId rsc) {
   const RscId who = entry.why.other.value_or(rsc);
   return base::cat("the failures of ", resource_name(plan, who), " on ",
-                   node_name(plan, entry.node), " must be cleaned up");
+                   node_name(plan, entry.node),
+                   is_retried(plan.status->resource(who)) ? " must expire or be cleaned up"
+                                                          : " must be cleaned up");
 }
 
 std::string other(const Plan& plan, const ScoreEntry& entry) {

@@ -5,6 +5,7 @@
 #include "lib/base/strings.h"
 #include "lib/cli/printable_line.h"
 #include "policy/explain/trial.h"
+#include "policy/placement/failure_bans.h"
 #include "policy/render/explain/words.h"
 #include "policy/render/words.h"
 #include "policy/status/queries.h"
@@ -272,6 +273,11 @@ class Writer {
       }
     }
     const RscId top = top_of(status_, explanation.resource, true);
+    const auto attempts = FailureBans(status_).next_attempts(*plan_.placement);
+    if (attempts.contains(top)) {
+      cli::print_line(output_, base::cat("  (the cluster tries ", name(top), " again in ",
+                                         attempts.at(top) - status_.snapshot->now, " s)"));
+    }
     if (clear) {
       cli::print_line(output_, base::cat("  (crm_resource --clear --resource ", name(top),
                                          " removes what moves and bans left behind)"));

@@ -9,6 +9,7 @@
 #include "policy/explain/changer.h"
 #include "policy/explain/contributions.h"
 #include "policy/status/queries.h"
+#include "policy/status/retry_policy.h"
 
 namespace systole::policy::words {
 
@@ -124,8 +125,13 @@ std::string failure(const Plan& plan, const Contribution& contribution) {
   return base::cat("a failure excludes the node: ", operation_words(*op));
 }
 
-std::string threshold(const Contribution& contribution) {
+std::string threshold(const Plan& plan, const Contribution& contribution) {
   const base::Score count = contribution.fail_count;
+  const std::optional<RscId> failed = contribution.entry.why.other;
+  if (failed && is_retried(plan.status->resource(*failed))) {
+    return base::cat("its fail count here is ", base::to_string(count),
+                     "; failure-policy=retry tries this node again if no other works");
+  }
   if (count.is_plus_infinity()) {
     return "a fatal failure here (fail count INFINITY) reached migration-threshold";
   }
@@ -261,7 +267,7 @@ std::string cause(const Plan& plan, RscId rsc, const Contribution& contribution)
     case ScoreCause::kFailure:
       return failure(plan, contribution);
     case ScoreCause::kMigrationThreshold:
-      return threshold(contribution);
+      return threshold(plan, contribution);
     case ScoreCause::kMultipleActive:
       return "it runs on several nodes and shall be stopped (multiple-active=stop_only)";
     case ScoreCause::kRemoved:

@@ -2,6 +2,7 @@ systole_test(crmd_prediction_test
   SOURCES
     ../../policy/cluster.cc
     prediction_test.cc
+    retry_policy_test.cc
   DEPS crmd_prediction policy_render_view lib_cib_model lib_xml
 )
 add_subdirectory(what_if)

@@ -46,6 +46,18 @@ TEST(Incidents, TellTheStoryAndThePhases_OfALostNode) {
                   "2.6 s (detect 2.1, decide 0.01, fence 0.16, start 0.28)"));
 }
 
+TEST(Incidents, AreOne_ForACrashLoop) {
+  Timeline timeline;
+  Action crash = action("monitor", "web", "node1", kAlone);
+  crash.failed = true;
+  for (const int time : {0, 5'000, 10'000, 15'000, 600'000}) {
+    const EventId plan = timeline.add(time + 10, recovery(), timeline.add(time, crash));
+    timeline.add(time + 300, action("start", "web", "node1"), plan);
+  }
+  EXPECT_THAT(summaries(timeline), ElementsAre(::testing::HasSubstr("web failed 4 times in 15"),
+                                               ::testing::Not(::testing::HasSubstr("times"))));
+}
+
 TEST(Incidents, AreOne_ForNodesLostTogether) {
   Timeline timeline;
   timeline.add(0, lost("node2", {{"web", kAlone}}));

@@ -1,0 +1,82 @@
+#include "policy/status/retry_policy.h"
+
+#include <algorithm>
+#include <array>
+
+#include "lib/base/strings.h"
+#include "lib/model/failure_policy.h"
+#include "policy/status/fail_counts.h"
+#include "policy/status/history_entry.h"
+#include "policy/status/queries.h"
+
+namespace systole::policy {
+namespace {
+
+/// By the number of failures on each node. The first three need no pause between them. From then
+/// on a pause is at most a second more than half the sum of the earlier ones, which leaves time for
+/// the start: a service returns sooner after a fault than the fault has lasted.
+constexpr std::array<std::int64_t, 16> kRetryPauses = {
+    1, 1, 1, 1, 2, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, kLongestRetryPauseSeconds};
+constexpr std::int64_t kPauseWithoutStreak = 2;
+
+bool has_own_failure_timeout(const Resource& resource) {
+  return !base::equal_ignoring_case(resource.meta.value_or("failure-timeout", "default"),
+                                    "default");
+}
+
+}  // namespace
+
+bool is_retried(const Resource& resource) {
+  const model::Text value = resource.meta.value_or(model::kFailurePolicy, "");
+  return base::equal_ignoring_case(value, model::kRetryPolicy) &&
+         resource.reconnect_interval_ms == 0;
+}
+
+std::int64_t failure_streak(const Status& status, RscId id, NodeId node) {
+  const std::string name = model::streak_attribute(status.resource(id).executor_name());
+  const model::Text value = status.node(node).attributes.value_or(name, "0");
+  return std::max(0, base::parse_score(value).value_or(base::Score()).value());
+}
+
+std::int64_t retry_pause_seconds(const Status& status, RscId id) {
+  std::int64_t failures = 0;
+  std::int64_t nodes = 0;
+  for (const NodeId node : status.node_order) {
+    const std::int64_t streak = failure_streak(status, id, node);
+    failures += streak;
+    nodes += streak > 0 ? 1 : 0;
+  }
+  if (nodes == 0) return kPauseWithoutStreak;
+  std::int64_t round = failures / nodes;
+  // A higher threshold allows more restarts without a pause, and those take no time.
+  const base::Score threshold = status.resource(id).migration_threshold;
+  if (!threshold.is_plus_infinity()) round -= std::max(0, threshold.value() - kRetryThreshold);
+  round = std::clamp<std::int64_t>(round, 1, std::ssize(kRetryPauses));
+  return kRetryPauses.at(static_cast<std::size_t>(round - 1));
+}
+
+void fade_failures(HistoryEntry& entry) {
+  const Resource& resource = entry.resource();
+  if (!is_retried(resource) || resource.removed || has_own_failure_timeout(resource)) return;
+  const Node& node = entry.at();
+  if (!node.online || node.unclean || node.maintenance || !resource.managed) return;
+  if (entry.on_fail != OnFail::kIgnore) return;
+  const FailCount counted = recorded_fail_count(entry.status, entry.id, entry.node);
+  std::int64_t last = counted.count.value() > 0 ? counted.last_failure : 0;
+  for (const model::HistoryOperation& op : entry.record.operations) {
+    if (op.status == op_status::kPending) return;
+    // A failed probe has no count.
+    if (entry.last_failure != nullptr && op.id.ends_with("_last_failure_0")) {
+      last = std::max(last, op.last_change.value_or(0));
+    }
+  }
+  if (last <= 0) return;
+  if (entry.status.snapshot->now < last + kFadeSeconds) {
+    note_change(entry.status, last + kFadeSeconds);
+    return;
+  }
+  entry.status.demands.push_back(
+      {Demand::Kind::kClearFailures, entry.id, entry.node, {}, 0, "it expired"});
+}
+
+}  // namespace systole::policy

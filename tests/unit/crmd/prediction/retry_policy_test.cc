@@ -1,0 +1,230 @@
+// failure-policy=retry over time: the planner against a model of the cluster.
+#include <gmock/gmock.h>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <set>
+
+#include "crmd/prediction/prediction.h"
+#include "lib/model/failure_policy.h"
+#include "tests/unit/policy/cluster.h"
+
+namespace systole::crmd::prediction {
+namespace {
+
+using policy::meta;
+using policy::primitive;
+using policy::view::Health;
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+
+/// The resource "web" is the one that fails. The service "top" prefers node a.
+class RetryPolicy : public ::testing::Test {
+ protected:
+  void configure(const std::string& tag, const std::string& content) {
+    use({.resources = base::cat("<", tag, " id='top'>", meta("failure-policy", "retry"), content,
+                                "</", tag, ">"),
+         .constraints = "<rsc_location id='l' rsc='top' node='a' score='10'/>"});
+  }
+  void configure_group(const std::string& of_web = "") {
+    configure("group",
+              meta("resource-stickiness", "100") + primitive("ip") + primitive("web", of_web));
+  }
+  void use(const policy::Cluster& cluster) {
+    model_ = std::make_unique<ClusterModel>(*policy::plan_for(cluster).snapshot);
+    wait(0);
+  }
+
+  void crash(const std::string& node, const std::string& id = "web") {
+    model_->fail({.node = node,
+                  .resource = id,
+                  .agent = {"ocf", "test", "Agent"},
+                  .operation = "asyncmon",
+                  .rc = policy::rc::kGeneric},
+                 false);
+    count(node, id);
+    react();
+  }
+  void wait(std::int64_t seconds) {
+    model::Snapshot later = model_->snapshot();
+    later.now += seconds;
+    earlier_.push_back(std::exchange(model_, std::make_unique<ClusterModel>(later)));
+    react();
+  }
+  std::int64_t pause() const {
+    return (find("top").next_attempt.value_or(view_.time) - view_.time).count();
+  }
+  policy::view::Resource find(const std::string& id) const {
+    return *std::ranges::find(view_.resources, id, &policy::view::Resource::id);
+  }
+  std::vector<std::string> promoted_on() const {
+    for (const auto& each : view_.resources) {
+      if (each.agent && each.role == policy::Role::kPromoted) return each.nodes;
+    }
+    return {};
+  }
+
+  std::set<std::string> broken_;  ///< "start a"
+  int exit_code_ = policy::rc::kGeneric;
+  std::map<std::string, int> streaks_;
+  std::unique_ptr<ClusterModel> model_;
+  policy::view::View view_;
+
+ private:
+  void count(const std::string& node, const std::string& id) {
+    model_->set_attribute(node, model::streak_attribute(id), base::cat(++streaks_[node]));
+  }
+  void react() {
+    Assumptions assumptions;
+    assumptions.max_transitions = 20;
+    assumptions.failure_of = [&](const model::GraphAction& action) -> std::optional<int> {
+      if (action.resource->id != "web" ||
+          !broken_.contains(base::cat(action.operation, " ", action.node))) {
+        return std::nullopt;
+      }
+      count(std::string(action.node), "web");
+      return exit_code_;
+    };
+    const Prediction prediction = settle(*model_, assumptions);
+    EXPECT_TRUE(prediction.settled);
+    view_ = prediction.after;
+  }
+
+  std::vector<std::unique_ptr<ClusterModel>> earlier_;  ///< they own text of the snapshot
+};
+
+TEST_F(RetryPolicy, RestartsTwiceAndThenMoves) {
+  configure_group();
+  for (const char* expected : {"a", "a", "b"}) {
+    crash("a");
+    EXPECT_THAT(find("top").nodes, ElementsAre(expected));
+  }
+  wait(299);
+  EXPECT_EQ(view_.health, Health::kDegraded);
+  wait(1);
+  EXPECT_THAT(view_.fail_counts, IsEmpty());
+  EXPECT_THAT(find("web").nodes, ElementsAre("b"));
+}
+
+TEST_F(RetryPolicy, Moves_AfterFailuresOfACheck) {
+  configure("group", primitive("web") + primitive("check", meta("container", "web")));
+  for (int i = 0; i < 3; ++i) crash("a", "check");
+  EXPECT_THAT(find("top").nodes, ElementsAre("b"));
+}
+
+TEST_F(RetryPolicy, ObeysAnExplicitThresholdAndTimeout) {
+  configure_group(meta("migration-threshold", "1") + meta("failure-timeout", "0"));
+  crash("a");
+  EXPECT_THAT(find("web").nodes, ElementsAre("b"));
+  wait(1000);
+  EXPECT_EQ(view_.fail_counts.size(), 1U);
+}
+
+TEST_F(RetryPolicy, PausesGrowToAMinute_ButStayBelowTheOutage) {
+  broken_ = {"start a", "start b"};
+  configure_group();
+  for (std::int64_t outage = 0; outage < 900;) {
+    ASSERT_GE(pause(), 1);
+    ASSERT_LE(pause(), std::min<std::int64_t>(60, 1 + outage / 2));
+    outage += pause();
+    wait(pause());
+  }
+  EXPECT_EQ(pause(), 60);
+  EXPECT_NEAR(streaks_["a"], streaks_["b"], 1);
+}
+
+TEST_F(RetryPolicy, FindsTheRepairedNodeAndStays_WhateverTheExitCode) {
+  for (const int code : {1, 2, 5, 6}) {
+    exit_code_ = code;
+    streaks_.clear();
+    broken_ = {"start a", "start b"};
+    configure_group();
+    broken_ = {"start a"};
+    wait(1);
+    for (const int seconds : {1, 100, 400}) {
+      wait(seconds);
+      EXPECT_THAT(find("web").nodes, ElementsAre("b")) << code;
+    }
+    EXPECT_EQ(view_.health, Health::kHealthy);
+  }
+}
+
+TEST_F(RetryPolicy, TriesAtOnce_WhenTheFailCountIsCleared) {
+  broken_ = {"start a", "start b"};
+  exit_code_ = policy::rc::kNotInstalled;
+  configure_group();
+  broken_.clear();
+  model_->set_attribute("b", "fail-count-web#start_0", "0");
+  wait(0);
+  EXPECT_THAT(find("web").nodes, ElementsAre("b"));
+}
+
+TEST_F(RetryPolicy, NeverForgetsAFailedStop) {
+  configure_group();
+  broken_ = {"stop a"};
+  crash("a");
+  broken_.clear();
+  wait(10000);
+  EXPECT_TRUE(find("web").blocked);
+  EXPECT_THAT(find("web").nodes, ElementsAre("a"));
+  EXPECT_EQ(pause(), 0);
+}
+
+TEST_F(RetryPolicy, ObeysOnFailStop) {
+  broken_ = {"start a"};
+  configure_group("<operations><op id='s' name='start' interval='0' on-fail='stop'/></operations>");
+  EXPECT_EQ(pause(), 0);
+  broken_.clear();
+  wait(10000);
+  EXPECT_THAT(find("web").nodes, IsEmpty());
+}
+
+TEST_F(RetryPolicy, DoesNotMoveAnotherServiceForEachAttempt) {
+  broken_ = {"start a", "start b"};
+  use({.resources = primitive("db", meta("resource-stickiness", "100")) +
+                    primitive("web", meta("failure-policy", "retry")),
+       .constraints = "<rsc_colocation id='c' rsc='web' with-rsc='db' score='INFINITY'/>"});
+  for (int i = 0; i < 4; ++i) wait(10);
+  EXPECT_EQ(streaks_["a"], 1);
+  EXPECT_EQ(streaks_["b"], 5);
+}
+
+TEST_F(RetryPolicy, BringsBackAnInstanceOfAClone) {
+  broken_ = {"start b"};
+  configure("clone", primitive("web"));
+  EXPECT_THAT(find("top").nodes, ElementsAre("a"));
+  broken_.clear();
+  wait(pause());
+  EXPECT_THAT(find("top").nodes, ElementsAre("a", "b"));
+}
+
+TEST_F(RetryPolicy, PromotesAFailingInstance_OnlyIfThereIsNoOther) {
+  broken_ = {"promote a"};
+  configure("clone", meta("promotable", "true") + primitive("web"));
+  model_->set_attribute("a", "master-web", "1000");
+  broken_.clear();
+  wait(10);
+  EXPECT_THAT(find("top").nodes, ElementsAre("a", "b"));
+  EXPECT_THAT(promoted_on(), ElementsAre("b"));
+  model_->set_attribute("b", "standby", "on");
+  wait(1);
+  EXPECT_THAT(promoted_on(), ElementsAre("a"));
+}
+
+TEST(ServiceHealth, IsNotDown_ForAStoppedFenceDevice) {
+  policy::Cluster cluster{
+      .resources = primitive("web") + "<primitive id='f' class='stonith' type='fence_x'/>",
+      .constraints = "<rsc_location id='l' rsc='f' node='b' score='-INFINITY'/>",
+      .attributes_a = policy::nvpair("standby", "on")};
+  const auto drained = predict(*policy::plan_for(cluster).snapshot).after;
+  EXPECT_EQ(drained.health, Health::kDegraded);
+  EXPECT_EQ(drained.problems.size(), 1U);
+  cluster.attributes_a = policy::nvpair("fail-count-f#start_0", "INFINITY");
+  const auto failed = predict(*policy::plan_for(cluster).snapshot).after;
+  EXPECT_EQ(failed.health, Health::kDegraded);
+  EXPECT_EQ(failed.problems.at(0).kind, policy::view::ProblemKind::kResourceDown);
+}
+
+}  // namespace
+}  // namespace systole::crmd::prediction
