@@ -20,6 +20,7 @@
 #include "lib/daemon/event_loop.h"
 #include "lib/daemon/process_setup.h"
 #include "lib/process/descriptor_limit.h"
+#include "lib/process/priority.h"
 
 namespace {
 
@@ -57,6 +58,7 @@ void make_agents_folder() {
 }  // namespace
 
 int main() {
+  systole::process::keep_priority_from_children();
   systole::daemon::set_up_process(kName);
   systole::process::raise_descriptor_limit();
   make_agents_folder();

@@ -28,6 +28,7 @@
 #include "lib/daemon/process_setup.h"
 #include "lib/ipc/endpoints.h"
 #include "lib/process/descriptor_limit.h"
+#include "lib/process/priority.h"
 #include "lib/remote/node_settings.h"
 
 namespace systole::remoted {
@@ -112,7 +113,10 @@ EndCode cannot_start(const base::Error& error) {
 EndCode serve(std::uint16_t port) {
   // sbd looks for this name, also if the program was started through a link.
   prctl(PR_SET_NAME, kName);
+  const auto raised = process::raise_priority();
+  process::keep_priority_from_children();
   daemon::set_up_process(kName);
+  if (!raised) base::log(base::LogLevel::kInfo, raised.error().message, ", ignoring");
   process::raise_descriptor_limit();
   make_agents_folder();
   export_agent_settings();

@@ -25,6 +25,7 @@
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/node_state.h"
 #include "crmd/core/replication/redundancy.h"
+#include "crmd/core/replication/silence.h"
 #include "crmd/core/reports.h"
 #include "crmd/core/rounds.h"
 #include "crmd/core/transition/coordination.h"
@@ -147,7 +148,10 @@ void dispatch(ControllerState& state, NodeNumber sender, Message message) {
   }
   if (!in_view(state.agreement, sender)) return;
   note_word(state.transition_context(), sender, message);
-  if (auto* summary = std::get_if<message::Summary>(&message)) {
+  if (is_sign_of_life(message)) {
+    on_sign_of_life(state.agreement_context(), sender,
+                    reporting_members(state.agreement, state.members));
+  } else if (auto* summary = std::get_if<message::Summary>(&message)) {
     handle_summary(state, sender, std::move(*summary));
   } else if (const auto* goodbye = std::get_if<message::Goodbye>(&message)) {
     handle_goodbye(state, sender, *goodbye);

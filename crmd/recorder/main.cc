@@ -15,6 +15,7 @@
 #include "lib/cluster/cmap.h"
 #include "lib/cluster/corosync_group.h"
 #include "lib/daemon/process_setup.h"
+#include "lib/process/priority.h"
 
 namespace systole::recorder {
 namespace {
@@ -44,6 +45,9 @@ EndCode fail(const base::Error& error) {
 }
 
 EndCode run() {
+  process::keep_priority_from_children();
+  // No failover depends on the recorder.
+  process::restore_priority();
   daemon::set_up_process("systole-recorder");
   if (auto dropped = daemon::become_daemon_user(); !dropped) return fail(dropped.error());
   umask(0077);

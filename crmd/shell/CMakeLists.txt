@@ -30,6 +30,8 @@ systole_library(crmd_shell_warnings
     warnings/link_watch.cc
     warnings/observer.cc
     warnings/silence_watch.cc
+    warnings/impairment_watch.cc
+    warnings/machine_sample.cc
   DEPS lib_cluster_statistics lib_model lib_process
   SYSTEM PkgConfig::COROSYNC Threads::Threads
 )
@@ -81,6 +83,7 @@ systole_library(crmd_shell
     remote/request_log.cc
     remote/resumable_connection.cc
     carrier/carrier_watch.cc
+    worker_watch.cc
   DEPS crmd_shell_carrier crmd_shell_history crmd_shell_protocol crmd_shell_warnings crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
        lib_ocf lib_process lib_remote policy_core
 )

@@ -19,6 +19,7 @@
 #include "lib/daemon/process_setup.h"
 #include "lib/daemon/protocol_setting.h"
 #include "lib/process/descriptor_limit.h"
+#include "lib/process/priority.h"
 
 namespace systole::crmd {
 namespace {
@@ -52,6 +53,7 @@ base::Result<void> prepare(const Settings& settings) {
 }
 
 int run() {
+  process::keep_priority_from_children();
   daemon::set_up_process(kProgram);
   process::raise_descriptor_limit();
   Settings settings;

@@ -123,6 +123,7 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
                  .history = history_,
                  .cluster = cluster_.cluster(),
                  .folders = {settings_.cib, history::Paths().folder},
+                 .run = settings_.run,
                  .deliver = [this](Event event) { deliver(std::move(event)); },
                  .alert = [this](const LinkAlert& alert) { alert_of_link(alert); }}) {}
 

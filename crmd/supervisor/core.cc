@@ -36,7 +36,8 @@ constexpr Milliseconds kStartLimit{60000};
 constexpr Milliseconds kCheckInterval{10000};
 constexpr Milliseconds kCheckAgain{1000};
 constexpr Milliseconds kFreshEnough{1000};
-constexpr int kMissesMax = 5;
+// After so many missed checks, the log says why a child is spared.
+constexpr int kMissesToReport = 5;
 
 constexpr Milliseconds kStopLimit{30000};
 // How long a stop waits for a controller to get ready.
@@ -128,6 +129,7 @@ void Core::on(const event::NotFound& event) {
   } else if (stopping_ && !needed) {
     stop_next();
   } else {
+    if (inherited_resources_) emit(effect::RecordKill{event.child});
     start(event.child);
   }
 }
@@ -159,6 +161,8 @@ void Core::begin(Child child, pid_t pid) {
   state.started = now_;
   state.starting_checks = 0;
   state.misses = 0;
+  state.detector = base::HangDetector(kProcessorBudget);
+  state.hung = false;
   state.adopted = false;
   state.stopping = false;
   state.hurried = false;
@@ -198,6 +202,7 @@ void Core::on(const event::Ended& event) {
   report(
       expected ? LogLevel::kInfo : LogLevel::kError,
       cat("the ", traits(event.child).name, " (process ", event.pid, ") ", describe(event.status)));
+  if (!exited && !stopping_) emit(effect::RecordKill{event.child, state.hung});
   emit(effect::CancelTimer{TimerKind::kCheck, event.child});
   emit(effect::CancelTimer{TimerKind::kEscalate, event.child});
   state.checking = false;
@@ -252,9 +257,10 @@ void Core::check(Child child) {
 
 void Core::on(const event::Answered& event) {
   State& state = of(event.child);
-  if (!alive(state) || !state.checking) return;
+  if (!alive(state)) return;
   state.checking = false;
   state.misses = 0;
+  state.detector = base::HangDetector(kProcessorBudget);
   state.answered = now_;
   emit(effect::ArmTimer{TimerKind::kCheck, event.child, kCheckInterval});
   if (state.life == Life::kStarting) became_ready(event.child);
@@ -266,23 +272,34 @@ void Core::on(const event::Silent& event) {
   if (!alive(state) || !state.checking) return;
   state.checking = false;
   const bool limited = state.adopted || event.child != Child::kController;
-  if (state.life == Life::kStarting && limited && now_ - state.started > kStartLimit) {
+  const bool hangs = state.detector.hangs(event.activity, now_);
+  if (state.life == Life::kStarting && limited && hangs && now_ - state.started > kStartLimit) {
     report(LogLevel::kError,
            cat("the ", traits(event.child).name, " (process ", state.pid, ") is not ready after ",
                (now_ - state.started).count(), " ms, killing it"));
-    emit(effect::Signal{event.child, state.pid, SIGKILL});
+    kill_as_hung(event.child);
   } else if (state.life == Life::kStarting) {
     emit(effect::ArmTimer{TimerKind::kCheck, event.child,
                           doubled(kStartCheckFirst, ++state.starting_checks, kStartCheckMax)});
-  } else if (++state.misses < kMissesMax) {
+  } else if (!hangs) {
+    if (++state.misses == kMissesToReport) {
+      report(LogLevel::kWarning,
+             cat("the ", traits(event.child).name, " (process ", state.pid,
+                 ") is slow to answer but does not seem to hang; waiting for it"));
+    }
     emit(effect::ArmTimer{TimerKind::kCheck, event.child, kCheckAgain});
   } else {
     report(LogLevel::kError,
            cat("the ", traits(event.child).name, " (process ", state.pid, ") did not answer ",
-               state.misses, " health checks in a row; killing it"));
-    emit(effect::Signal{event.child, state.pid, SIGKILL});
+               ++state.misses, " health checks in a row; killing it"));
+    kill_as_hung(event.child);
   }
   answer_pings();
+}
+
+void Core::kill_as_hung(Child child) {
+  of(child).hung = true;
+  emit(effect::Signal{child, of(child).pid, SIGKILL});
 }
 
 void Core::became_ready(Child child) {

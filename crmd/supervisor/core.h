@@ -12,6 +12,7 @@
 
 #include "crmd/supervisor/children.h"
 #include "lib/base/duration.h"
+#include "lib/base/hang_detector.h"
 #include "lib/base/ids.h"
 #include "lib/base/log.h"
 
@@ -80,12 +81,13 @@ struct Ended {
   ExitStatus status;
 };
 /// Answers to effect Check: the process serves its endpoint, or it does not (nobody does, or it
-/// does not answer in time).
+/// does not answer in time). Answered may follow Silent, if the answer is late.
 struct Answered {
   Child child{};
 };
 struct Silent {
   Child child{};
+  base::ThreadActivity activity{};  ///< of its main thread
 };
 struct TimerFired {
   TimerKind kind{};
@@ -155,6 +157,11 @@ struct Report {
   base::LogLevel level{};
   std::string text;
 };
+/// Let the status and the history show that a child was killed.
+struct RecordKill {
+  Child child{};
+  bool hung = false;  ///< and the supervisor killed it
+};
 /// Reset the node: one of its daemons found that going on is dangerous.
 struct Panic {
   std::string reason;
@@ -168,7 +175,7 @@ struct Exit {
 using Effect =
     std::variant<effect::Find, effect::Spawn, effect::Signal, effect::Check, effect::ArmTimer,
                  effect::CancelTimer, effect::Announce, effect::AnswerPing, effect::Report,
-                 effect::Panic, effect::Exit, effect::CheckResources>;
+                 effect::Panic, effect::Exit, effect::CheckResources, effect::RecordKill>;
 using Effects = std::vector<Effect>;
 
 struct Settings {
@@ -197,6 +204,8 @@ class Core {
     kReady,     ///< runs and has answered
     kStopped,   ///< ended for good
   };
+  /// An endless loop must be ended before the peers exclude the controller, after 30 s.
+  static constexpr Milliseconds kProcessorBudget{15000};
   struct State {
     Life life = Life::kAbsent;
     pid_t pid = 0;
@@ -213,6 +222,8 @@ class Core {
     bool ran_before = false;
     bool ever_ready = false;  ///< or was running before the supervisor
     std::optional<Milliseconds> answered;
+    base::HangDetector detector{kProcessorBudget};  ///< since the last answer
+    bool hung = false;                              ///< and was sent SIGKILL
   };
 
   void on(const event::Started& event);
@@ -239,6 +250,7 @@ class Core {
   void start(Child child);
   void start_again(Child child);
   void check(Child child);
+  void kill_as_hung(Child child);
   void became_ready(Child child);
   void stay_down(Child child);
   void begin_stop(int exit_code);

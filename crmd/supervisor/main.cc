@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "crmd/supervisor/node_reset.h"
+#include "crmd/supervisor/process_finder.h"
 #include "crmd/supervisor/recorder_keeper.h"
 #include "crmd/supervisor/reset_guard.h"
 #include "crmd/supervisor/sbd_watcher.h"
@@ -23,6 +24,8 @@
 #include "lib/daemon/process_setup.h"
 #include "lib/ipc/endpoints.h"
 #include "lib/process/descriptor_limit.h"
+#include "lib/process/file.h"
+#include "lib/process/priority.h"
 
 namespace systole::supervisor {
 namespace {
@@ -122,6 +125,18 @@ base::Result<void> prepare_node() {
   return cluster::permit_group(account->gid, kCorosyncLimit);
 }
 
+/// Corosync locks its memory, which often makes it the largest process. It takes real-time priority
+/// by itself.
+base::Result<void> protect_corosync() {
+  const auto text = process::read_file("/run/corosync.pid");
+  if (!text) return text.error();
+  const auto pid = base::parse_integer<pid_t>(base::trim(*text));
+  if (!pid || !program_of(*pid).ends_with("/corosync")) {
+    return {base::Errc::kNotFound, "/run/corosync.pid does not name a Corosync process"};
+  }
+  return process::protect_from_oom_killer(*pid);
+}
+
 /// A daemon demands it. Does not return.
 void reset_on_demand(std::string_view reason) {
   reset_node(panic_action_from_environment(), reason);
@@ -139,7 +154,9 @@ ExitCode fail(const base::Error& error, ExitCode code) {
 }
 
 ExitCode supervise(bool standby) {
+  const auto raised = process::raise_priority();
   daemon::set_up_process(kProgram.name);
+  if (!raised) log(LogLevel::kInfo, raised.error().message, ", ignoring");
   process::raise_descriptor_limit();
   if (geteuid() != 0) {
     return fail({base::Errc::kPermission, "the supervisor must run as root"},
@@ -164,6 +181,9 @@ ExitCode supervise(bool standby) {
   if (!guard) return fail(guard.error(), ExitCode::kOsError);
   auto cluster = cluster::connect_corosync(loop, kCorosyncLimit);
   if (!cluster) return fail(cluster.error(), ExitCode::kUnavailable);
+  if (const auto done = protect_corosync(); !done) {
+    log(LogLevel::kInfo, done.error().message, ", ignoring");
+  }
   const auto followed = (*cluster)->start(
       {.on_quorum = {},
        .on_nodes = {},

@@ -16,10 +16,12 @@
 #include "lib/base/strings.h"
 #include "lib/daemon/activity_marker.h"
 #include "lib/daemon/demand_file.h"
+#include "lib/daemon/kill_record.h"
 #include "lib/daemon/log_sink.h"
 #include "lib/daemon/service_notify.h"
 #include "lib/ipc/credentials.h"
 #include "lib/process/spawn.h"
+#include "lib/process/thread_activity.h"
 
 namespace systole::supervisor {
 
@@ -29,6 +31,7 @@ using base::LogLevel;
 namespace {
 
 constexpr std::chrono::milliseconds kProbeLimit{1000};
+constexpr std::chrono::milliseconds kPanicFlushLimit{50};
 
 ExitStatus to_status(int wait_status) {
   if (WIFEXITED(wait_status)) return {ExitStatus::Kind::kExited, WEXITSTATUS(wait_status)};
@@ -110,6 +113,7 @@ bool Shell::take_stay_down_demand(Child child) {
 }
 
 void Shell::ended(Child child, pid_t pid, const ExitStatus& status) {
+  checks_.erase(child);
   const ExitStatus fatal{ExitStatus::Kind::kExited, static_cast<int>(base::EndCode::kFatal)};
   handle(event::Ended{child, pid, take_stay_down_demand(child) ? fatal : status});
 }
@@ -159,14 +163,28 @@ void Shell::apply(const effect::Signal& signal) {
 void Shell::apply(const effect::Check& check) {
   const Child child = check.child;
   const pid_t pid = check.pid;
-  probes_[child] = std::make_unique<ipc::Probe>(loop_, traits(child).endpoint, kProbeLimit,
-                                                [this, child, pid](auto server) {
-                                                  if (server.ok() && server->pid == pid) {
-                                                    handle(event::Answered{child});
-                                                  } else {
-                                                    handle(event::Silent{child});
-                                                  }
-                                                });
+  const auto silent = [this, child, pid] {
+    handle(event::Silent{child, process::thread_activity(pid)});
+  };
+  HealthCheck& pending = checks_[child];
+  pending.deadline = loop_.call_after(kProbeLimit, silent);
+  if (pending.probe) return;
+  const auto done = [this, child, pid, silent](const base::Result<ipc::ServerIdentity>& server) {
+    checks_.erase(child);
+    if (server.ok() && server->pid == pid) {
+      handle(event::Answered{child});
+    } else {
+      silent();
+    }
+  };
+  pending.probe =
+      std::make_unique<ipc::Probe>(loop_, traits(child).endpoint, base::kSlowDaemonLimit, done);
+}
+
+void Shell::apply(const effect::RecordKill& record) {
+  const auto cause = record.hung ? daemon::KillCause::kHang : daemon::KillCause::kSignal;
+  const auto recorded = daemon::record_kill(run_, traits(record.child).name, cause);
+  if (!recorded) log(LogLevel::kWarning, recorded.error().message, ", ignoring");
 }
 
 void Shell::apply(const effect::CheckResources&) {
@@ -222,6 +240,7 @@ void Shell::apply(const effect::Report& report) {
 }
 
 void Shell::apply(const effect::Panic& panic) {
+  daemon::flush_log(kPanicFlushLimit);
   reset_node(panic_action_from_environment(), panic.reason);
   log(LogLevel::kCritical, "cannot reset this node, ending instead: ", panic.reason);
   apply(effect::Exit{.code = static_cast<int>(base::EndCode::kPanic)});

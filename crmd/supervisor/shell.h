@@ -37,6 +37,11 @@ class Shell {
 
  private:
   using Clock = std::chrono::steady_clock;
+  /// The probe outlasts the deadline, because a late answer proves that the child works.
+  struct HealthCheck {
+    std::unique_ptr<ipc::Probe> probe;
+    daemon::Timer deadline;
+  };
   struct WaitingPing {
     ipc::ConnectionId connection;
     ClientRequest request;
@@ -52,6 +57,7 @@ class Shell {
   void apply(const effect::Announce& announce);
   void apply(const effect::AnswerPing& answer);
   void apply(const effect::Report& report);
+  void apply(const effect::RecordKill& record);
   void apply(const effect::Panic& panic);
   void apply(const effect::Exit& exit);
 
@@ -72,6 +78,7 @@ class Shell {
   std::map<std::pair<TimerKind, Child>, daemon::Timer> timers_;
   std::map<Child, daemon::Watch> processes_;
   std::map<Child, std::unique_ptr<ipc::Probe>> probes_;
+  std::map<Child, HealthCheck> checks_;
   std::map<std::uint64_t, WaitingPing> pings_;
   std::uint64_t next_ping_ = 1;
   std::optional<ipc::ConnectionId> sbd_;  ///< its newest connection

@@ -19,6 +19,7 @@
 #include "lib/daemon/process_setup.h"
 #include "lib/daemon/protocol_setting.h"
 #include "lib/process/descriptor_limit.h"
+#include "lib/process/priority.h"
 
 namespace systole::fencing {
 namespace {
@@ -168,6 +169,7 @@ int run(int argc, char** argv) {
   }
   if (!arguments.log_file.empty()) setenv("PCMK_logfile", arguments.log_file.c_str(), 1);
   if (arguments.verbose) setenv("PCMK_debug", "yes", 1);
+  process::keep_priority_from_children();
   daemon::set_up_process("pacemaker-fenced");
   process::raise_descriptor_limit();
   const auto protocol = daemon::offered_protocol();

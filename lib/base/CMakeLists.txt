@@ -21,4 +21,5 @@ systole_core_library(lib_base
     written_time.cc
     ${CMAKE_CURRENT_BINARY_DIR}/release.cc
     ${CMAKE_CURRENT_BINARY_DIR}/install_paths.cc
+    hang_detector.cc
 )

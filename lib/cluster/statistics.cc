@@ -19,6 +19,7 @@ using std::chrono::milliseconds;
 constexpr const char* kTokenAgeKey = "stats.srp.time_since_token_last_received";
 constexpr const char* kTokenLostKey = "stats.srp.operational_token_lost";
 constexpr const char* kPauseKey = "stats.schedmiss.0.delay";
+constexpr const char* kRetransmissionsKey = "stats.srp.mcast_retx";
 constexpr const char* kRingsKey = "stats.srp.operational_entered";
 constexpr std::string_view kLinksPrefix = "stats.knet.node";
 
@@ -101,7 +102,7 @@ Result<std::unique_ptr<Statistics>> Statistics::open() {
     done = statistics->track(statistics->urgent_, std::string(kLinksPrefix),
                              CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_PREFIX);
   }
-  for (const char* key : {kTokenAgeKey, kTokenLostKey, kPauseKey}) {
+  for (const char* key : {kTokenAgeKey, kTokenLostKey, kPauseKey, kRetransmissionsKey}) {
     if (done) done = statistics->track(statistics->queued_, key, CMAP_TRACK_MODIFY);
   }
   if (!done) return done.error();
@@ -132,6 +133,8 @@ void Statistics::note(std::string_view key, int event, const cmap_notify_value& 
     news_.samples.push_back({Kind::kAge, length});
   } else if (key == kPauseKey) {
     news_.samples.push_back({Kind::kPause, length});
+  } else if (key == kRetransmissionsKey) {
+    retransmissions_ = number;
   } else if (key == kTokenLostKey) {
     // An administrator can reset the counter to zero.
     if (number != 0) news_.samples.push_back({Kind::kLost});

@@ -38,6 +38,10 @@ class Statistics {
   /// Does not ask Corosync. An error means that Corosync is gone.
   base::Result<News> take_news();
 
+  /// How many messages Corosync has retransmitted, as of the last take_news(). Zero until that
+  /// number first changes.
+  std::uint64_t retransmissions() const { return retransmissions_; }
+
   /// The links to all other nodes; none unless the transport is knet. kBusy while Corosync is busy.
   base::Result<std::vector<LinkCounters>> links();
 
@@ -52,6 +56,7 @@ class Statistics {
   cmap_handle_t urgent_ = 0;
   cmap_handle_t queued_ = 0;
   News news_;
+  std::uint64_t retransmissions_ = 0;
   bool links_listed_ = false;
   /// Every link that is tracked, and whether it is still configured.
   std::map<LinkId, bool> links_;

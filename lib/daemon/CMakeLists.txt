@@ -10,6 +10,8 @@ systole_library(lib_daemon
     protocol_setting.cc
     reset_demand.cc
     service_notify.cc
+    log_queue.cc
+    kill_record.cc
   DEPS lib_base
   SYSTEM PkgConfig::QB Threads::Threads
 )

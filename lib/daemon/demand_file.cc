@@ -39,6 +39,8 @@ base::Result<void> leave_demand(const std::string& folder, std::string_view name
 std::optional<std::string> take_demand(const std::string& folder, std::string_view name) {
   const std::string path = base::cat(folder, "/", name);
   const int fd = open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+  // Without a descriptor the reason is lost, but not the demand.
+  if (fd < 0 && (errno == EMFILE || errno == ENFILE) && unlink(path.c_str()) == 0) return "";
   if (fd < 0) return std::nullopt;
   std::array<char, kReasonMax> reason;
   const auto size = read(fd, reason.data(), reason.size());

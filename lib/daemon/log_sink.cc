@@ -10,17 +10,23 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
-#include <mutex>
+#include <ctime>
+#include <functional>
+#include <memory>
 #include <optional>
+#include <span>
 #include <utility>
+#include <vector>
 
 #include "lib/base/log.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/daemon/environment.h"
+#include "lib/daemon/log_queue.h"
 #include "lib/daemon/process_setup.h"
 
 namespace systole::daemon {
@@ -46,11 +52,9 @@ constexpr NamedNumber kPriorities[] = {
     {"warning", LOG_WARNING}, {"notice", LOG_NOTICE}, {"info", LOG_INFO}, {"debug", LOG_DEBUG}};
 
 constexpr std::size_t kNameWidth = 20;
-constexpr std::int32_t kLineMax = 4096;
-
-// The function name under which our own messages are known to libqb, whose libraries log as well:
-// of those only what is wrong is of interest.
-constexpr const char* kOwnMessages = "systole";
+constexpr std::size_t kMessageMax = 4000;
+constexpr std::size_t kQueuedBytesMax = std::size_t{4} << 20;
+constexpr std::chrono::seconds kFlushLimit{1};
 
 template <std::size_t N>
 std::optional<int> number_of(const NamedNumber (&table)[N], std::string_view name) {
@@ -69,63 +73,124 @@ bool enabled_for(const char* variable_name, std::string_view process) {
   return std::find(names.begin(), names.end(), process) != names.end();
 }
 
-std::mutex log_mutex;
+struct Target {
+  int priority = LOG_INFO;  // less severe messages are left out
+  // "node1 pacemakerd [28]". Empty for syslog, which adds that and the time itself.
+  std::string origin;
+  std::shared_ptr<LogQueue> queue;
+};
+using Targets = std::vector<Target>;
 
-void to_libqb(base::LogLevel level, std::string_view message) {
-  // The output of agents often has several lines, which read better without escapes.
-  std::string line(message);
-  std::ranges::replace_if(
-      line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-  const std::string text = base::printable(line);
-  const std::lock_guard lock(log_mutex);
-  qb_log_from_external_source(kOwnMessages, "", "%s", static_cast<std::uint8_t>(level), 0, 0,
-                              text.c_str());
+// Never freed, because threads log while the process exits.
+std::atomic<const Targets*> log_targets = nullptr;
+
+std::span<const Target> current_targets() {
+  const Targets* targets = log_targets;
+  return targets != nullptr ? std::span(*targets) : std::span<const Target>();
 }
 
-// libqb's formats know no escape for their own sign.
-std::string without_percent(std::string_view text) {
-  std::string out(text);
-  std::replace(out.begin(), out.end(), '%', '_');
-  return out;
-}
-
-std::string line_format(std::string_view name) {
+std::string origin_of(std::string_view name) {
   std::array<char, 256> node{};
   gethostname(node.data(), node.size() - 1);
   std::string padded(name);
   padded.resize(std::max(padded.size(), kNameWidth), ' ');
-  return cat("%T ", without_percent(node.data()), " ", without_percent(padded), "[", getpid(),
-             "] \t%p: %b");
+  return cat(std::string_view(node.data()), " ", padded, "[", getpid(), "]");
+}
+
+std::string time_stamp() {
+  timespec now = {};
+  clock_gettime(CLOCK_REALTIME, &now);
+  std::tm local = {};
+  localtime_r(&now.tv_sec, &local);
+  std::array<char, 32> text{};
+  const std::size_t size = std::strftime(text.data(), text.size(), "%b %d %T.", &local);
+  return std::string(text.data(), size) + std::to_string(1000 + now.tv_nsec / 1000000).substr(1);
+}
+
+LogQueue::Line make_line(const std::string& origin, base::LogLevel level, std::string_view text) {
+  const std::string_view severity = kPriorities[static_cast<int>(level)].name;
+  if (origin.empty()) return {level, cat("[", severity, "] ", text)};
+  return {level, cat(time_stamp(), " ", origin, " \t", severity, ": ", text, "\n")};
+}
+
+void enqueue(base::LogLevel level, std::string_view message) {
+  // The output of agents often has several lines, which read better without escapes.
+  std::string line(message.substr(0, kMessageMax));
+  if (message.size() > kMessageMax) line += "...";
+  std::ranges::replace_if(
+      line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+  const std::string text = base::printable(line);
+  for (const Target& target : current_targets()) {
+    if (static_cast<int>(level) > target.priority) continue;
+    target.queue->push(make_line(target.origin, level, text));
+  }
+  // The process may abort next.
+  if (level == base::LogLevel::kCritical) flush_log(kFlushLimit);
+}
+
+void from_libqb(std::int32_t, qb_log_callsite* site, timespec*, const char* message) {
+  const int priority = std::clamp<int>(site->priority, LOG_ERR, LOG_DEBUG);
+  base::log(static_cast<base::LogLevel>(priority), message);
+}
+
+// libqb's own targets write in the calling thread.
+void capture_libqb(const char* name, int priority) {
+  qb_log_init(name, LOG_DAEMON, LOG_EMERG);
+  qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_ENABLED, QB_FALSE);
+  const std::int32_t target = qb_log_custom_open(from_libqb, nullptr, nullptr, nullptr);
+  qb_log_filter_ctl(target, QB_LOG_FILTER_ADD, QB_LOG_FILTER_FILE, "*",
+                    static_cast<std::uint8_t>(priority));
+  qb_log_ctl(target, QB_LOG_CONF_ENABLED, QB_TRUE);
 }
 
 // The unprivileged daemons write the same file, so that it must be theirs from the beginning.
-bool create_log_file(const LogSettings& settings) {
+int open_log_file(const LogSettings& settings, const std::optional<Account>& owner) {
   const int fd = open(settings.file.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW,
                       settings.file_mode);
-  if (fd < 0) return false;
-  if (geteuid() == 0) {
+  if (fd < 0) {
+    base::log(base::LogLevel::kWarning, "cannot log to ", settings.file, ": ", std::strerror(errno),
+              ", ignoring");
+  } else if (geteuid() == 0) {
     struct stat info = {};
-    const auto owner = daemon_account();
     if (owner && fstat(fd, &info) == 0 && info.st_uid != owner->uid) {
       // Some file systems refuse; root's daemons can still write then.
       [[maybe_unused]] const int changed = fchown(fd, owner->uid, owner->gid);
     }
     fchmod(fd, settings.file_mode);
   }
-  close(fd);
+  return fd;
+}
+
+using LineWriter = std::function<bool(const LogQueue::Line&)>;
+
+bool write_line(int fd, const LogQueue::Line& line) {
+  return write(fd, line.text.data(), line.text.size()) == std::ssize(line.text);
+}
+
+// Opening a file blocks on a stalled disk as well, so the writing thread does it.
+LineWriter file_writer(const LogSettings& settings) {
+  return [settings, owner = daemon_account(),
+          fd = std::optional<int>()](const LogQueue::Line& line) mutable {
+    if (!fd) fd = open_log_file(settings, owner);
+    return write_line(*fd, line);
+  };
+}
+
+bool write_to_syslog(const LogQueue::Line& line) {
+  syslog(static_cast<int>(line.level), "%s", line.text.c_str());
   return true;
 }
 
-void enable(std::int32_t target, int priority, const std::string& format) {
-  qb_log_ctl(target, QB_LOG_CONF_MAX_LINE_LEN, kLineMax);
-  qb_log_ctl(target, QB_LOG_CONF_ELLIPSIS, QB_TRUE);
-  qb_log_format_set(target, format.c_str());
-  qb_log_filter_ctl(target, QB_LOG_FILTER_ADD, QB_LOG_FILTER_FUNCTION, kOwnMessages,
-                    static_cast<std::uint8_t>(priority));
-  const int others = priority >= LOG_DEBUG ? LOG_DEBUG : LOG_WARNING;
-  qb_log_filter_ctl(target, QB_LOG_FILTER_ADD, QB_LOG_FILTER_FILE, "*",
-                    static_cast<std::uint8_t>(others));
-  qb_log_ctl(target, QB_LOG_CONF_ENABLED, QB_TRUE);
+Target make_target(const std::string& name, int priority, const std::string& origin,
+                   LineWriter writer) {
+  const auto describe_loss = [name, origin](std::size_t count) {
+    return make_line(
+        origin, base::LogLevel::kWarning,
+        cat(count, " log messages were dropped because ", name, " was blocked or full"));
+  };
+  return {priority, origin,
+          std::make_shared<LogQueue>(LogQueue::Destination{std::move(writer), describe_loss},
+                                     kQueuedBytesMax)};
 }
 
 }  // namespace
@@ -152,36 +217,45 @@ LogSettings log_settings_from_environment(std::string_view name) {
 }
 
 void start_logging(std::string_view name, const LogSettings& settings) {
-  // libqb keeps the pointer.
-  static std::string process_name;
-  process_name = name;
-  const int detail = settings.debug ? LOG_DEBUG : LOG_INFO;
-  qb_log_init(process_name.c_str(), settings.facility >= 0 ? settings.facility : LOG_DAEMON,
-              static_cast<std::uint8_t>(settings.syslog_priority));
-  qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_ENABLED, settings.facility >= 0 ? QB_TRUE : QB_FALSE);
-  const std::string format = line_format(name);
-  if (settings.to_stderr) enable(QB_LOG_STDERR, detail, format);
-  int file_error = 0;
+  // libqb and openlog() keep the pointer.
+  static std::array<char, 64> process_name;
+  process_name[name.copy(process_name.data(), process_name.size() - 1)] = '\0';
+  capture_libqb(process_name.data(), settings.debug ? LOG_DEBUG : LOG_WARNING);
+  const std::string origin = origin_of(name);
+  auto targets = std::make_unique<Targets>();
   if (!settings.file.empty()) {
-    const bool created = create_log_file(settings);
-    const std::int32_t target = created ? qb_log_file_open(settings.file.c_str()) : -errno;
-    if (target >= 0) {
-      enable(target, detail, format);
-    } else {
-      file_error = -target;
-    }
+    targets->push_back(make_target("the log file", LOG_DEBUG, origin, file_writer(settings)));
   }
+  if (settings.to_stderr) {
+    targets->push_back(make_target("standard error", LOG_DEBUG, origin,
+                                   std::bind_front(write_line, STDERR_FILENO)));
+  }
+  if (settings.facility >= 0) {
+    openlog(process_name.data(), LOG_PID, settings.facility);
+    targets->push_back(make_target("syslog", settings.syslog_priority, "", write_to_syslog));
+  }
+  log_targets = targets.release();
   base::set_log_level(settings.debug ? base::LogLevel::kDebug : base::LogLevel::kInfo);
-  base::set_log_sink(to_libqb);
-  if (file_error != 0) {
-    base::log(base::LogLevel::kWarning, "cannot log to ", settings.file, ": ",
-              std::strerror(file_error), ", ignoring");
+  base::set_log_sink(enqueue);
+  std::atexit([] { flush_log(kFlushLimit); });
+}
+
+void flush_log(std::chrono::milliseconds limit) {
+  for (const Target& target : current_targets()) target.queue->flush(limit);
+}
+
+BlockedLogs blocked_logs(std::chrono::milliseconds at_least) {
+  BlockedLogs blocked;
+  for (const Target& target : current_targets()) {
+    if (target.queue->blocked_for() < at_least) continue;
+    (target.origin.empty() ? blocked.syslog : blocked.file) = true;
   }
+  return blocked;
 }
 
 void stop_logging() {
   base::set_log_sink(nullptr);
-  const std::lock_guard lock(log_mutex);
+  flush_log(kFlushLimit);
   qb_log_fini();
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <string_view>
 
@@ -19,16 +20,29 @@ struct LogSettings {
 /// The settings of the process called `name`. Values that mean nothing count as not set.
 LogSettings log_settings_from_environment(std::string_view name);
 
-/// Sends lib/base/log.h to syslog and the log file through libqb, one line a message:
+/// Sends lib/base/log.h to syslog and the log file, one line a message:
 ///
 ///   Nov 21 12:47:41.860 node1 pacemakerd          [28] 	notice: message
 ///
 /// The file is created for hacluster:haclient if it is missing. A file that cannot be opened is
 /// reported through syslog and standard error, and the rest goes on. May be called once a process;
 /// messages may come from any thread afterwards.
+///
+/// Each destination has a queue and a thread (lib/daemon/log_queue.h). Only a critical message and
+/// exit() wait for them, for at most a second each.
 void start_logging(std::string_view name, const LogSettings& settings);
 
-/// Stops libqb's logging; what follows is dropped.
+/// Waits for the queued messages, for at most `limit` for each destination.
+void flush_log(std::chrono::milliseconds limit);
+
+struct BlockedLogs {
+  bool file = false;  ///< or standard error
+  bool syslog = false;
+};
+/// The destinations to which a write has been blocked for this long.
+BlockedLogs blocked_logs(std::chrono::milliseconds at_least);
+
+/// Stops logging; what follows is dropped.
 void stop_logging();
 
 }  // namespace systole::daemon

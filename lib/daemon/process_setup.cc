@@ -123,6 +123,8 @@ void set_up_process(std::string_view name) {
   signal(SIGPIPE, SIG_IGN);
   start_logging(name, log_settings_from_environment(name));
   base::log(base::LogLevel::kNotice, "starting ", name, " of Systole ", base::release_version());
+  // The log file should be open before the caller gives up root.
+  flush_log(std::chrono::milliseconds(500));
   std::set_terminate(terminated);
   if (chdir(kCoreFolder) != 0) {
     base::log(base::LogLevel::kDebug, "no folder ", kCoreFolder, " for core dumps, ignoring");

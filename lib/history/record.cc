@@ -71,6 +71,9 @@ namespace {
 Subset subset_of(const Event& event) {
   if (event.as<ConfigurationChange>() != nullptr) return Subset::kConfiguration;
   if (event.as<LinkChange>() || event.as<NearMiss>()) return Subset::kNetwork;
+  // This subset has the warnings that incidents name.
+  const auto* notice = event.as<Notice>();
+  if (notice != nullptr && notice->kind == Notice::Kind::kImpairment) return Subset::kNetwork;
   const auto* action = event.as<Action>();
   const bool routine = action != nullptr && !action->failed && action->operation == "notify";
   return routine ? Subset::kAll : Subset::kSignificant;

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
 
 #include "lib/base/strings.h"
+#include "lib/model/impairments.h"
 #include "lib/text/time_text.h"
 
 namespace systole::history {
@@ -15,6 +17,8 @@ constexpr Milliseconds kNearMissAge = std::chrono::hours(24);
 /// The failure of a node takes its links down too. That is no warning, even if it is seen first.
 constexpr Milliseconds kSameFailure = std::chrono::seconds(2);
 constexpr std::size_t kWarningsPerPage = 2000;
+/// A node may notice an impairment this long after its first effect.
+constexpr Milliseconds kImpairmentDelay = std::chrono::seconds(10);
 
 /// The first loss of a cluster node that the cluster has not brought about itself; or null.
 const Event* first_loss(const Incident& incident) {
@@ -76,9 +80,7 @@ class NetworkState {
   std::multimap<Time, Event> misses_;
 };
 
-}  // namespace
-
-base::Result<void> add_warnings(Source& source, std::vector<Incident>& incidents) {
+base::Result<void> add_network_warnings(Source& source, std::vector<Incident>& incidents) {
   NetworkState state;
   Selection selection{.subset = Subset::kNetwork, .limit = kWarningsPerPage};
   for (Incident& incident : incidents) {
@@ -97,7 +99,40 @@ base::Result<void> add_warnings(Source& source, std::vector<Incident>& incidents
   return {};
 }
 
-std::string warnings_text(const Incident& incident) {
+/// The node that was lost, was fenced, or had a failed operation; empty for other events.
+std::string troubled_node(const Event& event) {
+  if (const auto* fencing = event.as<Fencing>())
+    return fencing->action == "on" ? "" : fencing->target;
+  if (!is_problem(event)) return {};
+  if (const auto* change = event.as<NodeChange>()) return change->node;
+  const auto* action = event.as<Action>();
+  return action != nullptr ? action->node : "";
+}
+
+/// Adds the impairments that the node of the incident's first failure had shortly before it.
+base::Result<void> add_impairments(Source& source, Incident& incident) {
+  const auto failure = std::ranges::find_if(
+      incident.events, [](const Event& event) { return !troubled_node(event).empty(); });
+  if (failure == incident.events.end()) return {};
+  const Time begin = failure->time - model::kImpairmentRecordInterval - kImpairmentDelay;
+  const auto events = source.events({.begin = {std::max(kEarliest, begin)},
+                                     .end = {failure->time + kImpairmentDelay},
+                                     .subset = Subset::kNetwork,
+                                     .limit = kWarningsPerPage});
+  if (!events) return events.error();
+  const std::string node = troubled_node(*failure);
+  std::set<std::string_view> named;
+  for (const Event& event : *events) {
+    const auto* notice = event.as<Notice>();
+    if (notice == nullptr || notice->kind != Notice::Kind::kImpairment) continue;
+    if (notice->node == node && named.insert(notice->text).second)
+      incident.warnings.push_back(event);
+  }
+  std::ranges::stable_sort(incident.warnings, {}, &Event::time);
+  return {};
+}
+
+std::vector<std::string> network_warning_texts(const Incident& incident) {
   const Event* loss = incident.warnings.empty() ? nullptr : first_loss(incident);
   if (loss == nullptr) return {};
   std::map<std::int64_t, Time> links;
@@ -121,6 +156,24 @@ std::string warnings_text(const Incident& incident) {
     parts.push_back(base::cat(misses == 1 ? "a silence of " : "silences of up to ",
                               text::duration_text(longest->silence), misses == 1 ? " was" : " were",
                               " survived in the 24 h before"));
+  }
+  return parts;
+}
+
+}  // namespace
+
+base::Result<void> add_warnings(Source& source, std::vector<Incident>& incidents) {
+  if (auto added = add_network_warnings(source, incidents); !added) return added;
+  for (Incident& incident : incidents) {
+    if (auto added = add_impairments(source, incident); !added) return added;
+  }
+  return {};
+}
+
+std::string warnings_text(const Incident& incident) {
+  std::vector<std::string> parts = network_warning_texts(incident);
+  for (const Event& event : incident.warnings) {
+    if (const auto* notice = event.as<Notice>()) parts.push_back(notice->text);
   }
   return base::join(parts, "; ");
 }

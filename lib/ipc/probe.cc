@@ -1,9 +1,12 @@
 #include "lib/ipc/probe.h"
 
 #include <qb/qbipcc.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
 
 #include <cerrno>
 #include <cstdlib>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -27,8 +30,10 @@ class Probe::Impl {
                                [this, code] { finish(connect_error(name_, code)); });
       return;
     }
-    auto watch = loop.watch(fd, {.readable = true}, [this](daemon::Readiness) { answered(); });
+    auto watch =
+        loop.watch(fd, {.readable = true}, [this, fd](daemon::Readiness) { answered(fd); });
     if (watch) watch_ = std::move(*watch);
+    if (!watch) timeout = {};
     timer_ = loop.call_after(timeout, [this] { finish(connect_error(name_, ETIMEDOUT)); });
   }
   ~Impl() { disconnect(); }
@@ -36,13 +41,25 @@ class Probe::Impl {
   Impl& operator=(const Impl&) = delete;
 
  private:
-  void answered() {
+  static std::optional<ServerIdentity> sender_of_reply(int fd) {
+    int bytes = 0;
+    ucred peer = {};
+    socklen_t size = sizeof peer;
+    if (ioctl(fd, FIONREAD, &bytes) != 0 || bytes == 0) return std::nullopt;
+    if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return std::nullopt;
+    return ServerIdentity{peer.pid, peer.uid, peer.gid};
+  }
+
+  void answered(int fd) {
+    const std::optional<ServerIdentity> sender = sender_of_reply(fd);
     // libqb closes the descriptor, and frees the connection when this fails.
     watch_.cancel();
     const int rc = qb_ipcc_connect_continue(qb_);
     if (rc != 0) {
       qb_ = nullptr;
-      finish(connect_error(name_, std::abs(rc)));
+      const base::Error error = connect_error(name_, std::abs(rc));
+      if (sender && error.code != base::Errc::kPermission) return finish(*sender);
+      finish(error);
       return;
     }
     ServerIdentity server;

@@ -29,7 +29,8 @@ class Probe {
   using Callback = std::function<void(base::Result<ServerIdentity>)>;
 
   /// `done` is called once, from the loop: kNotConnected when nobody serves `name`, kTimeout when
-  /// it is served but does not answer within `timeout`, kPermission.
+  /// it is served but does not answer within `timeout`, kPermission. A reply that the server
+  /// lacks shared memory or descriptors for the connection counts as an answer.
   Probe(daemon::EventLoop& loop, std::string_view name, std::chrono::milliseconds timeout,
         Callback done);
   ~Probe();

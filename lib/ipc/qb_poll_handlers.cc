@@ -2,12 +2,16 @@
 
 #include <poll.h>
 #include <qb/qbipcs.h>
+#include <sys/eventfd.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstdint>
+#include <cstring>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -25,6 +29,8 @@ constexpr int kBatch = 50;
 // The text in them after which the batch ends; a few bytes can be unpacked to many.
 constexpr std::size_t kBatchBytes = std::size_t{1} << 20;
 
+constexpr std::chrono::milliseconds kAcceptPause{100};
+
 struct Dispatch {
   std::uint64_t generation = 0;
   qb_ipcs_dispatch_fn_t function = nullptr;
@@ -34,7 +40,7 @@ struct Dispatch {
   // Of a connection whose client has not said yet who it is.
   std::optional<Credentials> handshake;
   const void* acceptor = nullptr;  // the service that it was made with
-  daemon::Timer deadline;
+  daemon::Timer deadline;          // of a handshake, or of a listener's pause
 };
 
 // libqb's hooks carry no context, so that what they work on belongs to the thread.
@@ -46,6 +52,7 @@ struct Hooks {
   const void* acceptor = nullptr;  // the service on whose socket libqb is at work
   std::optional<Credentials> handshake;
   bool told_of_strangers = false;
+  bool lacks_descriptors = false;
   std::size_t batch_bytes = 0;  // of the requests taken in this turn
 };
 thread_local Hooks hooks;
@@ -127,9 +134,31 @@ bool handshake_has_room(const Credentials& client) {
   return false;
 }
 
+// Without a free descriptor the client stays in the listener's queue, and libqb would fail to
+// accept it and log that in a busy loop. Returns whether the listener was paused instead.
+bool pause_without_descriptors(Dispatch& listener) {
+  if (const int spare = eventfd(0, EFD_CLOEXEC); spare >= 0) {
+    close(spare);
+    hooks.lacks_descriptors = false;
+    return false;
+  }
+  if (!std::exchange(hooks.lacks_descriptors, true)) {
+    base::log(base::LogLevel::kError, "IPC: new clients have to wait: ", std::strerror(errno));
+  }
+  listener.watch.set_interest({});
+  listener.deadline = hooks.loop->call_after(
+      kAcceptPause, [&listener] { listener.watch.set_interest({.readable = true}); });
+  return true;
+}
+
 void ready(int fd, std::uint64_t generation, daemon::Readiness readiness) {
   hooks.batch_bytes = 0;
   if (!readiness.hang_up && !readiness.error) {
+    const auto entry = hooks.dispatches.find(fd);
+    if (entry != hooks.dispatches.end() && entry->second.listens &&
+        pause_without_descriptors(entry->second)) {
+      return;
+    }
     const std::int32_t events =
         (readiness.readable ? POLLIN : 0) | (readiness.writable ? POLLOUT : 0);
     // The first call is made in any case: it may be about something else than requests.

@@ -12,6 +12,8 @@ systole_library(lib_process_child
     process_group.cc
     processor.cc
     spawn.cc
+    priority.cc
+    thread_activity.cc
   DEPS lib_base
 )
 systole_library(lib_process

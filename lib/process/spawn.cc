@@ -18,6 +18,7 @@
 #include "lib/base/strings.h"
 #include "lib/process/descriptor_limit.h"
 #include "lib/process/file.h"
+#include "lib/process/priority.h"
 
 namespace systole::process {
 namespace {
@@ -77,6 +78,8 @@ __attribute__((no_sanitize("address", "undefined"))) int child_main(void* argume
   }
   syscall(SYS_close_range, static_cast<unsigned>(last + 1), ~0U, CLOSE_RANGE_CLOEXEC);
   ::umask(launch.umask);
+  // Before the limit is lowered: all our descriptors are still open.
+  if (!restore_priority()) launch.error = errno;
   if (launch.limit_descriptors) setrlimit(RLIMIT_NOFILE, &launch.descriptors);
   if (chdir(launch.directory) != 0 && chdir("/") != 0) launch.error = errno;
   if (launch.error == 0 && launch.change_user && !become(launch)) launch.error = errno;
@@ -115,10 +118,16 @@ base::Error exec_error(const std::string& path, int error) {
       return {Errc::kInvalidArgument, base::cat("cannot run ", path, ": it is no program")};
     case EAGAIN:
     case ENOMEM:
+    case EMFILE:
+    case ENFILE:
       return {Errc::kBusy, base::cat("cannot run ", path, ": ", strerror(error))};
     default:
       return {Errc::kIo, base::cat("cannot run ", path, ": ", strerror(error))};
   }
+}
+
+Errc input_error() {
+  return errno == EMFILE || errno == ENFILE || errno == ENOMEM ? Errc::kBusy : Errc::kIo;
 }
 
 /// Copies of the descriptors above those that the child will overwrite.
@@ -195,13 +204,13 @@ base::Result<Spawned> spawn(const Command& command, const Descriptors& descripto
 base::Result<UniqueFd> open_input(const std::string& input) {
   if (input.empty()) {
     UniqueFd null(open("/dev/null", O_RDONLY | O_CLOEXEC));
-    if (!null) return {Errc::kIo, base::cat("cannot open /dev/null: ", strerror(errno))};
+    if (!null) return {input_error(), base::cat("cannot open /dev/null: ", strerror(errno))};
     return null;
   }
   // A file in memory needs no writer that waits for the program to read, as a pipe would.
   UniqueFd file(memfd_create("input", MFD_CLOEXEC));
   if (!file || !write_all(file.get(), input)) {
-    return {Errc::kIo, base::cat("cannot hold a program's input: ", strerror(errno))};
+    return {input_error(), base::cat("cannot hold a program's input: ", strerror(errno))};
   }
   if (lseek(file.get(), 0, SEEK_SET) != 0) return {Errc::kIo, "cannot rewind a program's input"};
   return file;

@@ -131,6 +131,8 @@ std::string node_message(const view::Node& node, ProblemKind kind) {
                        " cannot write the configuration to disk: ", node.disk_error.value_or(""));
     case ProblemKind::kDiskLow:
       return low_disk_message(node.name, node.low_disk.value_or(model::LowDisk()));
+    case ProblemKind::kNodeImpaired:
+      return base::cat("Node ", node.name, " is impaired: ", base::join(node.impairments, "; "));
     case ProblemKind::kClockOffset:
       return clock_message(node.clock_offset.value_or(model::ClockOffset()));
     default:

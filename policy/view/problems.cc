@@ -31,6 +31,7 @@ void add_node_problems(const View& view, std::size_t index, std::vector<Problem>
   if (!node.conflict_files.empty()) add(ProblemKind::kConfigurationConflict);
   if (node.disk_error) add(ProblemKind::kDiskError);
   if (node.low_disk) add(ProblemKind::kDiskLow);
+  if (!node.impairments.empty()) add(ProblemKind::kNodeImpaired);
   if (node.clock_offset) add(ProblemKind::kClockOffset);
 }
 

@@ -2,6 +2,7 @@
 #include <map>
 #include <utility>
 
+#include "lib/model/impairments.h"
 #include "lib/model/node_warnings.h"
 #include "policy/view/parts.h"
 
@@ -49,6 +50,10 @@ void add_node_warnings(const Status& status, View& view) {
     const AttributeTable& attributes = status.nodes[index].attributes;
     view.nodes[index].low_disk =
         model::parse_disk_value(attributes.value_or(model::kDiskAttribute, ""));
+    for (const model::Impairment each :
+         model::parse_impairments_value(attributes.value_or(model::kImpairmentsAttribute, ""))) {
+      view.nodes[index].impairments.emplace_back(model::impairment_text(each));
+    }
     for (const model::ClockOffset& clock :
          model::parse_clocks_value(attributes.value_or(model::kClocksAttribute, ""))) {
       if (const auto node = find_member(view, clock.node)) view.nodes[*node].clock_offset = clock;

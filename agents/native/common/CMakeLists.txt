@@ -7,5 +7,6 @@ systole_library(agents_native_common
     metadata.cc
     parameter.cc
     small_file.cc
+    syslog_socket.cc
   DEPS lib_base lib_process_child
 )

@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <optional>
 
 #include "agents/native/common/metadata.h"
+#include "agents/native/common/syslog_socket.h"
 #include "lib/base/log.h"
 
 namespace systole::native {
@@ -30,13 +32,13 @@ constexpr std::array<Facility, 10> kFacilities = {{{"daemon", LOG_DAEMON},
                                                    {"local6", LOG_LOCAL6},
                                                    {"local7", LOG_LOCAL7}}};
 
-/// "ip(web-address)". openlog() keeps a pointer to it.
+/// "ip(web-address)"
 std::string log_tag;
-bool uses_syslog = false;
+std::optional<SyslogSocket> system_log;
 
 void write_log(base::LogLevel level, std::string_view message) {
   const std::string text(message);
-  if (uses_syslog) syslog(static_cast<int>(level), "%s", text.c_str());
+  if (system_log) system_log->send(level, text);
   std::fprintf(stderr, "%s: %s\n", log_tag.c_str(), text.c_str());
 }
 
@@ -44,8 +46,7 @@ void start_logging(const Agent& agent, const Call& call) {
   log_tag = base::cat(agent.name, "(", call.instance(), ")");
   const auto facility =
       std::ranges::find(kFacilities, call.variable("HA_LOGFACILITY"), &Facility::name);
-  uses_syslog = facility != kFacilities.end();
-  if (uses_syslog) openlog(log_tag.c_str(), LOG_PID, facility->number);
+  if (facility != kFacilities.end()) system_log.emplace(log_tag, facility->number);
   base::set_log_sink(write_log);
   if (call.variable("HA_debug") == "1") base::set_log_level(base::LogLevel::kDebug);
 }

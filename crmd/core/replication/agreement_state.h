@@ -26,10 +26,7 @@ struct Agreement {
   std::vector<NodeNumber> group;  ///< its members as CPG counts them, ascending
   std::vector<NodeNumber> view;   ///< those of them that take part, ascending
   std::set<NodeNumber> silent;    ///< those that do not; see silence.h
-  /// The members that have sent anything since the timer of silence.h was armed, and how often that
-  /// has extended the present wait. Neither is replicated.
-  std::set<NodeNumber> heard;
-  int extensions = 0;
+  Milliseconds waiting_since{};   ///< steady time at which this node began to wait; see silence.h
   message::RoundId round;
   /// The protocol level of the group. All members change it at the end of the same round.
   base::ProtocolLevel level = base::kSupportedProtocol.highest;

@@ -6,6 +6,7 @@
 
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/node_names.h"
+#include "lib/base/hang_detector.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -42,11 +43,37 @@ std::set<NodeNumber> awaited(const Agreement& agreement, const std::set<NodeNumb
   return out;
 }
 
+void arm_silence_timer(const AgreementContext& state) {
+  state.out.push_back(
+      effect::ArmTimer{{TimerId::Kind::kSilence, 0}, patience(state.agreement, state.self())});
+}
+
 }  // namespace
 
 void watch_silence(const AgreementContext& state) {
-  state.out.push_back(
-      effect::ArmTimer{{TimerId::Kind::kSilence, 0}, patience(state.agreement, state.self())});
+  state.agreement.waiting_since = state.now.steady;
+  arm_silence_timer(state);
+}
+
+message::Pong sign_of_life() {
+  return {};
+}
+
+bool is_sign_of_life(const Message& message) {
+  const auto* pong = std::get_if<message::Pong>(&message);
+  return pong != nullptr && pong->target == NodeNumber();
+}
+
+void on_sign_of_life(const AgreementContext& state, NodeNumber sender,
+                     const std::set<NodeNumber>& reporting) {
+  // A member of an earlier release would not wait, and would exclude this node for having waited.
+  if (state.agreement.level < 6) return;
+  if (state.now.steady - state.agreement.waiting_since >= base::kSlowDaemonLimit) return;
+  const std::set<NodeNumber> missing = awaited(state.agreement, reporting);
+  // A smaller member acts first, and leave_out() would exclude it for being slow at that.
+  if (missing.contains(sender) || (!missing.empty() && sender < state.self())) {
+    arm_silence_timer(state);
+  }
 }
 
 void on_silence(const AgreementContext& state, const std::set<NodeNumber>& reporting) {

@@ -20,6 +20,15 @@ void watch_silence(const AgreementContext& state);
 /// The bound is over. `reporting` are the members whose report is awaited.
 void on_silence(const AgreementContext& state, const std::set<NodeNumber>& reporting);
 
+/// What a controller multicasts every few seconds while it is starved or works through a backlog.
+/// It is an answer to nobody, which earlier releases ignore.
+message::Pong sign_of_life();
+bool is_sign_of_life(const Message& message);
+
+/// Starts the bound again if this node waits for `sender`, for at most base::kSlowDaemonLimit.
+void on_sign_of_life(const AgreementContext& state, NodeNumber sender,
+                     const std::set<NodeNumber>& reporting);
+
 /// This controller was left out.
 void leave_as_silent(const AgreementContext& state);
 

@@ -22,6 +22,9 @@ void note_word(const TransitionContext& state, NodeNumber sender, const Message&
   } else if (sender == state.self() && std::holds_alternative<message::Ping>(message) &&
              state.observations.awaited_word == AwaitedWord::kAsked) {
     state.observations.awaited_word = AwaitedWord::kAnswer;
+    // The time that this node took to read its own question must not count against the coordinator.
+    state.out.push_back(
+        effect::ArmTimer{{TimerId::Kind::kWord, 0}, patience(state.agreement, state.self())});
   }
 }
 

@@ -1,6 +1,11 @@
 #include "crmd/shell/adapters/cluster_adapter.h"
 
+#include <unistd.h>
+
 #include <utility>
+
+#include "crmd/core/replication/silence.h"
+#include "lib/process/thread_activity.h"
 
 namespace systole::crmd {
 namespace {
@@ -36,12 +41,25 @@ base::Result<void> ClusterAdapter::start() {
   cluster::Group::Handlers group;
   group.on_view = [this](const cluster::View& view) { on_view(view); };
   group.on_message = [this](const cluster::Member& sender, std::string bytes) {
+    show_life_if_busy();
     if (views_.is_current(sender)) deliver_(event::Delivered{sender.node, std::move(bytes)});
   };
   auto joined = cluster_->join(cluster::kControllerGroup, std::move(group));
   if (!joined) return joined.error();
   group_ = std::move(*joined);
   return {};
+}
+
+/// A controller that is behind has not yet read the message for which its peers await an answer.
+void ClusterAdapter::show_life_if_busy() {
+  constexpr std::chrono::seconds kInterval{5};
+  const auto now = std::chrono::steady_clock::now();
+  if (!group_ || now - load_read_at_ < kInterval) return;
+  load_read_at_ = now;
+  const base::ThreadActivity activity = process::thread_activity(gettid());
+  const auto before = std::exchange(runnable_, activity.ran + activity.waited);
+  // No replica depends on this message, so it may be lost.
+  if (2 * (runnable_ - before) >= kInterval) (void)multicast(encode(sign_of_life())).ok();
 }
 
 void ClusterAdapter::on_view(const cluster::View& view) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <string>
@@ -39,12 +40,16 @@ class ClusterAdapter {
 
  private:
   void on_view(const cluster::View& view);
+  void show_life_if_busy();
 
   std::unique_ptr<cluster::Cluster> cluster_;
   Deliver deliver_;
   Lost lost_;
   GroupViews views_;
   std::unique_ptr<cluster::Group> group_;
+  /// When show_life_if_busy() last looked, and for how long this thread had been runnable by then.
+  std::chrono::steady_clock::time_point load_read_at_ = std::chrono::steady_clock::now();
+  std::chrono::nanoseconds runnable_{};
 };
 
 }  // namespace systole::crmd

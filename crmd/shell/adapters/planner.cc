@@ -3,10 +3,12 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <set>
 #include <utility>
 #include <vector>
 
+#include "lib/base/end_code.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cib_model/graph_writer.h"
@@ -44,19 +46,32 @@ Result<model::Snapshot> read_input(xml::Element cib, const effect::Plan& request
   return snapshot;
 }
 
+constexpr WorkerWatch::Limits kPlanningLimits{.interval = std::chrono::seconds(4),
+                                              .processor_budget = std::chrono::minutes(2)};
+
+[[noreturn]] void hand_over() {
+  log(LogLevel::kCritical,
+      "The scheduler makes no progress; restarting the controller so that another node becomes the "
+      "DC");
+  // An orderly exit would wait for the thread that hangs.
+  _exit(static_cast<int>(base::EndCode::kError));
+}
+
 }  // namespace
 
 Planner::Planner(daemon::EventLoop& loop, std::string directory, Calculate calculate, Done done)
     : loop_(loop),
       calculate_(std::move(calculate)),
       done_(std::make_shared<Done>(std::move(done))),
-      inputs_(std::move(directory)) {
+      inputs_(std::move(directory)),
+      watch_(loop, planning_, kPlanningLimits, hand_over) {
   // Compressing an input takes far longer than the plan, and must not slow its actions down.
   // On Linux, each thread has its own nice value.
   constexpr int kNicer = 10;
   files_.submit([] {
     const auto thread = static_cast<id_t>(gettid());
-    (void)setpriority(PRIO_PROCESS, thread, getpriority(PRIO_PROCESS, thread) + kNicer);
+    (void)setpriority(PRIO_PROCESS, thread,
+                      std::max(getpriority(PRIO_PROCESS, thread), 0) + kNicer);
   });
 }
 
@@ -70,6 +85,7 @@ void Planner::plan(const effect::Plan& request, xml::Element cib) {
     if (waiting) return;
   }
   planning_.submit([this] { plan_pending(); });
+  watch_.expect_progress();
 }
 
 void Planner::plan_pending() {

@@ -14,6 +14,7 @@
 #include "crmd/shell/storage/plan_inputs.h"
 #include "crmd/shell/storage/save_queue.h"
 #include "crmd/shell/worker.h"
+#include "crmd/shell/worker_watch.h"
 #include "lib/model/graph.h"
 #include "lib/model/snapshot.h"
 #include "lib/xml/document.h"
@@ -24,7 +25,8 @@ class EventLoop;
 
 namespace systole::crmd {
 
-/// Runs the policy engine beside the event loop, and keeps the inputs of its plans.
+/// Runs the policy engine beside the event loop, and keeps the inputs of its plans. If the policy
+/// engine hangs, the process exits, so that another node becomes the DC.
 class Planner {
  public:
   using Calculate = std::function<base::Result<model::TransitionGraph>(const model::Snapshot&)>;
@@ -67,7 +69,8 @@ class Planner {
   SaveQueue unsaved_{kUnsavedMax};
   std::atomic<bool> behind_ = false;  ///< and the log says so
   Worker files_;
-  Worker planning_;  ///< last: it uses the others
+  Worker planning_;  ///< after the members that it uses
+  WorkerWatch watch_;
 };
 
 }  // namespace systole::crmd

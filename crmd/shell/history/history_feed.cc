@@ -86,6 +86,10 @@ void HistoryFeed::record(history::NearMiss miss) {
   record_local(key, std::move(miss));
 }
 
+void HistoryFeed::record_impairment(const std::string& text) {
+  record_local(text, Notice{Notice::Kind::kImpairment, self_name_, text});
+}
+
 void HistoryFeed::record_local(std::string_view key, history::Details details) {
   if (!server_) return;
   const Now now{.steady = std::chrono::floor<Milliseconds>(

@@ -8,6 +8,7 @@
 #include "crmd/shell/adapters/agent_traits.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
+#include "lib/daemon/threads.h"
 #include "lib/remote/node_settings.h"
 
 namespace systole::crmd {
@@ -100,8 +101,16 @@ void RemoteConnection::dial() {
 /// `done` is not called after a hang-up or a new attempt.
 void RemoteConnection::connect_in_background(const remote::Address& address,
                                              const ResumableConnection::Dialled& done) {
-  if (!dialler_) dialler_ = std::make_unique<Worker>();
   const std::weak_ptr<bool> alive = alive_;
+  const auto started = daemon::try_to_start_thread([this] {
+    if (!dialler_) dialler_ = std::make_unique<Worker>();
+  });
+  if (!started) {
+    loop_.post([this, alive, done, attempt = attempt_, error = started.error()] {
+      if (!alive.expired() && attempt == attempt_) done(error);
+    });
+    return;
+  }
   dialler_->submit([this, alive, address, done, attempt = attempt_] {
     auto client = std::make_shared<base::Result<std::unique_ptr<remote::Client>>>(connect(address));
     loop_.post([this, alive, attempt, client, done] {

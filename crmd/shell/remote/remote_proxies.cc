@@ -9,6 +9,7 @@
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/client/executor_message.h"
+#include "lib/daemon/threads.h"
 #include "lib/ipc/frame.h"
 
 namespace systole::crmd {
@@ -77,7 +78,13 @@ void RemoteProxies::open(const std::string& id, const std::string& service) {
       .on_event = [self = shared_from_this(),
                    id](const std::string& text) { self->tell(id, "event", text); },
       .on_end = [self = shared_from_this(), id] { self->on_end(id); }};
-  clients_[id] = {service, std::make_unique<ProxySession>(loop_, service, std::move(handlers))};
+  const auto started = daemon::try_to_start_thread([&] {
+    auto session = std::make_unique<ProxySession>(loop_, service, std::move(handlers));
+    clients_[id] = {service, std::move(session)};
+  });
+  if (started) return;
+  log(LogLevel::kWarning, "Cannot serve a client on ", node_, ": ", started.error().message);
+  tell(id, "destroy", {});
 }
 
 void RemoteProxies::close() {

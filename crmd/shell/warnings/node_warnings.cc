@@ -50,13 +50,17 @@ void NodeWarnings::observe() {
               ", ignoring");
   };
   auto observer = Observer::start(
-      context_.folders, disk_,
+      context_.folders, context_.run, disk_,
       {.links = on_loop([this](const std::vector<LinkState>& states) { on_links(states); }),
        .silence = on_loop([this](const Silence& silence) { on_silence(silence); }),
        .disk = on_loop([this](const std::optional<model::LowDisk>& disk) { on_disk(disk); }),
+       .impairments = on_loop([this](const ImpairmentNews& news) { on_impairments(news); }),
        .clock_jumped = on_loop([this] { clocks_.note_jump(); }),
        .failed = on_loop(failed)});
-  if (!observer) return failed(observer.error());
+  if (!observer) {
+    retry_ = context_.loop.call_after(std::chrono::minutes(1), [this] { observe(); });
+    return failed(observer.error());
+  }
   observer_ = *std::move(observer);
 }
 
@@ -124,11 +128,23 @@ void NodeWarnings::on_disk(std::optional<model::LowDisk> disk) {
   publish();
 }
 
+void NodeWarnings::on_impairments(const ImpairmentNews& news) {
+  const std::string& self = context_.cluster.local_name();
+  for (const model::Impairment each : news.to_record) {
+    const std::string text = base::cat(self, " is impaired: ", model::impairment_text(each));
+    base::log(base::LogLevel::kWarning, "Node ", text);
+    context_.history.record_impairment(text);
+  }
+  impairments_ = news.present;
+  publish();
+}
+
 void NodeWarnings::publish() {
   if (!observes_ || !context_.controller.synchronized()) return note_change();
   for (const auto& [name, value] :
        {std::pair(model::kLinksAttribute, model::links_value(links_)),
         std::pair(model::kDiskAttribute, model::disk_value(disk_)),
+        std::pair(model::kImpairmentsAttribute, model::impairments_value(impairments_)),
         std::pair(model::kClocksAttribute, model::clocks_value(clocks_.offsets()))}) {
     if (shown(name) == value) continue;
     event::AttributeCall call;

@@ -16,8 +16,9 @@
 
 namespace systole::crmd {
 
-/// Reports lost links, near misses, a nearly full disk and clocks that differ: in the log, the
-/// history, alerts, and the attributes of lib/model/node_warnings.h. No decision depends on them.
+/// Reports lost links, near misses, impairments, a nearly full disk and clocks that differ: in the
+/// log, the history, alerts, and the attributes of lib/model/node_warnings.h. No decision depends
+/// on them.
 class NodeWarnings {
  public:
   struct Context {
@@ -26,6 +27,7 @@ class NodeWarnings {
     HistoryFeed& history;
     cluster::Cluster& cluster;
     std::vector<std::string> folders;  ///< whose free space matters
+    std::string run;                   ///< the daemons' folder in /run
     std::function<void(Event)> deliver;
     std::function<void(const LinkAlert&)> alert;
   };
@@ -45,6 +47,7 @@ class NodeWarnings {
   void announce(const model::DownLink& link, bool up);
   void on_silence(const Silence& silence);
   void on_disk(std::optional<model::LowDisk> disk);
+  void on_impairments(const ImpairmentNews& news);
   void publish();
   std::string shown(std::string_view attribute) const;
   std::string name_of(NodeNumber node) const;
@@ -53,8 +56,10 @@ class NodeWarnings {
   std::vector<model::DownLink> links_;
   std::set<std::pair<std::string, std::int64_t>> judged_links_;  ///< by this process
   std::optional<model::LowDisk> disk_;
+  model::Impairments impairments_;
   ClockCheck clocks_;
   daemon::Timer review_;
+  daemon::Timer retry_;  ///< of an observer that could not be started
   bool observes_ = false;
   /// What the observer has posted to the loop does nothing once this is gone.
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

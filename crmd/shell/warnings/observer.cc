@@ -11,6 +11,7 @@
 #include "crmd/shell/warnings/disk_space.h"
 #include "lib/base/strings.h"
 #include "lib/cluster/statistics.h"
+#include "lib/daemon/threads.h"
 
 namespace systole::crmd {
 namespace {
@@ -30,6 +31,7 @@ class NetworkReader {
   explicit NetworkReader(const Observer::Handlers& handlers) : handlers_(handlers) {}
 
   int fd() const { return statistics_ ? statistics_->fd() : -1; }
+  std::uint64_t retransmissions() const { return statistics_ ? statistics_->retransmissions() : 0; }
 
   /// Returns the time after which it must be called again.
   std::chrono::milliseconds step(SteadyTime now) {
@@ -106,12 +108,20 @@ std::chrono::nanoseconds wall_clock_lead() {
          std::chrono::steady_clock::now().time_since_epoch();
 }
 
-void observe_node(int stop, const std::vector<std::string>& folders,
+void observe_node(int stop, const std::vector<std::string>& folders, const std::string& run,
                   std::optional<model::LowDisk> disk, const Observer::Handlers& handlers) {
   NetworkReader network(handlers);
   std::chrono::nanoseconds lead = wall_clock_lead();
+  ImpairmentWatch impairments;
+  SteadyTime sample_due;
   while (true) {
     const std::chrono::milliseconds wait = network.step(std::chrono::steady_clock::now());
+    if (const SteadyTime now = std::chrono::steady_clock::now(); now >= sample_due) {
+      sample_due = now + kIdleInterval;
+      MachineSample sample = sample_machine(run);
+      sample.retransmissions = network.retransmissions();
+      if (auto news = impairments.add(sample, now)) handlers.impairments(*std::move(news));
+    }
     if (auto low = find_low_disk(read_disk_space(folders), disk); low != disk) {
       disk = low;
       handlers.disk(std::move(low));
@@ -130,6 +140,7 @@ void observe_node(int stop, const std::vector<std::string>& folders,
 }  // namespace
 
 base::Result<std::unique_ptr<Observer>> Observer::start(std::vector<std::string> folders,
+                                                        std::string run,
                                                         std::optional<model::LowDisk> shown,
                                                         Handlers handlers) {
   std::unique_ptr<Observer> observer(new Observer());
@@ -137,8 +148,11 @@ base::Result<std::unique_ptr<Observer>> Observer::start(std::vector<std::string>
   if (!observer->stop_) {
     return {base::Errc::kIo, base::cat("cannot create an eventfd: ", std::strerror(errno))};
   }
-  observer->thread_ = std::thread(observe_node, observer->stop_.get(), std::move(folders),
-                                  std::move(shown), std::move(handlers));
+  const auto started = daemon::try_to_start_thread([&] {
+    observer->thread_ = std::thread(observe_node, observer->stop_.get(), std::move(folders),
+                                    std::move(run), std::move(shown), std::move(handlers));
+  });
+  if (!started) return started.error();
   return observer;
 }
 

@@ -7,6 +7,7 @@
 #include <thread>
 #include <vector>
 
+#include "crmd/shell/warnings/impairment_watch.h"
 #include "crmd/shell/warnings/link_watch.h"
 #include "crmd/shell/warnings/silence_watch.h"
 #include "lib/base/result.h"
@@ -15,9 +16,9 @@
 
 namespace systole::crmd {
 
-/// A thread that watches Corosync's statistics, the free disk space and jumps of the clock. Any of
-/// these calls can block, and the controller must not wait for them. On an idle node it wakes once
-/// in five seconds, and wakes no other thread or process.
+/// A thread that watches Corosync's statistics, the machine's resources and jumps of the clock. Any
+/// of these calls can block, and the controller must not wait for them. On an idle node it wakes
+/// once in five seconds, and wakes no other thread or process.
 class Observer {
  public:
   /// The thread calls these, and only when it has news.
@@ -25,13 +26,16 @@ class Observer {
     std::function<void(std::vector<LinkState>)> links;
     std::function<void(Silence)> silence;
     std::function<void(std::optional<model::LowDisk>)> disk;
+    std::function<void(ImpairmentNews)> impairments;
     std::function<void()> clock_jumped;
     /// The statistics have not been readable for a minute. Called once until they are again.
     std::function<void(base::Error)> failed;
   };
 
   /// `folders` are those whose free space matters, and `shown` is the last warning about them.
+  /// `run` is the daemons' folder in /run.
   static base::Result<std::unique_ptr<Observer>> start(std::vector<std::string> folders,
+                                                       std::string run,
                                                        std::optional<model::LowDisk> shown,
                                                        Handlers handlers);
   /// Waits for the thread.

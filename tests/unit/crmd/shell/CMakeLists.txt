@@ -36,5 +36,6 @@ systole_test(crmd_shell_warnings_test
     warnings/disk_space_test.cc
     warnings/link_watch_test.cc
     warnings/silence_watch_test.cc
+    warnings/impairment_watch_test.cc
   DEPS crmd_shell_warnings
 )

@@ -5,6 +5,8 @@
 #include <future>
 #include <vector>
 
+#include "crmd/shell/worker_watch.h"
+
 namespace systole::crmd {
 namespace {
 
@@ -27,6 +29,21 @@ TEST(Worker, JobMaySubmitAnother) {
   Worker worker;
   worker.submit([&] { worker.submit([&] { done.set_value(); }); });
   EXPECT_EQ(done.get_future().wait_for(std::chrono::seconds(10)), std::future_status::ready);
+}
+
+TEST(WorkerWatch, ReportsABlockedJob_ButNotAnIdleWorker) {
+  using namespace std::chrono_literals;
+  daemon::EventLoop loop;
+  std::promise<void> released;
+  Worker worker;
+  bool hangs = false;
+  WorkerWatch watch(loop, worker, {10ms, 1min}, [&] { hangs = true; });
+  watch.expect_progress();
+  EXPECT_FALSE(loop.run_until([&] { return hangs; }, 100ms));
+  worker.submit([&] { released.get_future().wait(); });
+  watch.expect_progress();
+  EXPECT_TRUE(loop.run_until([&] { return hangs; }, 1min));
+  released.set_value();
 }
 
 }  // namespace

@@ -63,7 +63,10 @@ class Node {
   bool all_running() const { return running.size() == kChildren.size(); }
 
   std::map<Child, pid_t> running;
-  std::set<Child> silent;  // do not answer checks
+  std::set<Child> silent;         // do not answer checks
+  base::ThreadActivity activity;  // of those
+  Milliseconds runs_per_check{};
+  std::vector<std::pair<Child, bool>> recorded_kills;
   std::set<Child> cannot_spawn;
   std::map<Child, pid_t> found;  // run before the supervisor
   bool obey_term = true;
@@ -109,11 +112,13 @@ class Node {
   void apply(const effect::Check& check) {
     ++checks;
     if (silent.contains(check.child)) {
-      queue_.push_back(event::Silent{check.child});
+      activity.ran += runs_per_check;
+      queue_.push_back(event::Silent{check.child, activity});
     } else {
       queue_.push_back(event::Answered{check.child});
     }
   }
+  void apply(const effect::RecordKill& kill) { recorded_kills.emplace_back(kill.child, kill.hung); }
   void apply(const effect::CheckResources&) {
     queue_.push_back(event::ResourcesChecked{resources_active});
   }
@@ -259,6 +264,55 @@ TEST(Hang, ChildThatDoesNotAnswerIsKilledAndReplaced) {
   node.pass(Milliseconds(3000));
   EXPECT_THAT(node.signals, testing::ElementsAre(testing::Pair(Child::kExecutor, SIGKILL)));
   EXPECT_EQ(node.spawns[Child::kExecutor], 2);
+}
+
+using ThreadState = base::ThreadActivity::State;
+
+/// After how many seconds a silent controller is killed; 1000 if it is not.
+int seconds_until_kill(ThreadState state, int milliseconds_run_per_check) {
+  Node node;
+  node.start();
+  node.pass(Milliseconds(10000));
+  node.silent = {Child::kController};
+  node.activity.state = state;
+  node.runs_per_check = Milliseconds(milliseconds_run_per_check);
+  int passed = 0;
+  for (; passed < 1000 && node.signals.empty(); ++passed) node.pass(Milliseconds(1000));
+  return passed;
+}
+
+TEST(Hang, PatienceDependsOnWhatTheProcessDoes) {
+  EXPECT_EQ(seconds_until_kill(ThreadState::kAsleep, 0), 5);
+  EXPECT_EQ(seconds_until_kill(ThreadState::kUninterruptible, 0), 20);
+  EXPECT_EQ(seconds_until_kill(ThreadState::kRunnable, 1000), 16) << "an endless loop";
+  EXPECT_EQ(seconds_until_kill(ThreadState::kRunnable, 0), 301) << "starved";
+  EXPECT_EQ(seconds_until_kill(ThreadState::kAsleep, 1), 301) << "waits for descriptors";
+  EXPECT_EQ(seconds_until_kill(ThreadState::kUnknown, 0), 1000);
+}
+
+TEST(Hang, BusyChildIsSpared_AsLongAsItAnswersLate) {
+  Node node;
+  node.start();
+  node.pass(Milliseconds(1000));
+  node.silent = {Child::kController};
+  node.runs_per_check = Milliseconds(1000);
+  for (int i = 0; i < 50; ++i) {
+    node.pass(Milliseconds(20000));
+    node.send(event::Answered{Child::kController});
+  }
+  EXPECT_TRUE(node.signals.empty());
+}
+
+TEST(Hang, KillsAreRecordedWithTheirCause) {
+  Node node;
+  node.start();
+  node.pass(Milliseconds(1000));
+  node.end(Child::kController, exited(1));
+  node.end(Child::kFencer, kKilled);
+  node.silent = {Child::kExecutor};
+  node.pass(Milliseconds(16000));
+  EXPECT_THAT(node.recorded_kills, testing::ElementsAre(testing::Pair(Child::kFencer, false),
+                                                        testing::Pair(Child::kExecutor, true)));
 }
 
 TEST(Hang, SlowStartIsNoHang) {

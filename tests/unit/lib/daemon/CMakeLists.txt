@@ -5,5 +5,6 @@ systole_test(lib_daemon_test
     own_node_test.cc
     process_setup_test.cc
     service_notify_test.cc
+    log_queue_test.cc
   DEPS lib_daemon
 )

@@ -90,7 +90,7 @@ TEST(Logging, WritesOneLineAMessage) {
   EXPECT_THAT(
       text.str(),
       testing::MatchesRegex(
-          "[A-Z][a-z][a-z] [0-9][0-9] [0-9:]+[.][0-9]+ [^ ]+ 100_T +\\[" + base::cat(getpid()) +
+          "[A-Z][a-z][a-z] [0-9][0-9] [0-9:]+[.][0-9]+ [^ ]+ 100%T +\\[" + base::cat(getpid()) +
           "\\] \tnotice: started with 50% of 3\n[^\n]*\terror: two lines.x1b.xff, x+end\n"));
 }
 

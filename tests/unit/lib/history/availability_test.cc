@@ -583,5 +583,14 @@ TEST_F(HistoryOfACluster, SaysWhatPrecededALoss) {
                                    "silence of 1.6 s was survived in the 24 h before"));
 }
 
+TEST_F(HistoryOfACluster, NamesTheRecentImpairmentsOfALostNode) {
+  coverage_ = {{at(0), at(2 * kOneHour)}};
+  add(0, Notice{Notice::Kind::kImpairment, "node2", "long ago"});
+  add(kOneHour - 9000, Notice{Notice::Kind::kImpairment, "node1", "elsewhere"});
+  add(kOneHour - 8000, Notice{Notice::Kind::kImpairment, "node2", "no memory"});
+  change(kOneHour, Kind::kLost, "node2", true, {"node1", "node3"});
+  EXPECT_THAT(lines(), ElementsAre("node2 lost; no memory"));
+}
+
 }  // namespace
 }  // namespace systole::history::testing

@@ -2,8 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <initializer_list>
 
+#include "lib/base/hang_detector.h"
 #include "tests/unit/crmd/core/group.h"
 
 namespace systole::crmd {
@@ -182,6 +184,27 @@ TEST(Silence, OfAllOthers_IsNoticedByNobody_WhereNothingComesBack) {
   group.handle(2, event::TimerFired{kSilence});
   EXPECT_TRUE(group.effects<effect::Multicast>(2).empty());
   group.release_messages();
+  EXPECT_TRUE(agree(group, {1, 2, 3}));
+}
+
+TEST(Silence, OfASlowMember_IsWaitedForWithinALimit) {
+  Group group(3);
+  group.form({1, 2, 3});
+  group.hang(3);
+  group.view({1, 2, 3}, {}, {}, true);
+  const auto waits_anew = [&group](std::uint32_t node, std::uint32_t sender) {
+    group.clear();
+    group.handle(node, event::Delivered{NodeNumber(sender), encode(sign_of_life())});
+    return std::ranges::any_of(group.effects<effect::ArmTimer>(node),
+                               [](const auto& armed) { return armed.timer == kSilence; });
+  };
+  EXPECT_TRUE(waits_anew(1, 3));
+  EXPECT_TRUE(waits_anew(2, 3));
+  EXPECT_TRUE(waits_anew(2, 1));
+  EXPECT_FALSE(waits_anew(1, 2));
+  group.pass(base::kSlowDaemonLimit);
+  EXPECT_FALSE(waits_anew(1, 3));
+  group.wake(3);
   EXPECT_TRUE(agree(group, {1, 2, 3}));
 }
 
