@@ -139,7 +139,8 @@ def lost_router(site: rack.Rack) -> None:
     """The active node is the first to lose the router and the last to regain it. Later it alone loses it."""
     first, second = site.nodes
     process = first.main_pid("nginx")
-    for node, verb, seconds in ((first, "add", 6), (second, "add", ISOLATION_SECONDS), (second, "delete", 6), (first, "delete", 10)):
+    for node, verb, seconds in ((first, "add", 6), (second, "add", ISOLATION_SECONDS),
+                                (second, "delete", 6), (first, "delete", 10)):
         node.run(f"ip route {verb} blackhole {ROUTER}")
         time.sleep(seconds)
         scenarios.expect(first.main_pid("nginx"), process, "the web server's process")
@@ -148,7 +149,8 @@ def lost_router(site: rack.Rack) -> None:
     site.hub.run(f"curl --fail --max-time 20 http://{ADDRESS}/")
     expect_exit(first, f"systole drain node2 {FORCED}", 0)
     founding.expect_status(first, "web-check.*Started node1")
-    machines.wait_until(lambda: "isolated" not in first.output("attrd_updater --query --name web-needs"), 60, "no node does better")
+    machines.wait_until(lambda: "isolated" not in first.output("attrd_updater --query --name web-needs"), 60,
+                        "no node does better")
     expect_exit(first, f"systole resume node2 {FORCED}", 0)
     founding.expect_status(first, "web-check.*Started node2")
 
@@ -157,9 +159,11 @@ def health_checks(lab: scenarios.Lab) -> None:
     """--check and --needs, first for a stateless service without a fence device."""
     with rack.new_rack(lab, 2, "nginx openssl") as site:
         first = site.nodes[0]
-        write_units(site, {"plain.service": "[Service]\nExecStart=/usr/bin/python3 -m http.server --bind 127.0.0.1 --directory /srv 81\n"})
+        write_units(site, {"plain.service":
+                           "[Service]\nExecStart=/usr/bin/python3 -m http.server --bind 127.0.0.1 --directory /srv 81\n"})
         first.run(f"{CREATE} --tolerate 10s")
-        expect_exit(first, f"{ADD} plain --stateless --unit plain --check tcp://localhost:81 --needs ::1 --needs tcp://localhost:22", 0)
+        expect_exit(first, f"{ADD} plain --stateless --unit plain --check tcp://localhost:81"
+                           " --needs ::1 --needs tcp://localhost:22", 0)
         stateless_split(site)
         first.run(FENCE)
         for node in site.nodes:
