@@ -88,6 +88,7 @@ systole_core_library(policy_core
     status/unsure_states.cc
     status/retry_policy.cc
     placement/failure_bans.cc
+    status/health_checks.cc
   DEPS lib_model lib_base
 )
 

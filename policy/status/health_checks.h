@@ -11,4 +11,8 @@ inline bool is_health_check(const Resource& resource) {
          (resource.agent.type == "url" || resource.agent.type == "reach");
 }
 
+/// A failed check stops before its container, and that stop ends its failure. A plan that is made
+/// between the two stops must still restart the container. Call this after reading all histories.
+void keep_restarts_of_checked_services(Status& status);
+
 }  // namespace systole::policy

@@ -2,6 +2,7 @@
 
 #include "lib/base/strings.h"
 #include "policy/status/build.h"
+#include "policy/status/health_checks.h"
 #include "policy/status/history_entry.h"
 #include "policy/status/history_keys.h"
 #include "policy/status/history_mapping.h"
@@ -212,6 +213,7 @@ Status read_status(const model::Snapshot& snapshot, Reasons reasons) {
   read_resources(status);
   read_node_states(status);
   read_histories(status);
+  keep_restarts_of_checked_services(status);
   return status;
 }
 
