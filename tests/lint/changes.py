@@ -1,7 +1,7 @@
 """Finds the C++ files that clang-tidy has to check again.
 
-BASELINE names a commit at which clang-tidy found nothing in any new file. It is part of the repository, so a fresh clone
-with empty caches knows it too.
+BASELINE names a commit at which clang-tidy found nothing in the files that had changed. It is part of the repository, so a
+fresh clone with empty caches knows it too.
 """
 
 import re
@@ -38,8 +38,10 @@ def with_includers(root: Path, changed: set[str]) -> set[str]:
     return affected
 
 
-def to_check(root: Path, paths: list[str]) -> list[str]:
-    """Those of `paths` whose findings can differ from those at the baseline. All of them if the baseline is unknown."""
+def to_check(root: Path, paths: list[str], includers: bool = True) -> list[str]:
+    """Those of `paths` whose findings can differ from those at the baseline. All of them if the baseline is unknown.
+
+    Without `includers`, a file is left out if only a header that it includes has changed."""
     try:
         commit = (root / BASELINE).read_text(encoding="utf-8").strip()
         history.git(root, "rev-parse", "--quiet", "--verify", f"{commit}^{{commit}}")
@@ -48,7 +50,7 @@ def to_check(root: Path, paths: list[str]) -> list[str]:
     changed = changed_since(root, commit)
     if any(path in SETTINGS or path.endswith("/.clang-tidy") for path in changed):
         return paths
-    affected = with_includers(root, changed)
+    affected = with_includers(root, changed) if includers else changed
     return [path for path in paths if path in affected]
 
 

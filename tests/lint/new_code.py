@@ -1,10 +1,10 @@
 """Runs pylint, mypy, shellcheck and clang-tidy on the files that were added since release 1.
 
-    python3 -m tests.lint.new_code [--list] [--all] [--record] [--tool TOOL] [PATH...]
+    python3 -m tests.lint.new_code [--list] [--all | --includers] [--record] [--tool TOOL] [PATH...]
 
 Uncommitted files count. A file that was moved is not new. mypy leaves out tests: everything below tests/, except the files
-in tests/harness and tests/lint that are not named test_*. clang-tidy checks a file only if it, or a header that it includes,
-has changed since the commit in tests/lint/tidy_baseline.
+in tests/harness and tests/lint that are not named test_*. clang-tidy checks a file only if it has changed since the commit in
+tests/lint/tidy_baseline. --includers adds the files whose headers have changed, which can take hours.
 
 Without the git history of release 1 (in a shallow clone or a source archive), the checks are skipped with a message. That is
 an error if the variable CI is set. The exit status is 1 if a tool found something.
@@ -36,6 +36,7 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--list", action="store_true", help="print the new files instead of checking them")
     parser.add_argument("--all", action="store_true", help="run clang-tidy on the unchanged files too")
+    parser.add_argument("--includers", action="store_true", help="run clang-tidy on the includers of changed headers too")
     parser.add_argument("--record", action="store_true", help="if nothing is found, make HEAD the baseline of clang-tidy")
     parser.add_argument("--tool", action="append", choices=TOOLS, help="run only this tool; may be repeated")
     parser.add_argument("paths", nargs="*", type=Path, metavar="PATH", help="check only the new files at or below these paths")
@@ -67,7 +68,7 @@ def main() -> int:
         if tool in SCRIPT_CHECKS:
             reports = SCRIPT_CHECKS[tool](ROOT, paths)
         else:
-            changed = paths if arguments.all else changes.to_check(ROOT, paths)
+            changed = paths if arguments.all else changes.to_check(ROOT, paths, arguments.includers)
             reports = tidy.check_clang_tidy(ROOT, without_included_headers(ROOT, changed), new)
         if reports:
             print(*reports, sep="\n", flush=True)

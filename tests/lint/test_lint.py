@@ -126,6 +126,7 @@ class Changes(FolderTest):
         self.commit()
         history.git(self.folder, "clone", "--quiet", str(self.root), "clone")
         self.assertEqual(changes.to_check(self.folder / "clone", self.FILES), ["lib/a.h", "lib/b.h", "lib/b.cc"])
+        self.assertEqual(changes.to_check(self.folder / "clone", self.FILES, includers=False), ["lib/a.h"])
 
     def test_uncommitted_files_are_selected_and_prevent_a_new_baseline(self):
         self.assertTrue(changes.is_committed(self.root))
