@@ -99,8 +99,6 @@ void show_claim(const OperationContext& state, const Place& place, const Claim& 
   const Row& row = state.ledger.rows.at(place.machine);
   if (claim.level == interlock::Level::kNone) return;
   const interlock::ResourceRule& rule = state.ledger.rules.of(place.resource);
-  // Plans probe a new remote node by themselves, and only they know the numbers of instances.
-  if (claim.assumed && (row.state == Row::State::kRemote || rule.unique)) return;
   const xml::Element record = record_at(state.replica, place);
   if (record && may_be_running(record)) {
     // A failure can expire, and then would not show that the stopped node has kept the service.
@@ -109,6 +107,11 @@ void show_claim(const OperationContext& state, const Place& place, const Claim& 
     return;
   }
   const bool can_probe = takes_operations(state, place.machine);
+  // Plans probe a remote node without records by themselves, and only they know the numbers of
+  // instances.
+  const bool is_left_to_plans =
+      row.state == Row::State::kRemote && !(can_probe && record && has_result(record));
+  if (claim.assumed && (is_left_to_plans || rule.unique)) return;
   const bool counts = row.state == Row::State::kDown || (rule.needs_fencing && row.machine.empty());
   if (can_probe ? is_shown_by_source(state.replica, place, claim) : !counts) return;
   if (!record || !has_result(record)) {
@@ -127,6 +130,21 @@ bool has_settled_records(const OperationContext& state, const std::string& machi
   if (!node) return static_cast<bool>(node_state(state.replica, machine));
   const auto peer = state.members.peers.find(*node);
   return peer != state.members.peers.end() && peer->second.state != Peer::State::kReporting;
+}
+
+/// A guest without a connection cannot be probed, but its machine can (rule 8).
+std::vector<Place> places_to_probe(const OperationContext& state, const Place& obstacle) {
+  const auto row = state.ledger.rows.find(obstacle.machine);
+  if (obstacle.resource.empty() || row == state.ledger.rows.end()) return {};
+  std::vector<Place> hosts;
+  for (const auto& [name, host] : state.ledger.rows) {
+    const Place place{name, row->second.machine};
+    if (!host.claims.contains(place.resource)) continue;
+    const xml::Element record = record_at(state.replica, place);
+    if (!record || !is_recorded_as_active(record)) hosts.push_back(place);
+  }
+  if (hosts.empty() || takes_operations(state, obstacle.machine)) return {obstacle};
+  return hosts;
 }
 
 bool is_probe_due(Operations& operations, const Place& place, Milliseconds now) {
@@ -159,12 +177,16 @@ void doubt_obstacles(const OperationContext& state, const message::Execute& refu
   Claim unclaimed;
   unclaimed.unsure = true;
   Doubts doubts(state);
+  std::set<Place> places;
   for (const Place& obstacle : obstacles) {
-    if (obstacle.resource.empty() || !state.ledger.rows.contains(obstacle.machine)) continue;
+    for (Place& place : places_to_probe(state, obstacle)) places.insert(std::move(place));
+  }
+  for (const Place& obstacle : places) {
     const Claim* const found = find_claim(state.ledger, obstacle);
     const Claim& claim = found != nullptr ? *found : unclaimed;
     // A doubt under the id of a deleted resource would have its service stopped.
-    const bool by_new_id = claim.deleted || claim.assumed;
+    const bool by_new_id =
+        claim.deleted || (claim.assumed && state.ledger.rules.of(obstacle.resource).unique);
     const Place place{obstacle.machine, by_new_id ? refused.operation.resource : obstacle.resource};
     const xml::Element record = record_at(state.replica, place);
     const bool can_probe = takes_operations(state, place.machine);
