@@ -106,6 +106,11 @@ void FencingChecks::check(Machine& from, const crmd::effect::Fence& order) {
                             !has_node(from.controller().document().root(), target->number());
     if (world_.excuses(Exception::kOldLevel, renumbered && at_.audit.has_seen_level_below(4)))
       return;
+    const bool all_saw_it = witnesses_.at(order.target).size() + 1 >= at_.machines.size();
+    const bool has_newcomer = std::ranges::any_of(at_.machines, [&](const auto& other) {
+      return other->daemon().process().began_at() > target->stopped_at();
+    });
+    if (world_.excuses(Exception::kUnsavedStop, !all_saw_it && has_newcomer)) return;
     world_.violate(order.target, " is fenced although it has stopped cleanly");
   }
 }

@@ -247,6 +247,19 @@ void print_history(const systole::simulation::HistoryTotals& history) {
                 .c_str());
 }
 
+bool keeps_ceilings(const Totals& totals) {
+  bool kept = true;
+  for (std::size_t i = 0; i < kExceptionNames.size(); ++i) {
+    const std::uint64_t ceiling = ceiling_of(static_cast<systole::simulation::Exception>(i));
+    if (1000 * totals.exceptions.at(i) <= ceiling * totals.seeds) continue;
+    std::puts(cat("FAILED: more than ", ceiling, " in 1000 runs have used the exception ",
+                  kExceptionNames.at(i))
+                  .c_str());
+    kept = false;
+  }
+  return kept;
+}
+
 /// Returns whether the run as a whole has passed.
 bool summarize(const Totals& totals, const Options& options) {
   // Options that fix a part of the cluster rule some faults out.
@@ -269,7 +282,8 @@ bool summarize(const Totals& totals, const Options& options) {
   if (incomplete) std::printf("FAILED: these never happened:%s\n", missing.c_str());
   if (totals.failed != 0)
     std::puts(cat(totals.failed, " of ", totals.seeds, " runs failed").c_str());
-  return totals.failed == 0 && !incomplete;
+  const bool is_sample = all_drawn && options.with.empty() && totals.seeds >= kLongRun;
+  return (!is_sample || keeps_ceilings(totals)) && totals.failed == 0 && !incomplete;
 }
 
 }  // namespace
