@@ -39,6 +39,8 @@ std::int64_t failure_streak(const Status& status, RscId id, NodeId node) {
 }
 
 std::int64_t retry_pause_seconds(const Status& status, RscId id) {
+  // Many logins with a wrong password can lock the account that a fencing needs.
+  if (status.resource(id).is_fence_device()) return kLongestRetryPauseSeconds;
   std::int64_t failures = 0;
   std::int64_t nodes = 0;
   for (const NodeId node : status.node_order) {

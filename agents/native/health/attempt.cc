@@ -12,7 +12,8 @@ namespace systole::health {
 lvs::Verdict attempt(const Target& target, const netlink::IpAddress& address,
                      base::Milliseconds timeout) {
   if (target.protocol == Protocol::kEcho) return echo(address, timeout);
-  lvs::Check check{.target = {address, target.port}, .path = target.path, .statuses = {{200, 399}}};
+  lvs::Check check{
+      .target = {address, target.port}, .path = target.path, .statuses = {{200, 399}, {401, 401}}};
   if (target.protocol == Protocol::kHttp) check.kind = lvs::CheckKind::kHttp;
   if (target.protocol == Protocol::kHttps) check.kind = lvs::CheckKind::kHttps;
   if (!netlink::IpAddress::parse(target.host)) check.host = target.host;

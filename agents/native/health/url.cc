@@ -30,8 +30,9 @@ constexpr std::array kParameters = {
     Parameter{.name = "url",
               .required = true,
               .summary = "URL of the service",
-              .description = "With http and https, the status must be from 200 to 399. With "
-                             "tcp://HOST:PORT, the server must accept a connection."},
+              .description =
+                  "With http and https, the status must be from 200 to 399, or 401. With "
+                  "tcp://HOST:PORT, the server must accept a connection."},
     Parameter{.name = "address",
               .default_value = "127.0.0.1",
               .summary = "Address for a URL with a host name",

@@ -77,7 +77,8 @@ NodeCarriers read_node_carriers(xml::Element root, const std::string& node_id) {
   cib::Values values;
   add_plain_values(configuration, transient, kInstanceSets, values);
   add_plain_values(configuration, entry, kInstanceSets, values);
-  NodeCarriers node{.is_standby = base::parse_bool(values["standby"]).value_or(false)};
+  NodeCarriers node{.is_standby = base::parse_bool(values["standby"]).value_or(false) ||
+                                  base::parse_bool(values["maintenance"]).value_or(false)};
   for (const std::string_view id : base::split(values[model::kNoCarrierAttribute], " ")) {
     node.lacking.emplace(id);
   }
