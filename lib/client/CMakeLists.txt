@@ -22,6 +22,7 @@ systole_library(lib_client
     remote_cib.cc
     supervisor_client.cc
     file_input.cc
+    claims_client.cc
   DEPS lib_base lib_model lib_xml lib_cib lib_cib_store lib_daemon lib_ipc lib_ocf lib_remote
   SYSTEM PkgConfig::ZLIB BZip2::BZip2
 )

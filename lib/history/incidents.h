@@ -15,8 +15,9 @@ enum class IncidentKind : std::uint8_t {
   kNodeLost,
   kResourceFailed,
   kQuorumLost,
-  kFencing,  ///< without a failure before it, for example by an administrator
-  kStorage,  ///< a configuration conflict or a failed disk
+  kFencing,    ///< without a failure before it, for example by an administrator
+  kStorage,    ///< a configuration conflict or a failed disk
+  kInterlock,  ///< it has refused an operation, or would have without interlock=warn
   kConfiguration,
   kNodeLeft,
   kNodeJoined,
@@ -25,7 +26,7 @@ enum class IncidentKind : std::uint8_t {
 
 /// Whether something went wrong, as opposed to a change that somebody asked for.
 constexpr bool is_failure(IncidentKind kind) {
-  return kind <= IncidentKind::kStorage;
+  return kind <= IncidentKind::kInterlock;
 }
 
 /// Events that are linked by their causes, if they include a problem or change a resource's state.

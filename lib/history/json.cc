@@ -108,8 +108,10 @@ struct DetailWriter {
     out.key("diff").list(change.hunks, write_hunk);
   }
   void operator()(const Notice& notice) const {
-    constexpr std::array<std::string_view, 7> kNames = {
-        "attribute", "shutdown", "cleanup", "ticket", "conflict", "disk_failed", "disk_recovered"};
+    constexpr std::array<std::string_view, 11> kNames = {
+        "attribute",         "shutdown",    "cleanup",        "ticket",
+        "conflict",          "disk_failed", "disk_recovered", "interlock_refusal",
+        "interlock_warning", "impairment",  "claim_released"};
     out.key("node").text_or_null(notice.node);
     out.key("topic").text(name_of(notice.kind, kNames));
   }
@@ -174,9 +176,9 @@ void write_outage(JsonWriter& out, const Outage& outage) {
 }
 
 void write_incident(JsonWriter& out, const Incident& incident) {
-  constexpr std::array<std::string_view, 9> kNames = {
-      "node_lost",     "resource_failed", "quorum_lost", "fencing", "storage",
-      "configuration", "node_left",       "node_joined", "other"};
+  constexpr std::array<std::string_view, 10> kNames = {
+      "node_lost", "resource_failed", "quorum_lost", "fencing",     "storage",
+      "interlock", "configuration",   "node_left",   "node_joined", "other"};
   out.begin_object();
   out.key("id").text(id_text(incident.id));
   out.key("time").text(text::utc_text(incident.time));

@@ -211,6 +211,28 @@ bool belongs_to(const view::View& view, const std::string& member, std::string_v
   return false;
 }
 
+std::string refusal_cause(const model::Wait& cause) {
+  if (cause.node.empty()) {
+    return "this partition has no quorum (start the absent nodes, or run systole cluster unblock)";
+  }
+  if (cause.resource.empty()) {
+    return base::cat("the state of ", cause.node,
+                     " is unknown (start the cluster there, or run systole fence node ", cause.node,
+                     ")");
+  }
+  return base::cat(cause.resource, " may still be ",
+                   cause.operation == "promote" ? "promoted" : "running", " on ", cause.node,
+                   " (if this lasts, stop it there and only then run systole claims release ",
+                   cause.resource, " ", cause.node, ")");
+}
+
+std::string refusal_message(const view::Refusal& refusal) {
+  const std::string& task = refusal.cause.operation;
+  return base::cat("The interlock refuses to ", task.starts_with("migrate") ? "migrate" : task, " ",
+                   refusal.resource, " on ", refusal.node, ", because ",
+                   refusal_cause(refusal.cause));
+}
+
 bool waits_for_person(const view::View& view, const view::Problem& problem) {
   switch (problem.kind) {
     case ProblemKind::kNoQuorum:
@@ -222,6 +244,7 @@ bool waits_for_person(const view::View& view, const view::Problem& problem) {
     case ProblemKind::kClusterMaintenance:
     case ProblemKind::kAllResourcesStopped:
     case ProblemKind::kFencingFailed:
+    case ProblemKind::kInterlockRefusal:
     case ProblemKind::kNodePending:
     case ProblemKind::kResourceBlocked:
     case ProblemKind::kThresholdReached:
@@ -269,6 +292,8 @@ std::string problem_message(const view::View& view, const view::Problem& problem
       return fencing_message(view.failed_fencings[problem.subject]);
     case ProblemKind::kNodeUnclean:
       return unclean_message(view, problem);
+    case ProblemKind::kInterlockRefusal:
+      return refusal_message(view.refusals[problem.subject]);
     case ProblemKind::kLinkDown:
       return link_message(view.lost_links[problem.subject]);
     default:

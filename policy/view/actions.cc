@@ -24,7 +24,8 @@ constexpr std::array kSummaryVerbs = {
 void set_wait(PlannedAction& action, const model::Wait* wait) {
   if (wait == nullptr || action.blocked) return;
   action.wait = *wait;
-  if (!wait->resource.empty()) action.waits_for = {wait->resource, wait->node, wait->operation};
+  if (wait->resource.empty() || wait->reason == model::WaitReason::kInterlock) return;
+  action.waits_for = {wait->resource, wait->node, wait->operation};
 }
 
 /// Reads the actions, because the summary omits shutdowns and fencing that cannot be executed.

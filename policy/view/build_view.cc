@@ -93,6 +93,17 @@ void add_storage(const policy::Node& source, const std::vector<NodeStorage>& sto
   if (source.online) node.disk_error = unless_empty(found->disk_error);
 }
 
+/// Only the DC knows the claims, so the plan of a tool may not have the refused action.
+std::vector<Refusal> list_refusals(const model::Waits& waits) {
+  std::vector<Refusal> refusals;
+  for (const auto& [subject, wait] : waits) {
+    const std::size_t at = subject.find('@');
+    if (wait.reason != model::WaitReason::kInterlock || at == std::string::npos) continue;
+    refusals.push_back({subject.substr(0, at), subject.substr(at + 1), wait});
+  }
+  return refusals;
+}
+
 void judge(View& view) {
   view.problems = find_problems(view);
   view.health = view.problems.empty() ? Health::kHealthy : view.problems.front().severity;
@@ -135,6 +146,7 @@ View build_view(const Plan& plan, const std::vector<NodeStorage>& storage,
   view.pending_operations = list_pending_operations(status);
   view.planned_actions = list_planned_actions(plan, waits);
   view.tickets = list_tickets(status);
+  view.refusals = list_refusals(waits);
   add_node_warnings(status, view);
   judge(view);
   return view;

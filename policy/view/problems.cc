@@ -45,6 +45,16 @@ void add_fencing_problems(const View& view, std::vector<Problem>& problems) {
   }
 }
 
+void add_refusal_problems(const View& view, std::vector<Problem>& problems) {
+  for (std::size_t i = 0; i < view.refusals.size(); ++i) {
+    const Refusal& refusal = view.refusals[i];
+    problems.push_back({.kind = ProblemKind::kInterlockRefusal,
+                        .resource = refusal.resource,
+                        .node = unless_empty(refusal.cause.node),
+                        .subject = i});
+  }
+}
+
 void add_link_problems(const View& view, std::vector<Problem>& problems) {
   for (std::size_t i = 0; i < view.lost_links.size(); ++i) {
     const LostLink& lost = view.lost_links[i];
@@ -124,6 +134,7 @@ std::vector<Problem> find_problems(const View& view) {
   std::vector<Problem> problems;
   add_cluster_problems(view.cluster, problems);
   add_fencing_problems(view, problems);
+  add_refusal_problems(view, problems);
   for (std::size_t i = 0; i < view.nodes.size(); ++i) add_node_problems(view, i, problems);
   add_link_problems(view, problems);
   for (std::size_t i = 0; i < view.resources.size(); ++i) add_resource_problems(view, i, problems);

@@ -76,6 +76,7 @@ BROKEN = (
     ("fence-timeout-short", cib(fencing=device(delay="70"))),
     ("fence-timeout-short", cib(fencing=device(delay="20", pcmk_reboot_timeout="10"))),
     ("quorum-ignored", cib(no__quorum__policy="ignore")),
+    ("interlock-not-enforced", cib(interlock="warn")),
     ("watchdog-unusable", cib(stonith__watchdog__timeout="10")),
     ("watchdog-unusable", cib(stonith__watchdog__timeout="80"), WITH_DEVICE, "SBD_WATCHDOG_DEV=/dev/null\n"),
     ("watchdog-timeout-short", cib(stonith__watchdog__timeout="40"), WITH_DEVICE, "SBD_WATCHDOG_TIMEOUT=35\n"),

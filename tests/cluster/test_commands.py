@@ -22,7 +22,7 @@ ARGUMENTS = {
 # They need a change to make. test_verbs.py and tests/package/cluster_commands.py have them.
 CHANGING = {"cluster", "fence", "service", "config", "sync", "move", "drain", "resume", "start", "stop", "restart", "cleanup",
             "maintenance", "undo"}
-NEED_A_NODE = {"history", "fence-test"}
+NEED_A_NODE = {"claims", "history", "fence-test"}
 # They work while no cluster answers. The dashboard then shows the error.
 NEED_NO_CLUSTER = {"history", "dashboard", "agent", "import"}
 # Released with this exit code for every error.

@@ -82,6 +82,15 @@ Findings find_ignored_quorum(const Facts& facts) {
            .commands = {set_property(facts, "no-quorum-policy", "stop")}}};
 }
 
+Findings find_unenforced_interlock(const Facts& facts) {
+  if (!base::equal_ignoring_case(facts.properties.value_or("interlock", ""), "warn")) return {};
+  return {{.subject = "",
+           .problem = "The property interlock is warn.",
+           .consequence = "The cluster can start a service that it knows may be running elsewhere.",
+           .fix = "If the emergency is over, restore the default.",
+           .commands = {set_property(facts, "interlock", "enforce")}}};
+}
+
 Findings find_two_nodes_without_quorum(const Facts& facts) {
   if (!facts.corosync || !lacks_two_node(*facts.corosync) ||
       facts.status.options.no_quorum_policy == policy::NoQuorumPolicy::kIgnore) {

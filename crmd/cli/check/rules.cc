@@ -30,6 +30,7 @@ constexpr Rule kRules[] = {
     {"fence-race", Severity::kWarning, find_fence_race, true},
     {"fence-delay-short", Severity::kWarning, find_short_fence_delay, true},
     {"quorum-ignored", Severity::kWarning, find_ignored_quorum, false},
+    {"interlock-not-enforced", Severity::kWarning, find_unenforced_interlock, false},
     {"fence-shares-power", Severity::kWarning, find_fencing_that_shares_power, true},
     {"kdump-misplaced", Severity::kWarning, find_misplaced_kdump, true},
     {"single-link", Severity::kWarning, find_single_link, false},

@@ -53,6 +53,7 @@ Findings run_rules(const Facts& facts, const std::vector<Suppression>& suppressi
 
 // cluster_rules.cc
 Findings find_ignored_quorum(const Facts& facts);
+Findings find_unenforced_interlock(const Facts& facts);
 Findings find_two_nodes_without_quorum(const Facts& facts);
 Findings find_single_link(const Facts& facts);
 Findings find_leftover_constraints(const Facts& facts);

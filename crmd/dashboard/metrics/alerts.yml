@@ -45,6 +45,20 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} cannot save the configuration"
           description: "Run `systole status` to see the error."
+      - alert: SystoleInterlockRefusal
+        # A probe ends most refusals within seconds.
+        expr: max by (job, cluster, resource, node) (systole_problem{kind="interlock_refusal"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The interlock blocks {{ $labels.resource }}, because it may be running elsewhere"
+          description: "Run `systole status` to see the machine and the remedy."
+      - alert: SystoleInterlockBypassed
+        expr: max by (job, cluster) (increase(systole_interlock_events_total{event="warning"}[1h])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A service may be running twice, because the property interlock is set to warn"
+          description: "Run `systole claims` and `systole history --since 1h`."
       - alert: SystoleNodeOffline
         expr: max by (job, cluster, node) (systole_problem{kind=~"node_offline|node_pending"})
         for: 5m

@@ -25,6 +25,10 @@ constexpr std::array<std::int64_t, 12> kDurationBounds = {10,   50,   100,   250
 constexpr std::array<std::int64_t, 10> kPlanningBounds = {1,   5,   10,  25,   50,
                                                           100, 250, 500, 1000, 5000};
 constexpr std::array<std::string_view, 4> kPhaseNames = {"detect", "decide", "fence", "start"};
+constexpr std::array kInterlockEvents = {
+    std::pair{history::Notice::Kind::kInterlockRefusal, "refusal"},
+    std::pair{history::Notice::Kind::kInterlockWarning, "warning"},
+    std::pair{history::Notice::Kind::kClaimReleased, "release"}};
 
 /// How late an event may arrive, through a peer or from a node whose clock is behind.
 constexpr std::chrono::minutes kLateness{5};
@@ -43,6 +47,7 @@ HistorySeries::HistorySeries(Time start)
       fence_tests_(start) {
   // Prometheus sees the first increase of a counter only if it has seen the 0 before.
   for (const char* name : {"demote", "monitor", "promote", "start", "stop"}) operation(name);
+  for (const auto& [kind, name] : kInterlockEvents) notices_[kind] = 0;
   for (const char* action : {"off", "on", "reboot"}) {
     for (const bool succeeded : {false, true}) fencings_[{action, succeeded}] = 0;
   }
@@ -99,6 +104,8 @@ void HistorySeries::count(const Event& event) {
     if (!link->up) ++link_failures_;
   } else if (event.as<history::NearMiss>() != nullptr) {
     ++near_misses_;
+  } else if (const auto* notice = event.as<history::Notice>()) {
+    ++notices_[notice->kind];
   }
 }
 
@@ -188,6 +195,11 @@ std::string HistorySeries::text() const {
   Family(out, "systole_longest_silence_seconds", MetricType::kGauge,
          "The longest near miss of the last 30 days; 0 if there was none.")
       .add({}, std::chrono::duration<double>(longest_silence_).count());
+  Family interlock(out, "systole_interlock_events_total", MetricType::kCounter,
+                   "Refusals and warnings of the interlock, and claims that a person released.");
+  for (const auto& [kind, name] : kInterlockEvents) {
+    interlock.add({{"event", name}}, static_cast<double>(notices_.at(kind)));
+  }
   return out + fence_tests_.text();
 }
 

@@ -57,6 +57,7 @@ class HistorySeries {
   std::map<std::pair<std::string, bool>, std::int64_t> fencings_;  ///< by action and success
   std::int64_t link_failures_ = 0;
   std::int64_t near_misses_ = 0;
+  std::map<history::Notice::Kind, std::int64_t> notices_;
   history::Milliseconds longest_silence_{};
   FenceTestSeries fence_tests_;
 };

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "crmd/shell/endpoints/acknowledgement.h"
+#include "crmd/shell/endpoints/claim_requests.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
@@ -31,7 +32,7 @@ constexpr std::size_t kRequestBytesMax = std::size_t{1} << 20;
 // Whether the other controllers get to know of it.
 bool travels(ControllerTask task) {
   return task == ControllerTask::kPing || task == ControllerTask::kResource ||
-         task == ControllerTask::kRemoveNode;
+         task == ControllerTask::kRemoveNode || task == ControllerTask::kReleaseClaim;
 }
 
 std::string id_text(NodeNumber number) {
@@ -106,6 +107,13 @@ void ControllerEndpoint::on_call(const ipc::Peer& peer, ControllerCall call) {
     case ControllerTask::kListNodes:
       send(peer, call, node_list());
       break;
+    case ControllerTask::kListClaims: {
+      cib::Subject subject{call.user};
+      set_actor(context_, peer, subject);
+      send(peer, call, answer_claim_list(context_.controller, subject));
+      break;
+    }
+    case ControllerTask::kReleaseClaim:
     case ControllerTask::kResource:
       on_resource(peer, std::move(call));
       break;
@@ -139,6 +147,12 @@ void ControllerEndpoint::on_resource(const ipc::Peer& peer, ControllerCall call)
   if (request.task == ResourceRequest::Task::kFail && !peer.privileged) {
     send_resource_answer(peer.connection, peer.uuid, request,
                          refuse(kRcPermission, "Only root and hacluster may fail resources"));
+    return;
+  }
+  if (call.task == ControllerTask::kReleaseClaim &&
+      !may_release_claim(context_.controller.document().root(), request)) {
+    log(LogLevel::kWarning, "Refused to release a claim for ", describe(peer));
+    send(peer, call, encode_denied_release(request));
     return;
   }
   const CallToken token = context_.new_token();
@@ -217,6 +231,13 @@ bool ControllerEndpoint::take(CallToken token, Return& out) {
 void ControllerEndpoint::reply(const effect::ReplyResource& reply) {
   Return to;
   if (!take(reply.token, to)) return;
+  if (to.call.task == ControllerTask::kReleaseClaim) {
+    const std::string text =
+        encode_controller_reply(to.call, {.client_id = to.client_id, .node = context_.self_name},
+                                encode_release(reply.answer));
+    (void)server_->send_event(to.connection, text).ok();
+    return;
+  }
   send_resource_answer(to.connection, to.client_id, reply.request, reply.answer);
 }
 

@@ -36,6 +36,9 @@ constexpr std::array kControllerTasks = {
     ControllerTaskName{"start_shutdown", ControllerTask::kShutdown},
     ControllerTaskName{"noop", ControllerTask::kNoop},
     ControllerTaskName{"pe_calc", ControllerTask::kCalculate},
+    ControllerTaskName{"list-claims", ControllerTask::kListClaims},
+    ControllerTaskName{"release-claim", ControllerTask::kReleaseClaim,
+                       ResourceRequest::Task::kReleaseClaim},
 };
 
 std::string text(Element element, std::string_view name) {
@@ -157,6 +160,14 @@ Result<ControllerCall> decode_controller_call(std::string_view message_text) {
   }
   if (call.task == ControllerTask::kResource) {
     if (auto read = read_resource(data, call); !read) return read.error();
+  }
+  if (call.task == ControllerTask::kReleaseClaim) {
+    call.resource.user = call.user;
+    call.resource.node = call.node_name;
+    call.resource.resource = text(message, "resource");
+    if (call.resource.node.empty() || call.resource.resource.empty()) {
+      return {Errc::kInvalidArgument, "release-claim needs a resource and a node"};
+    }
   }
   return call;
 }

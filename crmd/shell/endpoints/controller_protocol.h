@@ -22,6 +22,8 @@ enum class ControllerTask : std::uint8_t {
   kShutdown,
   kNoop,
   kCalculate,  ///< pe_calc
+  kListClaims,
+  kReleaseClaim,
   kUnknown,
 };
 

@@ -54,6 +54,9 @@ void HistoryFeed::record(const ConfigurationAlert& alert) {
   Notice::Kind kind = Notice::Kind::kConflict;
   if (alert.task == "disk-failed") kind = Notice::Kind::kDiskFailed;
   if (alert.task == "disk-recovered") kind = Notice::Kind::kDiskRecovered;
+  if (alert.task == "interlock-refusal") kind = Notice::Kind::kInterlockRefusal;
+  if (alert.task == "interlock-warning") kind = Notice::Kind::kInterlockWarning;
+  if (alert.task == "claim-released") kind = Notice::Kind::kClaimReleased;
   record_local(alert.description, Notice{kind, alert.node, alert.description});
 }
 

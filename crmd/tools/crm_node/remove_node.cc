@@ -5,6 +5,7 @@
 #include "lib/base/strings.h"
 #include "lib/client/attribute_client.h"
 #include "lib/client/cib_client.h"
+#include "lib/client/claims_client.h"
 #include "lib/client/control_message.h"
 #include "lib/client/supervisor_client.h"
 #include "lib/ipc/client.h"
@@ -53,9 +54,27 @@ Result<void> fencer_forget_node(const std::string& id, const std::string& name) 
   return {};
 }
 
+/// The resources that the node has left behind when it stopped.
+std::vector<std::string> left_running_on(const std::string& node) {
+  std::vector<std::string> resources;
+  const auto list = client::list_claims();
+  if (!list) return resources;
+  for (const client::Claim& claim : list->claims) {
+    if (claim.node == node && claim.node_down) resources.push_back(claim.resource);
+  }
+  return resources;
+}
+
 /// Daemons answer with numbers only.
-Result<void> explained(Result<void> deleted) {
+Result<void> explained(Result<void> deleted, const std::string& node) {
   if (deleted || deleted.error().code != base::Errc::kBusy) return deleted;
+  if (const auto resources = left_running_on(node); !resources.empty()) {
+    return {base::Errc::kBusy,
+            base::cat("it may still run ", base::join(resources, ", "),
+                      ". Switch it off and run 'systole fence confirm ", node,
+                      "', or stop each service there and run 'systole claims release RESOURCE ",
+                      node, "'")};
+  }
   return {
       base::Errc::kBusy,
       "it is in the cluster, or was lost and has not been fenced. Stop its cluster software, or "
@@ -80,7 +99,8 @@ Result<void> remove_node(const std::string& name, client::ControllerClient& cont
   const std::string_view attribute = is_id ? "id" : "uname";
   const CibConnector connector;
   if (Result<void> deleted = delete_from_cib(connector, attribute, name); !deleted) {
-    return explained(deleted);
+    const auto info = controller.node_info(id, uname, std::chrono::seconds(5));
+    return explained(deleted, info && !info->name.empty() ? info->name : name);
   }
 
   Result<std::unique_ptr<client::AttributeClient>> attributes =

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "policy/render/view_json.h"
+#include "policy/render/view_messages.h"
 #include "policy/render/view_text.h"
 #include "policy/view/build_view.h"
 #include "tests/unit/policy/cluster.h"
@@ -18,6 +19,20 @@ view::View failed_start(const std::string& exit_reason) {
   view::View view = view::build_view(plan_for(cluster).plan);
   view.failures.at(0).exit_reason = exit_reason;
   return view;
+}
+
+TEST(ViewText, NamesTheRemedyOfEachRefusal_EvenWithoutSuchAPlannedAction) {
+  constexpr auto kReason = model::WaitReason::kInterlock;
+  const view::View view = view::build_view(plan_for(Cluster{}.xml()).plan, {},
+                                           {{"db@a", {kReason, "old", "promote", "b"}},
+                                            {"ip@a", {kReason, "", "start", "b"}},
+                                            {"vm@a", {kReason, "", "migrate_to", ""}},
+                                            {"web@a", {model::WaitReason::kBatchLimit}}});
+  ASSERT_EQ(view.problems.size(), 3U);
+  EXPECT_EQ(view.problems[0].node, "b");
+  EXPECT_THAT(problem_message(view, view.problems[0]), HasSubstr("systole claims release old b"));
+  EXPECT_THAT(problem_message(view, view.problems[1]), HasSubstr("systole fence node b"));
+  EXPECT_THAT(problem_message(view, view.problems[2]), HasSubstr("systole cluster unblock"));
 }
 
 TEST(ViewText, HasProblemsThenActionsThenTables) {

@@ -90,6 +90,19 @@ tests:
           - {labels: '{alertname="SystoleHistoryUnavailable", instance="a"}', value: 1}
           - {labels: '{alertname="SystoleClusterUnreachable", instance="b"}', value: 1}
 
+  - name: a lasting refusal and a bypass of the interlock raise alerts, and a short refusal does not
+    interval: 1m
+    input_series:
+      - {series: 'systole_problem{instance="a", kind="interlock_refusal", resource="db", node="b"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", kind="interlock_refusal", resource="web", node="b"}', values: _x10 1}
+      - {series: 'systole_interlock_events_total{instance="a", event="warning"}', values: 0x5 1x5}
+    promql_expr_test:
+      - expr: count by (alertname, resource) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="SystoleInterlockRefusal", resource="db"}', value: 1}
+          - {labels: '{alertname="SystoleInterlockBypassed"}', value: 1}
+
   - name: a near miss, a low disk and a wrong clock raise warnings
     interval: 1m
     input_series:
