@@ -21,6 +21,9 @@ std::string down_message(const view::Resource& resource) {
       return base::cat(resource.id, " has failed on ", nodes);
     case view::ResourceState::kUnknown:
       return base::cat(resource.id, " was active on ", nodes, " and its state is unknown");
+    case view::ResourceState::kRunning:
+      return base::cat(resource.id, " is unreachable, because its link on ", nodes,
+                       " has no carrier");
     case view::ResourceState::kStarting:
       return base::cat(resource.id, " is still starting on ", nodes);
     default:

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "lib/base/strings.h"
+#include "lib/model/carrier.h"
 #include "policy/placement/failure_bans.h"
 #include "policy/status/queries.h"
 #include "policy/status/stateless.h"
@@ -42,6 +43,14 @@ bool has_active_part(const Status& status, RscId id) {
   }
   return std::ranges::any_of(resource.active_on,
                              [&](NodeId node) { return counts_as_active(status, resource, node); });
+}
+
+/// An address stays on a node without a carrier if no other node is better.
+bool lacks_carrier(const Status& status, const policy::Resource& primitive) {
+  return std::ranges::all_of(primitive.active_on, [&](NodeId node) {
+    const model::Text ids = status.node(node).attributes.value_or(model::kNoCarrierAttribute, "");
+    return std::ranges::count(base::split(ids, " "), primitive.base_id) > 0;
+  });
 }
 
 /// The state of several resources together: running if all are, partial if some are, and otherwise
@@ -166,7 +175,9 @@ class ResourceLister {
     }
     const bool migrating = source.partial_source && source.active_on.size() == 2;
     resource.multiple_active = current_node(status_, id).clean > 1 && !migrating;
-    if (resource.state == ResourceState::kRunning || !is_missed(id, resource)) return;
+    const bool serves =
+        resource.state == ResourceState::kRunning && !lacks_carrier(status_, source);
+    if (serves || !is_missed(id, resource)) return;
     if (!redundant) {
       resource.health = health_when_missing(id, resource);
     } else if (resource.state != ResourceState::kStopped || is_placed(id)) {

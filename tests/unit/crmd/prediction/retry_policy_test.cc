@@ -7,6 +7,7 @@
 #include <set>
 
 #include "crmd/prediction/prediction.h"
+#include "lib/model/carrier.h"
 #include "lib/model/failure_policy.h"
 #include "tests/unit/policy/cluster.h"
 
@@ -210,6 +211,17 @@ TEST_F(RetryPolicy, PromotesAFailingInstance_OnlyIfThereIsNoOther) {
   model_->set_attribute("b", "standby", "on");
   wait(1);
   EXPECT_THAT(promoted_on(), ElementsAre("a"));
+}
+
+TEST_F(RetryPolicy, AddressWithoutACarrier_IsDown) {
+  configure_group();
+  model_->set_attribute("b", model::kNoCarrierAttribute, "ip");
+  wait(0);
+  EXPECT_EQ(view_.health, Health::kHealthy);
+  model_->set_attribute("a", model::kNoCarrierAttribute, "other ip");
+  wait(0);
+  EXPECT_EQ(view_.health, Health::kDown);
+  EXPECT_EQ(view_.problems.at(0).resource, "ip");
 }
 
 TEST(ServiceHealth, IsNotDown_ForAStoppedFenceDevice) {
