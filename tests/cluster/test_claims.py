@@ -23,16 +23,18 @@ class Claims(OperatedTest):
         super().setUp()
         self.one, two = self.lab.nodes
         self.form(constraints=ON_NODE2)
-        self.dashboard = NodeDashboard(self.one)
+        self.dashboard = NodeDashboard(self.one, "--public-metrics")
         self.addCleanup(self.dashboard.stop)
         self.assertRegex(self.one.run("systole claims").stdout, r"\nservice +node2 +active +ocf:heartbeat:Dummy")
-        self.one.run("crm_attribute --name maintenance-mode --update true && cibadmin --delete --xpath //rsc_location && "
-                     "crm_resource --delete --resource service --resource-type primitive && crm_resource --refresh")
+        # With a working device, the cluster would end the refusal by fencing node2.
+        self.one.run("crm_resource --resource fencing --meta --set-parameter target-role --parameter-value Stopped")
         self.settle()
+        self.one.run("crm_attribute --name maintenance-mode --update true")
         two.stop_manager()
+        self.assert_fails("crm_node --force --remove node2", "it may still run service")
+        for path in ("//rsc_location", "//primitive[@id='service']", "//node_state[@uname='node2']/lrm"):
+            self.one.run("cibadmin", "--delete", "--xpath", path)
         self.one.run("crm_attribute --name maintenance-mode --delete")
-        self.one.add("renamed")
-        self.until(self.refusals, "the status shows the refusal")
 
     def refusals(self):
         """The interlock's problems in the status."""
@@ -59,13 +61,14 @@ class Claims(OperatedTest):
 
     def test_a_refusal_shows_everywhere_until_a_person_releases_the_claim(self):
         """Mistakes and users without the right release nothing."""
+        self.one.add("renamed")
+        self.until(self.refusals, "the status shows the refusal")
         self.assert_reported("interlock-refusal", "refusal")
         self.assertIn(RELEASE, self.refusals()[0]["message"])
         self.assertIn('kind="interlock_refusal",node="node2",resource="renamed"} 1', self.metrics())
         self.assertIn("interlock", [each["kind"] for each in history.entries(self.one, "incidents")])
         validate(self.dashboard.get("/api/v1/status"), "status-1.schema.json")
 
-        self.assert_fails("crm_node --force --remove node2", "it may still run service")
         self.assert_fails(RELEASE, "--yes")
         self.assert_fails("systole claims release service node1 --yes", "there is no claim")
         self.one.run("cibadmin", "--create", "--scope", "configuration", "--xml-text", ACLS)
@@ -86,6 +89,8 @@ class Claims(OperatedTest):
     def test_the_emergency_switch_lets_the_start_pass_and_reports_it(self):
         """interlock=warn."""
         self.one.run("crm_attribute --name interlock --update warn")
+        self.assertIn("interlock-not-enforced", self.one.run("systole check", check=False).stdout)
+        self.one.add("renamed")
         self.wait_where("renamed", ["node1"])
         self.assert_reported("interlock-warning", "warning")
-        self.until(lambda: not self.refusals(), "the problem ends")
+        self.assertEqual(self.refusals(), [])

@@ -6,9 +6,11 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
+#include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/probe_parameters.h"
 #include "crmd/core/operations/shown_claims.h"
 #include "crmd/core/replication/node_names.h"
+#include "crmd/core/replication/node_state.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd {
@@ -44,6 +46,24 @@ bool knows_end_of_pin(const OperationContext& state, const std::string& machine,
                            ? ledger.whole || !ledger.rules.unconfigured.needs_fencing
                            : sender->second.belongs_in_copy();
   return is_down && coordinator_of(state.agreement, state.members) == state.self();
+}
+
+/// The claim of a deleted resource is doubted under its new id. Without a claim behind it, that
+/// doubt would still have the node fenced. Another refusal writes it again if it is needed.
+void forget_unclaimed_doubts(const OperationContext& state, const std::string& node,
+                             const std::string& id) {
+  const xml::Element records = recorded_resources(state.replica, id);
+  if (!records || is_reachable(state.ledger, node)) return;
+  std::vector<std::string> unclaimed;
+  for (const xml::Element record : records.children("lrm_resource")) {
+    std::string resource(record.id());
+    if (was_doubted(record) && !record.first_child("lrm_rsc_op") &&
+        find_claim(state.ledger, {node, resource}) == nullptr) {
+      unclaimed.push_back(std::move(resource));
+    }
+  }
+  for (const std::string& resource : unclaimed)
+    forget_resource(state, id, resource, Cause::kOutside);
 }
 
 }  // namespace
@@ -163,6 +183,8 @@ ResourceAnswer release_claim(const OperationContext& state, const ResourceReques
   }
   state.operations.running[id].erase(request.resource);
   forget_resource(state, id, request.resource, Cause::kOutside);
+  if (state.ledger.rules.find(request.resource) == nullptr)
+    forget_unclaimed_doubts(state, request.node, id);
   return {};
 }
 

@@ -60,7 +60,8 @@ std::vector<std::string> left_running_on(const std::string& node) {
   const auto list = client::list_claims();
   if (!list) return resources;
   for (const client::Claim& claim : list->claims) {
-    if (claim.node == node && claim.node_down) resources.push_back(claim.resource);
+    if (claim.node == node && claim.node_down && !claim.deleted)
+      resources.push_back(claim.resource);
   }
   return resources;
 }
