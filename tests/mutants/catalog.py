@@ -26,6 +26,7 @@ class Mutant:
     new: str
     options: tuple[str, ...] = ()  # For systole-sim: the kind of cluster in which the bug matters.
     also: Patch | None = None
+    unit_test: str | None = None  # The test program that has to find it, instead of the simulator.
 
 
 def skip(name: str, path: str, statement: str, *options: str) -> Mutant:
@@ -45,11 +46,13 @@ MEMBERSHIP = "crmd/core/membership/"
 TWO_NODES = ("--nodes", "2")
 MAJORITY_OF_THREE = ("--nodes", "3", "--quorum", "majority")
 MANY_RESOURCES = ("--resources", "7")
+# For a bug whose double start the interlock would refuse.
+UNGATED = ("--interlock", "warn")
 
 MUTANTS = [
     # The DC.
     Mutant("fencing-is-not-awaited", TRANSITION + "actions.cc", "request_fencing(state, transition, action);",
-           "request_fencing(state, transition, action); if (BUG) return Started::kDone;"),
+           "request_fencing(state, transition, action); if (BUG) return Started::kDone;", UNGATED),
     Mutant("failed-fencing-counts-as-done", TRANSITION + "fences.cc", "if (event.succeeded) {", "if (BUG || event.succeeded) {"),
     Mutant("action-is-confirmed-when-sent", TRANSITION + "actions.cc", "state.multicast(execute);",
            "state.multicast(execute); if (BUG) return Started::kDone;"),
@@ -68,17 +71,18 @@ MUTANTS = [
          *MANY_RESOURCES),
     # Operations and their results.
     Mutant("failure-is-taken-for-success", OPERATIONS + "history.cc", "key && result.rc == key->target_rc;",
-           "key && (BUG || result.rc == key->target_rc);"),
+           "key && (BUG || result.rc == key->target_rc);", UNGATED),
     skip("held-results-are-dropped", OPERATIONS + "executor_link.cc",
          "for (const event::OperationFinished& held : event.held) on_operation_finished(state, held);"),
     skip("lost-monitors-are-not-noticed", OPERATIONS + "executor_link.cc", "reconcile_recurring(state, state.executors.local);"),
-    skip("migration-target-is-not-probed", OPERATIONS + "node_reports.cc",
-         "reprobe_migration_targets(state, node_id(node));", *MANY_RESOURCES),
+    # This guard runs only below protocol level 6.
+    Mutant("migration-target-is-not-probed", OPERATIONS + "node_reports.cc", "reprobe_migration_targets(state, node_id(node));",
+           "if (!BUG) reprobe_migration_targets(state, node_id(node));", unit_test="crmd_earlier_fixes_test"),
     Mutant("reload-forgets-the-promotion", OPERATIONS + "history.cc", "if (!reloads || state.agreement.level < 3)",
-           "if (BUG || !reloads || state.agreement.level < 3)"),
+           "if (BUG || !reloads || state.agreement.level < 3)", UNGATED),
     # Membership.
     Mutant("lost-node-counts-as-shut-down", MEMBERSHIP + "membership.cc", "peer.leaving || peer.state == State::kLeft",
-           "BUG || peer.leaving || peer.state == State::kLeft"),
+           "BUG || peer.leaving || peer.state == State::kLeft", (*UNGATED, "--splits")),
     Mutant("reboot-is-not-noticed", MEMBERSHIP + "membership.cc", "{.booted = !peer.incarnation.empty()",
            "{.booted = !BUG && !peer.incarnation.empty()"),
     skip("receipts-outlive-a-boot", MEMBERSHIP + "membership.cc", "peer.receipts = {};"),
@@ -124,24 +128,24 @@ MUTANTS = [
            "&& (BUG || !is_there(state, node)) &&", ("--watchdogs",)),
     # The planner.
     skip("start-does-not-wait-for-stop", "policy/ordering/implied.cc",
-         "store(id, Task::kStop, id, Task::kStart, kOrder | kFirstImpliesThen | kRestart);"),
+         "store(id, Task::kStop, id, Task::kStart, kOrder | kFirstImpliesThen | kRestart);", *UNGATED),
     skip("group-stops-in-any-order", "policy/ordering/implied.cc",
          "store(member, Task::kStop, *previous, Task::kStop, kOrder | kRestart);"),
     skip("group-starts-in-any-order", "policy/ordering/implied.cc",
          "store(*previous, Task::kStart, member, Task::kStart, kFirstImpliesThen | kUnrunnableBlocks);"),
     skip("promotion-does-not-wait-for-demotion", "policy/ordering/implied.cc",
-         "store(instance, Task::kDemote, id, Task::kDemoted, kFirstShows);"),
+         "store(instance, Task::kDemote, id, Task::kDemoted, kFirstShows);", *only(), *MANY_RESOURCES, *UNGATED),
     Mutant("one-instance-too-many-is-promoted", "policy/placement/promotion.cc", "(promoted < limit ||",
-           "(promoted < limit + (BUG ? 1 : 0) ||"),
+           "(promoted < limit + (BUG ? 1 : 0) ||", UNGATED),
     skip("migrate-from-does-not-wait", "policy/actions/migration.cc",
-         "relate(Task::kMigrateTo, Task::kMigrateFrom, kOrder | kUnmigratableBlocks);", *MANY_RESOURCES),
+         "relate(Task::kMigrateTo, Task::kMigrateFrom, kOrder | kUnmigratableBlocks);", *MANY_RESOURCES, *UNGATED),
     # The dimensions.
     skip("stop-in-flight-loses-its-ties", "lib/model/holds.cc", "keep_ties({i, WaitReason::kEdit});", *only("resource-changes")),
     Mutant("deleted-resource-is-not-stopped", "policy/status/history.cc", "if (status.options.stop_removed_resources) {",
            "if (!BUG && status.options.stop_removed_resources) {", only("resource-changes")),
     Mutant("new-resource-id-is-not-probed", "policy/actions/probes.cc", "if (resource.removed || is_known_on(resource, node))",
            "if (resource.removed || is_known_on(resource, node) || (BUG && !at.active.empty() && resource.history.empty()))",
-           only("resource-changes")),
+           (*only("resource-changes"), *UNGATED)),
     Mutant("start-does-not-wait-for-a-fencing", "lib/model/holds.cc", "    hold_for_fence_targets();",
            "if (!BUG) hold_for_fence_targets();", only(),
            Patch(TRANSITION + "actions.cc", "if (model::brings_service_to(action, node))",
@@ -173,7 +177,7 @@ MUTANTS = [
     Mutant("start-does-not-wait-for-new-unfencing", "policy/actions/unfencing.cc", "plan_.order(unfence(node), id,",
            "if (!BUG || !has_access(node)) plan_.order(unfence(node), id,", only("unfencing")),
     skip("guest-is-fenced-before-its-machine-stops", "policy/actions/fencing.cc", "plan_.order(other, action, kImplied);",
-         *only("guests")),
+         *only("guests"), *UNGATED),
     Mutant("watchdog-wait-assumes-both-sides-notice-at-once", "fencing/core/watchdog.cc", "time : std::max(time, least);",
            "time : BUG ? watchdog + milliseconds(4000) : std::max(time, least);",
            (*only("one-way"), "--watchdogs", "--nodes", "3", "--resources", "1", "--no-history")),

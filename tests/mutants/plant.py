@@ -14,7 +14,9 @@ PRELUDE = f"""#include <cstdlib>
 #define MUTANT_IS(name) ([] {{ static const bool on = [] {{ const char* value = std::getenv("{VARIABLE}"); \\
   return value != nullptr && std::string_view(value) == name; }}(); return on; }}())
 #pragma GCC diagnostic ignored "-Wmisleading-indentation"
+#ifndef __clang__
 #pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
+#endif
 #line 1
 """
 

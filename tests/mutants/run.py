@@ -1,11 +1,16 @@
-"""Plants bugs in a copy of the sources, and checks that the simulator finds each of them.
+"""Plants bugs in a copy of the sources, and checks that the tests find each of them.
 
-usage: python3 -m tests.mutants.run [--work DIR] [--seeds N] [--jobs N] [-D VARIABLE=VALUE]... [NAME...]
+usage: python3 -m tests.mutants.run [--earlier-fixes] [--work DIR | --built DIR] [--seeds N] [--jobs N]
+                                    [-D VARIABLE=VALUE]... [NAME...]
 
-NAME picks the mutants whose names contain it.
+NAME picks the mutants whose names contain it. "rule-" picks those of the interlock's rules.
 
-The copy is built once, and an environment variable turns on one bug at a time. The seeds that a mutant has run are then run
-without it, and must pass. The exit status is 1 if a mutant survives, if its patch no longer applies, or if such a seed fails.
+The copy is built once, and an environment variable turns on one bug at a time. The simulator has to find it, unless the mutant
+names a unit test. The same seeds and tests are then run without it, and must pass. The exit status is 1 if a mutant survives,
+if its patch no longer applies, or if such a run fails.
+
+--earlier-fixes shows that the interlock makes up for fixes from before it. With its fix turned off, each scripted case must run
+or promote a service twice at protocol level 5, and must pass at level 6. With the fix, it must pass at both.
 """
 
 import argparse
@@ -17,8 +22,10 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
-from tests.mutants import plant
+from tests.mutants import plant, unit_tests
 from tests.mutants.catalog import MUTANTS, Mutant
+from tests.mutants.earlier_fixes import FIXES, PROGRAM
+from tests.mutants.interlock_rules import RULE_MUTANTS
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -31,15 +38,15 @@ class Failure:
     reason: str
 
 
-def build(work: Path, jobs: int, definitions: list[str]) -> Path:
-    """Returns the simulator that has all mutants. `definitions` are variables for CMake."""
-    plant.plant(ROOT, work, MUTANTS)
+def build(work: Path, jobs: int, definitions: list[str], targets: set[str]) -> Path:
+    """Returns the build folder, whose programs have all mutants. `definitions` are variables for CMake."""
+    plant.plant(ROOT, work, [*MUTANTS, *RULE_MUTANTS, *(fix.mutant for fix in FIXES)])
     for command in (["cmake", "--preset", "release", *(f"-D{definition}" for definition in definitions)],
-                    ["ninja", "-C", "build/release", "-j", str(jobs), "systole_sim"]):
+                    ["ninja", "-C", "build/release", "-j", str(jobs), *sorted(targets)]):
         done = subprocess.run(command, cwd=work, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         if done.returncode != 0:
             sys.exit(f"{done.stdout}\nThe copy with the mutants does not build in {work}.")
-    return work / "build/release/bin/systole-sim"
+    return work / "build/release"
 
 
 def first_failure(simulator: Path, name: str, options: tuple[str, ...], seeds: int) -> Failure | None:
@@ -76,10 +83,38 @@ def passes_unmutated(simulator: Path, options: tuple[str, ...], seeds: int) -> b
     return failure is None
 
 
+def hunt_all(built: Path, chosen: list[Mutant], seeds: int, pool: ThreadPoolExecutor) -> bool:
+    """Whether each mutant is found by its judge, and the judges pass without the mutants."""
+    simulator = built / "bin/systole-sim"
+    simulated = [mutant for mutant in chosen if not mutant.unit_test]
+    failures = list(pool.map(lambda mutant: hunt(simulator, mutant, seeds), simulated))
+    used: dict[tuple[str, ...], int] = {}
+    for mutant, failure in zip(simulated, failures):
+        if failure:
+            used[mutant.options] = max(used.get(mutant.options, 0), failure.seed)
+    clean = list(pool.map(lambda item: passes_unmutated(simulator, *item), used.items()))
+    tested = [(built / "tests" / mutant.unit_test, mutant.name) for mutant in chosen if mutant.unit_test]
+    found = sum(failure is not None for failure in failures) + sum(pool.map(lambda item: unit_tests.finds(*item), tested))
+    clean += pool.map(unit_tests.passes_unmutated, {program for program, _ in tested})
+    print(f"{found} of {len(chosen)} mutants found")
+    return found == len(chosen) and all(clean)
+
+
+def check_fixes(built: Path, chosen: list[Mutant], pool: ThreadPoolExecutor) -> bool:
+    """Whether the interlock makes up for each fix that these mutants turn off."""
+    program = built / "tests" / PROGRAM
+    covered = sum(pool.map(lambda fix: unit_tests.is_covered(program, fix), [fix for fix in FIXES if fix.mutant in chosen]))
+    clean = unit_tests.passes_unmutated(program)
+    print(f"the interlock makes up for {covered} of {len(chosen)} fixes")
+    return covered == len(chosen) and clean
+
+
 def main() -> int:
     """Returns the exit status."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--work", type=Path, default=ROOT / "build/mutants", help="the folder for the copy and its build")
+    parser.add_argument("--built", type=Path, help="the build folder of a planted copy; nothing is planted or built then")
+    parser.add_argument("--earlier-fixes", action="store_true", help="turn off earlier fixes instead of planting bugs")
     parser.add_argument("--seeds", type=int, default=3000, help="how many seeds a mutant may survive")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1, help="how many processes run at a time")
     parser.add_argument("-D", dest="definitions", action="append", default=[], metavar="VARIABLE=VALUE",
@@ -89,24 +124,19 @@ def main() -> int:
     work = arguments.work.resolve()
     if ROOT.is_relative_to(work) or (work.is_relative_to(ROOT) and not work.is_relative_to(ROOT / "build")):
         parser.error("--work must be below build/ or outside the sources")
-    chosen = [mutant for mutant in MUTANTS if not arguments.names or any(name in mutant.name for name in arguments.names)]
+    known = [fix.mutant for fix in FIXES] if arguments.earlier_fixes else MUTANTS + RULE_MUTANTS
+    chosen = [mutant for mutant in known if not arguments.names or any(name in mutant.name for name in arguments.names)]
     if not chosen:
         parser.error("no mutant has such a name")
+    targets = {PROGRAM} if arguments.earlier_fixes else {mutant.unit_test or "systole_sim" for mutant in chosen}
     try:
-        simulator = build(work, arguments.jobs, arguments.definitions)
+        built = arguments.built or build(work, arguments.jobs, arguments.definitions, targets)
     except plant.StaleMutants as error:
-        print(f"These mutants no longer apply; update them in tests/mutants/catalog.py:\n{error}", file=sys.stderr)
+        print(f"These mutants no longer apply; update them in tests/mutants:\n{error}", file=sys.stderr)
         return 1
     with ThreadPoolExecutor(arguments.jobs) as pool:
-        failures = list(pool.map(lambda mutant: hunt(simulator, mutant, arguments.seeds), chosen))
-        used: dict[tuple[str, ...], int] = {}
-        for mutant, failure in zip(chosen, failures):
-            if failure:
-                used[mutant.options] = max(used.get(mutant.options, 0), failure.seed)
-        clean = list(pool.map(lambda item: passes_unmutated(simulator, *item), used.items()))
-    found = sum(failure is not None for failure in failures)
-    print(f"{found} of {len(chosen)} mutants found")
-    return 0 if found == len(chosen) and all(clean) else 1
+        passed = check_fixes(built, chosen, pool) if arguments.earlier_fixes else hunt_all(built, chosen, arguments.seeds, pool)
+    return 0 if passed else 1
 
 
 if __name__ == "__main__":

@@ -80,3 +80,9 @@ systole_test(crmd_interlock_test
     interlock/shown_claims_test.cc
   DEPS crmd_core lib_cib_model policy_core
 )
+
+# tests/mutants runs these cases again with their fixes turned off.
+systole_test(crmd_earlier_fixes_test
+  SOURCES interlock/earlier_fixes_test.cc
+  DEPS crmd_core lib_cib_model policy_core
+)
