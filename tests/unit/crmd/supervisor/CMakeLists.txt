@@ -8,6 +8,7 @@ systole_test(crmd_supervisor_test
   SOURCES
     child_command_test.cc
     core_test.cc
+    hang_test.cc
     reset_guard_test.cc
     shell_test.cc
   DEPS crmd_supervisor
