@@ -149,12 +149,21 @@ void expect_proof(Ledger& ledger, const Operation& operation, const std::string&
   });
 }
 
+bool has_code(const OperationResult& result, ExitCode code) {
+  return result.status == OpStatus::kDone && result.rc == static_cast<int>(code);
+}
+
+/// Whether a probe says that the resource cannot run there. It has not looked for the service.
+bool is_blind_probe(const OperationResult& result) {
+  return is_probe(result.operation) &&
+         (has_code(result, ExitCode::kNotInstalled) ||
+          has_code(result, ExitCode::kInvalidArgument) || result.status == OpStatus::kNotInstalled);
+}
+
 /// The level at which the service runs, as far as this result tells.
 std::optional<Level> level_shown(const ResourceRule& rule, const OperationResult& result) {
   const Operation& operation = result.operation;
-  const auto is = [&](ExitCode code) {
-    return result.status == OpStatus::kDone && result.rc == static_cast<int>(code);
-  };
+  const auto is = [&](ExitCode code) { return has_code(result, code); };
   if (result.status == OpStatus::kCancelled) return std::nullopt;
   if (operation.task == "stop" && (is(ExitCode::kOk) || rule.ignores_failed_stop))
     return Level::kNone;
@@ -165,9 +174,8 @@ std::optional<Level> level_shown(const ResourceRule& rule, const OperationResult
       is(ExitCode::kFailedPromoted)) {
     return Level::kPromoted;
   }
-  const bool is_absent = is(ExitCode::kNotRunning) || is(ExitCode::kNotInstalled) ||
-                         is(ExitCode::kInvalidArgument) || result.status == OpStatus::kNotInstalled;
-  return is_probe(operation) && is_absent ? std::optional(Level::kNone) : std::nullopt;
+  const bool is_absent = is_probe(operation) && is(ExitCode::kNotRunning);
+  return is_absent || is_blind_probe(result) ? std::optional(Level::kNone) : std::nullopt;
 }
 
 /// For a result that does not tell the level.
@@ -177,6 +185,8 @@ void note_other_result(Claim& claim, const ResourceRule& rule, const OperationRe
       result.status == OpStatus::kDone || result.status == OpStatus::kNotInstalled;
   if (operation.task.starts_with("reload") && answered && result.rc == 0) {
     claim.service = service_of(operation);
+  } else if (level_of(operation) != Level::kNone && has_code(result, ExitCode::kOk)) {
+    claim.has_run = claim.level != Level::kNone;
   } else if (is_probe(operation) && claim.level == Level::kNone) {
     if (rule.ignores_failed_probe || (!answered && result.status != OpStatus::kTimeout)) return;
     claim.level = Level::kActive;
@@ -195,16 +205,19 @@ void note_found(Claim& claim, const Operation& operation, Level level, bool is_p
     claim.unsure = !is_proof;
   }
   claim.level = std::max(claim.level, level);
+  claim.has_run = true;
 }
 
 /// Rule 9: a probe under the new id takes the claim over, or shows that it is another service.
-void resolve_aliases(Ledger& ledger, const Operation& probe, std::optional<Level> level) {
+void resolve_aliases(Ledger& ledger, const OperationResult& result, std::optional<Level> level) {
+  const Operation& probe = result.operation;
   const Claim* const own = find_claim(ledger, {probe.node, probe.resource});
   const bool is_new = level > Level::kNone && (own == nullptr || own->level == Level::kNone);
   const std::string id(model::without_instance(probe.resource));
   for (const Place& alias : aliases_of(ledger, probe)) {
     change_claim(ledger, alias, [&](Claim& claim) {
       if (claim.proofs.erase(probe.transition_key) == 0 || !level) return;
+      if (claim.has_run && is_blind_probe(result)) return;
       const bool was_open = claim.distinct.insert(id).second;
       if (!claim.deleted || (is_new && was_open && !claim.assumed && !claim.departing)) claim = {};
       ledger.eased = true;
@@ -293,7 +306,7 @@ void note_result(Ledger& ledger, const OperationResult& result, const std::strin
   const ResourceRule& rule = ledger.rules.of(operation.resource);
   const std::optional<Level> level = level_shown(rule, result);
   if (is_recurring(operation) && !level) return;
-  resolve_aliases(ledger, operation, level);
+  resolve_aliases(ledger, result, level);
   bool was_pinned = false;
   bool is_lowered = false;
   change_claim(ledger, {operation.node, operation.resource}, [&](Claim& claim) {
@@ -306,7 +319,7 @@ void note_result(Ledger& ledger, const OperationResult& result, const std::strin
         claim.right = std::max(claim.right, *level);
       }
     }
-    is_lowered = is_proof && *level < claim.level;
+    is_lowered = is_proof && *level < claim.level && !(claim.has_run && is_blind_probe(result));
     if (is_lowered) {
       lower(claim, *level);
     } else if (*level == Level::kNone && !claim.is_pinned()) {

@@ -40,6 +40,7 @@ struct Claim {
   Service service;
   bool unsure = false;   ///< the agent has failed with these parameters, so any others count too
   bool assumed = false;  ///< nobody has looked since the row was lost (rule 16)
+  bool has_run = false;  ///< a start has succeeded, or a monitor has found the service
   std::map<std::string, Pin> pins;  ///< by transition key
   /// The transition keys of the operations whose results may lower the claim (rule 5).
   std::set<std::string> proofs;

@@ -15,8 +15,8 @@ template <typename Codec>
 void fields(Codec& codec, Claim& v) {
   Agent& agent = v.service.agent;
   codec(v.level, v.right, agent.standard, agent.provider, agent.type, v.service.parameters,
-        v.unsure, v.assumed, v.pins, v.proofs, v.void_proofs, v.departing, v.source, v.arrived,
-        v.deleted, v.distinct);
+        v.unsure, v.assumed, v.has_run, v.pins, v.proofs, v.void_proofs, v.departing, v.source,
+        v.arrived, v.deleted, v.distinct);
 }
 template <typename Codec>
 void fields(Codec& codec, Row& v) {

@@ -166,6 +166,21 @@ TEST_F(LedgerRule, Release_NeedsALaterOrderWithTheSameParameters) {
   EXPECT_FALSE(passes("start db b"));
 }
 
+TEST_F(LedgerRule, ProbeThatCannotLook_ReleasesOnlyAServiceThatHasNotRun) {
+  for (const int code : {2, 5}) {
+    run("start db a", code);
+    run("monitor db a", code);
+    EXPECT_TRUE(passes("start db b"));
+    for (const char* evidence : {"start db a", "monitor db a"}) {
+      run(evidence);
+      run("monitor db a", code);
+      EXPECT_FALSE(passes("start db b")) << evidence;
+      run("monitor db a", kAbsent);
+      EXPECT_TRUE(passes("start db b"));
+    }
+  }
+}
+
 TEST_F(LedgerRule, Migration_PinsItsTargetUntilTheSourceHasStopped) {
   run("start db a");
   run("migrate_to db a b", 1);
