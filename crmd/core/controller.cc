@@ -354,6 +354,10 @@ std::vector<std::string> Controller::unknown_nodes() const {
   return interlock::unknown_nodes(state_->ledger);
 }
 
+bool Controller::keeps_services() const {
+  return keeps_own_services(*state_);
+}
+
 bool Controller::synchronized() const {
   return state_->agreement.synchronized();
 }

@@ -79,6 +79,8 @@ class Controller {
   std::optional<std::vector<ClaimView>> claims() const;
   /// The cluster nodes whose claims are not known.
   std::vector<std::string> unknown_nodes() const;
+  /// Whether services may go on running on this node after the cluster manager has ended.
+  bool keeps_services() const;
   /// Joined, and the replica is that of the group.
   bool synchronized() const;
 

@@ -9,6 +9,7 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/node_entries.h"
 #include "crmd/core/operations/gated_orders.h"
+#include "crmd/core/operations/offline_records.h"
 #include "crmd/core/operations/old_levels/first_ledger.h"
 #include "crmd/core/operations/shown_claims.h"
 #include "crmd/core/replication/change.h"
@@ -143,6 +144,15 @@ void update_ledger(ControllerState& state, bool configuration_changed) {
     for (const std::string& name : unknown_nodes(ledger)) stop_showing_as_down(state, name);
   }
   show_claims(state.operation_context());
+}
+
+bool keeps_own_services(const ControllerState& state) {
+  const interlock::Ledger& ledger = state.ledger;
+  const auto may_run = [](const auto& entry) {
+    return entry.second.level != interlock::Level::kNone;
+  };
+  return keeps_services(state.replica.document.root(), state.self()) ||
+         (ledger.active && std::ranges::any_of(ledger.rows.at(ledger.own.name).claims, may_run));
 }
 
 bool postpones_leave(ControllerState& state, NodeNumber node) {

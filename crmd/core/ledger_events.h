@@ -20,6 +20,10 @@ void merge_claims(ControllerState& state);
 /// the ledger does not know then stops counting as down in the status.
 void update_ledger(ControllerState& state, bool configuration_changed = false);
 
+/// Whether this node may run services after its cluster manager has ended. The ledger also knows
+/// those whose resources were deleted in maintenance.
+bool keeps_own_services(const ControllerState& state);
+
 /// Whether a valid order to leave has to be repeated by a later plan (rule 14).
 bool postpones_leave(ControllerState& state, NodeNumber node);
 void send_goodbye(ControllerState& state);

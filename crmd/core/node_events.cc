@@ -149,8 +149,7 @@ void handle_leave(ControllerState& state, NodeNumber sender, const message::Leav
   if (is_valid && message.target == state.self()) {
     // sbd stops watching after a clean shutdown, and a node that is cut off cannot tell the others.
     if (may_be_counted_as_reset(state.membership_context()) &&
-        (keeps_services(state.replica.document.root(), state.self()) ||
-         has_unrecorded_services(state.operation_context()))) {
+        (keeps_own_services(state) || has_unrecorded_services(state.operation_context()))) {
       state.exiting = true;
       state.out.push_back(effect::Exit{effect::After::kReset,
                                        "this node has lost quorum and still runs resources that "

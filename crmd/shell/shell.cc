@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "crmd/core/membership/shutdown.h"
-#include "crmd/core/operations/offline_records.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/shell/adapters/alert_calls.h"
 #include "crmd/shell/adapters/plan_calculation.h"
@@ -430,7 +429,7 @@ void Shell::carry_out(const effect::Exit& effect) {
     const auto cleared = daemon::clear_activity_marker(settings_.run);
     if (!cleared) log(LogLevel::kError, cleared.error().message);
     // sbd stops watching after a clean shutdown, so it would not end what was kept in maintenance.
-    if (keeps_services(controller_.document().root(), context_.self)) fencer_.report_sbd(false);
+    if (controller_.keeps_services()) fencer_.report_sbd(false);
   }
   if (effect.after == effect::After::kStayDown) {
     const auto left =

@@ -42,6 +42,18 @@ TEST_F(ShownClaims, KeepAStoppedNodeFromBeingForgotten) {
   EXPECT_EQ(web_, Ids{2});
 }
 
+TEST_F(ShownClaims, CountAsKeptServices_AfterTheirRecordsAreErased) {
+  group_.ask(1, Group::option("maintenance-mode", "true"));
+  change("cib_delete", "constraints", "<rsc_location id='home'/>");
+  change("cib_delete", "resources", "<primitive id='web'/>");
+  request(ResourceRequest::Task::kForget);
+  run();
+  ASSERT_FALSE(xml::find(group_.node_state(2, 2), "lrm_resource", "web"));
+  ASSERT_EQ(web_, Ids{2});
+  EXPECT_TRUE(group_[2].keeps_services());
+  EXPECT_FALSE(group_[3].keeps_services());
+}
+
 TEST_F(ShownClaims, EndWhenAPersonReleasesThem) {
   stop_node2_in_maintenance();
   web_.clear();
