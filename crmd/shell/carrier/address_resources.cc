@@ -5,6 +5,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
+#include "lib/cib/properties.h"
 #include "lib/model/carrier.h"
 
 namespace systole::crmd {
@@ -21,6 +22,14 @@ bool add_plain_values(xml::Element configuration, xml::Element owner, std::strin
     cib::collect_values(configuration, set, values);
   }
   return true;
+}
+
+bool requires_fencing(xml::Element configuration, cib::Values& meta) {
+  const std::string_view required = meta["requires"];
+  return cib::property_is_true(configuration.parent(), "stonith-enabled") &&
+         !base::parse_bool(meta["stateless"]).value_or(false) &&
+         !base::equal_ignoring_case(required, "quorum") &&
+         !base::equal_ignoring_case(required, "nothing");
 }
 
 void add_address_resource(xml::Element configuration, xml::Element primitive,
@@ -40,7 +49,7 @@ void add_address_resource(xml::Element configuration, xml::Element primitive,
   found.push_back({.id = std::string(primitive.id()),
                    .address = *address,
                    .nic = std::string(nic.substr(0, nic.find(':'))),
-                   .stateless = base::parse_bool(meta["stateless"]).value_or(false)});
+                   .needs_fencing = requires_fencing(configuration, meta)});
 }
 
 void add_address_resources(xml::Element configuration, xml::Element parent,
@@ -91,9 +100,8 @@ bool should_keep_address(const AddressResource& resource, const NodeCarriers& ow
   if (!own.lacking.contains(resource.id)) return true;
   return std::ranges::none_of(peers, [&](const NodeCarriers& peer) {
     if (peer.is_standby) return false;
-    // A lost peer takes a stateless address without fencing us. Our copy would then disturb its
-    // clients when the cable is back.
-    return peer.is_present ? !peer.lacking.contains(resource.id) : resource.stateless;
+    // A lost peer that need not fence us starts the service, which would then run twice.
+    return peer.is_present ? !peer.lacking.contains(resource.id) : !resource.needs_fencing;
   });
 }
 

@@ -13,8 +13,8 @@ namespace systole::crmd {
 struct AddressResource {
   std::string id{};
   netlink::IpAddress address{};
-  std::string nic{};  ///< without a label; empty if the routes decide
-  bool stateless = false;
+  std::string nic{};          ///< without a label; empty if the routes decide
+  bool needs_fencing = true;  ///< otherwise another node takes it as soon as this one is lost
 };
 
 /// The address resources of a CIB that check their carrier. Those whose parameters depend on rules

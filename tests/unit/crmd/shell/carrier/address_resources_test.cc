@@ -26,7 +26,23 @@ TEST(AddressResources, OnlyThoseWithCertainParametersAreRead) {
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found[0].id, "plain");
   EXPECT_EQ(found[0].nic, "eth1");
-  EXPECT_TRUE(found[0].stateless);
+  EXPECT_FALSE(found[0].needs_fencing);
+}
+
+TEST(AddressResources, NeedFencing_UnlessTheClusterOrTheResourceWaivesIt) {
+  const auto needs_fencing = [](const std::string& enabled, const std::string& required) {
+    const auto document = xml::Document::parse(
+        "<cib><configuration><crm_config><cluster_property_set>"
+        "<nvpair name='stonith-enabled' value='" +
+        enabled + "'/></cluster_property_set></crm_config><resources>" + address_xml("a", "") +
+        "</resources><rsc_defaults><meta_attributes><nvpair name='requires' value='" + required +
+        "'/></meta_attributes></rsc_defaults></configuration></cib>");
+    return read_address_resources(document->root()).at(0).needs_fencing;
+  };
+  EXPECT_TRUE(needs_fencing("true", "fencing"));
+  EXPECT_FALSE(needs_fencing("false", "fencing"));
+  EXPECT_FALSE(needs_fencing("true", "quorum"));
+  EXPECT_FALSE(needs_fencing("true", "nothing"));
 }
 
 TEST(AddressResources, AnAddressLeaves_OnlyForANodeThatCanServeIt) {
@@ -37,8 +53,8 @@ TEST(AddressResources, AnAddressLeaves_OnlyForANodeThatCanServeIt) {
   EXPECT_FALSE(should_keep_address(address, cut, {cut, connected}));
   EXPECT_TRUE(should_keep_address(address, cut, {cut, lost, {.is_standby = true}}));
   EXPECT_TRUE(should_keep_address(address, connected, {connected})) << "our report is stuck";
-  EXPECT_TRUE(should_keep_address({.id = "a", .stateless = true}, cut, {cut}));
-  EXPECT_FALSE(should_keep_address({.id = "a", .stateless = true}, cut, {lost}));
+  EXPECT_TRUE(should_keep_address({.id = "a", .needs_fencing = false}, cut, {cut}));
+  EXPECT_FALSE(should_keep_address({.id = "a", .needs_fencing = false}, cut, {lost}));
 }
 
 }  // namespace
