@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "lib/base/strings.h"
 #include "policy/status/fail_counts.h"
 #include "policy/status/queries.h"
 #include "policy/status/retry_policy.h"
@@ -92,6 +93,24 @@ bool moves_another_service(const Status& status, const Placement& placement, Rsc
   });
 }
 
+/// Addresses and mounts serve no client by themselves.
+bool is_program(const Resource& resource) {
+  const std::string type = base::to_lower(resource.agent.type);
+  return type != "ip" && type != "ipv6addr" && !type.starts_with("ipaddr") &&
+         type != "filesystem" && !type.ends_with(".mount");
+}
+
+/// Whether an attempt on the node would interrupt a member of the group that works elsewhere.
+bool moves_a_working_program(const Status& status, RscId service, NodeId node) {
+  const Resource& group = status.resource(service);
+  return group.is_group() && std::ranges::any_of(group.children, [&](RscId id) {
+           const Resource& member = status.resource(id);
+           return is_program(member) && std::ranges::any_of(member.active_on, [&](NodeId at) {
+                    return at != node && works_again_on(status, member, at);
+                  });
+         });
+}
+
 struct RetryAttempt {
   NodeId node;
   std::int64_t due = 0;
@@ -109,6 +128,7 @@ std::vector<RetryAttempt> list_attempts(const Status& status, const Placement& p
   const bool stays = is_single_crash(status, newest);
   std::ranges::sort(failures, {}, [&](const LatestFailure& each) {
     return std::tuple(moves_another_service(status, placement, service, each.node),
+                      moves_a_working_program(status, service, each.node),
                       stays && each.node != newest.node, each.time, each.node);
   });
   const Resource& top = status.resource(service);

@@ -51,3 +51,13 @@ class Retry(ClusterTest):
         incidents = json.loads(self.systole("history --output-as=json").stdout)["incidents"]
         failures = [each["summary"] for each in incidents if "failed" in each["summary"]]
         self.assertEqual(failures, [incidents[-1]["summary"]])
+
+    def test_check_names_a_clone_that_each_attempt_would_restart(self):
+        first = self.lab.nodes[0]
+        for name in ("base", "top"):
+            member = primitive(name, "ocf:heartbeat:Dummy", {})
+            first.run(f"cibadmin --create --scope resources --xml-text '<clone id=\"{name}-all\">{member}</clone>'")
+        first.run("cibadmin --create --scope constraints --xml-text '<rsc_order id=\"o\" first=\"base-all\" then=\"top-all\"/>'")
+        self.assertRegex(self.systole("check").stdout, r"Set interleave=true on top-all\.")
+        first.run("crm_resource --resource top-all --meta --set-parameter interleave --parameter-value true")
+        self.assertNotIn("interleave", self.systole("check").stdout)

@@ -1,12 +1,49 @@
 #include "crmd/cli/check/suggestions.h"
 
+#include <map>
+#include <set>
+#include <utility>
+
 #include "lib/base/strings.h"
 #include "lib/model/failure_policy.h"
 
 namespace systole::crmd::check_command {
+namespace {
+
+/// The clones that restart on all nodes when another clone starts an instance on one of them.
+std::set<std::string_view> clones_without_interleave(const Facts& facts) {
+  std::map<std::string_view, bool> interleaves;
+  for (const policy::Resource& resource : facts.status.resources) {
+    if (resource.is_clone()) interleaves[resource.id] = resource.clone.interleave;
+  }
+  std::set<std::string_view> found;
+  for (const model::Constraint& constraint : facts.snapshot().constraints) {
+    const auto* const order = std::get_if<model::OrderConstraint>(&constraint);
+    if (order == nullptr || order->kind == "Optional" || order->kind == "Serialize") continue;
+    std::vector<std::string_view> sequence = {order->first, order->then};
+    for (const model::ResourceSet& set : order->sets) {
+      sequence.insert(sequence.end(), set.resources.begin(), set.resources.end());
+    }
+    bool follows_clone = false;
+    for (const std::string_view id : sequence) {
+      const auto clone = interleaves.find(id);
+      if (clone == interleaves.end()) continue;
+      if (std::exchange(follows_clone, true) && !clone->second) found.insert(id);
+    }
+  }
+  return found;
+}
+
+}  // namespace
 
 std::vector<std::string> list_suggestions(const Facts& facts) {
   std::vector<std::string> suggestions;
+  for (const std::string_view id : clones_without_interleave(facts)) {
+    suggestions.push_back(base::cat(
+        "Set interleave=true on ", id,
+        ". Otherwise it restarts on all nodes whenever the clone before it starts on one node, "
+        "which failure-policy=retry repeats for as long as that start fails."));
+  }
   std::vector<std::string_view> without_policy;
   for (const policy::RscId id : facts.primitives) {
     const policy::Resource& resource = facts.status.resource(id);

@@ -29,8 +29,9 @@ class RetryPolicy : public ::testing::Test {
          .constraints = "<rsc_location id='l' rsc='top' node='a' score='10'/>"});
   }
   void configure_group(const std::string& of_web = "") {
-    configure("group",
-              meta("resource-stickiness", "100") + primitive("ip") + primitive("web", of_web));
+    configure("group", meta("resource-stickiness", "100") +
+                           "<primitive id='ip' class='ocf' provider='systole' type='ip'/>" +
+                           primitive("web", of_web));
   }
   void use(const policy::Cluster& cluster) {
     model_ = std::make_unique<ClusterModel>(*policy::plan_for(cluster).snapshot);
@@ -187,6 +188,15 @@ TEST_F(RetryPolicy, DoesNotMoveAnotherServiceForEachAttempt) {
                     primitive("web", meta("failure-policy", "retry")),
        .constraints = "<rsc_colocation id='c' rsc='web' with-rsc='db' score='INFINITY'/>"});
   for (int i = 0; i < 4; ++i) wait(10);
+  EXPECT_EQ(streaks_["a"], 1);
+  EXPECT_EQ(streaks_["b"], 5);
+}
+
+TEST_F(RetryPolicy, DoesNotMoveAWorkingMemberForEachAttempt) {
+  broken_ = {"start a", "start b"};
+  configure("group", meta("resource-stickiness", "100") + primitive("db") + primitive("web"));
+  for (int i = 0; i < 4; ++i) wait(10);
+  EXPECT_THAT(find("db").nodes, ElementsAre("b"));
   EXPECT_EQ(streaks_["a"], 1);
   EXPECT_EQ(streaks_["b"], 5);
 }
