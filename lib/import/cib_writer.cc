@@ -81,10 +81,11 @@ void write_group(XmlText& xml, Group group) {
   xml.open("group", {{"id", group.id}});
   // The stickiness of the members adds up. Only the first has any, so that the sum keeps its
   // relation to the location scores however long the group is.
-  write_pairs(xml, "meta_attributes", group.id + ".meta",
-              {{"resource-stickiness", "0"},
-               {"failure-policy", "retry"},
-               {"failure-timeout", base::cib_duration(group.failure_timeout)}});
+  Parameters meta = {{"resource-stickiness", "0"}, {"failure-policy", "retry"}};
+  if (group.failure_timeout) {
+    meta.emplace_back("failure-timeout", base::cib_duration(*group.failure_timeout));
+  }
+  write_pairs(xml, "meta_attributes", group.id + ".meta", meta);
   if (group.stickiness != 0) {
     group.members.front().meta.emplace_back("resource-stickiness", cat(group.stickiness));
   }

@@ -17,9 +17,9 @@ using Parameters = std::vector<std::pair<std::string, std::string>>;
 /// The score -INFINITY.
 inline constexpr int kNever = -1000000;
 
-/// Failure timeouts. Without one, a failed start would keep a resource off the node until somebody
-/// cleans up. A group that returns to its preferred node is interrupted by each attempt while the
-/// fault lasts, so it gets the long one.
+/// Failure timeouts. They bring an instance or a group back to a node sooner than the failure
+/// policy would. A group that returns to its preferred node is interrupted by each attempt while
+/// the fault lasts, so it gets the long one.
 inline constexpr Duration kQuickRetry = std::chrono::seconds(15);
 inline constexpr Duration kSlowRetry = std::chrono::minutes(5);
 
@@ -41,8 +41,8 @@ struct Group {
   std::vector<Primitive> members{};
   /// The stickiness of the whole group, whatever the number of its members.
   int stickiness = 0;
-  /// How long a failure counts against a node.
-  Duration failure_timeout = kQuickRetry;
+  /// For a group that returns to its preferred node: how long a failure keeps it away.
+  std::optional<Duration> failure_timeout{};
 };
 
 struct Clone {

@@ -161,7 +161,7 @@ void add_heartbeat_group(Conversion& conversion, const Directive& line,
   const std::string node = heartbeat_node(conversion, line, line.keyword);
   if (line.children.empty()) return conversion.expected(line, "resources after the node");
   Group group{.stickiness = policy.fails_back ? 0 : kStickinessWithoutFailback,
-              .failure_timeout = policy.fails_back ? kSlowRetry : kQuickRetry};
+              .failure_timeout = policy.fails_back ? std::optional(kSlowRetry) : std::nullopt};
   for (const Directive& resource : line.children) {
     if (!conversion.failed()) add_member(conversion, resource, group);
   }

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 
 #include "lib/import/words.h"
 #include "tests/unit/lib/import/imported.h"
@@ -77,11 +78,12 @@ TEST(ImportAnyFormat, LetsEveryFailureExpire) {
     for (const xml::Element resource :
          document->root().first_child("configuration").first_child("resources").children()) {
       if (resource.id() == "fence-placeholder") continue;
-      bool expires = false;
+      std::map<std::string_view, std::string_view> meta;
       for (const xml::Element pair : resource.first_child("meta_attributes").children()) {
-        expires = expires || pair.attribute_or("name", "") == "failure-timeout";
+        meta[pair.attribute_or("name", "")] = pair.attribute_or("value", "");
       }
-      EXPECT_TRUE(expires) << resource.id();
+      EXPECT_EQ(meta["failure-policy"], "retry") << resource.id();
+      EXPECT_TRUE(resource.is("group") || meta.contains("failure-timeout")) << resource.id();
     }
   }
 }
