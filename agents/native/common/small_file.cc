@@ -34,10 +34,10 @@ base::Result<std::string> read_file(const std::string& path) {
   if (const int number = errno; !file) return system_error("read " + path, number);
   base::Result<std::string> content = process::read_all(file.get(), path);
   if (!content || !content->empty()) return content;
-  content->resize(XATTR_SIZE_MAX);
-  const ssize_t size = fgetxattr(file.get(), kContentAttribute, content->data(), content->size());
-  content->resize(size > 0 ? static_cast<std::size_t>(size) : 0);
-  return content;
+  std::string value(XATTR_SIZE_MAX, '\0');
+  const ssize_t size = fgetxattr(file.get(), kContentAttribute, value.data(), value.size());
+  value.resize(size > 0 ? static_cast<std::size_t>(size) : 0);
+  return value;
 }
 
 base::Result<void> replace_file(const std::string& path, std::string_view content) {
