@@ -53,11 +53,13 @@ class Retry(ClusterTest):
         self.assertEqual(failures, [incidents[-1]["summary"]])
 
     def test_check_names_a_clone_that_each_attempt_would_restart(self):
-        first = self.lab.nodes[0]
+        def run(command):
+            return self.lab.nodes[0].run(f"CIB_file=/srv/clones.xml {command}", check="systole" not in command).stdout
+        run("cibadmin --empty >/srv/clones.xml")
         for name in ("base", "top"):
-            member = primitive(name, "ocf:heartbeat:Dummy", {})
-            first.run(f"cibadmin --create --scope resources --xml-text '<clone id=\"{name}-all\">{member}</clone>'")
-        first.run("cibadmin --create --scope constraints --xml-text '<rsc_order id=\"o\" first=\"base-all\" then=\"top-all\"/>'")
-        self.assertRegex(self.systole("check").stdout, r"Set interleave=true on top-all\.")
-        first.run("crm_resource --resource top-all --meta --set-parameter interleave --parameter-value true")
-        self.assertNotIn("interleave", self.systole("check").stdout)
+            member = primitive(name, "ocf:heartbeat:Dummy")
+            run(f"cibadmin --create --scope resources --xml-text '<clone id=\"{name}-all\">{member}</clone>'")
+        run("cibadmin --create --scope constraints --xml-text '<rsc_order id=\"o\" first=\"base-all\" then=\"top-all\"/>'")
+        self.assertIn("Set interleave=true on top-all.", run("systole check -x /srv/clones.xml"))
+        run("crm_resource --resource top-all --meta --set-parameter interleave --parameter-value true")
+        self.assertNotIn("interleave", run("systole check -x /srv/clones.xml"))
