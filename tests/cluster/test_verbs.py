@@ -111,6 +111,12 @@ class Verbs(ClusterTest):
         self.systole("start web")
         self.assertNotEqual(self.where("web-Dummy"), [])
 
+    def test_an_interrupted_addition_admits_its_commit(self):
+        """The service stays configured, so the command must not say that nothing has changed."""
+        self.node.run(f"systole service add slow --agent Delay,startdelay=5,stopdelay=0,mondelay=0 --force {FORCED}"
+                      " >/srv/said 2>&1 & until grep -q Committed /srv/said; do sleep 0.1; done; kill $!; wait")
+        self.assertIn("Interrupted. The work is incomplete.", self.node.run("cat /srv/said").stdout)
+
     def test_a_running_group_is_not_deleted_without_its_order(self):
         """Only `service remove` stops it first."""
         self.systole("service add two --agent Dummy --agent Dummy,fake=2 --force")

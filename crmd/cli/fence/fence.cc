@@ -107,8 +107,14 @@ base::Result<int> run_fence(cli::Call& call) {
   if (!relation) return relation.error();
   const Addition addition{
       call, *application, steps, {arguments.begin() + 2, arguments.end()}, *relation};
-  const auto change = agent == "fence_sbd" ? add_sbd(addition) : add_power_device(addition, agent);
-  const auto done = change ? application->run(*change) : change.error();
+  auto change = agent == "fence_sbd" ? add_sbd(addition) : add_power_device(addition, agent);
+  if (!change) return steps.explain(change.error());
+  change->prepare = [&steps, own = change->prepare](const plan_command::Preview& preview) {
+    auto prepared = own ? own(preview) : base::Result<void>();
+    if (prepared && !preview.changes.empty()) steps.change("Changing the configuration.");
+    return prepared;
+  };
+  const auto done = application->run(*change);
   if (!done) return steps.explain(done.error());
   const bool has_waited = application->verdict() != apply_command::Verdict::kCommitted;
   if (*done && has_waited && application->source().is_local() &&

@@ -112,10 +112,15 @@ base::Result<int> add_service(cli::Call& call, Application& application, const s
     preview.warnings.emplace_back("The nodes are not checked. Disable the units on each of them.");
     return {};
   };
+  const auto prepare = [&](const Preview& preview) {
+    auto done = work.take_over_units();
+    if (done && !preview.changes.empty()) steps.change("Changing the configuration.");
+    return done;
+  };
   const auto code = application.complete(
       {.request = {.edit = [&](xml::Element root) { return put_service(root, name, *members); }},
        .review = review,
-       .prepare = [&](const Preview&) { return work.take_over_units(); }});
+       .prepare = prepare});
   return code ? code : steps.explain(code.error());
 }
 
