@@ -25,19 +25,20 @@ class ImpairedNode(OperatedTest):
     def form_pair(self):
         """Returns the DC and the other node."""
         self.form(dummy("service"))
-        dc = self.lab.node(self.coordinator())
-        other = next(node for node in self.lab.nodes if node is not dc)
-        dc.run("crm_resource", "--ban", "--resource", "service", "--node", dc.name)
+        leader = self.lab.node(self.coordinator())
+        other = next(node for node in self.lab.nodes if node is not leader)
+        leader.run("crm_resource", "--ban", "--resource", "service", "--node", leader.name)
         self.wait_where("service", [other.name])
         self.settle()
-        return dc, other
+        return leader, other
 
     def assert_reported(self, node, seen_by, text):
         """The status and the history of `seen_by` name this impairment of `node`."""
         self.until(lambda: any(f"{node.name} is impaired" in line and text in line
                                for line in seen_by.run("systole status --output-as=json", check=False).stdout.splitlines()),
                    f"the status says: {text}")
-        self.until(lambda: f"{node.name} is impaired: {text}" in str(history.entries(seen_by, "events")), "the history says so too")
+        self.until(lambda: f"{node.name} is impaired: {text}" in str(history.entries(seen_by, "events")),
+                   "the history says so too")
 
     def assert_recovers(self, node):
         """The service fails on this node, and the DC has it restarted."""
@@ -58,12 +59,12 @@ class ImpairedNode(OperatedTest):
         score = pathlib.Path("/proc/self/oom_score_adj")
         self.addCleanup(score.write_text, score.read_text("ascii"), "ascii")
         score.write_text("300", "ascii")
-        dc, other = self.form_pair()
+        leader, other = self.form_pair()
         for name in (*DAEMONS, "corosync"):
-            pid = dc.pids(name)[0]
-            self.assertIn(int(dc.run(f"cat /proc/{pid}/oom_score_adj").stdout), (0, -900), name)
+            pid = leader.pids(name)[0]
+            self.assertIn(int(leader.run(f"cat /proc/{pid}/oom_score_adj").stdout), (0, -900), name)
             if name != "corosync":
-                self.assertEqual(int(dc.run(f"ps -o nice= -p {pid}").stdout), -10, name)
+                self.assertEqual(int(leader.run(f"ps -o nice= -p {pid}").stdout), -10, name)
         other.install("alert", '#!/bin/sh\necho "priority $(nice) $(cat /proc/self/oom_score_adj)" >>/srv/alerts.log\n')
         self.assert_recovers(other)
         seen = self.until(lambda: {line for line in other.alerts() if line.startswith("priority")}, "an agent has run")
@@ -75,57 +76,58 @@ class ImpairedNode(OperatedTest):
         for node in self.lab.nodes:
             node.install("before-manager", "mkfifo -m 666 /run/log; export PCMK_logfile=/run/log\n"
                                            "setsid cat 0<>/run/log >/dev/null & echo $! >/run/reader\n")
-        dc, other = self.form_pair()
-        with self.daemons_survive(dc):
-            dc.run("kill -STOP $(cat /run/reader); timeout 2 dd if=/dev/zero of=/run/log bs=1; true")
+        leader, other = self.form_pair()
+        with self.daemons_survive(leader):
+            leader.run("kill -STOP $(cat /run/reader); timeout 2 dd if=/dev/zero of=/run/log bs=1; true")
             self.assert_recovers(other)
-            self.assert_reported(dc, other, "writes to the log file are blocked")
+            self.assert_reported(leader, other, "writes to the log file are blocked")
 
     @LONG
     def test_full_memory_file_systems(self):
         """A daemon that is killed while /run is full is replaced and reported."""
-        dc, other = self.form_pair()
+        leader, other = self.form_pair()
         fill = "mount -o remount,size=$(($(df -k --output=used {0} | tail -1) + 1024))k {0} && ! head -c 8M /dev/zero >{0}/filler"
-        dc.run(fill.format("/run"))
-        dc.kill_controller()
-        self.assert_reported(dc, other, "the controller crashed or was killed")
-        self.assert_reported(dc, other, "/run is nearly full")
-        with self.daemons_survive(dc):
-            dc.run(fill.format("/dev/shm"))
+        leader.run(fill.format("/run"))
+        leader.kill_controller()
+        self.assert_reported(leader, other, "the controller crashed or was killed")
+        self.assert_reported(leader, other, "/run is nearly full")
+        with self.daemons_survive(leader):
+            leader.run(fill.format("/dev/shm"))
             self.assert_recovers(other)
-            self.assert_reported(dc, other, "/dev/shm is nearly full")
+            self.assert_reported(leader, other, "/dev/shm is nearly full")
 
     @LONG
     def test_a_controller_without_descriptors(self):
         """It serves new clients again afterwards."""
-        dc, other = self.form_pair()
-        limit = f"setpriv --reuid hacluster --regid haclient --clear-groups prlimit --pid {dc.pids('pacemaker-controld')[0]} --nofile="
-        with self.daemons_survive(dc):
-            dc.run(limit + "3:")
+        leader, other = self.form_pair()
+        pid = leader.pids("pacemaker-controld")[0]
+        limit = f"setpriv --reuid hacluster --regid haclient --clear-groups prlimit --pid {pid} --nofile="
+        with self.daemons_survive(leader):
+            leader.run(limit + "3:")
             self.assert_recovers(other)
-            self.assert_reported(dc, other, "the controller has run out of file descriptors")
-        self.assertLess(dc.log().count("Too many open files"), 50)
-        dc.run(limit + "1024:")
-        self.assertEqual(self.coordinator(dc), dc.name)
+            self.assert_reported(leader, other, "the controller has run out of file descriptors")
+        self.assertLess(leader.log().count("Too many open files"), 50)
+        leader.run(limit + "1024:")
+        self.assertEqual(self.coordinator(leader), leader.name)
 
     @LONG
     def test_a_daemon_that_hangs_is_replaced(self):
         """The other node becomes the DC, and nobody is fenced."""
-        dc, other = self.form_pair()
-        dc.run(f"kill -STOP {dc.pids('pacemaker-controld')[0]}")
-        self.assert_reported(dc, other, "the controller hung and was killed")
+        leader, other = self.form_pair()
+        leader.run(f"kill -STOP {leader.pids('pacemaker-controld')[0]}")
+        self.assert_reported(leader, other, "the controller hung and was killed")
         self.assertEqual(self.coordinator(other), other.name)
-        self.assertTrue(dc.is_on())
+        self.assertTrue(leader.is_on())
 
     @LONG
     def test_retransmissions(self):
         """The token passes, but a third of the larger packets do not."""
-        dc, other = self.form_pair()
+        leader, other = self.form_pair()
         other.run("nft", "add table ip loss; add chain ip loss in { type filter hook input priority 0; }; "
                          "add rule ip loss in meta length 600-1200 numgen inc mod 3 0 drop")
 
         def reported_under_traffic():
-            dc.run(f"for i in $(seq 10); do attrd_updater --private --name traffic --update {'x' * 600}$i; done")
-            return "retransmitting" in dc.log()
+            leader.run(f"for i in $(seq 10); do attrd_updater --private --name traffic --update {'x' * 600}$i; done")
+            return "retransmitting" in leader.log()
         self.until(reported_under_traffic, "the sender notices")
-        self.assert_reported(dc, other, "Corosync keeps retransmitting messages")
+        self.assert_reported(leader, other, "Corosync keeps retransmitting messages")
