@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "lib/base/strings.h"
+#include "lib/model/carrier.h"
 #include "policy/status/fail_counts.h"
 #include "policy/status/queries.h"
 #include "policy/status/retry_policy.h"
@@ -111,6 +112,15 @@ bool moves_a_working_program(const Status& status, RscId service, NodeId node) {
          });
 }
 
+/// Whether the node may be cut off from a peer that runs the resource. Unless the start needs a
+/// fencing, an attempt just after the carrier's return would then run a second copy.
+bool must_await_carrier(const Status& status, RscId id, NodeId node) {
+  const Resource& resource = status.resource(id);
+  const model::Text lacking = status.node(node).attributes.value_or(model::kNoCarrierAttribute, "");
+  return !resource.needs_fencing() &&
+         std::ranges::count(base::split(lacking, " "), resource.base_id) > 0;
+}
+
 struct RetryAttempt {
   NodeId node;
   std::int64_t due = 0;
@@ -189,6 +199,7 @@ std::vector<NodeId> FailureBans::closed_nodes(const std::vector<Ban>& bans,
     // A failed stop and on-fail exclude nodes in a way that no attempt overrides.
     const TableCell& cell = status_.tables.at(ban.resource, ban.node);
     if (cell.present && cell.score.is_minus_infinity()) continue;
+    if (must_await_carrier(status_, ban.resource, ban.node)) continue;
     if (nodes.empty() || nodes.back() != ban.node) nodes.push_back(ban.node);
   }
   return nodes;

@@ -129,6 +129,8 @@ class Stateless(OperatedTest):
             self.until(lambda node=other: len(self.online(node)) == 1, "the loss is noticed")
             self.served_by(other)
             other.run(f"echo original >{STATE}")
+            # An address outlasts a short loss of its carrier, and would then be the copy that stays.
+            self.until(lambda node=victim: not any(self.parts_on(node)), "the node without a cable gives the service up")
             victim.link(True)
             self.until(lambda node=other: node.succeeds("systole status"), "the cluster is healthy")
             self.assertFalse(any(self.parts_on(victim)))

@@ -24,6 +24,17 @@ constexpr std::chrono::seconds kAfterFailedSurvey{1};
 /// stateless address before that would run a second copy.
 constexpr std::chrono::seconds kRejoinTime{3};
 
+/// An address that needs no fencing counts as lacking its carrier during kRejoinTime too, which
+/// holds back the attempts of failure-policy=retry.
+std::set<std::string> reported_as_lacking(const std::vector<AddressResource>& resources,
+                                          std::set<std::string> lacking,
+                                          const std::set<std::string>& rejoining) {
+  for (const AddressResource& resource : resources) {
+    if (!resource.needs_fencing && rejoining.contains(resource.id)) lacking.insert(resource.id);
+  }
+  return lacking;
+}
+
 }  // namespace
 
 CarrierWatch::CarrierWatch(Context context) : context_(std::move(context)) {}
@@ -60,10 +71,10 @@ void CarrierWatch::review() {
     }
   }
   mark(kept);
-  if (own.lacking != lacking_) publish();
-  if (std::ranges::all_of(peers, &NodeCarriers::is_present)) {
-    clear_failures(std::exchange(uncleared_, {}));
-  }
+  const Ids cleared =
+      std::ranges::all_of(peers, &NodeCarriers::is_present) ? std::exchange(uncleared_, {}) : Ids();
+  if (own.lacking != reported_as_lacking(resources_, lacking_, uncleared_)) publish();
+  clear_failures(cleared);
 }
 
 void CarrierWatch::read_configuration() {
@@ -135,6 +146,7 @@ void CarrierWatch::on_survey(const base::Result<Ids>& lacking) {
     // This also covers a failure whose result was still on its way at the first clearing.
     last_clearing_ = context_.loop.call_after(kRejoinTime, [this] {
       uncleared_.clear();
+      review();
       clear_failures(std::exchange(returned_, {}));
     });
   }
@@ -144,9 +156,8 @@ void CarrierWatch::on_survey(const base::Result<Ids>& lacking) {
 void CarrierWatch::publish() const {
   event::AttributeCall call;
   call.request.name = model::kNoCarrierAttribute;
-  if (!lacking_.empty()) {
-    call.request.value = base::join(std::vector(lacking_.begin(), lacking_.end()), " ");
-  }
+  const Ids ids = reported_as_lacking(resources_, lacking_, uncleared_);
+  if (!ids.empty()) call.request.value = base::join(std::vector(ids.begin(), ids.end()), " ");
   context_.deliver(std::move(call));
 }
 

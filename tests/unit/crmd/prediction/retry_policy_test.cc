@@ -223,6 +223,19 @@ TEST_F(RetryPolicy, PromotesAFailingInstance_OnlyIfThereIsNoOther) {
   EXPECT_THAT(promoted_on(), ElementsAre("a"));
 }
 
+TEST_F(RetryPolicy, AwaitsTheCarrier_IfTheStartNeedsNoFencing) {
+  broken_ = {"start a", "start b"};
+  configure_group();
+  broken_.clear();
+  for (const char* node : {"a", "b"})
+    model_->set_attribute(node, model::kNoCarrierAttribute, "web");
+  wait(10);
+  EXPECT_THAT(find("web").nodes, IsEmpty());
+  model_->set_attribute("a", model::kNoCarrierAttribute, "other");
+  wait(0);
+  EXPECT_THAT(find("web").nodes, ElementsAre("a"));
+}
+
 TEST_F(RetryPolicy, AddressWithoutACarrier_IsDown) {
   configure_group();
   model_->set_attribute("b", model::kNoCarrierAttribute, "ip");
