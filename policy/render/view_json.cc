@@ -56,6 +56,17 @@ Json json_object(const view::View& view, const view::Problem& problem) {
           {"since", json_value(problem.since)},       {"message", problem_message(view, problem)}};
 }
 
+Json json_object(const view::Drill& drill) {
+  return {{"time", json_value(drill.time)}, {"result", drill.result}, {"summary", drill.summary}};
+}
+
+Json json_object(const view::MirrorCopy& copy) {
+  return {{"mirror", copy.mirror},
+          {"node", copy.node},
+          {"state", copy.state},
+          {"percent", cli::or_null(copy.percent)}};
+}
+
 Json json_object(const view::Cluster& cluster) {
   Json versions = Json::array();
   for (const auto& [version, nodes] : cluster.versions) {
@@ -69,6 +80,7 @@ Json json_object(const view::Cluster& cluster) {
           {"maintenance", cluster.maintenance},
           {"stop_all_resources", cluster.stop_all_resources},
           {"split_winner", json_value(cluster.split_winner)},
+          {"last_drill", cluster.last_drill ? json_object(*cluster.last_drill) : Json()},
           {"versions", versions},
           {"version_message", cli::or_null(version_message(cluster))}};
 }
@@ -191,6 +203,7 @@ std::string view_json(const view::View& view) {
   document["pending_operations"] = json_objects(view.pending_operations);
   document["planned_actions"] = json_objects(view.planned_actions);
   document["tickets"] = json_objects(view.tickets);
+  document["mirror_copies"] = json_objects(view.mirror_copies);
   return cli::json_text(document);
 }
 

@@ -53,6 +53,9 @@ std::string resource_message(const view::Resource& resource, ProblemKind kind) {
     case ProblemKind::kInstancesMissing:
       return base::cat(resource.id, " has ", counts.running, " of ", counts.expected,
                        " instances running");
+    case ProblemKind::kNoStandby:
+      return base::cat(resource.id, " has no standby that could be promoted (see systole explain ",
+                       resource.id, ")");
     case ProblemKind::kMultipleActive:
       return base::cat(resource.id, " is active on more than one node: ", nodes);
     case ProblemKind::kResourceBlocked:
@@ -101,6 +104,19 @@ std::string fencing_message(const view::FailedFencing& failure) {
 std::string link_message(const view::LostLink& lost) {
   return base::cat("Corosync link ", lost.link, " is down between ", lost.node, " and ",
                    base::join(lost.peers, ", "));
+}
+
+std::string mirror_message(const view::MirrorCopy& copy) {
+  const std::string subject = base::cat("The copy of the mirror ", copy.mirror, " on ", copy.node);
+  if (copy.percent) return base::cat(subject, " is catching up: ", *copy.percent, " % done");
+  if (copy.state == "standalone") {
+    return subject + " refuses to connect, as after a split brain (see systole mirror --help)";
+  }
+  if (copy.state == "diskless") {
+    return base::cat(subject, " has lost its disk (to use a new one, run systole mirror replace ",
+                     copy.mirror, " ", copy.node, " DISK)");
+  }
+  return base::cat(subject, " is ", copy.state, " and cannot take over");
 }
 
 std::string node_message(const view::Node& node, ProblemKind kind) {
@@ -285,8 +301,8 @@ std::string problem_message(const view::View& view, const view::Problem& problem
       return "The cluster is in maintenance mode and does not recover resources (to end that, run "
              "systole maintenance off)";
     case ProblemKind::kAllResourcesStopped:
-      return "The cluster property stop-all-resources is set (to end that, run crm_attribute "
-             "--name stop-all-resources --delete)";
+      return "The cluster property stop-all-resources is set (to end that, run systole unset "
+             "cluster stop-all-resources)";
     case ProblemKind::kOperationFailed:
       return failure_message(view.failures[problem.subject]);
     case ProblemKind::kThresholdReached:
@@ -297,6 +313,8 @@ std::string problem_message(const view::View& view, const view::Problem& problem
       return unclean_message(view, problem);
     case ProblemKind::kInterlockRefusal:
       return refusal_message(view.refusals[problem.subject]);
+    case ProblemKind::kMirrorNotCurrent:
+      return mirror_message(view.mirror_copies[problem.subject]);
     case ProblemKind::kLinkDown:
       return link_message(view.lost_links[problem.subject]);
     default:

@@ -150,6 +150,10 @@ std::string_view name_of(view::ProblemKind kind) {
       return "interlock_refusal";
     case view::ProblemKind::kNodeImpaired:
       return "node_impaired";
+    case view::ProblemKind::kNoStandby:
+      return "no_standby";
+    case view::ProblemKind::kMirrorNotCurrent:
+      return "mirror_not_current";
   }
   return {};
 }

@@ -182,6 +182,16 @@ std::vector<Row> node_table(const view::View& view) {
   return rows;
 }
 
+std::vector<Row> mirror_table(const view::View& view) {
+  std::vector<Row> rows = {{"MIRROR", "NODE", "COPY"}};
+  rows.reserve(view.mirror_copies.size() + 1);
+  for (const view::MirrorCopy& copy : view.mirror_copies) {
+    const std::string progress = copy.percent ? base::cat(", ", *copy.percent, " %") : "";
+    rows.push_back({copy.mirror, copy.node, copy.state + progress});
+  }
+  return rows;
+}
+
 std::vector<Row> ticket_table(const view::View& view) {
   std::vector<Row> rows = {{"TICKET", "STATE"}};
   for (const view::Ticket& ticket : view.tickets) {
@@ -194,11 +204,11 @@ std::vector<Row> ticket_table(const view::View& view) {
 }  // namespace
 
 std::string view_text(const view::View& view, const cli::Terminal& terminal) {
-  return base::cat(headline(view, terminal), version_text(view.cluster, terminal),
-                   split_text(view.cluster), problems_text(view, terminal), next_actions_text(view),
-                   section_text(resource_table(view), terminal),
-                   section_text(node_table(view), terminal),
-                   section_text(ticket_table(view), terminal));
+  return base::cat(
+      headline(view, terminal), version_text(view.cluster, terminal), split_text(view.cluster),
+      problems_text(view, terminal), next_actions_text(view),
+      section_text(resource_table(view), terminal), section_text(node_table(view), terminal),
+      section_text(mirror_table(view), terminal), section_text(ticket_table(view), terminal));
 }
 
 }  // namespace systole::policy::render

@@ -5,8 +5,10 @@ systole_core_library(policy_view
     build_view.cc
     failures.cc
     intent.cc
+    last_drill.cc
     problems.cc
     resources.cc
+    standbys.cc
     warnings.cc
   DEPS policy_core lib_model lib_base
 )

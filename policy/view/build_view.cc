@@ -7,6 +7,7 @@
 #include "lib/model/scalars.h"
 #include "policy/status/queries.h"
 #include "policy/status/stateless.h"
+#include "policy/view/last_drill.h"
 #include "policy/view/parts.h"
 
 namespace systole::policy::view {
@@ -37,6 +38,7 @@ Cluster describe_cluster(const Status& status) {
   cluster.maintenance = status.options.maintenance_mode;
   cluster.stop_all_resources = status.options.stop_all_resources;
   cluster.versions = nodes_by_version(status);
+  cluster.last_drill = find_last_drill(*status.snapshot);
   return cluster;
 }
 
@@ -147,6 +149,8 @@ View build_view(const Plan& plan, const std::vector<NodeStorage>& storage,
   view.planned_actions = list_planned_actions(plan, waits);
   view.tickets = list_tickets(status);
   view.refusals = list_refusals(waits);
+  view.mirror_copies = list_mirror_copies(view.nodes);
+  mark_missing_standbys(plan, view);
   add_node_warnings(status, view);
   judge(view);
   return view;

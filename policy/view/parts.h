@@ -39,6 +39,10 @@ std::vector<PlannedAction> list_planned_actions(const Plan& plan, const model::W
 /// Adds what the online nodes say about their links, disks and clocks. `view` has its nodes.
 void add_node_warnings(const Status& status, View& view);
 
+/// Sets Resource::lacks_standby. `view` has its resources.
+void mark_missing_standbys(const Plan& plan, View& view);
+std::vector<MirrorCopy> list_mirror_copies(const std::vector<Node>& nodes);
+
 /// The problems of a view whose other lists are complete, the most severe first.
 std::vector<Problem> find_problems(const View& view);
 

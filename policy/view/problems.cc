@@ -63,9 +63,18 @@ void add_link_problems(const View& view, std::vector<Problem>& problems) {
   }
 }
 
+void add_mirror_problems(const View& view, std::vector<Problem>& problems) {
+  for (std::size_t i = 0; i < view.mirror_copies.size(); ++i) {
+    const MirrorCopy& copy = view.mirror_copies[i];
+    if (copy.is_current()) continue;
+    problems.push_back({.kind = ProblemKind::kMirrorNotCurrent, .node = copy.node, .subject = i});
+  }
+}
+
 /// Reports a group through its members, and an anonymous clone or a bundle as a whole.
 std::optional<ProblemKind> availability_problem(const Resource& resource) {
   if (resource.health == Health::kHealthy) return std::nullopt;
+  if (resource.lacks_standby) return ProblemKind::kNoStandby;
   if (!resource.instances) {
     if (!resource.agent) return std::nullopt;
     const bool is_lone_device = resource.agent->starts_with("stonith:") && !resource.anonymous;
@@ -137,6 +146,7 @@ std::vector<Problem> find_problems(const View& view) {
   add_refusal_problems(view, problems);
   for (std::size_t i = 0; i < view.nodes.size(); ++i) add_node_problems(view, i, problems);
   add_link_problems(view, problems);
+  add_mirror_problems(view, problems);
   for (std::size_t i = 0; i < view.resources.size(); ++i) add_resource_problems(view, i, problems);
   add_failure_problems(view, problems);
   std::ranges::stable_sort(problems, std::greater(), &Problem::severity);

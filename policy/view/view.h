@@ -32,6 +32,13 @@ enum class Health : std::uint8_t {
   kDown,      ///< a service that should run does not, or is not known to
 };
 
+/// The last run of `systole drill`.
+struct Drill {
+  Time time{};           ///< when it began
+  std::string result{};  ///< see lib/model/records.h
+  std::string summary{};
+};
+
 struct Cluster {
   std::optional<std::string> name;
   std::optional<std::string> dc;  ///< the name of the DC; absent while none is elected
@@ -48,6 +55,7 @@ struct Cluster {
   /// Which of two online nodes would fence the other if they lost contact. Absent unless the nodes
   /// take turns.
   std::optional<std::string> split_winner;
+  std::optional<Drill> last_drill;
 };
 
 enum class NodeState : std::uint8_t {
@@ -139,6 +147,8 @@ struct Resource {
   bool anonymous = false;  ///< a clone of interchangeable instances, or a part of one
   bool implicit = false;   ///< created by the cluster for a bundle or a guest node
   bool multiple_active = false;
+  /// A promotable clone of which no unpromoted instance may be promoted.
+  bool lacks_standby = false;
   std::optional<InstanceCounts> instances;  ///< of a clone or bundle
 
   bool should_run() const { return !stop_reason; }
@@ -236,6 +246,16 @@ struct Refusal {
   model::Wait cause;
 };
 
+/// The copy of a mirrored disk on an online node.
+struct MirrorCopy {
+  std::string mirror;  ///< the name of the DRBD resource
+  std::string node;
+  std::string state;           ///< as ocf:systole:mirror-state reports it
+  std::optional<int> percent;  ///< of a resync
+
+  bool is_current() const { return state == "current"; }
+};
+
 enum class ProblemKind : std::uint8_t {
   kResourceDown,
   kNotPromoted,  ///< a promotable clone has fewer promoted instances than expected
@@ -265,6 +285,8 @@ enum class ProblemKind : std::uint8_t {
   kClockOffset,
   kInterlockRefusal,
   kNodeImpaired,
+  kNoStandby,
+  kMirrorNotCurrent,
 };
 
 /// One reason why the cluster is not healthy.
@@ -276,8 +298,9 @@ struct Problem {
   std::optional<Time> since = {};
   /// The position of its subject in View::resources; for a node's problem in View::nodes, for
   /// kOperationFailed in View::failures, for kThresholdReached in View::fail_counts, for
-  /// kFencingFailed in View::failed_fencings, for kLinkDown in View::lost_links, and for
-  /// kInterlockRefusal in View::refusals. Unused for a problem of the whole cluster.
+  /// kFencingFailed in View::failed_fencings, for kLinkDown in View::lost_links, for
+  /// kInterlockRefusal in View::refusals, and for kMirrorNotCurrent in View::mirror_copies. Unused
+  /// for a problem of the whole cluster.
   std::size_t subject = 0;
 };
 
@@ -298,6 +321,7 @@ struct View {
   std::vector<FailedFencing> failed_fencings;  ///< of the nodes that still need it
   std::vector<LostLink> lost_links;
   std::vector<Refusal> refusals;
+  std::vector<MirrorCopy> mirror_copies;  ///< by mirror, then in the order of the nodes
   /// Access control hides a part of the CIB. There are no planned actions then.
   bool partial = false;
 };

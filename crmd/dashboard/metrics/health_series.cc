@@ -1,9 +1,35 @@
 #include "crmd/dashboard/metrics/health_series.h"
 
 #include "crmd/dashboard/metrics/exposition.h"
+#include "lib/model/records.h"
 #include "policy/render/view_names.h"
 
 namespace systole::crmd::dashboard {
+
+namespace {
+
+void append_mirror_series(std::string& out, const policy::view::View& view) {
+  Family current(out, "systole_mirror_current", MetricType::kGauge,
+                 "Whether the node's copy of the mirrored disk has all data.");
+  for (const policy::view::MirrorCopy& copy : view.mirror_copies) {
+    current.add_flag({{"mirror", copy.mirror}, {"node", copy.node}}, copy.is_current());
+  }
+  Family resync(out, "systole_mirror_resync_ratio", MetricType::kGauge,
+                "The progress of a copy that is catching up, from 0 to 1.");
+  for (const policy::view::MirrorCopy& copy : view.mirror_copies) {
+    if (!copy.percent) continue;
+    resync.add({{"mirror", copy.mirror}, {"node", copy.node}}, copy.percent.value_or(0) / 100.0);
+  }
+}
+
+void append_drill_series(std::string& out, const policy::view::Drill& drill) {
+  Family(out, "systole_drill_timestamp_seconds", MetricType::kGauge, "When the last drill began.")
+      .add({}, static_cast<double>(drill.time.time_since_epoch().count()));
+  Family(out, "systole_drill_passed", MetricType::kGauge, "Whether the last drill has passed.")
+      .add_flag({}, drill.result == model::kDrillPassed);
+}
+
+}  // namespace
 
 void append_health_series(std::string& out, const policy::view::View& view) {
   using policy::render::name_of;
@@ -42,6 +68,8 @@ void append_health_series(std::string& out, const policy::view::View& view) {
     if (node.kind != policy::NodeKind::kCluster) continue;
     conflicts.add({{"node", node.name}}, static_cast<double>(node.conflict_files.size()));
   }
+  append_mirror_series(out, view);
+  if (view.cluster.last_drill) append_drill_series(out, *view.cluster.last_drill);
 }
 
 }  // namespace systole::crmd::dashboard

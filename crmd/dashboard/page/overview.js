@@ -144,6 +144,13 @@ export function showOverview(status, query) {
     el(`span.mark.${action.blocked ? "bad" : "info"}`, { role: "img", "aria-label": action.blocked ? "Blocked" : "Planned" },
       icon(action.blocked ? "pause" : "arrow")),
     el("span", sentence(action.message))]);
+  card("mirrors", "Mirrors", (status.mirror_copies ?? []).filter((each) => matches(query, each.mirror, each.node)), (copy) =>
+    el("div.line", `${copy.mirror} on ${copy.node}`, badge({ ...HEALTH[copy.state === "current" ? "healthy" : "degraded"],
+      text: copy.percent === null ? sentence(copy.state) : `Syncing, ${copy.percent} %` })));
+  card("drill", "Last drill", status.cluster.last_drill ? [status.cluster.last_drill] : [], (drill) => el("div",
+    el("div.line", `${duration(Math.max(0, Date.parse(status.time) - Date.parse(drill.time)) / 1000)} ago`,
+      badge({ ...HEALTH[{ passed: "healthy", failed: "down" }[drill.result] ?? "degraded"], text: sentence(drill.result) })),
+    el("p.muted", drill.summary)));
   card("tickets", "Tickets", status.tickets.filter((each) => matches(query, each.id)), (ticket) => el("div.line", ticket.id,
     badge(ticket.granted && !ticket.standby ? { ...HEALTH.healthy, text: "Granted" }
       : { tone: "idle", icon: "stop", text: ticket.granted ? "Standby" : "Revoked" })));

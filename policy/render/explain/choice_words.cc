@@ -67,7 +67,7 @@ std::vector<std::string> unmanaged(const Plan& plan, const Explanation& explanat
                                       : "it stays as it is, whatever the scores say";
   if (explanation.blocked) {
     return {base::cat("it is blocked, so ", consequence,
-                      "; make sure of its state, then crm_resource --cleanup")};
+                      "; make sure of its state, then run systole cleanup")};
   }
   if (options.maintenance_mode) {
     return {base::cat("the cluster is in maintenance-mode, so ", consequence)};

@@ -283,8 +283,8 @@ class Writer {
                                          " removes what moves and bans left behind)"));
     }
     if (cleanup) {
-      cli::print_line(output_, base::cat("  (crm_resource --cleanup --resource ", name(top),
-                                         " forgets its failures)"));
+      cli::print_line(output_,
+                      base::cat("  (systole cleanup ", name(top), " forgets its failures)"));
     }
   }
 
