@@ -118,6 +118,9 @@ std::optional<std::string> invalid_event_driven(const Operation& operation) {
 }
 
 std::optional<WatchTarget> watch_target(const Agent& agent, const Operation& monitor) {
+  // PAF cannot stop a crashed PostgreSQL while one of its backends still runs a statement. A
+  // recovery at the moment of the crash would therefore get the node fenced.
+  if (agent.standard == "ocf" && agent.type == "pgsqlms") return std::nullopt;
   if (agent.standard == "ocf") return ocf_target(agent, monitor);
   if (agent.standard == "systemd" || agent.standard == "service") {
     return WatchTarget{.kind = Kind::kUnit, .subject = agent.type};
