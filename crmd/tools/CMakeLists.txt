@@ -65,6 +65,7 @@ systole_library(crmd_tools
     wrappers/crm_standby.cc
     xml_input.cc
     cibadmin/upgrade.cc
+    crm_attribute/agent_values.cc
   DEPS lib_base lib_cib lib_cib_model lib_cli lib_client lib_ipc lib_model lib_ocf
        lib_process_child lib_xml
        crmd_schema_notice crmd_tickets policy_core policy_render

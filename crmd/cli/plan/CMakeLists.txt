@@ -19,6 +19,8 @@ systole_library(crmd_cli_plan
     proposal.cc
     revert.cc
     undo.cc
+    agent_verdicts.cc
+    recorded_values.cc
   DEPS crmd_facts crmd_prediction policy_core policy_render_view policy_verify policy_view
        lib_cib_store lib_history lib_ocf lib_process_child
 )

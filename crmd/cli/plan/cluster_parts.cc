@@ -79,7 +79,7 @@ base::Result<void> keep_nodes(xml::Element wanted, xml::Element current, Warning
     if (!lists_nodes || node.attribute("type") == "remote") continue;
     warnings.push_back(base::cat("Node ", node.attribute_or("uname", node.id()),
                                  " is not in the new configuration, but it is kept. To remove a "
-                                 "node, use crm_node --remove."));
+                                 "node, use systole cluster remove."));
   }
   reorder_children(nodes, Children(known_nodes).keys_shared_with(Children(nodes)));
   return {};

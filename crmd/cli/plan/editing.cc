@@ -5,6 +5,7 @@
 
 #include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
+#include "lib/cib/schemas.h"
 
 namespace systole::crmd::plan_command {
 namespace {
@@ -36,6 +37,7 @@ std::vector<xml::Element> pairs_named(xml::Element owner, std::string_view set_t
 
 std::string usual_set_id(xml::Element owner, std::string_view set_tag) {
   if (set_tag == kProperties) return "cib-bootstrap-options";
+  if (owner.name().ends_with("_defaults")) return cat(owner.name(), "-options");
   return owner.is("node") ? cat("nodes-", owner.id()) : cat(owner.id(), "-", set_tag);
 }
 
@@ -123,7 +125,9 @@ void set_value(xml::Element owner, std::string_view set_tag, std::string_view na
     const std::string usual = usual_set_id(owner, set_tag);
     const auto named = std::ranges::find(sets, usual, &xml::Element::id);
     xml::Element set = named != sets.end() ? *named : xml::Element();
-    if (!set) set = sets.empty() ? append_with_id(owner, set_tag, usual) : sets.front();
+    // Sets with such ids are records or temporary; see lib/model/records.h.
+    const bool has_fitting_set = !sets.empty() && !sets.front().id().starts_with("systole-");
+    if (!set) set = has_fitting_set ? sets.front() : append_with_id(owner, set_tag, usual);
     pairs.push_back(append_with_id(set, "nvpair", cat(set.id(), "-", name)));
     pairs.back().set_attribute("name", name);
   }
@@ -161,6 +165,11 @@ void disable_resource(xml::Element resource) {
     const bool has_role = member == resource || value_of(member, kMeta, "target-role");
     if (has_role && !is_disabled(member)) set_value(member, kMeta, "target-role", "Stopped");
   }
+}
+
+std::string_view promoted_role(xml::Element configuration) {
+  const auto schema = cib::schema_index(configuration.parent().attribute_or("validate-with", ""));
+  return schema && schema < cib::schema_index("pacemaker-3.7") ? "Master" : "Promoted";
 }
 
 ocf::AgentName agent_of(xml::Element primitive) {

@@ -48,6 +48,9 @@ void set_property(xml::Element configuration, std::string_view name, std::string
 bool is_disabled(xml::Element owner);
 void disable_resource(xml::Element resource);
 
+/// "Promoted", or "Master" for an older schema. `configuration` is inside its CIB.
+std::string_view promoted_role(xml::Element configuration);
+
 ocf::AgentName agent_of(xml::Element primitive);
 
 /// Appends a primitive with a monitor, and with the timeouts that `metadata` advises.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "crmd/cli/plan/agent_verdicts.h"
 #include "crmd/cli/plan/pitfalls.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
@@ -137,6 +138,16 @@ Result<void> add_prediction(Preview& preview, const facts::Source& source) {
   return {};
 }
 
+/// A promotion that the cluster would make without the change too is not the command's doing.
+void refuse_forced_promotion(Preview& preview, const facts::Source& source) {
+  const auto forced = find_forced_promotion(preview.prediction);
+  if (!forced || preview.changes.empty() || preview.refusal) return;
+  const auto unchanged = cib_model::read_snapshot(preview.cib.root(), source.read_options());
+  if (unchanged && find_forced_promotion(prediction::predict(*unchanged)) == forced) return;
+  preview.refusal = forced;
+  preview.warnings.push_back(cat("The change cannot be applied: ", forced.value_or(""), "."));
+}
+
 }  // namespace
 
 Result<xml::Document> read_whole_cib(client::CibClient& target) {
@@ -181,6 +192,7 @@ Result<Preview> make_preview(const Invocation& invocation) {
   if (target) check_access(*target, preview);
   const auto added = add_prediction(preview, source);
   if (!added) return added.error();
+  refuse_forced_promotion(preview, source);
   const Warnings pitfalls = find_pitfalls(preview, invocation.change);
   preview.warnings.insert(preview.warnings.end(), pitfalls.begin(), pitfalls.end());
   return preview;

@@ -22,7 +22,7 @@ struct Preview {
   /// One for each step of the prediction.
   std::vector<std::optional<Downtime>> downtimes{};
   Warnings warnings{};
-  /// Why access control would refuse the change.
+  /// Why the change cannot be made even with --force: access control, or an agent's verdict.
   std::optional<std::string> refusal{};
   /// Why the command would refuse it without --force, as clauses.
   std::vector<std::string> objections{};

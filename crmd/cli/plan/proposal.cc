@@ -6,6 +6,7 @@
 #include "crmd/cli/plan/masked_values.h"
 #include "crmd/cli/plan/operations.h"
 #include "crmd/cli/plan/patch_file.h"
+#include "crmd/cli/plan/recorded_values.h"
 #include "crmd/cli/plan/revert.h"
 #include "lib/base/strings.h"
 #include "lib/cib/patch_writer.h"
@@ -123,11 +124,14 @@ class Draft {
     return reverted;
   }
 
-  /// Adds what a file cannot say: the cluster's own parts, and the secrets behind masks.
+  /// Adds what a file cannot say: the cluster's own parts, what agents have recorded, and the
+  /// secrets behind masks.
   Result<void> complete() {
     const xml::Element current = current_.root().first_child("configuration");
     const Result<void> kept = keep_cluster_parts(configuration(), current, warnings_);
-    return kept ? restore_masked_values(configuration(), current, warnings_) : kept;
+    if (!kept) return kept.error();
+    keep_recorded_values(configuration(), current, warnings_);
+    return restore_masked_values(configuration(), current, warnings_);
   }
 
   Result<void> validate(Visibility visibility) const {

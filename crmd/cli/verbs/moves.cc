@@ -4,9 +4,8 @@
 
 #include "crmd/cli/plan/editing.h"
 #include "crmd/cli/verbs/running.h"
-#include "crmd/cli/verbs/temporary.h"
+#include "crmd/cli/verbs/subject.h"
 #include "lib/base/strings.h"
-#include "policy/view/build_view.h"
 
 namespace systole::crmd::verbs {
 namespace {
@@ -40,51 +39,6 @@ constexpr std::string_view kRestartHelp =
     "\n"
     "The options, the exit status and the JSON are those of 'systole apply'.";
 
-/// A resource as it runs now.
-struct Subject {
-  std::string id;
-  std::string top;  ///< the outermost group, clone or bundle around it, or itself
-  bool is_multiple = false;
-  bool is_promotable = false;
-  std::vector<std::string> nodes;
-};
-
-const policy::view::Resource& outermost(const View& view, const policy::view::Resource& resource) {
-  return resource.parent ? outermost(view, view.resources[*resource.parent]) : resource;
-}
-
-/// Where the primitives of `top` are active, or promoted.
-std::vector<std::string> nodes_of(const View& view, const std::string& top, bool promoted) {
-  std::vector<std::string> nodes;
-  for (const policy::view::Resource& resource : view.resources) {
-    if (!resource.agent || outermost(view, resource).id != top) continue;
-    if (promoted && resource.role != policy::Role::kPromoted) continue;
-    nodes.insert(nodes.end(), resource.nodes.begin(), resource.nodes.end());
-  }
-  std::ranges::sort(nodes);
-  nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
-  return nodes;
-}
-
-Result<View> read_view(const facts::Source& source) {
-  const auto cib = source.read_cib();
-  if (!cib) return cib.error();
-  return policy::view::build_view(policy::plan(*cib->snapshot));
-}
-
-Result<Subject> find_subject(const View& view, const std::string& id) {
-  const auto found = std::ranges::find(view.resources, id, &policy::view::Resource::configured_id);
-  if (found == view.resources.end()) {
-    return {Errc::kNotFound, cat("the configuration has no resource '", id, "'")};
-  }
-  const policy::view::Resource& top = outermost(view, *found);
-  const bool promotable =
-      top.instances && (top.instances->promoted > 0 || top.instances->promoted_expected > 0);
-  Subject subject{id, top.id, top.instances.has_value(), promotable, nodes_of(view, top.id, false)};
-  if (!subject.nodes.empty()) return subject;
-  return {Errc::kInvalidArgument, cat(id, " is not running; see systole explain ", id)};
-}
-
 Result<Application> open_on_cluster(cli::Call& call) {
   if (call.arguments().empty()) return {Errc::kUsage, "name a resource"};
   auto application = Application::open(call);
@@ -102,7 +56,7 @@ Result<bool> steer(Application& application, const std::string& resource,
   Guardian guardian;
   for (std::size_t step = 0; step < locations.size(); ++step) {
     const auto done = application.run(
-        {.request = set_temporary(application, resource, locations[step]),
+        {.request = set_temporary(application.timeout(), resource, locations[step]),
          .review = review,
          .prepare =
              [&](const Preview& preview) { return guardian.start(application, preview, resource); },
@@ -115,20 +69,17 @@ Result<bool> steer(Application& application, const std::string& resource,
   // Without a settled cluster, the guardian removes the constraint later.
   if (verdict == Verdict::kSettled || verdict == Verdict::kDiffers) {
     application.say("Removing the temporary constraint.");
-    const auto removed = application.run(
-        {.request = set_temporary(application, resource, std::nullopt), .must_settle = true});
+    const auto removed =
+        application.run({.request = set_temporary(application.timeout(), resource, std::nullopt),
+                         .must_settle = true});
     if (!removed) return removed.error();
     guardian.dismiss();
   }
   return verdict == Verdict::kSettled;
 }
 
-bool has_arrived(const View& view, const Subject& subject, const TemporaryLocation& wanted) {
-  const std::vector<std::string> nodes = nodes_of(view, subject.top, wanted.promoted_role);
-  return !nodes.empty() && (std::ranges::count(nodes, wanted.node) > 0) != wanted.is_ban;
-}
-
-Result<TemporaryLocation> choose_destination(const View& view, const Subject& subject,
+Result<TemporaryLocation> choose_destination(const facts::Source& source, const View& view,
+                                             const Subject& subject,
                                              const std::vector<std::string>& arguments) {
   if (subject.is_multiple && !subject.is_promotable) {
     return {Errc::kInvalidArgument,
@@ -143,7 +94,7 @@ Result<TemporaryLocation> choose_destination(const View& view, const Subject& su
   }
   for (const policy::view::Node& node : view.nodes) {
     if (base::equal_ignoring_case(node.name, arguments[1])) {
-      return TemporaryLocation{node.name, false, subject.is_promotable};
+      return steer_towards(source, subject, node.name);
     }
   }
   return {Errc::kNotFound, cat("the configuration has no node '", arguments[1], "'")};
@@ -193,10 +144,10 @@ Result<int> run_move(cli::Call& call) {
   const auto view = read_view(source);
   const auto subject = view ? find_subject(*view, call.arguments().front()) : view.error();
   if (!subject) return subject.error();
-  const auto wanted = choose_destination(*view, *subject, call.arguments());
+  const auto wanted = choose_destination(source, *view, *subject, call.arguments());
   if (!wanted) return wanted.error();
   if (has_arrived(*view, *subject, *wanted)) {
-    return application->complete({.request = set_temporary(*application, subject->top, {})});
+    return application->complete({.request = set_temporary({}, subject->top, {})});
   }
   const auto steered = steer(*application, subject->top, {*wanted}, [&](Preview& plan, Review& it) {
     return review_move(plan, it, source, *subject, *wanted);

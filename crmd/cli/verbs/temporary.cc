@@ -12,7 +12,6 @@
 #include "crmd/cli/apply/progress.h"
 #include "crmd/cli/plan/editing.h"
 #include "lib/base/strings.h"
-#include "lib/cib/schemas.h"
 #include "lib/process/file.h"
 #include "lib/text/time_text.h"
 
@@ -34,30 +33,25 @@ std::string expiry_after(base::Milliseconds timeout) {
 }
 
 void append_location(xml::Element configuration, const std::string& resource,
-                     const TemporaryLocation& wanted, const std::string& expiry) {
+                     const TemporaryLocation& wanted, base::Milliseconds timeout) {
   xml::Element location = append_with_id(configuration.first_child("constraints"), "rsc_location",
                                          cat(kTemporaryPrefix, resource));
   location.set_attribute("rsc", resource);
   xml::Element rule = append_with_id(location, "rule", cat(location.id(), "-rule"));
-  rule.set_attribute("score", wanted.is_ban ? "-INFINITY" : "INFINITY");
-  if (wanted.promoted_role) {
-    const auto schema = cib::schema_index(configuration.parent().attribute_or("validate-with", ""));
-    rule.set_attribute(
-        "role", schema && schema < cib::schema_index("pacemaker-3.7") ? "Master" : "Promoted");
-  }
+  rule.set_attribute("score", wanted.is_ban || wanted.bans_others ? "-INFINITY" : "INFINITY");
+  if (wanted.promoted_role) rule.set_attribute("role", plan_command::promoted_role(configuration));
   xml::Element node = append_with_id(rule, "expression", cat(location.id(), "-node"));
   node.set_attribute("attribute", "#uname");
-  node.set_attribute("operation", wanted.node.empty() ? "defined" : "eq");
+  const std::string_view comparison = wanted.bans_others ? "ne" : "eq";
+  node.set_attribute("operation", wanted.node.empty() ? "defined" : comparison);
   if (!wanted.node.empty()) node.set_attribute("value", wanted.node);
-  xml::Element date = append_with_id(rule, "date_expression", cat(location.id(), "-expiry"));
-  date.set_attribute("operation", "lt");
-  date.set_attribute("end", expiry);
+  append_expiry(rule, timeout);
 }
 
 bool remove_now(const apply_command::Application& application, const std::string& resource) {
   const facts::Source& source = application.source();
   const auto preview =
-      plan_command::make_preview({set_temporary(application, resource, std::nullopt), source});
+      plan_command::make_preview({set_temporary({}, resource, std::nullopt), source});
   if (!preview || preview->changes.empty()) return preview.ok();
   const auto cluster = facts::connect(source.cib);
   return cluster &&
@@ -98,16 +92,29 @@ void remove_temporary(xml::Element configuration, std::string_view resource) {
   }
 }
 
-plan_command::ChangeRequest set_temporary(const apply_command::Application& application,
-                                          const std::string& resource,
+void remove_all_temporary(xml::Element configuration) {
+  std::vector<xml::Element> found = plan_command::elements_in(configuration);
+  std::erase_if(found, [](xml::Element element) {
+    return !element.id().starts_with(kTemporaryPrefix) ||
+           !(element.is("rsc_location") || element.is(plan_command::kInstance));
+  });
+  for (xml::Element element : found) element.remove();
+}
+
+void append_expiry(xml::Element rule, base::Milliseconds timeout) {
+  xml::Element date = append_with_id(rule, "date_expression", cat(rule.parent().id(), "-expiry"));
+  date.set_attribute("operation", "lt");
+  date.set_attribute("end", expiry_after(timeout));
+}
+
+plan_command::ChangeRequest set_temporary(base::Milliseconds timeout, const std::string& resource,
                                           const std::optional<TemporaryLocation>& location) {
-  const std::string expiry = expiry_after(application.timeout());
   return {.edit = [=](xml::Element configuration) -> Result<void> {
     if (!configuration.first_child("constraints")) {
       return {base::Errc::kPermission, "you may not read the constraints"};
     }
     remove_temporary(configuration, resource);
-    if (location) append_location(configuration, resource, *location, expiry);
+    if (location) append_location(configuration, resource, *location, timeout);
     return {};
   }};
 }

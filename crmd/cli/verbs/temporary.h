@@ -5,26 +5,33 @@
 #include <string_view>
 
 #include "crmd/cli/apply/application.h"
+#include "lib/model/records.h"
 #include "lib/process/unique_fd.h"
 
 /// Location constraints that last only as long as a move or a restart.
 namespace systole::crmd::verbs {
 
-/// Their ids begin with this.
-inline constexpr std::string_view kTemporaryPrefix = "systole-temporary-";
+using model::kTemporaryPrefix;
 
 struct TemporaryLocation {
   std::string node{};  ///< empty for all nodes
   bool is_ban = false;
   bool promoted_role = false;
+  bool bans_others = false;  ///< instead of preferring the node
 };
 
 void remove_temporary(xml::Element configuration, std::string_view resource);
 
+/// Removes the temporary constraints of all resources, and the temporary attributes of all nodes.
+void remove_all_temporary(xml::Element configuration);
+
+/// Makes a rule false some time after `timeout`.
+void append_expiry(xml::Element rule, base::Milliseconds timeout);
+
 /// The change that replaces the temporary constraint of `resource`, or removes it. The constraint
-/// expires by itself, in case this machine loses power before it is removed.
-plan_command::ChangeRequest set_temporary(const apply_command::Application& application,
-                                          const std::string& resource,
+/// expires by itself some time after `timeout`, in case this machine loses power before it is
+/// removed.
+plan_command::ChangeRequest set_temporary(base::Milliseconds timeout, const std::string& resource,
                                           const std::optional<TemporaryLocation>& location);
 
 /// What the cluster does when the constraint of `preview` has had its effect and is removed.

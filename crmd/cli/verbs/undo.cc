@@ -30,7 +30,8 @@ Result<std::string> last_change(const cli::Call& call, const facts::Source& sour
   if (!events) return events.error();
   for (auto event = events->rbegin(); event != events->rend(); ++event) {
     const auto* change = event->as<history::ConfigurationChange>();
-    if (change == nullptr || change->client == "crmd") continue;
+    if (change == nullptr || change->client == "crmd" || change->client == "systole drill")
+      continue;
     if (change->client == call.program()) return std::string();
     if (!is_temporary(*change)) return change->version;
     return {Errc::kUnsupported,

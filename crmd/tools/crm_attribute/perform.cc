@@ -1,6 +1,7 @@
 #include <memory>
 
 #include "crmd/tools/cib_connector.h"
+#include "crmd/tools/crm_attribute/agent_values.h"
 #include "crmd/tools/crm_attribute/crm_attribute.h"
 #include "crmd/tools/daemons_needed.h"
 #include "crmd/tools/failure_text.h"
@@ -144,8 +145,12 @@ ExitCode Performer::update() {
   }
   const cib::CallOptions options = task_.as_score ? kExpandScores : cib::CallOptions();
   Result<void> written;
-  if (found->empty()) written = write(*cib_, selection_, std::nullopt, task_.value, options);
+  if (found->empty()) {
+    record_agent_value(*cib_, selection_, task_.name);
+    written = write(*cib_, selection_, std::nullopt, task_.value, options);
+  }
   for (const Found& one : *found) {
+    record_agent_value(*cib_, selection_, one.name);
     if (written) written = write(*cib_, selection_, one, task_.value, options);
   }
   if (written) return ExitCode::kOk;
@@ -161,6 +166,7 @@ ExitCode Performer::erase() {
   if (!found) return failed(found.error());
   if (found->size() > 1 && task_.pattern.empty()) return refuse_to_choose(*found);
   for (const Found& one : *found) {
+    record_agent_value(*cib_, selection_, one.name);
     if (const Result<void> removed = remove(*cib_, selection_, one); !removed) {
       return failed(removed.error());
     }
