@@ -217,6 +217,9 @@ Result<std::unique_ptr<client::CibClient>> connect(const client::CibSource& cib)
   // Pacemaker's tools have no code for a refused connection, so the client gives the generic one.
   if (cib.remote && error.code == Errc::kInternal) error.code = Errc::kNotConnected;
   error.message.insert(0, "could not reach the cluster: ");
+  if (error.code == Errc::kPermission && !cib.remote) {
+    error.message += "\nRun the command with sudo, or as a member of the group haclient.";
+  }
   if (error.code != Errc::kNotConnected) return error;
   error.message +=
       cib.remote

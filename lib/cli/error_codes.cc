@@ -19,7 +19,7 @@ struct CodeRule {
 
 constexpr std::string_view kApplying =
     "apply cluster fence service config move drain resume start stop restart cleanup maintenance "
-    "undo";
+    "undo set unset alert restore mirror drill";
 
 /// The first rule that applies decides. Those that name commands keep released codes, on which
 /// scripts depend. Add a new command only if it commits through `apply`.

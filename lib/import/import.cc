@@ -105,7 +105,7 @@ void describe_fencing(Conversion& conversion, Place place) {
   if (!conversion.cluster().fence_devices.empty()) {
     return conversion.leave_work(
         "Fencing is on. Install cluster-glue, which has the STONITH plugins, and test with "
-        "'stonith_admin --reboot NODE' that each node can be fenced.");
+        "'systole fence node NODE' that each node can be fenced.");
   }
   // A configuration that enables fencing without any device is invalid. A stopped device makes it
   // valid and is never used, so that a lost node blocks its resources, which is the safe outcome.
@@ -115,7 +115,7 @@ void describe_fencing(Conversion& conversion, Place place) {
   conversion.leave_work(
       cat("Fencing is on, but the source has no fence device. Replace the stopped resource ", id,
           " with a device for each node. Until then, the resources of a lost node are not "
-          "recovered until you power it off and run 'stonith_admin --confirm NODE'."));
+          "recovered until you power it off and run 'systole fence confirm NODE'."));
 }
 
 /// A plan cannot know the attributes that the checks will set.

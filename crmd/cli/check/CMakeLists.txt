@@ -20,6 +20,7 @@ systole_library(crmd_cli_check_rules
     watchdog_rules.cc
     unit_rules.cc
     suggestions.cc
+    takeover_rules.cc
   DEPS crmd_cli_nodes crmd_facts lib_ocf
 )
 

@@ -1,99 +1,22 @@
 #include <algorithm>
-#include <numeric>
 
 #include "crmd/cli/check/fixes.h"
 #include "crmd/cli/check/rules.h"
+#include "crmd/facts/setting_names.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::check_command {
 namespace {
 
 using base::cat;
-using Names = std::vector<std::string>;
-
-Names names_in(std::string_view text) {
-  const auto words = base::split(text, " ");
-  return {words.begin(), words.end()};
-}
+using facts::intended_name;
+using facts::Names;
+using facts::operation_meta_names;
+using facts::resource_meta_names;
+using facts::with_underscores;
 
 bool is_among(const Names& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
-}
-
-const Names& resource_meta_names() {
-  static const Names kNames = names_in(
-      "allow-migrate allow-unhealthy-nodes clone-max clone-min clone-node-max collocated container "
-      "container-attribute-target critical description event-driven failure-timeout "
-      "failure-policy globally-unique interleave "
-      "is-managed maintenance master-max master-node-max migration-threshold multiple-active "
-      "notify ordered priority promotable promoted-max promoted-node-max provides remote-addr "
-      "remote-allow-migrate remote-connect-timeout remote-node remote-port requires "
-      "resource-stickiness restart-type stateless target-role");
-  return kNames;
-}
-
-const Names& operation_meta_names() {
-  static const Names kNames = names_in(
-      "description enabled event-driven interval interval-origin on-fail record-pending role "
-      "start-delay "
-      "timeout");
-  return kNames;
-}
-
-/// The parameters that the cluster or the agents' common code reads, and that metadata omits.
-Names cluster_parameters(const policy::Resource& resource) {
-  if (!resource.is_fence_device()) return names_in("trace_ra trace_file trace_dir OCF_CHECK_LEVEL");
-  Names names = names_in(
-      "action priority provides stonith-timeout pcmk_host_argument pcmk_host_map pcmk_host_list "
-      "pcmk_host_check pcmk_delay_max pcmk_delay_base pcmk_action_limit");
-  for (const std::string& action : names_in("reboot off on list monitor status")) {
-    for (const char* setting : {"action", "timeout", "retries"}) {
-      names.push_back(cat("pcmk_", action, "_", setting));
-    }
-  }
-  return names;
-}
-
-std::string with_underscores(std::string_view name) {
-  std::string out(name);
-  std::replace(out.begin(), out.end(), '-', '_');
-  return out;
-}
-
-/// The number of insertions, deletions, replacements and swaps of neighbours between two names.
-std::size_t edit_distance(std::string_view a, std::string_view b) {
-  std::vector<std::size_t> before(b.size() + 1);
-  std::vector<std::size_t> previous(b.size() + 1);
-  std::vector<std::size_t> row(b.size() + 1);
-  std::iota(row.begin(), row.end(), std::size_t{0});
-  for (std::size_t i = 1; i <= a.size(); ++i) {
-    before.swap(previous);
-    previous.swap(row);
-    row[0] = i;
-    for (std::size_t j = 1; j <= b.size(); ++j) {
-      const std::size_t replaced = previous[j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1);
-      row[j] = std::min({previous[j] + 1, row[j - 1] + 1, replaced});
-      if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1]) {
-        row[j] = std::min(row[j], before[j - 2] + 1);
-      }
-    }
-  }
-  return row.back();
-}
-
-/// The known name that `name` probably means, or nothing. Case and '-' or '_' make no difference.
-std::optional<std::string> intended_name(std::string_view name, const Names& known) {
-  const std::string plain = with_underscores(base::to_lower(name));
-  std::optional<std::string> best;
-  std::size_t bound = name.size() < 8 ? 2 : 3;
-  for (const std::string& candidate : known) {
-    if (plain.size() > candidate.size() + bound) continue;
-    const std::size_t distance = edit_distance(plain, with_underscores(base::to_lower(candidate)));
-    if (distance >= bound) continue;
-    bound = distance;
-    best = candidate;
-  }
-  return best;
 }
 
 /// The Python fence agents take '-' for '_' in the names of their own parameters.
@@ -136,7 +59,7 @@ Finding unknown_parameter(const Facts& facts, const policy::Resource& resource,
                   .commands = {delete_pair(facts, set, pair.name)}};
   if (is_among(resource_meta_names(), pair.name)) {
     finding.fix = "Make it a meta attribute.";
-    finding.commands.push_back(set_parameter(resource.base_id, pair.name, pair.value) + " --meta");
+    finding.commands.push_back(set_parameter(resource.base_id, pair.name, pair.value));
   } else if (const auto intended = intended_name(pair.name, known)) {
     correct_name(facts, set, pair.name, *intended, finding);
   }
@@ -152,7 +75,7 @@ bool is_missing(const Facts& facts, const policy::Resource& resource, const ocf:
   }
   // The fencer passes these itself.
   if (resource.is_fence_device() &&
-      is_among(names_in("action port plug nodename"), parameter.name)) {
+      is_among({"action", "port", "plug", "nodename"}, parameter.name)) {
     return false;
   }
   // An older name of a parameter is deprecated and has the same description.
@@ -190,7 +113,7 @@ Findings find_unknown_parameters(const Facts& facts) {
     const policy::Resource& resource = facts.status.resource(id);
     const ocf::Metadata* metadata = facts.metadata(resource);
     if (metadata == nullptr) continue;
-    Names known = cluster_parameters(resource);
+    Names known = crmd::facts::cluster_parameters(resource.is_fence_device());
     for (const ocf::ParameterMetadata& each : metadata->parameters) known.push_back(each.name);
     const auto is_known = [&](const model::NameValue& pair) {
       return is_among(known, pair.name) || pair.name.empty() ||

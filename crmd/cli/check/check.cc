@@ -6,6 +6,7 @@
 #include "crmd/facts/source.h"
 #include "lib/base/strings.h"
 #include "lib/cli/command.h"
+#include "policy/view/last_drill.h"
 
 namespace systole::crmd::check_command {
 namespace {
@@ -69,6 +70,7 @@ base::Result<Report> make_report(const cli::Call& call) {
     report.failover = estimate_failover(facts);
   report.suggestions = list_suggestions(facts);
   report.silences = facts.silences;
+  report.last_drill = policy::view::find_last_drill(facts.snapshot());
   if (facts.corosync && facts.corosync->nodes.size() > 1) {
     report.silence_limit = facts.corosync->token + facts.corosync->consensus;
   }

@@ -55,13 +55,14 @@ Finding node_maintenance(const policy::Node& node) {
                   .problem = cat("The node ", node.name, " is in maintenance mode."),
                   .consequence = cat(kNotRecovered, "resources that fail on this node."),
                   .fix = "If the work is finished, end the maintenance."};
-  const std::string command =
-      cat("crm_attribute --node ", base::shell_quote(node.name), " --name maintenance --delete");
+  const std::string name = base::shell_quote(node.name);
+  const std::string command = cat("systole maintenance off ", name, " --yes --allow-interruption");
   finding.commands = {command};
   if (node.state == nullptr) return finding;
   for (const model::AttributeSet& set : node.state->attributes) {
     if (model::find_value(set.values, "maintenance") == nullptr) continue;
-    finding.commands = {command, command + " --lifetime reboot"};
+    finding.commands = {command, cat("crm_attribute --node ", name,
+                                     " --name maintenance --delete --lifetime reboot")};
   }
   return finding;
 }
@@ -112,17 +113,19 @@ Findings find_single_link(const Facts& facts) {
   const bool knet = facts.corosync->transport == "knet";
   for (const corosync_conf::Node& node : facts.corosync->nodes) {
     if (knet && node.links.size() > 1) continue;
-    const int free_link = node.links.contains(1) ? 0 : 1;
+    std::string command = "systole cluster link add";
+    for (const corosync_conf::Node& each : facts.corosync->nodes) {
+      command += cat(" ", base::shell_quote(each.name), "=ADDRESS");
+    }
     return {{.subject = "",
              .problem = "Corosync has only one link.",
              .consequence = "The failure of one cable or switch splits the cluster, and healthy "
                             "nodes are fenced.",
-             .fix = cat("Give every node a ring", free_link,
-                        "_addr on a second network in corosync.conf on all nodes, and ",
-                        knet ? "reload it."
-                             : "set 'transport: knet'. That needs a restart of the whole cluster.",
+             .fix = cat(knet ? "Give every node an address in a second network."
+                             : "Set 'transport: knet' in corosync.conf on all nodes, restart the "
+                               "whole cluster, and give every node an address in a second network.",
                         " If the link is a bond over two switches, suppress this finding."),
-             .commands = {knet ? std::string(kReloadCorosync) : "systemctl restart corosync"}}};
+             .commands = {command}}};
   }
   return {};
 }

@@ -170,7 +170,7 @@ Findings find_nodes_without_fencing(const Facts& facts) {
                        ? cat("No other node has a fence device for ", target, ".")
                        : cat("No fencing level of ", target, " has all of its devices available."),
         .consequence = cat("If ", target, " fails, its resources start nowhere else until ",
-                           "somebody runs 'stonith_admin --confirm ", target, "'."),
+                           "somebody runs 'systole fence confirm ", target, "'."),
         .fix = "Configure a fence device that another node can use."};
     const std::vector<std::string> devices =
         levels.empty() ? std::vector{device_meant_for(facts, target)} : levels.front().devices;

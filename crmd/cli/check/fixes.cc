@@ -39,14 +39,13 @@ std::string_view property_spelling(const Facts& facts, std::string_view name) {
 }
 
 std::string set_property(const Facts& facts, std::string_view name, std::string_view value) {
-  return cat("crm_attribute --name ", property_spelling(facts, name), " --update ",
-             base::shell_quote(value));
+  return set_parameter("cluster", property_spelling(facts, name), value);
 }
 
 std::string set_parameter(std::string_view resource, std::string_view name,
                           std::string_view value) {
-  return cat("crm_resource --resource ", base::shell_quote(resource), " --set-parameter ",
-             base::shell_quote(name), " --parameter-value ", base::shell_quote(value));
+  return cat("systole set ", base::shell_quote(resource), " ", base::shell_quote(name), "=",
+             base::shell_quote(value), " --yes --allow-interruption");
 }
 
 std::string xml_element(std::string_view name, const XmlAttributes& attributes,

@@ -156,7 +156,7 @@ base::Result<Gaps> gather(const cli::Call& call, const Source& source, xml::Elem
     const Gaps more = ask_nodes(call, facts);
     gaps.insert(gaps.end(), more.begin(), more.end());
   } else if (may_ask) {
-    gaps.emplace_back("The agents and files on each node: run the command as root.");
+    gaps.emplace_back("The agents and files on each node: run the command as root, or with sudo.");
   }
   return gaps;
 }

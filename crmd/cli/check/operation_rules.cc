@@ -99,6 +99,10 @@ std::string add_operation(const Facts& facts, const policy::Resource& resource, 
 std::string set_timeout(const Facts& facts, const policy::Resource& resource, const Operation& op,
                         Milliseconds timeout) {
   const std::string value = cib_duration(timeout);
+  // `systole set` changes all operations of one name, and monitors differ in interval and role.
+  if (op.name == "start" || op.name == "stop") {
+    return set_parameter(resource.base_id, cat(op.name, ".timeout"), value);
+  }
   if (op.config == nullptr) return add_operation(facts, resource, op, {{"timeout", value}});
   return modify_element(
       xml_element("op", {{"id", std::string(op.config->id)}, {"timeout", value}}));

@@ -6,6 +6,7 @@
 #include "lib/base/strings.h"
 #include "lib/cli/json.h"
 #include "lib/cli/table.h"
+#include "lib/history/source.h"
 #include "lib/text/time_text.h"
 
 namespace systole::crmd::check_command {
@@ -77,6 +78,16 @@ Json silence_json(const Report& report) {
           {"time", longest ? Json(text::utc_text(longest->time)) : Json()}};
 }
 
+Milliseconds age_of(const policy::view::Drill& drill) {
+  return std::max(history::current_time() - drill.time, Milliseconds::zero());
+}
+
+Json drill_json(const policy::view::Drill& drill) {
+  return {{"time", text::utc_text(drill.time)},
+          {"age_ms", age_of(drill).count()},
+          {"result", drill.result}};
+}
+
 std::string counted(int count, std::string_view noun) {
   return cat(count, " ", noun, count == 1 ? "" : "s");
 }
@@ -126,6 +137,12 @@ std::string report_text(const Report& report, const cli::Terminal& terminal) {
   if (report.silences.are_recorded && report.silence_limit) {
     out += silence_text(report.silences, *report.silence_limit);
   }
+  if (const auto& drill = report.last_drill) {
+    out += cat("Last drill: ", printable(drill->result), ", ", text::duration_text(age_of(*drill)),
+               " ago\n\n");
+  } else if (report.silences.are_recorded) {
+    out += "Last drill: never; 'systole drill' rehearses a failover\n\n";
+  }
   for (const std::string& suggestion : report.suggestions) {
     out += cat("Suggestion: ", printable(suggestion), "\n\n");
   }
@@ -140,14 +157,16 @@ std::string report_text(const Report& report, const cli::Terminal& terminal) {
 }
 
 std::string report_json(const Report& report) {
-  return cli::json_text({{"version", 1},
-                         {"errors", report.count(Severity::kError)},
-                         {"warnings", report.count(Severity::kWarning)},
-                         {"findings", cli::json_array(report.findings, finding_json)},
-                         {"failover", report.failover ? failover_json(*report.failover) : Json()},
-                         {"silence", silence_json(report)},
-                         {"suggestions", report.suggestions},
-                         {"not_checked", report.not_checked}});
+  return cli::json_text(
+      {{"version", 1},
+       {"errors", report.count(Severity::kError)},
+       {"warnings", report.count(Severity::kWarning)},
+       {"findings", cli::json_array(report.findings, finding_json)},
+       {"failover", report.failover ? failover_json(*report.failover) : Json()},
+       {"silence", silence_json(report)},
+       {"last_drill", report.last_drill ? drill_json(*report.last_drill) : Json()},
+       {"suggestions", report.suggestions},
+       {"not_checked", report.not_checked}});
 }
 
 }  // namespace systole::crmd::check_command

@@ -7,6 +7,7 @@
 #include "crmd/cli/check/failover.h"
 #include "crmd/cli/check/rules.h"
 #include "lib/cli/terminal.h"
+#include "policy/view/view.h"
 
 namespace systole::crmd::check_command {
 
@@ -18,6 +19,7 @@ struct Report {
   /// The silence after which a node is lost; absent without Corosync's settings or a second node.
   std::optional<Milliseconds> silence_limit{};
   std::vector<std::string> suggestions{};
+  std::optional<policy::view::Drill> last_drill{};
 
   /// Of the findings that are not suppressed.
   int count(Severity severity) const;

@@ -48,6 +48,8 @@ constexpr Rule kRules[] = {
     {"misspelled-meta", Severity::kWarning, find_misspelled_meta, false},
     {"leftover-constraint", Severity::kWarning, find_leftover_constraints, false},
     {"maintenance", Severity::kWarning, find_maintenance, false},
+    {"promotable-without-notify", Severity::kWarning, find_missing_notifications, true},
+    {"drill-failed", Severity::kWarning, find_failed_drill, false},
 };
 
 }  // namespace

@@ -100,6 +100,10 @@ Findings find_differing_files(const Facts& facts);
 Findings find_umbrella_units(const Facts& facts);
 Findings find_other_starters(const Facts& facts);
 Findings find_boot_mounts(const Facts& facts);
+// takeover_rules.cc
+Findings find_missing_notifications(const Facts& facts);
+Findings find_failed_drill(const Facts& facts);
+
 // drbd_rule.cc
 Findings find_unconstrained_drbd_mounts(const Facts& facts);
 

@@ -2,6 +2,7 @@
 #include <set>
 #include <variant>
 
+#include "crmd/cli/check/fixes.h"
 #include "crmd/cli/check/rules.h"
 #include "lib/base/strings.h"
 #include "lib/text/time_text.h"
@@ -87,16 +88,15 @@ Findings find_missing_stickiness(const Facts& facts) {
   }
   // A single service has nothing to be balanced against.
   if (loose.empty() || services < 2) return {};
-  return {
-      {.subject = "",
-       .problem =
-           base::cat(loose.front(),
-                     loose.size() > 1 ? base::cat(" and ", loose.size() - 1, " more have") : " has",
-                     " no resource-stickiness."),
-       .consequence = "When a node fails or returns, the cluster stops healthy resources to "
-                      "balance the nodes. They stay down for as long as a fencing fails.",
-       .fix = "Set a default. A stickiness of 1 is enough to prevent balancing.",
-       .commands = {"crm_attribute --type rsc_defaults --name resource-stickiness --update 1"}}};
+  return {{.subject = "",
+           .problem = base::cat(
+               loose.front(),
+               loose.size() > 1 ? base::cat(" and ", loose.size() - 1, " more have") : " has",
+               " no resource-stickiness."),
+           .consequence = "When a node fails or returns, the cluster stops healthy resources to "
+                          "balance the nodes. They stay down for as long as a fencing fails.",
+           .fix = "Set a default. A stickiness of 1 is enough to prevent balancing.",
+           .commands = {set_parameter("defaults", "resource-stickiness", "1")}}};
 }
 
 }  // namespace systole::crmd::check_command

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "crmd/cli/check/rules.h"
+#include "crmd/facts/setting_names.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/unit_name.h"
@@ -68,6 +69,30 @@ std::vector<std::string> values_of(const nodes::AgentRequest& request,
   return values;
 }
 
+/// Agents such as PAF and DRBD refuse to validate without what a real operation gets.
+void add_operation_environment(const Facts& facts, policy::RscId id, policy::NodeId node,
+                               nodes::AgentRequest& request) {
+  if (request.agent.standard != "ocf") return;
+  const auto add = [&](std::string_view name, const auto& value) {
+    request.parameters.emplace("CRM_meta_" + crmd::facts::with_underscores(name), cat(value));
+  };
+  add("on_node", facts.status.node(node).name);
+  if (const auto owner = policy::clone_of(facts.status, id)) {
+    const policy::Resource& clone = facts.status.resource(*owner);
+    add("clone", 0);
+    add("clone_max", clone.clone.max);
+    add("clone_node_max", clone.clone.node_max);
+    add("notify", clone.clone.notify ? "true" : "false");
+    add("globally_unique", clone.unique ? "true" : "false");
+    for (const std::string_view role : {"master", "promoted"}) {
+      if (!clone.clone.promotable) break;
+      add(cat(role, "_max"), clone.clone.promoted_max);
+      add(cat(role, "_node_max"), clone.clone.promoted_node_max);
+    }
+  }
+  for (const auto& [name, value] : facts.status.resource(id).meta) add(name, value);
+}
+
 void add_question(const Facts& facts, policy::RscId id, policy::NodeId node,
                   const std::vector<std::string>& mounted, NodeQuestions& questions) {
   const policy::Resource& resource = facts.status.resource(id);
@@ -99,6 +124,7 @@ void add_question(const Facts& facts, policy::RscId id, policy::NodeId node,
       if (!name.empty()) questions.paths[path] = nodes::Depth::kTree;
     }
   }
+  add_operation_environment(facts, id, node, request);
   questions.agents.push_back(std::move(request));
 }
 

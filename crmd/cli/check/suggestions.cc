@@ -61,7 +61,7 @@ std::vector<std::string> list_suggestions(const Facts& facts) {
   suggestions.push_back(
       base::cat(without_policy.front(), more > 0 ? base::cat(" and ", more, " more have") : " has",
                 " no failure-policy and may stay stopped after a short fault. To keep trying, run: "
-                "crm_attribute --type rsc_defaults --name failure-policy --update retry"));
+                "systole set defaults failure-policy=retry"));
   return suggestions;
 }
 

@@ -40,8 +40,7 @@ std::string notice_for(const OperationContext& state, const std::string& node,
     if (!may_outlast_manager(record)) continue;
     return base::cat("The history of ", resource.empty() ? "all resources" : resource, " on ", node,
                      " was kept, because that node is offline and ", record.id(),
-                     " may still run there. If the node is off, run: stonith_admin --confirm ",
-                     node);
+                     " may still run there. If the node is off, run: systole fence confirm ", node);
   }
   return {};
 }
