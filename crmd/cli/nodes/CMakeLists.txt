@@ -18,5 +18,8 @@ systole_library(crmd_cli_nodes
     watched_paths.cc
     unit.cc
     unit_survey.cc
+    calling_user.cc
+    cluster_files.cc
+    managed_units.cc
   DEPS crmd_facts crmd_prediction lib_ocf lib_process_child
 )

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "lib/base/strings.h"
+#include "lib/cib/version.h"
 #include "lib/model/execution.h"
 #include "lib/ocf/answer.h"
 #include "lib/ocf/environment.h"
@@ -118,6 +119,7 @@ AgentReport validate(const AgentRequest& request, const std::string& program) {
   }
   // At this level, OCF 1.1 lets an agent also check what it needs on this machine.
   environment.parameters.emplace_back("OCF_CHECK_LEVEL", "10");
+  environment.parameters.emplace_back("crm_feature_set", cib::kFeatureSet);
   environment.parameters.emplace_back("CRM_meta_timeout", base::cat(kValidationTimeout.count()));
   const auto outcome = process::run(
       {.argv = {program, "validate-all"},

@@ -7,6 +7,7 @@
 #include <climits>
 #include <filesystem>
 
+#include "crmd/cli/nodes/calling_user.h"
 #include "crmd/cli/nodes/network.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -56,14 +57,28 @@ Result<std::unique_ptr<Session>> Connector::open(const std::string& name, const 
                                                  const std::vector<std::string>& server) {
   std::vector<std::string> argv = {"sh", "-c", as_root_script(), "sh"};
   argv.insert(argv.end(), server.begin(), server.end());
-  if (!host.empty()) {
-    for (std::string& word : argv) word = base::shell_quote(word);
-    const std::string remote = base::join(argv, " ");
-    argv = {"ssh", "-T", "-oConnectTimeout=10", "-oServerAliveInterval=10"};
-    if (prompts_ == Prompts::kNever) argv.emplace_back("-oBatchMode=yes");
-    if (user_) argv.insert(argv.end(), {"-l", *user_});
-    argv.insert(argv.end(), {"--", host, remote});
+  if (host.empty()) return start(name, std::move(argv));
+  for (std::string& word : argv) word = base::shell_quote(word);
+  const auto over_ssh = [&](std::vector<std::string> words, Prompts prompts) {
+    words.insert(words.end(), {"ssh", "-T", "-oConnectTimeout=10", "-oServerAliveInterval=10"});
+    if (prompts == Prompts::kNever) words.emplace_back("-oBatchMode=yes");
+    if (user_) words.insert(words.end(), {"-l", *user_});
+    words.insert(words.end(), {"--", host, base::join(argv, " ")});
+    return start(name, std::move(words));
+  };
+  const std::vector<std::string> caller = as_calling_user();
+  if (caller.empty()) return over_ssh({}, prompts_);
+  auto session = over_ssh(caller, Prompts::kNever);
+  if (session || session.error().message.find("connect to host") != std::string::npos) {
+    return session;
   }
+  if (auto as_root = over_ssh({}, Prompts::kNever)) return as_root;
+  if (prompts_ == Prompts::kNever || session.error().code == Errc::kPermission) return session;
+  return over_ssh(caller, prompts_);
+}
+
+Result<std::unique_ptr<Session>> Connector::start(const std::string& name,
+                                                  std::vector<std::string> argv) {
   auto session = Session::start(name, std::move(argv), backup_folder_);
   if (!session) return session;
   bool reuses = password_.has_value();
@@ -83,11 +98,17 @@ Result<std::unique_ptr<Session>> Connector::open(const std::string& name, const 
 }
 
 Result<std::unique_ptr<Session>> Connector::connect(const corosync_conf::Node& node) {
+  return connect(node, {"cluster", "serve"});
+}
+
+Result<std::unique_ptr<Session>> Connector::connect(const corosync_conf::Node& node,
+                                                    std::vector<std::string> arguments) {
   const bool is_local = is_this_machine(node);
   std::error_code error;
   const std::string program =
       is_local ? std::filesystem::read_symlink("/proc/self/exe", error).string() : "systole";
-  auto session = open(node.name, is_local ? "" : host_for_ssh(node), {program, "cluster", "serve"});
+  arguments.insert(arguments.begin(), program);
+  auto session = open(node.name, is_local ? "" : host_for_ssh(node), arguments);
   if (!session) return session;
   const Message& greeting = (*session)->greeting();
   if (greeting.size() >= 3 && greeting[0] == kProtocolName) return session;

@@ -21,7 +21,8 @@ enum class Prompts : std::uint8_t { kAllowed, kNever };
 /// Whether this is the machine that `node` describes.
 bool is_this_machine(const corosync_conf::Node& node);
 
-/// Opens sessions with the user's own ssh and sudo. This machine is reached without ssh.
+/// Opens sessions with the user's own ssh and sudo. This machine is reached without ssh. Under
+/// sudo, ssh runs as the calling user, or as root if only root can log in.
 class Connector {
  public:
   explicit Connector(const cli::Call& call, Prompts prompts = Prompts::kAllowed);
@@ -29,6 +30,9 @@ class Connector {
   /// ssh gets the node's name if that resolves to one of its addresses, and otherwise its first
   /// address. Errors: kNotConnected, kPermission, and kVersion for another protocol.
   base::Result<std::unique_ptr<Session>> connect(const corosync_conf::Node& node);
+  /// The same with other arguments for `systole`, which must make it greet as the server does.
+  base::Result<std::unique_ptr<Session>> connect(const corosync_conf::Node& node,
+                                                 std::vector<std::string> arguments);
   /// For a machine without Systole: a shell `script` is the server. It must contain no data.
   base::Result<std::unique_ptr<Session>> connect_to_script(const std::string& host,
                                                            const std::string& script);
@@ -36,6 +40,9 @@ class Connector {
  private:
   base::Result<std::unique_ptr<Session>> open(const std::string& name, const std::string& host,
                                               const std::vector<std::string>& server);
+
+  base::Result<std::unique_ptr<Session>> start(const std::string& name,
+                                               std::vector<std::string> argv);
 
   std::optional<std::string> user_;
   Prompts prompts_;

@@ -159,6 +159,10 @@ Result<void> install_file(const FileInfo& file, std::string_view content,
   return put_in_place(file, content);
 }
 
+bool lies_in(std::string_view path, std::string_view folder) {
+  return folder == "/" || path == folder || path.starts_with(cat(folder, "/"));
+}
+
 std::string difference_of(const FileInfo& file, const FileInfo& other) {
   if (file.kind != other.kind) return "the kind of file";
   std::vector<std::string> parts;

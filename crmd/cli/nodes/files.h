@@ -39,6 +39,9 @@ base::Result<std::vector<FileInfo>> list_files(const std::string& path, Depth de
 base::Result<void> install_file(const FileInfo& file, std::string_view content,
                                 const std::string& backup_folder);
 
+/// Whether `path` is `folder` or below it.
+bool lies_in(std::string_view path, std::string_view folder);
+
 /// How `other` differs from `file`, such as "the content"; empty if it does not.
 std::string difference_of(const FileInfo& file, const FileInfo& other);
 

@@ -57,15 +57,6 @@ Result<void> expect_online(const std::vector<Session*>& nodes) {
   return {};
 }
 
-/// The CIB of this machine, also while its cluster services are stopped.
-Result<model::Snapshot> own_snapshot(Session& own) {
-  auto text = own.run({{"cibadmin", "--query"}});
-  if (!text) text = own.run({{"cat", cat(client::kCibDirectory, "/cib.xml")}});
-  const auto document = text ? xml::Document::parse(*text) : text.error();
-  if (!document) return document.error();
-  return facts::Source().read_snapshot(document->root(), false);
-}
-
 }  // namespace
 
 bool Observation::is_online(const std::string& node) const {
@@ -73,6 +64,12 @@ bool Observation::is_online(const std::string& node) const {
     return base::equal_ignoring_case(each.name, node) &&
            each.state == policy::view::NodeState::kOnline;
   });
+}
+
+Result<xml::Document> read_own_cib(Session& node) {
+  auto text = node.run({{"cibadmin", "--query"}});
+  if (!text) text = node.run({{"cat", cat(client::kCibDirectory, "/cib.xml")}});
+  return text ? xml::Document::parse(*text) : text.error();
 }
 
 Result<Observation> observe(Session& node) {
@@ -118,13 +115,13 @@ Result<void> stop_nodes(const std::vector<Session*>& nodes, Steps& steps) {
   return {};
 }
 
-Result<RunningCluster> RunningCluster::open(const cli::Call& call) {
+Result<RunningCluster> RunningCluster::open(const cli::Call& call, Prompts prompts) {
   const auto text = process::read_file(kConfPath);
   if (!text) return {text.error().code, cat(text.error().message, "; run this on a cluster node")};
   auto settings = corosync_conf::parse(*text);
   auto conf = settings ? ConfSection::read(*text) : settings.error();
   if (!conf) return {conf.error().code, cat(kConfPath, ": ", conf.error().message)};
-  RunningCluster cluster(call);
+  RunningCluster cluster(call, prompts);
   cluster.settings_ = *std::move(settings);
   cluster.conf_ = *std::move(conf);
   if (std::ranges::none_of(cluster.settings_.nodes, is_this_machine)) {
@@ -150,7 +147,8 @@ Result<void> RunningCluster::learn_names() {
   const auto own = own_session();
   if (!own) return own.error();
   // A cluster that has never run has no CIB, and its nodes go by their addresses.
-  if (const auto snapshot = own_snapshot(**own)) {
+  const auto cib = read_own_cib(**own);
+  if (const auto snapshot = cib ? facts::Source().read_snapshot(cib->root(), false) : cib.error()) {
     settings_ = facts::with_cib_names(settings_, *snapshot);
   }
   // The session has the old name.

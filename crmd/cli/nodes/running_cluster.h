@@ -24,6 +24,9 @@ struct Observation {
   bool is_online(const std::string& node) const;
 };
 
+/// The CIB that a node has, also while its cluster services are stopped.
+base::Result<xml::Document> read_own_cib(Session& node);
+
 /// Fails while the cluster services do not run on that node.
 base::Result<Observation> observe(Session& node);
 
@@ -40,7 +43,8 @@ base::Result<void> stop_nodes(const std::vector<Session*>& nodes, Steps& steps);
 /// The cluster that this machine's corosync.conf describes. Nodes are connected on demand.
 class RunningCluster {
  public:
-  static base::Result<RunningCluster> open(const cli::Call& call);
+  static base::Result<RunningCluster> open(const cli::Call& call,
+                                           Prompts prompts = Prompts::kAllowed);
 
   /// With the timeouts and the device's votes of the running Corosync, and the CIB's names for
   /// nodes that have none.
@@ -86,7 +90,7 @@ class RunningCluster {
                              Steps& steps);
 
  private:
-  explicit RunningCluster(const cli::Call& call) : connector_(call) {}
+  RunningCluster(const cli::Call& call, Prompts prompts) : connector_(call, prompts) {}
 
   base::Result<void> learn_names();
 

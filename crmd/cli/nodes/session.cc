@@ -159,6 +159,11 @@ Result<std::string> Session::run(const Job& job) {
   return output_of(job, attempt(job));
 }
 
+Result<void> Session::execute(const Job& job) {
+  const auto output = run(job);
+  return output ? Result<void>() : output.error();
+}
+
 Result<std::optional<std::string>> Session::read(const std::string& path) {
   auto answer = call({"read", path});
   if (!answer) return answer.error();
@@ -194,6 +199,12 @@ Result<void> Session::set_aside(const std::string& folder, const std::string& pa
   const auto moved = run({{"find", folder + "/", "-mindepth", "1", "-maxdepth", "1", "-name",
                            pattern, "-exec", "mv", "-t", target, "{}", "+"}});
   return moved ? Result<void>() : moved.error();
+}
+
+Result<void> Session::move_aside(const std::string& path) {
+  const std::string folder = backup_folder_ + path.substr(0, path.rfind('/'));
+  const auto made = write({folder, FileInfo::Kind::kFolder, 0700}, "");
+  return made ? execute({{"mv", "--target-directory", folder, "--", path}}) : made;
 }
 
 Result<AgentReport> Session::check_agent(const AgentRequest& request) {

@@ -62,6 +62,8 @@ class Session {
   base::Result<JobResult> finish(const Job& job);
   /// The output of a job; an error if its exit code is not 0.
   base::Result<std::string> run(const Job& job);
+  /// The same without the output.
+  base::Result<void> execute(const Job& job);
   base::Result<std::string> output_of(const Job& job, base::Result<JobResult> result) const;
 
   /// Nothing if there is no such file.
@@ -72,6 +74,9 @@ class Session {
   base::Result<bool> update(const FileInfo& file, const std::string& content);
   /// Moves everything in a folder to the backup folder.
   base::Result<void> set_aside(const std::string& folder, const std::string& pattern = "*");
+
+  /// Moves one file or folder to the backup folder.
+  base::Result<void> move_aside(const std::string& path);
 
   base::Result<AgentReport> check_agent(const AgentRequest& request);
 

@@ -52,8 +52,12 @@ void Steps::say(const std::string& sentence) {
   if (call_.wants_text()) call_.print(base::printable(sentence) + "\n");
 }
 
-void Steps::change(const std::string& sentence) {
+void Steps::note_change() {
   has_changed = 1;
+}
+
+void Steps::change(const std::string& sentence) {
+  note_change();
   say(sentence);
 }
 

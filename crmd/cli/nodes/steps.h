@@ -23,6 +23,9 @@ class Steps {
   /// here on.
   void change(const std::string& sentence);
 
+  /// The same without a sentence.
+  void note_change();
+
   /// `error` with a sentence about the state of the machines.
   base::Error explain(const base::Error& error) const;
 

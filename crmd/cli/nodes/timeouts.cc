@@ -19,7 +19,7 @@ constexpr base::Milliseconds kShortestPing = 200ms;
 constexpr base::Milliseconds kShortestDeviceTimeout = 2s;
 constexpr base::Milliseconds kLongestDeviceTimeout = 120s;
 
-void set_link_timeouts(ConfSection& totem, std::uint32_t link, const Timeouts& timeouts) {
+void write_link(ConfSection& totem, std::uint32_t link, const Timeouts& timeouts) {
   const std::string number = base::cat(link);
   const std::vector<ConfSection*> known = totem.sections("interface");
   const auto found = std::ranges::find_if(known, [&](const ConfSection* each) {
@@ -70,7 +70,7 @@ base::Result<void> set_totem_timeouts(ConfSection& totem, const corosync_conf::S
   totem.set("consensus", base::cat(timeouts.consensus.count()));
   if (cluster.transport != "knet") return {};
   for (const auto& [link, address] : cluster.nodes.front().links) {
-    set_link_timeouts(totem, link, timeouts);
+    write_link(totem, link, timeouts);
   }
   return {};
 }
@@ -121,6 +121,19 @@ base::Result<void> set_timeouts(ConfSection& conf, base::Milliseconds tolerance)
     device.set("timeout", base::cat(timeouts.device.count()));
     device.set("sync_timeout", base::cat(timeouts.device_sync.count()));
   }
+  return {};
+}
+
+base::Result<void> set_link_timeouts(ConfSection& conf, const corosync_conf::Settings& running) {
+  const auto cluster = corosync_conf::parse(conf.text());
+  if (!cluster) return cluster.error();
+  Timeouts timeouts = derive_timeouts(tolerance_of(running), *cluster);
+  const auto& links = cluster->nodes.front().links;
+  if (links.size() > 1) {
+    timeouts.ping_timeout =
+        std::min(timeouts.ping_timeout, std::max(running.token / 2, 2 * kShortestPing));
+  }
+  for (const auto& [link, address] : links) write_link(conf.section("totem"), link, timeouts);
   return {};
 }
 

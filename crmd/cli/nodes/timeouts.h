@@ -42,6 +42,9 @@ bool has_short_consensus(const corosync_conf::Settings& cluster);
 /// kInvalidArgument if `join` or `knet_pong_count` in `conf` needs a longer tolerance.
 base::Result<void> set_timeouts(ConfSection& conf, base::Milliseconds tolerance);
 
+/// Sets only knet's timeouts, for the links that `conf` has and the tolerance of `running`.
+base::Result<void> set_link_timeouts(ConfSection& conf, const corosync_conf::Settings& running);
+
 /// Makes the changes that a new number of nodes requires: `two_node`, and another division of the
 /// tolerance of `before` if the consensus timeout has become too short.
 base::Result<void> adapt_to_nodelist(ConfSection& conf, const corosync_conf::Settings& before);

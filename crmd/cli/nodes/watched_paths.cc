@@ -7,27 +7,30 @@ namespace {
 
 constexpr std::string_view kPathsHeading = "systole-sync-paths 1";
 
-std::string paths_file() {
+}  // namespace
+
+std::string watched_paths_file() {
   return base::cat(kStateFolder, "/sync-paths");
 }
 
-}  // namespace
+std::optional<WatchedPaths> parse_watched_paths(std::string_view text) {
+  const std::vector<std::string_view> lines = base::split(text, "\r\n");
+  if (lines.empty() || lines.front() != kPathsHeading) return std::nullopt;
+  return WatchedPaths(lines.begin() + 1, lines.end());
+}
 
 base::Result<WatchedPaths> read_watched_paths(Session& node) {
-  const auto file = node.read(paths_file());
+  const auto file = node.read(watched_paths_file());
   if (!file) return file.error();
-  const std::string text = file->value_or(std::string(kPathsHeading));
-  const std::vector<std::string_view> lines = base::split(text, "\r\n");
-  if (!lines.empty() && lines.front() == kPathsHeading)
-    return WatchedPaths(lines.begin() + 1, lines.end());
-  return {base::Errc::kVersion,
-          base::cat(node.name(), ": ", paths_file(), " does not begin with '", kPathsHeading, "'")};
+  if (auto paths = parse_watched_paths(file->value_or(std::string(kPathsHeading)))) return *paths;
+  return {base::Errc::kVersion, base::cat(node.name(), ": ", watched_paths_file(),
+                                          " does not begin with '", kPathsHeading, "'")};
 }
 
 base::Result<void> write_watched_paths(Session& node, const WatchedPaths& paths) {
   std::string text = base::cat(kPathsHeading, "\n");
   for (const std::string& path : paths) text += path + "\n";
-  const auto written = node.update({.path = paths_file(), .mode = 0600}, text);
+  const auto written = node.update({.path = watched_paths_file(), .mode = 0600}, text);
   return written ? base::Result<void>() : written.error();
 }
 

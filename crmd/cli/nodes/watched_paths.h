@@ -11,6 +11,10 @@ namespace systole::crmd::nodes {
 
 using WatchedPaths = std::set<std::string>;
 
+std::string watched_paths_file();
+/// Nothing for another format.
+std::optional<WatchedPaths> parse_watched_paths(std::string_view text);
+
 /// Errors: kVersion for a file of a later release.
 base::Result<WatchedPaths> read_watched_paths(Session& node);
 base::Result<void> write_watched_paths(Session& node, const WatchedPaths& paths);

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "crmd/cli/nodes/session.h"
+#include "crmd/cli/nodes/steps.h"
+#include "lib/xml/element.h"
+
+/// The files that make a machine a node of one cluster: settings, keys, secrets, the user's own
+/// agents, and the paths of `systole sync`. `cluster add` copies them, and `backup` stores them.
+namespace systole::crmd::nodes {
+
+struct StoredFile {
+  FileInfo info;
+  std::string content{};  ///< of a regular file
+};
+using StoredFiles = std::vector<StoredFile>;
+
+/// Sorted by path, and with the folders above them. `configuration` is that of the CIB.
+base::Result<StoredFiles> read_cluster_files(Session& node, xml::Element configuration);
+
+/// kUnsafe for the first of `files` that read_cluster_files() would not have returned.
+base::Result<void> check_cluster_files(const StoredFiles& files, xml::Element configuration);
+
+/// Empty if there is no such file.
+std::string content_of(const StoredFiles& files, std::string_view path);
+
+/// Those of `files` that the node lacks or has in another form, without corosync.conf.
+base::Result<StoredFiles> files_to_write(Session& node, const StoredFiles& files);
+
+base::Result<void> write_files(Session& node, const StoredFiles& files, Steps& steps);
+
+}  // namespace systole::crmd::nodes
