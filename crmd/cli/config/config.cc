@@ -3,9 +3,13 @@
 
 #include <cerrno>
 #include <cstdlib>
+#include <limits>
 
 #include "crmd/cli/apply/application.h"
+#include "crmd/cli/config/masking_filter.h"
 #include "crmd/cli/nodes/foreground.h"
+#include "crmd/cli/plan/recorded_values.h"
+#include "crmd/cli/service/edit_review.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
@@ -27,10 +31,14 @@ constexpr cli::CommandOption kSyntax{
 
 constexpr std::string_view kConfigHelp =
     "'show' prints the configuration in a form that 'systole plan' and 'systole apply' read.\n"
-    "Secrets appear as asterisks, and keep their values when the text is loaded again.\n"
+    "Secrets appear as asterisks, and keep their values when the text is loaded again. The\n"
+    "values that agents have written are left out, and stay as they are.\n"
     "\n"
     "'edit' opens that text in $VISUAL or $EDITOR, shows the plan and asks. If the change is not\n"
-    "made, the command keeps the edited file and prints its name.\n"
+    "made, the command keeps the edited file and prints its name. It checks new and changed\n"
+    "resources on the nodes, as 'systole service add' does.\n"
+    "\n"
+    "'mask' copies a CIB or a log from standard input to the output, without its secrets.\n"
     "\n"
     "Examples:\n"
     "  Keep the configuration in a file, and compare the cluster with it later:\n"
@@ -51,6 +59,7 @@ Result<Export> export_configuration(const facts::Source& source, bool in_crmsh) 
   if (!cib) return cib.error();
   const xml::Element configuration = cib->document.root().first_child("configuration");
   if (!configuration) return {Errc::kPermission, "the CIB has no configuration that you may read"};
+  plan_command::remove_recorded_values(configuration);
   Export result{xml::Document::copy_of(configuration), ""};
   text::mask_xml(cib->document.root());
   const auto text = in_crmsh ? plan_command::show_with_crmsh(cib->document)
@@ -75,23 +84,29 @@ Result<void> run_editor(const std::string& path) {
   return {Errc::kCancelled, cat("nothing was changed, because ", editor, " exited with ", *code)};
 }
 
-Result<int> apply_edited(Application& application, const Export& before, const std::string& path) {
+Result<int> apply_edited(cli::Call& call, Application& application, const Export& before,
+                         const std::string& path) {
   const auto text = process::read_file(path);
   if (!text) return text.error();
+  service_command::EditReview nodes(call, application.source(),
+                                    service_command::Reach::kWherePossible);
   const auto review = [&](plan_command::Preview& preview,
                           apply_command::Review& found) -> Result<void> {
-    if (!preview.changes.empty() &&
-        !plan_command::same_but_for_maintained_properties(
-            preview.cib.root().first_child("configuration"), before.configuration.root())) {
+    const auto present = xml::Document::copy_of(preview.cib.root().first_child("configuration"));
+    plan_command::remove_recorded_values(present.root());
+    if (!preview.changes.empty() && !plan_command::same_but_for_maintained_properties(
+                                        present.root(), before.configuration.root())) {
       found.objections.emplace_back(
           "somebody changed the configuration while you were editing, and your text would take "
           "that back");
     }
     apply_command::object_to_unordered_stops(preview, "first use systole stop", found);
-    return apply_command::object_to_outages(preview, application.source(), found);
+    return nodes.review(preview, found);
   };
   return application.complete(
-      {.request = {.file = *text == before.text ? "" : path}, .review = review});
+      {.request = {.file = *text == before.text ? "" : path},
+       .review = review,
+       .prepare = [&](const plan_command::Preview&) { return nodes.prepare(); }});
 }
 
 Result<int> edit(cli::Call& call, bool in_crmsh) {
@@ -106,7 +121,7 @@ Result<int> edit(cli::Call& call, bool in_crmsh) {
     return process::system_error(cat("write ", path), errno);
   }
   const Result<void> edited = run_editor(path);
-  auto code = edited ? apply_edited(*application, *before, path) : edited.error();
+  auto code = edited ? apply_edited(call, *application, *before, path) : edited.error();
   using apply_command::Verdict;
   const Verdict verdict = application->verdict();
   const bool is_unused = !code || verdict == Verdict::kRefused || verdict == Verdict::kPlanned;
@@ -120,8 +135,17 @@ Result<int> edit(cli::Call& call, bool in_crmsh) {
   return status;
 }
 
+Result<int> mask_input(cli::Call& call) {
+  const auto text = process::read_all(STDIN_FILENO, "standard input",
+                                      std::numeric_limits<std::size_t>::max() / 2);
+  if (!text) return text.error();
+  call.print(without_secrets(*text));
+  return 0;
+}
+
 Result<int> run(cli::Call& call) {
   const std::string action = call.arguments().empty() ? "" : call.arguments().front();
+  if (action == "mask") return mask_input(call);
   if (action != "show" && action != "edit") return {Errc::kUsage, "say 'show' or 'edit'"};
   const bool prefers_crmsh = action == "edit" && !process::find_program("crm").empty();
   const std::string syntax = call.value(kSyntax).value_or(prefers_crmsh ? "crmsh" : "xml");
@@ -142,9 +166,9 @@ Result<int> run(cli::Call& call) {
 cli::Command command() {
   return {.name = "config",
           .summary = "show or edit the whole configuration",
-          .usage = "show|edit",
+          .usage = "show|edit|mask",
           .max_arguments = 1,
-          .options = apply_command::with_verb_options({kSyntax}),
+          .options = apply_command::with_verb_options({kSyntax, nodes::kSshUser}),
           .help = kConfigHelp,
           .run = run};
 }

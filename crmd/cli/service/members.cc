@@ -5,8 +5,12 @@
 
 #include "agents/native/health/target.h"
 #include "crmd/cli/nodes/network.h"
+#include "crmd/cli/service/balancer.h"
+#include "crmd/cli/service/companions.h"
 #include "crmd/cli/service/needs.h"
+#include "lib/base/md5.h"
 #include "lib/base/strings.h"
+#include "lib/ocf/metadata_source.h"
 #include "lib/ocf/unit_name.h"
 #include "lib/xml/name.h"
 
@@ -16,7 +20,6 @@ namespace {
 using base::cat;
 using base::Errc;
 using base::Result;
-using plan_command::kInstance;
 
 constexpr std::string_view kClusterUnits =
     "corosync corosync-qdevice pacemaker pacemaker_remote sbd sbd_remote";
@@ -88,38 +91,15 @@ Result<Member> unit_member(const std::string& text) {
   return Member{.id = unit, .agent = {"systemd", "", unit}, .kind = Member::Kind::kProgram};
 }
 
-Result<Member> check_member(const std::string& service, const std::string& url,
-                            const ServiceOptions& options) {
+/// See update_checks() in group.cc for the parameters that follow from the other members.
+Result<Member> check_member(const std::string& service, const std::string& url) {
   const auto target = health::parse_url(url);
   if (!target) return target.error();
   Member member{.id = service + "-check",
                 .agent = {"ocf", "systole", "url"},
                 .parameters = {{"url", url}},
                 .kind = Member::Kind::kCheck};
-  // A name is not resolved, so that a fault of the DNS restarts nothing.
-  if (!nodes::canonical_address(target->host) && target->host != "localhost" &&
-      !options.addresses.empty()) {
-    const std::string& first = options.addresses.front();
-    member.parameters["address"] = first.substr(0, first.find('/'));
-  }
-  std::vector<std::string> units(options.units.size());
-  std::ranges::transform(options.units, units.begin(), ocf::unit_name);
-  if (!units.empty()) member.parameters["units"] = base::join(units, " ");
   return member;
-}
-
-/// What only one resource may manage; empty if that is not known for the agent.
-std::string claim_of(const ocf::AgentName& agent, std::string_view address,
-                     std::string_view folder) {
-  if (agent.standard == "systemd" || agent.standard == "service") {
-    return "the unit " + ocf::unit_name(agent.type);
-  }
-  if (agent.type == "ip" || agent.type.starts_with("IPaddr")) return cat("the address ", address);
-  return base::to_lower(agent.type) == "filesystem" ? cat("the folder ", folder) : "";
-}
-
-bool is_native_address(const Member& member) {
-  return member.agent == ocf::AgentName{"ocf", "systole", "ip"};
 }
 
 Result<void> make_stateless(Member& member) {
@@ -140,85 +120,6 @@ Result<void> make_stateless(Member& member) {
   return {};
 }
 
-/// The attributes are not set on the group, so that a member that is added later still needs
-/// fencing.
-void write_stateless(xml::Element primitive, const Member& member) {
-  plan_command::set_value(primitive, plan_command::kMeta, "stateless", "true");
-  // These two are implied, unless the resource defaults have other values.
-  plan_command::set_value(primitive, plan_command::kMeta, "requires", "nothing");
-  plan_command::set_value(primitive, plan_command::kMeta, "multiple-active", "stop_unexpected");
-  if (!is_native_address(member)) return;
-  // A node without its cable tries a takeover and fails. It must be usable soon after the repair.
-  plan_command::set_value(primitive, plan_command::kMeta, "failure-timeout", "10s");
-  // The interval limits how long clients send to a copy that has disappeared.
-  for (xml::Element operation : primitive.first_child("operations").children("op")) {
-    if (operation.attribute("name") == "monitor") operation.set_attribute("interval", "2s");
-  }
-}
-
-bool is_as_planned(xml::Element primitive, const Member& member) {
-  const auto stateless = plan_command::value_of(primitive, plan_command::kMeta, "stateless");
-  return plan_command::agent_of(primitive) == member.agent &&
-         base::parse_bool(stateless.value_or("")).value_or(false) == member.stateless &&
-         std::ranges::all_of(member.parameters, [&](const auto& parameter) {
-           return plan_command::value_of(primitive, kInstance, parameter.first) == parameter.second;
-         });
-}
-
-}  // namespace
-
-Result<void> check_unclaimed(xml::Element configuration, const Member& member) {
-  plan_command::Parameters own = member.parameters;
-  const std::string claim = claim_of(member.agent, own["ip"], own["directory"]);
-  for (const xml::Element other : plan_command::elements_in(configuration)) {
-    if (claim.empty() || !other.is("primitive")) continue;
-    const auto value = [&](std::string_view name) {
-      return plan_command::value_of(other, kInstance, name).value_or("");
-    };
-    if (claim_of(plan_command::agent_of(other), value("ip"), value("directory")) != claim) continue;
-    return {Errc::kExists, cat("the resource ", other.id(), " already manages ", claim)};
-  }
-  return {};
-}
-
-Result<std::vector<Member>> plan_members(const std::string& service,
-                                         const ServiceOptions& options) {
-  if (!xml::is_name(service)) {
-    return {Errc::kUsage,
-            cat("'", service, "' cannot be a name; begin with a letter, and use letters, ",
-                "digits, '-', '_' and '.'")};
-  }
-  std::vector<Member> members;
-  for (const auto& [texts, read] :
-       {std::pair(&options.mounts, &mount_member), std::pair(&options.addresses, &address_member),
-        std::pair(&options.agents, &agent_member), std::pair(&options.units, &unit_member)}) {
-    for (const std::string& text : *texts) {
-      auto member = read(text);
-      if (!member) return member.error();
-      const auto is_odd = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) == 0; };
-      std::ranges::replace_if(member->id, is_odd, '-');
-      member->id = cat(service, "-", member->id);
-      members.push_back(*std::move(member));
-    }
-  }
-  if (members.empty()) return {Errc::kUsage, "give --address, --mount, --unit or --agent"};
-  for (const std::string& url : options.checks) {
-    auto member = check_member(service, url, options);
-    if (!member) return member.error();
-    members.push_back(*std::move(member));
-  }
-  if (!options.needs.empty()) {
-    auto member = plan_needs(service, options);
-    if (!member) return member.error();
-    members.push_back(*std::move(member));
-  }
-  if (!options.stateless) return members;
-  for (Member& member : members) {
-    if (auto made = make_stateless(member); !made) return made.error();
-  }
-  return members;
-}
-
 Result<void> check_parameters(const Member& member) {
   const std::string agent = ocf::to_string(member.agent);
   for (const auto& [name, value] : member.parameters) {
@@ -233,51 +134,126 @@ Result<void> check_parameters(const Member& member) {
   return {};
 }
 
-Result<void> put_service(xml::Element configuration, const std::string& service,
-                         const std::vector<Member>& members) {
-  if (plan_command::has_id(configuration, service)) {
-    const xml::Element known =
-        plan_command::find_resource(configuration, service).value_or(configuration);
-    const auto children = known.children("primitive");
-    std::vector<xml::Element> primitives(children.begin(), children.end());
-    if (const xml::Element clone = find_needs(configuration, service)) {
-      primitives.push_back(clone.first_child("primitive"));
-    }
-    if (std::equal(primitives.begin(), primitives.end(), members.begin(), members.end(),
-                   is_as_planned)) {
-      return {};
-    }
-    return {Errc::kExists,
-            cat("the name ", service, " is in use; to change a service, use systole ",
-                "config edit, or remove it first")};
+Result<Member> export_member(const std::vector<Member>& members,
+                             const std::vector<std::string>& exports) {
+  if (members.empty() || members.front().agent.type != "filesystem") {
+    return {Errc::kUsage, "--export needs the directory of --mirror or --mount"};
   }
-  const xml::Element group =
-      plan_command::append_with_id(configuration.first_child("resources"), "group", service);
-  // Without stickiness, the service would be interrupted again when a failed node returns.
-  plan_command::set_value(group, plan_command::kMeta, "resource-stickiness", "100");
-  plan_command::set_value(group, plan_command::kMeta, "failure-policy", "retry");
-  std::string first_program;
-  for (const Member& member : members) {
-    if (auto free = check_unclaimed(configuration, member); !free) return free;
-    const auto parent =
-        member.kind == Member::Kind::kNeeds ? put_needs(configuration, group) : group;
-    if (!parent) return parent.error();
-    const xml::Element primitive =
-        plan_command::append_primitive(*parent, member.id, member.agent, member.metadata);
-    if (member.kind == Member::Kind::kProgram && first_program.empty())
-      first_program = primitive.id();
-    // A failure then restarts that resource with all that follow it, and counts as its failure.
-    if (member.kind == Member::Kind::kCheck && !first_program.empty()) {
-      plan_command::set_value(primitive, plan_command::kMeta, "container", first_program);
+  std::vector<std::string> clients;
+  for (const std::string& text : exports) {
+    const std::size_t comma = text.find(',');
+    if (text.empty() || comma == 0 || text.starts_with('-') ||
+        text.find_first_of(" \t\n()") != std::string::npos) {
+      return {Errc::kUsage,
+              "--export takes a host or a network and its options, such as "
+              "192.0.2.0/24,no_root_squash"};
     }
-    for (const auto& [name, value] : member.parameters) {
-      plan_command::set_value(primitive, kInstance, name, value);
+    clients.push_back(comma == std::string::npos
+                          ? text
+                          : cat(text.substr(0, comma), "(", text.substr(comma + 1), ")"));
+  }
+  const auto address = std::ranges::find_if(members, is_native_address);
+  if (address == members.end())
+    return {Errc::kUsage, "--export needs an --address for its clients"};
+  // Clients tell servers apart by this name, so it must differ between clusters.
+  return Member{
+      .id = "nfs",
+      .agent = {"ocf", "systole", "nfs"},
+      .parameters = {{"directory", members.front().parameters.at("directory")},
+                     {"clients", base::join(clients, " ")},
+                     {"server_name",
+                      "nfs-" + base::md5_hex(address->parameters.at("ip")).substr(0, 12)}},
+      .kind = Member::Kind::kProgram};
+}
+
+Result<std::vector<Member>> plan_group(const std::string& service, ServiceOptions options) {
+  if (const std::optional<MirroredMount>& mirror = options.mirror) {
+    options.mounts.insert(options.mounts.begin(),
+                          cat(mirror->device, ",", mirror->directory, ",", mirror->type));
+  }
+  if (options.balancer)
+    options.addresses.insert(options.addresses.begin(), options.balancer->address);
+  std::vector<Member> members;
+  for (const auto& [texts, read] :
+       {std::pair(&options.mounts, &mount_member), std::pair(&options.addresses, &address_member),
+        std::pair(&options.agents, &agent_member), std::pair(&options.units, &unit_member)}) {
+    for (const std::string& text : *texts) {
+      auto member = read(text);
+      if (!member) return member.error();
+      members.push_back(*std::move(member));
     }
-    // An address fails while a switch restarts, and must not ban the node for good.
-    if (is_native_address(member)) {
-      plan_command::set_value(primitive, plan_command::kMeta, "failure-timeout", "60s");
+  }
+  if (!options.exports.empty()) {
+    auto member = export_member(members, options.exports);
+    if (!member) return member.error();
+    // A client that reached the address before the server would get errors instead of waiting.
+    members.insert(std::ranges::find_if(members, is_native_address), *std::move(member));
+  }
+  bool follows_mount = options.mirror.has_value();
+  for (Member& member : members) {
+    const auto is_odd = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) == 0; };
+    std::ranges::replace_if(member.id, is_odd, '-');
+    member.id = cat(service, "-", member.id);
+    // What lies on the file system cannot be validated before that is mounted.
+    member.can_be_validated =
+        !follows_mount || is_native_address(member) || member.agent.type == "nfs";
+    follows_mount = follows_mount || member.agent.type == "filesystem";
+    if (options.mirror) member.nodes = options.mirror->nodes;
+  }
+  return members;
+}
+
+Result<void> append_member(Result<Member> member, std::vector<Member>& members) {
+  if (!member) return member.error();
+  members.push_back(*std::move(member));
+  return {};
+}
+
+}  // namespace
+
+bool is_native_address(const Member& member) {
+  return member.agent == ocf::AgentName{"ocf", "systole", "ip"};
+}
+
+Result<void> check_service_name(const std::string& service) {
+  if (xml::is_name(service)) return {};
+  return {Errc::kUsage,
+          cat("'", service, "' cannot be a name; begin with a letter, and use letters, ",
+              "digits, '-', '_' and '.'")};
+}
+
+Result<std::vector<Member>> plan_members(const std::string& service,
+                                         const ServiceOptions& options) {
+  auto members = plan_group(service, options);
+  if (!members) return members;
+  Result<void> done;
+  if (options.balancer) {
+    done = append_member(plan_director(service, *options.balancer, options), *members);
+  } else {
+    for (const std::string& url : options.checks) {
+      if (done) done = append_member(check_member(service, url), *members);
     }
-    if (member.stateless) write_stateless(primitive, member);
+  }
+  if (done && !options.needs.empty()) done = append_member(plan_needs(service, options), *members);
+  if (options.mirror)
+    std::ranges::move(plan_mirror(service, *options.mirror), std::back_inserter(*members));
+  for (Member& member : *members) {
+    if (done && options.stateless) done = make_stateless(member);
+  }
+  if (!done) return done.error();
+  return members;
+}
+
+Result<void> read_metadata(std::vector<Member>& members) {
+  for (Member& member : members) {
+    const auto text = ocf::read_metadata_text(member.agent, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"});
+    auto metadata = text ? ocf::parse_metadata(*text) : text.error();
+    if (!metadata) {
+      return {metadata.error().code, cat("cannot use the agent ", ocf::to_string(member.agent),
+                                         ": ", metadata.error().message)};
+    }
+    member.metadata = *std::move(metadata);
+    if (auto valid = check_parameters(member); !valid) return valid;
   }
   return {};
 }

@@ -6,10 +6,28 @@
 
 #include "crmd/cli/plan/editing.h"
 
-/// The group that `systole service add` makes of its options.
+/// The resources that `systole service add` makes of its options.
 namespace systole::crmd::service_command {
 
-/// The values of the options, as they were typed.
+/// What `--mirror` has come to on the nodes.
+struct MirroredMount {
+  std::string device;
+  std::string directory;
+  std::string type;
+  std::vector<std::string> nodes;
+};
+
+/// `--balance` with its options.
+struct Balancer {
+  std::string service;  ///< ADDRESS:PORT
+  std::string address;
+  std::vector<std::string> servers;
+  std::string method;
+  std::string sync_interface{};  ///< empty if the directors cannot copy their connections
+  int sync_id = 0;
+};
+
+/// The values of the options. The texts are as they were typed.
 struct ServiceOptions {
   std::vector<std::string> mounts{};
   std::vector<std::string> addresses{};
@@ -18,6 +36,9 @@ struct ServiceOptions {
   bool stateless = false;
   std::vector<std::string> checks{};
   std::vector<std::string> needs{};
+  std::vector<std::string> exports{};
+  std::optional<MirroredMount> mirror{};
+  std::optional<Balancer> balancer{};
 };
 
 struct Member {
@@ -25,7 +46,11 @@ struct Member {
     kSupport,  ///< a mount or an address
     kProgram,  ///< an agent or a unit
     kCheck,    ///< its failure restarts the programs
-    kNeeds,    ///< runs on all nodes, outside the group
+    // The others run outside the group; see companions.h.
+    kNeeds,
+    kMirror,
+    kMirrorState,
+    kDirector,
   };
   std::string id;
   ocf::AgentName agent;
@@ -33,21 +58,25 @@ struct Member {
   ocf::Metadata metadata{};  ///< for the caller to fill in
   bool stateless = false;
   Kind kind = Kind::kSupport;
+  std::vector<std::string> nodes{};  ///< that run it; empty for all
+  /// False if it needs a disk that is not mounted yet, or what the cluster tells a clone.
+  bool can_be_validated = true;
+  bool is_managed = false;  ///< the cluster runs its unit already
+
+  bool is_in_group() const { return kind <= Kind::kCheck; }
 };
 
-/// In the order in which they start. Errors: kUsage.
+/// The members of the group in the order in which they start, and then the others.
+/// Errors: kUsage.
 base::Result<std::vector<Member>> plan_members(const std::string& service,
                                                const ServiceOptions& options);
 
-/// Refuses parameters that the agent does not have, and missing ones that it requires.
-base::Result<void> check_parameters(const Member& member);
+/// Fills in the metadata. It refuses parameters that an agent does not have, and missing ones that
+/// it requires.
+base::Result<void> read_metadata(std::vector<Member>& members);
 
-/// Adds the group, unless it is there with these members. Errors: kExists if the id is in use
-/// otherwise, or if another resource has one of the addresses, folders or units.
-base::Result<void> put_service(xml::Element configuration, const std::string& service,
-                               const std::vector<Member>& members);
+base::Result<void> check_service_name(const std::string& service);
 
-/// kExists if a resource already manages the member's unit, address or folder.
-base::Result<void> check_unclaimed(xml::Element configuration, const Member& member);
+bool is_native_address(const Member& member);
 
 }  // namespace systole::crmd::service_command

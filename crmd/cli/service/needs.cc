@@ -50,26 +50,30 @@ base::Result<Member> plan_needs(const std::string& service, const ServiceOptions
       .kind = Member::Kind::kNeeds};
 }
 
-xml::Element find_needs(xml::Element configuration, const std::string& service) {
-  const xml::Element clone =
-      plan_command::find_resource(configuration, needs_name(service)).value_or({});
-  const xml::Element primitive = clone ? clone.first_child("primitive") : clone;
-  return primitive && plan_command::agent_of(primitive) == reach_agent() ? clone : xml::Element();
-}
-
-base::Result<xml::Element> put_needs(xml::Element configuration, xml::Element group) {
-  const std::string id = needs_name(group.id());
-  if (plan_command::has_id(configuration, id)) {
-    return {base::Errc::kExists, base::cat("the name ", id, " is in use, and --needs requires it")};
-  }
+void prefer_reaching_nodes(xml::Element configuration, xml::Element group) {
   // On the group, the stickiness would count once for each member.
   plan_command::set_value(group.first_child("primitive"), plan_command::kMeta,
                           "resource-stickiness", base::cat(kReachStickiness));
   prefer_nodes(configuration, group, "ne", health::kIsolated);
   prefer_nodes(configuration, group, "eq", health::kReachable);
-  xml::Element clone = plan_command::append_with_id(group.parent(), "clone", id);
-  plan_command::set_value(clone, plan_command::kMeta, "failure-policy", "retry");
-  return clone;
+}
+
+bool forget_reaching_nodes(xml::Element configuration, xml::Element group) {
+  const std::string name = needs_name(group.id());
+  bool has_found = false;
+  for (const std::string& id :
+       {base::cat(name, "-not-", health::kIsolated), base::cat(name, "-", health::kReachable)}) {
+    xml::Element location =
+        configuration.first_child("constraints").first_child("rsc_location", id);
+    if (!location) continue;
+    if (const xml::Element first =
+            group.first_child("primitive", location.attribute_or("rsc", ""))) {
+      plan_command::remove_value(first, plan_command::kMeta, "resource-stickiness");
+    }
+    location.remove();
+    has_found = true;
+  }
+  return has_found;
 }
 
 }  // namespace systole::crmd::service_command

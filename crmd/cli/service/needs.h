@@ -10,11 +10,10 @@ namespace systole::crmd::service_command {
 /// The primitive of the clone. Errors: kUsage.
 base::Result<Member> plan_needs(const std::string& service, const ServiceOptions& options);
 
-/// The clone that belongs to a service, or a null element.
-xml::Element find_needs(xml::Element configuration, const std::string& service);
+/// Adds the constraints and the stickiness to the first member of `group`.
+void prefer_reaching_nodes(xml::Element configuration, xml::Element group);
 
-/// Adds the constraint and an empty clone for `group`, which has its members. Returns the clone.
-/// Errors: kExists.
-base::Result<xml::Element> put_needs(xml::Element configuration, xml::Element group);
+/// Removes them, because another member may become the first. False if the group has none.
+bool forget_reaching_nodes(xml::Element configuration, xml::Element group);
 
 }  // namespace systole::crmd::service_command

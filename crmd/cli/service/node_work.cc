@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "crmd/cli/nodes/managed_units.h"
+#include "crmd/cli/service/group.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/unit_name.h"
 
@@ -17,6 +19,10 @@ using plan_command::Preview;
 bool is_unit(const ocf::AgentName& agent) {
   return agent.standard == "systemd" ||
          (agent.standard == "service" && ocf::resolved_standard(agent) == "systemd");
+}
+
+bool runs_on(const Member& member, const nodes::Session& node) {
+  return member.nodes.empty() || std::ranges::count(member.nodes, node.name()) > 0;
 }
 
 void raise_timeouts(const nodes::Unit& unit, ocf::Metadata& metadata) {
@@ -40,34 +46,44 @@ Result<void> check_aliases(const std::string& name, const nodes::Unit& unit,
 Result<void> validate_members(nodes::Session& node, const std::vector<Member>& members,
                               Preview& preview, Review& found) {
   using State = nodes::AgentReport::State;
-  bool follows_mount = false;
   for (const Member& member : members) {
+    if (!runs_on(member, node)) continue;
     const auto report = node.check_agent({member.agent, member.id, member.parameters});
     if (!report) return report.error();
     const bool is_invalid = report->state == State::kInvalid;
-    // What lies on the file system cannot be validated before that is mounted.
     const bool is_sure =
         report->state == State::kIncomplete || (is_invalid && member.agent.provider == "systole");
     if (is_invalid && member.kind == Member::Kind::kNeeds) {
       preview.warnings.push_back(cat(node.name(), ": ", report->reason, "."));
-    } else if (report->state == State::kMissing || (is_sure && !follows_mount)) {
+    } else if (report->state == State::kMissing || (is_sure && member.can_be_validated)) {
       found.objections.push_back(
           cat(node.name(), " cannot run ", member.id, " (", report->reason, ")"));
-    } else if (is_invalid && !follows_mount) {
+    } else if (is_invalid && member.can_be_validated) {
       // Some agents of others refuse parameters with which they run well.
       preview.warnings.push_back(
           cat(member.id, " does not validate on ", node.name(), ": ", report->reason, "."));
     }
-    follows_mount = follows_mount || member.agent.type == "filesystem";
   }
   return {};
 }
 
 }  // namespace
 
+Result<nodes::RunningCluster*> NodeWork::cluster() {
+  if (cluster_) return &*cluster_;
+  auto opened = nodes::RunningCluster::open(
+      call_, reach_ == Reach::kAllNodes ? nodes::Prompts::kAllowed : nodes::Prompts::kNever);
+  if (!opened) return opened.error();
+  return &cluster_.emplace(*std::move(opened));
+}
+
 Result<void> NodeWork::survey(xml::Element cib, std::vector<Member>& members) {
-  auto cluster = nodes::RunningCluster::open(call_);
-  if (!cluster) return cluster.error();
+  const auto found = cluster();
+  if (!found && reach_ == Reach::kAllNodes) return found.error();
+  if (!found) {
+    unreachable_.push_back(found.error().message);
+    return {};
+  }
   for (const xml::Element element : plan_command::elements_in(cib)) {
     if (!element.is("primitive") && !element.is("template")) continue;
     const ocf::AgentName agent = plan_command::agent_of(element);
@@ -76,7 +92,7 @@ Result<void> NodeWork::survey(xml::Element cib, std::vector<Member>& members) {
   for (const Member& member : members) {
     if (is_unit(member.agent)) managed_.insert(ocf::unit_name(member.agent.type));
   }
-  nodes::RunningCluster& opened = cluster_.emplace(*std::move(cluster));
+  nodes::RunningCluster& opened = **found;
   for (const corosync_conf::Node& machine : opened.settings().nodes) {
     const auto session = opened.session(machine.name);
     auto node = session ? survey_node(**session, members) : session.error();
@@ -94,21 +110,37 @@ Result<NodeWork::Node> NodeWork::survey_node(nodes::Session& session,
   Node node{&session};
   nodes::UnitSurvey units(session, managed_);
   for (Member& member : members) {
+    if (!runs_on(member, session)) continue;
     const auto origin = units.find_boot_mount({member.agent, member.id, member.parameters});
     if (!origin) return origin.error();
     if (!origin->empty()) {
       risks_.insert(cat(*origin, " on ", session.name(), " also mounts the device or directory of ",
                         member.id, "; ", nodes::advice_on_boot_mount(*origin)));
     }
-    if (!is_unit(member.agent)) continue;
-    const std::string name = ocf::unit_name(member.agent.type);
-    auto report = units.report(name);
-    if (!report) return report.error();
-    raise_timeouts(report->unit, member.metadata);
-    note_unit(session.name(), *report);
-    node.units.emplace(name, *std::move(report));
+    if (member.is_managed || (member.agent.standard == "service" && !is_unit(member.agent)))
+      continue;
+    for (const std::string& name : nodes::units_of_agent(member.agent)) {
+      auto report = units.report(name);
+      if (!report) return report.error();
+      if (is_unit(member.agent)) {
+        raise_timeouts(report->unit, member.metadata);
+        note_unit(session.name(), *report);
+      } else {
+        // The agent takes the place of this unit, so only the unit itself is disabled.
+        report->starters.clear();
+        note_exports(session);
+      }
+      node.units.emplace(name, *std::move(report));
+    }
   }
   return node;
+}
+
+void NodeWork::note_exports(nodes::Session& node) {
+  const auto lines =
+      node.attempt({{"sh", "-c", R"(cat /etc/exports /etc/exports.d/*.exports | grep '^ *["/]')"}});
+  if (!lines || lines->out.empty()) return;
+  risks_.insert(cat(node.name(), " has exports of its own, which would end; see /etc/exports"));
 }
 
 void NodeWork::note_unit(const std::string& node, const nodes::UnitReport& report) {
@@ -174,7 +206,12 @@ Result<void> NodeWork::review(const std::vector<Member>& members, Preview& previ
     }
   }
   for (const std::string& message : unreachable_) {
-    found.objections.push_back(cat("a node could not be checked: ", message));
+    if (reach_ == Reach::kAllNodes) {
+      found.objections.push_back(cat("a node could not be checked: ", message));
+    } else {
+      preview.warnings.push_back(
+          cat("The resources were not checked on ", message.substr(0, message.find(":\n")), "."));
+    }
   }
   preview.warnings.insert(preview.warnings.end(), warnings_.begin(), warnings_.end());
   for (const std::string& clause : risks_) {

@@ -13,10 +13,17 @@
 
 namespace systole::crmd::service_command {
 
+/// Whether a node that cannot be asked is an objection, or only a warning.
+enum class Reach : std::uint8_t { kAllNodes, kWherePossible };
+
 /// What the nodes say about a service, and the work on them. Call the functions in this order.
 class NodeWork {
  public:
-  NodeWork(const cli::Call& call, nodes::Steps& steps) : call_(call), steps_(steps) {}
+  NodeWork(const cli::Call& call, nodes::Steps& steps, Reach reach = Reach::kAllNodes)
+      : call_(call), steps_(steps), reach_(reach) {}
+
+  /// It is opened at the first call.
+  base::Result<nodes::RunningCluster*> cluster();
 
   /// Reads the units on each node, and raises the members' timeouts to what the units need.
   /// A node that cannot be asked becomes an objection of review().
@@ -40,6 +47,7 @@ class NodeWork {
   };
 
   base::Result<Node> survey_node(nodes::Session& session, std::vector<Member>& members);
+  void note_exports(nodes::Session& node);
   void note_unit(const std::string& node, const nodes::UnitReport& report);
   static void plan_disablings(Node& node, plan_command::Preview& preview,
                               apply_command::Review& found);
@@ -49,6 +57,7 @@ class NodeWork {
 
   const cli::Call& call_;
   nodes::Steps& steps_;
+  Reach reach_;
   std::optional<nodes::RunningCluster> cluster_;
   nodes::UnitNames managed_;
   std::vector<Node> nodes_;

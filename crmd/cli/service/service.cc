@@ -1,13 +1,10 @@
 #include <algorithm>
+#include <array>
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/nodes/running_cluster.h"
-#include "crmd/cli/service/members.h"
-#include "crmd/cli/service/needs.h"
-#include "crmd/cli/service/node_work.h"
-#include "crmd/facts/fence_agents.h"
+#include "crmd/cli/nodes/connector.h"
+#include "crmd/cli/service/actions.h"
+#include "crmd/cli/service/companions.h"
 #include "lib/base/strings.h"
-#include "lib/ocf/metadata_source.h"
 
 namespace systole::crmd::service_command {
 namespace {
@@ -15,18 +12,6 @@ namespace {
 using apply_command::Application;
 using apply_command::Review;
 using plan_command::Preview;
-
-constexpr cli::CommandOption kMount{"mount", 'm', "DEVICE,DIRECTORY,TYPE",
-                                    "Mount a file system; mount options may follow"};
-constexpr cli::CommandOption kAddress{"address", 'a', "ADDRESS[/PREFIX]", "Add an IP address"};
-constexpr cli::CommandOption kAgent{"agent", 0, "AGENT[,NAME=VALUE]...", "Run a resource agent"};
-constexpr cli::CommandOption kUnit{"unit", 'u', "UNIT", "Run a unit of systemd"};
-constexpr cli::CommandOption kCheck{
-    "check", 0, "URL", "Recover the service when this http, https\nor tcp URL does not answer"};
-constexpr cli::CommandOption kNeeds{"needs", 0, "HOST",
-                                    "Move the service when only other nodes\nreach this host"};
-constexpr cli::CommandOption kStateless{
-    "stateless", 0, "", "Fail over without fencing; for services without shared data"};
 
 constexpr std::string_view kServiceHelp =
     "'add' makes a group whose members run on one node. They start in this order: mounts,\n"
@@ -41,10 +26,19 @@ constexpr std::string_view kServiceHelp =
     "--needs pings a host from all nodes, or connects to tcp://HOST:PORT. If no node reaches the\n"
     "host, the service keeps running where it is.\n"
     "\n"
+    "--mirror sets up DRBD on the same blank disk of two nodes, with ext4 or xfs. It copies the\n"
+    "directory's data, by default from this node, and keeps the original as\n"
+    "DIRECTORY.before-mirror. It never erases a disk. After an interruption, run it again.\n"
+    "\n"
+    "--balance makes all nodes directors, and prints what the real servers need. With it, --check\n"
+    "tests the real servers.\n"
+    "\n"
     "A service with --stateless needs no fence device and no quorum, and does not wait for a\n"
     "fencing. It can run twice during a split of the network, so it cannot have mounts.\n"
     "\n"
-    "'remove' stops a resource, and then deletes it with its constraints.\n"
+    "'change' adds and removes members, and says where the service runs. For a parameter or a\n"
+    "timeout, use 'systole set'. 'show' prints one service or all. 'remove' stops a service, and\n"
+    "then deletes it with its constraints; its data stay.\n"
     "\n"
     "Examples:\n"
     "  A web server with its address:\n"
@@ -53,76 +47,37 @@ constexpr std::string_view kServiceHelp =
     "    systole service add app --unit app --check http://localhost:8080/ --needs 192.0.2.1\n"
     "  A proxy in a cluster without fence devices:\n"
     "    systole service add proxy --stateless --address 192.0.2.101 --unit haproxy\n"
-    "  A database on a shared disk:\n"
-    "    systole service add db --mount /dev/sdb1,/srv/db,ext4 --agent mysql,datadir=/srv/db\n"
+    "  A database on a mirrored disk:\n"
+    "    systole service add db --mirror /dev/sdb,/var/lib/mysql --address 192.0.2.100 -u mariadb\n"
+    "  A file server:\n"
+    "    systole service add files --mirror /dev/sdc,/srv/files -a 192.0.2.101 --export "
+    "192.0.2.0/24\n"
+    "  A load balancer:\n"
+    "    systole service add www --balance 192.0.2.102:80 --to 192.0.2.21,192.0.2.22\n"
+    "  A second address, and a preferred node:\n"
+    "    systole service change web --address 192.0.2.103 --prefer node1\n"
     "\n"
     "The options, the exit status and the JSON are those of 'systole apply'.";
 
-base::Result<std::vector<Member>> read_members(const cli::Call& call, const std::string& name) {
-  auto members = plan_members(
-      name, {call.values(kMount), call.values(kAddress), call.values(kAgent), call.values(kUnit),
-             call.has(kStateless), call.values(kCheck), call.values(kNeeds)});
-  if (!members) return members;
-  for (Member& member : *members) {
-    const auto text = ocf::read_metadata_text(member.agent, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"});
-    auto metadata = text ? ocf::parse_metadata(*text) : text.error();
-    if (!metadata) {
-      return {metadata.error().code,
-              base::cat("cannot use the agent ", ocf::to_string(member.agent), ": ",
-                        metadata.error().message)};
-    }
-    member.metadata = *std::move(metadata);
-    if (auto valid = check_parameters(member); !valid) return valid.error();
-  }
-  return members;
-}
+/// An option, and the actions that take it.
+struct OptionRow {
+  cli::CommandOption option;
+  std::string_view actions;
+};
 
-base::Result<int> add_service(cli::Call& call, Application& application, const std::string& name) {
-  auto members = read_members(call, name);
-  if (!members) return members.error();
-  nodes::Steps steps(call);
-  NodeWork work(call, steps);
-  const facts::Source& source = application.source();
-  if (source.is_local()) {
-    const auto cib = source.read_cib();
-    if (!cib) return cib.error();
-    const auto asked = work.survey(cib->document.root(), *members);
-    if (!asked) return asked.error();
-  }
-  const auto review = [&](Preview& preview, Review& found) -> base::Result<void> {
-    if (preview.changes.empty()) {
-      // An earlier run may have been forced while a node could not be reached.
-      return source.is_local() ? work.review(*members, preview, found) : base::Result<void>();
-    }
-    if (call.has(kStateless)) {
-      preview.warnings.push_back(base::cat(name,
-                                           " is stateless: it can run twice during a split of the "
-                                           "network. When the split ends, one copy stays."));
-    }
-    if (preview.prediction.after.cluster.lacks_fence_device && !call.has(kStateless)) {
-      found.objections.emplace_back(
-          "the service would not start without a fence device; see systole fence --help");
-      found.advice = base::cat(
-          facts::kFencingChoices,
-          ".\nFor a service without shared data, add --stateless; it then needs no device.");
-    } else if (auto done = apply_command::object_to_outages(preview, source, found); !done) {
-      return done;
-    }
-    if (source.is_local()) return work.review(*members, preview, found);
-    preview.warnings.emplace_back("The nodes are not checked. Disable the units on each of them.");
-    return {};
-  };
-  const auto prepare = [&](const Preview& preview) {
-    auto done = work.take_over_units();
-    if (done && !preview.changes.empty()) steps.change("Changing the configuration.");
-    return done;
-  };
-  const auto code = application.complete(
-      {.request = {.edit = [&](xml::Element root) { return put_service(root, name, *members); }},
-       .review = review,
-       .prepare = prepare});
-  return code ? code : steps.explain(code.error());
-}
+constexpr std::string_view kBoth = "add change";
+constexpr std::array kOptionRows = {
+    OptionRow{kAddress, kBoth},   OptionRow{kUnit, kBoth},
+    OptionRow{kMount, kBoth},     OptionRow{kAgent, kBoth},
+    OptionRow{kCheck, kBoth},     OptionRow{kNeeds, "add"},
+    OptionRow{kStateless, "add"}, OptionRow{kMirror, "add"},
+    OptionRow{kFrom, "add"},      OptionRow{kOn, "add"},
+    OptionRow{kExport, "add"},    OptionRow{kBalance, "add"},
+    OptionRow{kTo, "add"},        OptionRow{kMethod, "add"},
+    OptionRow{kRemove, "change"}, OptionRow{kPrefer, kBoth},
+    OptionRow{kWith, kBoth},      OptionRow{kApartFrom, kBoth},
+    OptionRow{kAfter, kBoth},     OptionRow{kIndependentOf, "change"},
+};
 
 base::Result<int> remove_service(Application& application, const std::string& name) {
   const auto cib = application.source().read_cib();
@@ -136,13 +91,18 @@ base::Result<int> remove_service(Application& application, const std::string& na
   // Once they are deleted, the members would no longer stop in their order.
   const auto stop = [&](xml::Element configuration) {
     if (const auto resource = find(configuration)) plan_command::disable_resource(*resource);
-    if (const xml::Element clone = find_needs(configuration, name))
+    for (const xml::Element clone : find_companions(configuration, name)) {
       plan_command::disable_resource(clone);
+    }
     return base::Result<void>();
   };
   const auto review = [&](Preview& preview, Review& found) {
     preview.warnings.push_back(present ? base::cat(name, " is then deleted, with its constraints.")
                                        : base::cat("There is no resource ", name, "."));
+    if (plan_command::has_id(preview.configuration.root(), drbd_id(name))) {
+      preview.warnings.emplace_back(
+          "The mirror keeps its data. The same 'service add' brings them back.");
+    }
     for (const policy::view::Resource& resource : preview.prediction.after.resources) {
       if (resource.id != name || resource.nodes.empty()) continue;
       found.objections.push_back(base::cat(name, " would keep running, outside of the cluster"));
@@ -152,8 +112,9 @@ base::Result<int> remove_service(Application& application, const std::string& na
   const auto erase = [&](xml::Element configuration) {
     if (const auto resource = find(configuration))
       plan_command::remove_resource(configuration, *resource);
-    if (const xml::Element clone = find_needs(configuration, name))
+    for (const xml::Element clone : find_companions(configuration, name)) {
       plan_command::remove_resource(configuration, clone);
+    }
     return base::Result<void>();
   };
   const auto stopped =
@@ -165,29 +126,45 @@ base::Result<int> remove_service(Application& application, const std::string& na
 
 base::Result<int> run_service(cli::Call& call) {
   const std::vector<std::string>& arguments = call.arguments();
-  if (arguments.size() != 2 || (arguments[0] != "add" && arguments[0] != "remove")) {
-    return {base::Errc::kUsage, "say 'add' or 'remove', and the name of the service"};
+  const std::string action = arguments.empty() ? "" : arguments[0];
+  const bool is_change = action == "add" || action == "change" || action == "remove";
+  if (action != "show" && (!is_change || arguments.size() != 2)) {
+    return {base::Errc::kUsage,
+            "say 'add', 'change', 'show' or 'remove', and the name of the service"};
   }
+  for (const OptionRow& row : kOptionRows) {
+    if (!call.has(row.option) || std::ranges::count(base::split(row.actions, " "), action) > 0)
+      continue;
+    return {base::Errc::kUsage, base::cat("'", action, "' does not take --", row.option.name)};
+  }
+  if (action == "show") return show_services(call, arguments.size() > 1 ? arguments[1] : "");
   auto application = Application::open(call);
   if (!application) return application.error();
-  if (arguments[0] == "add") return add_service(call, *application, arguments[1]);
-  for (const cli::CommandOption& option :
-       {kMount, kAddress, kAgent, kUnit, kCheck, kNeeds, kStateless}) {
-    if (call.has(option))
-      return {base::Errc::kUsage, base::cat("'remove' does not take --", option.name)};
-  }
-  return remove_service(*application, arguments[1]);
+  if (action == "remove") return remove_service(*application, arguments[1]);
+  return (action == "add" ? add_service : change_service)(call, *application, arguments[1]);
 }
 
 }  // namespace
 
+ServiceOptions read_service_options(const cli::Call& call) {
+  return {call.values(kMount),  call.values(kAddress), call.values(kAgent), call.values(kUnit),
+          call.has(kStateless), call.values(kCheck),   call.values(kNeeds), call.values(kExport)};
+}
+
+Relations read_relations(const cli::Call& call) {
+  return {call.value(kPrefer), call.values(kWith), call.values(kApartFrom), call.values(kAfter),
+          call.values(kIndependentOf)};
+}
+
 cli::Command command() {
+  std::vector<cli::CommandOption> options(kOptionRows.size());
+  std::ranges::transform(kOptionRows, options.begin(), &OptionRow::option);
+  options.push_back(nodes::kSshUser);
   return {.name = "service",
-          .summary = "add or remove a service with its addresses and mounts",
-          .usage = "add|remove NAME",
+          .summary = "add, change, show or remove a service with its addresses and disks",
+          .usage = "add|change|show|remove NAME",
           .max_arguments = 2,
-          .options = apply_command::with_verb_options(
-              {kAddress, kUnit, kMount, kAgent, kCheck, kNeeds, kStateless, nodes::kSshUser}),
+          .options = apply_command::with_verb_options(std::move(options)),
           .help = kServiceHelp,
           .run = run_service};
 }

@@ -1,0 +1,77 @@
+#include "crmd/cli/mirror/drbd.h"
+
+#include "crmd/cli/mirror/resource_file.h"
+#include "crmd/cli/nodes/retry.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::mirror_command {
+
+base::Result<DrbdState> read_drbd_state(nodes::Session& node, const std::string& name) {
+  const auto shown = node.attempt({{"drbdsetup", "events2", "--now", name}});
+  if (!shown) return shown.error();
+  DrbdState state;
+  for (const std::string_view word : base::split(shown->out, " \n")) {
+    const std::string_view key = word.substr(0, word.find(':'));
+    const std::string_view value = word.substr(word.find(':') + 1);
+    // The peer's role comes later.
+    if (key == "role" && state.role.empty()) state.role = value;
+    if (key == "connection") state.connection = value;
+    if (key == "disk") state.disk = value;
+    if (key == "peer-disk") state.peer_disk = value;
+  }
+  return state;
+}
+
+base::Result<void> require_drbd(nodes::Session& node) {
+  for (const std::string path :
+       {"/usr/lib/ocf/resource.d/linbit/drbd", "/usr/lib/drbd/crm-fence-peer.sh"}) {
+    const auto found = node.list(path, nodes::Depth::kItself);
+    if (!found) return found.error();
+    if (!found->empty()) continue;
+    return {base::Errc::kNoSuchFile, base::cat(node.name(), " needs the package drbd-utils")};
+  }
+  const auto module = node.attempt({{"modinfo", "--field", "version", "drbd"}});
+  if (!module) return module.error();
+  if (module->code != 0) {
+    return {base::Errc::kNoSuchFile,
+            base::cat("the kernel of ", node.name(),
+                      " has no module drbd; install Debian's standard kernel, not a cloud kernel")};
+  }
+  if (!module->out.starts_with("9.")) return {};
+  return {base::Errc::kUnsupported,
+          base::cat(node.name(), " has DRBD ", base::trim(module->out),
+                    ", but this command sets up only DRBD 8.4, which Debian's kernel has")};
+}
+
+base::Result<void> drbdadm(nodes::Session& node, const std::string& name,
+                           std::vector<std::string> words) {
+  words.insert(words.begin(), "drbdadm");
+  words.push_back(name);
+  // The metadata of a large disk take a while to write.
+  return node.execute({std::move(words), "", std::chrono::minutes(10)});
+}
+
+base::Result<void> bring_up(nodes::Session& node, const std::string& name) {
+  const auto loaded = node.execute({{"modprobe", "drbd"}});
+  return loaded ? drbdadm(node, name, {"adjust"}) : loaded;
+}
+
+base::Result<void> await_connection(nodes::Session& node, const std::string& name) {
+  return nodes::retry(std::chrono::seconds(40), [&]() -> base::Result<void> {
+    const auto state = read_drbd_state(node, name);
+    if (!state) return state.error();
+    if (state->connection == "Connected") return {};
+    return {base::Errc::kUnreachable,
+            base::cat("DRBD on ", node.name(), " does not connect to its peer (", state->connection,
+                      "). Open the TCP port of ", resource_path(name),
+                      " in both firewalls, and see dmesg")};
+  });
+}
+
+base::Result<void> write_resource_file(nodes::Session& node, const std::string& name,
+                                       const std::string& text) {
+  const auto written = node.update({.path = resource_path(name), .mode = 0600}, text);
+  return written ? base::Result<void>() : written.error();
+}
+
+}  // namespace systole::crmd::mirror_command

@@ -1,0 +1,131 @@
+#include "crmd/cli/mirror/resource_file.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "lib/base/check.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::mirror_command {
+namespace {
+
+using Words = std::vector<std::string_view>;
+
+constexpr int kFirstDrbdPort = 7789;
+constexpr std::string_view kFencingOn = "fencing resource-and-stonith;";
+constexpr std::string_view kFencingOff = "fencing dont-care;";
+
+/// Without comments and punctuation. The words point into `text`.
+Words words_of(std::string_view text) {
+  Words words;
+  for (const std::string_view line : base::split(text, "\n")) {
+    const Words more = base::split(line.substr(0, line.find('#')), " \t\r;{}\"");
+    words.insert(words.end(), more.begin(), more.end());
+  }
+  return words;
+}
+
+std::string_view find_disk(std::string_view text, std::string_view host) {
+  const Words words = words_of(text);
+  bool is_inside = false;
+  for (std::size_t i = 0; i + 1 < words.size(); ++i) {
+    if (words[i] == "on") is_inside = base::equal_ignoring_case(words[i + 1], host);
+    if (is_inside && words[i] == "disk" && words[i + 1].starts_with('/')) return words[i + 1];
+  }
+  return {};
+}
+
+std::string end_text(const MirrorEnd& end, int port) {
+  const bool is_ipv6 = end.address.find(':') != std::string::npos;
+  return base::cat("    on ", end.host, " {\n        disk \"", end.disk, "\";\n        address ",
+                   is_ipv6 ? base::cat("ipv6 [", end.address, "]") : end.address, ":", port,
+                   ";\n    }\n");
+}
+
+}  // namespace
+
+std::string resource_path(std::string_view name) {
+  return base::cat("/etc/drbd.d/", name, ".res");
+}
+
+std::string resource_text(const MirrorSpec& spec) {
+  return base::cat(
+      "# Written by 'systole service add'. Only the cluster may start this resource.\n"
+      "resource ",
+      spec.name, " {\n    device /dev/drbd", spec.minor,
+      ";\n"
+      "    meta-disk internal;\n"
+      "    net {\n"
+      "        protocol C;\n"
+      "        cram-hmac-alg sha256;\n"
+      "        shared-secret \"",
+      spec.secret,
+      "\";\n"
+      "        # Writes wait while the peer is silent. Both timeouts are in tenths of a second.\n"
+      "        timeout 25;\n"
+      "        ping-timeout 10;\n"
+      "        ping-int 3;\n"
+      "        connect-int 3;\n"
+      "        after-sb-0pri discard-zero-changes;\n"
+      "    }\n"
+      "    disk {\n"
+      "        ",
+      kFencingOn,
+      "\n"
+      "        c-fill-target 1M;\n"
+      "    }\n"
+      "    handlers {\n"
+      "        fence-peer \"/usr/lib/drbd/crm-fence-peer.sh\";\n"
+      "        unfence-peer \"/usr/lib/drbd/crm-unfence-peer.sh\";\n"
+      "    }\n",
+      end_text(spec.ends[0], spec.port), end_text(spec.ends[1], spec.port), "}\n");
+}
+
+std::string with_fencing(std::string text, DrbdFencing fencing) {
+  const bool on = fencing == DrbdFencing::kOn;
+  const std::string_view other = on ? kFencingOff : kFencingOn;
+  if (const std::size_t at = text.find(other); at != std::string::npos) {
+    text.replace(at, other.size(), on ? kFencingOn : kFencingOff);
+  }
+  return text;
+}
+
+std::string device_in(std::string_view text) {
+  const Words words = words_of(text);
+  const auto found = std::ranges::find(words, "device");
+  const bool has_path = words.end() - found > 1 && (found + 1)->starts_with("/dev/drbd");
+  return has_path ? std::string(*(found + 1)) : "";
+}
+
+std::string disk_in(std::string_view text, std::string_view host) {
+  return std::string(find_disk(text, host));
+}
+
+std::string with_disk(std::string text, std::string_view host, std::string_view disk) {
+  const std::string_view old = find_disk(text, host);
+  CHECK(!old.empty());
+  text.replace(static_cast<std::size_t>(old.data() - text.data()), old.size(), disk);
+  return text;
+}
+
+int free_minor(std::string_view used) {
+  const Words words = words_of(used);
+  for (int minor = 0;; ++minor) {
+    const std::string number = base::cat(minor);
+    const auto names_it = [&](std::string_view a, std::string_view b) {
+      return (a == "minor" && b == number) || b == base::cat("/dev/drbd", number);
+    };
+    if (std::ranges::adjacent_find(words, names_it) == words.end()) return minor;
+  }
+}
+
+int free_port(std::string_view used) {
+  const Words words = words_of(used);
+  for (int port = kFirstDrbdPort;; ++port) {
+    const std::string ending = base::cat(":", port);
+    const auto has_it = [&](std::string_view word) { return word.ends_with(ending); };
+    if (std::ranges::none_of(words, has_it)) return port;
+  }
+}
+
+}  // namespace systole::crmd::mirror_command

@@ -1,0 +1,122 @@
+// systole service show.
+
+#include <algorithm>
+
+#include "crmd/cli/service/actions.h"
+#include "crmd/cli/service/companions.h"
+#include "lib/base/printable.h"
+#include "lib/base/strings.h"
+#include "lib/cli/table.h"
+#include "lib/text/masking.h"
+#include "policy/view/build_view.h"
+
+namespace systole::crmd::service_command {
+namespace {
+
+/// "name=value name=value", without secrets.
+std::string pairs_text(xml::Element owner, std::string_view set_tag) {
+  std::vector<std::string> words;
+  for (const xml::Element set : owner.children(set_tag)) {
+    for (const xml::Element pair : set.children("nvpair")) {
+      const std::string_view name = pair.attribute_or("name", "");
+      const std::string value = text::mask_value(name, pair.attribute_or("value", ""));
+      const std::string_view quote = value.find(' ') == std::string::npos ? "" : "'";
+      words.push_back(base::cat(name, "=", quote, value, quote));
+    }
+  }
+  return base::join(words, " ");
+}
+
+std::string timeouts_text(xml::Element primitive) {
+  std::vector<std::string> words;
+  for (const xml::Element operation : plan_command::elements_in(primitive)) {
+    const std::string_view name = operation.attribute_or("name", "");
+    if (!operation.is("op") || name != "monitor") continue;
+    words.push_back(base::cat("every ", operation.attribute_or("interval", "")));
+  }
+  return words.empty() ? "never" : base::join(words, ", ");
+}
+
+void add_member_rows(xml::Element resource, std::vector<cli::Row>& rows) {
+  for (const xml::Element element : plan_command::elements_in(resource)) {
+    if (!element.is("primitive")) continue;
+    const ocf::AgentName agent = plan_command::agent_of(element);
+    const std::string settings = base::cat(pairs_text(element, plan_command::kInstance), " ",
+                                           pairs_text(element, plan_command::kMeta));
+    rows.push_back({element.id(),
+                    agent.type.empty() ? std::string(element.attribute_or("template", ""))
+                                       : ocf::to_string(agent),
+                    timeouts_text(element), base::trim(settings)});
+  }
+}
+
+std::string state_text(const policy::view::View& view, std::string_view id) {
+  const auto found = std::ranges::find(view.resources, id, &policy::view::Resource::id);
+  if (found == view.resources.end() || found->nodes.empty()) {
+    return found != view.resources.end() && found->should_run() ? "is not running" : "is stopped";
+  }
+  const bool is_whole = found->state == policy::view::ResourceState::kRunning;
+  return base::cat(is_whole ? "runs on " : "is not fully running on ",
+                   base::join(found->nodes, ", "));
+}
+
+std::string service_text(xml::Element configuration, xml::Element resource,
+                         const policy::view::View& view, const cli::Terminal& terminal) {
+  std::vector<cli::Row> rows = {{"MEMBER", "AGENT", "MONITOR", "SETTINGS"}};
+  std::vector<std::string> clauses = describe_relations(configuration, resource);
+  for (const xml::Element clone : find_companions(configuration, std::string(resource.id()))) {
+    add_member_rows(clone, rows);
+  }
+  add_member_rows(resource, rows);
+  const std::string meta =
+      resource.is("primitive") ? "" : pairs_text(resource, plan_command::kMeta);
+  if (!meta.empty()) clauses.push_back("has " + meta);
+  std::string out =
+      base::printable(base::cat(resource.id(), " ", state_text(view, resource.id()), "."));
+  for (const std::string& clause : clauses)
+    out += base::cat("\n  It ", base::printable(clause), ".");
+  return base::cat(out, "\n", cli::table_text(rows, terminal, {.indent = 2}));
+}
+
+std::vector<xml::Element> all_services(xml::Element configuration) {
+  const xml::Element section = configuration.first_child("resources");
+  if (!section) return {};
+  std::vector<xml::Element> services(section.children().begin(), section.children().end());
+  for (const xml::Element each : section.children("group")) {
+    for (const xml::Element clone : find_companions(configuration, std::string(each.id()))) {
+      std::erase(services, clone);
+    }
+  }
+  std::erase_if(services, [](xml::Element each) {
+    return each.is("template") || each.attribute("class") == "stonith";
+  });
+  return services;
+}
+
+}  // namespace
+
+base::Result<int> show_services(cli::Call& call, const std::string& name) {
+  if (call.wants_json()) return {base::Errc::kUsage, "'show' has no JSON; use systole status"};
+  const auto source = facts::choose_source(call);
+  const auto cib = source ? source->read_cib() : source.error();
+  if (!cib) return cib.error();
+  const xml::Element configuration = cib->document.root().first_child("configuration");
+  if (!configuration)
+    return {base::Errc::kPermission, "the CIB has no configuration that you may read"};
+  std::vector<xml::Element> services = all_services(configuration);
+  if (!name.empty()) {
+    const auto named = plan_command::find_resource(configuration, name);
+    if (!named) return named.error();
+    services = {*named};
+  }
+  const policy::view::View view = policy::view::build_view(policy::plan(*cib->snapshot));
+  std::vector<std::string> texts(services.size());
+  std::ranges::transform(services, texts.begin(), [&](xml::Element each) {
+    return service_text(configuration, each, view, call.terminal());
+  });
+  call.print(texts.empty() ? "The cluster has no service; see systole service add.\n"
+                           : base::join(texts, "\n"));
+  return 0;
+}
+
+}  // namespace systole::crmd::service_command
