@@ -1,0 +1,266 @@
+// systole alert: mail and SNMP traps through the alert agents that come with Systole.
+
+#include <algorithm>
+#include <array>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/cli/plan/editing.h"
+#include "crmd/facts/setting_names.h"
+#include "lib/base/strings.h"
+#include "lib/cli/table.h"
+#include "lib/text/masking.h"
+#include "lib/text/time_text.h"
+
+namespace systole::crmd::alert_command {
+namespace {
+
+using base::cat;
+using base::Errc;
+using base::Result;
+using plan_command::Parameters;
+
+constexpr std::string_view kAlertHelp =
+    "Actions:\n"
+    "  add mail|snmp RECIPIENT [NAME=VALUE]...   send a test from each node, and add the "
+    "recipient\n"
+    "  test mail|snmp RECIPIENT                  send the test again\n"
+    "  remove mail|snmp RECIPIENT                stop sending\n"
+    "  list                                      show all recipients\n"
+    "\n"
+    "The recipient learns of failed operations, of nodes that leave, join or are fenced, and of\n"
+    "lost links. Mail needs the command sendmail on each node, and SNMP the package snmp.\n"
+    "The settings of mail are email_sender, email_cluster and email_resource_events=failures|all.\n"
+    "Those of SNMP include trap_community, trap_version and trap_options.\n"
+    "\n"
+    "Examples:\n"
+    "  Mail the administrator:\n"
+    "    systole alert add mail admin@example.com\n"
+    "  Send traps:\n"
+    "    systole alert add snmp 192.0.2.9 trap_community=sesame\n"
+    "\n"
+    "The options, the exit status and the JSON are those of 'systole apply'.";
+
+struct Channel {
+  std::string_view name;  ///< also the id of its alert
+  std::string_view agent;
+  std::string_view program;
+  std::string_view package;
+  std::string_view settings;
+};
+
+constexpr std::array kChannels = {
+    Channel{"mail", "/usr/share/pacemaker/alerts/alert_smtp.sh.sample", "sendmail",
+            "a mail server such as postfix or nullmailer",
+            "email_sender email_cluster email_resource_events"},
+    Channel{"snmp", "/usr/share/pacemaker/alerts/alert_snmp.sh.sample", "snmptrap",
+            "the package snmp",
+            "trap_version trap_community trap_options trap_node_states trap_fencing_tasks "
+            "trap_resource_tasks trap_monitor_success"},
+};
+
+struct Recipient {
+  const Channel* channel;
+  std::string address;
+  Parameters settings{};
+};
+
+Result<Recipient> read_recipient(const std::vector<std::string>& words) {
+  const auto* channel =
+      std::ranges::find(kChannels, words.size() > 2 ? words[1] : "", &Channel::name);
+  if (channel == kChannels.end() || (words.size() > 3 && words[0] != "add")) {
+    return {Errc::kUsage, cat("say '", words[0], " mail ADDRESS' or '", words[0], " snmp HOST'")};
+  }
+  Recipient recipient{channel, words[2]};
+  if (words[2].empty() || words[2].starts_with('-') ||
+      words[2].find_first_of(" \t\n=") != std::string::npos) {
+    return {Errc::kUsage, cat("'", text::mask_text(words[2]), "' is not a recipient")};
+  }
+  const std::vector<std::string_view> known = base::split(channel->settings, " ");
+  for (std::size_t i = 3; i < words.size(); ++i) {
+    const std::size_t equals = words[i].find('=');
+    const std::string name = words[i].substr(0, equals);
+    if (equals == std::string::npos || std::ranges::count(known, name) == 0) {
+      const auto intended = facts::intended_name(name, {known.begin(), known.end()});
+      return {Errc::kUsage, cat("'", name, "' is no NAME=VALUE of ", channel->name, "; ",
+                                intended ? cat("did you mean ", *intended, "=VALUE?")
+                                         : cat("the names are ", channel->settings))};
+    }
+    recipient.settings[name] = words[i].substr(equals + 1);
+  }
+  return recipient;
+}
+
+xml::Element find_alert(xml::Element configuration, const Channel& channel) {
+  const xml::Element alerts = configuration.first_child("alerts");
+  if (!alerts) return {};
+  for (const xml::Element alert : alerts.children("alert")) {
+    if (alert.attribute("path") == channel.agent) return alert;
+  }
+  return {};
+}
+
+xml::Element find_recipient(xml::Element configuration, const Recipient& recipient) {
+  const xml::Element alert = find_alert(configuration, *recipient.channel);
+  if (!alert) return {};
+  for (const xml::Element each : alert.children("recipient")) {
+    if (each.attribute("value") == recipient.address) return each;
+  }
+  return {};
+}
+
+Result<void> put_recipient(xml::Element configuration, const Recipient& recipient) {
+  const std::string name(recipient.channel->name);
+  xml::Element alert = find_alert(configuration, *recipient.channel);
+  if (!alert) {
+    if (!configuration.first_child("alerts")) configuration.append("alerts");
+    alert =
+        plan_command::append_with_id(configuration.first_child("alerts"), "alert", "alert-" + name);
+    alert.set_attribute("path", recipient.channel->agent);
+    if (name == "mail")
+      plan_command::set_value(alert, plan_command::kInstance, "email_resource_events", "failures");
+  }
+  xml::Element entry = find_recipient(configuration, recipient);
+  if (!entry)
+    entry = plan_command::append_with_id(alert, "recipient", cat(alert.id(), "-recipient"));
+  entry.set_attribute("value", recipient.address);
+  for (const auto& [key, value] : recipient.settings) {
+    plan_command::set_value(entry, plan_command::kInstance, key, value);
+  }
+  return {};
+}
+
+Result<void> erase_recipient(xml::Element configuration, const Recipient& recipient) {
+  xml::Element entry = find_recipient(configuration, recipient);
+  if (!entry) return {};
+  xml::Element alert = entry.parent();
+  entry.remove();
+  if (!alert.first_child("recipient")) alert.remove();
+  return {};
+}
+
+/// Runs the agent as the cluster would. The shell reads the settings from its input, so that no
+/// command line has a secret.
+Result<void> send_test(nodes::Session& node, const Channel& channel, xml::Element entry) {
+  const history::Time now = history::current_time();
+  Parameters variables = {
+      {"CRM_alert_kind", "configuration"},
+      {"CRM_alert_task", "test"},
+      {"CRM_alert_desc", cat("This is a test of the alerts from ", node.name())},
+      {"CRM_alert_node", node.name()},
+      {"CRM_alert_recipient", std::string(entry.attribute_or("value", ""))},
+      {"CRM_alert_timestamp", text::local_clock(now)},
+      {"CRM_alert_timestamp_epoch", cat(now.time_since_epoch().count() / 1000)}};
+  for (const std::string_view name : base::split(channel.settings, " ")) {
+    for (const xml::Element owner : {entry, entry.parent()}) {
+      if (const auto value = plan_command::value_of(owner, plan_command::kInstance, name))
+        variables.emplace(name, *value);
+    }
+  }
+  nodes::Job job{{"runuser", "-u", "hacluster", "--", "sh", "-c",
+                  R"(while IFS= read -r line; do export "$line"; done; exec "$0")",
+                  std::string(channel.agent)}};
+  for (const auto& [name, value] : variables) job.input += cat(name, "=", value, "\n");
+  const auto result = node.attempt(job);
+  if (!result) return result.error();
+  if (result->code == 0) return {};
+  return {Errc::kIo, cat("the test from ", node.name(),
+                         " has failed: ", text::mask_text(base::trim(result->err + result->out)))};
+}
+
+Result<void> send_tests(cli::Call& call, apply_command::Application& application,
+                        const Recipient& recipient, xml::Element configuration) {
+  const xml::Element entry = find_recipient(configuration, recipient);
+  if (!entry)
+    return {Errc::kNotFound, cat(recipient.address, " is no recipient; see systole alert list")};
+  auto cluster = nodes::RunningCluster::open(call);
+  const auto all = cluster ? cluster->sessions() : cluster.error();
+  if (!all) return all.error();
+  for (nodes::Session* node : *all) {
+    const auto found = node->attempt(
+        {{"sh", "-c", R"(command -v "$0")", std::string(recipient.channel->program)}});
+    if (!found) return found.error();
+    if (found->code != 0)
+      return {Errc::kNoSuchFile, cat(node->name(), " needs ", recipient.channel->package)};
+  }
+  for (nodes::Session* node : *all) {
+    if (auto sent = send_test(*node, *recipient.channel, entry); !sent) return sent;
+    application.say(
+        cat(node->name(), " has sent a test to ", recipient.address, ". Check that it arrives."));
+  }
+  return {};
+}
+
+Result<int> list_recipients(cli::Call& call) {
+  const auto source = facts::choose_source(call);
+  const auto cib = source ? source->read_cib() : source.error();
+  if (!cib) return cib.error();
+  std::vector<cli::Row> rows = {{"KIND", "RECIPIENT"}};
+  for (const xml::Element each : plan_command::elements_in(cib->document.root())) {
+    const bool is_alone = each.is("alert") && !each.first_child("recipient");
+    if (!each.is("recipient") && !is_alone) continue;
+    const std::string_view path = (is_alone ? each : each.parent()).attribute_or("path", "");
+    const auto* channel = std::ranges::find(kChannels, path, &Channel::agent);
+    rows.push_back({channel == kChannels.end() ? path : channel->name,
+                    text::mask_text(each.attribute_or("value", ""))});
+  }
+  call.print(rows.size() > 1 ? cli::table_text(rows, call.terminal())
+                             : "The cluster sends no alerts.\n");
+  return 0;
+}
+
+Result<int> run_alert(cli::Call& call) {
+  const std::vector<std::string>& words = call.arguments();
+  const std::string action = words.empty() ? "" : words.front();
+  if (action == "list" && words.size() == 1 && call.wants_text()) return list_recipients(call);
+  if (action != "add" && action != "remove" && action != "test") {
+    return {Errc::kUsage, "name an action: add, test, remove or list; 'list' prints only text"};
+  }
+  const auto recipient = read_recipient(words);
+  auto application = recipient ? apply_command::Application::open(call) : recipient.error();
+  if (!application) return application.error();
+  const facts::Source& source = application->source();
+  if (action == "remove") {
+    return application->complete({.request = {.edit = [&](xml::Element root) {
+                                    return erase_recipient(root, *recipient);
+                                  }}});
+  }
+  if (action == "test") {
+    if (!source.is_local() || call.has(apply_command::kDryRun)) {
+      return {Errc::kUsage, "'test' works only on a node, and has no --dry-run"};
+    }
+    const auto cib = source.read_cib();
+    const auto sent = cib ? send_tests(call, *application, *recipient,
+                                       cib->document.root().first_child("configuration"))
+                          : cib.error();
+    return sent ? Result<int>(0) : sent.error();
+  }
+  const auto prepare = [&](const plan_command::Preview& preview) -> Result<void> {
+    if (!source.is_local()) return {};
+    const auto sent = send_tests(call, *application, *recipient, preview.configuration.root());
+    if (sent) return {};
+    if (!call.has(apply_command::kForce)) {
+      return {sent.error().code,
+              cat(sent.error().message, "\nNothing was changed. To go on anyway, add --force.")};
+    }
+    call.warn(sent.error().message);
+    return {};
+  };
+  return application->complete(
+      {.request = {.edit = [&](xml::Element root) { return put_recipient(root, *recipient); }},
+       .prepare = prepare});
+}
+
+}  // namespace
+
+cli::Command command() {
+  return {.name = "alert",
+          .summary = "send mail or SNMP traps when something fails",
+          .usage = "ACTION [ARGUMENT...]",
+          .max_arguments = cli::kAnyNumber,
+          .options = apply_command::with_verb_options({nodes::kSshUser}),
+          .help = kAlertHelp,
+          .run = run_alert};
+}
+
+}  // namespace systole::crmd::alert_command
