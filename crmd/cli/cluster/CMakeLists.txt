@@ -10,5 +10,7 @@ systole_library(crmd_cli_cluster
     tune.cc
     unblock.cc
     votes.cc
-  DEPS crmd_cli_apply crmd_cli_fence crmd_cli_nodes
+    destroy.cc
+    links.cc
+  DEPS crmd_cli_apply crmd_cli_backup_archive crmd_cli_fence crmd_cli_nodes
 )

@@ -31,6 +31,8 @@ struct Invocation {
 base::Result<int> create(const Invocation& invocation);
 base::Result<int> add(const Invocation& invocation);
 base::Result<int> remove(const Invocation& invocation);
+base::Result<int> link(const Invocation& invocation);
+base::Result<int> destroy(const Invocation& invocation);
 base::Result<int> tune(const Invocation& invocation);
 base::Result<int> start(const Invocation& invocation);
 base::Result<int> stop(const Invocation& invocation);

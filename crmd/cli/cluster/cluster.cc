@@ -15,10 +15,13 @@ constexpr std::string_view kClusterHelp =
     "  create NAME=ADDRESS[,ADDRESS]...   make a cluster of these machines\n"
     "  add NAME=ADDRESS[,ADDRESS]...      add one machine\n"
     "  remove NAME                        remove a node\n"
+    "  link add NAME=ADDRESS...           give Corosync another network\n"
+    "  link remove NUMBER                 take a network away\n"
     "  tune --tolerate DURATION           change all timeouts\n"
     "  start, stop NAME...|--all          start or stop the cluster services\n"
     "  restart --rolling [NAME...]        restart them\n"
     "  unblock [--confirm]                switch the absent nodes off, and go on without them\n"
+    "  destroy                            make a backup, and take the cluster off all nodes\n"
     "\n"
     "The command reaches the other machines with your ssh, and uses sudo unless it logs in as\n"
     "root. After a failure or an interruption, run it again. A second address of each node gives\n"
@@ -31,9 +34,10 @@ constexpr std::string_view kClusterHelp =
     "  Print its corosync.conf, and touch no machine:\n"
     "    systole cluster create node1=192.0.2.11 node2=192.0.2.12 --dry-run\n"
     "\n"
-    "'remove' and 'tune' have the options, the exit status and the JSON of 'systole apply'. Of "
-    "the\n"
-    "others, only 'unblock' asks. Their exit status: 0 done or nothing to do, 1 error, 3 refused.";
+    "'remove' and 'tune' have the options, the exit status and the JSON of 'systole apply'. Of\n"
+    "the others, only 'unblock' and 'destroy' ask.\n"
+    "\n"
+    "Exit status: 0 done or nothing to do, 1 error, 3 refused.";
 
 struct ActionRow {
   std::string_view name;
@@ -46,6 +50,8 @@ constexpr std::array kActionRows = {
     ActionRow{"create", create, "tolerate name qdevice dry-run yes"},
     ActionRow{"add", add, "dry-run yes"},
     ActionRow{"remove", remove, "dry-run yes allow-interruption expect timeout"},
+    ActionRow{"link", link, "dry-run yes"},
+    ActionRow{"destroy", destroy, "yes"},
     ActionRow{"tune", tune, "tolerate dry-run yes allow-interruption expect timeout"},
     ActionRow{"start", start, "all yes"},
     ActionRow{"stop", stop, "all yes"},
@@ -70,7 +76,8 @@ base::Result<int> run_action(cli::Call& call) {
   const auto* row = std::ranges::find(kActionRows, action, &ActionRow::name);
   if (row == kActionRows.end()) {
     return {base::Errc::kUsage,
-            "name an action: create, add, remove, tune, start, stop, restart or unblock"};
+            "name an action: create, add, remove, link, tune, start, stop, restart, unblock or "
+            "destroy"};
   }
   const std::string allowed = base::cat(row->options, " force ssh-user");
   for (const cli::CommandOption& option : cluster_options()) {

@@ -9,6 +9,8 @@
 #include "crmd/cli/cluster/quorum_device.h"
 #include "crmd/cli/fence/devices.h"
 #include "crmd/cli/fence/race.h"
+#include "crmd/cli/nodes/cluster_files.h"
+#include "crmd/cli/nodes/managed_units.h"
 #include "crmd/cli/nodes/sbd.h"
 #include "crmd/cli/nodes/timeouts.h"
 #include "crmd/cli/plan/editing.h"
@@ -16,7 +18,6 @@
 #include "crmd/facts/fence_routes.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
-#include "lib/ocf/unit_name.h"
 
 namespace systole::crmd::cluster_command {
 namespace {
@@ -63,16 +64,6 @@ Result<void> copy_sbd(Session& from, Session& to) {
   const auto written = text ? to.update({facts::sbd_path()}, text->value_or("")) : text.error();
   const auto enabled = written ? to.run({{"systemctl", "enable", "sbd"}}) : written.error();
   return enabled ? Result<void>() : enabled.error();
-}
-
-/// The key for remote nodes, and Corosync's key if corosync.conf gives it another path.
-Result<void> copy_other_keys(Session& from, Session& to, nodes::ConfSection conf) {
-  const std::string keyfile(conf.section("totem").value("keyfile"));
-  for (const std::string path : {"/etc/pacemaker", "/etc/pacemaker/authkey", keyfile.c_str()}) {
-    if (path.empty()) continue;
-    if (auto copied = copy_files(from, to, path, nodes::Depth::kItself); !copied) return copied;
-  }
-  return {};
 }
 
 /// The new node has got the sbd disks of the others, so their fence device can fence it too.
@@ -125,21 +116,18 @@ Result<void> check_sbd_installed(Session& member, Session& newcomer) {
           cat(newcomer.name(), " needs the package sbd, as the other nodes have")};
 }
 
-/// A unit that its package has started would run twice as soon as the node joins.
-Result<void> disable_managed_units(Session& newcomer, const nodes::Observation& seen,
-                                   nodes::Steps& steps) {
-  for (const policy::view::Resource& resource : seen.view.resources) {
-    const auto agent = ocf::parse_agent_name(resource.agent.value_or(""));
-    if (!agent || (agent->standard != "systemd" && agent->standard != "service")) continue;
-    const auto report = newcomer.check_agent({*agent, resource.configured_id});
-    if (!report) return report.error();
-    if (!report->is_enabled && !report->is_active) continue;
-    const std::string unit = ocf::unit_name(agent->type);
-    steps.change(cat("Stopping and disabling ", unit, " on ", newcomer.name(), "."));
-    const auto done = newcomer.run({{"systemctl", "disable", "--now", "--", unit}});
-    if (!done) return done.error();
-  }
-  return {};
+/// corosync.conf is left out, and so is a file that names the member.
+Result<void> copy_cluster_files(Session& member, Session& newcomer, nodes::Steps& steps) {
+  const auto cib = nodes::read_own_cib(member);
+  auto files = cib ? nodes::read_cluster_files(member, cib->root().first_child("configuration"))
+                   : cib.error();
+  if (!files) return files.error();
+  std::erase_if(*files, [](const nodes::StoredFile& file) {
+    return file.content.find("\nPCMK_node_name=") != std::string::npos;
+  });
+  const auto differing = nodes::files_to_write(newcomer, *files);
+  const auto done = differing ? nodes::write_files(newcomer, *differing, steps) : differing.error();
+  return done ? nodes::disable_units(newcomer, nodes::managed_units(cib->root()), steps) : done;
 }
 
 Result<void> equip(Session& member, const Machine& newcomer, const Revision& revision,
@@ -153,7 +141,7 @@ Result<void> equip(Session& member, const Machine& newcomer, const Revision& rev
   if (newcomer.state == Machine::State::kUnused) done = clear_machine(session);
   if (done && revision.settings.device) done = copy_certificate(member, session);
   if (done) done = copy_sbd(member, session);
-  if (done) done = copy_other_keys(member, session, revision.conf);
+  if (done) done = copy_cluster_files(member, session, steps);
   return done ? install_cluster_files(session, key->value_or(""), revision.conf.text(),
                                       revision.settings)
               : done;
@@ -170,21 +158,6 @@ Result<void> advise_on_fencing(Session& member, const std::string& name, nodes::
   }
   steps.say("To see whether it can run the services, run: systole check");
   return {};
-}
-
-/// Stops the node for good, if it can be reached. Its files stay in its backup folder.
-Result<void> retire(Session& node, const corosync_conf::Settings& settings, nodes::Steps& steps) {
-  if (auto stopped = nodes::stop_nodes({&node}, steps); !stopped) return stopped;
-  steps.change(
-      cat("Moving the cluster's files on ", node.name(), " to ", node.backup_folder(), "."));
-  for (const std::string unit : {"sbd", "corosync-qdevice"}) {
-    if (unit != "sbd" && !settings.device) continue;
-    // The unit need not be installed.
-    if (auto done = node.attempt({{"systemctl", "disable", unit}}); !done) return done.error();
-  }
-  Result<void> done = clear_machine(node);
-  if (done) done = node.set_aside("/etc/corosync", "authkey");
-  return done ? node.set_aside("/etc/corosync", "corosync.conf") : done;
 }
 
 /// One run of `cluster remove`.
@@ -356,9 +329,7 @@ Result<int> add(const Invocation& invocation) {
     steps.say(cat("With this node, Corosync's token timeout is ", revision->settings.token.count(),
                   " ms and its consensus timeout ", revision->settings.consensus.count(), " ms."));
   }
-  Result<void> done;
-  if (*state != Machine::State::kRunning) done = disable_managed_units(**session, *seen, steps);
-  if (done) done = equip(*members->back(), {*node, session->get(), *state}, *revision, steps);
+  Result<void> done = equip(*members->back(), {*node, session->get(), *state}, *revision, steps);
   if (done) done = cluster->publish(revision->conf, *members, steps);
   if (done) done = extend_sbd_host_lists(*members->back(), *seen, node->name, steps);
   if (done) done = nodes::start_nodes({members->back(), session->get()}, revision->settings, steps);

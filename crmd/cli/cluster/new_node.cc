@@ -115,23 +115,6 @@ Result<void> check_reachable(const std::vector<Machine>& machines, const Machine
   }
 }
 
-Result<void> check_ports(const std::vector<Machine>& machines) {
-  std::vector<const Machine*> receivers;
-  for (const Machine& machine : machines) {
-    if (machine.state == Machine::State::kRunning) continue;
-    receivers.push_back(&machine);
-    for (const auto& [link, address] : machine.node.links) {
-      const auto bound = machine.session->call({"listen", address, cat(kFirstPort + link)});
-      if (!bound) return bound.error();
-    }
-  }
-  for (const Machine* receiver : receivers) {
-    if (auto reachable = check_reachable(machines, *receiver); !reachable) return reachable;
-    if (auto closed = receiver->session->call({"unlisten"}); !closed) return closed.error();
-  }
-  return {};
-}
-
 std::vector<std::string> units_of(const corosync_conf::Settings& settings) {
   std::vector<std::string> units = {"corosync", "pacemaker"};
   if (settings.device) units.emplace_back("corosync-qdevice");
@@ -168,16 +151,33 @@ Result<Machine::State> inspect(Session& session, const std::string& text,
     return *runs ? Machine::State::kRunning : Machine::State::kPrepared;
   }
   if (present->has_value() && !is_package_example(session, present->value_or(""))) {
-    return {Errc::kExists,
-            cat(session.name(), " already belongs to a cluster. To change that one, use 'systole ",
-                "cluster add' or 'tune'. To give it up, stop it and remove ", nodes::kConfPath,
-                " and ", client::kCibDirectory, "/* there")};
+    return {
+        Errc::kExists,
+        cat(session.name(), " already belongs to a cluster. To change that one, use 'systole ",
+            "cluster add', 'link' or 'tune'. To give it up, run 'systole cluster destroy' there")};
   }
   const auto is_used = has_resources(session);
   if (!is_used) return is_used.error();
   if (!*is_used) return Machine::State::kUnused;
   return {Errc::kExists, cat(session.name(), " has a configuration with resources. To give it up, ",
                              "stop the cluster and remove ", client::kCibDirectory, "/* there")};
+}
+
+Result<void> check_ports(const std::vector<Machine>& machines) {
+  std::vector<const Machine*> receivers;
+  for (const Machine& machine : machines) {
+    if (machine.state == Machine::State::kRunning) continue;
+    receivers.push_back(&machine);
+    for (const auto& [link, address] : machine.node.links) {
+      const auto bound = machine.session->call({"listen", address, cat(kFirstPort + link)});
+      if (!bound) return bound.error();
+    }
+  }
+  for (const Machine* receiver : receivers) {
+    if (auto reachable = check_reachable(machines, *receiver); !reachable) return reachable;
+    if (auto closed = receiver->session->call({"unlisten"}); !closed) return closed.error();
+  }
+  return {};
 }
 
 Result<std::vector<std::string>> check_machines(const std::vector<Machine>& machines) {
@@ -193,6 +193,20 @@ Result<void> clear_machine(Session& session) {
   if (done) done = session.set_aside(std::string(client::kCibDirectory));
   if (done) done = session.set_aside("/var/lib/pacemaker/history");
   return done ? session.set_aside("/run/crm", "systole-*") : done;
+}
+
+Result<void> retire(Session& node, const corosync_conf::Settings& settings, nodes::Steps& steps) {
+  if (auto stopped = nodes::stop_nodes({&node}, steps); !stopped) return stopped;
+  steps.change(
+      cat("Moving the cluster's files on ", node.name(), " to ", node.backup_folder(), "."));
+  for (const std::string unit : {"sbd", "corosync-qdevice"}) {
+    if (unit != "sbd" && !settings.device) continue;
+    // The unit need not be installed.
+    if (auto done = node.attempt({{"systemctl", "disable", unit}}); !done) return done.error();
+  }
+  Result<void> done = clear_machine(node);
+  if (done) done = node.set_aside("/etc/corosync", "authkey");
+  return done ? node.set_aside("/etc/corosync", "corosync.conf") : done;
 }
 
 Result<void> copy_files(Session& from, Session& to, const std::string& path, nodes::Depth depth) {

@@ -25,12 +25,19 @@ struct Machine {
 base::Result<Machine::State> inspect(nodes::Session& session, const std::string& text,
                                      const corosync_conf::Settings& settings);
 
-/// Checks that the machines have their addresses, and can reach each other's ports. Returns what
+/// Checks that the machines have their addresses, and can reach each other's ports.
+base::Result<void> check_ports(const std::vector<Machine>& machines);
+
+/// Does check_ports(), and returns what
 /// --force may override, as clauses: wrong host names, different releases, and wrong clocks.
 base::Result<std::vector<std::string>> check_machines(const std::vector<Machine>& machines);
 
 /// Stops the example cluster of an unused machine, and sets its state aside.
 base::Result<void> clear_machine(nodes::Session& session);
+
+/// Stops a node for good. Its files stay in its backup folder.
+base::Result<void> retire(nodes::Session& node, const corosync_conf::Settings& settings,
+                          nodes::Steps& steps);
 
 /// Copies a file or a folder with its owner and mode, if `from` has it.
 base::Result<void> copy_files(nodes::Session& from, nodes::Session& to, const std::string& path,

@@ -21,18 +21,21 @@ using base::cat;
 using base::Errc;
 using base::Result;
 using nodes::FileInfo;
+using nodes::lies_in;
 using nodes::Session;
 using Kind = FileInfo::Kind;
 
 constexpr cli::CommandOption kForget{"forget", 0, "",
                                      "Stop watching these paths, and copy nothing"};
+constexpr cli::CommandOption kDelete{"delete", 0, "",
+                                     "Also remove the files that only other nodes have"};
 constexpr auto kOnlyShow = apply_command::kDryRun.with_help("Only show the differences");
 
 constexpr std::string_view kSyncHelp =
     "Copies files and folders from this node to all others, with their owner and mode. It shows\n"
     "the differences first, and asks. Each node keeps the replaced versions below\n"
-    "/var/lib/systole/replaced. No file is deleted. 'systole check' compares these paths from\n"
-    "then on. Without a path, the command copies those again. It needs root.\n"
+    "/var/lib/systole/replaced, and also what --delete removes. 'systole check' compares these\n"
+    "paths from then on. Without a path, the command copies those again. It needs root or sudo.\n"
     "\n"
     "Example:\n"
     "  Give the standby the same web server configuration:\n"
@@ -51,10 +54,6 @@ struct Copy {
   Session* node;
   FileInfo file;
 };
-
-bool lies_in(std::string_view path, std::string_view folder) {
-  return folder == "/" || path == folder || path.starts_with(cat(folder, "/"));
-}
 
 /// The path without links among its folders, and for a link also what that leads to.
 Result<std::vector<std::string>> real_paths(const std::string& word) {
@@ -117,14 +116,24 @@ class Synchronization {
     }
     for (const FileInfo& other : *theirs) {
       if (std::ranges::count(own, other.path, &FileInfo::path) > 0) continue;
-      steps_.say(cat(node.name(), ": ", other.path, " exists only there, and stays."));
+      const bool deletes = call_.has(kDelete);
+      steps_.say(cat(node.name(), ": ", other.path, " exists only there, and ",
+                     deletes ? "will be removed." : "stays; see --delete."));
+      const auto contains = [&](const Copy& each) {
+        return each.node == &node && lies_in(other.path, each.file.path);
+      };
+      if (deletes && std::ranges::none_of(removals_, contains)) removals_.push_back({&node, other});
     }
     return {};
   }
 
-  bool has_copies() const { return !copies_.empty(); }
+  bool has_copies() const { return !copies_.empty() || !removals_.empty(); }
 
   Result<void> copy() {
+    for (const auto& [node, file] : removals_) {
+      steps_.change(cat("Removing ", file.path, " on ", node->name(), "."));
+      if (auto moved = node->move_aside(file.path); !moved) return moved;
+    }
     for (const auto& [node, file] : copies_) {
       const auto content = file.kind == Kind::kFile
                                ? process::read_file(file.path, nodes::kLargestFile)
@@ -134,8 +143,8 @@ class Synchronization {
       if (auto written = node->write(file, *content); !written) return written;
     }
     if (has_copies()) {
-      steps_.say(
-          cat("Each node keeps what was replaced in ", copies_.front().node->backup_folder(), "."));
+      const Session& any = *(copies_.empty() ? removals_ : copies_).front().node;
+      steps_.say(cat("Each node keeps what was replaced in ", any.backup_folder(), "."));
     }
     return {};
   }
@@ -185,6 +194,7 @@ class Synchronization {
   cli::Call& call_;
   nodes::Steps& steps_;
   std::vector<Copy> copies_;
+  std::vector<Copy> removals_;
 };
 
 Result<nodes::WatchedPaths> named_paths(const cli::Call& call) {
@@ -240,7 +250,10 @@ Result<int> synchronize(cli::Call& call, nodes::Steps& steps) {
   }
   if (call.has(kOnlyShow)) return steps.finish() + (work.has_copies() ? 2 : 0);
   if (work.has_copies() && !call.has(apply_command::kYes)) {
-    if (auto answer = apply_command::confirm("Copy these files?"); !answer) return answer.error();
+    if (auto answer = apply_command::confirm(call.has(kDelete) ? "Copy and remove these files?"
+                                                               : "Copy these files?");
+        !answer)
+      return answer.error();
   }
   if (auto copied = work.copy(); !copied) return copied.error();
   for (Session* node : *all) {
@@ -252,7 +265,7 @@ Result<int> synchronize(cli::Call& call, nodes::Steps& steps) {
 
 Result<int> run_sync(cli::Call& call) {
   if (::geteuid() != 0)
-    return {Errc::kPermission, "only root may read and replace files on other nodes"};
+    return {Errc::kPermission, "only root may read and replace files on other nodes; use sudo"};
   if (!call.wants_text() && !call.has(apply_command::kYes) && !call.has(kOnlyShow)) {
     return {Errc::kUsage, "cannot ask without text output; use --yes"};
   }
@@ -264,14 +277,14 @@ Result<int> run_sync(cli::Call& call) {
 }  // namespace
 
 cli::Command command() {
-  return {
-      .name = "sync",
-      .summary = "copy files to all nodes, and let 'systole check' watch them",
-      .usage = "[PATH...]",
-      .max_arguments = cli::kAnyNumber,
-      .options = {apply_command::kYes, kOnlyShow, kForget, apply_command::kForce, nodes::kSshUser},
-      .help = kSyncHelp,
-      .run = run_sync};
+  return {.name = "sync",
+          .summary = "copy files to all nodes, and let 'systole check' watch them",
+          .usage = "[PATH...]",
+          .max_arguments = cli::kAnyNumber,
+          .options = {apply_command::kYes, kOnlyShow, kDelete, kForget, apply_command::kForce,
+                      nodes::kSshUser},
+          .help = kSyncHelp,
+          .run = run_sync};
 }
 
 }  // namespace systole::crmd::sync_command

@@ -1,0 +1,288 @@
+#include <sys/mman.h>
+
+#include <algorithm>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/backup/archive.h"
+#include "crmd/cli/cluster/new_node.h"
+#include "crmd/cli/nodes/managed_units.h"
+#include "crmd/cli/plan/editing.h"
+#include "crmd/cli/plan/recorded_values.h"
+#include "crmd/cli/verbs/temporary.h"
+#include "lib/base/strings.h"
+#include "lib/corosync_conf/parse.h"
+#include "lib/process/file.h"
+
+namespace systole::crmd::restore_command {
+namespace {
+
+using base::cat;
+using base::Errc;
+using base::Result;
+using cluster_command::Machine;
+
+constexpr std::string_view kRestoreHelp =
+    "Brings back the cluster of a file from 'systole backup'. Run it on one of the nodes. New\n"
+    "machines need the names and addresses of the old ones, and the packages of Systole and of\n"
+    "your services. The command writes their files, starts the cluster, and applies the\n"
+    "configuration. In a running cluster, it restores the files except corosync.conf, and shows\n"
+    "the plan for the configuration. It never writes to a data disk.\n"
+    "\n"
+    "Example:\n"
+    "  Rebuild a cluster on new machines:\n"
+    "    systole restore cluster.tar.gz\n"
+    "\n"
+    "The options, the exit status and the JSON are those of 'systole apply'.";
+
+constexpr std::size_t kPathsShown = 8;
+
+/// One run of the command.
+class Restoration {
+ public:
+  Restoration(cli::Call& call, nodes::Steps& steps, backup::Backup backup, xml::Document cib)
+      : call_(call),
+        steps_(steps),
+        connector_(call),
+        backup_(std::move(backup)),
+        cib_(std::move(cib)) {}
+
+  /// Changes nothing.
+  Result<void> check() {
+    conf_ = nodes::content_of(backup_.nodes.front().files, nodes::kConfPath);
+    auto settings = corosync_conf::parse(conf_);
+    if (!settings || settings->nodes.size() != backup_.nodes.size()) {
+      return {Errc::kDigestMismatch, "the archive has no corosync.conf for its nodes"};
+    }
+    settings_ = *std::move(settings);
+    if (std::ranges::none_of(settings_.nodes, nodes::is_this_machine)) {
+      return {Errc::kNotFound, cat("this machine is not a node of the backup; run the command on ",
+                                   backup_.nodes.front().name, ", with its old name and address")};
+    }
+    for (std::size_t i = 0; i < backup_.nodes.size(); ++i) {
+      settings_.nodes[i].name = backup_.nodes[i].name;
+      if (auto checked = check_node(settings_.nodes[i], backup_.nodes[i]); !checked) return checked;
+    }
+    if (is_running()) return {};
+    if (has_other_conf_) {
+      return {Errc::kExists,
+              "the running nodes have a newer corosync.conf; bring the others back with systole "
+              "cluster add or start"};
+    }
+    const auto more = cluster_command::check_machines(machines_);
+    if (!more) return more.error();
+    objections_.insert(objections_.end(), more->begin(), more->end());
+    return {};
+  }
+
+  bool is_running() const {
+    return std::ranges::count(machines_, Machine::State::kRunning, &Machine::state) ==
+           std::ssize(machines_);
+  }
+
+  /// For machines that are not running. Returns an exit code if the command ends here.
+  Result<std::optional<int>> start_cluster() {
+    for (const std::string& sentence : describe()) steps_.say(sentence);
+    if (!objections_.empty() && !call_.has(apply_command::kForce))
+      return std::optional(steps_.refuse(objections_));
+    if (call_.has(apply_command::kDryRun)) return std::optional(steps_.finish() + 2);
+    Result<void> done;
+    if (!call_.has(apply_command::kYes))
+      done = apply_command::confirm("Write these files, and start the cluster?");
+    if (done) done = write_files();
+    std::vector<nodes::Session*> all(machines_.size());
+    std::ranges::transform(machines_, all.begin(), &Machine::session);
+    if (done) done = nodes::start_nodes(all, settings_, steps_);
+    if (!done) return done.error();
+    objections_.clear();
+    return std::optional<int>();
+  }
+
+  Result<int> apply(apply_command::Application& application) {
+    const process::UniqueFd file(::memfd_create("configuration", MFD_CLOEXEC));
+    xml::Document wanted = cib_.clone();
+    const xml::Element configuration = wanted.root().first_child("configuration");
+    verbs::remove_all_temporary(configuration);
+    plan_command::remove_recorded_values(configuration);
+    for (const std::string_view name :
+         {"cib-last-written", "remote-tls-port", "remote-clear-port"}) {
+      wanted.root().remove_attribute(name);
+    }
+    if (!file || !process::write_all(file.get(), wanted.indented())) {
+      return process::system_error("write the configuration", errno);
+    }
+    const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
+      found.object(objections_);
+      found.has_work =
+          std::ranges::any_of(pending_, [](const auto& files) { return !files.empty(); });
+      if (found.has_work) std::ranges::copy(describe(), std::back_inserter(preview.warnings));
+      apply_command::object_to_unordered_stops(preview, "first use systole stop", found);
+      return Result<void>();
+    };
+    const auto prepare = [&](const plan_command::Preview&) {
+      steps_.note_change();
+      const Result<void> done = write_files();
+      return done ? restore_ports() : done;
+    };
+    return application.complete({.request = {.file = cat("/proc/self/fd/", file.get())},
+                                 .review = review,
+                                 .prepare = prepare});
+  }
+
+ private:
+  /// A running node with the backup's key belongs to its cluster, whatever has changed since.
+  Result<Machine::State> find_state(nodes::Session& node, const backup::SavedNode& saved) {
+    const auto key = node.read(nodes::kKeyPath);
+    const auto conf = key ? node.read(nodes::kConfPath) : key;
+    const auto runs = conf ? nodes::is_active(node, "pacemaker") : conf.error();
+    if (!runs) return runs.error();
+    if (*runs && *key == nodes::content_of(saved.files, nodes::kKeyPath)) {
+      has_other_conf_ = has_other_conf_ || *conf != conf_;
+      return Machine::State::kRunning;
+    }
+    return cluster_command::inspect(node, conf_, settings_);
+  }
+
+  Result<void> check_node(const corosync_conf::Node& node, const backup::SavedNode& saved) {
+    steps_.say(cat("Checking ", node.name, "."));
+    auto session = connector_.connect(node);
+    const auto state = session ? find_state(**session, saved) : session.error();
+    auto files = state ? nodes::files_to_write(**session, saved.files) : state.error();
+    if (!files) return files.error();
+    machines_.push_back({node, session->get(), *state});
+    sessions_.push_back(*std::move(session));
+    pending_.push_back(*std::move(files));
+    return *state == Machine::State::kRunning ? Result<void>()
+                                              : check_packages(*sessions_.back(), saved);
+  }
+
+  Result<void> check_packages(nodes::Session& node, const backup::SavedNode& saved) {
+    std::vector<ocf::AgentName> agents;
+    if (saved.runs_sbd) agents.push_back({"systemd", "", "sbd"});
+    for (const xml::Element element : plan_command::elements_in(cib_.root())) {
+      const ocf::AgentName agent = plan_command::agent_of(element);
+      const bool is_program = !agent.type.empty() && !agent.standard.empty() &&
+                              agent.type != "remote" &&
+                              (agent.standard != "stonith" || agent.type.starts_with("fence_"));
+      if (is_program && !element.parent().is("bundle") && std::ranges::count(agents, agent) == 0)
+        agents.push_back(agent);
+    }
+    for (const ocf::AgentName& agent : agents) {
+      const nodes::UnitNames units = nodes::units_of_agent(agent);
+      const std::string path = ocf::agent_path(agent).value_or(
+          units.empty() ? "" : "/etc/systemd/system/" + *units.begin());
+      if (!nodes::content_of(saved.files, path).empty()) continue;
+      const auto report = node.check_agent({agent, "restore"});
+      if (!report) return report.error();
+      if (report->state != nodes::AgentReport::State::kMissing) continue;
+      objections_.push_back(cat("on ", node.name(), ", ", report->reason));
+    }
+    return {};
+  }
+
+  std::vector<std::string> describe() const {
+    std::vector<std::string> sentences = {cat("The backup is from ", backup_.time, ".")};
+    for (std::size_t i = 0; i < machines_.size(); ++i) {
+      std::vector<std::string> paths;
+      for (const nodes::StoredFile& file : pending_[i]) {
+        if (file.info.kind != nodes::FileInfo::Kind::kFolder) paths.push_back(file.info.path);
+      }
+      if (machines_[i].state == Machine::State::kUnused)
+        paths.insert(paths.begin(), nodes::kConfPath);
+      const std::size_t more = paths.size() - std::min(paths.size(), kPathsShown);
+      paths.resize(paths.size() - more);
+      if (paths.empty()) continue;
+      sentences.push_back(cat(machines_[i].node.name, " gets ", base::join(paths, ", "),
+                              more > 0 ? cat(" and ", more, " more files.") : "."));
+    }
+    return sentences;
+  }
+
+  /// corosync.conf comes last, because it tells a later run that the machine is complete.
+  Result<void> write_node(const Machine& machine, const backup::SavedNode& saved,
+                          const nodes::StoredFiles& files) {
+    nodes::Session& node = *machine.session;
+    if (machine.state == Machine::State::kRunning) return nodes::write_files(node, files, steps_);
+    steps_.change(cat("Preparing ", node.name(), "."));
+    Result<void> done;
+    if (machine.state == Machine::State::kUnused) done = cluster_command::clear_machine(node);
+    if (done) done = nodes::write_files(node, files, steps_);
+    if (done) done = nodes::disable_units(node, nodes::managed_units(cib_.root()), steps_);
+    if (done && saved.runs_sbd) done = node.execute({{"systemctl", "enable", "sbd"}});
+    return done ? cluster_command::install_cluster_files(node, "", conf_, settings_) : done;
+  }
+
+  Result<void> write_files() {
+    for (std::size_t i = 0; i < machines_.size(); ++i) {
+      if (auto done = write_node(machines_[i], backup_.nodes[i], pending_[i]); !done) return done;
+      machines_[i].state = Machine::State::kRunning;
+      pending_[i].clear();
+    }
+    return {};
+  }
+
+  /// These are attributes of the CIB, and no part of its configuration.
+  Result<void> restore_ports() {
+    const xml::Document change = xml::Document::create("cib");
+    bool has_port = false;
+    for (const std::string_view name : {"remote-tls-port", "remote-clear-port"}) {
+      const auto port = cib_.root().attribute(name);
+      if (port) change.root().set_attribute(name, *port);
+      has_port = has_port || port.has_value();
+    }
+    if (!has_port) return {};
+    return sessions_.front()->execute({{"cibadmin", "--modify", "--xml-text", change.compact()}});
+  }
+
+  cli::Call& call_;
+  nodes::Steps& steps_;
+  nodes::Connector connector_;
+  backup::Backup backup_;
+  xml::Document cib_;
+  std::string conf_;
+  corosync_conf::Settings settings_;
+  // These three are in the order of the backup's nodes.
+  std::vector<std::unique_ptr<nodes::Session>> sessions_;
+  std::vector<Machine> machines_;
+  std::vector<nodes::StoredFiles> pending_;
+  std::vector<std::string> objections_;
+  bool has_other_conf_ = false;
+};
+
+Result<int> restore(cli::Call& call, nodes::Steps& steps) {
+  if (call.arguments().empty()) return {Errc::kUsage, "name the file of the backup"};
+  auto application = apply_command::Application::open(call);
+  if (application && !application->source().is_local()) {
+    return {Errc::kUsage, "this command changes real machines; run it on a node"};
+  }
+  auto saved = application ? backup::read_archive(call.arguments().front()) : application.error();
+  auto cib = saved ? xml::Document::parse(saved->cib) : saved.error();
+  if (!cib) return cib.error();
+  Restoration restoration(call, steps, *std::move(saved), *std::move(cib));
+  if (auto checked = restoration.check(); !checked) return checked.error();
+  if (!restoration.is_running()) {
+    const auto ended = restoration.start_cluster();
+    if (!ended) return ended.error();
+    if (ended->has_value()) return ended->value_or(0);
+  }
+  return restoration.apply(*application);
+}
+
+Result<int> run_restore(cli::Call& call) {
+  nodes::Steps steps(call);
+  const auto code = restore(call, steps);
+  return code ? code : steps.explain(code.error());
+}
+
+}  // namespace
+
+cli::Command command() {
+  return {.name = "restore",
+          .summary = "bring a cluster back from a backup, also on new machines",
+          .usage = "FILE",
+          .max_arguments = 1,
+          .options = apply_command::with_verb_options({nodes::kSshUser}),
+          .help = kRestoreHelp,
+          .run = run_restore};
+}
+
+}  // namespace systole::crmd::restore_command

@@ -1,0 +1,198 @@
+// systole cluster link add and remove.
+
+#include <algorithm>
+
+#include "crmd/cli/apply/application.h"
+#include "crmd/cli/cluster/actions.h"
+#include "crmd/cli/cluster/new_conf.h"
+#include "crmd/cli/cluster/new_node.h"
+#include "crmd/cli/nodes/retry.h"
+#include "crmd/cli/nodes/timeouts.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::cluster_command {
+namespace {
+
+constexpr std::uint32_t kLinkNumbers = 8;
+
+std::string address_key(std::uint32_t link) {
+  return base::cat("ring", link, "_addr");
+}
+
+/// The new address of each node, in the order of the nodelist.
+base::Result<std::vector<std::string>> read_addresses(const nodes::RunningCluster& cluster,
+                                                      const std::vector<std::string>& words) {
+  const std::vector<corosync_conf::Node>& all = cluster.settings().nodes;
+  std::vector<std::string> addresses(all.size());
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    const auto given = parse_node(words[i]);
+    if (!given) return given.error();
+    const corosync_conf::Node* node = cluster.find(given->name);
+    if (node == nullptr)
+      return {base::Errc::kNotFound, base::cat("there is no node '", given->name, "'")};
+    const std::string& address = given->links.begin()->second;
+    if (given->links.size() > 1 || std::ranges::count(addresses, address) > 0) break;
+    addresses[static_cast<std::size_t>(node - all.data())] = address;
+  }
+  if (words.size() == all.size() + 1 && std::ranges::count(addresses, "") == 0) return addresses;
+  return {base::Errc::kUsage, base::cat("give each node one address of its own, such as ",
+                                        all.front().name, "=198.51.100.11")};
+}
+
+/// The link that has these addresses from an earlier run, or else the first free one.
+base::Result<std::uint32_t> choose_link(const std::vector<corosync_conf::Node>& all,
+                                        const std::vector<std::string>& addresses) {
+  for (const auto& [link, address] : all.front().links) {
+    const auto has_it = [number = link](const corosync_conf::Node& node,
+                                        const std::string& wanted) {
+      return node.links.contains(number) && node.links.at(number) == wanted;
+    };
+    if (std::ranges::equal(all, addresses, has_it)) return link;
+  }
+  for (const corosync_conf::Node& node : all) {
+    for (const auto& [link, address] : node.links) {
+      if (std::ranges::count(addresses, address) == 0) continue;
+      return {base::Errc::kExists, base::cat(address, " already belongs to link ", link)};
+    }
+  }
+  for (std::uint32_t link = 0; link < kLinkNumbers; ++link) {
+    if (!all.front().links.contains(link)) return link;
+  }
+  return {base::Errc::kTooLarge, "Corosync allows no more than eight links"};
+}
+
+/// Whether each node reaches all others over this link.
+base::Result<void> expect_connected(const std::vector<nodes::Session*>& all, std::uint32_t link) {
+  for (nodes::Session* node : all) {
+    const auto shown = node->run({{"corosync-cfgtool", "-n"}});
+    if (!shown) return shown.error();
+    const auto is_up = [&](std::string_view line) {
+      return base::trim(line).starts_with(base::cat("LINK: ", link, " ")) &&
+             line.find(" connected") != line.npos;
+    };
+    if (std::ranges::count_if(base::split(*shown, "\n"), is_up) + 1 >= std::ssize(all)) continue;
+    return {base::Errc::kUnreachable,
+            base::cat(node->name(), " does not reach all nodes over link ", link,
+                      "; see corosync-cfgtool -n there")};
+  }
+  return {};
+}
+
+/// With a spare link, knet must give a broken one up before the token is lost. A file that leaves
+/// this to Corosync's defaults stays so.
+base::Result<void> adapt_link_timeouts(nodes::ConfSection& conf,
+                                       const nodes::RunningCluster& cluster) {
+  const auto is_pinned = [](const nodes::ConfSection* link) {
+    return !link->value("knet_ping_timeout").empty();
+  };
+  nodes::ConfSection before = cluster.conf();
+  if (std::ranges::none_of(before.section("totem").sections("interface"), is_pinned)) return {};
+  return nodes::set_link_timeouts(conf, cluster.settings());
+}
+
+/// Writes `conf` on all nodes. Returns an exit code if the command ends without that.
+base::Result<std::optional<int>> publish_links(const Invocation& invocation,
+                                               nodes::RunningCluster& cluster,
+                                               nodes::ConfSection conf,
+                                               const std::vector<nodes::Session*>& all,
+                                               std::vector<std::string> objections) {
+  const auto adapted = adapt_link_timeouts(conf, cluster);
+  const auto differing = adapted ? cluster.objections_to_publish(conf, all) : adapted.error();
+  if (!differing) return differing.error();
+  if (invocation.call.has(apply_command::kDryRun)) {
+    if (invocation.call.wants_json())
+      return {base::Errc::kUsage, "--dry-run prints a file, and has no JSON"};
+    invocation.call.print(conf.text());
+    return std::optional(0);
+  }
+  objections.insert(objections.end(), differing->begin(), differing->end());
+  if (!objections.empty() && !invocation.call.has(apply_command::kForce)) {
+    return std::optional(invocation.steps.refuse(objections));
+  }
+  if (auto done = cluster.publish(conf, all, invocation.steps); !done) return done.error();
+  return std::optional<int>();
+}
+
+base::Result<int> add_link(const Invocation& invocation, nodes::RunningCluster& cluster,
+                           const std::vector<nodes::Session*>& all) {
+  const std::vector<corosync_conf::Node> members = cluster.settings().nodes;
+  const auto addresses = read_addresses(cluster, invocation.words);
+  const auto link = addresses ? choose_link(members, *addresses) : addresses.error();
+  if (!link) return link.error();
+  nodes::ConfSection conf = cluster.conf();
+  const std::vector<nodes::ConfSection*> sections = conf.section("nodelist").sections("node");
+  std::vector<Machine> machines(members.size());
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    sections.at(i)->set(address_key(*link), (*addresses)[i]);
+    machines[i] = {{members[i].id, members[i].name, 1, {{*link, (*addresses)[i]}}},
+                   cluster.session(members[i].name).value_or(nullptr)};
+  }
+  if (!members.front().links.contains(*link)) {
+    if (auto open = check_ports(machines); !open) return open.error();
+  }
+  const auto ended = publish_links(invocation, cluster, std::move(conf), all, {});
+  if (!ended || ended->has_value())
+    return ended ? base::Result<int>(ended->value_or(0)) : ended.error();
+  const auto works =
+      nodes::retry(std::chrono::seconds(30), [&] { return expect_connected(all, *link); });
+  if (!works) return works.error();
+  invocation.steps.say(base::cat("Link ", *link, " connects all nodes."));
+  return invocation.steps.finish();
+}
+
+base::Result<int> remove_link(const Invocation& invocation, nodes::RunningCluster& cluster,
+                              const std::vector<nodes::Session*>& all) {
+  const auto link =
+      base::parse_integer<std::uint32_t>(invocation.words.size() == 2 ? invocation.words[1] : "");
+  if (!link || *link >= kLinkNumbers) {
+    return {base::Errc::kUsage,
+            "give the number of the link, which is the N of ringN_addr in corosync.conf"};
+  }
+  auto remaining = cluster.settings().nodes.front().links;
+  remaining.erase(*link);
+  if (remaining.empty())
+    return {base::Errc::kUnsafe, "the cluster needs this link, because it has no other"};
+  std::vector<std::string> objections;
+  if (std::ranges::none_of(
+          remaining, [&](const auto& each) { return expect_connected(all, each.first).ok(); })) {
+    objections.emplace_back("no other link connects all nodes, so the cluster would split");
+  }
+  nodes::ConfSection conf = cluster.conf();
+  for (nodes::ConfSection* node : conf.section("nodelist").sections("node"))
+    node->erase(address_key(*link));
+  nodes::ConfSection& totem = conf.section("totem");
+  for (const nodes::ConfSection* section : totem.sections("interface")) {
+    if (section->value("linknumber") != base::cat(*link) &&
+        section->value("ringnumber") != base::cat(*link))
+      continue;
+    totem.erase_section(section);
+    break;
+  }
+  const auto ended =
+      publish_links(invocation, cluster, std::move(conf), all, std::move(objections));
+  if (!ended || ended->has_value())
+    return ended ? base::Result<int>(ended->value_or(0)) : ended.error();
+  invocation.steps.say(base::cat("The cluster does not use link ", *link, "."));
+  return invocation.steps.finish();
+}
+
+}  // namespace
+
+base::Result<int> link(const Invocation& invocation) {
+  const std::string action = invocation.words.empty() ? "" : invocation.words.front();
+  if (action != "add" && action != "remove") {
+    return {base::Errc::kUsage, "say 'link add NAME=ADDRESS...' or 'link remove NUMBER'"};
+  }
+  auto cluster = nodes::RunningCluster::open(invocation.call);
+  if (cluster && cluster->settings().transport != "knet") {
+    return {base::Errc::kUnsupported,
+            "only the transport knet has several links; see corosync.conf(5)"};
+  }
+  const auto seen = cluster ? cluster->require_online() : cluster.error();
+  const auto all = seen ? cluster->sessions() : seen.error();
+  if (!all) return all.error();
+  return action == "add" ? add_link(invocation, *cluster, *all)
+                         : remove_link(invocation, *cluster, *all);
+}
+
+}  // namespace systole::crmd::cluster_command
