@@ -68,6 +68,11 @@ base::Milliseconds cautious_delay(base::Milliseconds token) {
   return seconds(14) + std::max(std::chrono::ceil<seconds>(token / 4), seconds(1));
 }
 
+base::Milliseconds delay_for_power_off(base::Milliseconds power_off, base::Milliseconds token) {
+  using std::chrono::seconds;
+  return std::max(std::chrono::ceil<seconds>(2 * power_off + seconds(2) + token / 4), seconds(3));
+}
+
 void prevent_race(xml::Element configuration, const corosync_conf::Settings& cluster) {
   const std::vector<Side> sides = sides_of(configuration, cluster);
   if (sides.empty()) return;

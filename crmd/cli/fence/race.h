@@ -13,6 +13,9 @@ bool has_race(const corosync_conf::Settings& cluster);
 /// report the status says nothing about that.
 base::Milliseconds cautious_delay(base::Milliseconds token);
 
+/// A delay that leaves twice the time that a power-off was measured to take.
+base::Milliseconds delay_for_power_off(base::Milliseconds power_off, base::Milliseconds token);
+
 /// Sets the cautious delay if has_race(), unless some delay decides the race already.
 void prevent_race(xml::Element configuration, const corosync_conf::Settings& cluster);
 
