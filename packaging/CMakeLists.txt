@@ -39,6 +39,8 @@ get_property(daemons GLOBAL PROPERTY SYSTOLE_DAEMONS)
 add_dependencies(documentation ${tools} ${daemons})
 add_dependencies(product documentation)
 install(DIRECTORY ${output}/man ${output}/bash-completion DESTINATION share)
+set(SYSTOLE_ZSH_DIRECTORY share/zsh/vendor-completions CACHE STRING "Where zsh finds completions, below the prefix")
+install(FILES ${output}/zsh/_systole DESTINATION ${SYSTOLE_ZSH_DIRECTORY})
 
 # The manual keeps the layout of the source tree, so that its relative links work.
 install(FILES ../README.md ../CHANGELOG.md ../CONTRIBUTING.md DESTINATION share/doc/systole)

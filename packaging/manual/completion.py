@@ -14,7 +14,7 @@ _systole_{function}() {{
     if [[ $cur == -* ]]; then
         COMPREPLY=($(compgen -W '{options}' -- "$cur"))
         [[ ${{COMPREPLY-}} == *= ]] && compopt -o nospace
-{words}    fi
+    fi
 }} &&
     complete -F _systole_{function} {name}
 """
@@ -69,8 +69,8 @@ def how(tool, option):
     return ":"  # Nothing is known: no completion is better than file names.
 
 
-def write(page, commands):
-    """The completion of a tool; `commands` are the words it takes besides options."""
+def write(page):
+    """The completion of a tool that takes only options."""
     cases, names = {}, []
     for option in page.options():
         takes = option.argument is not None and "[=" not in option.spelling
@@ -84,8 +84,5 @@ def write(page, commands):
     lines = ""
     for command, spellings in cases.items():
         lines += f"        {' | '.join(dict.fromkeys(spellings))})\n            {command}\n            return\n            ;;\n"
-    words = ""
-    if commands:
-        words = f"    elif ((cword == 1)); then\n        COMPREPLY=($(compgen -W '{' '.join(commands)}' -- \"$cur\"))\n"
-    return PREAMBLE.format(name=page.name, function=re.sub(r"\W", "_", page.name), cases=lines, words=words,
+    return PREAMBLE.format(name=page.name, function=re.sub(r"\W", "_", page.name), cases=lines,
                            options=" ".join(dict.fromkeys(names)))

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes the man pages and bash completions of built programs from what they say about themselves."""
+"""Makes the man pages and completions of built programs from what they say about themselves."""
 
 import argparse
 import os
@@ -9,6 +9,7 @@ import subprocess
 import sys
 import time
 
+import command_completion
 import completion
 import help_text
 import man_page
@@ -60,18 +61,22 @@ def main():
     release = (time.strftime("%Y-%m-%d", time.gmtime(now)), arguments.version)
 
     man, completions = arguments.output / "man", arguments.output / "bash-completion" / "completions"
-    for folder in (man / "man7", man / "man8", completions):
+    zsh_completions = arguments.output / "zsh"
+    for folder in (man / "man7", man / "man8", completions, zsh_completions):
         folder.mkdir(parents=True, exist_ok=True)
     for tool in arguments.tools:
         commands = commands_of(tool)
-        pages = [help_of(tool)] + [help_of(tool, command) for command in commands]
+        first, pages = help_of(tool), {command: help_of(tool, command) for command in commands}
         if commands:
-            add_commands(pages[0], tool.name, pages[1:])
-        for page in pages:
-            name, text = man_page.tool(page, release)
+            add_commands(first, tool.name, pages)
+            bash, zsh = command_completion.write(pages)
+            (zsh_completions / f"_{tool.name}").write_text(zsh)
+        else:
+            bash = completion.write(first)
+        (completions / tool.name).write_text(bash)
+        for page in (first, *pages.values()):
+            name, text = man_page.tool(page, release, pages.get("apply"))
             (man / "man8" / name).write_text(text)
-        pages[0].sections += [section for page in pages[1:] for section in page.sections]
-        (completions / tool.name).write_text(completion.write(pages[0], commands))
     for name in topics.FENCE_AGENTS:
         file_name, text = man_page.fence_agent(name, output_of(arguments.fence_agents / name, "-o", "metadata"), release)
         (man / "man8" / file_name).write_text(text)
@@ -94,7 +99,9 @@ def main():
 def add_commands(page, name, pages):
     """Names the pages of the commands on the page of the program."""
     page.description.append(["Each command has a page of its own:"])
-    page.description.append([f"  {name}-{each.name.split(' ')[1]}(8)  {each.summary}" for each in pages])
+    page.description.append([f"  {name}-{command}(8)  {each.summary}" for command, each in pages.items()])
+    page.sections.append(help_text.Section("", paragraphs=[[
+        man_page.EXIT_STATUS + "64 for an unknown command. The page of each command gives its own codes."]]))
 
 
 if __name__ == "__main__":

@@ -104,11 +104,16 @@ EXIT_STATUS = "Exit status: "
 ELSEWHERE = (EXIT_STATUS, "Report bugs to")
 
 
-def exit_status(page):
-    for section in page.sections:
-        for each in section.paragraphs:
-            if each[0].startswith(EXIT_STATUS):
-                return [".SH EXIT STATUS", prose(each[0][len(EXIT_STATUS):]), *(prose(line) for line in each[1:])]
+def exit_status(page, apply_page=None):
+    """A command without codes of its own has those of `apply_page`, and its help says so."""
+    paragraphs = [each for section in page.sections for each in section.paragraphs]
+    for each in paragraphs:
+        if each[0].startswith(EXIT_STATUS):
+            return [".SH EXIT STATUS", prose(each[0][len(EXIT_STATUS):]), *(prose(line) for line in each[1:])]
+    if apply_page:
+        if not any(f"those of '{apply_page.name}'" in " ".join(each) for each in paragraphs):
+            raise SystemExit(f"the help of {page.name} does not give its exit status")
+        return exit_status(apply_page)
     return [".SH EXIT STATUS",
             "0 on success. Other codes are explained by \\fBcrm_error \\-\\-exit\\fR \\fICODE\\fR; 64 means that the",
             "command line was wrong, 102 that there is no cluster to talk to, 105 that what was asked for does not",
@@ -155,7 +160,7 @@ def definitions(title, entries):
     return lines
 
 
-def tool(page, release):
+def tool(page, release, apply_page=None):
     """The man page of a command-line tool."""
     base = page.name.split(" ")[0]
     file_name = page.name.replace(" ", "-")
@@ -172,7 +177,7 @@ def tool(page, release):
     lines += sections(page)
     lines += definitions("ENVIRONMENT", [(name, topics.ENVIRONMENT[name]) for name in environment])
     lines += definitions("FILES", list(topics.FILES.get(base, {}).items()))
-    lines += exit_status(page)
+    lines += exit_status(page, apply_page)
     lines += see_also([r for r in references if r.split(":")[0] != file_name])
     return file_name + ".8", "\n".join(lines) + "\n"
 

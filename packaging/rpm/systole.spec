@@ -132,7 +132,7 @@ unset CFLAGS CXXFLAGS LDFLAGS LANG
 %endif
 cmake -S . -B build/release -G Ninja %{build_options} -DCMAKE_INSTALL_PREFIX=%{_prefix} \
     -DSYSTOLE_DAEMON_DIRECTORY=libexec/pacemaker -DSYSTOLE_SETTINGS_DIRECTORY=%{settingsdir} \
-    -DSYSTOLE_DOCUMENTATION=ON -DSYSTOLE_INSTALL_TEST_AGENTS=OFF
+    -DSYSTOLE_ZSH_DIRECTORY=share/zsh/site-functions -DSYSTOLE_DOCUMENTATION=ON -DSYSTOLE_INSTALL_TEST_AGENTS=OFF
 cmake --build build/release --target product -- %{?_smp_mflags}
 
 %install
@@ -238,6 +238,7 @@ getent passwd systole-dashboard >/dev/null ||
 %{completiondir}/iso8601
 %{completiondir}/stonith_admin
 %{completiondir}/systole
+%{_datadir}/zsh/site-functions/_systole
 %{_mandir}/man8/attrd_updater.8*
 %{_mandir}/man8/cib*
 %{_mandir}/man8/crm_[!n]*
