@@ -19,9 +19,9 @@ ARGUMENTS = {
     "agent": "test ocf:heartbeat:Dummy",
     "import": "ldirectord /srv/ldirectord.cf",
 }
-# They need a change to make. test_verbs.py and tests/package/cluster_commands.py have them.
+# They need a change to make, or other machines. test_verbs.py, tests/package and tests/lab have them.
 CHANGING = {"cluster", "fence", "service", "config", "sync", "move", "drain", "resume", "start", "stop", "restart", "cleanup",
-            "maintenance", "undo"}
+            "maintenance", "undo", "set", "unset", "mirror", "alert", "backup", "restore", "drill"}
 NEED_A_NODE = {"claims", "history", "fence-test"}
 # They work while no cluster answers. The dashboard then shows the error.
 NEED_NO_CLUSTER = {"history", "dashboard", "agent", "import"}

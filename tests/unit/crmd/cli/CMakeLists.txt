@@ -13,7 +13,8 @@ add_subdirectory(example)
 add_subdirectory(plan)
 
 add_test(NAME fence_add COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fence_add_test.py)
-set_tests_properties(fence_add PROPERTIES
+add_test(NAME small_changes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/changes_test.py)
+set_tests_properties(fence_add small_changes PROPERTIES
   LABELS "unit"
   TIMEOUT 300
   ENVIRONMENT "SYSTOLE=${CMAKE_BINARY_DIR}/bin/systole;PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas"

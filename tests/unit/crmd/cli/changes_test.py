@@ -1,0 +1,171 @@
+#!/usr/bin/python3
+"""The commands for small changes on a file, and what `restore` says about a bad archive.
+
+The variable SYSTOLE names the program.
+"""
+
+import hashlib
+import io
+import os
+import pathlib
+import shlex
+import subprocess
+import tarfile
+import tempfile
+import unittest
+import xml.etree.ElementTree as ET
+
+SYSTOLE = pathlib.Path(os.environ["SYSTOLE"])
+STATES = "".join(f'<node_state id="{number}" uname="{name}" in_ccm="true" crmd="online" join="member" expected="member"/>'
+                 for number, name in enumerate("ab", 1))
+CIB = f"""<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1"><configuration>
+<crm_config><cluster_property_set id="cib-bootstrap-options"/></crm_config>
+<nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>
+<resources><primitive id="power" class="stonith" type="fence_none"/></resources><constraints/></configuration>
+<status>{STATES}</status></cib>"""
+FAILED = 1
+
+
+class FileTest(unittest.TestCase):
+    """Each test begins with two nodes and a fence device."""
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))  # pylint: disable=consider-using-with
+        self.file = self.folder / "cib.xml"
+        self.file.write_text(CIB)
+
+    def run_tool(self, line, code=0, text=""):
+        """Runs a tool on the file, and returns its output."""
+        program, *words = shlex.split(line)
+        done = subprocess.run([SYSTOLE.with_name(program), *words], env={**os.environ, "CIB_file": str(self.file)},
+                              cwd=self.folder, input=text, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        self.assertEqual(done.returncode, code, f"{line}\n{done.stdout}")
+        return done.stdout
+
+    def change(self, words):
+        """A command that must succeed."""
+        return self.run_tool(f"systole {words} --yes --allow-interruption")
+
+    def assert_rejected(self, words, text):
+        """The command says why, and leaves the file alone."""
+        before = self.file.read_text()
+        self.assertIn(text, self.run_tool(f"systole {words} --yes --allow-interruption", FAILED))
+        self.assertEqual(self.file.read_text(), before)
+
+    def values(self, path, attribute="value"):
+        """An attribute of all elements at a path."""
+        return [each.get(attribute) for each in ET.parse(self.file).findall(f".//{path}")]
+
+
+class Settings(FileTest):
+    """set, unset and service change."""
+
+    def setUp(self):
+        super().setUp()
+        self.change("service add web --agent ocf:heartbeat:IPaddr2,ip=192.0.2.1 --agent ocf:heartbeat:Dummy")
+
+    def test_a_setting_goes_where_it_belongs(self):
+        """A parameter goes to its member, a timeout to all members, and a meta attribute to the service."""
+        self.change("set web ip=192.0.2.2 start.timeout=2min migration-threshold=2")
+        self.assertEqual(self.values("primitive[@id='web-IPaddr2']//nvpair[@name='ip']"), ["192.0.2.2"])
+        self.assertEqual(self.values("op[@name='start']", "timeout"), ["2min", "2min"])
+        self.assertEqual(self.values("group/meta_attributes/nvpair[@name='migration-threshold']"), ["2"])
+        self.assertIn("No changes", self.change("set web ip=192.0.2.2"))
+        self.change("set a site=north")
+        self.change("set cluster no-quorum-policy=freeze")
+        self.assertEqual(self.values("node[@uname='a']//nvpair") + self.values("crm_config//nvpair"), ["north", "freeze"])
+        self.change("unset cluster no-quorum-policy")
+        self.change("unset web migration-threshold")
+        self.assertEqual(self.values("crm_config//nvpair") + self.values("nvpair[@name='migration-threshold']"), [])
+
+    def test_a_bad_setting_changes_nothing(self):
+        """Also when a good one precedes it."""
+        for words, text in (("set web ip=192.0.2.2 cidr_netmsk=24", "did you mean cidr_netmask?"),
+                            ("set web start.timeout=soon", "'soon'"),
+                            ("set web migration-threshold=many", "'many'"),
+                            ("set wbe ip=192.0.2.2", "'wbe'"),
+                            ("set cluster stonith-timeot=1", "did you mean stonith-timeout?"),
+                            ("set cluster no-quorum-policy=frezee", "one of stop, freeze"),
+                            ("unset web ip", "ip")):
+            with self.subTest(words):
+                self.assert_rejected(words, text)
+
+    def test_relations_come_and_go(self):
+        """`service show` prints them."""
+        self.change("service add app --agent ocf:heartbeat:Dummy --with web --after web")
+        self.change("service change web --prefer b")
+        self.assertEqual(self.values("rsc_colocation", "with-rsc") + self.values("rsc_order", "first"), ["web", "web"])
+        self.assertEqual(self.values("rsc_location", "node"), ["b"])
+        self.assertIn("prefers b", self.run_tool("systole service show web"))
+        self.assert_rejected("service change web --after web", "loop")
+        self.change("service change app --independent-of web")
+        self.change("service change web --prefer none")
+        self.assertEqual(self.values("constraints/*", "id"), [])
+
+    def test_members_come_and_go(self):
+        """The service keeps at least one."""
+        self.assert_rejected("service change web --remove nothing", "nothing")
+        self.change("service change web --remove web-Dummy --agent ocf:heartbeat:Delay")
+        self.assertEqual(self.values("group/primitive", "type"), ["IPaddr2", "Delay"])
+        self.assert_rejected("service change web --remove web-IPaddr2 --remove web-Delay", "service remove")
+
+
+class Masking(FileTest):
+    """`config mask`, which crm_report uses."""
+
+    def test_a_cib_and_a_log_lose_their_secrets(self):
+        """Other values stay."""
+        for text in ('<cib><nvpair id="a" name="trap_community" value="sesame"/><nvpair id="b" name="ip" value="kept"/></cib>',
+                     'info: + <nvpair id="a" name="passwd" value="sesame"/>\ninfo: password=sesame ip=kept\n'):
+            masked = self.run_tool("systole config mask", text=text)
+            self.assertNotIn("sesame", masked)
+            self.assertIn("kept", masked)
+
+
+class Archives(unittest.TestCase):
+    """Python writes the archives, from the description of version 1. Their only node is not this machine."""
+
+    SETTINGS = ("/etc/corosync/corosync.conf",
+                b"totem {\nversion: 2\n}\nnodelist {\nnode {\nname: far-away\nnodeid: 1\nring0_addr: 203.0.113.1\n}\n}\n")
+
+    def archive(self, version=1, listed=(SETTINGS,), stored=None):
+        """The bytes of a backup. By default it stores the files that it lists."""
+        def describe(content):
+            return f'size="{len(content)}" md5="{hashlib.md5(content).hexdigest()}"'
+        files = "".join(f'<file path="{path}" mode="420" owner="root" group="root" {describe(text)}/>' for path, text in listed)
+        manifest = (f'<systole-backup version="{version}" release="9.0"><cib {describe(CIB.encode())}/>'
+                    f'<node name="far-away">{files}</node></systole-backup>')
+        members = [("manifest.xml", manifest.encode()), ("cib.xml", CIB.encode()),
+                   *((f"nodes/far-away{path}", text) for path, text in stored or listed)]
+        packed = io.BytesIO()
+        with tarfile.open(fileobj=packed, mode="w:gz") as archive:
+            for name, content in members:
+                member = tarfile.TarInfo(name)
+                member.size = len(content)
+                archive.addfile(member, io.BytesIO(content))
+        return packed.getvalue()
+
+    def test_a_bad_archive_is_refused_before_any_change(self):
+        """The good archive gets as far as the search for this machine."""
+        good = self.archive()
+        extra = ("/etc/cron.d/extra", b"text")
+        for content, text in ((good, "far-away"), (b"", "damaged"), (CIB.encode(), "damaged"), (good[:-20], "damaged"),
+                              (self.archive(version=2), "has version 2 and needs Systole 9.0"),
+                              (self.archive(stored=[(self.SETTINGS[0], self.SETTINGS[1].upper())]), "checksum"),
+                              (self.archive(stored=[self.SETTINGS, extra]), "list of files does not have"),
+                              (self.archive(listed=[self.SETTINGS, extra], stored=[self.SETTINGS]), "is missing"),
+                              (self.archive(listed=[self.SETTINGS, extra]), extra[0]),
+                              (self.archive(listed=[self.SETTINGS, ("/etc/corosync/../cron.d/extra", b"text")]), "cron.d/extra")):
+            with self.subTest(text), tempfile.NamedTemporaryFile() as file:
+                file.write(content)
+                file.flush()
+                done = subprocess.run([SYSTOLE, "restore", file.name], stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                                      check=False)
+                self.assertEqual(done.returncode, FAILED, done.stderr)
+                self.assertIn(text, done.stderr)
+                self.assertIn("No machine was changed", done.stderr)
+                self.assertEqual("damaged" in done.stderr or "archive" in done.stderr or "cron.d" in done.stderr, content != good)
+
+
+if __name__ == "__main__":
+    unittest.main()
