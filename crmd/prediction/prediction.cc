@@ -283,6 +283,7 @@ Prediction settle(ClusterModel& cluster, const Assumptions& assumptions) {
     }
     break;
   }
+  out.guesses_promotion = !guessed.empty();
   for (const std::string& resource : guessed) {
     out.caveats.push_back(base::cat("The agent of ", resource,
                                     " sets its promotion scores when it starts, so another "

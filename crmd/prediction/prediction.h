@@ -70,6 +70,8 @@ struct Prediction {
   std::vector<Outage> outages;
   /// Sentences that name what the prediction had to guess, such as a promotion score.
   std::vector<std::string> caveats;
+  /// Another node than predicted may get the promoted role, and the resources that follow it.
+  bool guesses_promotion = false;
   int transitions = 0;  ///< that contained any action
   /// False if the cluster still had work after Assumptions::max_transitions.
   bool settled = true;

@@ -18,10 +18,9 @@ constexpr std::string_view kApplyHelp =
     "  Undo a change that 'systole history changes' lists:\n"
     "    systole apply --revert 0.42.0\n"
     "\n"
-    "Exit status: 0 applied or nothing to change, 1 error or not confirmed, 3 refused because of "
-    "an\n"
-    "interruption, 4 applied but the cluster differs from the prediction, 5 applied but the\n"
-    "cluster did not settle in time.";
+    "Exit status: 0 applied or nothing to change, 1 error or not confirmed, 3 refused because of\n"
+    "an interruption or an objection, 4 applied but the cluster differs from the prediction, 5\n"
+    "applied but the cluster did not settle in time.";
 
 base::Result<int> run(cli::Call& call) {
   auto invocation = plan_command::read_invocation(call);

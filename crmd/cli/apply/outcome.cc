@@ -15,6 +15,8 @@ namespace {
 using base::cat;
 namespace view = policy::view;
 
+constexpr std::string_view kPromotedMark = " (promoted)";
+
 std::string_view configured_id(std::string_view resource) {
   return resource.substr(0, resource.find(':'));
 }
@@ -37,7 +39,7 @@ std::map<std::string, std::vector<std::string>> places_of(const view::View& stat
   std::map<std::string, std::vector<std::string>> places;
   for (const plan_command::Placement& placement : plan_command::placements_of(state)) {
     places[placement.resource].push_back(
-        cat(placement.node, placement.promoted ? " (promoted)" : ""));
+        cat(placement.node, placement.promoted ? kPromotedMark : ""));
   }
   return places;
 }
@@ -58,14 +60,25 @@ std::set<std::string_view> retried_resources(const view::View& predicted) {
   return ids;
 }
 
+/// Whether both have as many instances, and as many promoted ones.
+bool have_same_roles(const std::vector<std::string>& left, const std::vector<std::string>& right) {
+  const auto is_promoted = [](const std::string& place) { return place.ends_with(kPromotedMark); };
+  return left.size() == right.size() &&
+         std::ranges::count_if(left, is_promoted) == std::ranges::count_if(right, is_promoted);
+}
+
+/// The resources in `anywhere` may run on other nodes than predicted.
 void compare_places(const view::View& predicted, const view::View& actual,
                     const std::set<std::string_view>& ignored,
+                    const std::set<std::string_view>& anywhere,
                     std::vector<std::string>& differences) {
   auto expected = places_of(predicted);
   auto found = places_of(actual);
   for (const auto& entry : found) expected.try_emplace(entry.first);
   for (const auto& [resource, places] : expected) {
     if (places == found[resource] || ignored.contains(configured_id(resource))) continue;
+    if (anywhere.contains(configured_id(resource)) && have_same_roles(places, found[resource]))
+      continue;
     differences.push_back(
         cat(resource, " is ", place_text(found[resource]), "; predicted: ", place_text(places)));
   }
@@ -156,7 +169,12 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
       differences.push_back(cat(step.configured_id, " was not restarted on ", step.action.node));
     }
   }
-  compare_places(prediction.after, actual, ignored, differences);
+  std::set<std::string_view> anywhere;
+  for (const prediction::Step& step : prediction.steps) {
+    if (prediction.guesses_promotion && step.action.kind == view::ActionKind::kStart)
+      anywhere.insert(step.configured_id);
+  }
+  compare_places(prediction.after, actual, ignored, anywhere, differences);
   return differences;
 }
 

@@ -1,0 +1,35 @@
+#include "crmd/cli/apply/outcome.h"
+
+#include <gtest/gtest.h>
+
+namespace systole::crmd::apply_command {
+namespace {
+
+namespace view = policy::view;
+
+view::View with_address_on(std::vector<std::string> nodes) {
+  view::View state;
+  view::Resource& address = state.resources.emplace_back();
+  address.id = address.configured_id = "address";
+  address.kind = model::ResourceKind::kPrimitive;
+  address.nodes = std::move(nodes);
+  return state;
+}
+
+TEST(Outcome, AfterAGuessedPromotionANewResourceMayStartOnAnyNode) {
+  prediction::Prediction prediction;
+  prediction.after = with_address_on({"n1"});
+  prediction::Step& start = prediction.steps.emplace_back();
+  start.configured_id = "address";
+  start.action.kind = view::ActionKind::kStart;
+  EXPECT_EQ(find_differences(prediction, with_address_on({"n2"}), {}).size(), 1U);
+
+  prediction.guesses_promotion = true;
+  EXPECT_EQ(find_differences(prediction, with_address_on({"n2"}), {}).size(), 0U);
+  EXPECT_EQ(find_differences(prediction, with_address_on({}), {}).size(), 1U);
+  prediction.steps.clear();
+  EXPECT_EQ(find_differences(prediction, with_address_on({"n2"}), {}).size(), 1U);
+}
+
+}  // namespace
+}  // namespace systole::crmd::apply_command
