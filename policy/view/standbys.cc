@@ -44,7 +44,7 @@ bool has_only_barred_standbys(const Plan& plan, const policy::Resource& clone) {
       if (primitive.active_on.empty() || primitive.failed) return;
       if (primitive.role == Role::kPromoted) {
         has_promoted = has_promoted || !awaits_first_scores(status, primitive);
-      } else if (plan.placement->resource(instance).priority.value() < 0) {
+      } else if (plan.placement->resource(instance).promotion.value() < 0) {
         has_barred = true;
       } else {
         has_ready = true;

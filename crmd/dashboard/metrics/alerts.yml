@@ -75,6 +75,14 @@ groups:
         annotations:
           summary: "Resource {{ $labels.resource }} has fewer instances than it should"
           description: "Run `systole explain {{ $labels.resource }}` to see why."
+      - alert: SystoleNoStandby
+        # A resync after a reboot usually ends sooner.
+        expr: max by (job, cluster) (systole_problem{kind=~"no_standby|mirror_not_current"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A service in cluster {{ $labels.cluster }} has no current copy of its data that could take over"
+          description: "Run `systole status` to see which copy is behind."
       - alert: SystoleResourceBanned
         expr: max by (job, cluster, resource, node) (systole_problem{kind="threshold_reached"})
         labels: {severity: warning}

@@ -103,6 +103,17 @@ tests:
           - {labels: '{alertname="SystoleInterlockRefusal", resource="db"}', value: 1}
           - {labels: '{alertname="SystoleInterlockBypassed"}', value: 1}
 
+  - name: a copy that stays behind raises a warning, and a short resync does not
+    interval: 1m
+    input_series:
+      - {series: 'systole_problem{instance="a", cluster="slow", kind="mirror_not_current", node="b"}', values: 1x20}
+      - {series: 'systole_problem{instance="a", cluster="quick", kind="mirror_not_current", node="b"}', values: _x15 1x5}
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SystoleNoStandby", cluster="slow"}', value: 1}
+
   - name: a near miss, a low disk and a wrong clock raise warnings
     interval: 1m
     input_series:
