@@ -122,8 +122,10 @@ Result<void> copy_cluster_files(Session& member, Session& newcomer, nodes::Steps
   auto files = cib ? nodes::read_cluster_files(member, cib->root().first_child("configuration"))
                    : cib.error();
   if (!files) return files.error();
-  std::erase_if(*files, [](const nodes::StoredFile& file) {
-    return file.content.find("\nPCMK_node_name=") != std::string::npos;
+  std::erase_if(*files, [&](const nodes::StoredFile& file) {
+    if (cat("\n", file.content).find("\nPCMK_node_name=") == std::string::npos) return false;
+    steps.say(cat(file.info.path, " is not copied, because it names ", member.name(), "."));
+    return true;
   });
   const auto differing = nodes::files_to_write(newcomer, *files);
   const auto done = differing ? nodes::write_files(newcomer, *differing, steps) : differing.error();

@@ -15,10 +15,10 @@ using plan_command::Preview;
 
 constexpr std::string_view kServiceHelp =
     "'add' makes a group whose members run on one node. They start in this order: mounts,\n"
-    "addresses, agents, units. Each option may be repeated. Each member gets a monitor and the\n"
-    "timeouts that its agent or unit needs. The command checks that all nodes can run the\n"
-    "members. It stops and disables the units there, with their sockets and timers, and objects\n"
-    "if anything but the cluster would still start a member.\n"
+    "the NFS server, addresses, agents, units. The options for members may be repeated. Each\n"
+    "member gets a monitor and the timeouts that its agent or unit needs. The command checks that\n"
+    "all nodes can run the members. It stops and disables the units there, with their sockets and\n"
+    "timers, and objects if anything but the cluster would still start a member.\n"
     "\n"
     "--check sends a request every 5 seconds. Three failures in a row restart the agents and\n"
     "units. A host name in the URL stands for the service's first address.\n"

@@ -151,8 +151,8 @@ base::Result<int> apply_assignments(cli::Call& call, const std::vector<Assignmen
   service_command::EditReview nodes(call, application->source(),
                                     service_command::Reach::kWherePossible);
   const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
-    const prediction::Prediction& outcome = preview.prediction;
-    if (outcome.before.cluster.fencing_enabled && !outcome.after.cluster.fencing_enabled) {
+    if (std::ranges::count(assignments, "stonith-enabled", &Assignment::name) > 0 &&
+        !preview.prediction.after.cluster.fencing_enabled) {
       preview.warnings.emplace_back(
           "Without fencing, a split of the network makes services run twice, which corrupts shared "
           "or mirrored data. For services without such data, prefer systole service add "
