@@ -11,6 +11,7 @@ usage: python3 -m tests.bench.failover --stage DIR [--baseline DIR] [--runs N] [
   agent    start, monitor and stop of ocf:systole:ip and of IPaddr2
   idle     wake-ups of the executor with 200 resources, with and without watching
   lvs      one of 500 real servers dies while 20 others hang; ocf:systole:lvs and ldirectord
+  database PostgreSQL's primary loses power; on a mirrored disk, beside Patroni with etcd
 
 Debian's Pacemaker must be installed (`./dev deps reference`). The exit status is 1 for a regression: a time that
 is worse than the baseline's or its limit, a recovery that waits for the unrelated start, or wake-ups that watching adds.
@@ -26,7 +27,7 @@ import statistics
 import sys
 import time
 
-from tests.bench import comparison, lvs_checks, two_nodes
+from tests.bench import comparison, database, lvs_checks, two_nodes
 from tests.bench import failover_probes as probes
 from tests.bench.comparison import SYSTOLE, milliseconds, show, show_times
 from tests.bench.failover_lab import PACEMAKER, configure, running_cluster, settle, status_of
@@ -320,7 +321,7 @@ def lvs(args):
 
 
 CASES = {"pair": two_nodes.compare, "faults": faults, "process": killed_process, "remote": remote, "node": node_loss,
-         "overlap": overlap, "agent": agent_actions, "idle": idle, "lvs": lvs}
+         "overlap": overlap, "agent": agent_actions, "idle": idle, "lvs": lvs, "database": database.compare}
 
 
 def main():

@@ -18,14 +18,26 @@ BLOCK_SECONDS = 900
 SUBSTITUTIONS = (
     (r"192\.0\.2\.1([12])\b", r"10.99.0.\1"),
     (r"192\.0\.2\.", "10.99.0."),
-    (r"fence_ipmilan", "fence_netns"),
     # A fenced node stays off until the test starts it.
-    (r"ip=\S+ username=\S+ password=\S+ lanplus=1", "socket=/run/power/socket pcmk_reboot_action=off"),
+    (r"ipmilan node1=\S+ node2=\S+ username=\S+", "netns socket=/run/power/socket pcmk_reboot_action=off node1=node1 node2=node2"),
 )
 
 # `apt install` only verifies that the node has the packages. A test defines functions such as start_UNIT.
+# The nodes have no sshd: the lab creates the cluster, and `fence add` works on a copy of the CIB.
 STAND_INS = r"""
 apt() { shift; dpkg-query --show --showformat='${db:Status-Status}\n' "$@" | grep -cx installed | grep -qx $#; }
+systole() {
+    case "$1 $2" in
+    "cluster create") ;;
+    "fence add")
+        cibadmin --query >/tmp/fenced.xml
+        CIB_file=/tmp/fenced.xml command systole "$@" --yes
+        command systole apply --yes /tmp/fenced.xml
+        ;;
+    "set "*) command systole "$@" --yes ;;
+    *) command systole "$@" ;;
+    esac
+}
 systemctl() {
     local verb=$1 unit
     shift

@@ -1,8 +1,8 @@
 """Clusters of machines with kernels of their own, as processes of this machine (user-mode Linux).
 
 As the labs of lab.py, but a node has a real kernel (file systems, locks, DRBD, IPVS) and real disks, and its power can
-be cut: what was not on the disk by then is lost. /dev/ubda is its system, /dev/ubdb a disk of its own, /dev/ubdc one that all
-nodes share.
+be cut: what was not on the disk by then is lost. /dev/ubda is its system, /dev/ubdb and /dev/ubdd are its own, and
+all nodes share /dev/ubdc.
 """
 
 import os
@@ -43,10 +43,12 @@ class Machine(labs.Node):
         for part in ("etc-corosync", "var-log", "srv"):
             (self.directory / part).mkdir(parents=True, exist_ok=True)
         for name in FILES:
-            shutil.copy(HERE / name, self.directory)
+            # The power switch must not replace what a derived class has put there.
+            if not (self.directory / name).exists():
+                shutil.copy(HERE / name, self.directory)
         (self.directory / "hosts").write_text(f"127.0.0.1 localhost\n{self.lab.hosts()}\n")
         (self.directory / "etc-corosync/corosync.conf").write_text(self.lab.corosync_conf())
-        for disk in (self.directory / "own.img", self.lab.directory / "shared.img"):
+        for disk in (self.directory / "own.img", self.directory / "second.img", self.lab.directory / "shared.img"):
             if not disk.exists():
                 disk.touch()
                 os.truncate(disk, self.lab.disk_mib << 20)
@@ -57,6 +59,7 @@ class Machine(labs.Node):
                 f"ubda={disk},{self.lab.disk}", f"ubdb={self.directory / 'own.img'}",
                 # Shared: without a lock on the file.
                 f"ubdcc={self.lab.directory / 'shared.img'}",
+                f"ubdd={self.directory / 'second.img'}",
                 f"vec0:transport=tap,ifname=p{self.number},depth=128,gro=1,mac=02:00:00:00:00:{self.number:02x}",
                 "root=/dev/ubda", "rw", "init=/usr/sbin/lab-init", "con=null", "con0=fd:0,fd:1", "quiet",
                 # Without these a guest's clock may lose its one timer, and stand still.

@@ -27,8 +27,13 @@ PACKAGES = ("corosync", "iproute2", "procps", "kmod", "util-linux", "mount", "e2
 SYSTEMD_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3", "user-mode-linux", "systemd-sysv", "dbus",
                     "openssh-server", "openssh-client", "fence-agents", "ipmitool", "openipmi", "sbd", "corosync-qdevice",
                     "corosync-qnetd")
+# For the same machines with the services that `systole service add` sets up, their clients, and Patroni to compare with.
+SERVICE_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3", "user-mode-linux", "systemd-sysv", "dbus", "udev",
+                    "openssh-server", "openssh-client", "socat", "nftables", "e2fsprogs", "attr", "curl", "drbd-utils", "ipvsadm",
+                    "postgresql", "mariadb-server", "nfs-kernel-server", "nfs-common", "nginx", "python3-psycopg2",
+                    "python3-pymysql", "patroni", "etcd-server", "python3-etcd", "resource-agents-paf", "crmsh")
 # The packages of each kind of disk.
-KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES}
+KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES, "lab-services": SERVICE_PACKAGES}
 # The libraries that our programs need and Debian's Pacemaker does not. An installed tree cannot pull them in as a package does.
 LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g")
 FENCE_AGENT = SOURCE / "fencing/agents/fence_netns"

@@ -13,7 +13,6 @@ if [ -n "${LAB_STAGE:-}" ]; then
     mount -t overlay -o ro,lowerdir=/stage:/usr overlay /usr
 fi
 mount --bind /lab/var-log /var/log
-mount --bind /lab/srv /srv
 install -d -o hacluster -g haclient -m 0770 /var/log/pacemaker
 mkdir -p /var/log/corosync
 
@@ -23,8 +22,23 @@ cp /lab/hosts /etc/hosts
 ip addr add "$LAB_ADDRESS/24" dev vec0
 ip link set vec0 up
 modprobe softdog
+ln -s ubdb /dev/sdb
+ln -s ubdd /dev/sdc
+if [ -x /usr/sbin/drbdadm ]; then
+    # The power switch listens outside.
+    setsid socat UNIX-LISTEN:/power.socket,fork,unlink-early "TCP:$LAB_POWER" &
+    # A test enables the services that it needs.
+    if [ ! -e /etc/lab-has-booted ]; then
+        systemctl --root=/ --quiet disable postgresql mariadb nfs-server rpcbind nginx patroni etcd
+        touch /etc/lab-has-booted
+    fi
+    mkdir -p /var/log/nginx /var/log/crmsh
+    install -d -m 1775 -g postgres /var/log/postgresql
+else
+    mount --bind /lab/srv /srv
+fi
 
-unwanted=(apt-daily.timer apt-daily-upgrade.timer getty.target openipmi.service ipmievd.service)
+unwanted=(apt-daily.timer apt-daily-upgrade.timer getty.target openipmi.service ipmievd.service e2scrub_reap.service)
 if [ "${LAB_CLUSTER:-yes}" = yes ]; then
     unwanted+=(corosync-qnetd.service)
 else

@@ -13,7 +13,7 @@ BOOT_SECONDS = 300
 
 
 class Machine(machines.Machine):
-    """A node. Only the test can switch it on, because the lab's power switch would boot it without systemd."""
+    """A node. Its own disks are also called /dev/sdb and /dev/sdc."""
 
     def make_disk(self):
         super().make_disk()
@@ -28,22 +28,23 @@ class Machines(machines.Machines):
     """Two nodes and one server. Their disk is made on first use, from what tests/lab/run.py was given."""
 
     node_class = Machine
+    kind = "lab-systemd"
 
     def __init__(self):
         stage = os.environ["LAB_STAGE"] or None
-        made = image.of_this_run("lab-systemd")
+        made = image.of_this_run(self.kind)
         super().__init__(os.environ["LAB_NAME"], made.kernel, made.disk, memory_mib=768, count=2, stage=stage)
         self.servers = [Server(self, 1)]
 
-    def boot(self):
-        """Starts all machines, and lets root on the first node log in to them."""
-        everyone = self.nodes + self.servers
+    def boot(self, with_server=True):
+        """Starts the machines, and lets root on each log in to all."""
+        everyone = self.nodes + (self.servers if with_server else [])
         for machine in everyone:
             machine.start()
         for machine in everyone:
             labs.wait_until(lambda machine=machine: machine.run("systemctl is-active ssh", check=False).returncode == 0,
                             BOOT_SECONDS, f"{machine.name} has booted", 2)
-        key = self.nodes[0].run("mkdir -p ~/.ssh && cd ~/.ssh && echo StrictHostKeyChecking accept-new >config && "
-                                "ssh-keygen -q -t ed25519 -N '' -f id_ed25519 && cat id_ed25519.pub").stdout
+        key = self.nodes[0].run("ssh-keygen -q -t ed25519 -N '' -f /run/key && cat /run/key").stdout
         for machine in everyone:
-            machine.run("sh", "-c", 'mkdir -p ~/.ssh && echo "$0" >~/.ssh/authorized_keys', key)
+            machine.run("sh", "-ec", 'umask 77; mkdir -p ~/.ssh; cd ~/.ssh; echo StrictHostKeyChecking accept-new >config;'
+                        ' echo "$0" >id_ed25519; ssh-keygen -y -f id_ed25519 >authorized_keys; sync', key)

@@ -1,0 +1,118 @@
+"""The case `database` of the failover benchmark: PostgreSQL's primary loses power, on machines with kernels of their own.
+
+Systole runs the recipe for PostgreSQL. Debian's Patroni runs in synchronous mode and otherwise with its defaults, with etcd on a
+third machine. The same client writes to both; for Patroni it tries both nodes, so that no proxy adds time.
+"""
+
+import argparse
+import os
+import pathlib
+import statistics
+import time
+from collections.abc import Callable
+
+from tests.bench import comparison
+from tests.cluster.recipe import ADDRESS
+from tests.harness import lab as labs
+from tests.lab.service_machines import SECONDS, Machines, SqlClient
+
+LIMIT = 0.5
+RATE_SECONDS = 10
+PATRONI_CONF = """scope: shop
+name: {name}
+restapi: {{listen: "0.0.0.0:8008", connect_address: "{address}:8008"}}
+etcd3: {{host: "{etcd}:2379"}}
+bootstrap:
+  dcs: {{synchronous_mode: true}}
+  pg_hba: [host all all 10.99.0.0/24 scram-sha-256, host replication replica 10.99.0.0/24 scram-sha-256]
+postgresql:
+  listen: "0.0.0.0:5432"
+  connect_address: "{address}:5432"
+  use_unix_socket: true
+  data_dir: /var/lib/postgresql/patroni
+  bin_dir: /usr/lib/postgresql/15/bin
+  authentication: {{superuser: {{username: postgres}}, replication: {{username: replica, password: secret}}}}
+"""
+CREATE_SHOP = """cd / && runuser -u postgres -- psql -c "CREATE USER shop PASSWORD 'secret'" -c 'CREATE DATABASE shop OWNER shop'"""
+
+# The outages in seconds, and the commits per second.
+Figures = tuple[list[float], float]
+
+
+def measure(lab: Machines, hosts: str, runs: int, ready_primary: Callable[[], labs.Node | None]) -> Figures:
+    """`ready_primary` returns the primary once the standby could take over."""
+    labs.wait_until(ready_primary, SECONDS, "a standby is ready", 2)
+    client = SqlClient(lab, hosts, pause=0)
+    try:
+        client.wait_for_commits()
+        began = time.monotonic()
+        time.sleep(RATE_SECONDS)
+        rate = sum(began <= when < began + RATE_SECONDS for _, when in client.commits()) / RATE_SECONDS
+    finally:
+        client.stop()
+    outages = []
+    client = SqlClient(lab, hosts)
+    try:
+        for _ in range(runs):
+            primary = labs.wait_until(ready_primary, SECONDS, "a standby is ready", 2)
+            client.wait_for_commits()
+            began = time.monotonic()
+            primary.kill()
+            client.wait_for_commits()
+            outages.append(client.outage(began))
+            if client.lost():
+                raise labs.LabError("commits were lost")
+            primary.start()
+    finally:
+        client.stop()
+    return outages, rate
+
+
+def with_systole(runs: int) -> Figures:
+    """The fencing only switches a node off, so that its boot does not take a processor from the takeover."""
+    with Machines() as lab:
+        lab.boot(with_server=False)
+        lab.follow("README.md")
+        lab.follow("postgresql.md")
+        lab.shell(lab.nodes[0], "systole set cluster stonith-action=off")
+
+        def ready_primary() -> labs.Node | None:
+            if lab.nodes[0].run("systole status", check=False).returncode != 0:
+                return None
+            return next((node for node in lab.nodes if f" {ADDRESS}/" in node.run("ip address", check=False).stdout), None)
+        return measure(lab, ADDRESS, runs, ready_primary)
+
+
+def with_patroni(runs: int) -> Figures:
+    """The nodes run no cluster manager."""
+    with Machines() as lab:
+        lab.boot()
+        etcd = lab.servers[0]
+        etcd.run(f"systemd-run etcd --data-dir /var/lib/etcd/lab --listen-client-urls http://0.0.0.0:2379"
+                 f" --advertise-client-urls http://{etcd.address}:2379")
+        for node in lab.nodes:
+            settings = PATRONI_CONF.format(name=node.name, address=node.address, etcd=etcd.address)
+            node.run("sh", "-ec", 'echo "$0" >/etc/patroni/config.yml; systemctl disable --now pacemaker corosync;'
+                     " systemctl enable --now patroni; sync", settings)
+
+        def has_role(node: labs.Node, role: str) -> bool:
+            asked = labs.run("ip", "netns", "exec", lab.switch, "curl", "-sf", "-m", 2, f"http://{node.address}:8008/{role}",
+                             check=False)
+            return bool(asked.returncode == 0)
+
+        def ready_primary() -> labs.Node | None:
+            if not any(has_role(node, "synchronous") for node in lab.nodes):
+                return None
+            return next((node for node in lab.nodes if has_role(node, "primary")), None)
+        labs.wait_until(ready_primary, SECONDS, "Patroni has a synchronous standby", 2).run(CREATE_SHOP)
+        return measure(lab, ",".join(node.address for node in lab.nodes), runs, ready_primary)
+
+
+def compare(args: argparse.Namespace) -> bool:
+    """Returns false if Systole's outage is more than half of Patroni's."""
+    os.environ.update(LAB_NAME=args.lab, LAB_WORK=str(pathlib.Path("build/roots").resolve()), LAB_STAGE=str(args.stage.resolve()))
+    figures = {comparison.SYSTOLE: with_systole(args.runs), "Patroni": with_patroni(args.runs)}
+    comparison.show("power-off: the client's outage", comparison.milliseconds({side: each[0] for side, each in figures.items()}))
+    comparison.show("commits per second of one client", {side: f"{each[1]:.0f}" for side, each in figures.items()})
+    ours, theirs = (statistics.median(each[0]) for each in figures.values())
+    return bool(comparison.show("Systole's outage over Patroni's", {"ratio": f"{ours / theirs:.2f}"}, ours > LIMIT * theirs))

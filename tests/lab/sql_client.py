@@ -1,0 +1,50 @@
+"""A client of the database shop in PostgreSQL, which reconnects to whichever host accepts writes.
+
+usage: sql_client.py HOST[,HOST] write NOTES PAUSE    commits numbers, and appends each with its time to the file NOTES
+       sql_client.py HOST[,HOST] read                 prints the numbers
+"""
+
+import contextlib
+import itertools
+import sys
+import time
+
+import psycopg2
+
+
+def connect(hosts):
+    """A dead server is noticed within about two seconds."""
+    connection = psycopg2.connect(host=hosts, dbname="shop", user="shop", password="secret", target_session_attrs="read-write",
+                                  sslmode="disable", connect_timeout=2, tcp_user_timeout=2000, keepalives_idle=1,
+                                  keepalives_interval=1)
+    connection.autocommit = True
+    return connection
+
+
+def write(hosts, path, pause):
+    """Runs until it is killed."""
+    numbers = itertools.count(time.time_ns() // 1000)
+    with open(path, "a", buffering=1, encoding="ascii") as notes:
+        while True:
+            with contextlib.suppress(psycopg2.Error), contextlib.closing(connect(hosts)) as connection:
+                cursor = connection.cursor()
+                cursor.execute("CREATE TABLE IF NOT EXISTS numbers (number bigint)")
+                for number in numbers:
+                    cursor.execute("INSERT INTO numbers VALUES (%s)", (number,))
+                    print(number, time.monotonic(), file=notes)
+                    time.sleep(pause)
+            time.sleep(0.1)
+
+
+def read(hosts):
+    """One number on each line."""
+    cursor = connect(hosts).cursor()
+    cursor.execute("SELECT number FROM numbers")
+    print(*(number for number, in cursor), sep="\n")
+
+
+if __name__ == "__main__":
+    if sys.argv[2] == "write":
+        write(sys.argv[1], sys.argv[3], float(sys.argv[4]))
+    else:
+        read(sys.argv[1])
