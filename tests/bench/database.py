@@ -33,7 +33,8 @@ postgresql:
   bin_dir: /usr/lib/postgresql/15/bin
   authentication: {{superuser: {{username: postgres}}, replication: {{username: replica, password: secret}}}}
 """
-CREATE_SHOP = """cd / && runuser -u postgres -- psql -c "CREATE USER shop PASSWORD 'secret'" -c 'CREATE DATABASE shop OWNER shop'"""
+CREATE_SHOP = """cd / && runuser -u postgres -- \
+psql -c "CREATE USER shop PASSWORD 'secret'" -c 'CREATE DATABASE shop OWNER shop'"""
 
 # The outages in seconds, and the commits per second.
 Figures = tuple[list[float], float]

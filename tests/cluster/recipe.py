@@ -19,7 +19,8 @@ SUBSTITUTIONS = (
     (r"192\.0\.2\.1([12])\b", r"10.99.0.\1"),
     (r"192\.0\.2\.", "10.99.0."),
     # A fenced node stays off until the test starts it.
-    (r"ipmilan node1=\S+ node2=\S+ username=\S+", "netns socket=/run/power/socket pcmk_reboot_action=off node1=node1 node2=node2"),
+    (r"ipmilan node1=\S+ node2=\S+ username=\S+",
+     "netns socket=/run/power/socket pcmk_reboot_action=off node1=node1 node2=node2"),
 )
 
 # `apt install` only verifies that the node has the packages. A test defines functions such as start_UNIT.

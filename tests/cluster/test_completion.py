@@ -54,8 +54,8 @@ class Completion(unittest.TestCase):
     def type_into(self, shell, text, folder):
         """Runs a shell on a terminal until it exits."""
         ours, theirs = pty.openpty()
-        environment = {"PATH": f"{self.program.parent}:/usr/bin:/bin", "CIB_file": "cib.xml", "HOME": str(folder), "TERM": "vt100",
-                       "PCMK_schema_directory": str(self.stage / "usr/share/pacemaker")}
+        environment = {"PATH": f"{self.program.parent}:/usr/bin:/bin", "CIB_file": "cib.xml", "HOME": str(folder),
+                       "TERM": "vt100", "PCMK_schema_directory": str(self.stage / "usr/share/pacemaker")}
         with subprocess.Popen(["timeout", "120", "setsid", "--wait", "--ctty", *shell.split()], stdin=theirs, stdout=theirs,
                               stderr=theirs, cwd=folder, env=environment), open(ours, "r+b", buffering=0) as terminal:
             os.close(theirs)

@@ -132,7 +132,8 @@ class ServiceTest(unittest.TestCase):
 
     def wait(self, condition: Callable[[], object], what: str) -> None:
         """The error shows the problems of the cluster."""
-        labs.wait_until(condition, SECONDS, lambda: f"{what}: {[each['message'] for each in self.status().get('problems', [])]}", 2)
+        labs.wait_until(condition, SECONDS,
+                        lambda: f"{what}: {[each['message'] for each in self.status().get('problems', [])]}", 2)
 
     def wait_healthy(self) -> None:
         """Waits until both nodes are online and every copy is current."""

@@ -165,7 +165,8 @@ class Mariadb(ServiceTest):
     def sql(self, node, statement):
         """Runs a statement from a node, through the service's address."""
         connect = f"pymysql.connect(host='{ADDRESS}', user='shop', password='secret', database='shop', autocommit=True)"
-        return node.run("python3", "-c", f"import pymysql; c = {connect}.cursor(); c.execute({statement!r}); print(list(c))").stdout
+        program = f"import pymysql; c = {connect}.cursor(); c.execute({statement!r}); print(list(c))"
+        return node.run("python3", "-c", program).stdout
 
     def test_rows_survive_the_copy_and_a_power_cut(self):
         """One row is from before the mirror, and one from just before the power cut."""

@@ -19,9 +19,11 @@ while read -r line; do
 done </tmp/lines
 exit 1
 """
-MAKE_DATA = """mkdir -p /srv/files/sub && cd /srv/files && head -c 20M /dev/urandom >sub/large && echo text >note && ln note hard &&
-ln -s note soft && chown -R postgres:mysql sub && chmod 2750 sub && chmod 1777 . && setfattr -n user.colour -v red note && sync"""
-DESCRIBE = "find . ! -name .nfs-clients -printf '%p %y %m %u %g %l\\n' -o -prune | sort && getfattr -d note && md5sum note sub/large"
+MAKE_DATA = """mkdir -p /srv/files/sub && cd /srv/files && head -c 20M /dev/urandom >sub/large && echo text >note &&
+ln note hard && ln -s note soft &&
+chown -R postgres:mysql sub && chmod 2750 sub && chmod 1777 . && setfattr -n user.colour -v red note && sync"""
+DESCRIBE = ("find . ! -name .nfs-clients -printf '%p %y %m %u %g %l\\n' -o -prune | sort &&"
+            " getfattr -d note && md5sum note sub/large")
 # It holds a lock. If a new server did not give it back, the next write would fail.
 NFS_CLIENT = """\
 #!/usr/bin/python3

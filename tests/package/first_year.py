@@ -66,7 +66,7 @@ def wait_for(machine: machines.Machine, words: str, text: str) -> None:
 def expect_nothing_left(machine: machines.Machine) -> None:
     """No constraint and no process of a drill remains."""
     machines.wait_until(lambda: "systole-temporary" not in machine.output("cibadmin --query"), 60, "the constraints are gone")
-    machines.wait_until(lambda: machine.run("pgrep -f 'drill @guar[d]'", check=False).returncode == 1, 60, "the guards have ended")
+    machines.wait_until(lambda: machine.run("pgrep -f 'drill @guar[d]'", check=False).returncode == 1, 60, "the guards end")
 
 
 def small_changes(site: sites.Site) -> None:

@@ -38,7 +38,8 @@ class FileTest(unittest.TestCase):
         """Runs a tool on the file, and returns its output."""
         program, *words = shlex.split(line)
         done = subprocess.run([SYSTOLE.with_name(program), *words], env={**os.environ, "CIB_file": str(self.file)},
-                              cwd=self.folder, input=text, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+                              cwd=self.folder, input=text, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                              check=False)
         self.assertEqual(done.returncode, code, f"{line}\n{done.stdout}")
         return done.stdout
 
