@@ -207,6 +207,7 @@ class PromotionGuess {
       const auto id = find_resource(status, subject_of(action).value_or(""));
       const auto node = status.node_by_name.find(action.node);
       if (!id || node == status.node_by_name.end() || !in_promotable(status, *id)) continue;
+      starts_promotable_ = true;
       const std::string name = base::cat("master-", action.resource->id);
       const bool scored_by_host = status.resource(*id).attributes_of_host;
       if (scored_by_host || status.node(node->second).attributes.find(name)) continue;
@@ -223,7 +224,11 @@ class PromotionGuess {
     }
   }
 
+  /// An agent also replaces a score that exists.
+  bool starts_promotable() const { return starts_promotable_; }
+
  private:
+  bool starts_promotable_ = false;
   std::unordered_set<std::uint32_t> unscored_;
 };
 
@@ -272,6 +277,7 @@ Prediction settle(ClusterModel& cluster, const Assumptions& assumptions) {
     } else if (round.run(plan.graph)) {
       round.append_executed(std::move(planned), out.steps);
       promotions.guess(round, cluster, guessed);
+      out.guesses_promotion = out.guesses_promotion || promotions.starts_promotable();
       continue;
     }
     out.outages = find_outages(plan, out.after, fencing_failures);
@@ -283,7 +289,6 @@ Prediction settle(ClusterModel& cluster, const Assumptions& assumptions) {
     }
     break;
   }
-  out.guesses_promotion = !guessed.empty();
   for (const std::string& resource : guessed) {
     out.caveats.push_back(base::cat("The agent of ", resource,
                                     " sets its promotion scores when it starts, so another "

@@ -73,6 +73,8 @@ std::string resource_text(const MirrorSpec& spec) {
       kFencingOn,
       "\n"
       "        c-fill-target 1M;\n"
+      "        # By default, any write of the service slows a resync down to 250 KiB/s.\n"
+      "        c-min-rate 20M;\n"
       "    }\n"
       "    handlers {\n"
       "        fence-peer \"/usr/lib/drbd/crm-fence-peer.sh\";\n"

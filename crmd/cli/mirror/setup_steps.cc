@@ -45,7 +45,7 @@ class MirrorBuilder {
     done = on_both(&MirrorBuilder::turn_fencing_on);
     if (done) done = await_connection(source_, name_);
     if (done) done = on_both(&MirrorBuilder::remove_note);
-    // The cluster can then promote at once, and as the plan predicts.
+    // The cluster can then promote at once.
     for (nodes::Session* node : {&source_, &peer_}) {
       if (!done || read_drbd_state(*node, name_).value_or({}).disk != "UpToDate") continue;
       done =
