@@ -136,10 +136,11 @@ class Postgresql(ServiceTest):
 
     def test_4_a_split_brain_ends_when_one_side_is_discarded(self):
         """An administrator has forced the outdated copy to be primary, and has written to it."""
-        _, standby = self.roles(ADDRESS)
+        active, standby = self.roles(ADDRESS)
         self.exits(1, f"systole mirror discard db {standby.name} {YES}", "no split brain")
-        self.exits(0, f"systole maintenance on {standby.name} --yes")
         self.outdate(standby)
+        self.exits(1, f"systole mirror discard db {active.name} {YES}", "no split brain", "link")
+        self.exits(0, f"systole maintenance on {standby.name} --yes")
         standby.run("drbdadm disk-options --fencing=dont-care db && drbdadm primary --force db && mount /dev/drbd0 /mnt &&"
                     f" touch /mnt/stray && umount /mnt && sleep 1 && drbdadm secondary db && drbdadm adjust db && {REPAIR_LINK}")
         self.exits(0, f"systole maintenance off {standby.name} --yes")

@@ -21,7 +21,7 @@ exit 1
 """
 MAKE_DATA = """mkdir -p /srv/files/sub && cd /srv/files && head -c 20M /dev/urandom >sub/large && echo text >note &&
 ln note hard && ln -s note soft &&
-chown -R postgres:mysql sub && chmod 2750 sub && chmod 1777 . && setfattr -n user.colour -v red note && sync"""
+chown -R postgres:mysql sub && chmod 2750 sub && chmod 777 . && setfattr -n user.colour -v red note && sync"""
 DESCRIBE = ("find . ! -name .nfs-clients -printf '%p %y %m %u %g %l\\n' -o -prune | sort &&"
             " getfattr -d note && md5sum note sub/large")
 # It holds a lock. If a new server did not give it back, the next write would fail.
@@ -78,13 +78,26 @@ class FilesAndBalancer(ServiceTest):
         self.refused("mount -t tmpfs tmpfs /usr/lib/uml/modules", "umount /usr/lib/uml/modules", "has no module drbd")
         self.refused("cp /etc/passwd /root && sed -i 's/^postgres:x:[0-9]*/postgres:x:999/' /etc/passwd", "cp /root/passwd /etc",
                      "the user postgres has the id")
+        self.exits(0, "ln -s /etc /srv/files/outward")
+        self.exits(3, ADD, "/srv/files/outward leads out of the mirror")
+        self.exits(0, "rm /srv/files/outward")
         self.refused("true", "true", "needs the package with mkfs.xfs", ADD.replace("/srv/files", "/srv/files,xfs"))
+
+    def assert_no_partial_copy(self):
+        """A copy that a signal ends, or during which the directory changes, does not replace the original."""
+        for program, text in (("kill -TERM $$", "Run the same command again"), ("chmod u+w /srv/files/note", "has changed during the copy")):
+            self.exits(0, f"printf '#!/bin/sh\\n{program}\\n' >/root/cp && chmod +x /root/cp")
+            self.exits(0, "mount --bind /root/cp /usr/bin/cp")
+            self.exits(1, ADD, text)
+            self.exits(0, "umount /usr/bin/cp && test ! -e /srv/files.before-mirror")
 
     def test_2_an_interrupted_command_is_finished_by_the_next(self):
         """Each run gets one step further than the one before. The peer also loses power during the copy."""
         first, second = self.lab.nodes
         original = self.exits(0, f"cd /srv/files && {DESCRIBE}")
         for step in STEPS:
+            if step == "Copying":
+                self.assert_no_partial_copy()
             first.run("bash", "-c", INTERRUPT.format(command=ADD, pause=0.3 if step == "Renaming" else 0), step, timeout=SECONDS)
             if step == "Copying":
                 self.cut_power(second)
@@ -106,6 +119,8 @@ class FilesAndBalancer(ServiceTest):
         recipe.wait_for_answers(self.lab, ["web1", "web2"], SECONDS, BALANCED)
         self.exits(0, "systole check --ignore single-link")
         active, standby = self.roles(FILES)
+        refusal = standby.run("systole sync /srv/files --delete --force --yes", check=False).stdout
+        self.assertIn("a service mounts its data", refusal)
         self.exits(0, f"systole move www {active.name} {YES}")
         client.install("client", NFS_CLIENT)
         client.run("setsid /lab/srv/client >/lab/srv/client.log 2>&1 &")
@@ -138,8 +153,8 @@ class FilesAndBalancer(ServiceTest):
 
     def agent(self, code, action, timeout=60, **parameters):
         """Runs ocf:systole:filesystem for the export on the client, and checks its exit code."""
-        parameters = {"device": f"{FILES}:/", "directory": "/mnt/agent", "fstype": "nfs4", "CRM_meta_timeout": timeout * 1000,
-                      **parameters}
+        parameters = {"device": f"{FILES}:/srv/files", "directory": "/mnt/agent", "fstype": "nfs4",
+                      "CRM_meta_timeout": timeout * 1000, **parameters}
         depth = parameters.pop("depth", 0)
         done = self.lab.servers[0].run("env", *(f"OCF_RESKEY_{name}={value}" for name, value in parameters.items()),
                                        "OCF_RESOURCE_INSTANCE=mount", f"OCF_CHECK_LEVEL={depth}",

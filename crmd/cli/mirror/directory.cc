@@ -87,6 +87,29 @@ base::Result<void> require_unused(nodes::Session& node, const std::string& path)
                     open->out.substr(open->out.find(' ') + 1), "; stop it, or give its --unit")};
 }
 
+base::Result<void> require_unchanged(nodes::Session& node, const std::string& path,
+                                     const std::string& reference) {
+  const auto changed =
+      node.attempt({{"find", path, "-cnewer", reference, "-print", "-quit"}, "", kWalkTimeout});
+  if (!changed) return changed.error();
+  if (changed->code == 0 && changed->out.empty()) return {};
+  return {base::Errc::kBusy,
+          base::cat(changed->out.empty() ? path : base::trim(changed->out), " on ", node.name(),
+                    " has changed during the copy; stop the program that writes there")};
+}
+
+base::Result<std::vector<std::string>> find_outward_links(nodes::Session& node,
+                                                          const std::string& path) {
+  constexpr const char* kScript = R"sh(inside=$(realpath -- "$0")
+find "$0" -type l -xtype d | while IFS= read -r link; do
+  case $(realpath -- "$link")/ in "$inside"/*) ;; *) printf '%s\n' "$link" ;; esac
+done | head -n 5)sh";
+  const auto found = node.run({{"sh", "-c", kScript, path}, "", kWalkTimeout});
+  if (!found) return found.error();
+  const std::vector<std::string_view> lines = base::split(*found, "\n");
+  return std::vector<std::string>(lines.begin(), lines.end());
+}
+
 base::Result<std::string> name_for_original(nodes::Session& node, const std::string& path) {
   for (int number = 1;; ++number) {
     std::string name = base::cat(path, ".before-mirror", number > 1 ? base::cat("-", number) : "");

@@ -25,6 +25,15 @@ base::Result<void> require_same_ids(nodes::Session& source, nodes::Session& peer
 /// kBusy if a process has a file in the directory open, because the copy would miss its writes.
 base::Result<void> require_unused(nodes::Session& node, const std::string& path);
 
+/// kBusy if anything in the directory has changed after the file `reference`. That also finds the
+/// writers that require_unused() cannot see, such as those in containers.
+base::Result<void> require_unchanged(nodes::Session& node, const std::string& path,
+                                     const std::string& reference);
+
+/// The links in the directory that lead to a directory outside of it.
+base::Result<std::vector<std::string>> find_outward_links(nodes::Session& node,
+                                                          const std::string& path);
+
 /// A name beside the directory that is free on the node.
 base::Result<std::string> name_for_original(nodes::Session& node, const std::string& path);
 

@@ -23,7 +23,7 @@ constexpr std::string_view kMirrorHelp =
     "\n"
     "Use 'replace' after you have changed a disk, or rebuilt a node and run 'systole cluster "
     "add'.\n"
-    "DISK is by default the name that the disk had. The command never erases a disk.\n"
+    "Give DISK unless the disk itself is the same. The command never erases a disk.\n"
     "\n"
     "'discard' first moves the service to the other node. What clients have written only to NODE\n"
     "is lost, so copy it before, if you need it. With both actions the service runs while the\n"
@@ -71,6 +71,10 @@ class Repair {
   base::Result<void> check_replacement(const std::string& path) {
     const std::string old = disk_in(text_, target_.name());
     auto disk = inspect_disk(target_, path.empty() ? old : path);
+    if (!disk && path.empty()) {
+      return {disk.error().code,
+              base::cat(disk.error().message, "; add the name of the new disk to the command")};
+    }
     const auto model = disk ? inspect_disk(*keeper_, disk_in(text_, keeper_->name())) : disk;
     if (!model) return model.error();
     disk_ = *std::move(disk);
@@ -121,13 +125,17 @@ class Repair {
   }
 
   base::Result<void> check_split() const {
-    if (state_.connection != "Connected" && !state_.disk.empty() && !keeper_state_.disk.empty()) {
+    std::string_view reason;
+    if (state_.disk.empty() || keeper_state_.disk.empty()) {
+      reason = "it is not running on both nodes";
+    } else if (state_.connection == "StandAlone" || keeper_state_.connection == "StandAlone") {
+      // DRBD gives up the connection when it finds a split brain.
       return {};
+    } else {
+      const bool is_up = state_.connection == "Connected" || state_.connection.starts_with("Sync");
+      reason = is_up ? "it is connected" : "its link is down; repair that first";
     }
-    return {
-        base::Errc::kUnsafe,
-        base::cat("the mirror ", name_, " has no split brain: it is ",
-                  state_.connection == "Connected" ? "connected" : "not running on both nodes")};
+    return {base::Errc::kUnsafe, base::cat("the mirror ", name_, " has no split brain: ", reason)};
   }
 
   std::string loss_text() const {

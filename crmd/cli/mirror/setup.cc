@@ -167,6 +167,9 @@ Result<void> check_empty(MirrorSetup& setup) {
   if (!original || !uuid) return original ? uuid.error() : original.error();
   setup.original = *std::move(original);
   setup.uuid = *uuid;
+  auto links = find_outward_links(*source.node, setup.request.directory);
+  if (!links) return links.error();
+  setup.outward_links = *std::move(links);
   return require_same_ids(*source.node, *setup.sides[1].node, setup.request.directory);
 }
 
@@ -254,6 +257,10 @@ Result<MirrorSetup> survey_mirror(nodes::RunningCluster& cluster, MirrorRequest 
 
 void review_mirror(const MirrorSetup& setup, plan_command::Preview& preview,
                    apply_command::Review& found) {
+  for (const std::string& link : setup.outward_links) {
+    found.objections.push_back(
+        cat(link, " leads out of the mirror, so a failover would lack the data there"));
+  }
   if (setup.stage == Stage::kInUse) return;
   found.has_work = true;
   const MirrorSide& source = setup.sides[0];

@@ -45,10 +45,11 @@ struct MirrorSetup {
 
   MirrorRequest request;  ///< with its type and nodes
   Stage stage = Stage::kEmpty;
-  std::array<MirrorSide, 2> sides{};  ///< the source first
-  std::string text{};                 ///< of the resource file
-  std::string uuid{};                 ///< of the file system of an unfinished mirror
-  std::string original{};             ///< the new name of the source's directory
+  std::array<MirrorSide, 2> sides{};         ///< the source first
+  std::string text{};                        ///< of the resource file
+  std::string uuid{};                        ///< of the file system of an unfinished mirror
+  std::string original{};                    ///< the new name of the source's directory
+  std::vector<std::string> outward_links{};  ///< in the source's directory
 };
 
 /// Checks the nodes, the disks and the data, and changes nothing. --force overrides none of its

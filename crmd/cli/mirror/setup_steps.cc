@@ -153,10 +153,11 @@ class MirrorBuilder {
   base::Result<void> copy_data() {
     steps_.change(base::cat("Copying ", directory_, " from ", source_.name(), "."));
     // As a unit, the copy can be stopped by a later run. --archive alone ignores a failure to keep
-    // extended attributes.
+    // extended attributes. For other types of unit, an end by SIGTERM counts as success.
     const nodes::Job job{
-        {"systemd-run", "--quiet", "--wait", "--pipe", "--collect", "--unit", copy_unit_, "cp",
-         "--archive", "--preserve=xattr", "--no-target-directory", "--", directory_, mount_point_},
+        {"systemd-run", "--quiet", "--wait", "--pipe", "--collect", "--service-type=oneshot",
+         "--unit", copy_unit_, "cp", "--archive", "--preserve=xattr", "--no-target-directory", "--",
+         directory_, mount_point_},
         "",
         kCopyTimeout};
     auto copy = std::async(std::launch::async, [&] { return source_.execute(job); });
@@ -176,6 +177,8 @@ class MirrorBuilder {
 
   base::Result<void> keep_original() {
     if (auto unused = require_unused(source_, directory_); !unused) return unused;
+    // The note is from just before the copy.
+    if (auto same = require_unchanged(source_, directory_, note_path(name_)); !same) return same;
     steps_.change(
         base::cat("Renaming ", directory_, " on ", source_.name(), " to ", setup_.original, "."));
     return replace_with_empty(source_, directory_, setup_.original);
