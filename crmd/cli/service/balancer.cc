@@ -44,7 +44,9 @@ base::Result<std::string> director_interface(nodes::Session& node,
 base::Result<void> add_url_check(const std::string& url, plan_command::Parameters& parameters) {
   const auto target = health::parse_url(url);
   if (!target) return target.error();
-  parameters["check_port"] = base::cat(target->port);
+  // Otherwise each server is checked on its own port.
+  if (url.find(base::cat(":", target->port)) != std::string::npos)
+    parameters["check_port"] = base::cat(target->port);
   if (target->protocol == health::Protocol::kTcp) return {};
   parameters["check"] = target->protocol == health::Protocol::kHttps ? "https" : "http";
   parameters["check_path"] = target->path;

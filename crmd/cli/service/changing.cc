@@ -1,12 +1,48 @@
 // systole service change.
 
+#include <algorithm>
+
+#include "agents/native/health/target.h"
 #include "crmd/cli/service/actions.h"
+#include "crmd/cli/service/companions.h"
 #include "crmd/cli/service/edit_review.h"
 #include "crmd/cli/service/group.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::service_command {
 namespace {
+
+std::vector<Member> members_in(xml::Element parent) {
+  std::vector<Member> members;
+  for (const xml::Element each : parent.children("primitive")) members.push_back(member_of(each));
+  return members;
+}
+
+/// A check or a director would go on using an address that the service no longer has.
+base::Result<void> check_removed_addresses(xml::Element configuration, xml::Element group,
+                                           std::vector<Member> before) {
+  std::vector<Member> users = members_in(group);
+  std::erase_if(before, [&](Member& old) {
+    const std::string address = old.parameters["ip"];
+    return address.empty() || std::ranges::any_of(users, [&](Member& each) {
+             return each.parameters["ip"] == address;
+           });
+  });
+  for (const xml::Element clone : find_companions(configuration, std::string(group.id()))) {
+    users.push_back(member_of(clone.first_child("primitive")));
+  }
+  for (Member& user : users) {
+    const std::string url =
+        user.agent.type == "lvs" ? "tcp://" + user.parameters["service"] : user.parameters["url"];
+    const std::string host = health::parse_url(url).value_or({}).host;
+    for (Member& gone : before) {
+      if (gone.parameters["ip"] != host) continue;
+      return {base::Errc::kUsage,
+              base::cat(user.id, " uses ", host, "; first change or remove that, see systole set")};
+    }
+  }
+  return {};
+}
 
 base::Result<void> edit_members(xml::Element configuration, const std::string& name,
                                 const std::vector<std::string>& removed,
@@ -21,7 +57,16 @@ base::Result<void> edit_members(xml::Element configuration, const std::string& n
   if (!group->is("group")) {
     return {base::Errc::kUsage, base::cat(name, " is not a group, so it has no members")};
   }
-  return change_members(configuration, *group, removed, added);
+  const auto is_check = [](const Member& each) { return each.agent.type == "url"; };
+  if (std::ranges::any_of(added, is_check) &&
+      plan_command::has_id(configuration, name + "-directors")) {
+    return {base::Errc::kUsage,
+            base::cat("the director checks the real servers; for its settings, see systole set ",
+                      name, "-director")};
+  }
+  std::vector<Member> before = members_in(*group);
+  const auto done = change_members(configuration, *group, removed, added);
+  return done ? check_removed_addresses(configuration, *group, std::move(before)) : done;
 }
 
 /// The members that this machine's systemd runs need the timeouts of their units.

@@ -134,6 +134,24 @@ Result<void> check_parameters(const Member& member) {
   return {};
 }
 
+/// Whether `text` is HOST[/PREFIX][,OPTION]..., where no option is another host.
+bool is_export(std::string_view text) {
+  constexpr int kLongestPrefix = 128;
+  constexpr int kLongestIpv4Prefix = 32;
+  if (text.empty() || text.starts_with(',') || text.starts_with('-') ||
+      text.find_first_of(" \t\n()") != std::string::npos)
+    return false;
+  const std::vector<std::string_view> words = base::split(text, ",");
+  const std::vector<std::string_view> network = base::split(words.front(), "/");
+  const int prefix = network.size() > 1 ? base::parse_integer<int>(network[1]).value_or(0) : 0;
+  const bool is_ipv6 = words.front().find(':') != std::string_view::npos;
+  return prefix <= (is_ipv6 ? kLongestPrefix : kLongestIpv4Prefix) &&
+         std::none_of(words.begin() + 1, words.end(), [](std::string_view option) {
+           return option.substr(0, option.find('=')).find_first_of("./:*") !=
+                  std::string_view::npos;
+         });
+}
+
 Result<Member> export_member(const std::vector<Member>& members,
                              const std::vector<std::string>& exports) {
   if (members.empty() || members.front().agent.type != "filesystem") {
@@ -142,11 +160,10 @@ Result<Member> export_member(const std::vector<Member>& members,
   std::vector<std::string> clients;
   for (const std::string& text : exports) {
     const std::size_t comma = text.find(',');
-    if (text.empty() || comma == 0 || text.starts_with('-') ||
-        text.find_first_of(" \t\n()") != std::string::npos) {
+    if (!is_export(text)) {
       return {Errc::kUsage,
               "--export takes a host or a network and its options, such as "
-              "192.0.2.0/24,no_root_squash"};
+              "192.0.2.0/24,no_root_squash; repeat it for more networks"};
     }
     clients.push_back(comma == std::string::npos
                           ? text

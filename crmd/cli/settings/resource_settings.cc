@@ -58,6 +58,17 @@ base::Result<void> assign_operation(xml::Element primitive, const Assignment& wa
   if (wanted.value && base::parse_duration(*value).value_or({}).count() == 0) {
     return {base::Errc::kUsage, base::cat(wanted.name, " must be longer than 0")};
   }
+  // service add has taken this timeout from the unit.
+  const bool is_unit_stop = name == "stop" && primitive.attribute("class") == "systemd";
+  if (is_unit_stop && wanted.value && !wanted.is_forced && !operations.empty()) {
+    const std::string_view old = operations.front().attribute_or("timeout", "0");
+    if (base::parse_duration(*value).value_or({}) < base::parse_duration(old).value_or({})) {
+      return {
+          base::Errc::kUnsafe,
+          base::cat(primitive.id(), " has ", old,
+                    " to stop, and a slower stop fences the node; to shorten that, add --force")};
+    }
+  }
   if (operations.empty() && wanted.value) operations.push_back(append_operation(primitive, name));
   for (xml::Element operation : operations) {
     plan_command::remove_value(operation, kMeta, attribute);

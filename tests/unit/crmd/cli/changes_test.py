@@ -110,6 +110,26 @@ class Settings(FileTest):
         self.assertEqual(self.values("group/primitive", "type"), ["IPaddr2", "Delay"])
         self.assert_rejected("service change web --remove web-IPaddr2 --remove web-Delay", "service remove")
 
+    def test_a_unit_keeps_its_time_to_stop(self):
+        """A timeout for the whole service must not shorten it unnoticed."""
+        self.run_tool("cibadmin --create --scope resources --xml-pipe", text="""<primitive id="db" class="systemd" type="db">
+            <operations><op id="db-stop" name="stop" interval="0" timeout="910s"/></operations></primitive>""")
+        self.assert_rejected("set db stop.timeout=120s", "fences the node")
+        self.change("set db stop.timeout=120s --force")
+
+    def test_an_address_stays_while_a_check_uses_it(self):
+        """The check would restart the service for ever."""
+        self.run_tool("cibadmin --modify --allow-create --xml-pipe", text="""<group id="web">
+            <primitive id="check" class="ocf" provider="systole" type="url"><instance_attributes id="check-p">
+            <nvpair id="check-url" name="url" value="http://192.0.2.1/"/></instance_attributes></primitive></group>""")
+        self.assert_rejected("service change web --remove 192.0.2.1", "check uses 192.0.2.1")
+
+    def test_an_export_takes_one_valid_network(self):
+        """A second network would become an option, and fail only at the start."""
+        for clients in ("192.0.2.0/24,198.51.100.0/24", "192.0.2.0/99"):
+            self.assert_rejected(f"service add files --mount /dev/sdb,/srv,ext4 --address 192.0.2.9 --export {clients}",
+                                 "--export takes")
+
 
 class Masking(FileTest):
     """`config mask`, which crm_report uses."""
