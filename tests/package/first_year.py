@@ -168,6 +168,13 @@ def tasks(lab: scenarios.Lab) -> None:
         sudo(first, "fence-test")
         sudo(second, f"restore /root/missing {FORCED}", 1, "No machine was changed")
         sudo(first, f"restore /root/cluster.tar.gz {FORCED}", 0, "No changes")
+        sudo(first, f"service remove web {FORCED}")
+        second.run("systemctl enable nginx")
+        sudo(first, f"restore /root/cluster.tar.gz {FORCED}")
+        second.run("! systemctl is-enabled nginx")
+        sudo(first, "maintenance on --yes")
+        sudo(second, "cluster destroy --yes", 3, "would keep running")
+        sudo(first, "maintenance off --yes")
         saved = sudo(second, "cluster destroy --yes").split()[-1]
         assert not page(site) and not first.root.file("/etc/corosync/corosync.conf").exists()
         sudo(second, f"restore {saved} {FORCED}")

@@ -110,8 +110,15 @@ class Restoration {
     if (!file || !process::write_all(file.get(), wanted.indented())) {
       return process::system_error("write the configuration", errno);
     }
+    nodes::UnitNames returning;
     const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
       found.object(objections_);
+      returning = nodes::managed_units(configuration);
+      for (const std::string& unit : nodes::managed_units(preview.cib.root()))
+        returning.erase(unit);
+      for (const std::string& unit : returning) {
+        preview.warnings.push_back(cat(unit, " is stopped and disabled on all nodes first."));
+      }
       found.has_work =
           std::ranges::any_of(pending_, [](const auto& files) { return !files.empty(); });
       if (found.has_work) std::ranges::copy(describe(), std::back_inserter(preview.warnings));
@@ -120,7 +127,10 @@ class Restoration {
     };
     const auto prepare = [&](const plan_command::Preview&) {
       steps_.note_change();
-      const Result<void> done = write_files();
+      Result<void> done = write_files();
+      for (const Machine& machine : machines_) {
+        if (done) done = nodes::disable_units(*machine.session, returning, steps_);
+      }
       return done ? restore_ports() : done;
     };
     return application.complete({.request = {.file = cat("/proc/self/fd/", file.get())},
@@ -148,6 +158,11 @@ class Restoration {
     const auto state = session ? find_state(**session, saved) : session.error();
     auto files = state ? nodes::files_to_write(**session, saved.files) : state.error();
     if (!files) return files.error();
+    // The disk of a mirror may have been replaced since the backup.
+    std::erase_if(*files, [&](const nodes::StoredFile& file) {
+      return *state == Machine::State::kRunning && file.info.path.starts_with("/etc/drbd.d/") &&
+             file.info.path.ends_with(".res") && (*session)->read(file.info.path).value_or({});
+    });
     machines_.push_back({node, session->get(), *state});
     sessions_.push_back(*std::move(session));
     pending_.push_back(*std::move(files));

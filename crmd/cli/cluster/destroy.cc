@@ -1,5 +1,6 @@
 // systole cluster destroy.
 
+#include "crmd/cli/apply/application.h"
 #include "crmd/cli/backup/collect.h"
 #include "crmd/cli/cluster/actions.h"
 #include "crmd/cli/cluster/new_node.h"
@@ -8,6 +9,27 @@
 #include "lib/text/time_text.h"
 
 namespace systole::crmd::cluster_command {
+namespace {
+
+/// The cluster stops none of them, and afterwards nothing would keep a second copy from starting.
+std::vector<std::string> unmanaged_services(const std::vector<nodes::Session*>& all) {
+  std::vector<std::string> sentences;
+  for (nodes::Session* node : all) {
+    const auto seen = nodes::observe(*node);
+    if (!seen) continue;
+    for (const policy::view::Resource& each : seen->view.resources) {
+      if (each.kind != model::ResourceKind::kPrimitive || each.nodes.empty() ||
+          (each.managed && !each.maintenance))
+        continue;
+      sentences.push_back(
+          base::cat(each.id, " is not managed, and would keep running; see systole maintenance"));
+    }
+    break;
+  }
+  return sentences;
+}
+
+}  // namespace
 
 base::Result<int> destroy(const Invocation& invocation) {
   if (!invocation.words.empty()) {
@@ -17,6 +39,10 @@ base::Result<int> destroy(const Invocation& invocation) {
   auto cluster = nodes::RunningCluster::open(invocation.call);
   const auto all = cluster ? cluster->sessions() : cluster.error();
   if (!all) return all.error();
+  if (const auto objections = unmanaged_services(*all);
+      !objections.empty() && !invocation.call.has(apply_command::kForce)) {
+    return steps.refuse(objections);
+  }
   const corosync_conf::Settings& settings = cluster->settings();
   base::Result<void> done = fence_command::ask_unless_yes(
       invocation.call,

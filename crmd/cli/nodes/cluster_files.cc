@@ -73,6 +73,21 @@ base::Result<void> add_tree(Session& node, const std::string& root,
 
 }  // namespace
 
+std::vector<std::string> data_directories(xml::Element configuration) {
+  std::vector<std::string> found;
+  const auto search = [&](const auto& self, xml::Element element, bool is_mount) -> void {
+    if (element.is("primitive"))
+      is_mount = base::to_lower(element.attribute_or("type", "")) == "filesystem";
+    const std::string_view value = element.attribute_or("value", "");
+    if (is_mount && element.attribute("name") == "directory" && value.starts_with('/')) {
+      found.emplace_back(value.substr(0, value.find_last_not_of('/') + 1));
+    }
+    for (const xml::Element child : element.children()) self(self, child, is_mount);
+  };
+  search(search, configuration, false);
+  return found;
+}
+
 base::Result<StoredFiles> read_cluster_files(Session& node, xml::Element configuration) {
   const auto conf = node.read(kConfPath);
   const auto watched = conf ? read_watched_paths(node) : conf.error();
@@ -80,6 +95,9 @@ base::Result<StoredFiles> read_cluster_files(Session& node, xml::Element configu
   std::map<std::string, FileInfo> found;
   for (const std::string& root : roots_of(configuration, conf->value_or(""), *watched)) {
     if (auto added = add_tree(node, root, found); !added) return added.error();
+  }
+  for (const std::string& directory : data_directories(configuration)) {
+    std::erase_if(found, [&](const auto& entry) { return lies_in(entry.first, directory); });
   }
   StoredFiles files;
   for (const auto& [path, info] : found) {

@@ -17,7 +17,11 @@ struct StoredFile {
 };
 using StoredFiles = std::vector<StoredFile>;
 
-/// Sorted by path, and with the folders above them. `configuration` is that of the CIB.
+/// The directories on which resources mount a file system. They belong to one node at a time.
+std::vector<std::string> data_directories(xml::Element configuration);
+
+/// Sorted by path, without the files in data_directories(), and with the folders above them.
+/// `configuration` is that of the CIB.
 base::Result<StoredFiles> read_cluster_files(Session& node, xml::Element configuration);
 
 /// kUnsafe for the first of `files` that read_cluster_files() would not have returned.

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "crmd/cli/apply/application.h"
+#include "crmd/cli/nodes/cluster_files.h"
 #include "crmd/cli/nodes/running_cluster.h"
 #include "crmd/cli/nodes/watched_paths.h"
 #include "lib/base/printable.h"
@@ -211,8 +212,24 @@ Result<nodes::WatchedPaths> named_paths(const cli::Call& call) {
   return paths;
 }
 
+/// The directory is empty on the standby, so a copy from there would replace or delete live data.
+Result<void> check_outside_data(Session& node, const nodes::WatchedPaths& paths) {
+  // A cluster that has never started has no CIB, and no data.
+  const auto cib = nodes::read_own_cib(node);
+  if (!cib) return {};
+  for (const std::string& directory : nodes::data_directories(cib->root())) {
+    for (const std::string& path : paths) {
+      if (!lies_in(path, directory) && !lies_in(directory, path)) continue;
+      return {Errc::kUnsafe,
+              cat(path, " cannot be copied, because a service mounts its data on ", directory)};
+    }
+  }
+  return {};
+}
+
 Result<void> compare_all(Synchronization& work, const std::vector<Session*>& all,
                          const nodes::WatchedPaths& paths) {
+  if (auto safe = check_outside_data(*all.back(), paths); !safe) return safe;
   for (const std::string& path : paths) {
     const auto contains = [&](const std::string& other) {
       return other != path && lies_in(path, other);
