@@ -146,8 +146,9 @@ class Repair {
   /// The target must have been demoted.
   base::Result<void> discard() {
     steps_.change(base::cat("Discarding the changes of ", target_.name(), "."));
-    base::Result<void> done = drbdadm(target_, name_, {"disconnect"});
-    if (done) done = drbdadm(target_, name_, {"connect", "--discard-my-data"});
+    // This fails if DRBD has already given up the connection. The next step reports any real fault.
+    static_cast<void>(drbdadm(target_, name_, {"disconnect"}));
+    base::Result<void> done = drbdadm(target_, name_, {"connect", "--discard-my-data"});
     if (done) done = bring_up(*keeper_, name_);
     return done ? await_connection(target_, name_) : done;
   }
