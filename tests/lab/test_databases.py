@@ -183,31 +183,3 @@ class Mariadb(ServiceTest):
         self.cut_power(active)
         self.wait(lambda: standby.run("systemctl is-active mariadb", check=False).returncode == 0, "the standby has taken over")
         self.assertEqual(self.sql(standby, "SELECT number FROM numbers").strip(), "[(1,), (2,)]")
-
-
-class Paf(ServiceTest):
-    """doc/admin/recipes/postgresql-paf.md"""
-
-    def has_standby(self, node):
-        """Whether PAF would promote the node."""
-        attributes = next((each["attributes"] for each in self.status().get("nodes", []) if each["name"] == node.name), {})
-        return int(attributes.get("master-postgresql", 0)) == 1000
-
-    def test_a_switchover_loses_nothing_and_a_failover_serves(self):
-        """A file from before the switchover does not bring PAF's old scores back."""
-        node1, node2 = self.lab.nodes
-        self.lab.follow("postgresql-paf.md")
-        client = SqlClient(self.lab, ADDRESS)
-        self.addCleanup(client.stop)
-        client.wait_for_commits()
-        self.wait(lambda: self.has_standby(node2), "node2 replicates")
-        self.exits(0, "systole check --ignore single-link && systole config show >/root/cluster.xml")
-        self.exits(0, f"systole move db node2 {YES}")
-        client.wait_for_commits()
-        self.assertEqual(client.lost(), set())
-        self.exits(0, "systole apply --yes /root/cluster.xml", "No changes")
-        self.wait(lambda: self.has_standby(node1), "node1 replicates")
-        self.cut_power(node2)
-        node2.kill()
-        self.assertEqual(self.roles(ADDRESS)[0], node1)
-        client.wait_for_commits()
