@@ -282,7 +282,9 @@ TEST(View, IsDown_UntilAnInstanceIsPromoted) {
   EXPECT_EQ(view_of(demoted.xml()).health, Health::kHealthy);
   cluster.history_a = history("db", done("db", "promote", 2));
   const View view = view_of(cluster.xml());
-  EXPECT_EQ(view.health, Health::kHealthy);
+  // The instance on b has no promotion score.
+  EXPECT_EQ(view.health, Health::kDegraded);
+  EXPECT_THAT(problem_kinds(view), ElementsAre(ProblemKind::kNoStandby));
   EXPECT_EQ(view.resources.at(1).role, Role::kPromoted);
   EXPECT_EQ(view.resources.at(2).role, Role::kUnpromoted);
 }
