@@ -85,7 +85,8 @@ class FilesAndBalancer(ServiceTest):
 
     def assert_no_partial_copy(self):
         """A copy that a signal ends, or during which the directory changes, does not replace the original."""
-        for program, text in (("kill -TERM $$", "Run the same command again"), ("chmod u+w /srv/files/note", "has changed during the copy")):
+        for program, text in (("kill -TERM $$", "Run the same command again"),
+                              ("chmod u+w /srv/files/note", "has changed during the copy")):
             self.exits(0, f"printf '#!/bin/sh\\n{program}\\n' >/root/cp && chmod +x /root/cp")
             self.exits(0, "mount --bind /root/cp /usr/bin/cp")
             self.exits(1, ADD, text)
