@@ -34,7 +34,7 @@ class Retry(ClusterTest):
         first.run(f"cibadmin --create --scope resources --xml-text '{app}'")
         self.assertEqual(self.systole("start app --yes").returncode, 0)
         offer, = json.loads(self.systole("check --output-as=json").stdout)["suggestions"]
-        first.run(offer.split("run: ")[1])
+        first.run(offer.split("run: ")[1] + " --yes")
         self.assertNotIn("failure-policy", self.systole("check").stdout)
 
         first.run("rm -r /run/backend")
