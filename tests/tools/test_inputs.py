@@ -223,8 +223,8 @@ class Text(ToolTest):
             ran OCF_RESKEY_passwd=s3 kept --db-password s3 password="x s3"
             * root_password : s3
             </a>""")
-        masked = self.shell(f"patterns=('passw.*'); . <(sed -n '/^mask()/,/^}}/p' {ROOT}/crmd/tools/crm_report/crm_report); "
-                            "mask <cib.xml | xmllint -")
+        functions = f"sed -n '/^mask_patterns()/,/^mask()/p' {ROOT}/crmd/tools/crm_report/crm_report"
+        masked = self.shell(f"patterns=('passw.*') systole=systole; . <({functions}); mask <cib.xml | xmllint -")
         self.assertNotIn("s3", masked)
         self.assertEqual(masked.count("kept"), 4)
 

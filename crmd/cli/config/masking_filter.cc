@@ -31,9 +31,9 @@ std::string mask_line(std::string_view line) {
 
 std::string without_secrets(std::string_view text) {
   if (base::trim(text).starts_with('<')) {
-    if (const auto document = xml::Document::parse(text)) {
+    if (const auto document = xml::Document::parse(text, {}, xml::Text::kKeep)) {
       text::mask_xml(document->root());
-      return document->indented();
+      return document->compact() + "\n";
     }
   }
   std::string out;
