@@ -93,7 +93,7 @@ class Repair {
         keeper_->run({{"lsblk", "--bytes", "--noheadings", "--output", "SIZE", device_in(text_)}})
             .value_or("");
     const auto size = base::parse_integer<std::uint64_t>(base::trim(sectors));
-    const auto blank = require_blank(disk_);
+    auto blank = require_blank(disk_);
     if (!blank || disk_.size >= model->size) return blank;
     return require_room(disk_, size.value_or(model->size));
   }
