@@ -11,7 +11,7 @@ usage: python3 -m tests.bench.failover --stage DIR [--baseline DIR] [--runs N] [
   agent    start, monitor and stop of ocf:systole:ip and of IPaddr2
   idle     wake-ups of the executor with 200 resources, with and without watching
   lvs      one of 500 real servers dies while 20 others hang; ocf:systole:lvs and ldirectord
-  database PostgreSQL's primary loses power; on a mirrored disk, beside Patroni with etcd
+  database PostgreSQL's primary loses power; on a mirrored disk, beside Patroni with etcd; runs only if you name it
 
 Debian's Pacemaker must be installed (`./dev deps reference`). The exit status is 1 for a regression: a time that
 is worse than the baseline's or its limit, a recovery that waits for the unrelated start, or wake-ups that watching adds.
@@ -322,6 +322,8 @@ def lvs(args):
 
 CASES = {"pair": two_nodes.compare, "faults": faults, "process": killed_process, "remote": remote, "node": node_loss,
          "overlap": overlap, "agent": agent_actions, "idle": idle, "lvs": lvs, "database": database.compare}
+# The case database builds a disk image and boots kernels, which takes a quarter of an hour.
+DEFAULT_CASES = [name for name in CASES if name != "database"]
 
 
 def main():
@@ -341,11 +343,11 @@ def main():
         parser.error("the benchmark needs root, for namespaces")
     if not pathlib.Path("/usr/sbin/pacemakerd").exists():
         parser.error("Debian's Pacemaker is not installed: run ./dev deps reference")
-    needs_ip = {"pair", "node", "overlap", "agent"} & set(args.cases or CASES)
+    needs_ip = {"pair", "node", "overlap", "agent"} & set(args.cases or DEFAULT_CASES)
     if needs_ip and not (args.stage / "usr/lib/ocf/resource.d/systole/ip").exists():
         parser.error(f"the cases pair, node, overlap and agent need {OUR_IP}, which is not installed in {args.stage}")
     regressed = []
-    for name in args.cases or CASES:
+    for name in args.cases or DEFAULT_CASES:
         print(f"-- {name}, medians of {args.runs}", flush=True)
         if not CASES[name](args):
             regressed.append(name)
