@@ -12,10 +12,10 @@
 #include <iostream>
 #include <string>
 
-#include "agents/remote/environment_file.h"
 #include "agents/remote/paths.h"
 #include "lib/base/install_paths.h"
 #include "lib/process/file.h"
+#include "lib/text/environment_file.h"
 
 namespace systole::remoted {
 namespace {
@@ -31,13 +31,15 @@ void load_settings(const char* path) {
     }
     return;
   }
-  const EnvironmentFile file = parse_environment_file(*text);
-  for (const int line : file.invalid_lines) {
-    std::cerr << path << ", line " << line << ": expected NAME=VALUE, ignoring\n";
+  using Kind = text::EnvironmentLine::Kind;
+  const auto lines = text::read_environment_file(*text, text::EnvironmentSyntax::kShell);
+  for (const text::EnvironmentLine& line : lines) {
+    if (line.kind != Kind::kInvalid) continue;
+    std::cerr << path << ", line " << line.number << ": expected NAME=VALUE, ignoring\n";
   }
   // Nothing is overwritten, and the last assignment of a name counts.
-  for (auto each = file.variables.rbegin(); each != file.variables.rend(); ++each) {
-    setenv(each->first.c_str(), each->second.c_str(), 0);
+  for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
+    if (line->kind == Kind::kAssignment) setenv(line->name.c_str(), line->value.c_str(), 0);
   }
 }
 

@@ -1,49 +1,12 @@
 #include "crmd/facts/sbd_settings.h"
 
-#include <algorithm>
-
 #include "lib/base/install_paths.h"
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
+#include "lib/text/environment_file.h"
 
 namespace systole::crmd::facts {
 namespace {
-
-/// Takes the next assignment off `text`. A final backslash or an open quote continues a line.
-std::string take_assignment(std::string_view& text, int& lines) {
-  std::string out;
-  char quote = 0;
-  bool in_value = false;
-  // The first and the last character of `out` that are not blanks. Trimming `out` at each step
-  // would take quadratic time.
-  char first = 0;
-  char last = 0;
-  const auto append = [&](char c) {
-    out += c;
-    if (base::trim(std::string_view(&c, 1)).empty()) return;
-    last = c;
-    if (first == 0) first = c;
-  };
-  while (!text.empty()) {
-    const char c = text.front();
-    text.remove_prefix(1);
-    if (c == '\n') ++lines;
-    if ((c == '\n' || c == '\r') && quote == 0) break;
-    if (c == '\\' && quote != '\'' && in_value && !text.empty()) {
-      if (text.front() == '\n') ++lines;
-      if (text.front() != '\n') append(text.front());
-      text.remove_prefix(1);
-    } else if (c == quote) {
-      quote = 0;
-    } else if ((c == '"' || c == '\'') && quote == 0 && last == '=' && in_value) {
-      quote = c;
-    } else {
-      append(c);
-      in_value = in_value || (c == '=' && first != '#' && first != ';');
-    }
-  }
-  return out;
-}
 
 base::Result<void> assign(std::string_view name, std::string_view value, SbdSettings& settings) {
   if (name == "SBD_DEVICE") {
@@ -74,20 +37,14 @@ base::Result<SbdSettings> parse_sbd_settings(std::string_view text) {
   if (text.find('\0') != std::string_view::npos) {
     return {base::Errc::kInvalidArgument, "the file has NUL bytes; save it as plain UTF-8"};
   }
-  if (text.starts_with("\xEF\xBB\xBF#")) text.remove_prefix(3);
   SbdSettings settings;
-  for (int lines = 0; !text.empty();) {
-    const int first = lines + 1;
-    const std::string assignment = take_assignment(text, lines);
-    const std::string_view line = base::trim(assignment);
-    if (line.empty() || line.starts_with('#') || line.starts_with(';')) continue;
-    const std::size_t equals = line.find('=');
+  using Kind = text::EnvironmentLine::Kind;
+  for (const auto& line : text::read_environment_file(text, text::EnvironmentSyntax::kSystemd)) {
+    if (line.kind == Kind::kComment) continue;
     base::Result<void> done(base::Errc::kInvalidArgument, "expected NAME=VALUE");
-    if (equals != std::string_view::npos) {
-      done =
-          assign(base::trim(line.substr(0, equals)), base::trim(line.substr(equals + 1)), settings);
-    }
-    if (!done) return {done.error().code, base::cat("line ", first, ": ", done.error().message)};
+    if (line.kind == Kind::kAssignment) done = assign(line.name, base::trim(line.value), settings);
+    if (done) continue;
+    return {done.error().code, base::cat("line ", line.number, ": ", done.error().message)};
   }
   return settings;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/strings.h"
+#include "lib/text/environment_file.h"
 
 namespace systole::crmd::nodes {
 namespace {
@@ -35,14 +36,12 @@ std::string with_assignments(std::string_view text, const Assignments& assignmen
   };
   std::string result;
   Assignments missing = assignments;
-  while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-    const std::string name(base::trim(line.substr(0, line.find('='))));
-    const auto found = std::ranges::find(assignments, name, &Assignments::value_type::first);
-    result += found == assignments.end() ? base::cat(line, "\n") : line_of(*found);
-    std::erase_if(missing, [&](const auto& each) { return each.first == name; });
+  for (const auto& line : text::read_environment_file(text, text::EnvironmentSyntax::kSystemd)) {
+    const auto found = std::ranges::find(assignments, line.name, &Assignments::value_type::first);
+    result += found == assignments.end() ? std::string(line.text) : line_of(*found);
+    std::erase_if(missing, [&](const auto& each) { return each.first == line.name; });
   }
+  if (!result.empty() && !result.ends_with('\n')) result += '\n';
   for (const auto& each : missing) result += line_of(each);
   return result;
 }

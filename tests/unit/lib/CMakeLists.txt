@@ -2,6 +2,7 @@
 add_subdirectory(base)
 add_subdirectory(model)
 add_subdirectory(xml)
+add_subdirectory(text)
 add_subdirectory(cib)
 add_subdirectory(cib_model)
 add_subdirectory(ipc)
