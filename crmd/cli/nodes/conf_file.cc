@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/strings.h"
+#include "lib/corosync_conf/lines.h"
 #include "lib/corosync_conf/parse.h"
 
 namespace systole::crmd::nodes {
@@ -15,28 +16,26 @@ std::string_view indent_of(std::string_view line) {
 }  // namespace
 
 base::Result<ConfSection> ConfSection::read(std::string_view text) {
-  // From here on, the braces are known to match.
+  using corosync_conf::Line;
   if (const auto valid = corosync_conf::parse(text); !valid) return valid.error();
+  const auto lines = corosync_conf::read_lines(text);
+  if (!lines) return lines.error();
   std::vector<ConfSection> open(1);
-  while (!text.empty()) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-    const std::string_view content = base::trim(line);
+  for (const Line& line : *lines) {
     ConfSection entry;
-    entry.line_ = base::cat(line, "\n");
-    entry.name_ = base::trim(content.substr(0, content.find_first_of(":{")));
-    if (content.empty() || content.starts_with('#')) {
-      entry.kind_ = Kind::kComment;
-    } else if (content.ends_with('{')) {
+    entry.line_ = base::cat(line.text, "\n");
+    entry.name_ = line.name;
+    entry.value_ = line.value;
+    if (line.kind == Line::Kind::kSection) {
       open.push_back(std::move(entry));
       continue;
-    } else if (content == "}") {
+    }
+    if (line.kind == Line::Kind::kSectionEnd) {
       open.back().closing_line_ = std::move(entry.line_);
       entry = std::move(open.back());
       open.pop_back();
     } else {
-      entry.kind_ = Kind::kValue;
-      entry.value_ = base::trim(content.substr(content.find(':') + 1));
+      entry.kind_ = line.kind == Line::Kind::kValue ? Kind::kValue : Kind::kComment;
     }
     open.back().entries_.push_back(std::move(entry));
   }
