@@ -41,3 +41,32 @@ if(TARGET test_headers)
   target_compile_options(test_headers PRIVATE -O0)
   target_link_libraries(test_headers PRIVATE GTest::gtest GTest::gmock)
 endif()
+
+# The project's own headers that most units of an area include.
+# Clang also keeps the instantiated templates, and loads only what a unit uses. That saves a third of its time; GCC gains little.
+if(TARGET test_headers AND CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_BUILD_TYPE MATCHES "^(Debug|Demo)$" AND NOT SYSTOLE_FUZZ)
+  systole_precompile(controller_headers ${standard} crmd/core/membership/membership_state.h crmd/core/replication/change.h
+                     crmd/core/replication/node_state.h crmd/core/wire/codec_fields.h crmd/core/wire/step.h lib/base/strings.h)
+  systole_precompile(client_headers ${standard} crmd/facts/source.h crmd/prediction/prediction.h lib/base/strings.h
+                     lib/cli/command.h lib/ocf/metadata.h lib/process/file.h nlohmann/json.hpp)
+  systole_precompile(policy_headers ${standard} lib/base/strings.h policy/plan.h policy/status/queries.h)
+  target_compile_options(controller_headers PRIVATE ${less_optimized})
+  target_compile_options(client_headers PRIVATE ${less_optimized})
+  foreach(headers controller_headers client_headers policy_headers)
+    target_include_directories(${headers} PRIVATE ${CMAKE_SOURCE_DIR})
+  endforeach()
+endif()
+
+# Replaces the value of the variable `result` if the target belongs to an area with headers of its own.
+function(systole_find_area_headers name folder result)
+  if(NOT TARGET policy_headers)
+    return()
+  elseif(folder MATCHES "^crmd/(core|shell)(/|$)" AND NOT name MATCHES "_(interlock|history)$")
+    # The interlock must not see these headers, and the history has an Event of its own.
+    set(${result} controller_headers PARENT_SCOPE)
+  elseif(folder MATCHES "^crmd/(cli|dashboard|facts|prediction)(/|$)")
+    set(${result} client_headers PARENT_SCOPE)
+  elseif(folder MATCHES "^policy(/|$)")
+    set(${result} policy_headers PARENT_SCOPE)
+  endif()
+endfunction()

@@ -19,7 +19,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
 endif()
 set(CMAKE_CXX_FLAGS_DEBUG "-Og -g1 -fno-omit-frame-pointer ${compiler_heap}")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 ${compiler_heap}")
-set(less_optimized $<IF:$<CONFIG:Debug>,-O0,-O1>)
+set(CMAKE_CXX_FLAGS_DEMO "-O0 -g0 ${compiler_heap}")
+set(less_optimized $<IF:$<CONFIG:Debug,Demo>,-O0,-O1>)
 
 find_program(SYSTOLE_CCACHE ccache)
 if(SYSTOLE_CCACHE)
@@ -47,7 +48,8 @@ endif()
 
 # Only the compilers that the tests use are known to give no warnings; a newer one must not stop a user's build.
 set(tested_compiler OFF)
-if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)[.]")
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)[.]" AND
+   CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   set(tested_compiler ON)
 endif()
 option(SYSTOLE_WERROR "A warning of the compiler is an error" ${tested_compiler})
@@ -85,7 +87,7 @@ include(cmake/precompiled_headers.cmake)
 # Everything that `cmake --install` copies, without the tests.
 add_custom_target(product)
 
-# Optimizes a target less if its speed does not matter. The Debian packages use neither build type, and are optimized throughout.
+# Optimizes a target less if its speed does not matter.
 function(systole_optimize name)
   # These spend their time in other libraries or wait for other processes. With -O1 they compile in two thirds of the time.
   set(idle_in_release "^(agents/tester|crmd/(cli|supervisor|tools)|fencing/(shell|tools)|lib/(client|import))(/|$)")
@@ -95,10 +97,12 @@ function(systole_optimize name)
   if((CMAKE_BUILD_TYPE STREQUAL Release AND folder MATCHES "${idle_in_release}") OR
      (CMAKE_BUILD_TYPE STREQUAL Debug AND NOT SYSTOLE_FUZZ AND NOT folder MATCHES "${busy_in_tests}"))
     target_compile_options(${name} PRIVATE ${less_optimized})
-    systole_use_headers(${name} less_optimized_headers)
+    set(headers less_optimized_headers)
   else()
-    systole_use_headers(${name} standard_headers)
+    set(headers standard_headers)
   endif()
+  systole_find_area_headers(${name} ${folder} headers)
+  systole_use_headers(${name} ${headers})
 endfunction()
 
 function(systole_library name)
@@ -122,6 +126,15 @@ function(systole_core_library name)
   set_property(GLOBAL APPEND PROPERTY SYSTOLE_CORES ${name})
 endfunction()
 
+# Makes a program part of the product, unless SYSTOLE_PROGRAMS leaves it out.
+function(systole_install_program name folder)
+  get_target_property(file ${name} OUTPUT_NAME)
+  if(NOT SYSTOLE_PROGRAMS OR file MATCHES "^(${SYSTOLE_PROGRAMS})$")
+    install(TARGETS ${name} RUNTIME DESTINATION ${folder})
+    add_dependencies(product ${name})
+  endif()
+endfunction()
+
 function(systole_executable name)
   cmake_parse_arguments(ARG "" "OUTPUT;INSTALL" "SOURCES;DEPS;SYSTEM" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
@@ -131,8 +144,7 @@ function(systole_executable name)
   set_target_properties(${name} PROPERTIES OUTPUT_NAME ${ARG_OUTPUT}
                                            RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   if(ARG_INSTALL)
-    install(TARGETS ${name} RUNTIME DESTINATION ${ARG_INSTALL})
-    add_dependencies(product ${name})
+    systole_install_program(${name} ${ARG_INSTALL})
     # What has a man page of its own: tools by their help, daemons by their metadata.
     if(ARG_INSTALL STREQUAL sbin)
       set_property(GLOBAL APPEND PROPERTY SYSTOLE_TOOLS ${name})

@@ -2,14 +2,13 @@
 systole_library(agents_remote
   SOURCES
     container_init.cc
-    environment_file.cc
     gateway.cc
     listener.cc
     remote_daemon.cc
     session_store.cc
     tool_proxy.cc
     watchdog_check.cc
-  DEPS agents_executor_shell lib_remote
+  DEPS agents_executor_shell lib_remote lib_text
 )
 
 # sbd recognizes the daemon by the path of its program, so the other names are the links. It is not
@@ -20,8 +19,7 @@ systole_executable(agents_remote_daemon
   DEPS agents_remote lib_cli
 )
 add_dependencies(agents_remote_daemon agents_executor_finder agents_executor_keeper)
-add_dependencies(product agents_remote_daemon)
-install(TARGETS agents_remote_daemon RUNTIME DESTINATION sbin)
+systole_install_program(agents_remote_daemon sbin)
 install(FILES pacemaker-remoted.8 DESTINATION share/man/man8)
 foreach(name pacemaker_remoted systole-remote)
   file(CREATE_LINK pacemaker-remoted ${CMAKE_CURRENT_BINARY_DIR}/${name} SYMBOLIC)

@@ -15,7 +15,7 @@
 %global completiondir %{_datadir}/bash-completion/completions
 
 Name:           systole
-Version:        0.3.0
+Version:        0.4.0
 Release:        1%{?dist}
 Summary:        High-availability cluster resource manager
 License:        GPL-2.0-or-later
@@ -125,10 +125,10 @@ daemons, and the user, group and folders that they use.
 %if %{with quick}
 unset CFLAGS CXXFLAGS LDFLAGS LANG
 %{?caller_lang:export LANG=%{caller_lang}}
-%global build_options -DCMAKE_BUILD_TYPE=Release -DCMAKE_UNITY_BUILD=ON
+%global build_options --preset release
 %else
 %{?set_build_flags}
-%global build_options -DCMAKE_BUILD_TYPE=None -DSYSTOLE_WERROR=OFF
+%global build_options -DCMAKE_BUILD_TYPE=None -DCMAKE_UNITY_BUILD=ON -DSYSTOLE_WERROR=OFF
 %endif
 cmake -S . -B build/release -G Ninja %{build_options} -DCMAKE_INSTALL_PREFIX=%{_prefix} \
     -DSYSTOLE_DAEMON_DIRECTORY=libexec/pacemaker -DSYSTOLE_SETTINGS_DIRECTORY=%{settingsdir} \
@@ -263,5 +263,8 @@ getent passwd systole-dashboard >/dev/null ||
 %attr(0770,hacluster,haclient) %{_localstatedir}/log/pacemaker
 
 %changelog
+* Thu Dec 31 2026 Systole maintainers <maintainers@systole.invalid> - 0.4.0-1
+- Update to release 0.4.
+
 * Sun Dec 27 2026 Systole maintainers <maintainers@systole.invalid> - 0.3.0-1
 - Add the RPM packages.

@@ -1,6 +1,7 @@
 """The demonstration of ./dev demo: a cluster, a lost node, the service back; and ./dev demo stop."""
 
 import argparse
+import json
 import pathlib
 import sys
 import time
@@ -60,6 +61,18 @@ def controller_ready(node):
     return node.run("crmadmin", "-D", "-q", check=False, timeout=30).returncode == 0
 
 
+def status_text(node):
+    return node.run("systole", "status", check=False).stdout
+
+
+def is_settled(node, nodes_online=3):
+    """Whether so many nodes are online, and the cluster has nothing left to do."""
+    output = node.run("systole", "status", "--output-as=json", check=False).stdout
+    status = json.loads(output) if output.startswith("{") else None
+    return (status and sum(each["state"] == "online" for each in status["nodes"]) == nodes_online
+            and not status["planned_actions"] and not status["pending_operations"])
+
+
 def server_of(answer):
     return answer.split()[-1] if answer and answer.startswith("served by ") else None
 
@@ -71,14 +84,14 @@ def wait_for_service(lab, what):
     except labs.LabError:
         for node in lab.nodes:
             if node.unshare_pid is not None:
-                print(f"-- {node.name}\n" + node.run("crm_mon", "-1", "-n", "-r", "-f", check=False).stdout)
+                print(f"-- {node.name}\n" + status_text(node))
                 print("".join(node.log().splitlines(keepends=True)[-30:]))
         raise
 
 
 def closed_incident(node, victim, since):
     """What `systole history` prints about the loss of `victim`, once the cluster has recovered from it."""
-    node.run("crm_resource", "--wait", "--timeout", "60s", timeout=120)
+    labs.wait_until(lambda: is_settled(node, 2), 60, "the cluster has settled")
 
     def told():
         text = node.run("systole", "history", "--node", victim.name, "--since", since, check=False).stdout
@@ -93,12 +106,11 @@ def start(args):
     prepare_web_pages(lab, native_address=True)
     lab.start()
     first = lab.nodes[0]
-    Progress("waiting for the coordinator").wait(lambda: controller_ready(first), 60)
+    Progress("waiting for the nodes").wait(lambda: is_settled(first), 60)
     say("Loading the configuration: a group (address, nginx), a clone, a fence device, constraints")
-    first.run("cibadmin", "--replace", "--scope", "configuration", "--xml-file", "/srv/demo.xml")
+    first.run("systole", "apply", "--yes", "/srv/demo.xml", timeout=120)
     server = wait_for_service(lab, "waiting for HTTP on the address")
-    time.sleep(1)
-    print(first.run("crm_mon", "-1", "-n", "-r").stdout)
+    print(status_text(first))
 
     victim = lab.node(server)
     survivor = next(node for node in lab.nodes if node is not victim)
@@ -109,13 +121,14 @@ def start(args):
     print(f"   http://{ADDRESS}/ is now served by {answer}")
     say("What happened, from systole history")
     print(closed_incident(survivor, victim, since))
-    print(survivor.run("crm_mon", "-1", "-n", "-r").stdout)
+    print(status_text(survivor))
     say("The cluster goes on running")
     print(f"   dashboard:    {NodeDashboard(survivor).url}")
-    print(f"   look at it:   sudo {HERE.relative_to(pathlib.Path.cwd())}/labctl exec {survivor.name} crm_mon")
+    print(f"   look at it:   sudo {HERE.relative_to(pathlib.Path.cwd())}/labctl exec {survivor.name} systole status")
     print(f"   a shell:      sudo {HERE.relative_to(pathlib.Path.cwd())}/labctl exec {survivor.name}")
     print(f"   power on:     sudo {HERE.relative_to(pathlib.Path.cwd())}/labctl on {victim.name}")
     print("   remove it:    sudo ./dev demo stop")
+    print("   The demo is built with only a part of the commands; 'systole --help' lists them.")
 
 
 def main():
