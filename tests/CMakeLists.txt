@@ -15,3 +15,6 @@ add_test(NAME package_version COMMAND head -n 1 ${CMAKE_SOURCE_DIR}/packaging/de
 string(REPLACE "." "[.]" version_pattern ${PROJECT_VERSION})
 set_tests_properties(package_version PROPERTIES LABELS "unit"
                      PASS_REGULAR_EXPRESSION "^systole [(]${version_pattern}[)]")
+
+add_test(NAME glibc_symbols COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/lint/glibc_symbols.py ${CMAKE_BINARY_DIR})
+set_tests_properties(glibc_symbols PROPERTIES LABELS "conformance")

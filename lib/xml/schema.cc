@@ -11,6 +11,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/xml/library.h"
+#include "lib/xml/reported_error.h"
 
 namespace systole::xml {
 namespace {
@@ -37,7 +38,7 @@ std::string describe_element(const xmlNode* node) {
   return id ? base::cat(element.name(), " '", *id, "'") : std::string(element.name());
 }
 
-void collect(void* raw, xmlErrorPtr error) {
+void collect(void* raw, ReportedError error) {
   auto& violations = *static_cast<std::vector<Violation>*>(raw);
   if (violations.size() >= kMaxViolations) return;
   const auto* node = static_cast<const xmlNode*>(error->node);

@@ -11,6 +11,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/xml/library.h"
+#include "lib/xml/reported_error.h"
 #include "lib/xml/xpath_work.h"
 
 namespace systole::xml {
@@ -39,7 +40,7 @@ constexpr unsigned long kWalks = 16;
 constexpr std::size_t kMaxExpressionBytes = 64 * 1024;
 constexpr std::size_t kCachedExpressions = 256;
 
-void keep_error(void* raw, xmlErrorPtr error) {
+void keep_error(void* raw, ReportedError error) {
   auto& kept = *static_cast<std::string*>(raw);
   if (kept.empty() && error->message != nullptr) kept = base::trim(error->message);
 }

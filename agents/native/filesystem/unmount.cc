@@ -3,6 +3,8 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/mount.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 #include <cerrno>
 #include <chrono>
 #include "agents/native/common/small_file.h"
@@ -12,6 +14,11 @@
 
 namespace systole::native::filesystem {
 namespace {
+
+// glibc has open_tree(), move_mount() and their flags only since version 2.36.
+constexpr unsigned kOpenTreeClone = 0x1;
+constexpr unsigned kMoveMountFromEmptyPath = 0x4;
+constexpr unsigned kMoveMountSetGroup = 0x100;
 
 base::Error covered(const std::string& path) {
   return {base::Errc::kBusy, "cannot unmount " + path + ": another mount covers it"};
@@ -38,8 +45,8 @@ base::Result<void> make_slave(const Mount& target, unsigned long extent, int fla
 base::Result<void> unmount_copy(const std::string& path, const std::string& parent, int flags) {
   const std::string what = "unmount the covered " + path;
   if (unshare(CLONE_NEWNS) != 0) return system_error(what, errno);
-  const process::UniqueFd peer(
-      open_tree(AT_FDCWD, parent.c_str(), OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
+  const process::UniqueFd peer(static_cast<int>(
+      syscall(SYS_open_tree, AT_FDCWD, parent.c_str(), kOpenTreeClone | O_CLOEXEC)));
   // Without this change, the covers would also be removed from the real namespace.
   if (!peer || mount(nullptr, parent.c_str(), nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) {
     return system_error(what, errno);
@@ -53,8 +60,8 @@ base::Result<void> unmount_copy(const std::string& path, const std::string& pare
     if (umount2(top->target.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) != 0)
       return system_error(what, errno);
   }
-  if (move_mount(peer.get(), "", AT_FDCWD, parent.c_str(),
-                 MOVE_MOUNT_SET_GROUP | MOVE_MOUNT_F_EMPTY_PATH) != 0 ||
+  if (syscall(SYS_move_mount, peer.get(), "", AT_FDCWD, parent.c_str(),
+              kMoveMountSetGroup | kMoveMountFromEmptyPath) != 0 ||
       umount2(path.c_str(), flags | UMOUNT_NOFOLLOW) != 0) {
     return system_error(what, errno);
   }
