@@ -76,7 +76,7 @@ class SystemdUnits(ClusterTest):
                             '</operations></primitive>'
                             for name, (_, stops) in SERVICES.items())
         self.node.run("crm_attribute", "--name=stonith-enabled", "--update=false")
-        # Each start makes systemd reload, which is slow on a loaded machine.
+        # A start can make systemd reload, which is slow on a loaded machine.
         self.node.run("crm_attribute", "--type=op_defaults", "--name=timeout", "--update=200s")
         self.node.run("cibadmin", "--replace", "--scope=resources", "--xml-text", f"<resources>{resources}</resources>")
         self.assertEqual(self.await_results("start"), set(SERVICES))

@@ -28,6 +28,7 @@ constexpr const char* kUnit = "org.freedesktop.systemd1.Unit";
 constexpr const char* kService = "org.freedesktop.systemd1.Service";
 constexpr const char* kProperties = "org.freedesktop.DBus.Properties";
 constexpr const char* kDropIn = "50-pacemaker.conf";
+constexpr std::string_view kControlled = "Cluster Controlled ";
 constexpr Milliseconds kBeforeAskingAgain{100};
 /// The LoadState of a unit that can be started.
 constexpr std::string_view kLoaded = "loaded";
@@ -245,19 +246,26 @@ void SystemdUnits::look_at_unit(TaskId id) {
   }
 }
 
+/// systemd forgets a stopped unit that nothing refers to, and reads its files again at the next
+/// question. Only a unit that it has kept needs a reload, which takes long on a busy machine.
 void SystemdUnits::start(TaskId id) {
   if (const base::Result<void> written = write_drop_in(tasks_.at(id).unit); !written) {
     base::log(base::LogLevel::kWarning, written.error().message, ", ignoring");
   }
-  reload(id, [this, id] {
-    // Not before the reload: its file may have come just now, with a shared disk.
-    ask_property(id, kUnit, "LoadState", [this, id](const std::string& state) {
-      if (state != kLoaded) return finish(id, not_loaded(tasks_.at(id).unit, state));
-      // This resets the unit's start limit. The cluster has pauses of its own between attempts.
-      bus_->call({destination(), kManagerPath, kManager, "ResetFailedUnit"}, {tasks_.at(id).unit},
-                 [](const base::Result<sd_bus_message*>&) {});
-      run_job(id, "StartUnit");
-    });
+  ask_property(id, kUnit, "Description", [this, id](const std::string& description) {
+    if (description.starts_with(kControlled)) return run_start_job(id);
+    reload(id, [this, id] { run_start_job(id); });
+  });
+}
+
+void SystemdUnits::run_start_job(TaskId id) {
+  // Not before the reload: its file may have come just now, with a shared disk.
+  ask_property(id, kUnit, "LoadState", [this, id](const std::string& state) {
+    if (state != kLoaded) return finish(id, not_loaded(tasks_.at(id).unit, state));
+    // This resets the unit's start limit. The cluster has pauses of its own between attempts.
+    bus_->call({destination(), kManagerPath, kManager, "ResetFailedUnit"}, {tasks_.at(id).unit},
+               [](const base::Result<sd_bus_message*>&) {});
+    run_job(id, "StartUnit");
   });
 }
 
@@ -470,7 +478,7 @@ base::Result<void> SystemdUnits::write_drop_in(const std::string& unit) {
   fs::create_directories(folder, error);
   std::ofstream file(folder / kDropIn, std::ios::trunc);
   file << "[Unit]\n"
-       << "Description=Cluster Controlled " << unit.substr(0, unit.rfind('.')) << "\n"
+       << "Description=" << kControlled << unit.substr(0, unit.rfind('.')) << "\n"
        << "Before=pacemaker.service pacemaker_remote.service\n";
   if (unit.ends_with(ocf::kServiceSuffix)) file << "\n[Service]\nRestart=no\n";
   file.close();

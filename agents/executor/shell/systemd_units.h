@@ -70,6 +70,7 @@ class SystemdUnits final : public UnitManager {
   void time_out(TaskId id);
   void look_at_unit(TaskId id);
   void start(TaskId id);
+  void run_start_job(TaskId id);
   void reload(TaskId id, const std::function<void()>& next);
   void begin_again(TaskId id);
   bool yields(TaskId id) const;

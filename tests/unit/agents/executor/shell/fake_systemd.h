@@ -21,6 +21,7 @@ class FakeSystemd {
     std::string load_state = "loaded";
     std::string active_state = "inactive";
     std::string load_state_once_reloaded = load_state;
+    std::string description = "A web server";
     std::string type = "notify";
     std::string kill_mode = "control-group";
     std::uint32_t main_process = 0;
@@ -175,6 +176,7 @@ class FakeSystemd {
     }
     const std::map<std::string, std::string> values = {{"LoadState", unit.load_state},
                                                        {"ActiveState", unit.active_state},
+                                                       {"Description", unit.description},
                                                        {"Type", unit.type},
                                                        {"KillMode", unit.kill_mode}};
     return sd_bus_reply_method_return(message, "v", "s", values.at(property).c_str());

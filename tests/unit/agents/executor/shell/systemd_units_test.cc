@@ -65,6 +65,13 @@ TEST_F(SystemdUnitsTest, StartEndsWithItsJob_AndSystemdNoLongerRestartsTheUnit) 
   EXPECT_EQ(run("monitor").code, ExitCode::kOk);
 }
 
+TEST_F(SystemdUnitsTest, StartNeedsNoReload_WhenSystemdHasReadTheDropIn) {
+  systemd_.units["web.service"].description = "Cluster Controlled web";
+  EXPECT_EQ(run("start").code, ExitCode::kOk);
+  EXPECT_THAT(systemd_.calls,
+              ElementsAre("Subscribe", "LoadUnit web.service", "StartUnit web.service"));
+}
+
 TEST_F(SystemdUnitsTest, StopTakesTheDropInBackFirst_ForItWouldWaitForTheClusterManager) {
   run("start");
   systemd_.calls.clear();
