@@ -2,6 +2,7 @@
 #include "crmd/cli/check/rules.h"
 #include "lib/base/strings.h"
 #include "lib/model/records.h"
+#include "lib/model/scalars.h"
 #include "policy/status/queries.h"
 #include "policy/view/last_drill.h"
 
@@ -20,6 +21,9 @@ Findings find_missing_notifications(const Facts& facts) {
     }
     const policy::Resource& clone = facts.status.resource(*owner);
     if (!clone.clone.promotable || clone.clone.notify) continue;
+    // DRBD's agent does without them if it is told to.
+    const auto parameters = policy::parameters_on(facts.status, id, std::nullopt);
+    if (model::is_true(parameters.value_or("ignore_missing_notifications", "false"))) continue;
     findings.push_back(
         {.subject = std::string(clone.id),
          .problem = base::cat(ocf::to_string(agent_name(resource)), " expects notifications, but ",

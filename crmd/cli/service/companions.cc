@@ -49,9 +49,11 @@ std::string drbd_id(const std::string& service) {
 }
 
 std::vector<Member> plan_mirror(const std::string& service, const MirroredMount& mirror) {
-  // By default the agent also lets a copy be promoted while it is catching up.
+  // By default the agent also lets a copy be promoted while it is catching up. Its
+  // notifications only anticipate its monitors, and five of them would delay each takeover.
   const plan_command::Parameters parameters = {{"drbd_resource", service},
                                                {"adjust_master_score", "0 0 1000 10000"},
+                                               {"ignore_missing_notifications", "true"},
                                                {"unfence_if_all_uptodate", "true"}};
   return {{.id = drbd_id(service),
            .agent = {"ocf", "linbit", "drbd"},
@@ -100,10 +102,7 @@ base::Result<xml::Element> put_companion(xml::Element configuration, xml::Elemen
     set("clone-max", base::cat(member.nodes.size()));
     restrict_to_nodes(configuration, clone, member.nodes);
   }
-  if (member.kind == Member::Kind::kMirror) {
-    set("promotable", "true");
-    set("notify", "true");
-  }
+  if (member.kind == Member::Kind::kMirror) set("promotable", "true");
   if (member.kind == Member::Kind::kMirror || member.kind == Member::Kind::kDirector) {
     put_colocation(configuration, group, clone, "INFINITY");
     put_order(configuration, group, clone);
@@ -119,7 +118,7 @@ void add_promotion_operations(xml::Element configuration, xml::Element primitive
     operation.set_attribute("interval", "7s");
     operation.set_attribute("timeout", "60s");
   }
-  for (const std::string_view name : {"promote", "demote", "notify", "monitor"}) {
+  for (const std::string_view name : {"promote", "demote", "monitor"}) {
     const bool is_monitor = name == "monitor";
     xml::Element operation = plan_command::append_with_id(
         operations, "op", base::cat(primitive.id(), "-", name, is_monitor ? "-promoted" : ""));
