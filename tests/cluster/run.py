@@ -18,8 +18,12 @@ def main():
     parser.add_argument("--stage", default="build/stage", help="installed tree of this project")
     parser.add_argument("--lab", default="test", help="name of the lab: two runs at a time need two")
     parser.add_argument("--jobs", type=int, default=1, help="how many labs run at a time")
+    parser.add_argument("--list-skipped", action="store_true", help="only print the tests that this run would leave out")
     parser.add_argument("names", nargs="*")
     args = parser.parse_args()
+    if args.list_skipped:
+        print(*suite.skipped_names(HERE), sep="\n")
+        return 0
     if os.geteuid() != 0:
         sys.exit("run.py: cluster tests need root, for namespaces")
     stage = pathlib.Path(args.stage).resolve()

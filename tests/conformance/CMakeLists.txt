@@ -29,8 +29,7 @@ set_tests_properties(reasons_conformance PROPERTIES SKIP_REGULAR_EXPRESSION "${g
 
 add_test(NAME scheduler_conformance
          COMMAND sh -c [[[ -e "$0" ] || { echo "skipped: $0 does not exist"; exit 77; }; exec "$0" "$@"]]
-                 "${SYSTOLE_SHARED}/tools/check-scheduler" --simulate $<TARGET_FILE:crm_simulate>
-                 "simple*" "group*" "order*" "rec-node-*" "rec-rsc-*" standby "target-*" "probe-*")
+                 "${SYSTOLE_SHARED}/tools/check-scheduler" --simulate $<TARGET_FILE:crm_simulate>)
 
 # The script runs with Debian's Python, which has the jsonschema module.
 set(check_status ${CMAKE_CURRENT_SOURCE_DIR}/status_schema_test.py $<TARGET_FILE:systole>

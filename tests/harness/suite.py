@@ -48,11 +48,21 @@ def run_here(tests):
     return parallel.Outcome(result.passed, failures, len(result.skipped))
 
 
+def discover(folder):
+    """All tests of a folder, by their names."""
+    found = flatten(unittest.defaultTestLoader.discover(str(folder), "test_*.py", str(labs.SOURCE)))
+    return {test.id().removeprefix(f"tests.{folder.name}."): test for test in found}
+
+
+def skipped_names(folder):
+    """The tests that a decorator skips in this environment."""
+    return [name for name, test in discover(folder).items()
+            if any(getattr(each, "__unittest_skip__", False) for each in (test, getattr(test, name.rpartition(".")[2], None)))]
+
+
 def run(folder, names, jobs=1):
     """Runs the tests whose names contain one of `names`, or all, in `jobs` labs at a time; returns the exit code."""
-    package = f"tests.{folder.name}."
-    found = flatten(unittest.defaultTestLoader.discover(str(folder), "test_*.py", str(labs.SOURCE)))
-    chosen = [t for t in found if not names or any(name in t.id().removeprefix(package) for name in names)]
+    chosen = [test for full, test in discover(folder).items() if not names or any(name in full for name in names)]
     passed, failures, skipped = 0, [], 0
     for outcome in parallel.run_classes(chosen, run_here, jobs) if jobs > 1 else [run_here(chosen)]:
         print(outcome.output, end="", flush=True)

@@ -1,6 +1,6 @@
 """Runs a command that builds packages in a root of another release of Debian.
 
-Usage: python3 -m tests.package.build --debian 12|13 --work DIR --tree DIR COMMAND...
+Usage: python3 -m tests.package.build --debian 12|13|testing --work DIR --tree DIR COMMAND...
 The command runs in the source tree, and may write into the tree's parent folder and into the compiler cache CCACHE_DIR. The
 root has the tree's build dependencies and is kept in --work between runs. Needs root.
 """
@@ -18,9 +18,12 @@ from tests.harness import root as roots
 TOOLS = "build-essential ccache mold"
 
 
-def install_dependencies(root, control):
+def install_dependencies(root, control, debian):
     """Installs the build dependencies of a control file, and the tools that make builds faster."""
     roots.copy_apt_settings(root.path)
+    if debian == "testing":
+        roots.add_source(root.path, "testing")
+        root.run("apt-get update -q && apt-get dist-upgrade -y -q --no-install-recommends")
     root.file("/source/debian").mkdir(parents=True)
     shutil.copy(control, root.file("/source/debian"))
     root.run("apt-get update -q && apt-get build-dep -y -q --no-install-recommends /source")
@@ -30,7 +33,7 @@ def install_dependencies(root, control):
 def main():
     """Returns the command's exit status."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--debian", choices=["12", "13"], required=True)
+    parser.add_argument("--debian", choices=roots.CODENAMES, required=True)
     parser.add_argument("--work", type=pathlib.Path, required=True)
     parser.add_argument("--tree", type=pathlib.Path, required=True)
     parser.add_argument("command", nargs=argparse.REMAINDER)
@@ -39,8 +42,9 @@ def main():
     work, tree = roots.work_folder(arguments.work.resolve(), arguments.debian), arguments.tree.resolve()
     control = tree / "debian/control"
     source_stanza = control.read_bytes().partition(b"\n\n")[0]
-    layers = roots.made(work, "builder", [roots.make_base(work, arguments.debian)], [source_stanza, TOOLS.encode()],
-                        lambda root: install_dependencies(root, control))
+    layers = roots.made(work, "builder-testing" if arguments.debian == "testing" else "builder",
+                        [roots.make_base(work, arguments.debian)], [source_stanza, TOOLS.encode()],
+                        lambda root: install_dependencies(root, control, arguments.debian))
     shutil.rmtree(work / "building", ignore_errors=True)
     root = roots.Root(work, "building", *layers).mount()
     for folder in filter(None, (str(tree.parent), os.environ.get("CCACHE_DIR"))):

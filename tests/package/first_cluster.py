@@ -99,7 +99,7 @@ def split_repeatedly(site: rack.Rack) -> None:
         site.cuts.clear()
 
 
-def follow_page(lab: scenarios.Lab) -> None:
+def follow_page(lab: scenarios.Lab, with_splits: bool = True) -> None:
     """The packages of the first block are installed before the machines boot, because the rack has no mirror."""
     blocks = re.findall(r"^```sh\n# On (.*?)\n(.*?)^```$", PAGE.read_text(), re.M | re.S)
     scenarios.expect([place for place, _ in blocks], ["both nodes", "node1", "node1"], "the blocks of the page")
@@ -116,4 +116,10 @@ def follow_page(lab: scenarios.Lab) -> None:
         scenarios.expect(cluster_commands.findings(site.nodes[1]), {"single-link:", "fence-shares-power:"},
                          "the findings in the new cluster")
         cut_power(site)
-        split_repeatedly(site)
+        if with_splits:
+            split_repeatedly(site)
+
+
+def follow_page_only(lab: scenarios.Lab) -> None:
+    """The part of the test that the default run has time for."""
+    follow_page(lab, with_splits=False)

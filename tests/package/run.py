@@ -24,6 +24,7 @@ TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": 
          "foreign": foreign_cluster.without_names, "foreign-sbd": foreign_cluster.beside_sbd,
          "shipped": services.shipped_units, "health": services.health_checks,
          "tasks": first_year.tasks, "drills": first_year.drills, "streaming": streaming.switch_and_fail_over,
+         "tutorial": first_cluster.follow_page_only,
          "qdevice": cluster_commands.with_quorum_device, "sbd": cluster_commands.with_sbd_disk}
 
 

@@ -1,0 +1,63 @@
+# shellcheck shell=bash
+# Runs the stages of stages.sh for `./dev long`, and keeps the log and the result of each.
+
+long_results=build/long
+
+# Prints the lines of a log that report a skipped test and match no pattern of expected_skips.txt: LOG
+unexpected_skips() {
+    local marks="\.\.\. skipped ['\"]|^\[  SKIPPED \] .* \([0-9]+ ms\)|\*\*\*Skipped|^OK \(skipped=|== SKIPPED"
+    grep -aE "$marks" "$1" | grep -vEf <(grep -v '^#\|^$' tests/long/expected_skips.txt) || true
+}
+
+run_stage() {
+    local name=$1 log=$long_results/$1.log began=$SECONDS result=passed commit skips
+    commit=$(git describe --always --dirty --exclude='*' 2>/dev/null || echo unknown)
+    say "stage $name, see $log"
+    # This stays if the run is interrupted.
+    echo "$commit 0 interrupted" >"$long_results/$name.result"
+    # In a process of its own, because `set -e` has no effect on the left of ||.
+    ./dev long --inside "$name" >"$log" 2>&1 || { result=failed; tail -n 20 "$log"; }
+    # The other stages run what the default run skips.
+    if [ "$name" != default ] && skips=$(unexpected_skips "$log") && [ -n "$skips" ]; then
+        result=failed
+        printf 'These tests were skipped unexpectedly:\n%s\n' "$skips" | tee -a "$log"
+    fi
+    echo "$commit $((SECONDS - began)) $result" >"$long_results/$name.result"
+}
+
+has_passed() { grep -qs ' passed$' "$long_results/$1.result"; }
+
+print_summary() {
+    local name commit seconds result
+    printf '%-16s %-15s %8s  %s\n' stage commit time result
+    for name; do
+        commit=- seconds=0 result='not run'
+        [ ! -f "$long_results/$name.result" ] || read -r commit seconds result <"$long_results/$name.result"
+        printf '%-16s %-15s %5d:%02d  %s\n' "$name" "$commit" $((seconds / 60)) $((seconds % 60)) "$result"
+    done
+}
+
+# Fails unless each chosen stage has passed.
+run_long_tests() {
+    local all mode=run name
+    mapfile -t all < <(list_stages | cut -f 1)
+    case ${1:-} in
+        --inside) run_inside "$2"; end_step; return ;;
+        --list) list_stages | expand -t 17; return ;;
+        --resume | --summary) mode=${1#--}; shift ;;
+    esac
+    for name; do
+        [[ " ${all[*]} " == *" $name "* ]] || die "unknown stage or option '$name' of long: './dev long --list' shows the stages"
+    done
+    [ $# -gt 0 ] || set -- "${all[@]}"
+    if [ "$mode" != summary ]; then
+        need_root long
+        mkdir -p "$long_results"
+        # Otherwise --resume would take the result of an earlier run for one of this run.
+        if [ "$mode" = run ]; then for name; do rm -f "$long_results/$name.result"; done; fi
+        for name; do has_passed "$name" || run_stage "$name"; done
+        end_step
+    fi
+    print_summary "${all[@]}"
+    for name; do has_passed "$name" || return 1; done
+}

@@ -1,0 +1,146 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154  # ./dev sets the variables.
+# The stages of `./dev long`, in their order. Each builds what it needs, so that it can run alone. A function long_a_b is the stage
+# a-b, and the comment behind its name is its description.
+
+list_stages() { sed -n 's/^long_\([a-z0-9_]*\)() { # \(.*\)$/\1\t\2/; T; y/_/-/; p' tests/long/stages.sh; }
+
+run_inside() { "long_${1//-/_}"; }
+
+prepare_clusters() {
+    verb_deps "${test_packages[@]}" debootstrap
+    stage cluster_group_probe lib_cluster_corosync_test
+}
+
+# Runs the cluster tests that the default run skips, if grep with these arguments picks their names.
+run_skipped_cluster_tests() {
+    local names
+    prepare_clusters
+    names=$(env -u LAB_LONG -u LAB_ROOTS python3 -m tests.cluster.run --list-skipped | grep -E "$@")
+    LAB_LONG=1 LAB_ROOTS=$PWD/build/roots unshare --mount --propagation private \
+        xargs python3 -m tests.cluster.run --stage build/stage <<<"$names"
+}
+
+# CTest prints the output of a passed test only into its log, and that has the skips of its parts: BUILD OPTION...
+run_ctest() {
+    ctest --test-dir "build/$1" --output-on-failure "${@:2}"
+    grep -aE 'SKIPPED|skipped' "build/$1/Testing/Temporary/LastTest.log" || true
+}
+
+long_default() { # ./dev test
+    verb_test
+}
+
+long_demo() { # the demo, with its own build
+    ./dev demo
+    ./dev demo stop
+}
+
+long_lint() { # clang-tidy on all new files, and not only on the changed ones
+    verb_deps "${lint_packages[@]}"
+    python3 -m tests.lint.new_code --all
+}
+
+long_unit() { # the unit tests with the compiler of the product, and the slow ones with sanitizers
+    verb_deps "${test_packages[@]}"
+    build release
+    run_ctest release -LE long -j "$jobs"
+    build debug
+    run_ctest debug -L long --no-tests=ignore
+}
+
+long_simulation() { # 6,000 simulated clusters, with every quorum mode
+    install_packages "${build_packages[@]}"
+    build release systole-sim
+    local mode simulate=build/release/bin/systole-sim
+    $simulate --seeds 1000
+    for mode in 2:two-node 2:two-node-no-wait 2:device 3:weighted 3:lowered-votes 4:tie-breaker 4:last-man-standing; do
+        say "${mode%:*} nodes with quorum mode ${mode#*:}"
+        $simulate --seeds 500 --nodes "${mode%:*}" --quorum "${mode#*:}"
+    done
+    say "splits of two nodes and slow fence devices"
+    $simulate --seeds 500 --splits
+    say "remote nodes"
+    $simulate --seeds 1000 --remotes 2
+}
+
+long_scheduler() { # the properties of 100,000 plans, and all takeovers
+    install_packages "${build_packages[@]}"
+    build release policy_properties policy_takeovers
+    build/release/bin/policy_properties --clusters 100000
+    build/release/bin/policy_takeovers
+}
+
+long_models() { # the models of the interlock, with Spin
+    verb_models
+}
+
+long_mutants() { # planted bugs that the tests must find, and earlier fixes that the interlock must make up for
+    install_packages "${build_packages[@]}"
+    python3 -m tests.mutants.run
+    python3 -m tests.mutants.run --earlier-fixes
+}
+
+long_cluster() { # the cluster tests that the default run skips, except those of the next two stages
+    run_skipped_cluster_tests -v '^test_(recipes|rolling_upgrade|fence_test)'
+}
+
+long_recipes() { # the recipes that need no kernel of their own
+    run_skipped_cluster_tests '^test_recipes'
+}
+
+long_upgrade() { # rolling upgrades from all earlier releases
+    verb_upgrade
+}
+
+long_generated() { # imports beside keepalived on generated set-ups, and the audits of the exerciser
+    prepare_clusters
+    python3 -m unittest tests.generated.keepalived.test_excuses
+    python3 -m tests.generated.run keepalived --stage build/stage --first 240821307 --seeds 30
+    python3 -m tests.soak.run --stage build/stage --self-test
+}
+
+long_packages_12() { # the packages on Debian 12
+    verb_package --test --debian 12
+}
+
+long_packages_13() { # the packages on Debian 13
+    verb_package --test --debian 13
+}
+
+long_clients_12() { # real clients, beside the Pacemaker of Debian 12
+    verb_clients --debian 12
+}
+
+long_clients_13() { # the same on Debian 13, and our schemas judged by those of Pacemaker 3
+    verb_clients --debian 13
+    # The root with Debian's Pacemaker that the clients' test has made.
+    local roots=$PWD/build/roots
+    [ "$debian" = 13 ] || roots+=/trixie
+    build debug schema_oracle_test
+    SYSTOLE_ORACLE_SCHEMAS=$roots/clients-debian/upper/usr/share/pacemaker build/debug/tests/schema_oracle_test
+}
+
+long_clients_testing() { # the same with the clients of Debian testing
+    verb_clients --debian testing
+}
+
+long_build_testing() { # the product and its XML tests with the compiler and libraries of Debian testing
+    install_packages ccache debootstrap python3
+    local tree=build/testing/tree
+    copy_sources $tree
+    cp -a $tree/packaging/debian $tree/debian
+    CCACHE_DIR=$(ccache -k cache_dir) python3 -m tests.package.build --debian testing --work build/roots --tree $tree sh -ec "
+        g++ --version; pkg-config --modversion libxml-2.0
+        cmake --preset demo -DSYSTOLE_COMMANDS= -DSYSTOLE_PROGRAMS=
+        cmake --build build/demo -j $jobs --target product lib_xml_test lib_cib_test
+        ctest --test-dir build/demo --output-on-failure -R '^lib_(xml|cib)_test'"
+}
+
+long_lab() { # machines with kernels of their own
+    verb_lab
+}
+
+long_rpm() { # the RPMs, with rpmlint
+    verb_rpm --quick
+}
