@@ -55,11 +55,12 @@ class Postgresql(ServiceTest):
         """A fault."""
         self.cut_power(standby)
 
-    def reboot(self, node):
+    def reboot(self, node, while_off=lambda: None):
         """User-mode Linux cannot restart itself here, so the test switches it on again."""
         node.run("systemd-run --on-active=1 --timer-property=AccuracySec=1ms systemctl poweroff")
         labs.wait_until(lambda: not node.init_pid, SECONDS, f"{node.name} has shut down", 0.5)
         node.kill()
+        while_off()
         node.start()
 
     def reboot_active(self, active, _standby):
@@ -120,6 +121,12 @@ class Postgresql(ServiceTest):
             self.assert_whole()
             print(f"seed {seed}: {fault.__name__}: outage of {self.client.outage(began):.1f} s, healthy after "
                   f"{time.monotonic() - began:.0f} s, {len(self.client.commits())} commits", flush=True)
+
+    def test_2_the_survivor_connects_again_when_its_peer_returns(self):
+        """DRBD gives up its connection if it loses its address while the peer is off."""
+        active, standby = self.roles(ADDRESS)
+        self.reboot(standby, lambda: active.run("drbdadm disconnect db"))
+        self.assert_whole()
 
     def test_3_a_failed_disk_is_replaced(self):
         """The service then runs from the new disk."""

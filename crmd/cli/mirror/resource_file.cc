@@ -61,10 +61,12 @@ std::string resource_text(const MirrorSpec& spec) {
       "        shared-secret \"",
       spec.secret,
       "\";\n"
-      "        # Writes wait while the peer is silent. Both timeouts are in tenths of a second.\n"
-      "        timeout 25;\n"
-      "        ping-timeout 10;\n"
-      "        ping-int 3;\n"
+      "        # Writes and takeovers wait until a silent peer has missed a ping for 2.0 s.\n"
+      "        ping-timeout 20;\n"
+      "        ping-int 1;\n"
+      "        # A peer that answers pings has 20 times 0.9 s for a write.\n"
+      "        timeout 9;\n"
+      "        ko-count 20;\n"
       "        connect-int 3;\n"
       "        after-sb-0pri discard-zero-changes;\n"
       "    }\n"

@@ -49,8 +49,8 @@ std::string drbd_id(const std::string& service) {
 }
 
 std::vector<Member> plan_mirror(const std::string& service, const MirroredMount& mirror) {
-  // By default the agent also lets a copy be promoted while it is catching up. Its
-  // notifications only anticipate its monitors, and five of them would delay each takeover.
+  // By default the agent also lets a copy be promoted while it is catching up. Five
+  // notifications would delay each takeover, so mirror-state gets them instead and reconnects.
   const plan_command::Parameters parameters = {{"drbd_resource", service},
                                                {"adjust_master_score", "0 0 1000 10000"},
                                                {"ignore_missing_notifications", "true"},
@@ -103,6 +103,7 @@ base::Result<xml::Element> put_companion(xml::Element configuration, xml::Elemen
     restrict_to_nodes(configuration, clone, member.nodes);
   }
   if (member.kind == Member::Kind::kMirror) set("promotable", "true");
+  if (member.kind == Member::Kind::kMirrorState) set("notify", "true");
   if (member.kind == Member::Kind::kMirror || member.kind == Member::Kind::kDirector) {
     put_colocation(configuration, group, clone, "INFINITY");
     put_order(configuration, group, clone);
