@@ -83,7 +83,7 @@ class EnvironmentReader {
   void take_escaped(std::string& value) {
     if (!at_line_end()) {
       value += take();
-    } else if (!is_shell_ && !at_end()) {
+    } else if (!at_end()) {
       take();
     }
   }
@@ -94,7 +94,8 @@ class EnvironmentReader {
     while (!(is_shell_ ? at_line_end() : at_end())) {
       const char c = take();
       if (c == quote) return true;
-      if (c == '\\' && quote == '"' && rest_.substr(0, 1).find_first_of("\"\\`$\n") == 0) {
+      if (c == '\\' && !is_shell_ && quote == '"' &&
+          rest_.substr(0, 1).find_first_of("\"\\`$\n") == 0) {
         take_escaped(value);
       } else {
         value += c;
@@ -107,7 +108,7 @@ class EnvironmentReader {
     std::size_t without_final_blanks = value.size();
     while (!at_line_end() && !(is_shell_ && at_blank())) {
       const bool is_blank = at_blank();
-      if (const char c = take(); c == '\\') {
+      if (const char c = take(); c == '\\' && !is_shell_) {
         take_escaped(value);
       } else {
         value += c;

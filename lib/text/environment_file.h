@@ -7,13 +7,14 @@
 
 namespace systole::text {
 
-/// Who reads a file of NAME=VALUE lines. Both know single and double quotes and backslashes.
+/// Who reads a file of NAME=VALUE lines. Both know single and double quotes.
 enum class EnvironmentSyntax : std::uint8_t {
   /// EnvironmentFile= in systemd.exec(5): a comment needs a line of its own, a value may contain
   /// blanks, and an open quote or a final backslash continues it on the next line.
   kSystemd,
   /// A shell, if nothing needs to be expanded: `export` may come before an assignment and a comment
-  /// after it, and a value with blanks needs quotes. A value ends with its line.
+  /// after it, and a value with blanks needs quotes. A value ends with its line, and a backslash
+  /// is an ordinary character.
   kShell,
 };
 

@@ -40,16 +40,12 @@ TEST(EnvironmentFile, SystemdContinuesLines_AndHasNoCommentsBehindValues) {
       ElementsAre("A=x y # z", "B=1;2\n3", "C=45", "8"));
 }
 
-TEST(EnvironmentFile, QuotesKeepMostBackslashes) {
-  for (const auto syntax : {EnvironmentSyntax::kShell, EnvironmentSyntax::kSystemd}) {
-    EXPECT_THAT(read(R"(A="\"\a\\")"
-                     "\n"
-                     R"(B='\\')"
-                     "\n"
-                     R"(C=a\ b)",
-                     syntax),
-                ElementsAre(R"(A="\a\)", R"(B=\\)", "C=a b"));
-  }
+TEST(EnvironmentFile, OnlySystemdKnowsEscapes) {
+  EXPECT_THAT(read(R"(A="\"\a\\")", EnvironmentSyntax::kSystemd), ElementsAre(R"(A="\a\)"));
+  EXPECT_THAT(read(R"(A='\\')", EnvironmentSyntax::kSystemd), ElementsAre(R"(A=\\)"));
+  EXPECT_THAT(read(R"(A=x\y)", EnvironmentSyntax::kSystemd), ElementsAre("A=xy"));
+  EXPECT_THAT(read(R"(A=x\y)", EnvironmentSyntax::kShell), ElementsAre(R"(A=x\y)"));
+  EXPECT_THAT(read(R"(A="x\")", EnvironmentSyntax::kShell), ElementsAre(R"(A=x\)"));
 }
 
 }  // namespace
