@@ -12,6 +12,7 @@ STAGES = """
 long_a_good() { # passes
     echo ran >>count
     echo "test_x ... skipped 'needs Btrfs and mkfs.btrfs'"
+    echo "OK (skipped=1)"
 }
 long_bad() { # fails in the middle, until it is fixed
     test -e fixed

@@ -5,7 +5,7 @@ long_results=build/long
 
 # Prints the lines of a log that report a skipped test and match no pattern of expected_skips.txt: LOG
 unexpected_skips() {
-    local marks="\.\.\. skipped ['\"]|^\[  SKIPPED \] .* \([0-9]+ ms\)|\*\*\*Skipped|^OK \(skipped=|== SKIPPED"
+    local marks="\.\.\. skipped ['\"]|^\[  SKIPPED \] .* \([0-9]+ ms\)|\*\*\*Skipped|^a test script has skipped|== SKIPPED"
     grep -aE "$marks" "$1" | grep -vEf <(grep -v '^#\|^$' tests/long/expected_skips.txt) || true
 }
 
@@ -17,8 +17,10 @@ run_stage() {
     echo "$commit 0 interrupted" >"$long_results/$name.result"
     # In a process of its own, because `set -e` has no effect on the left of ||.
     ./dev long --inside "$name" >"$log" 2>&1 || { result=failed; tail -n 20 "$log"; }
-    # The other stages run what the default run skips.
-    if [ "$name" != default ] && skips=$(unexpected_skips "$log") && [ -n "$skips" ]; then
+    skips=$(unexpected_skips "$log")
+    # Other stages run these tests.
+    [ "$name" != default ] || skips=$(grep -vE "skipped '(a long test|.*\./dev (test --long|upgrade)|it waits for|installs a)" <<<"$skips" || true)
+    if [ -n "$skips" ]; then
         result=failed
         printf 'These tests were skipped unexpectedly:\n%s\n' "$skips" | tee -a "$log"
     fi
@@ -53,6 +55,8 @@ run_long_tests() {
     if [ "$mode" != summary ]; then
         need_root long
         mkdir -p "$long_results"
+        # A stage that catches Ctrl-C would otherwise only count as failed.
+        trap 'exit 130' INT TERM
         # Otherwise --resume would take the result of an earlier run for one of this run.
         if [ "$mode" = run ]; then for name; do rm -f "$long_results/$name.result"; done; fi
         for name; do has_passed "$name" || run_stage "$name"; done

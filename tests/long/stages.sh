@@ -24,7 +24,7 @@ run_skipped_cluster_tests() {
 # CTest prints the output of a passed test only into its log, and that has the skips of its parts: BUILD OPTION...
 run_ctest() {
     ctest --test-dir "build/$1" --output-on-failure "${@:2}"
-    grep -aE 'SKIPPED|skipped' "build/$1/Testing/Temporary/LastTest.log" || true
+    sed -n '/SKIPPED/p; s/^OK (skipped=/a test script has skipped tests: (/p' "build/$1/Testing/Temporary/LastTest.log"
 }
 
 long_default() { # ./dev test
@@ -32,11 +32,12 @@ long_default() { # ./dev test
 }
 
 long_demo() { # the demo, with its own build
+    trap './dev demo stop' EXIT
     ./dev demo
-    ./dev demo stop
 }
 
 long_lint() { # clang-tidy on all new files, and not only on the changed ones
+    [ "$debian" = 12 ] || die "the lint needs the linters of Debian 12"
     verb_deps "${lint_packages[@]}"
     python3 -m tests.lint.new_code --all
 }
@@ -117,6 +118,7 @@ long_clients_13() { # the same on Debian 13, and our schemas judged by those of 
     # The root with Debian's Pacemaker that the clients' test has made.
     local roots=$PWD/build/roots
     [ "$debian" = 13 ] || roots+=/trixie
+    install_packages "${build_packages[@]}"
     build debug schema_oracle_test
     SYSTOLE_ORACLE_SCHEMAS=$roots/clients-debian/upper/usr/share/pacemaker build/debug/tests/schema_oracle_test
 }
