@@ -113,6 +113,8 @@ class ThreeNodes(OperatedTest):
     def test_the_files_of_a_stopped_cluster_open(self):
         """No old node is left from which the new daemons could get the configuration or the history."""
         resources = self.set_up_release()
+        # The first two nodes would fence the third if it boots more than the usual 2 s after them.
+        self.lab.nodes[0].run("crm_attribute", "--name=dc-deadtime", "--update=60s")
         self.change(resources)
         for node in self.lab.nodes:
             node.shut_down()
