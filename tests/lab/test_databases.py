@@ -12,7 +12,7 @@ PSQL = "cd / && runuser -u postgres -- psql --no-align --tuples-only shop --comm
 ADD = f"systole service add db --mirror /dev/sdb,/var/lib/postgresql --address {ADDRESS} --unit postgresql@15-main {YES}"
 BREAK_LINK = "ip rule add dport 7789 blackhole && ip rule add sport 7789 blackhole"
 REPAIR_LINK = "ip rule del dport 7789 blackhole && ip rule del sport 7789 blackhole"
-# The next resync then takes long enough to be interrupted.
+# The next resync then takes long enough to be interrupted. Both nodes need it, because they exchange their rates when they connect.
 SLOW_RESYNC = "drbdadm disk-options --c-plan-ahead=0 --resync-rate=1M db"
 FILL = "dd if=/dev/urandom of=/var/lib/postgresql/filler bs=1M count=30 conv=fsync"
 
@@ -93,7 +93,7 @@ class Postgresql(ServiceTest):
     def begin_resync(self, active, standby):
         """Returns when the status shows its progress."""
         self.outdate(standby)
-        active.run(FILL)
+        active.run(f"{FILL} && {SLOW_RESYNC}")
         standby.run(f"{SLOW_RESYNC} && {REPAIR_LINK}")
         self.wait(lambda: self.copy_of(standby) == "syncing", "the status shows the resync")
         self.assertRegex(active.run("systole status", check=False).stdout, r"catching up: \d+ %")
@@ -108,6 +108,7 @@ class Postgresql(ServiceTest):
         """A fault."""
         self.begin_resync(active, standby)
         self.cut_power(standby)
+        active.run("drbdadm adjust db")
 
     def test_2_no_commit_is_lost_in_ten_faults(self):
         """LAB_SEED repeats an order."""
