@@ -12,7 +12,7 @@ PSQL = "cd / && runuser -u postgres -- psql --no-align --tuples-only shop --comm
 ADD = f"systole service add db --mirror /dev/sdb,/var/lib/postgresql --address {ADDRESS} --unit postgresql@15-main {YES}"
 BREAK_LINK = "ip rule add dport 7789 blackhole && ip rule add sport 7789 blackhole"
 REPAIR_LINK = "ip rule del dport 7789 blackhole && ip rule del sport 7789 blackhole"
-# The next resync then takes long enough to be interrupted. Both nodes need it, because they exchange their rates when they connect.
+# The next resync then takes long enough to be interrupted. The nodes exchange their rates, so both need this.
 SLOW_RESYNC = "drbdadm disk-options --c-plan-ahead=0 --resync-rate=1M db"
 FILL = "dd if=/dev/urandom of=/var/lib/postgresql/filler bs=1M count=30 conv=fsync"
 

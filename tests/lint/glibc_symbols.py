@@ -18,7 +18,7 @@ def output(*command: object) -> str:
 
 
 def too_new_functions() -> set[str]:
-    """The functions of this machine's glibc that OLDEST lacks. The headers choose those with a leading underscore by themselves."""
+    """The functions of this machine's glibc that OLDEST lacks. The headers choose those that begin with an underscore."""
     first_version: dict[str, tuple[int, int]] = {}
     for library in ("libc.so.6", "libm.so.6"):
         symbols = output("objdump", "--dynamic-syms", output("c++", f"-print-file-name={library}").strip())

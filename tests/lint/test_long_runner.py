@@ -29,7 +29,8 @@ class LongRunner(unittest.TestCase):
     """Checks the results, and what --resume repeats."""
 
     def setUp(self):
-        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.root = Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.root)
         shutil.copy(ROOT / "dev", self.root)
         stages = shutil.copytree(ROOT / "tests/long", self.root / "tests/long") / "stages.sh"
         stages.write_text(stages.read_text().partition("\nlong_")[0] + STAGES)
