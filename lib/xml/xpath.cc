@@ -173,8 +173,9 @@ class Engine {
     std::string key(expression);
     const auto cached = compiled_.find(key);
     if (cached != compiled_.end()) return cached->second.get();
+    const std::string counted = with_counted_functions(expression);
     Compiled compiled(
-        xmlXPathCtxtCompile(context_.get(), reinterpret_cast<const xmlChar*>(key.c_str())));
+        xmlXPathCtxtCompile(context_.get(), reinterpret_cast<const xmlChar*>(counted.c_str())));
     if (compiled == nullptr) return nullptr;
     if (compiled_.size() >= kCachedExpressions) compiled_.clear();
     return compiled_.emplace(std::move(key), std::move(compiled)).first->second.get();

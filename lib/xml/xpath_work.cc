@@ -148,6 +148,8 @@ struct Function {
   xmlXPathFunction counted;
 };
 
+constexpr std::string_view kCountedSuffix = "-counted";
+
 constexpr std::array kOnTexts = {
     Function{"concat", counted<xmlXPathConcatFunction, Work::kEachOnce>},
     Function{"contains", counted<xmlXPathContainsFunction, Work::kFirstWithOthers>},
@@ -206,11 +208,29 @@ std::size_t plain_part(std::string_view path) {
 
 void count_work_on_texts(xmlXPathContext* context) {
   for (const Function& function : kOnTexts) {
-    const auto* name = reinterpret_cast<const xmlChar*>(function.name);
-    // One that is registered has to go first.
-    (void)xmlXPathRegisterFunc(context, name, nullptr);
-    CHECK(xmlXPathRegisterFunc(context, name, function.counted) == 0);
+    const std::string name = base::cat(function.name, kCountedSuffix);
+    CHECK(xmlXPathRegisterFunc(context, reinterpret_cast<const xmlChar*>(name.c_str()),
+                               function.counted) == 0);
   }
+}
+
+std::string with_counted_functions(std::string_view expression) {
+  std::string out;
+  char quote = 0;
+  for (const char c : expression) {
+    if (quote != 0) {
+      if (c == quote) quote = 0;
+    } else if (c == '\'' || c == '"') {
+      quote = c;
+    } else if (c == '(') {
+      // Only the end of the name counts, because libxml2 needs no space behind an operator.
+      out.erase(out.find_last_not_of(kSpace) + 1);
+      const auto is_called = [&](const Function& function) { return out.ends_with(function.name); };
+      if (std::ranges::any_of(kOnTexts, is_called)) out += kCountedSuffix;
+    }
+    out += c;
+  }
+  return out;
 }
 
 }  // namespace systole::xml

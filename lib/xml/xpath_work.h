@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -19,7 +20,12 @@ std::vector<std::string_view> alternatives_of(std::string_view expression);
 /// nothing but attributes of the element itself. The work is in proportion to the steps there.
 std::size_t plain_part(std::string_view path);
 
-/// Makes the functions that work on texts count as many steps as they take.
+/// Registers variants of the functions that work on texts, which count as many steps as they take.
+/// They have names of their own, because libxml2 2.14 and later ignore a replaced standard
+/// function.
 void count_work_on_texts(_xmlXPathContext* context);
+
+/// Returns the expression with calls of those variants in place of the standard functions.
+std::string with_counted_functions(std::string_view expression);
 
 }  // namespace systole::xml

@@ -77,6 +77,7 @@ TEST_F(Xpath, BoundsTheWorkOfAnExpression) {
            "//*[count(//*[count(//*) > 1]) > 1]",
            base::cat("//*[translate('", many, "','", others, "','')='x']"),
            base::cat("//*[contains('", many, many, "','", many, "b')]"),
+           base::cat("//*[1-contains ('", many, many, "','", many, "b')=2]"),
            base::cat("//*[substring-after('", many, many, "','", many, "b')='x']"),
            "//*/following-sibling::*", "//*[//@value != //@value]", "//*[count(//@* | //@*) = 0]",
            "//*[count(//@*/..) = 0]", unions}) {
@@ -109,6 +110,10 @@ TEST_F(Xpath, HasTimeForWhatPeopleAsk) {
                   "'resource-7']"),
             1u);
   EXPECT_EQ(count("//b[@id='resource-7']/following-sibling::b[1]"), 1u);
+}
+
+TEST_F(Xpath, LeavesTheNameOfAFunctionInALiteralAlone) {
+  EXPECT_EQ(ids("//node[@id='1' and (string-length (\"contains ('\") = 11)]"), "node:1 ");
 }
 
 TEST_F(Xpath, UnionsAreInDocumentOrderWithoutRepetition) {
