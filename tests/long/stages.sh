@@ -5,7 +5,12 @@
 
 list_stages() { sed -n 's/^long_\([a-z0-9_]*\)() { # \(.*\)$/\1\t\2/; T; y/_/-/; p' tests/long/stages.sh; }
 
-run_inside() { "long_${1//-/_}"; }
+run_inside() {
+    # Several stages test the same packages.
+    # shellcheck disable=SC2034  # ./dev reads it.
+    reuse_packages=1
+    "long_${1//-/_}"
+}
 
 prepare_clusters() {
     verb_deps "${test_packages[@]}" debootstrap
