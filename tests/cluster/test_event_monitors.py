@@ -13,6 +13,8 @@ from tests.harness.cluster import ClusterTest
 
 ROOTS = os.environ.get("LAB_ROOTS")
 SECONDS = 120
+# Debian's package does not create the folder of the agent's default log.
+MYSQL = {"log": "/var/lib/mysql/error.log"}
 NGINX = primitive("web", "ocf:heartbeat:nginx", {"configfile": "/srv/nginx.conf"})
 NGINX_PID = "cat /run/nginx.pid"
 
@@ -192,13 +194,22 @@ class Services(Steps):
 
     def test_mariadb_is_killed_before_and_after_the_executor_restarts(self):
         print_pid = "cat /run/mysqld/mysqld.pid"
-        # Debian's package does not create the folder of the agent's default log.
-        self.add(primitive("db", "ocf:heartbeat:mysql", {"log": "/var/lib/mysql/error.log"}))
+        self.add(primitive("db", "ocf:heartbeat:mysql", {**MYSQL, "binary": "/usr/sbin/mariadbd"}))
         self.assert_process_recovers("db", print_pid)
         self.restart_executor()
         self.assert_process_recovers("db", print_pid)
         self.assertEqual(self.shell("mariadb --skip-column-names -e 'select 1'"), "1")
         self.assertEqual(self.shell("pgrep -c -x mariadbd"), "1")
+
+    def test_mariadb_is_left_to_mysqld_safe(self):
+        """A recovery would collide with the restart by mysqld_safe, and its stop could fail."""
+        self.add(primitive("db", "ocf:heartbeat:mysql", MYSQL), sleeper("on"))
+        self.wait_watched("cat /run/on.pid")
+        killed = self.shell("cat /run/mysqld/mysqld.pid")
+        self.shell(f"kill -9 {killed}")
+        labs.wait_until(lambda: self.shell("mariadb --skip-column-names -e 'select 1'", check=False) == "1", SECONDS, "an answer")
+        self.assertNotEqual(self.shell("pgrep -x mariadbd"), killed)
+        self.assertEqual(self.failures("db"), 0)
 
     def test_unit_fails_after_a_probe_a_start_and_a_restart_of_the_executor(self):
         self.machine.root.file("/etc/systemd/system/sleeper.service").write_text("[Service]\nExecStart=/bin/sleep infinity\n")

@@ -49,6 +49,16 @@ bool is_recurring_monitor(const Operation& operation) {
   return operation.recurring() && operation.action == "monitor";
 }
 
+/// Whether a stop at the moment of a crash can fail, which would get the node fenced.
+bool cannot_stop_after_crash(const Agent& agent, const Operation& monitor) {
+  // PAF cannot stop a crashed PostgreSQL while one of its backends still runs a statement.
+  if (agent.type == "pgsqlms") return true;
+  // mysqld_safe, the default, restarts a crashed server. A stop misses the new one while it starts.
+  const std::string_view binary = parameter_or(monitor, "binary", "mysqld_safe");
+  return (agent.type == "mysql" || agent.type == "mariadb") &&
+         binary.find("safe") != std::string_view::npos;
+}
+
 WatchTarget ocf_target(const Agent& agent, const Operation& monitor) {
   for (const KnownAgent& known : kKnownAgents) {
     if (known.type != agent.type) continue;
@@ -118,9 +128,7 @@ std::optional<std::string> invalid_event_driven(const Operation& operation) {
 }
 
 std::optional<WatchTarget> watch_target(const Agent& agent, const Operation& monitor) {
-  // PAF cannot stop a crashed PostgreSQL while one of its backends still runs a statement. A
-  // recovery at the moment of the crash would therefore get the node fenced.
-  if (agent.standard == "ocf" && agent.type == "pgsqlms") return std::nullopt;
+  if (agent.standard == "ocf" && cannot_stop_after_crash(agent, monitor)) return std::nullopt;
   if (agent.standard == "ocf") return ocf_target(agent, monitor);
   if (agent.standard == "systemd" || agent.standard == "service") {
     return WatchTarget{.kind = Kind::kUnit, .subject = agent.type};
