@@ -106,12 +106,40 @@ std::string link_message(const view::LostLink& lost) {
                    base::join(lost.peers, ", "));
 }
 
-std::string mirror_message(const view::MirrorCopy& copy) {
+/// Names the copy to discard only if the service of the same name runs on the other one.
+std::string split_brain_advice(const view::View& view, const std::string& mirror) {
+  const auto service = std::ranges::find(view.resources, mirror, &view::Resource::id);
+  if (service != view.resources.end() && service->nodes.size() == 1) {
+    const std::string& serving = service->nodes.front();
+    for (const view::MirrorCopy& copy : view.mirror_copies) {
+      if (copy.mirror != mirror || copy.node == serving) continue;
+      return base::cat("to keep the data of ", serving, ", which runs ", mirror,
+                       ", and give up the changes of ", copy.node, ", run systole mirror discard ",
+                       mirror, " ", copy.node);
+    }
+  }
+  return "see systole mirror --help";
+}
+
+std::string disconnected_text(const view::View& view, const std::string& mirror) {
+  if (std::ranges::count(view.mirror_copies, mirror, &view::MirrorCopy::mirror) > 1) {
+    return " is disconnected and cannot take over";
+  }
+  if (std::ranges::count(view.nodes, view::NodeState::kUnclean, &view::Node::state) > 0) {
+    return " has lost its peer, and cannot take over before that node is fenced";
+  }
+  return " is disconnected, and the other copy may be newer (bring the other node back; to go on "
+         "without it, see systole mirror --help)";
+}
+
+std::string mirror_message(const view::View& view, const view::MirrorCopy& copy) {
   const std::string subject = base::cat("The copy of the mirror ", copy.mirror, " on ", copy.node);
   if (copy.percent) return base::cat(subject, " is catching up: ", *copy.percent, " % done");
   if (copy.state == "standalone") {
-    return subject + " refuses to connect, as after a split brain (see systole mirror --help)";
+    return base::cat(subject, " refuses to connect, as after a split brain (",
+                     split_brain_advice(view, copy.mirror), ")");
   }
+  if (copy.state == "disconnected") return subject + disconnected_text(view, copy.mirror);
   if (copy.state == "diskless") {
     return base::cat(subject, " has lost its disk (to use a new one, run systole mirror replace ",
                      copy.mirror, " ", copy.node, " DISK)");
@@ -314,7 +342,7 @@ std::string problem_message(const view::View& view, const view::Problem& problem
     case ProblemKind::kInterlockRefusal:
       return refusal_message(view.refusals[problem.subject]);
     case ProblemKind::kMirrorNotCurrent:
-      return mirror_message(view.mirror_copies[problem.subject]);
+      return mirror_message(view, view.mirror_copies[problem.subject]);
     case ProblemKind::kLinkDown:
       return link_message(view.lost_links[problem.subject]);
     default:

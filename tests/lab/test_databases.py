@@ -42,7 +42,7 @@ class Postgresql(ServiceTest):
         for node in self.lab.nodes:
             node.run("test -s /var/lib/postgresql.before-mirror/15/main/PG_VERSION")
         self.exits(0, ADD, "No changes")
-        self.exits(0, "systole check --ignore single-link")
+        self.exits(0, "systole check --ignore single-link", "0 errors, 0 warnings")
         type(self).client = SqlClient(self.lab, ADDRESS)
         self.addClassCleanup(self.client.stop)
         self.assert_whole()
@@ -158,6 +158,24 @@ class Postgresql(ServiceTest):
         self.assert_whole()
         self.move(*self.roles(ADDRESS))
         standby.run("test -d /var/lib/postgresql/15 -a ! -e /var/lib/postgresql/stray")
+        self.assert_whole()
+
+    def test_4_one_copy_serves_after_both_nodes_have_lost_power(self):
+        """The section "Start with only one copy" of mirror.md, on the former standby."""
+        active, standby = self.roles(ADDRESS)
+        number = self.lab.nodes.index(standby)
+        active.kill()
+        standby.kill()
+        standby.start()
+        self.wait(lambda: self.status().get("cluster", {}).get("dc"), "the node runs alone")
+        self.exits(0, "systole cluster unblock --confirm --yes", node=number)
+        self.wait(lambda: "may be newer" in standby.run("systole status", check=False).stdout, "the status explains the wait")
+        standby.run("drbdadm primary --force db && drbdadm secondary db")
+        self.client.wait_for_commits()
+        active.start()
+        discard = f"systole mirror discard db {active.name}"
+        self.wait(lambda: discard in standby.run("systole status", check=False).stdout, "the status names the copy to discard")
+        self.exits(0, f"{discard} {YES}", node=number)
         self.assert_whole()
 
     def test_5_a_removed_service_keeps_its_data(self):

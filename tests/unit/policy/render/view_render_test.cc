@@ -35,6 +35,33 @@ TEST(ViewText, NamesTheRemedyOfEachRefusal_EvenWithoutSuchAPlannedAction) {
   EXPECT_THAT(problem_message(view, view.problems[2]), HasSubstr("systole cluster unblock"));
 }
 
+std::string first_mirror_message(view::View view, std::vector<view::MirrorCopy> copies) {
+  view.mirror_copies = std::move(copies);
+  return problem_message(view, {.kind = view::ProblemKind::kMirrorNotCurrent, .subject = 0});
+}
+
+TEST(ViewText, NamesTheIdleCopyOfASplitBrainAsTheOneToDiscard) {
+  const std::vector<view::MirrorCopy> split = {{"db", "a", "standalone", {}},
+                                               {"db", "b", "standalone", {}}};
+  Cluster cluster{.resources = "<group id='db'>" + primitive("ip") + "</group>"};
+  EXPECT_THAT(first_mirror_message(view::build_view(plan_for(cluster).plan), split),
+              Not(HasSubstr("discard")));
+  cluster.history_a = history("ip", done("ip", "start", 1));
+  EXPECT_THAT(first_mirror_message(view::build_view(plan_for(cluster).plan), split),
+              HasSubstr("systole mirror discard db b)"));
+}
+
+TEST(ViewText, SaysWhatADisconnectedCopyWaitsFor) {
+  const view::MirrorCopy copy{"db", "a", "disconnected", {}};
+  view::View view = view::build_view(plan_for(Cluster{}.xml()).plan);
+  EXPECT_THAT(first_mirror_message(view, {copy, {"db", "b", "current", {}}}),
+              testing::EndsWith("cannot take over"));
+  view.nodes.at(1).state = view::NodeState::kUnclean;
+  EXPECT_THAT(first_mirror_message(view, {copy}), HasSubstr("before that node is fenced"));
+  view.nodes.at(1).state = view::NodeState::kOffline;
+  EXPECT_THAT(first_mirror_message(view, {copy}), HasSubstr("systole mirror --help"));
+}
+
 TEST(ViewText, HasProblemsThenActionsThenTables) {
   const Cluster cluster{
       .resources = "<group id='site'>" + primitive("ip") + primitive("web") + "</group>",
