@@ -102,6 +102,12 @@ class NativeNetwork(unittest.TestCase):  # pylint: disable=too-many-public-metho
         self.expect(0, "stop", ip=V4)
         self.expect(1, "start", ip=V4)
 
+    def test_enables_the_interface_only_if_it_may(self):
+        self.shell(self.node, "ip link set eth0 down")
+        self.assertIn("eth0 is down", self.expect(1, "start", ip=V4, nic="eth0", cidr_netmask="24", enable_interface="false"))
+        self.assertEqual(self.holders(V4), [])
+        self.expect(0, "start", ip=V4, nic="eth0", cidr_netmask="24")
+
     def test_keeps_its_claims_on_a_full_file_system(self):
         labs.run("mount", "-t", "tmpfs", "-o", "size=4k", "tmpfs", self.state)
         self.addCleanup(labs.run, "umount", "--lazy", self.state)

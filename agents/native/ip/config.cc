@@ -51,6 +51,12 @@ constexpr std::array kParameters = {
               .summary = "IPv6 preferred lifetime",
               .description = "Seconds, or forever. With 0 the node accepts connections to the "
                              "address, but prefers its own address for outgoing connections."},
+    Parameter{.name = "enable_interface",
+              .type = Type::kBoolean,
+              .default_value = "true",
+              .reloadable = true,
+              .summary = "Enable the interface",
+              .description = "Start sets the interface up if it is down. Otherwise start fails."},
     Parameter{.name = "check_carrier",
               .type = Type::kBoolean,
               .default_value = "true",

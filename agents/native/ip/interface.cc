@@ -54,6 +54,7 @@ base::Result<netlink::Link> bring_up(const Call& call, netlink::Socket& socket,
   auto current = netlink::find_link(socket, link.index);
   if (!current) return current;
   if (!current->up) {
+    if (!call.flag("enable_interface")) return current;
     if (const auto done = netlink::set_link_up(socket, link, true); !done) return done.error();
   } else if (current->had_carrier || !call.flag("check_carrier")) {
     return current;

@@ -11,9 +11,9 @@ namespace systole::native::ip {
 /// Whether this is the macvlan interface of any address.
 bool is_vmac(const netlink::Link& link);
 
-/// Sets a link up if it is down, and waits up to `wait` for its carrier if the link may still be
-/// negotiating. A link that has lost its carrier gets no time, because that would delay a failover.
-/// Returns the new state.
+/// Sets a link up if it is down and `enable_interface` allows it. Waits up to `wait` for its
+/// carrier if the link may still be negotiating. A link that has lost its carrier gets no time,
+/// because that would delay a failover. Returns the new state.
 base::Result<netlink::Link> bring_up(const Call& call, netlink::Socket& socket,
                                      const netlink::Link& link, std::chrono::milliseconds wait);
 
