@@ -10,7 +10,12 @@ run_inside() {
     # shellcheck disable=SC2034  # ./dev reads it.
     reuse_packages=1
     "long_${1//-/_}"
+    [ -z "$has_failed" ]
 }
+
+# Runs a test whose failure fails the stage, but does not end it.
+has_failed=''
+go_on() { "$@" || has_failed=1; }
 
 prepare_clusters() {
     verb_deps "${test_packages[@]}" debootstrap
@@ -73,7 +78,7 @@ long_simulation() { # 6,000 simulated clusters, with every quorum mode
 long_scheduler() { # the properties of 100,000 plans, and all takeovers
     install_packages "${build_packages[@]}"
     build release policy_properties policy_takeovers
-    build/release/bin/policy_properties --clusters 100000
+    go_on build/release/bin/policy_properties --clusters 100000
     build/release/bin/policy_takeovers
 }
 
@@ -83,7 +88,7 @@ long_models() { # the models of the interlock, with Spin
 
 long_mutants() { # planted bugs that the tests must find, and earlier fixes that the interlock must make up for
     install_packages "${build_packages[@]}"
-    python3 -m tests.mutants.run
+    go_on python3 -m tests.mutants.run
     python3 -m tests.mutants.run --earlier-fixes
 }
 
@@ -102,7 +107,7 @@ long_upgrade() { # rolling upgrades from all earlier releases
 long_generated() { # imports beside keepalived on generated set-ups, and the audits of the exerciser
     prepare_clusters
     python3 -m unittest tests.generated.keepalived.test_excuses
-    python3 -m tests.generated.run keepalived --stage build/stage --first 240821307 --seeds 30
+    go_on python3 -m tests.generated.run keepalived --stage build/stage --first 240821307 --seeds 30
     python3 -m tests.soak.run --stage build/stage --self-test
 }
 
