@@ -106,28 +106,36 @@ std::string link_message(const view::LostLink& lost) {
                    base::join(lost.peers, ", "));
 }
 
-/// Names the copy to discard only if the service of the same name runs on the other one.
-std::string split_brain_advice(const view::View& view, const std::string& mirror) {
+/// The nodes on which the service of a mirror runs. Both have the same name.
+std::vector<std::string> serving_nodes(const view::View& view, const std::string& mirror) {
   const auto service = std::ranges::find(view.resources, mirror, &view::Resource::id);
-  if (service != view.resources.end() && service->nodes.size() == 1) {
-    const std::string& serving = service->nodes.front();
-    for (const view::MirrorCopy& copy : view.mirror_copies) {
-      if (copy.mirror != mirror || copy.node == serving) continue;
-      return base::cat("to keep the data of ", serving, ", which runs ", mirror,
-                       ", and give up the changes of ", copy.node, ", run systole mirror discard ",
-                       mirror, " ", copy.node);
-    }
+  return service == view.resources.end() ? std::vector<std::string>() : service->nodes;
+}
+
+/// Names the copy to discard only if the service runs on the other one.
+std::string standalone_advice(const view::View& view, const std::string& mirror) {
+  const std::vector<std::string> serving = serving_nodes(view, mirror);
+  for (const view::MirrorCopy& copy : view.mirror_copies) {
+    if (serving.size() != 1 || copy.mirror != mirror || copy.node == serving.front()) continue;
+    return base::cat("try drbdadm connect ", mirror, " there. If that does not help, and ",
+                     serving.front(), " has the data to keep, save what you need from ", copy.node,
+                     " and run systole mirror discard ", mirror, " ", copy.node);
   }
   return "see systole mirror --help";
 }
 
 std::string disconnected_text(const view::View& view, const std::string& mirror) {
-  if (std::ranges::count(view.mirror_copies, mirror, &view::MirrorCopy::mirror) > 1) {
-    return " is disconnected and cannot take over";
+  const bool is_alone =
+      std::ranges::count(view.mirror_copies, mirror, &view::MirrorCopy::mirror) == 1;
+  const auto unclean = std::ranges::find(view.nodes, view::NodeState::kUnclean, &view::Node::state);
+  if (is_alone && unclean != view.nodes.end() && view.nodes.size() == 2) {
+    return base::cat(" has lost its peer, and cannot take over before ", unclean->name,
+                     " is fenced");
   }
-  if (std::ranges::count(view.nodes, view::NodeState::kUnclean, &view::Node::state) > 0) {
-    return " has lost its peer, and cannot take over before that node is fenced";
-  }
+  // In an ordinary failover, the copy keeps this state until a monitor follows its promotion.
+  const bool is_stuck = unclean == view.nodes.end() && view.planned_actions.empty() &&
+                        view.pending_operations.empty() && serving_nodes(view, mirror).empty();
+  if (!is_alone || !is_stuck) return " is disconnected and cannot take over";
   return " is disconnected, and the other copy may be newer (bring the other node back; to go on "
          "without it, see systole mirror --help)";
 }
@@ -137,7 +145,7 @@ std::string mirror_message(const view::View& view, const view::MirrorCopy& copy)
   if (copy.percent) return base::cat(subject, " is catching up: ", *copy.percent, " % done");
   if (copy.state == "standalone") {
     return base::cat(subject, " refuses to connect, as after a split brain (",
-                     split_brain_advice(view, copy.mirror), ")");
+                     standalone_advice(view, copy.mirror), ")");
   }
   if (copy.state == "disconnected") return subject + disconnected_text(view, copy.mirror);
   if (copy.state == "diskless") {

@@ -57,9 +57,11 @@ TEST(ViewText, SaysWhatADisconnectedCopyWaitsFor) {
   EXPECT_THAT(first_mirror_message(view, {copy, {"db", "b", "current", {}}}),
               testing::EndsWith("cannot take over"));
   view.nodes.at(1).state = view::NodeState::kUnclean;
-  EXPECT_THAT(first_mirror_message(view, {copy}), HasSubstr("before that node is fenced"));
+  EXPECT_THAT(first_mirror_message(view, {copy}), HasSubstr("before b is fenced"));
   view.nodes.at(1).state = view::NodeState::kOffline;
   EXPECT_THAT(first_mirror_message(view, {copy}), HasSubstr("systole mirror --help"));
+  view.planned_actions.emplace_back();
+  EXPECT_THAT(first_mirror_message(view, {copy}), Not(HasSubstr("systole mirror --help")));
 }
 
 TEST(ViewText, HasProblemsThenActionsThenTables) {
