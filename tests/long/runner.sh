@@ -59,6 +59,8 @@ run_long_tests() {
         trap 'exit 130' INT TERM
         # Otherwise --resume would take the result of an earlier run for one of this run.
         if [ "$mode" = run ]; then for name; do rm -f "$long_results/$name.result"; done; fi
+        # A whole run builds the packages anew, because the checksum does not cover the compiler and the libraries.
+        if [ "$mode" = run ] && [ $# -eq ${#all[@]} ]; then rm -f build/package/{,*/}sources.sha256; fi
         for name; do has_passed "$name" || run_stage "$name"; done
         end_step
     fi

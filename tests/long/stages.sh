@@ -10,12 +10,12 @@ run_inside() {
     # shellcheck disable=SC2034  # ./dev reads it.
     reuse_packages=1
     "long_${1//-/_}"
-    [ -z "$has_failed" ]
+    [ -z "$failed_tests" ] || die "these tests have failed:$failed_tests"
 }
 
 # Runs a test whose failure fails the stage, but does not end it.
-has_failed=''
-go_on() { "$@" || has_failed=1; }
+failed_tests=''
+go_on() { "$@" || failed_tests+=$'\n'"    $*"; }
 
 prepare_clusters() {
     verb_deps "${test_packages[@]}" debootstrap
