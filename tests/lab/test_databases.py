@@ -153,7 +153,7 @@ class Postgresql(ServiceTest):
                     f" touch /mnt/stray && umount /mnt && sleep 1 && drbdadm secondary db && drbdadm adjust db && {REPAIR_LINK}")
         self.exits(0, f"systole maintenance off {standby.name} --yes")
         self.wait(lambda: "standalone" in map(self.copy_of, self.lab.nodes), "the status shows the split brain")
-        self.exits(3, f"systole mirror discard db {standby.name} --yes", "are lost")
+        self.exits(3, f"systole mirror discard db {standby.name} --yes", "are lost", "needs your consent")
         self.exits(0, f"systole mirror discard db {standby.name} {YES}")
         self.assert_whole()
         self.move(*self.roles(ADDRESS))

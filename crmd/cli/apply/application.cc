@@ -169,11 +169,11 @@ Result<bool> Application::seek_consent(const Review& review) {
                                                      : "Apply the change?");
     return answer ? Result<bool>(true) : answer.error();
   } else if (preview.interrupts() && !call_.has(kAllowInterruption)) {
-    call_.warn(cat("nothing was changed, because ",
-                   preview.prediction.interrupts()
-                       ? "the plan interrupts a service"
-                       : "the work on the nodes interrupts a service or discards data",
-                   "; add --allow-interruption"));
+    call_.warn(
+        preview.prediction.interrupts()
+            ? "nothing was changed, because the plan interrupts a service; add --allow-interruption"
+            : "nothing was changed, because the work that is described above needs your consent; "
+              "add --allow-interruption");
   } else {
     return true;
   }
