@@ -56,7 +56,8 @@ constexpr std::array kParameters = {
               .default_value = "true",
               .reloadable = true,
               .summary = "Enable the interface",
-              .description = "Start sets the interface up if it is down. Otherwise start fails."},
+              .description = "If true, start enables an interface that is down. If false, start "
+                             "fails on such an interface."},
     Parameter{.name = "check_carrier",
               .type = Type::kBoolean,
               .default_value = "true",

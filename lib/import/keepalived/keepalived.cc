@@ -291,7 +291,8 @@ class NodeMerger {
     const VrrpUnit& unit = *versions.front().unit;
     for (const FloatingAddress& address : unit.addresses) {
       Primitive& resource = group.members.emplace_back(address_resource(conversion_, address));
-      // keepalived leaves an interface that somebody has disabled, and does not enable it again.
+      // Like keepalived, the address moves at once if somebody disables its interface, and that
+      // interface stays disabled.
       resource.parameters.emplace_back("enable_interface", "false");
       resource.meta.emplace_back("migration-threshold", "1");
       // A link-local address can be on several interfaces of one node.

@@ -79,6 +79,7 @@ TEST(ImportKeepalived, MakesOneGroupOfASyncGroup) {
                                                "route-10-0-0-0-8", "G-notify"));
   EXPECT_EQ(result.value("ip-10-1-0-1", "cidr_netmask"), "32");
   EXPECT_EQ(result.value("ip-10-1-0-1", "iflabel"), "x");
+  EXPECT_EQ(result.value("ip-10-1-0-1", "enable_interface"), "false");
   EXPECT_EQ(result.value("route-10-0-0-0-8", "entry"), "10.0.0.0/8 via 192.0.2.9");
   EXPECT_EQ(result.value("G-notify", "on_master"),
             "timeout -k 5 60 /sbin/runuser -u nobody -- /bin/n '$(a b);x' GROUP G MASTER 0 "
