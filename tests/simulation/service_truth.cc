@@ -28,7 +28,9 @@ bool ServiceTruth::is_in_trouble(Host& host) const {
     return !static_cast<RemoteMachine&>(host).is_connected() || !at_.network.is_whole();
   }
   auto& machine = static_cast<Machine&>(host);
-  return !machine.is_working() || std::ranges::any_of(at_.machines, [&](const auto& other) {
+  // Not is_working(): the loss of any node makes all others synchronize again.
+  if (!machine.has_controller() || machine.daemon().process().hangs()) return true;
+  return std::ranges::any_of(at_.machines, [&](const auto& other) {
     return !at_.network.connected(machine.number(), other->number());
   });
 }
