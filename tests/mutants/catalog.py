@@ -74,12 +74,14 @@ MUTANTS = [
            "key && (BUG || result.rc == key->target_rc);", UNGATED),
     skip("held-results-are-dropped", OPERATIONS + "executor_link.cc",
          "for (const event::OperationFinished& held : event.held) on_operation_finished(state, held);"),
-    skip("lost-monitors-are-not-noticed", OPERATIONS + "executor_link.cc", "reconcile_recurring(state, state.executors.local);"),
+    skip("lost-monitors-are-not-noticed", OPERATIONS + "executor_link.cc", "reconcile_recurring(state, state.executors.local);",
+         *only(), *TWO_NODES),
     # This guard runs only below protocol level 6.
     Mutant("migration-target-is-not-probed", OPERATIONS + "node_reports.cc", "reprobe_migration_targets(state, node_id(node));",
            "if (!BUG) reprobe_migration_targets(state, node_id(node));", unit_test="crmd_earlier_fixes_test"),
+    # The simulator rarely reloads a promoted instance just before its role moves.
     Mutant("reload-forgets-the-promotion", OPERATIONS + "history.cc", "if (!reloads || state.agreement.level < 3)",
-           "if (BUG || !reloads || state.agreement.level < 3)", UNGATED),
+           "if (BUG || !reloads || state.agreement.level < 3)", unit_test="crmd_core_test"),
     # Membership.
     Mutant("lost-node-counts-as-shut-down", MEMBERSHIP + "membership.cc", "peer.leaving || peer.state == State::kLeft",
            "BUG || peer.leaving || peer.state == State::kLeft", (*UNGATED, "--splits")),
@@ -103,8 +105,9 @@ MUTANTS = [
     Mutant("pieces-of-an-old-ring-are-taken", "lib/cluster/fragments.cc",
            "if (header->ring != ring_) return std::vector<std::string>();",
            "if (!BUG && header->ring != ring_) return std::vector<std::string>();"),
+    # The simulator rarely lets a node join between the pieces of a message.
     Mutant("long-message-is-not-repeated-after-a-join", "lib/cluster/fragments.cc", "if (pieces_back_ == 0) return;",
-           "if (BUG || pieces_back_ == 0) return;"),
+           "if (BUG || pieces_back_ == 0) return;", unit_test="lib_cluster_test"),
     # The executor.
     Mutant("result-is-not-held", "agents/executor/core/results.cc",
            "if (state.confirmation_expected || state.clients.empty()) hold(step, told);",
@@ -125,7 +128,7 @@ MUTANTS = [
     Mutant("watchdog-is-not-awaited", "fencing/core/watchdog.cc", ".after = lost ? wait.time : left",
            ".after = lost ? (BUG ? milliseconds(1000) : wait.time) : left", ("--watchdogs",)),
     Mutant("watchdog-wait-ignores-membership", "fencing/core/watchdog.cc", "&& !is_there(state, node) &&",
-           "&& (BUG || !is_there(state, node)) &&", ("--watchdogs",)),
+           "&& (BUG || !is_there(state, node)) &&", ("--watchdogs", "--no-history")),
     # The planner.
     skip("start-does-not-wait-for-stop", "policy/ordering/implied.cc",
          "store(id, Task::kStop, id, Task::kStart, kOrder | kFirstImpliesThen | kRestart);", *UNGATED),
@@ -187,12 +190,13 @@ MUTANTS = [
     # The history.
     Mutant("history-ignores-a-loss-without-quorum", "lib/history/outages.cc",
            "const bool works = nodes_.works_elsewhere(change);",
-           "const bool works = nodes_.works_elsewhere(change); if (BUG && !change.quorate) return;", (*only(), "--nodes", "3")),
+           "const bool works = nodes_.works_elsewhere(change); if (BUG && !change.quorate) return;",
+           unit_test="lib_history_test"),
     Mutant("history-misses-the-loss-of-a-node", "lib/history/outages.cc", "    add_loss(event, change);",
            "    if (!BUG) add_loss(event, change);", only(),
            Patch("lib/history/outages.cc", "is_watched ? sure_until", "BUG || is_watched ? sure_until")),
     Mutant("history-calls-a-failure-planned", "lib/history/instance_log.cc", "if (!end.planned) failure = end.occasion;",
-           "if (!BUG && !end.planned) failure = end.occasion;", only()),
+           "if (!BUG && !end.planned) failure = end.occasion;", unit_test="lib_history_test"),
     Mutant("history-forgets-an-interrupted-stop", "lib/history/instance_log.cc", "const bool stopping = stop_ordered_at",
            "const bool stopping = !BUG && stop_ordered_at", only()),
     Mutant("history-ignores-a-lost-connection", "lib/history/remote_outages.cc", "if (!runs && doubt == nullptr) {",
@@ -214,9 +218,9 @@ MUTANTS = [
     # The joins after a gap doubt the same services.
     Mutant("history-trusts-the-state-from-before-a-gap", "lib/history/availability.cc",
            "tracker.add_gap(period, cib ? cib->root() : xml::Element());",
-           "if (!BUG) tracker.add_gap(period, cib ? cib->root() : xml::Element());", only(),
-           Patch("lib/history/outages.cc", "if (hosted.contains(subject)) continue;",
-                 "if (BUG || hosted.contains(subject)) continue;")),
+           "if (!BUG) tracker.add_gap(period, cib ? cib->root() : xml::Element());",
+           also=Patch("lib/history/outages.cc", "if (hosted.contains(subject)) continue;",
+                      "if (BUG || hosted.contains(subject)) continue;"), unit_test="lib_history_test"),
     Mutant("history-names-the-wrong-node", "crmd/core/replication/recording.cc", "node->membership = event_id(membership);",
            "node->membership = event_id(membership); if (BUG && node->kind == NodeChange::Kind::kLost) "
            "node->node = node_name(state.replica, agreement.view.front());", only()),
