@@ -213,5 +213,6 @@ def with_sbd_disk(lab: scenarios.Lab) -> None:
         expect_exit(first, f"systole cluster tune --tolerate 2s {FORCED}", 0)
         first.run(f"systole move web node2 {FORCED}")
         site.split()
-        founding.expect_status(first, "web-nginx.*Started node1")
-        scenarios.expect([site.is_on(node) for node in site.nodes[:2]], [True, False], "the machines that run")
+        # The fence delay protects the node that serves. Its peer is shown as offline only after the fencing has succeeded.
+        founding.expect_status(site.nodes[1], "web-nginx.*Started node2", r"OFFLINE: \[ node1 \]")
+        scenarios.expect([site.is_on(node) for node in site.nodes[:2]], [False, True], "the machines that run")

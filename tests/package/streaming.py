@@ -13,12 +13,14 @@ STAND_INS = """cd /
 apt() { shift; dpkg-query --show "$@" >/dev/null; }
 systole() { command systole "$@" --yes; }
 """
-SQL = "PGCONNECT_TIMEOUT=2 /usr/lib/postgresql/15/bin/psql -At postgresql://shop:secret@192.0.2.100/shop --command"
+# The version of PostgreSQL in each release of Debian.
+VERSIONS = {"12": "15", "13": "17"}
+SQL = "PGCONNECT_TIMEOUT=2 /usr/lib/postgresql/*/bin/psql -At postgresql://shop:secret@192.0.2.100/shop --command"
 
 
-def follow_recipe(site: sites.Site) -> None:
-    """Runs the blocks as they are on the page."""
-    page = (recipe.PAGES / "postgresql-paf.md").read_text()
+def follow_recipe(site: sites.Site, version: str) -> None:
+    """Runs the blocks of the page for that version of PostgreSQL."""
+    page = re.sub(r"\b15\b", version, (recipe.PAGES / "postgresql-paf.md").read_text())
     for script, place in re.findall(r"^```sh\n(# On (.*?)\n.*?)^```$", page, re.M | re.S):
         for name, node in zip(("node1", "node2"), site.nodes):
             if place in ("both nodes", name):
@@ -45,12 +47,13 @@ def wait_for_standby(site: sites.Site, name: str) -> None:
 
 def switch_and_fail_over(lab: scenarios.Lab) -> None:
     """A file from before the switchover does not bring PAF's old scores back."""
-    layers = sites.install(lab.work, "streaming", "postgresql-15 postgresql resource-agents-paf crmsh", lab.packages)
+    version = VERSIONS[lab.debian]
+    layers = sites.install(lab.work, "streaming", f"postgresql-{version} postgresql resource-agents-paf crmsh", lab.packages)
     with sites.new_site(lab.work, layers, layers) as site:
         first = site.nodes[0]
         for words in (first_year.CREATE, "set defaults resource-stickiness=100 --yes", first_year.FENCE.format(11, 12)):
             expect_exit(first, f"systole {words}", 0)
-        follow_recipe(site)
+        follow_recipe(site, version)
         query(site, "CREATE TABLE numbers AS SELECT 1")
         wait_for_standby(site, "node2")
         assert "error" not in expect_exit(first, "systole check --ignore single-link", 1).replace("0 errors", "")
