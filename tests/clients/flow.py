@@ -4,7 +4,8 @@ A flow is `title`, optional `mask` (more patterns that hide a value in all its s
 on a new cluster), optional `kills_daemons = true` (a node of Debian's that does not recover is booted) and `steps`.
 A client is a folder with client.toml (Client below) and a file for each flow; `alone` in
 its client.toml says why Debian's Pacemaker cannot do this, and that it runs on our daemons only. `releases` there lists
-the releases of Debian on which it is tried: "12" (default), "13" and "testing". A step has
+the releases of Debian on which it is tried: "12" (default), "13" and "testing". A flow's own `releases` narrows them.
+A step has
 
     run       a shell command (required, unless `power` or `link` is given)
     node      where: "node1" (default), "node2", "node3"
@@ -73,6 +74,7 @@ class Flow:
     mask: list
     fresh: bool
     kills_daemons: bool
+    releases: list | None = None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -127,16 +129,17 @@ def load_flow(path, debian):
     steps = [make_step(for_release(step, debian), f"{path.name}, step {number}")
              for number, step in enumerate(values["steps"], 1)]
     return Flow(path.stem, values["title"], steps, values.get("mask", []), values.get("fresh", False),
-                values.get("kills_daemons", False))
+                values.get("kills_daemons", False), values.get("releases"))
 
 
 def load_client(folder, debian):
     values = tomllib.loads((folder / "client.toml").read_text())
     both = {"daemons": "ours", "tools": "ours"}, {"daemons": "debian", "tools": "debian"}
     steps = folder.parent / values.get("flows_of", folder.name)
+    flows = [load_flow(path, debian) for path in sorted(steps.glob("*.toml")) if path.name != "client.toml"]
     return Client(folder.name, values.get("packages", []), Party(**values.get("ours", both[0])),
                   Party(**values.get("debian", both[1])), values.get("alone", ""),
-                  [load_flow(path, debian) for path in sorted(steps.glob("*.toml")) if path.name != "client.toml"],
+                  [flow for flow in flows if flow.releases is None or debian in flow.releases],
                   values.get("releases", ["12"]))
 
 
