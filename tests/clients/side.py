@@ -176,18 +176,22 @@ class Side:
             self.start()
         else:
             self.reset()
-        run = self.run_or_boot if flow.kills_daemons and self.party.daemons == "debian" else self.run_step
+        may_stay_down = (flow.kills_daemons or flow.reboots_nodes) and self.party.daemons == "debian"
+        run = self.run_or_boot if may_stay_down else self.run_step
         return [run(step) for step in flow.steps]
 
     def run_or_boot(self, step):
-        """Now and then Debian's pacemakerd does not start a killed daemon again, "until cluster returns", which is never."""
-        node = self.lab.node(step.node)
+        """Now and then Debian's pacemakerd does not start a killed daemon again, "until cluster returns", which is never.
+
+        Pacemaker 3 also stays down on a node that has booted before its fencing was confirmed. A lab's nodes boot that fast."""
         if step.until:
             self.run_step(dataclasses.replace(step, seconds=10, settle=False))
-            if "Not respawning" in node.log().rpartition("Starting Pacemaker ")[2]:
-                node.kill()
-                labs.wait_until(lambda: node.unshare_pid is None, 10, f"{node.name} is off")
-                node.start()
+            for node in self.lab.nodes:
+                log = node.log().rpartition("Starting Pacemaker ")[2]
+                if "Not respawning" in log or "allegedly just fenced" in log:
+                    node.kill()
+                    labs.wait_until(lambda node=node: node.unshare_pid is None, 10, f"{node.name} is off")
+                    node.start()
         return self.run_step(step)
 
 
