@@ -197,7 +197,8 @@ def with_sbd_disk(lab: scenarios.Lab) -> None:
 
     The machines share the host's kernel, so they have no watchdog device, and sbd resets a node by itself."""
     add = f"systole fence add sbd /dev/shared watchdog=/dev/null {FORCED}"
-    with rack.new_rack(lab, 3, "nginx sbd fence-agents") as site, site.shared_disk("/dev/shared"):
+    agent = "fence-agents" if lab.debian == "12" else "fence-agents-sbd"
+    with rack.new_rack(lab, 3, f"nginx sbd {agent}") as site, site.shared_disk("/dev/shared"):
         first = site.nodes[0]
         expect_exit(first, CREATE, 0)
         expect_exit(first, add, 3, "no watchdog would reset")
