@@ -79,7 +79,6 @@ MUTANTS = [
     # This guard runs only below protocol level 6.
     Mutant("migration-target-is-not-probed", OPERATIONS + "node_reports.cc", "reprobe_migration_targets(state, node_id(node));",
            "if (!BUG) reprobe_migration_targets(state, node_id(node));", unit_test="crmd_earlier_fixes_test"),
-    # The simulator rarely reloads a promoted instance just before its role moves.
     Mutant("reload-forgets-the-promotion", OPERATIONS + "history.cc", "if (!reloads || state.agreement.level < 3)",
            "if (BUG || !reloads || state.agreement.level < 3)", unit_test="crmd_core_test"),
     # Membership.
@@ -105,7 +104,6 @@ MUTANTS = [
     Mutant("pieces-of-an-old-ring-are-taken", "lib/cluster/fragments.cc",
            "if (header->ring != ring_) return std::vector<std::string>();",
            "if (!BUG && header->ring != ring_) return std::vector<std::string>();"),
-    # The simulator rarely lets a node join between the pieces of a message.
     Mutant("long-message-is-not-repeated-after-a-join", "lib/cluster/fragments.cc", "if (pieces_back_ == 0) return;",
            "if (BUG || pieces_back_ == 0) return;", unit_test="lib_cluster_test"),
     # The executor.
@@ -127,6 +125,7 @@ MUTANTS = [
            "} else if (BUG || past_required_steps(operation)) {"),
     Mutant("watchdog-is-not-awaited", "fencing/core/watchdog.cc", ".after = lost ? wait.time : left",
            ".after = lost ? (BUG ? milliseconds(1000) : wait.time) : left", ("--watchdogs",)),
+    # Without --no-history, seed 55 fails first, on an error of the history that does not need this bug.
     Mutant("watchdog-wait-ignores-membership", "fencing/core/watchdog.cc", "&& !is_there(state, node) &&",
            "&& (BUG || !is_there(state, node)) &&", ("--watchdogs", "--no-history")),
     # The planner.
