@@ -13,7 +13,9 @@ bool is_separable(const policy::Status& status) {
   const auto is_left_over = [](const policy::Resource& resource) {
     return resource.removed && !resource.active_on.empty();
   };
+  // A bundle's containers and addresses are not configured resources, so no component has them.
   return status.options.placement_strategy == policy::PlacementStrategy::kDefault &&
+         std::ranges::none_of(status.resources, &policy::Resource::is_bundle) &&
          std::ranges::none_of(status.nodes, &policy::Node::is_remote_kind) &&
          std::ranges::none_of(status.resources, is_left_over) && status.curtailed.empty() &&
          status.snapshot->owed_work.empty() && !reads_attributes_of_resources(*status.snapshot);

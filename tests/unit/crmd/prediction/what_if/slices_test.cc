@@ -1,5 +1,6 @@
 #include "crmd/prediction/what_if/slices.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -54,6 +55,35 @@ TEST(Slices, SendAFailedResourceToTheNodeThatTheOthersLoadLeast) {
   using policy::bench::Situation;
   EXPECT_TRUE(
       expect_same_report_on_slices(policy::bench::generate_cluster(5, 25, Situation::kRunning)));
+}
+
+TEST(Slices, DoNotLoseTheContainersOfABundleWithoutAPrimitive) {
+  const auto cib = xml::Document::parse(R"(
+    <cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0">
+      <configuration>
+        <crm_config><cluster_property_set id="options">
+          <nvpair id="fencing" name="stonith-enabled" value="false"/>
+        </cluster_property_set></crm_config>
+        <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>
+        <resources>
+          <primitive id="db" class="ocf" provider="test" type="Agent">
+            <operations><op id="db-monitor" name="monitor" interval="10s"/></operations>
+          </primitive>
+          <bundle id="web"><podman image="web" replicas="2"/></bundle>
+        </resources>
+        <constraints><rsc_order id="db-then-web" first="db" then="web"/></constraints>
+      </configuration>
+      <status/>
+    </cib>)");
+  const model::Snapshot snapshot = snapshot_of_cib(*cib);
+  const facts::FenceRoutes fencing(cib->root(), facts::cluster_nodes(snapshot), {});
+  Options options{.kinds = {FailureKind::kResource}};
+  const auto quick = analyze(snapshot, fencing, std::nullopt, options);
+  options.lean = false;
+  const auto whole = analyze(snapshot, fencing, std::nullopt, options);
+  ASSERT_TRUE(quick && whole);
+  EXPECT_THAT(report_json(*whole), testing::HasSubstr(R"("effect": "restarts")"));
+  EXPECT_EQ(report_json(*quick), report_json(*whole));
 }
 
 TEST(Slices, LeaveOutWhatStaysWhereItIs) {
