@@ -125,7 +125,7 @@ MUTANTS = [
            "} else if (BUG || past_required_steps(operation)) {"),
     Mutant("watchdog-is-not-awaited", "fencing/core/watchdog.cc", ".after = lost ? wait.time : left",
            ".after = lost ? (BUG ? milliseconds(1000) : wait.time) : left", ("--watchdogs",)),
-    # Without --no-history, seed 55 fails first, on an error of the history that does not need this bug.
+    # Without --no-history, seed 55 fails first, on an open bug of the history (doc/internals/simulation.md).
     Mutant("watchdog-wait-ignores-membership", "fencing/core/watchdog.cc", "&& !is_there(state, node) &&",
            "&& (BUG || !is_there(state, node)) &&", ("--watchdogs", "--no-history")),
     # The planner.
@@ -194,6 +194,7 @@ MUTANTS = [
     Mutant("history-misses-the-loss-of-a-node", "lib/history/outages.cc", "    add_loss(event, change);",
            "    if (!BUG) add_loss(event, change);", only(),
            Patch("lib/history/outages.cc", "is_watched ? sure_until", "BUG || is_watched ? sure_until")),
+    # This bug changes the history of many seeds, but the simulator's checks accept the result.
     Mutant("history-calls-a-failure-planned", "lib/history/instance_log.cc", "if (!end.planned) failure = end.occasion;",
            "if (!BUG && !end.planned) failure = end.occasion;", unit_test="lib_history_test"),
     Mutant("history-forgets-an-interrupted-stop", "lib/history/instance_log.cc", "const bool stopping = stop_ordered_at",
