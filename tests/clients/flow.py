@@ -34,6 +34,8 @@ import dataclasses
 import pathlib
 import tomllib
 
+from tests.harness.root import CODENAMES
+
 FLOWS = pathlib.Path(__file__).resolve().parent / "flows"
 COMPARISONS = ("text", "sorted", "stdout", "exit", "none")
 
@@ -123,6 +125,13 @@ def make_step(values, place):
     return step
 
 
+def checked_releases(releases, place):
+    """A misspelled release would silently turn the tests off."""
+    if releases is not None and (not releases or any(release not in CODENAMES for release in releases)):
+        raise FlowError(f"{place}: releases = {releases}, known are {list(CODENAMES)}")
+    return releases
+
+
 def load_flow(path, debian):
     try:
         values = tomllib.loads(path.read_text())
@@ -131,7 +140,8 @@ def load_flow(path, debian):
     steps = [make_step(for_release(step, debian), f"{path.name}, step {number}")
              for number, step in enumerate(values["steps"], 1)]
     return Flow(path.stem, values["title"], steps, values.get("mask", []), values.get("fresh", False),
-                values.get("kills_daemons", False), values.get("releases"), values.get("reboots_nodes", False))
+                values.get("kills_daemons", False), checked_releases(values.get("releases"), path.name),
+                values.get("reboots_nodes", False))
 
 
 def load_client(folder, debian):
@@ -142,7 +152,7 @@ def load_client(folder, debian):
     return Client(folder.name, values.get("packages", []), Party(**values.get("ours", both[0])),
                   Party(**values.get("debian", both[1])), values.get("alone", ""),
                   [flow for flow in flows if flow.releases is None or debian in flow.releases],
-                  values.get("releases", ["12"]))
+                  checked_releases(values.get("releases", ["12"]), f"{folder.name}/client.toml"))
 
 
 def load_clients(debian):

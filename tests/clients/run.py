@@ -133,6 +133,9 @@ def main():
     if not packages:
         sys.exit(f"run.py: no packages in {arguments.packages}: ./dev package builds them")
     clients = flows.load_clients(arguments.debian)
+    for name in arguments.names:
+        if not any(chosen_flows(client, [name]) for client in clients):
+            sys.exit(f"run.py: {name} names no client or flow that is tried on Debian {arguments.debian}")
     roots = installed.install(packages, clients, arguments.work.resolve(), arguments.debian)
     lines, reasons, failed, passed = [], [], 0, 0
     for client in clients:
