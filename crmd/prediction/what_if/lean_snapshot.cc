@@ -35,7 +35,7 @@ bool depends_on_probes(const policy::Status& status, model::Text name) {
   const auto id = policy::find_resource(status, name);
   if (!id || policy::clone_of(status, *id)) return true;
   const policy::Resource& resource = status.resource(*id);
-  return resource.removed || has_migrated(resource) ||
+  return resource.removed || resource.allow_migrate || has_migrated(resource) ||
          (status.options.fencing_enabled && !resource.needs_fencing());
 }
 

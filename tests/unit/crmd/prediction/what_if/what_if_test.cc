@@ -1,12 +1,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 
 #include "crmd/prediction/what_if/analysis.h"
 #include "crmd/prediction/what_if/failures.h"
+#include "crmd/prediction/what_if/lean_snapshot.h"
 #include "crmd/prediction/what_if/report_json.h"
 #include "lib/base/strings.h"
 #include "lib/cib_model/snapshot_reader.h"
@@ -276,6 +278,26 @@ TEST(WhatIf, GivesTheSameReportWithALeanSnapshot_InEveryScenario) {
     ++analyzed;
   }
   EXPECT_GT(analyzed, 100);
+}
+
+// A later failure can interrupt a migration, and only a probe then tells the state of its target.
+TEST(WhatIf, KeepsTheProbesOfAResourceThatMayMigrateInALeanSnapshot) {
+  const Site site{.resources =
+                      primitive("web", kMonitor) + primitive("vm", meta("allow-migrate", "true"))};
+  const auto document = xml::Document::parse(site.cib());
+  prediction::ClusterModel cluster(
+      cib_model::read_snapshot(document->root(), {.now = 1700000000}).value());
+  for (const char* node : {"n1", "n2", "n3"}) cluster.bring_up(node);
+  cluster.set_quorum(true);
+  (void)settle(cluster);
+  const model::Snapshot lean = lean_snapshot(policy::read_status(cluster.snapshot()));
+  const auto nodes_with_history = [&](std::string_view id) {
+    return std::ranges::count_if(lean.states, [&](const model::NodeState& state) {
+      return std::ranges::count(state.history, id, &model::HistoryResource::id) > 0;
+    });
+  };
+  EXPECT_EQ(nodes_with_history("web"), 1);
+  EXPECT_EQ(nodes_with_history("vm"), 3);
 }
 
 policy::ToolRun run_on(const std::string& cib, const std::string& corosync,
