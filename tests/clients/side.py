@@ -187,7 +187,8 @@ class Side:
         if step.until:
             self.run_step(dataclasses.replace(step, seconds=10, settle=False))
             for node in self.lab.nodes:
-                log = node.log().rpartition("Starting Pacemaker ")[2]
+                # Only pacemakerd's line has a version. Each restart of another daemon logs the same first words.
+                log = re.split(r"Starting Pacemaker \d", node.log())[-1]
                 if "Not respawning" in log or "allegedly just fenced" in log:
                     node.kill()
                     labs.wait_until(lambda node=node: node.unshare_pid is None, 10, f"{node.name} is off")
