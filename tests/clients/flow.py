@@ -1,8 +1,8 @@
 """Flows: what a client is asked, step by step, read from the TOML files below flows/CLIENT/.
 
 A flow is `title`, optional `mask` (more patterns that hide a value in all its steps), optional `fresh = true` (it begins
-on a new cluster), optional `kills_daemons = true` or `reboots_nodes = true` (a node of Debian's that does not recover is
-booted) and `steps`.
+on a new cluster), optional `kills_daemons = true` (it kills daemons or whole nodes, so a node of Debian's that does not
+recover is booted) and `steps`.
 A client is a folder with client.toml (Client below) and a file for each flow; `alone` in
 its client.toml says why Debian's Pacemaker cannot do this, and that it runs on our daemons only. `releases` there lists
 the releases of Debian on which it is tried: "12" (default), "13" and "testing". A flow's own `releases` narrows them.
@@ -78,7 +78,6 @@ class Flow:
     fresh: bool
     kills_daemons: bool
     releases: list | None = None
-    reboots_nodes: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -140,8 +139,7 @@ def load_flow(path, debian):
     steps = [make_step(for_release(step, debian), f"{path.name}, step {number}")
              for number, step in enumerate(values["steps"], 1)]
     return Flow(path.stem, values["title"], steps, values.get("mask", []), values.get("fresh", False),
-                values.get("kills_daemons", False), checked_releases(values.get("releases"), path.name),
-                values.get("reboots_nodes", False))
+                values.get("kills_daemons", False), checked_releases(values.get("releases"), path.name))
 
 
 def load_client(folder, debian):

@@ -176,8 +176,7 @@ class Side:
             self.start()
         else:
             self.reset()
-        may_stay_down = (flow.kills_daemons or flow.reboots_nodes) and self.party.daemons == "debian"
-        run = self.run_or_boot if may_stay_down else self.run_step
+        run = self.run_or_boot if flow.kills_daemons and self.party.daemons == "debian" else self.run_step
         return [run(step) for step in flow.steps]
 
     def run_or_boot(self, step):
