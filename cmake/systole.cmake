@@ -5,6 +5,7 @@
 #   systole_executable(NAME OUTPUT FILE SOURCES ... [DEPS ...] [INSTALL DIR])
 #   systole_test(NAME SOURCES ... [DEPS ...])                       GoogleTest program, registered with CTest
 #   systole_test_program(NAME SOURCES ... [DEPS ...])               the same, for another test to run
+#   systole_long_test(NAME PROGRAM FILTER TIMEOUT)                  tests of a program again, with all seeds of tests/unit/seeds.h
 #
 # Target names are the folder's path with underscores (lib_base, crmd_core).
 
@@ -174,4 +175,9 @@ function(systole_test name)
   systole_test_program(${name} ${ARGN})
   add_test(NAME ${name} COMMAND ${name} WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
   set_tests_properties(${name} PROPERTIES LABELS "unit" TIMEOUT 300)
+endfunction()
+
+function(systole_long_test name program filter timeout)
+  add_test(NAME ${name} COMMAND ${program} --gtest_filter=${filter})
+  set_tests_properties(${name} PROPERTIES LABELS "long" TIMEOUT ${timeout} ENVIRONMENT SYSTOLE_ALL_SEEDS=1)
 endfunction()

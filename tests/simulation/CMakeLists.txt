@@ -90,5 +90,4 @@ systole_test(simulation_test
   DEPS simulation
 )
 set_tests_properties(simulation_test PROPERTIES LABELS "simulation" TIMEOUT 1200 COST 200)
-add_test(NAME simulation_regressions COMMAND simulation_test --gtest_filter=-Simulation.*)
-set_tests_properties(simulation_regressions PROPERTIES LABELS "long" TIMEOUT 600 ENVIRONMENT SYSTOLE_ALL_SEEDS=1)
+systole_long_test(simulation_regressions simulation_test -Simulation.* 600)

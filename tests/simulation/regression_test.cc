@@ -2,10 +2,10 @@
 // does, so most of these bugs have a unit test as well.
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <initializer_list>
 
 #include "tests/simulation/cluster.h"
+#include "tests/unit/seeds.h"
 
 namespace systole::simulation {
 namespace {
@@ -22,7 +22,7 @@ void expect_no_violation(Options options) {
 void replay(std::initializer_list<std::uint64_t> seeds) {
   for (const std::uint64_t seed : seeds) {
     expect_no_violation({.seed = seed});
-    if (std::getenv("SYSTOLE_ALL_SEEDS") == nullptr) return;
+    if (!tests::tries_all_seeds()) return;
   }
 }
 

@@ -1,7 +1,9 @@
 // Seeds that the tests run each time; `systole-sim` runs as many as one likes.
 #include <gtest/gtest.h>
 
+#include "tests/simulation/blueprint.h"
 #include "tests/simulation/cluster.h"
+#include "tests/simulation/world.h"
 
 namespace systole::simulation {
 namespace {
@@ -18,6 +20,11 @@ Verdict run_seeds(Options options, std::uint64_t seeds) {
     ++options.seed;
   }
   return sum;
+}
+
+bool draws_a_dimension(const Options& options) {
+  World world(options.seed, false);
+  return !draw_blueprint(options, world.random(), world.extra()).dimensions.empty();
 }
 
 TEST(Simulation, KeepsItsPromises_RandomClusters) {
@@ -68,11 +75,9 @@ TEST(Simulation, KeepsItsPromises_InEveryDimension) {
 
 TEST(Simulation, RunsTheBasicCluster_SeedDrawsNoDimension) {
   Options options{.nodes = 2, .faulty = std::chrono::seconds(3)};
-  Verdict drawn = simulate(options);
-  while (!drawn.dimensions.empty()) {
-    ++options.seed;
-    drawn = simulate(options);
-  }
+  while (draws_a_dimension(options)) ++options.seed;
+  const Verdict drawn = simulate(options);
+  ASSERT_TRUE(drawn.dimensions.empty());
   options.basic = true;
   EXPECT_EQ(simulate(options).fingerprint, drawn.fingerprint);
 }

@@ -59,8 +59,7 @@ systole_test(crmd_transitions_test
     transition/unknown_state_test.cc
   DEPS crmd_core lib_cib_model policy_core policy_view
 )
-add_test(NAME crmd_migration_sequences COMMAND crmd_transitions_test --gtest_filter=Seeds/MigrationSequence.*)
-set_tests_properties(crmd_migration_sequences PROPERTIES LABELS "long" TIMEOUT 1800 ENVIRONMENT SYSTOLE_ALL_SEEDS=1)
+systole_long_test(crmd_migration_sequences crmd_transitions_test Seeds/MigrationSequence.* 1800)
 
 # Nodes that are added, renumbered, stopped and restarted, with the real policy engine.
 systole_test(crmd_nodes_test

@@ -17,4 +17,5 @@ systole_test(fencing_core_test
     invariants_test.cc
   DEPS fencing_core
 )
+systole_long_test(fencing_chaos fencing_core_test Chaos.* 900)
 add_subdirectory(fence_test)

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "tests/unit/fencing/core/fake_cluster.h"
+#include "tests/unit/seeds.h"
 
 namespace systole::fencing::test {
 namespace {
@@ -522,7 +523,7 @@ class Chaos {
 };
 
 TEST(Chaos, KeepsItsPromises_WhateverTheSeed) {
-  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+  for (std::uint64_t seed = 1; seed <= tests::seed_count(100, 400); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Chaos(seed, Chaos::Kind::kPlain).run();
     if (HasFailure()) return;
@@ -530,7 +531,7 @@ TEST(Chaos, KeepsItsPromises_WhateverTheSeed) {
 }
 
 TEST(Chaos, NeverInventsASuccess_AndAgrees_AcrossPartitions) {
-  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+  for (std::uint64_t seed = 1; seed <= tests::seed_count(100, 400); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Chaos(seed, Chaos::Kind::kPartitions).run();
     if (HasFailure()) return;
@@ -538,7 +539,7 @@ TEST(Chaos, NeverInventsASuccess_AndAgrees_AcrossPartitions) {
 }
 
 TEST(Chaos, NeverInventsASuccess_AndAgrees_WhateverHangs) {
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+  for (std::uint64_t seed = 1; seed <= tests::seed_count(50, 200); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Chaos(seed, Chaos::Kind::kHanging).run();
     if (HasFailure()) return;

@@ -13,3 +13,4 @@ systole_test(lib_cib_test
     properties_test.cc
   DEPS lib_cib lib_cib_store
 )
+systole_long_test(lib_cib_properties lib_cib_test DocumentProperty.*:PatchsetProperty.* 900)

@@ -4,6 +4,7 @@
 #include "lib/cib/document.h"
 #include "lib/cib/patchset.h"
 #include "tests/unit/lib/cib/random_cib.h"
+#include "tests/unit/seeds.h"
 
 namespace systole::cib {
 namespace {
@@ -86,7 +87,7 @@ class ReplicaPair {
 };
 
 TEST(DocumentProperty, ReplicasAndClientsStayEqual) {
-  for (unsigned seed = 0; seed < 400; ++seed) {
+  for (unsigned seed = 0; seed < tests::seed_count(100, 400); ++seed) {
     RandomCib random(seed);
     ReplicaPair pair(random);
     for (int i = 0; i < 25; ++i) {

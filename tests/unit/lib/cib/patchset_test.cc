@@ -7,6 +7,7 @@
 #include "lib/cib/document.h"
 #include "lib/cib/patchset_text.h"
 #include "tests/unit/lib/cib/random_cib.h"
+#include "tests/unit/seeds.h"
 
 namespace systole::cib {
 namespace {
@@ -160,7 +161,7 @@ TEST(ApplyPatchset, RefusesOtherFormats) {
 
 // Whatever the two documents, the patchset between them gives the second one byte for byte.
 TEST(PatchsetProperty, PatchOfAToBTurnsAIntoB) {
-  for (unsigned seed = 0; seed < 3000; ++seed) {
+  for (unsigned seed = 0; seed < tests::seed_count(1000, 3000); ++seed) {
     RandomCib random(seed);
     const xml::Document before = random.document();
     xml::Document after = random.below(3) == 0 ? random.document() : random.changed(before);

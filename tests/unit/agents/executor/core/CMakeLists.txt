@@ -10,3 +10,4 @@ systole_test(agents_executor_core_test
     repetition_test.cc
   DEPS agents_executor_core
 )
+systole_long_test(agents_executor_random_lives agents_executor_core_test RandomLife.* 900)

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "tests/unit/agents/executor/core/core_bench.h"
+#include "tests/unit/seeds.h"
 
 namespace systole::executor {
 namespace {
@@ -205,7 +206,7 @@ class RandomLife {
 };
 
 TEST(RandomLife, KeepsItsPromises) {
-  for (unsigned seed = 1; seed <= 300 && !::testing::Test::HasFailure(); ++seed) {
+  for (unsigned seed = 1; seed <= tests::seed_count(100, 300) && !HasFailure(); ++seed) {
     SCOPED_TRACE(::testing::Message() << "seed " << seed);
     RandomLife(seed).live(300);
   }

@@ -1,9 +1,9 @@
 // Random sequences of live migrations between nodes whose clocks differ. The simulation of whole
 // clusters needs tens of thousands of seeds to combine a migration, a clock jump and a refresh.
-#include <cstdlib>
 #include <random>
 
 #include "tests/unit/crmd/core/running_cluster.h"
+#include "tests/unit/seeds.h"
 
 namespace systole::crmd {
 namespace {
@@ -76,12 +76,8 @@ TEST_P(MigrationSequence, RunsTheGuestOnceAndSettles) {
   EXPECT_FALSE(HasFailure()) << steps_;
 }
 
-/// Only the long tests run many sequences.
-int count_of_sequences() {
-  return std::getenv("SYSTOLE_ALL_SEEDS") == nullptr ? 10 : 1000;
-}
-
-INSTANTIATE_TEST_SUITE_P(Seeds, MigrationSequence, testing::Range(0, count_of_sequences()));
+INSTANTIATE_TEST_SUITE_P(Seeds, MigrationSequence,
+                         testing::Range(0, static_cast<int>(tests::seed_count(10, 1000))));
 
 }  // namespace
 }  // namespace systole::crmd

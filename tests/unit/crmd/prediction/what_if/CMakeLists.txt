@@ -5,5 +5,4 @@ systole_test(crmd_what_if_test
     what_if_test.cc
   DEPS crmd_cli_what_if crmd_what_if lib_cib_model lib_xml policy_bench_cluster properties_generator
 )
-add_test(NAME crmd_what_if_slices COMMAND crmd_what_if_test --gtest_filter=Slices.*)
-set_tests_properties(crmd_what_if_slices PROPERTIES LABELS "long" TIMEOUT 3600 ENVIRONMENT SYSTOLE_ALL_SEEDS=1)
+systole_long_test(crmd_what_if_slices crmd_what_if_test Slices.* 3600)

@@ -3,8 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-
 #include "crmd/prediction/what_if/analysis.h"
 #include "crmd/prediction/what_if/report_json.h"
 #include "lib/base/strings.h"
@@ -12,6 +10,7 @@
 #include "lib/xml/document.h"
 #include "tests/bench/generated_cluster.h"
 #include "tests/properties/cluster_generator.h"
+#include "tests/unit/seeds.h"
 
 namespace systole::crmd::what_if {
 namespace {
@@ -39,7 +38,7 @@ bool expect_same_report_on_slices(const std::string& text) {
 }
 
 TEST(Slices, GiveTheReportOfTheWholeCluster_OnRandomClusters) {
-  const std::uint64_t seeds = std::getenv("SYSTOLE_ALL_SEEDS") != nullptr ? 20000 : 200;
+  const std::uint64_t seeds = tests::seed_count(200, 20000);
   std::uint64_t sliced = 0;
   for (std::uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
