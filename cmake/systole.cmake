@@ -31,7 +31,8 @@ if(SYSTOLE_CCACHE)
   endif()
   # Paths relative to the checkout, so that several checkouts share one cache.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${cache_mode}
-                                  CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros ${SYSTOLE_CCACHE})
+                                  CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1
+                                  ${SYSTOLE_CCACHE})
 endif()
 find_program(SYSTOLE_MOLD mold)
 if(SYSTOLE_MOLD)
@@ -67,6 +68,8 @@ if(SYSTOLE_SANITIZE)
   add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all
                       -fno-sanitize=null,alignment,object-size,vptr)
   add_link_options(-fsanitize=address,undefined)
+  # A call for each check compiles faster than the check itself.
+  add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fsanitize-address-outline-instrumentation>)
 endif()
 
 if(SYSTOLE_FUZZ)
@@ -87,6 +90,16 @@ include(cmake/precompiled_headers.cmake)
 
 # Everything that `cmake --install` copies, without the tests.
 add_custom_target(product)
+
+if(SYSTOLE_SANITIZE)
+  add_library(optimized_strings OBJECT cmake/optimized_strings.cc)
+  target_compile_options(optimized_strings PRIVATE -O2)
+endif()
+
+# With sanitizers, the tests run a quarter faster if their programs start with the optimized strings.
+function(systole_add_program name)
+  add_executable(${name} $<$<TARGET_EXISTS:optimized_strings>:$<TARGET_OBJECTS:optimized_strings>> ${ARGN})
+endfunction()
 
 # Optimizes a target less if its speed does not matter.
 function(systole_optimize name)
@@ -138,7 +151,7 @@ endfunction()
 
 function(systole_executable name)
   cmake_parse_arguments(ARG "" "OUTPUT;INSTALL" "SOURCES;DEPS;SYSTEM" ${ARGN})
-  add_executable(${name} ${ARG_SOURCES})
+  systole_add_program(${name} ${ARG_SOURCES})
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} ${ARG_SYSTEM})
   systole_optimize(${name})
@@ -157,7 +170,7 @@ endfunction()
 
 function(systole_test_program name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS;SYSTEM" ${ARGN})
-  add_executable(${name} ${ARG_SOURCES})
+  systole_add_program(${name} ${ARG_SOURCES})
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR})
   target_compile_definitions(${name} PRIVATE SYSTOLE_SOURCE_DIR="${CMAKE_SOURCE_DIR}"
                                              SYSTOLE_BINARY_DIR="${CMAKE_BINARY_DIR}")
