@@ -93,10 +93,11 @@ add_custom_target(product)
 
 if(SYSTOLE_SANITIZE)
   add_library(optimized_strings OBJECT cmake/optimized_strings.cc)
-  target_compile_options(optimized_strings PRIVATE -O2)
+  # The code is the standard library's, in which GCC 12 finds overflows that cannot happen.
+  target_compile_options(optimized_strings PRIVATE -O2 -w)
 endif()
 
-# With sanitizers, the tests run a quarter faster if their programs start with the optimized strings.
+# Links the optimized strings first. With sanitizers, that makes the slowest tests a quarter faster.
 function(systole_add_program name)
   add_executable(${name} $<$<TARGET_EXISTS:optimized_strings>:$<TARGET_OBJECTS:optimized_strings>> ${ARGN})
 endfunction()

@@ -56,6 +56,7 @@ long_unit() { # the unit tests with the compiler of the product, and the slow on
     verb_deps "${test_packages[@]}"
     build release
     run_ctest release -LE long -j "$jobs"
+    run_ctest release -R '^(agents_executor_random_lives|fencing_chaos|lib_cib_properties)$' -j "$jobs"
     build debug
     run_ctest debug -L long --no-tests=ignore
 }
@@ -146,7 +147,7 @@ long_build_testing() { # the product and its XML tests with the compiler and lib
         g++ --version; pkg-config --modversion libxml-2.0
         cmake --preset demo -DSYSTOLE_COMMANDS= -DSYSTOLE_PROGRAMS=
         cmake --build build/demo -j $jobs --target product lib_xml_test lib_cib_test
-        ctest --test-dir build/demo --output-on-failure -R '^lib_(xml|cib)_test'"
+        ctest --test-dir build/demo --output-on-failure -R '^lib_(xml_test|cib_test|cib_properties)'"
 }
 
 long_lab() { # machines with kernels of their own
