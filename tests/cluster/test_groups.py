@@ -10,6 +10,7 @@ from tests.harness import lab as labs
 
 PROBE = next((path for path in (labs.SOURCE / "build" / preset / "tests" / "cluster_group_probe"
                                 for preset in ("release", "debug")) if path.exists()), None)
+LONG = unittest.skipUnless(os.environ.get("LAB_LONG"), "it needs the machine for itself: ./dev test --long")
 
 
 def read_log(path):
@@ -100,6 +101,7 @@ class Groups(unittest.TestCase):
     def following(history, index):
         return history[1][index + 1][0] if index + 1 < len(history[1]) else None
 
+    @LONG
     def test_members_agree_while_processes_join_and_crash(self):
         steady = [self.probe(node, 14) for node in self.lab.nodes[:2]]
         third = self.lab.nodes[2]
@@ -119,6 +121,7 @@ class Groups(unittest.TestCase):
             each.wait()
         self.check()
 
+    @LONG
     def test_members_agree_while_a_node_dies(self):
         probes = [self.probe(node, 8) for node in self.lab.nodes]
         time.sleep(3)

@@ -89,5 +89,6 @@ systole_test(simulation_test
   SOURCES regression_test.cc simulation_test.cc
   DEPS simulation
 )
-set_tests_properties(simulation_test PROPERTIES LABELS "simulation" TIMEOUT 1200 COST 200)
-systole_long_test(simulation_regressions simulation_test -Simulation.* 600)
+set_tests_properties(simulation_test PROPERTIES LABELS "simulation" TIMEOUT 1200 COST 200
+                     ENVIRONMENT "GTEST_FILTER=-SimulationRegression.*")
+systole_long_test(simulation_regressions simulation_test SimulationRegression.* 600)

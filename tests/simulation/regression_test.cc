@@ -1,11 +1,10 @@
 // The seeds that have ever failed. A change to the simulator or to the product changes what a seed
-// does, so most of these bugs have a unit test as well.
+// does, so most of these bugs have a unit test as well. Only the long tests run this file.
 #include <gtest/gtest.h>
 
 #include <initializer_list>
 
 #include "tests/simulation/cluster.h"
-#include "tests/unit/seeds.h"
 
 namespace systole::simulation {
 namespace {
@@ -18,12 +17,8 @@ void expect_no_violation(Options options) {
   EXPECT_GT(verdict.plans, 0U);
 }
 
-/// Only the long tests run more than the first seed.
 void replay(std::initializer_list<std::uint64_t> seeds) {
-  for (const std::uint64_t seed : seeds) {
-    expect_no_violation({.seed = seed});
-    if (!tests::tries_all_seeds()) return;
-  }
+  for (const std::uint64_t seed : seeds) expect_no_violation({.seed = seed});
 }
 
 TEST(SimulationRegression, MigrationFromAFencedSource_IsNotStartedTwice) {
