@@ -97,6 +97,19 @@ if(SYSTOLE_SANITIZE)
   target_compile_options(optimized_strings PRIVATE -O2 -w)
 endif()
 
+# To save time, `./dev test` does not build the whole product a second time with sanitizers. It runs the tests of the commands,
+# the dashboard and the benchmarks in the release build, and only the long tests repeat them with sanitizers. A folder with such
+# tests sets SYSTOLE_TEST_BUILD to "release", and gives the tests of its scripts that label.
+set(SYSTOLE_TEST_BUILD sanitizer)
+add_custom_target(release_tests)
+add_custom_target(sanitizer_tests)
+add_dependencies(release_tests product)
+add_dependencies(sanitizer_tests schemas)
+
+function(systole_build_for_tests name)
+  add_dependencies(${SYSTOLE_TEST_BUILD}_tests ${name})
+endfunction()
+
 # Links the optimized strings first. With sanitizers, that makes the slowest tests a quarter faster.
 function(systole_add_program name)
   add_executable(${name} $<$<TARGET_EXISTS:optimized_strings>:$<TARGET_OBJECTS:optimized_strings>> ${ARGN})
@@ -136,6 +149,7 @@ function(systole_core_library name)
   add_executable(${name}_link_test ${CMAKE_SOURCE_DIR}/cmake/link_test.cc)
   target_link_libraries(${name}_link_test PRIVATE -Wl,--whole-archive ${name} -Wl,--no-whole-archive
                                                   -Wl,--no-undefined)
+  systole_build_for_tests(${name}_link_test)
   add_test(NAME ${name}_link_test COMMAND ${name}_link_test)
   set_tests_properties(${name}_link_test PROPERTIES LABELS "unit")
   set_property(GLOBAL APPEND PROPERTY SYSTOLE_CORES ${name})
@@ -158,6 +172,10 @@ function(systole_executable name)
   systole_optimize(${name})
   set_target_properties(${name} PROPERTIES OUTPUT_NAME ${ARG_OUTPUT}
                                            RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+  string(FIND ${CMAKE_CURRENT_SOURCE_DIR}/ ${CMAKE_SOURCE_DIR}/tests/ position)
+  if(position EQUAL 0)
+    systole_build_for_tests(${name})
+  endif()
   if(ARG_INSTALL)
     systole_install_program(${name} ${ARG_INSTALL})
     # What has a man page of its own: tools by their help, daemons by their metadata.
@@ -183,12 +201,13 @@ function(systole_test_program name)
   # Without optimization, the headers take a larger share of the time.
   set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 16)
   systole_use_headers(${name} test_headers)
+  systole_build_for_tests(${name})
 endfunction()
 
 function(systole_test name)
   systole_test_program(${name} ${ARGN})
   add_test(NAME ${name} COMMAND ${name} WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
-  set_tests_properties(${name} PROPERTIES LABELS "unit" TIMEOUT 300)
+  set_tests_properties(${name} PROPERTIES LABELS "unit;${SYSTOLE_TEST_BUILD}" TIMEOUT 300)
 endfunction()
 
 function(systole_long_test name program filter timeout)

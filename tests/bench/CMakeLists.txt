@@ -1,4 +1,6 @@
 # How long plans take, over growing clusters (dev bench policy).
+set(SYSTOLE_TEST_BUILD release)
+
 systole_library(policy_bench_cluster
   SOURCES generated_cluster.cc
   DEPS lib_base
@@ -27,13 +29,13 @@ endif()
 
 add_test(NAME policy_shapes
          COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shapes_test.py ${CMAKE_BINARY_DIR})
-set_tests_properties(policy_shapes PROPERTIES LABELS "unit" TIMEOUT 300)
+set_tests_properties(policy_shapes PROPERTIES LABELS "unit;release" TIMEOUT 300)
 
 add_test(NAME bench_comparison COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/comparison_test.py)
-set_tests_properties(bench_comparison PROPERTIES LABELS "unit" TIMEOUT 300)
+set_tests_properties(bench_comparison PROPERTIES LABELS "unit;release" TIMEOUT 300)
 
 add_test(NAME bench_days COMMAND python3 -B -m tests.bench.days.outcome_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-set_tests_properties(bench_days PROPERTIES LABELS "unit" TIMEOUT 300)
+set_tests_properties(bench_days PROPERTIES LABELS "unit;release" TIMEOUT 300)
 
 systole_executable(cluster_traffic
   OUTPUT cluster_traffic

@@ -1,5 +1,7 @@
 # What holds for every plan, over random clusters: program policy_properties. `./dev test --long`
 # has it try many more.
+set(SYSTOLE_TEST_BUILD release)
+
 systole_library(properties_generator
   SOURCES
     cluster_generator.cc
@@ -22,7 +24,7 @@ systole_executable(policy_properties
   DEPS properties_generator crmd_simulate policy_core lib_cib_model
 )
 add_test(NAME policy_properties COMMAND policy_properties --clusters 1000)
-set_tests_properties(policy_properties PROPERTIES LABELS "unit" TIMEOUT 600)
+set_tests_properties(policy_properties PROPERTIES LABELS "unit;release" TIMEOUT 600)
 
 # Takeovers from a node with every history of failures. `./dev test --long` tries all cases.
 systole_executable(policy_takeovers
@@ -31,7 +33,7 @@ systole_executable(policy_takeovers
   DEPS properties_generator policy_core lib_cib_model
 )
 add_test(NAME policy_takeovers COMMAND policy_takeovers --every 97)
-set_tests_properties(policy_takeovers PROPERTIES LABELS "unit" TIMEOUT 600)
+set_tests_properties(policy_takeovers PROPERTIES LABELS "unit;release" TIMEOUT 600)
 
 # The same clusters after one everyday change, planned by us and by Debian's crm_simulate.
 systole_executable(policy_changes

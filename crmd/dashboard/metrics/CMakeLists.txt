@@ -15,7 +15,8 @@ systole_library(crmd_dashboard_metrics
 
 install(FILES alerts.yml grafana-dashboard.json DESTINATION share/systole/prometheus)
 
+set(SYSTOLE_TEST_BUILD release)
 set(tests ${CMAKE_SOURCE_DIR}/tests/unit/crmd/dashboard/metrics)
 systole_test(crmd_dashboard_metrics_test SOURCES ${tests}/metrics_test.cc DEPS crmd_dashboard_metrics)
 add_test(NAME crmd_dashboard_alerts_test COMMAND promtool test rules ${tests}/alerts_test.yml)
-set_tests_properties(crmd_dashboard_alerts_test PROPERTIES LABELS "unit")
+set_tests_properties(crmd_dashboard_alerts_test PROPERTIES LABELS "unit;release")

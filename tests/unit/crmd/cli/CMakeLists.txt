@@ -1,3 +1,5 @@
+set(SYSTOLE_TEST_BUILD release)
+
 systole_test(crmd_cli_test
   SOURCES
     ../../policy/cluster.cc
@@ -15,7 +17,7 @@ add_subdirectory(plan)
 add_test(NAME fence_add COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fence_add_test.py)
 add_test(NAME small_changes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/changes_test.py)
 set_tests_properties(fence_add small_changes PROPERTIES
-  LABELS "unit"
+  LABELS "unit;release"
   TIMEOUT 300
   ENVIRONMENT "SYSTOLE=${CMAKE_BINARY_DIR}/bin/systole;PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas"
 )

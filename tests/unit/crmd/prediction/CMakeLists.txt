@@ -1,3 +1,5 @@
+set(SYSTOLE_TEST_BUILD release)
+
 systole_test(crmd_prediction_test
   SOURCES
     ../../policy/cluster.cc

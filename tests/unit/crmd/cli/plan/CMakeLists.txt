@@ -6,7 +6,7 @@ systole_test(crmd_cli_plan_test
 # The script runs with Debian's Python, which has the jsonschema module.
 add_test(NAME plan_files COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/files_test.py)
 set_tests_properties(plan_files PROPERTIES
-  LABELS "unit"
+  LABELS "unit;release"
   TIMEOUT 300
   ENVIRONMENT "SYSTOLE=${CMAKE_BINARY_DIR}/bin/systole;PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas"
 )
