@@ -8,6 +8,7 @@ import xml.etree.ElementTree as ET
 from tests.cluster.node_dashboard import NodeDashboard
 from tests.harness import browser as browsers
 from tests.harness import flaky
+from tests.harness import lab as labs
 from tests.harness.cluster import configuration, dummy
 from tests.harness.operated import OperatedTest
 
@@ -131,7 +132,9 @@ class PageTest(OperatedTest):
         self.assertEqual(self.focused(), "address", "updates keep the focus")
 
         self.node.run("crm_attribute", "--node", "node1", "--name", "note", "--update", HOSTILE)
-        page.click('#grid [data-node="node1"]')
+        # The change redraws the page at about this time, and a click misses an element that is moved or replaced meanwhile.
+        labs.wait_until(lambda: page.text("#drawer-title") or page.click('#grid [data-node="node1"]'),
+                        browsers.WAIT_SECONDS, "a click opens the drawer")
         self.assert_hostile_text("#drawer table")
         self.node.run("crm_attribute", "--node", "node1", "--name", "turned", "--update", "a\u202eb")
         page.wait_for("#drawer table", "a\\u202eb")
