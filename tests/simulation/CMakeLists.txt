@@ -90,5 +90,5 @@ systole_test(simulation_test
   DEPS simulation
 )
 set_tests_properties(simulation_test PROPERTIES LABELS "simulation" TIMEOUT 1200 COST 200
-                     ENVIRONMENT "GTEST_FILTER=-SimulationRegression.*")
-systole_long_test(simulation_regressions simulation_test SimulationRegression.* 600)
+                     ENVIRONMENT "GTEST_FILTER=Simulation.*")
+systole_long_test(simulation_regressions simulation_test -Simulation.* 600)
