@@ -97,9 +97,9 @@ if(SYSTOLE_SANITIZE)
   target_compile_options(optimized_strings PRIVATE -O2 -w)
 endif()
 
-# To save time, `./dev test` does not build the whole product a second time with sanitizers. It runs the tests of the commands,
-# the dashboard and the benchmarks in the release build, and only the long tests repeat them with sanitizers. A folder with such
-# tests sets SYSTOLE_TEST_BUILD to "release", and gives the tests of its scripts that label.
+# To save time, `./dev test` does not build the whole product a second time with sanitizers. The tests of the commands, the
+# dashboard and the predictions, and the scheduler's property tests, run in the release build. The long tests repeat them with
+# sanitizers. A folder with such tests sets SYSTOLE_TEST_BUILD to "release", and gives each add_test the label "release".
 set(SYSTOLE_TEST_BUILD sanitizer)
 add_custom_target(release_tests)
 add_custom_target(sanitizer_tests)
@@ -207,7 +207,10 @@ endfunction()
 function(systole_test name)
   systole_test_program(${name} ${ARGN})
   add_test(NAME ${name} COMMAND ${name} WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
-  set_tests_properties(${name} PROPERTIES LABELS "unit;${SYSTOLE_TEST_BUILD}" TIMEOUT 300)
+  set_tests_properties(${name} PROPERTIES LABELS "unit" TIMEOUT 300)
+  if(SYSTOLE_TEST_BUILD STREQUAL release)
+    set_property(TEST ${name} APPEND PROPERTY LABELS release)
+  endif()
 endfunction()
 
 function(systole_long_test name program filter timeout)

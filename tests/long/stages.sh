@@ -52,11 +52,12 @@ long_lint() { # clang-tidy on all new files, and not only on the changed ones
     python3 -m tests.lint.new_code --all
 }
 
-long_unit() { # the unit tests with the compiler of the product, and those that the default run leaves out with sanitizers
+long_unit() { # the unit tests with GCC; then the slow ones and those with the label release, with sanitizers
     verb_deps "${test_packages[@]}"
     build release
     run_ctest release -LE long -j "$jobs"
-    run_ctest release -R '^(agents_executor_random_lives|fencing_chaos|lib_cib_properties)$' -j "$jobs"
+    # The two exceptions are the slowest, and run only with sanitizers.
+    run_ctest release -L long -E '^crmd_(what_if_slices|migration_sequences)$' -j "$jobs"
     build debug
     run_ctest debug -L release -LE 'conformance|long' -j "$jobs"
     run_ctest debug -L long --no-tests=ignore
