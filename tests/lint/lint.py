@@ -8,7 +8,6 @@ import pathlib
 import re
 import subprocess
 import sys
-from concurrent.futures import ThreadPoolExecutor
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 
@@ -215,14 +214,6 @@ def check_format(files, problems):
         problems.extend(f"{name}: not formatted: clang-format -i {name}" for name in sorted(set(places)))
 
 
-def check_python(files, problems):
-    """Names that do not exist. Most of this code runs in the long tests only, which would find them after an hour."""
-    sources = [str(f) for f in files if f.suffix == ".py"]
-    done = subprocess.run(["pylint", "--disable=all", "--enable=E", "--disable=unsupported-membership-test",
-                           "--msg-template={path}:{line}: {msg}", *sources], cwd=ROOT, capture_output=True, text=True)
-    problems.extend(re.findall(r"^\S+:\d+: .*", done.stdout, re.M))
-
-
 def main():
     files = tracked_files()
     problems = []
@@ -230,9 +221,7 @@ def main():
         if path.suffix in FORMATTED:
             check_file(path, problems)
     check_docs(files, problems)
-    with ThreadPoolExecutor() as pool:
-        for check in [pool.submit(check, files, problems) for check in (check_format, check_python)]:
-            check.result()
+    check_format(files, problems)
     print("\n".join(problems) if problems else f"lint: {len(files)} files, nothing found")
     return 1 if problems else 0
 

@@ -4,7 +4,8 @@
 
 Uncommitted files count. A file that was moved is not new. mypy leaves out tests: everything below tests/, except the files
 in tests/harness and tests/lint that are not named test_*. clang-tidy checks a file only if it has changed since the commit in
-tests/lint/tidy_baseline. --includers adds the files whose headers have changed, which can take hours.
+tests/lint/tidy_baseline. --includers adds the files whose headers have changed, which can take hours. Without a PATH,
+pylint also looks for errors, but not for warnings, in the older Python files.
 
 Without the git history of release 1 (in a shallow clone or a source archive), the checks are skipped with a message. That is
 an error if the variable CI is set. The exit status is 1 if a tool found something.
@@ -70,6 +71,8 @@ def main() -> int:
         else:
             changed = paths if arguments.all else changes.to_check(ROOT, paths, arguments.includers)
             reports = tidy.check_clang_tidy(ROOT, without_included_headers(ROOT, changed), new)
+        if tool == "pylint" and not arguments.paths:
+            reports += scripts.check_python_errors(ROOT, sorted(set(history.all_files(ROOT)) - set(new)))
         if reports:
             print(*reports, sep="\n", flush=True)
             failed.append(tool)

@@ -46,6 +46,12 @@ def check_pylint(root: Path, paths: list[str]) -> list[str]:
     return run_tool(root, ["pylint", "--rcfile=.pylintrc"], [path for path in paths if is_python(root / path)])
 
 
+def check_python_errors(root: Path, paths: list[str]) -> list[str]:
+    """Looks only for errors, such as names that do not exist. A long test would find them after an hour."""
+    return run_tool(root, ["pylint", "--disable=all", "--enable=E", "--disable=unsupported-membership-test"],
+                    [path for path in paths if path.endswith(".py")])
+
+
 def check_mypy(root: Path, paths: list[str]) -> list[str]:
     """Checks the Python files among `paths` that are not tests with the settings in mypy.ini."""
     # One run for each folder, because mypy rejects two scripts of the same name.

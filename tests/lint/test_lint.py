@@ -152,6 +152,10 @@ class Scripts(FolderTest):
         self.assertEqual(scripts.check_pylint(self.root, [self.write("tool", clean)]), [])
         self.assertIn("unused-import", scripts.check_pylint(self.root, [self.write("tool", clean + "import os\n")])[0])
 
+    def test_older_files_are_checked_for_errors_but_not_for_warnings(self):
+        self.assertEqual(scripts.check_python_errors(self.root, [self.write("old.py", "import os\n")]), [])
+        self.assertIn("undefined-variable", scripts.check_python_errors(self.root, [self.write("old.py", "print(name)\n")])[0])
+
     def test_mypy_requires_annotations_except_in_tests(self):
         untyped = "#!/usr/bin/python3\ndef same(value):\n    return value\n"
         tests = [self.write(path, untyped) for path in ("tests/cluster/helper.py", "tests/lint/test_tool.py")]
