@@ -30,10 +30,14 @@ if(SYSTOLE_CCACHE)
     set(cache_mode CCACHE_DEPEND=1)
   endif()
   # Paths relative to the checkout, so that several checkouts share one cache.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${cache_mode}
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${cache_mode}
                                   CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1
                                   ${SYSTOLE_CCACHE})
 endif()
+# The archiver writes the index itself. ranlib would write it again, and first load all linker plugins, which takes longer.
+set(CMAKE_CXX_ARCHIVE_CREATE "<CMAKE_AR> qcs <TARGET> <LINK_FLAGS> <OBJECTS>")
+set(CMAKE_CXX_ARCHIVE_APPEND "<CMAKE_AR> qs <TARGET> <LINK_FLAGS> <OBJECTS>")
+set(CMAKE_CXX_ARCHIVE_FINISH "")
 find_program(SYSTOLE_MOLD mold)
 if(SYSTOLE_MOLD)
   add_link_options(-fuse-ld=mold)
@@ -100,6 +104,7 @@ endif()
 # To save time, `./dev test` does not build the whole product a second time with sanitizers. The tests of the commands, the
 # dashboard and the predictions, and the scheduler's property tests, run in the release build. The long tests repeat them with
 # sanitizers. A folder with such tests sets SYSTOLE_TEST_BUILD to "release", and gives each add_test the label "release".
+# While the variable is empty, programs are left out of both builds; the long tests still compile them.
 set(SYSTOLE_TEST_BUILD sanitizer)
 add_custom_target(release_tests)
 add_custom_target(sanitizer_tests)
@@ -107,7 +112,9 @@ add_dependencies(release_tests product)
 add_dependencies(sanitizer_tests schemas)
 
 function(systole_build_for_tests name)
-  add_dependencies(${SYSTOLE_TEST_BUILD}_tests ${name})
+  if(SYSTOLE_TEST_BUILD)
+    add_dependencies(${SYSTOLE_TEST_BUILD}_tests ${name})
+  endif()
 endfunction()
 
 # Links the optimized strings first. With sanitizers, that makes the slowest tests a quarter faster.

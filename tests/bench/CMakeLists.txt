@@ -11,6 +11,19 @@ systole_executable(policy_bench_cluster_writer
   DEPS policy_bench_cluster
 )
 
+add_test(NAME policy_shapes
+         COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shapes_test.py ${CMAKE_BINARY_DIR})
+set_tests_properties(policy_shapes PROPERTIES LABELS "unit;release" TIMEOUT 300)
+
+add_test(NAME bench_comparison COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/comparison_test.py)
+set_tests_properties(bench_comparison PROPERTIES LABELS "unit;release" TIMEOUT 300)
+
+add_test(NAME bench_days COMMAND python3 -B -m tests.bench.days.outcome_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+set_tests_properties(bench_days PROPERTIES LABELS "unit;release" TIMEOUT 300)
+
+# No test runs the following programs.
+set(SYSTOLE_TEST_BUILD "")
+
 # A large history for dev bench history.
 systole_executable(history_writer
   OUTPUT history_writer
@@ -26,16 +39,6 @@ if(benchmark_FOUND)
     DEPS policy_bench_cluster policy_core lib_cib_model lib_xml benchmark::benchmark
   )
 endif()
-
-add_test(NAME policy_shapes
-         COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shapes_test.py ${CMAKE_BINARY_DIR})
-set_tests_properties(policy_shapes PROPERTIES LABELS "unit;release" TIMEOUT 300)
-
-add_test(NAME bench_comparison COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/comparison_test.py)
-set_tests_properties(bench_comparison PROPERTIES LABELS "unit;release" TIMEOUT 300)
-
-add_test(NAME bench_days COMMAND python3 -B -m tests.bench.days.outcome_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-set_tests_properties(bench_days PROPERTIES LABELS "unit;release" TIMEOUT 300)
 
 systole_executable(cluster_traffic
   OUTPUT cluster_traffic
