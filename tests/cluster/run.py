@@ -31,6 +31,8 @@ def main():
         sys.exit(f"run.py: nothing is installed in {stage}: ./dev test does that, or name another one with --stage")
     os.environ["LAB_NAME"] = args.lab
     os.environ["LAB_STAGE"] = str(stage)
+    # Huge pages halve the processor time of Corosync's start. The benchmarks run Corosync as users do.
+    os.environ["LAB_COROSYNC_TUNABLES"] = "glibc.malloc.hugetlb=1"
     return suite.run(HERE, args.names, args.jobs)
 
 

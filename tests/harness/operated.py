@@ -27,10 +27,10 @@ class OperatedNode(labs.Node):
     """A node with the commands that an operator has."""
 
     stage: str | None = None  # an installed tree that replaces the lab's from the next boot on
-    corosync_tunables = ""  # GLIBC_TUNABLES for Corosync from the next boot on
+    corosync_tunables = ""  # replaces the lab's GLIBC_TUNABLES for Corosync from the next boot on
 
     def programs(self) -> dict[str, str]:
-        return {**super().programs(), "LAB_COROSYNC_TUNABLES": self.corosync_tunables,
+        return {**super().programs(), **({"LAB_COROSYNC_TUNABLES": self.corosync_tunables} if self.corosync_tunables else {}),
                 **({"LAB_STAGE": str(self.stage)} if self.stage else {})}
 
     def boot(self, manager: bool = True) -> None:
