@@ -87,12 +87,6 @@ def unstaged_diff(root: Path) -> str:
         return git(root, *DIFF, environment=environment)
 
 
-def all_files(root: Path) -> list[str]:
-    """The files of the working tree that git knows or would add, as sorted paths relative to `root`."""
-    listed = split(git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard"))
-    return sorted({path for path in listed if (root / path).is_file()})
-
-
 def new_files(root: Path, base: str) -> list[str]:
     """The files of the working tree that are new since `base`, committed or not, as sorted paths relative to `root`."""
     if not (root / ".git").exists():
@@ -105,4 +99,5 @@ def new_files(root: Path, base: str) -> list[str]:
         raise MissingHistory(f"the history does not contain commit {base}; run 'git fetch --unshallow'") from error
     ages = follow(committed_ages(root, base), git(root, *DIFF, "--cached"))
     ages = follow(ages, unstaged_diff(root))
-    return [path for path in all_files(root) if ages.get(path, True)]
+    present = split(git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard"))
+    return sorted({path for path in present if ages.get(path, True) and (root / path).is_file()})

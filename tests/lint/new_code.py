@@ -7,8 +7,8 @@ in tests/harness and tests/lint that are not named test_*. clang-tidy checks a f
 tests/lint/tidy_baseline. --includers adds the files whose headers have changed, which can take hours. Without a PATH,
 pylint also looks for errors, but not for warnings, in the older Python files.
 
-Without the git history of release 1 (in a shallow clone or a source archive), the checks are skipped with a message. That is
-an error if the variable CI is set. The exit status is 1 if a tool found something.
+Without the git history of release 1 (in a shallow clone or a source archive), all files count as older, and the other checks
+are skipped with a message. That is an error if the variable CI is set. The exit status is 1 if a tool found something.
 """
 
 import argparse
@@ -17,7 +17,7 @@ import re
 import sys
 from pathlib import Path
 
-from tests.lint import changes, history, scripts, tidy
+from tests.lint import changes, history, lint, scripts, tidy
 
 ROOT = Path(__file__).resolve().parents[2]
 RELEASE_1 = "c2cad39"
@@ -30,6 +30,11 @@ def without_included_headers(root: Path, paths: list[str]) -> list[str]:
     sources = "\n".join((root / path).read_text(errors="replace") for path in paths if path.endswith(".cc"))
     included = set(re.findall(r'^#include "(.+)"', sources, re.M))
     return [path for path in paths if path not in included]
+
+
+def errors_in_older_files(new: list[str]) -> list[str]:
+    """pylint's errors in the Python files that are not among `new`."""
+    return scripts.check_python_errors(ROOT, sorted({str(path) for path in lint.tracked_files()} - set(new)))
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -58,7 +63,9 @@ def main() -> int:
         new = history.new_files(ROOT, RELEASE_1)
     except history.MissingHistory as error:
         print(f"lint: SKIPPED {', '.join(tools)}: cannot tell which files are new, because {error}")
-        return 1 if os.environ.get("CI") else 0
+        errors = errors_in_older_files([]) if "pylint" in tools and not (arguments.paths or arguments.list) else []
+        print(*errors, sep="\n", end="\n" if errors else "")
+        return 1 if errors or os.environ.get("CI") else 0
     scope = [path.resolve() for path in arguments.paths] or [ROOT]
     paths = [path for path in new if any((ROOT / path).is_relative_to(folder) for folder in scope)]
     if arguments.list:
@@ -72,7 +79,7 @@ def main() -> int:
             changed = paths if arguments.all else changes.to_check(ROOT, paths, arguments.includers)
             reports = tidy.check_clang_tidy(ROOT, without_included_headers(ROOT, changed), new)
         if tool == "pylint" and not arguments.paths:
-            reports += scripts.check_python_errors(ROOT, sorted(set(history.all_files(ROOT)) - set(new)))
+            reports += errors_in_older_files(new)
         if reports:
             print(*reports, sep="\n", flush=True)
             failed.append(tool)

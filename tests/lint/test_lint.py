@@ -5,6 +5,7 @@ import shutil
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from tests.lint import changes, history, lint, new_code, scripts, tidy
 
@@ -155,6 +156,13 @@ class Scripts(FolderTest):
     def test_older_files_are_checked_for_errors_but_not_for_warnings(self):
         self.assertEqual(scripts.check_python_errors(self.root, [self.write("old.py", "import os\n")]), [])
         self.assertIn("undefined-variable", scripts.check_python_errors(self.root, [self.write("old.py", "print(name)\n")])[0])
+
+    def test_errors_are_found_without_the_git_history(self):
+        with (mock.patch.object(new_code, "ROOT", self.root), mock.patch.object(lint, "ROOT", self.root),
+              mock.patch("sys.argv", ["new_code"]), mock.patch.dict("os.environ", CI="")):
+            self.assertEqual(new_code.main(), 0)
+            self.write("old.py", "print(name)\n")
+            self.assertEqual(new_code.main(), 1)
 
     def test_mypy_requires_annotations_except_in_tests(self):
         untyped = "#!/usr/bin/python3\ndef same(value):\n    return value\n"
