@@ -104,7 +104,7 @@ endif()
 # To save time, `./dev test` does not build the whole product a second time with sanitizers. The tests of the commands, the
 # dashboard and the predictions, and the scheduler's property tests, run in the release build. The long tests repeat them with
 # sanitizers. A folder with such tests sets SYSTOLE_TEST_BUILD to "release", and gives each add_test the label "release".
-# While the variable is empty, programs are left out of both builds; the long tests still compile them.
+# While the variable is empty, programs belong to neither of the following targets; the long tests still compile them.
 set(SYSTOLE_TEST_BUILD sanitizer)
 add_custom_target(release_tests)
 add_custom_target(sanitizer_tests)

@@ -25,7 +25,7 @@ SUBSTITUTIONS = (
 
 # Precedes each block. The nodes share the host's home directory and cgroups, which crmsh and Corosync must not change.
 STAND_INS = r"""
-export HOME=/srv PATH=$PATH:/srv PYTHONPYCACHEPREFIX=/tmp/pycache
+export HOME=/srv PATH=$PATH:/srv
 apt() { :; }
 scp() { cp "$2" /srv/copied; }
 systemctl() {

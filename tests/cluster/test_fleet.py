@@ -19,7 +19,7 @@ CERTIFICATE = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v
               "-addext subjectAltName=IP:127.0.0.1 -keyout /srv/key.pem -out /srv/cert.pem"
 
 
-@unittest.skipUnless(os.environ.get("LAB_LONG"), "it starts four clusters and a browser: ./dev test --long")
+@unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
 class Fleet(unittest.TestCase):
     """All dashboards, the fleet's too, and the browser use the network of one node that never fails."""
 

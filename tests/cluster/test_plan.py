@@ -387,7 +387,7 @@ class PlanAndApply(PlanTest):
         """The real crm converts the file; it removes what the file omits, unless --merge is given."""
         self.node.run("mkdir /var/log/crmsh && mount -t tmpfs tmpfs /var/cache")  # crmsh writes there
         # The nodes share the host's home directory, which crmsh must not change.
-        options = {"prefix": ("env", "HOME=/srv", "PYTHONPYCACHEPREFIX=/tmp/pycache")}
+        options = {"prefix": ("env", "HOME=/srv")}
         path = self.file('primitive fencing stonith:fence_netns params socket="/run/power/socket" '
                          'pcmk_host_list="node1 node2 node3"\n'
                          "primitive app ocf:systole:Logged params password=hunter2\n"

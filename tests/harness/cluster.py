@@ -64,7 +64,7 @@ class ClusterTest(unittest.TestCase):
         def formed():
             nodes = cls.running()
             return nodes and all(cls.coordinator(node) is not None and len(cls.online(node)) == len(nodes) for node in nodes)
-        # Each look starts several programs, which take the processor from the nodes.
+        # Each poll starts several programs, which take the processor from the nodes.
         labs.wait_until(formed, cls.form_seconds, "every running node sees all of them online under a coordinator", 0.2)
 
     @classmethod
