@@ -64,7 +64,8 @@ def main() -> int:
     except history.MissingHistory as error:
         print(f"lint: SKIPPED {', '.join(tools)}: cannot tell which files are new, because {error}")
         errors = errors_in_older_files([]) if "pylint" in tools and not (arguments.paths or arguments.list) else []
-        print(*errors, sep="\n", end="\n" if errors else "")
+        for report in errors:
+            print(report)
         return 1 if errors or os.environ.get("CI") else 0
     scope = [path.resolve() for path in arguments.paths] or [ROOT]
     paths = [path for path in new if any((ROOT / path).is_relative_to(folder) for folder in scope)]
