@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "policy/status/queries.h"
+#include "policy/status/stateless.h"
 
 namespace systole::policy {
 
@@ -21,7 +22,9 @@ PlacedResource placed_resource(const Status& status, RscId id) {
   out.lock_time = from.lock_time;
   out.priority = from.priority;
   out.children = from.children;
-  out.current = current_node(status, id).node;
+  // The current node wins a tie, so a split leaves a stateless service where it was.
+  const std::optional<NodeId> oldest = node_of_oldest_copy(status, id);
+  out.current = oldest ? oldest : current_node(status, id).node;
   return out;
 }
 

@@ -1,6 +1,7 @@
 #include "policy/status/stateless.h"
 
 #include <algorithm>
+#include <cstdint>
 
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
@@ -10,6 +11,19 @@
 #include "policy/status/unsure_states.h"
 
 namespace systole::policy {
+namespace {
+
+/// The time of the start, or of a later probe or reload that has replaced its record. Stream
+/// positions cannot be used here, because a node that boots alone counts them from the beginning.
+std::optional<std::int64_t> known_active_since(const model::HistoryResource& record) {
+  std::optional<std::int64_t> since;
+  for (const model::HistoryOperation& operation : record.operations) {
+    if (operation.interval_ms == 0) since = std::max(since, operation.last_change);
+  }
+  return since;
+}
+
+}  // namespace
 
 bool is_declared_stateless(const Resource& resource) {
   const auto value = resource.meta.find("stateless");
@@ -67,6 +81,21 @@ bool keeps_copy_on(const Resource& resource, std::optional<NodeId> target) {
   return resource.active_on.size() > 1 && target && is_active_on(resource, *target) &&
          resource.managed && resource.multiple_active == MultipleActive::kStopUnexpected &&
          is_stateless(resource);
+}
+
+std::optional<NodeId> node_of_oldest_copy(const Status& status, RscId id) {
+  const Resource& resource = status.resource(id);
+  std::optional<NodeId> oldest;
+  std::int64_t oldest_since = 0;
+  for (const HistoryLink& link : resource.history) {
+    if (!keeps_copy_on(resource, link.node) || has_failed_on(status, id, link.node)) continue;
+    if (!status.node(link.node).online || status.node(link.node).unclean) continue;
+    const std::optional<std::int64_t> since = known_active_since(*link.entry);
+    if (!since || (oldest && *since >= oldest_since)) continue;
+    oldest = link.node;
+    oldest_since = *since;
+  }
+  return oldest;
 }
 
 }  // namespace systole::policy

@@ -36,4 +36,7 @@ bool has_failed_on(const Status& status, RscId id, NodeId node);
 /// Whether the resource is stateless, and its copy on `target` stays while other copies stop.
 bool keeps_copy_on(const Resource& resource, std::optional<NodeId> target);
 
+/// The node of the working copy that has run longest, if a stateless resource has several copies.
+std::optional<NodeId> node_of_oldest_copy(const Status& status, RscId id);
+
 }  // namespace systole::policy

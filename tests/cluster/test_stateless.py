@@ -59,24 +59,36 @@ class Stateless(OperatedTest):
         for host in (self.addresses[0], f"[{IPV6}]"):
             self.until(lambda host=host: self.lab.http_get(host, 1) == node.name + "\n", f"{node.name} answers at {host}")
 
-    def test_one_copy_stays_after_a_split_and_takes_the_clients_back(self):
+    def check_split(self, serving, standby):
         """With monitors that are an hour apart, only the end of the split can cause the announcement."""
-        for name in self.first.run("crm_resource --list-raw").stdout.split():
-            self.first.run("cibadmin", "--modify", "--xml-text", f'<op id="{name}-monitor" interval="1h"/>')
+        for name in serving.run("crm_resource --list-raw").stdout.split():
+            serving.run("cibadmin", "--modify", "--xml-text", f'<op id="{name}-monitor" interval="1h"/>')
         self.settle()
-        self.first.run(f"echo original >{STATE}")
+        serving.run(f"echo original >{STATE}")
         self.isolate("on")
-        self.served_by(self.second)
-        self.assertTrue(all(self.parts_on(self.first)))
-        self.until(lambda: not self.first.pids("ip") and not self.second.pids("ip"), "the announcements of the starts have ended")
+        self.served_by(standby)
+        self.assertTrue(all(self.parts_on(serving)))
+        self.until(lambda: not serving.pids("ip") and not standby.pids("ip"), "the announcements of the starts have ended")
         self.isolate("off")
-        self.until(lambda: not any(self.parts_on(self.second)), "the second copy is gone")
-        self.served_by(self.first)
+        self.until(lambda: not any(self.parts_on(standby)), "the second copy is gone")
+        self.served_by(serving)
         self.settle()
-        self.assertEqual(self.first.run(f"cat {STATE}").stdout, "original\n", "a restart would have replaced the file")
-        self.assertIn("stateless services without fencing", self.first.run("systole status").stdout)
-        self.first.kill()
+        self.assertEqual(serving.run(f"cat {STATE}").stdout, "original\n", "a restart would have replaced the file")
+        self.assertIn("stateless services without fencing", serving.run("systole status").stdout)
+        serving.kill()
+        self.served_by(standby)
+
+    def test_one_copy_stays_after_a_split_and_takes_the_clients_back(self):
+        """The copy that ran before the split stays."""
+        self.check_split(self.first, self.second)
+
+    @LONG
+    def test_the_older_copy_stays_on_the_second_node_too(self):
+        """Neither the names of the nodes nor the order of their starts chooses the copy."""
+        self.first.run("crm_resource --resource web --move --node node2")
         self.served_by(self.second)
+        self.first.run("crm_resource --resource web --clear")
+        self.check_split(self.second, self.first)
 
     @LONG
     def test_the_commands_tell_stateless_services_from_others(self):
