@@ -220,7 +220,10 @@ void Planner::store(RscId first, Task first_task, RscId then, Task then_task,
 /// then stopped where its guest failed: its agent may know of it what nobody recorded.
 void Planner::replay_stop(const Demand& demand) {
   const std::optional<NodeId> target = placed(demand.resource).node;
-  if (demand.node != target && keeps_copy_on(rsc(demand.resource), target)) return;
+  if (keeps_copy_on(rsc(demand.resource), target)) {
+    if (demand.node == target) request(demand.resource, Task::kStop, demand.node, false);
+    return;
+  }
   const auto& active_on = rsc(demand.resource).active_on;
   const bool bundled = bundle_of(status_, demand.resource).has_value();
   if (demand.reason == "container" && (bundled || !active_on.empty())) {

@@ -72,9 +72,10 @@ std::vector<NodeId> nodes_before_split(const Status& status, RscId id) {
 }
 
 bool has_failed_on(const Status& status, RscId id, NodeId node) {
-  return status.resource(id).failed && std::ranges::any_of(status.demands, [&](const Demand& each) {
-           return each.kind == Demand::Kind::kStop && each.resource == id && each.node == node;
-         });
+  return std::ranges::any_of(status.demands, [&](const Demand& each) {
+    return each.kind == Demand::Kind::kStop && each.resource == id && each.node == node &&
+           (status.resource(id).failed || each.reason == "container");
+  });
 }
 
 bool keeps_copy_on(const Resource& resource, std::optional<NodeId> target) {

@@ -30,7 +30,7 @@ bool is_abandoned_on(const Status& status, const Resource& resource, NodeId node
 /// Both sides of a split get the same answer.
 std::vector<NodeId> nodes_before_split(const Status& status, RscId id);
 
-/// Whether the resource has a failure on the node that requires a stop there.
+/// Whether the resource or its health check has a failure on the node that requires a stop there.
 bool has_failed_on(const Status& status, RscId id, NodeId node);
 
 /// Whether the resource is stateless, and its copy on `target` stays while other copies stop.

@@ -66,6 +66,7 @@ class Checker {
     if (verb == "place") return check_place(words);
     if (verb == "role") return check_role(words);
     if (verb == "do") return has(base::cat(words[1], " ", words[2], " ", words[4]), true);
+    if (verb == "once") return check_once(words);
     if (verb == "never") return check_never(words);
     if (verb == "fence") return has("fence " + words[1], true);
     if (verb == "spare") return has("fence " + words[1], false);
@@ -120,6 +121,11 @@ class Checker {
     if (!rsc) return "names no resource";
     const std::string actual(policy::to_string(plan_.actions->resource(*rsc).next_role));
     return actual == words[2] ? "" : "but shall be " + actual;
+  }
+
+  std::string check_once(const Words& words) const {
+    const std::size_t count = real_.count(base::cat(words[1], " ", words[2], " ", words.at(4)));
+    return count == 1 ? "" : base::cat("but is in the plan ", count, " times");
   }
 
   std::string check_never(const Words& words) const {
@@ -210,7 +216,7 @@ class Checker {
   std::map<std::uint32_t, std::string> labels_;
   std::map<std::string, std::uint32_t> ids_;
   std::map<std::uint32_t, std::vector<std::uint32_t>> inputs_;
-  std::set<std::string> real_;
+  std::multiset<std::string> real_;
 };
 
 }  // namespace

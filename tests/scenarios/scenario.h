@@ -13,6 +13,7 @@ namespace systole::scenarios {
 ///   do RSC TASK on NODE                       the transition has this action
 ///   never RSC TASK [on NODE]                  it has not
 ///                                             (a monitor that does not recur is a "probe")
+///   once RSC TASK on NODE                     it has this action exactly once
 ///   fence NODE | spare NODE                   the node is fenced, or not
 ///   shutdown NODE                             the node is told to leave
 ///   before RSC TASK NODE | RSC TASK NODE      the first comes first ("fence NODE" is one, too)
