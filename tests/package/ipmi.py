@@ -65,8 +65,9 @@ def record_commands(site: rack.Rack) -> None:
     """Makes the nodes record each run of ipmitool, for take_off_commands()."""
     site.hub.root.file("/power/ipmitool.log").write_text("")
     for node in site.nodes:
-        node.run("cp /usr/bin/ipmitool /usr/bin/ipmitool.real")
-        node.root.file("/usr/bin/ipmitool").write_text(RECORDER)
+        # A device's monitor may be running ipmitool, and Linux refuses to write to a running program.
+        node.root.file("/usr/bin/ipmitool.new").write_text(RECORDER)
+        node.run("cd /usr/bin && cp ipmitool ipmitool.real && chmod +x ipmitool.new && mv ipmitool.new ipmitool")
 
 
 def take_off_commands(site: rack.Rack) -> list[str]:

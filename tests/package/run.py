@@ -47,13 +47,13 @@ def main():
         try:
             TESTS[name](lab)
             word = "ok"
-        except (labs.LabError, AssertionError) as error:
+        except (labs.LabError, AssertionError, OSError) as error:
             failed += 1
             word = "FAILED"
-            if isinstance(error, AssertionError):
-                traceback.print_exc()
-            else:
+            if isinstance(error, labs.LabError):
                 print(error)
+            else:
+                traceback.print_exc()
         finally:
             lab.unmount()
         print(f"{name}: {word} ({time.monotonic() - started:.0f} s)", flush=True)
