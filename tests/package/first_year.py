@@ -56,6 +56,14 @@ def page(site: sites.Site, address: str = "192.0.2.100") -> str:
     return str(done.stdout) if done.returncode == 0 else ""
 
 
+def evidence(site: sites.Site) -> str:
+    """The power of each node, and the status and log of those that run. The logs end with the site."""
+    command = "systole status; ip address show; tail -n 150 /var/log/pacemaker/pacemaker.log"
+    return "\n".join(f"{server.name} is {server.state.value}\n"
+                     + (server.machine.run(command, check=False).stdout if server.state is State.RUNNING else "")
+                     for server in site.servers)
+
+
 def wait_for(machine: machines.Machine, words: str, text: str) -> None:
     """Waits until a command of systole prints this."""
     def output() -> str:
@@ -230,7 +238,7 @@ def drill_of_fencing(site: sites.Site) -> None:
     wait_for(second, "status", "systole fence confirm node1")
     scenarios.expect([server.state for server in site.servers], [State.OFF, State.RUNNING], "the machines")
     sudo(second, "fence confirm node1 --yes")
-    machines.wait_until(lambda: page(site) == "node2", 120, "node2 serves")
+    machines.wait_until(lambda: page(site) == "node2", 120, lambda: f"node2 serves\n{evidence(site)}")
     expect_nothing_left(second)
     sudo(second, "check --no-ssh", 1, "drill-failed")
 
