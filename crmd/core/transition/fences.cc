@@ -352,7 +352,8 @@ void on_fence_observed(const TransitionContext& state, const event::FenceObserve
   if (event.action == "on") return;
   const std::optional<std::string> stamp = take_stamp(state, event);
   if (!event.succeeded || !stamp) return;
-  if (is_being_fenced(state.coordination, event.target)) return;
+  // A confirmation does not end a request that reaches the fencer after it, and that one may fail.
+  if (!event.by_hand && is_being_fenced(state.coordination, event.target)) return;
   // The device may have hit an earlier boot. If the node is lost again, the DC fences it itself.
   if (event.target_returned && !event.by_hand) return;
   // It may have been the boot before that was hit. A person's word is told at once.

@@ -230,6 +230,17 @@ TEST_F(Fencing, ToldAfterTheNextBoot_DoesNotCountForThatOne) {
   EXPECT_EQ(expected_of_lost_node(), "member");
 }
 
+TEST_F(Fencing, ConfirmedWhileARequestIsOnItsWay_CountsAlthoughTheRequestFails) {
+  lose();
+  plan_recovery();
+  const auto fences = group_.effects<effect::Fence>(1);
+  ASSERT_EQ(fences.size(), 1U);
+  group_.handle(1, event::FenceObserved{"node3", "off", true, "node2", true});
+  group_.handle(1, event::FenceFinished{fences[0].token, false, "no device"});
+  EXPECT_EQ(expected_of_lost_node(), "down");
+  EXPECT_TRUE(group_.same_everywhere());
+}
+
 /// A node in trouble that is still a member: what a device or a person says of it is in doubt.
 class DoubtfulFencing : public Fencing {
  protected:
