@@ -57,7 +57,7 @@ def page(site: sites.Site, address: str = "192.0.2.100") -> str:
 
 
 def evidence(site: sites.Site) -> str:
-    """The power of each node, and the status and log of those that run. The logs end with the site."""
+    """The power state of each node, and the status and log of those that run. The logs are deleted after the test."""
     command = "systole status; ip address show; tail -n 150 /var/log/pacemaker/pacemaker.log"
     return "\n".join(f"{server.name} is {server.state.value}\n"
                      + (server.machine.run(command, check=False).stdout if server.state is State.RUNNING else "")
