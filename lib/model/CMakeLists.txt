@@ -2,6 +2,7 @@
 systole_core_library(lib_model
   SOURCES abandoned_stops.cc
     assumptions.cc comparison.cc execution.cc graph.cc holds.cc kept_ties.cc plan_units.cc scalars.cc
+    mirror_report.cc
     node_warnings.cc text.cc properties.cc waits.cc
     impairments.cc
   DEPS lib_base

@@ -1,0 +1,38 @@
+#include "lib/model/mirror_report.h"
+
+#include <array>
+
+#include "lib/model/word_record.h"
+
+namespace systole::model {
+namespace {
+
+constexpr std::string_view kMirrorReportVersion = "1";
+constexpr auto kMirrorReportFields = std::to_array<WordField<MirrorReport>>({
+    {.name = "peer", .text = &MirrorReport::peer},
+    {.name = "primary", .flag = &MirrorReport::is_primary},
+    {.name = "writes-wait", .flag = &MirrorReport::writes_wait},
+    {.name = "wait-limit", .number = &MirrorReport::wait_limit},
+    {.name = "needs-consent", .flag = &MirrorReport::needs_consent},
+    {.name = "half-copied", .flag = &MirrorReport::is_half_copied},
+    {.name = "split-brain", .flag = &MirrorReport::has_split_brain},
+    {.name = "stalled", .flag = &MirrorReport::is_stalled},
+    {.name = "free", .number = &MirrorReport::free_percent},
+    {.name = "low-space", .flag = &MirrorReport::is_low_on_space},
+    {.name = "fs-errors", .flag = &MirrorReport::has_file_system_errors},
+    {.name = "differing-kib", .number = &MirrorReport::differing_kib},
+    {.name = "verifying", .number = &MirrorReport::verify_percent},
+    {.name = "verified", .number = &MirrorReport::verified_at},
+});
+
+}  // namespace
+
+std::string to_text(const MirrorReport& report) {
+  return write_words<MirrorReport>(kMirrorReportVersion, kMirrorReportFields, report);
+}
+
+std::optional<MirrorReport> parse_mirror_report(std::string_view text) {
+  return read_words<MirrorReport>(kMirrorReportVersion, kMirrorReportFields, text);
+}
+
+}  // namespace systole::model
