@@ -90,11 +90,17 @@ class Machine(labs.Node):
     def cut_network(self):
         """A machine's addresses die with it."""
 
+    @property
+    def shell_address(self):
+        """The address at which the lab reaches node_shell."""
+        return self.address
+
     def command(self, *words):
         """The host's command line that runs `words` on this node."""
         if self.init_pid is None:
             raise labs.LabError(f"{self.name} is off")
-        return ["ip", "netns", "exec", self.lab.switch, sys.executable, str(HERE / "node_shell"), self.address, *map(str, words)]
+        return ["ip", "netns", "exec", self.lab.switch, sys.executable, str(HERE / "node_shell"), self.shell_address,
+                *map(str, words)]
 
 
 class Server(Machine):

@@ -12,7 +12,7 @@ A request is one line, the answer one line ("ok ..." or "error ..."):
 
 DIR/NODE.pid holds the mark (processes.py) of the node's `unshare` process on the host (killing it kills everything
 in the node's PID namespace), DIR/NODE.netns the name of its network namespace. The addresses of a dead
-node would live on in that namespace, so it is removed.
+node would live on in that namespace, so it is removed. If DIR/off-seconds exists, a running node takes that long to go off.
 """
 
 import argparse
@@ -66,6 +66,9 @@ class Switch:
         return "on" if self.pid(node) else "off"
 
     def off(self, node):
+        delay = self.nodes_dir / "off-seconds"
+        if self.pid(node) and delay.exists():
+            time.sleep(float(delay.read_text()))
         with self.lock_of(node):
             pid = self.pid(node)
             if pid:

@@ -64,11 +64,11 @@ class Machines(systemd_machines.Machines):
 
 
 class SqlClient:
-    """Writes numbers to PostgreSQL from the lab's switch, and notes which were committed and when."""
+    """Writes numbers to PostgreSQL from the lab's switch or another namespace, and notes which were committed and when."""
 
-    def __init__(self, lab: labs.Lab, hosts: str, pause: float = 0.1) -> None:
+    def __init__(self, lab: labs.Lab, hosts: str, pause: float = 0.1, netns: str | None = None) -> None:
         # Debian's Python has the module for PostgreSQL.
-        self.command = ["ip", "netns", "exec", lab.switch, "/usr/bin/python3", str(CLIENT), hosts]
+        self.command = ["ip", "netns", "exec", netns or lab.switch, "/usr/bin/python3", str(CLIENT), hosts]
         self.notes = lab.directory / f"commits-{time.monotonic_ns()}"
         self.notes.touch()
         # pylint: disable-next=consider-using-with

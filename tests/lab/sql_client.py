@@ -6,6 +6,7 @@ usage: sql_client.py HOST[,HOST] write NOTES PAUSE    commits numbers, and appen
 
 import contextlib
 import itertools
+import random
 import sys
 import time
 
@@ -23,7 +24,8 @@ def connect(hosts):
 
 def write(hosts, path, pause):
     """Runs until it is killed."""
-    numbers = itertools.count(time.time_ns() // 1000)
+    # Clients that start at the same time must not use the same numbers.
+    numbers = itertools.count(random.getrandbits(62))
     with open(path, "a", buffering=1, encoding="ascii") as notes:
         while True:
             with contextlib.suppress(psycopg2.Error), contextlib.closing(connect(hosts)) as connection:
@@ -33,7 +35,7 @@ def write(hosts, path, pause):
                     cursor.execute("INSERT INTO numbers VALUES (%s)", (number,))
                     print(number, time.monotonic(), file=notes)
                     time.sleep(pause)
-            time.sleep(0.1)
+            time.sleep(max(pause, 0.1))
 
 
 def read(hosts):

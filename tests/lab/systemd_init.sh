@@ -24,6 +24,9 @@ ip link set vec0 up
 modprobe softdog
 ln -s ubdb /dev/sdb
 ln -s ubdd /dev/sdc
+# A lab can give its machines other disks and network cards.
+# shellcheck source=/dev/null
+[ ! -e /lab/hardware.sh ] || . /lab/hardware.sh
 if [ -x /usr/sbin/drbdadm ]; then
     # The power switch listens outside.
     setsid socat UNIX-LISTEN:/power.socket,fork,unlink-early "TCP:$LAB_POWER" &

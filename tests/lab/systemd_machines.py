@@ -37,14 +37,18 @@ class Machines(machines.Machines):
         self.servers = [Server(self, 1)]
 
     def boot(self, with_server=True):
-        """Starts the machines, and lets root on each log in to all."""
-        everyone = self.nodes + (self.servers if with_server else [])
-        for machine in everyone:
-            machine.start()
-        for machine in everyone:
-            labs.wait_until(lambda machine=machine: machine.run("systemctl is-active ssh", check=False).returncode == 0,
-                            BOOT_SECONDS, f"{machine.name} has booted", 2)
-        key = self.nodes[0].run("ssh-keygen -q -t ed25519 -N '' -f /run/key && cat /run/key").stdout
-        for machine in everyone:
-            machine.run("sh", "-ec", 'umask 77; mkdir -p ~/.ssh; cd ~/.ssh; echo StrictHostKeyChecking accept-new >config;'
-                        ' echo "$0" >id_ed25519; ssh-keygen -y -f id_ed25519 >authorized_keys; sync', key)
+        """Starts the nodes, and perhaps the server."""
+        boot(self.nodes + (self.servers if with_server else []))
+
+
+def boot(everyone: list[Machine]) -> None:
+    """Starts new machines, and lets root on each log in to all."""
+    for machine in everyone:
+        machine.start()
+    for machine in everyone:
+        labs.wait_until(lambda machine=machine: machine.run("systemctl is-active ssh", check=False).returncode == 0,
+                        BOOT_SECONDS, f"{machine.name} has booted", 2)
+    key = everyone[0].run("ssh-keygen -q -t ed25519 -N '' -f /run/key && cat /run/key").stdout
+    for machine in everyone:
+        machine.run("sh", "-ec", 'umask 77; mkdir -p ~/.ssh; cd ~/.ssh; echo StrictHostKeyChecking accept-new >config;'
+                    ' echo "$0" >id_ed25519; ssh-keygen -y -f id_ed25519 >authorized_keys; sync', key)
