@@ -60,6 +60,8 @@ LAYERS = {
     "agents/command": ["lib", "agents/native/common"],
     "agents/native": ["lib"],
     "agents/native/health": ["lib", "agents/command", "agents/native"],
+    "agents/native/mirror": ["lib", "agents/native/common", "agents/native/mirror", "fencing/core", "fencing/shell/cib_reader.h"],
+    "agents/native/mirror/core": ["lib/base", "lib/model"],
     "agents/tester": ["lib", "agents/executor"],
     "agents/remote": ["lib", "agents/executor"],
     "agents/executor/core": ["lib/base", "lib/model"],
@@ -79,7 +81,8 @@ RESTRICTED = {
     "lib/history/json_writer.h": (["lib/history"], "lib/cli/json.h"),
 }
 
-CORES = ("lib/base", "lib/model", "lib/import", "policy", "crmd/core", "agents/executor/core", "fencing/core")
+CORES = ("lib/base", "lib/model", "lib/import", "policy", "crmd/core", "agents/executor/core", "fencing/core",
+         "agents/native/mirror/core")
 NOT_CORES = ("policy/render", "policy/verify")
 
 # What a core may not do -> what it does instead.

@@ -3,6 +3,7 @@ systole_library(agents_native_common
   SOURCES
     agent.cc
     call.cc
+    daemon_process.cc
     file_lock.cc
     metadata.cc
     parameter.cc

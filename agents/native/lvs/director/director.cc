@@ -1,11 +1,11 @@
 #include "agents/native/lvs/director/director.h"
 
-#include <fcntl.h>
 #include <sys/prctl.h>
 
 #include <csignal>
 #include <utility>
 
+#include "agents/native/common/daemon_process.h"
 #include "agents/native/lvs/director/kernel_table.h"
 #include "agents/native/lvs/director/request_server.h"
 #include "lib/base/log.h"
@@ -44,7 +44,7 @@ base::Result<void> serve(const std::string& resource) {
   const auto termination = loop.on_signal(SIGTERM, [&] { loop.stop(); });
   if (!termination) return termination.error();
   Director director(loop, *std::move(kernel), resource);
-  RequestServer server(loop, process::UniqueFd(kListenerDescriptor),
+  RequestServer server(loop, process::UniqueFd(native::kDaemonSocket),
                        [&](const Records& request) { return director.answer(request); });
   if (auto started = server.start(); !started) return started;
   loop.run();
@@ -126,10 +126,7 @@ base::Result<void> Director::update_table() {
 }
 
 int run_checker(const std::string& resource) {
-  // A check command that inherited the lock would look like a running checker.
-  for (const int fd : {kListenerDescriptor, kPidFileDescriptor}) {
-    if (fcntl(fd, F_SETFD, FD_CLOEXEC) != 0) return 1;
-  }
+  if (!native::take_daemon_descriptors()) return 1;
   prctl(PR_SET_NAME, "systole-lvs");
   daemon::set_up_process(kCheckerProgram);
   process::raise_descriptor_limit();

@@ -42,9 +42,6 @@ class Director {
 
 /// The argv[0] under which the agent's program runs as the checker, with the resource as argv[1].
 inline constexpr std::string_view kCheckerProgram = "systole-lvs-checker";
-/// The descriptors that the checker inherits: its listening socket, and its locked PID file.
-inline constexpr int kListenerDescriptor = 3;
-inline constexpr int kPidFileDescriptor = 4;
 
 /// The main() of the checker. It runs a Director until SIGTERM.
 int run_checker(const std::string& resource);

@@ -1,11 +1,11 @@
-#include "crmd/facts/fence_agents.h"
+#include "lib/model/fence_method.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "lib/base/strings.h"
 
-namespace systole::crmd::facts {
+namespace systole::model {
 namespace {
 
 // The managers of blade chassis are not on board: they outlive the power of one blade.
@@ -33,4 +33,4 @@ FenceMethod fence_method(std::string_view agent) {
   return FenceMethod::kExternalPower;
 }
 
-}  // namespace systole::crmd::facts
+}  // namespace systole::model

@@ -1,0 +1,169 @@
+#include "agents/native/mirror/core/copy.h"
+
+#include "lib/base/strings.h"
+
+namespace systole::mirror {
+namespace {
+
+/// A request for a promotion counts for this long.
+constexpr Seconds kPromotionLasts{2};
+/// Two copies that start together have met by then.
+constexpr Seconds kMeetingTime{10};
+/// A primary uses its peer's disk for this long, while it tries to attach its own. Then it moves.
+constexpr Seconds kDisklessService{30};
+/// A peer that yields ends the wait sooner than this, which needs no alarm.
+constexpr Seconds kShortestReportedWait{2};
+constexpr std::int64_t kLowPercent = 10;
+constexpr std::int64_t kEnoughPercent = 12;
+
+}  // namespace
+
+Decision Copy::step(const Observation& seen, const Limits& limits, Request request) {
+  if (request == Request::kPromote) promoting_until_ = seen.now + kPromotionLasts;
+  if (request == Request::kHold) repairs_.hold(seen.now);
+  if (request == Request::kRelease) repairs_.release();
+  if (request == Request::kConsent && rule_.consent(seen)) has_rival_ = found_split_brain_ = false;
+  observe(seen);
+
+  Decision decision{.state = state_of(seen),
+                    .report = report_of(seen),
+                    .message = rule_.message(),
+                    .can_serve = can_serve(seen),
+                    .wants_fencing = wants_fencing(seen, limits),
+                    .proof = rule_.proof(),
+                    .job = repairs_.next_job(seen, {.is_stalled = stall_.is_stalled(),
+                                                    .has_split_brain = has_split_brain(seen),
+                                                    .may_write_alone = may_write_alone(seen)}),
+                    .answer = answer_to(seen, request)};
+  if (decision.job == Job::kNone && stall_.is_steady() &&
+      verification_.take_turn(seen, limits.verify_days)) {
+    decision.job = Job::kVerify;
+  }
+  decision.message.can_serve = decision.can_serve;
+  decision.message.is_ready = rule_.has_lease() && stall_.is_steady();
+  decision.message.has_split_brain = found_split_brain_;
+  return decision;
+}
+
+void Copy::observe(const Observation& seen) {
+  const DrbdState& drbd = seen.drbd;
+  stall_.observe(seen.activity, seen.now);
+  verification_.observe(seen);
+  rule_.observe(seen, (drbd.is_primary || seen.now < promoting_until_) && !stall_.is_stalled());
+  const bool is_peer_alone = seen.cluster.peer && seen.cluster.peer->is_alone;
+  has_rival_ = !drbd.is_linked() && (has_rival_ || is_peer_alone);
+  found_split_brain_ = !drbd.is_linked() && (found_split_brain_ || seen.events.found_split_brain);
+  running_.track(true, seen.now);
+  diskless_.track(drbd.disk == DiskState::kDiskless, seen.now);
+  suspended_.track(drbd.is_primary && drbd.is_suspended, seen.now);
+}
+
+bool Copy::has_split_brain(const Observation& seen) const {
+  return found_split_brain_ ||
+         (!seen.drbd.is_linked() && seen.cluster.peer && seen.cluster.peer->has_split_brain);
+}
+
+bool Copy::may_write_alone(const Observation& seen) const {
+  if (rule_.proof() != Proof::kNone) return true;
+  // A person may have started the other copy while this one was off, so a peer that is about to
+  // start gets the time to say so.
+  const bool awaits_peer = seen.cluster.peer_node == PeerNode::kOnline &&
+                           (!seen.cluster.peer || seen.cluster.peer->has_stopped) &&
+                           running_.elapsed() < kMeetingTime;
+  return seen.drbd.is_ahead() && seen.cluster.is_known && !has_rival_ && !awaits_peer;
+}
+
+bool Copy::can_serve(const Observation& seen) const {
+  const DrbdState& drbd = seen.drbd;
+  if (drbd.is_primary) {
+    return drbd.is_up_to_date() ||
+           (drbd.peer_disk == DiskState::kUpToDate && diskless_.elapsed() < kDisklessService);
+  }
+  if (stall_.is_stalled()) return false;
+  if (drbd.is_linked()) return rule_.is_complete(drbd);
+  // The score lets the cluster plan the takeover together with the fencing.
+  const bool expects_proof = seen.cluster.fencing != Fencing::kDisabled || seen.cluster.peer;
+  return may_write_alone(seen) || (rule_.has_lease() && expects_proof);
+}
+
+/// Nothing else frees a service that waits for a disk. After a forced detach, DRBD panics the
+/// kernel as soon as the disk completes an old request.
+bool Copy::wants_fencing(const Observation& seen, const Limits& limits) const {
+  const ClusterFacts& cluster = seen.cluster;
+  return seen.drbd.is_primary && limits.stall_limit > Seconds() && stall_.is_stalled() &&
+         stall_.time_without_progress() >= limits.stall_limit && cluster.peer &&
+         cluster.peer->is_ready && cluster.is_peer_all_current &&
+         cluster.fencing == Fencing::kStopsNode && !cluster.is_in_maintenance;
+}
+
+std::string Copy::state_of(const Observation& seen) const {
+  const DrbdState& drbd = seen.drbd;
+  if (drbd.disk == DiskState::kDiskless) return "diskless";
+  if (drbd.link == Link::kStandAlone || has_split_brain(seen)) return "standalone";
+  if (drbd.link == Link::kSyncTarget) return base::cat("syncing ", drbd.percent);
+  if (drbd.disk < DiskState::kConsistent) return "outdated";
+  if (drbd.is_primary) {
+    return suspended_.elapsed() >= kShortestReportedWait ? "disconnected" : "current";
+  }
+  if (!drbd.is_linked()) return may_write_alone(seen) ? "current" : "disconnected";
+  if (rule_.has_lease()) return "current";
+  // Without its lease, the copy could not take over yet.
+  return rule_.is_complete(drbd) ? "syncing 100" : "disconnected";
+}
+
+model::MirrorReport Copy::report_of(const Observation& seen) {
+  const DrbdState& drbd = seen.drbd;
+  const std::optional<PeerMessage>& peer = seen.cluster.peer;
+  model::MirrorReport report{
+      .is_primary = drbd.is_primary,
+      .writes_wait = suspended_.elapsed() >= kShortestReportedWait && !stall_.is_stalled(),
+      .is_half_copied = drbd.disk == DiskState::kInconsistent && drbd.link != Link::kSyncTarget,
+      .has_split_brain = has_split_brain(seen),
+      .is_stalled = stall_.is_stalled(),
+      .verified_at = record().verified};
+  if (const auto limit = rule_.wait_limit(seen.cluster); limit && report.writes_wait) {
+    report.wait_limit = limit->count();
+  }
+  const bool is_blocked = !drbd.is_primary && !drbd.is_linked() && !can_serve(seen) &&
+                          drbd.disk >= DiskState::kOutdated && !report.is_stalled &&
+                          !(peer && (peer->can_serve || peer->is_alone || peer->is_primary));
+  const Milliseconds blocked = blocked_.track(is_blocked, seen.now);
+  report.needs_consent =
+      is_blocked && (blocked >= kMeetingTime || seen.cluster.peer_node != PeerNode::kOnline);
+  if (seen.file_system && drbd.is_primary) {
+    const std::int64_t free = seen.file_system->free_percent;
+    is_low_on_space_ = free < (is_low_on_space_ ? kEnoughPercent : kLowPercent);
+    report.free_percent = free;
+    report.is_low_on_space = is_low_on_space_;
+    report.has_file_system_errors = seen.file_system->has_errors;
+  }
+  if (drbd.link == Link::kVerifying) report.verify_percent = drbd.percent;
+  if (drbd.is_in_sync() && drbd.out_of_sync_kib > 0) report.differing_kib = drbd.out_of_sync_kib;
+  return report;
+}
+
+Answer Copy::answer_to(const Observation& seen, Request request) const {
+  const DrbdState& drbd = seen.drbd;
+  switch (request) {
+    case Request::kPromote:
+      if (drbd.is_linked()) {
+        return rule_.is_complete(drbd) && !drbd.is_peer_primary ? Answer::kYes : Answer::kWait;
+      }
+      if (may_write_alone(seen)) return Answer::kYes;
+      return rule_.has_lease() || running_.elapsed() < kMeetingTime ? Answer::kWait : Answer::kNo;
+    case Request::kWriteAlone:
+      if (may_write_alone(seen)) return Answer::kYes;
+      return drbd.is_primary && !drbd.is_linked() ? Answer::kWait : Answer::kNo;
+    case Request::kConsent:
+      if (drbd.is_primary || may_write_alone(seen) || rule_.is_complete(drbd)) return Answer::kYes;
+      return seen.cluster.is_known ? Answer::kNo : Answer::kWait;
+    case Request::kHold:
+      return seen.is_job_running ? Answer::kWait : Answer::kYes;
+    case Request::kNone:
+    case Request::kRelease:
+      break;
+  }
+  return Answer::kYes;
+}
+
+}  // namespace systole::mirror

@@ -1,0 +1,79 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "agents/native/mirror/core/repairs.h"
+#include "agents/native/mirror/core/stall.h"
+#include "agents/native/mirror/core/verification.h"
+#include "agents/native/mirror/core/write_rule.h"
+#include "lib/model/mirror_report.h"
+
+namespace systole::mirror {
+
+/// The agent's parameters. Zero turns each off.
+struct Limits {
+  Seconds stall_limit{};
+  std::int64_t verify_days = 0;
+};
+
+/// What the agent, DRBD's handler and the commands ask of the watcher.
+enum class Request : std::uint8_t {
+  kNone,
+  kPromote,     ///< may the copy be promoted now? The asker repeats this while it waits.
+  kWriteAlone,  ///< the question of DRBD's handler
+  kConsent,     ///< a person wants to go on with this copy
+  kHold,        ///< no repairs for now; the answer is yes when none is running
+  kRelease,
+};
+
+enum class Answer : std::uint8_t { kYes, kNo, kWait };
+
+/// All but `job` and `answer` describe a lasting state, which the watcher keeps published.
+struct Decision {
+  std::string state{};  ///< see lib/model/mirror_report.h
+  model::MirrorReport report{};
+  PeerMessage message{};
+  bool can_serve = false;      ///< it gets a promotion score
+  bool wants_fencing = false;  ///< of this node
+  Proof proof = Proof::kNone;
+  Job job = Job::kNone;
+  Answer answer = Answer::kYes;
+};
+
+/// All decisions about the copy of a mirror on this node.
+class Copy {
+ public:
+  Copy(std::string run_id, VerifyRecord record) : rule_(std::move(run_id)), verification_(record) {}
+
+  Decision step(const Observation& seen, const Limits& limits, Request request = Request::kNone);
+
+  const VerifyRecord& record() const { return verification_.record(); }
+
+ private:
+  void observe(const Observation& seen);
+  bool may_write_alone(const Observation& seen) const;
+  bool can_serve(const Observation& seen) const;
+  bool has_split_brain(const Observation& seen) const;
+  bool wants_fencing(const Observation& seen, const Limits& limits) const;
+  std::string state_of(const Observation& seen) const;
+  model::MirrorReport report_of(const Observation& seen);
+  Answer answer_to(const Observation& seen, Request request) const;
+
+  WriteRule rule_;
+  Repairs repairs_;
+  StallDetector stall_;
+  Verification verification_;
+
+  Milliseconds promoting_until_{};
+  /// The peer has been allowed to write alone. These two last until the copies connect again.
+  bool has_rival_ = false;
+  bool found_split_brain_ = false;
+  bool is_low_on_space_ = false;
+  Stopwatch running_;
+  Stopwatch diskless_;
+  Stopwatch suspended_;
+  Stopwatch blocked_;
+};
+
+}  // namespace systole::mirror

@@ -1,0 +1,89 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+
+#include "agents/native/mirror/core/drbd_state.h"
+#include "agents/native/mirror/core/peer_message.h"
+#include "lib/base/duration.h"
+
+/// The inputs of the core. The watcher makes an observation each second, and after each event.
+namespace systole::mirror {
+
+using base::Milliseconds;
+using Seconds = std::chrono::seconds;
+
+/// A longer time between two observations means that the watcher or its machine was paused.
+inline constexpr Milliseconds kLongestStep = Seconds(3);
+
+enum class PeerNode : std::uint8_t {
+  kAbsent,  ///< lost, or stopped with its resources running, or the cluster cannot be asked
+  kOnline,
+  kOff,  ///< fenced, or confirmed by a person
+};
+
+enum class Fencing : std::uint8_t {
+  kDisabled,
+  kStopsNode,
+  kLeavesNodeRunning,  ///< a device such as fence_scsi is configured
+};
+
+/// What the CIB says. The defaults apply until it has been read.
+struct ClusterFacts {
+  bool is_known = false;
+  PeerNode peer_node = PeerNode::kAbsent;
+  std::optional<PeerMessage> peer{};  ///< only while its node is online
+  bool has_quorum = false;            ///< or the cluster ignores its absence
+  bool is_in_maintenance = true;
+  Fencing fencing = Fencing::kDisabled;
+  Seconds fencing_time{};            ///< of the slowest fencing of either node
+  bool is_peer_all_current = false;  ///< in all of its mirrors
+
+  bool operator==(const ClusterFacts&) const = default;
+};
+
+/// The kernel's counters for the disk below DRBD.
+struct DiskActivity {
+  bool is_probe_pending = false;  ///< the watcher's own read has not returned
+  std::uint64_t probes = 0;       ///< these three count what has completed
+  std::uint64_t reads = 0;
+  std::uint64_t writes = 0;
+  bool has_pending_writes = false;
+};
+
+struct FileSystemState {
+  std::int64_t free_percent = 100;
+  bool has_errors = false;
+};
+
+struct Observation {
+  Milliseconds now{};  ///< since the boot, including the time in which the machine was suspended
+  std::int64_t wall_seconds = 0;
+  int local_hour = 0;
+  DrbdState drbd{};
+  DrbdEvents events{};
+  ClusterFacts cluster{};
+  DiskActivity activity{};
+  std::optional<FileSystemState> file_system{};  ///< nothing unless it is mounted here
+  bool is_job_running = false;
+};
+
+/// For how long a condition has been true without a break. A pause of the watcher counts as one
+/// step, so a machine that resumes draws no conclusion from the time that it has missed.
+class Stopwatch {
+ public:
+  Milliseconds track(bool condition, Milliseconds now) {
+    elapsed_ =
+        condition && last_ ? elapsed_ + std::min(now - *last_, kLongestStep) : Milliseconds();
+    last_ = condition ? std::optional(now) : std::nullopt;
+    return elapsed_;
+  }
+  Milliseconds elapsed() const { return elapsed_; }
+
+ private:
+  std::optional<Milliseconds> last_;
+  Milliseconds elapsed_{};
+};
+
+}  // namespace systole::mirror

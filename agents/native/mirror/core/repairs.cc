@@ -1,0 +1,66 @@
+#include "agents/native/mirror/core/repairs.h"
+
+#include <algorithm>
+
+namespace systole::mirror {
+namespace {
+
+constexpr Seconds kFirstAttach{5};
+/// DRBD's handler needs far less than this to pass a permission on.
+constexpr Seconds kHandlerTime{15};
+/// A command that has died must not stop the repairs for good.
+constexpr Seconds kLongestHold{120};
+
+}  // namespace
+
+bool Backoff::take_turn(Milliseconds now) {
+  if (now < next_) return false;
+  if (now > next_ + longest_) pause_ = shortest_;
+  next_ = now + pause_;
+  pause_ = std::min(2 * pause_, longest_);
+  return true;
+}
+
+void Repairs::hold(Milliseconds now) {
+  held_until_ = now + kLongestHold;
+}
+
+Job Repairs::repair_disk(const Observation& seen) {
+  const DrbdState& drbd = seen.drbd;
+  // DRBD records that a peer is out of date only when the link ends. Without that record, the good
+  // copy could not start alone after a reboot. The peer must be able to hear this copy yield.
+  const bool must_leave = !drbd.is_primary && drbd.link != Link::kStandAlone &&
+                          (seen.cluster.peer || !drbd.is_linked());
+  if (must_leave) return disconnecting_.take_turn(seen.now) ? Job::kDisconnect : Job::kNone;
+  // A primary without any data has failed requests. The cluster demotes it first.
+  if (drbd.is_primary && drbd.peer_disk != DiskState::kUpToDate) return Job::kNone;
+  const bool is_due = diskless_.elapsed() >= kFirstAttach && attaching_.take_turn(seen.now);
+  return is_due ? Job::kAttach : Job::kNone;
+}
+
+Job Repairs::next_job(const Observation& seen, const Findings& findings) {
+  const DrbdState& drbd = seen.drbd;
+  const std::optional<PeerMessage>& peer = seen.cluster.peer;
+  diskless_.track(drbd.disk == DiskState::kDiskless, seen.now);
+  needlessly_suspended_.track(
+      drbd.is_suspended && findings.may_write_alone && !drbd.is_ahead() && !findings.is_stalled,
+      seen.now);
+  if (seen.is_job_running || findings.is_stalled || seen.now < held_until_) return Job::kNone;
+  // This is no repair. It lets the copy remember after a reboot that it lacks writes.
+  if (peer && peer->is_primary && peer->is_alone && !drbd.is_primary && !drbd.is_linked() &&
+      drbd.disk >= DiskState::kConsistent && outdating_.take_turn(seen.now)) {
+    return Job::kOutdate;
+  }
+  if (seen.cluster.is_in_maintenance) return Job::kNone;
+  if (drbd.disk == DiskState::kDiskless) return repair_disk(seen);
+  if (drbd.link == Link::kStandAlone) {
+    return !findings.has_split_brain && connecting_.take_turn(seen.now) ? Job::kConnect
+                                                                        : Job::kNone;
+  }
+  if (needlessly_suspended_.elapsed() < kHandlerTime) return Job::kNone;
+  // The handler has died, or could not start. DRBD calls it again at each disconnection.
+  needlessly_suspended_ = {};
+  return Job::kDisconnect;
+}
+
+}  // namespace systole::mirror

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "agents/native/mirror/core/observation.h"
+
+namespace systole::mirror {
+
+/// A run of drbdadm. The watcher runs one at a time, and judges it by DRBD's next state.
+enum class Job : std::uint8_t { kNone, kConnect, kDisconnect, kAttach, kOutdate, kVerify };
+
+/// Doubles the pause after each attempt. A fault that returns soon continues with the long pauses.
+class Backoff {
+ public:
+  Backoff(Seconds shortest, Seconds longest)
+      : shortest_(shortest), longest_(longest), pause_(shortest) {}
+
+  /// Whether to make an attempt now.
+  bool take_turn(Milliseconds now);
+
+ private:
+  Seconds shortest_;
+  Seconds longest_;
+  Seconds pause_;
+  Milliseconds next_{};
+};
+
+/// Chooses the repairs that cannot lose a write. DRBD itself chooses the direction of a resync.
+class Repairs {
+ public:
+  struct Findings {
+    bool is_stalled = false;
+    bool has_split_brain = false;
+    bool may_write_alone = false;
+  };
+
+  Job next_job(const Observation& seen, const Findings& findings);
+
+  /// A command is about to work on DRBD.
+  void hold(Milliseconds now);
+  void release() { held_until_ = {}; }
+
+ private:
+  Job repair_disk(const Observation& seen);
+
+  Backoff connecting_{Seconds(1), Seconds(20)};
+  Backoff disconnecting_{Seconds(5), Seconds(20)};
+  Backoff attaching_{Seconds(5), Seconds(300)};
+  Backoff outdating_{Seconds(2), Seconds(60)};
+  Stopwatch diskless_;
+  Stopwatch needlessly_suspended_;
+  Milliseconds held_until_{};
+};
+
+}  // namespace systole::mirror

@@ -1,0 +1,120 @@
+#include "agents/native/mirror/watcher/storage_probe.h"
+
+#include <fcntl.h>
+#include <sys/statvfs.h>
+#include <sys/sysmacros.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <filesystem>
+#include <mutex>
+#include <thread>
+
+#include "lib/base/strings.h"
+#include "lib/mounts/mount_table.h"
+#include "lib/process/file.h"
+#include "lib/process/unique_fd.h"
+
+namespace systole::mirror {
+namespace {
+
+constexpr Seconds kReadInterval{2};
+constexpr Seconds kFileSystemInterval{5};
+constexpr unsigned kDrbdMajor = 147;
+constexpr std::size_t kBlockSize = 4096;
+
+/// The kernel's name, such as "sdb". Empty if no disk is attached.
+std::string backing_disk(std::int64_t minor) {
+  std::error_code error;
+  const std::filesystem::directory_iterator first(base::cat("/sys/block/drbd", minor, "/slaves"),
+                                                  error);
+  return first == std::filesystem::directory_iterator() ? "" : first->path().filename().string();
+}
+
+/// The numbers in a file of sysfs, with zeros for those that it lacks.
+std::array<std::uint64_t, 17> numbers_in(const std::string& path) {
+  const std::string text = process::read_file(path).value_or("");
+  const std::vector<std::string_view> words = base::split(text, " \n");
+  std::array<std::uint64_t, 17> numbers{};
+  for (std::size_t i = 0; i < std::min(words.size(), numbers.size()); ++i) {
+    numbers.at(i) = base::parse_integer<std::uint64_t>(words[i]).value_or(0);
+  }
+  return numbers;
+}
+
+/// An error is an answer too; DRBD deals with those.
+void read_first_block(const std::string& disk) {
+  const process::UniqueFd fd(open(("/dev/" + disk).c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC));
+  alignas(kBlockSize) std::array<char, kBlockSize> block{};
+  if (fd) std::ignore = pread(fd.get(), block.data(), block.size(), 0);
+}
+
+std::int64_t percent_of(std::uint64_t part, std::uint64_t whole) {
+  return whole == 0 ? 100 : static_cast<std::int64_t>(part * 100 / whole);
+}
+
+/// This opens nothing in the file system, because an unmount kills the processes that have.
+std::optional<FileSystemState> inspect_file_system(std::int64_t minor) {
+  const process::UniqueFd file(open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC));
+  const auto table = mounts::read_table(file.get(), "mountinfo", mounts::BadLines::kSkip);
+  if (!table) return std::nullopt;
+  const auto mount = std::ranges::find(*table, makedev(kDrbdMajor, static_cast<unsigned>(minor)),
+                                       &mounts::Mount::number);
+  struct statvfs usage {};
+  if (mount == table->end() || statvfs(mount->target.c_str(), &usage) != 0) return std::nullopt;
+  // As in df, the blocks that are reserved for root do not count.
+  const std::uint64_t usable = usage.f_blocks - usage.f_bfree + usage.f_bavail;
+  return FileSystemState{
+      std::min(percent_of(usage.f_bavail, usable), percent_of(usage.f_favail, usage.f_files)),
+      numbers_in(base::cat("/sys/fs/ext4/drbd", minor, "/errors_count"))[0] > 0};
+}
+
+}  // namespace
+
+struct StorageProbe::Shared {
+  std::atomic<bool> is_reading = false;
+  std::atomic<std::uint64_t> reads = 0;
+  std::mutex mutex;
+  std::optional<FileSystemState> file_system;  ///< guarded by `mutex`
+};
+
+StorageProbe::StorageProbe(std::int64_t minor)
+    : minor_(minor), shared_(std::make_shared<Shared>()) {
+  std::thread([minor, shared = shared_] {
+    for (;; std::this_thread::sleep_for(kReadInterval)) {
+      const std::string disk = backing_disk(minor);
+      if (disk.empty()) continue;
+      shared->is_reading = true;
+      read_first_block(disk);
+      ++shared->reads;
+      shared->is_reading = false;
+    }
+  }).detach();
+  std::thread([minor, shared = shared_] {
+    for (;; std::this_thread::sleep_for(kFileSystemInterval)) {
+      const std::optional<FileSystemState> state = inspect_file_system(minor);
+      const std::lock_guard lock(shared->mutex);
+      shared->file_system = state;
+    }
+  }).detach();
+}
+
+DiskActivity StorageProbe::activity() const {
+  const std::string disk = backing_disk(minor_);
+  if (disk.empty()) return {};
+  // The kernel's Documentation/block/stat.rst has the columns. Pending discards count as writes.
+  const auto completed = numbers_in("/sys/class/block/" + disk + "/stat");
+  return {.is_probe_pending = shared_->is_reading,
+          .probes = shared_->reads,
+          .reads = completed[0],
+          .writes = completed[4] + completed[11] + completed[15],
+          .has_pending_writes = numbers_in("/sys/class/block/" + disk + "/inflight")[1] > 0};
+}
+
+std::optional<FileSystemState> StorageProbe::file_system() const {
+  const std::lock_guard lock(shared_->mutex);
+  return shared_->file_system;
+}
+
+}  // namespace systole::mirror

@@ -1,0 +1,265 @@
+#include "agents/native/mirror/watcher/watcher.h"
+
+#include <sys/mman.h>
+#include <sys/prctl.h>
+
+#include <csignal>
+#include <ctime>
+#include <filesystem>
+#include <random>
+
+#include "agents/native/common/daemon_process.h"
+#include "agents/native/common/small_file.h"
+#include "agents/native/mirror/control/channel.h"
+#include "agents/native/mirror/watcher/cluster_reader.h"
+#include "agents/native/mirror/watcher/drbd_tools.h"
+#include "agents/native/mirror/watcher/event_feed.h"
+#include "agents/native/mirror/watcher/log_lines.h"
+#include "agents/native/mirror/watcher/publisher.h"
+#include "agents/native/mirror/watcher/storage_probe.h"
+#include "lib/base/log.h"
+#include "lib/client/cib_watcher.h"
+#include "lib/daemon/process_setup.h"
+#include "lib/process/priority.h"
+#include "lib/process/runner.h"
+
+namespace systole::mirror {
+namespace {
+
+using base::LogLevel;
+
+constexpr Seconds kTick{1};
+constexpr Seconds kJobTimeout{120};
+constexpr Seconds kStopGrace{5};
+
+native::DaemonProcess process_of(const std::string& mirror) {
+  return {.title = "the mirror's watcher",
+          .program = kWatcherProgram,
+          .pid_path = run_path(mirror, "pid")};
+}
+
+Milliseconds time_since_boot() {
+  timespec time{};
+  clock_gettime(CLOCK_BOOTTIME, &time);
+  return Seconds(time.tv_sec) + Milliseconds(time.tv_nsec / 1000000);
+}
+
+std::vector<std::string> command_for(Job job, const std::string& mirror) {
+  switch (job) {
+    case Job::kConnect:
+      return {"drbdadm", "connect", mirror};
+    case Job::kDisconnect:
+      return {"drbdadm", "disconnect", "--force", mirror};
+    case Job::kAttach:
+      return {"drbdadm", "attach", mirror};
+    case Job::kOutdate:
+      return {"drbdadm", "outdate", mirror};
+    case Job::kVerify:
+      return {"drbdadm", "verify", "--start=0", mirror};
+    case Job::kNone:
+      break;
+  }
+  return {};
+}
+
+std::string record_path(const std::string& mirror) {
+  return base::cat(kRecordFolder, "/", mirror);
+}
+
+/// Nothing if the file is from a later release. Such a file is left untouched.
+std::optional<VerifyRecord> read_record(const std::string& mirror) {
+  const std::string text = process::read_file(record_path(mirror)).value_or("");
+  if (!text.starts_with("systole-mirror-")) return VerifyRecord();
+  const std::optional<VerifyRecord> record = parse_verify_record(text);
+  if (!record) base::log(LogLevel::kWarning, record_path(mirror), " has a later format, ignoring");
+  return record;
+}
+
+class Watcher {
+ public:
+  Watcher(daemon::EventLoop& loop, std::string mirror, Settings settings)
+      : loop_(loop),
+        mirror_(std::move(mirror)),
+        settings_(std::move(settings)),
+        saved_(read_record(mirror_)),
+        copy_(base::cat(std::random_device()()), saved_.value_or(VerifyRecord())),
+        events_(loop, mirror_, [this] { step(); }),
+        probe_(settings_.minor.value_or(0)),
+        runner_(loop),
+        cib_(loop, std::string(kWatcherProgram),
+             {.changed = [this](const xml::Document& cib,
+                                xml::Element patch) { on_cib(cib.root(), patch); },
+              .lost = [this](const base::Error&) { on_cluster_lost(); }}) {
+    cib_.start();
+    tick();
+  }
+
+  /// A ping follows each change of the settings. Its answer is yes once the cluster has the result.
+  Answer serve(Request request) {
+    if (request != Request::kNone) return step(request);
+    settings_ = read_settings(mirror_).value_or(settings_);
+    step();
+    return is_published_ ? Answer::kYes : Answer::kWait;
+  }
+
+ private:
+  void tick() {
+    step();
+    tick_ = loop_.call_after(kTick, [this] { tick(); });
+  }
+
+  void on_cib(xml::Element cib, xml::Element patch) {
+    std::string version =
+        base::cat(cib.attribute_or("admin_epoch", ""), ".", cib.attribute_or("epoch", ""));
+    if (!patch || version != configuration_version_) {
+      fencing_ = read_fencing(cib, settings_.node, settings_.peer);
+      configuration_version_ = std::move(version);
+    }
+    const ClusterFacts facts = read_cluster(cib, mirror_, settings_, fencing_);
+    if (std::exchange(cluster_, facts) != facts) step();
+  }
+
+  void on_cluster_lost() {
+    cluster_.peer_node = PeerNode::kAbsent;
+    cluster_.peer.reset();
+    cluster_.is_in_maintenance = true;
+  }
+
+  /// The order matters. An event must not be newer than the state, and the state not newer than the
+  /// time: a pause in between would renew the lease from a link that has long been dead.
+  std::optional<Observation> observe() {
+    const DrbdEvents events = events_.take();
+    const auto drbd = read_drbd(settings_.minor.value_or(0));
+    const std::optional<DrbdState> state = drbd.value_or(std::nullopt);
+    if (!state) return std::nullopt;
+    const std::time_t wall = std::time(nullptr);
+    std::tm local{};
+    localtime_r(&wall, &local);
+    return Observation{.now = time_since_boot(),
+                       .wall_seconds = wall,
+                       .local_hour = local.tm_hour,
+                       .drbd = *state,
+                       .events = events,
+                       .cluster = cluster_,
+                       .activity = probe_.activity(),
+                       .file_system = probe_.file_system(),
+                       .is_job_running = runner_.running() > 0};
+  }
+
+  Answer step(Request request = Request::kNone) {
+    const std::optional<Observation> seen = observe();
+    if (!seen) {
+      // The lease must not outlive the device. The agent's monitor starts a watcher when needed.
+      publish({.state = "stopped"}, time_since_boot());
+      loop_.stop();
+      return Answer::kWait;
+    }
+    Decision decision = copy_.step(
+        *seen, {Seconds(settings_.stall_seconds.value_or(0)), settings_.verify_days.value_or(0)},
+        request);
+    log_changes(mirror_, last_, decision);
+    publish(decision, seen->now);
+    if (decision.job != Job::kNone) run(decision.job);
+    save_record();
+    last_ = std::move(decision);
+    return last_.answer;
+  }
+
+  void publish(const Decision& decision, Milliseconds now) {
+    is_published_ = false;
+    if (!cib_.connected() || cib_.cib() == nullptr) return;
+    Attributes wanted = attributes_of(mirror_, settings_, decision);
+    // The scheduler fences a node that has this attribute. Others may set it too.
+    owns_terminate_ = owns_terminate_ || decision.wants_fencing;
+    if (owns_terminate_) wanted.emplace_back("terminate", decision.wants_fencing ? "true" : "");
+    const cib::Values shown = transient_attributes(cib_.cib()->root(), settings_.node);
+    const base::Result<void> done = publisher_.publish(wanted, shown, now);
+    warn_if_failed(done);
+    is_published_ = done && Publisher::is_shown(wanted, shown);
+    if (is_published_) owns_terminate_ = decision.wants_fencing;
+  }
+
+  void run(Job job) {
+    const process::Command command = tool_command(command_for(job, mirror_));
+    base::log(LogLevel::kNotice, mirror_, ": running ", base::join(command.argv, " "));
+    warn_if_failed(runner_.start(command, {.timeout = kJobTimeout},
+                                 [this, command](const process::Outcome& outcome) {
+                                   warn_if_failed(output_of(command, outcome));
+                                 }));
+  }
+
+  void save_record() {
+    if (!saved_ || *saved_ == copy_.record()) return;
+    saved_ = copy_.record();
+    std::error_code ignored;
+    std::filesystem::create_directories(kRecordFolder, ignored);
+    warn_if_failed(
+        process::replace_file(record_path(mirror_), to_text(copy_.record()), {.sync = true}));
+  }
+
+  template <typename T>
+  void warn_if_failed(const base::Result<T>& result) const {
+    if (!result) base::log(LogLevel::kWarning, mirror_, ": ", result.error().message, ", ignoring");
+  }
+
+  daemon::EventLoop& loop_;
+  std::string mirror_;
+  Settings settings_;
+  std::optional<VerifyRecord> saved_;
+  Copy copy_;
+  Decision last_;
+
+  std::string configuration_version_;  ///< of the CIB that `fencing_` comes from
+  FencingFacts fencing_;
+  ClusterFacts cluster_;
+  Publisher publisher_;
+  bool is_published_ = false;
+  bool owns_terminate_ = false;
+
+  EventFeed events_;
+  StorageProbe probe_;
+  process::Runner runner_;
+  client::CibWatcher cib_;
+  daemon::Timer tick_;
+};
+
+base::Result<void> watch(const std::string& mirror) {
+  auto settings = read_settings(mirror);
+  if (!settings) return settings.error();
+  daemon::EventLoop loop;
+  const auto signal = loop.on_signal(SIGTERM, [&] { loop.stop(); });
+  if (!signal) return signal.error();
+  Watcher watcher(loop, mirror, *std::move(settings));
+  const auto requests = loop.watch(native::kDaemonSocket, {.readable = true}, [&](auto) {
+    serve_request(native::kDaemonSocket, [&](Request request) { return watcher.serve(request); });
+  });
+  if (!requests) return requests.error();
+  loop.run();
+  return {};
+}
+
+}  // namespace
+
+base::Result<void> start_watcher(const std::string& mirror) {
+  return native::start_daemon(process_of(mirror), mirror,
+                              [&] { return open_watcher_socket(mirror); });
+}
+
+base::Result<void> stop_watcher(const std::string& mirror) {
+  return native::stop_daemon(process_of(mirror), run_path(mirror, "socket"), kStopGrace);
+}
+
+int run_watcher(const std::string& mirror) {
+  if (!native::take_daemon_descriptors()) return 1;
+  prctl(PR_SET_NAME, std::string(kWatcherProgram).c_str());
+  // Suspended writes can use up the memory, and only this process can end their wait. It still
+  // works without these privileges.
+  static_cast<void>(process::raise_priority());
+  mlockall(MCL_CURRENT | MCL_ONFAULT);
+  daemon::set_up_process(kWatcherProgram);
+  const base::Result<void> result = watch(mirror);
+  if (!result) base::log(LogLevel::kError, mirror, ": ", result.error().message);
+  return result ? 0 : 1;
+}
+
+}  // namespace systole::mirror

@@ -1,0 +1,55 @@
+#include "agents/native/mirror/core/drbd_state.h"
+
+#include <gtest/gtest.h>
+
+namespace systole::mirror {
+namespace {
+
+constexpr std::string_view kProc = R"(version: 8.4.11 (api:1/proto:86-101)
+ 0: cs:WFConnection ro:Primary/Unknown ds:UpToDate/DUnknown C s-----
+    ns:1 nr:0 dw:1 dr:1 al:1 bm:0 lo:0 pe:0 ua:0 ap:2 ep:1 wo:f oos:0
+ 1: cs:SyncTarget ro:Secondary/Primary ds:Inconsistent/UpToDate C r-----
+    ns:0 nr:1 dw:1 dr:0 al:8 bm:0 lo:0 pe:0 ua:0 ap:0 ep:1 wo:f oos:280
+	[=>..................] sync'ed: 12.5% (280/320)K
+	finish: 0:00:07 speed: 40 (40) want: 250 K/sec
+ 2: cs:Unconfigured
+
+10: cs:StandAlone ro:Secondary/Unknown ds:UpToDate/Outdated   r----s
+)";
+
+DrbdState device(int minor) {
+  return parse_proc_drbd(kProc, minor).value_or(DrbdState{.percent = -1});
+}
+
+TEST(ProcDrbd, KeepsTheDevicesApart) {
+  EXPECT_TRUE(device(0).is_primary && device(0).is_suspended);
+  EXPECT_FALSE(device(0).is_linked() || device(0).is_ahead());
+  EXPECT_EQ(device(0).out_of_sync_kib, 0);
+  EXPECT_EQ(device(1).link, Link::kSyncTarget);
+  EXPECT_TRUE(device(1).is_peer_primary);
+  EXPECT_EQ(device(1).percent, 12);
+  EXPECT_EQ(device(1).out_of_sync_kib, 280);
+  EXPECT_EQ(device(2).percent, 0);
+  EXPECT_FALSE(parse_proc_drbd(kProc, 3));
+  EXPECT_TRUE(device(10).is_ahead() && !device(10).is_suspended);
+}
+
+TEST(ProcDrbd, NeverReadsAsAhead_IfItIsCutOff) {
+  for (std::size_t size = 0; size < kProc.size(); ++size) {
+    EXPECT_FALSE(parse_proc_drbd(kProc.substr(0, size), 0).value_or(DrbdState()).is_ahead());
+  }
+}
+
+TEST(DrbdEvents, TellThisDiskFromThePeers) {
+  DrbdEvents events;
+  read_event("change peer-device name:db volume:0 replication:Off peer-disk:DUnknown", events);
+  read_event("call helper name:db minor:0 helper:initial-split-brain", events);
+  EXPECT_FALSE(events.was_linked || events.was_degraded || events.found_split_brain);
+  read_event("change peer-device name:db volume:0 replication:WFBitMapT", events);
+  read_event("change device name:db volume:0 minor:0 disk:Outdated", events);
+  read_event("call helper name:db minor:0 helper:split-brain", events);
+  EXPECT_TRUE(events.was_linked && events.was_degraded && events.found_split_brain);
+}
+
+}  // namespace
+}  // namespace systole::mirror

@@ -1,0 +1,82 @@
+#include <gtest/gtest.h>
+
+#include "tests/unit/agents/native/mirror/pair.h"
+
+namespace systole::mirror {
+namespace {
+
+struct Repairing : testing::Test, Pair {};
+
+std::vector<std::int64_t> times_of(const Side& side, Job job) {
+  std::vector<std::int64_t> times;
+  for (const auto& [each, second] : side.jobs) {
+    if (each == job) times.push_back(second - 21);
+  }
+  return times;
+}
+
+TEST_F(Repairing, Reconnects_WithGrowingPauses) {
+  split();
+  standby.seen.drbd.link = Link::kStandAlone;
+  pass(80);
+  EXPECT_EQ(times_of(standby, Job::kConnect),
+            (std::vector<std::int64_t>{0, 1, 3, 7, 15, 31, 51, 71}));
+}
+
+TEST_F(Repairing, DoesNothing_InMaintenanceOrWhileHeld) {
+  split();
+  primary.seen.drbd.link = Link::kStandAlone;
+  standby.seen.drbd.disk = DiskState::kDiskless;
+  standby.seen.cluster.is_in_maintenance = true;
+  primary.step(Request::kHold);
+  pass(100);
+  EXPECT_TRUE(primary.jobs.empty());
+  EXPECT_TRUE(standby.jobs.empty());
+  primary.step(Request::kRelease);
+  EXPECT_EQ(primary.last.job, Job::kConnect);
+}
+
+TEST_F(Repairing, WaitsForAPerson_InASplitBrain) {
+  lose_link();
+  primary.seen.drbd.link = standby.seen.drbd.link = Link::kStandAlone;
+  primary.seen.events.found_split_brain = true;
+  pass(100);
+  for (const Side* side : {&primary, &standby}) {
+    EXPECT_TRUE(times_of(*side, Job::kConnect).empty());
+    EXPECT_TRUE(side->last.report.has_split_brain);
+  }
+  connect();
+  pass(3);
+  EXPECT_EQ(standby.last.state, "current");
+}
+
+TEST_F(Repairing, LeavesTheLinkAndAttaches_OnADisklessStandby) {
+  standby.seen.drbd.disk = DiskState::kDiskless;
+  pass(1);
+  EXPECT_EQ(standby.last.job, Job::kDisconnect);
+  lose_link();
+  standby.seen.drbd.link = Link::kStandAlone;
+  pass(50);
+  EXPECT_EQ(times_of(standby, Job::kAttach), (std::vector<std::int64_t>{5, 10, 20, 40}));
+  EXPECT_TRUE(times_of(standby, Job::kConnect).empty());
+  EXPECT_TRUE(primary.may_write_alone());
+}
+
+TEST_F(Repairing, MovesAPrimary_OnlyIfItsDiskStaysAway) {
+  primary.seen.drbd.disk = standby.seen.drbd.peer_disk = DiskState::kDiskless;
+  pass(25);
+  EXPECT_TRUE(primary.last.can_serve);
+  EXPECT_FALSE(times_of(primary, Job::kAttach).empty());
+  pass(10);
+  EXPECT_FALSE(primary.last.can_serve);
+  EXPECT_TRUE(standby.last.can_serve);
+}
+
+TEST_F(Repairing, MakesDrbdCallItsHandlerAgain_IfWritesStaySuspended) {
+  lose_link();
+  pass(20);
+  EXPECT_EQ(times_of(primary, Job::kDisconnect).size(), 1U);
+}
+
+}  // namespace
+}  // namespace systole::mirror
