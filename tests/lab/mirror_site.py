@@ -146,7 +146,7 @@ class Site(contextlib.AbstractContextManager):
 
     def save(self, folder: pathlib.Path) -> None:
         """Stops the cluster, switches the machines off and copies their disks. The copy is valid until the image changes."""
-        self.nodes[0].run(f"systole cluster stop --all {YES}", timeout=SECONDS)
+        self.nodes[0].run("systole cluster stop --all --yes", timeout=SECONDS)
         for node in self.nodes:
             node.run("sync")
             node.kill()
