@@ -536,6 +536,49 @@ class NativeDisks(Namespace):  # pylint: disable=too-many-public-methods  # They
             self.assertEqual("clean" in self.expect(0, "start", **disk), runs, disk)
             self.expect(0, "stop", **disk)
 
+    def flagged_disk(self, damage="sif lost+found links_count 7"):
+        """A disk with a fault, and with the flag that the kernel sets when it meets one."""
+        image = self.image("a")
+        self.shell(f"debugfs -w -R '{damage}' {image}; debugfs -w -R 'ssv state 3' {image}")
+        return self.disk(image)
+
+    def is_flagged(self, disk):
+        """Whether the superblock records errors."""
+        return "with errors" in self.shell(f"dumpe2fs -h {disk['device']}")
+
+    def test_a_flagged_file_system_is_repaired_unless_that_is_forbidden(self):
+        disk = self.flagged_disk()
+        for parameters in ({"run_fsck": "no"}, {"options": "ro"}, {}):
+            self.assertTrue(self.is_flagged(disk))
+            self.expect(0, "start", **disk, **parameters)
+            self.expect(0, "stop", **disk)
+        self.assertFalse(self.is_flagged(disk))
+        self.shell(f"e2fsck -fn {disk['device']}")
+
+    def test_damage_that_needs_a_person_fails_the_start(self):
+        self.assertIn("by hand", self.expect(1, "start", **self.flagged_disk("unlink lost+found")))
+        self.assertEqual(self.mounted(), [])
+
+    def test_a_check_that_would_outlast_the_start_is_cancelled(self):
+        disk = self.flagged_disk()
+        self.shell("printf '#!/bin/sh\\nexec sleep 100\\n' >/mnt/slow; chmod +x /mnt/slow;"
+                   " mount --bind /mnt/slow $(command -v fsck.ext4)")
+        self.expect(0, "start", **disk, **SHORT)
+        self.assertIn(DATA, self.mounted())
+        self.assertTrue(self.is_flagged(disk))
+
+    def test_after_a_power_cut_only_a_flag_in_the_journal_causes_a_check(self):
+        for state in (1, 3):
+            image = self.image(state, "-b 1024")
+            self.shell(f"cp {image} /mnt/later; debugfs -w -R 'ssv state {state}' /mnt/later;"
+                       " dd if=/mnt/later of=/mnt/superblock bs=1024 skip=1 count=1;"
+                       f" printf 'jo\\njw -b 1 /mnt/superblock\\njc\\n' | debugfs -w -f - {image}")
+            disk = self.disk(image)
+            self.assertFalse(self.is_flagged(disk))
+            self.assertEqual(" files" in self.expect(0, "start", **disk), state == 3)
+            self.expect(0, "stop", **disk)
+            self.assertFalse(self.is_flagged(disk))
+
     def test_the_monitor_fails_on_a_file_system_that_became_read_only(self):
         disk = self.disk(self.image("a"))
         self.expect(0, "start", **disk)

@@ -5,6 +5,7 @@ systole_library(agents_native_filesystem_actions
     config.cc
     device.cc
     ext_superblock.cc
+    fsck.cc
     identity.cc
     monitor.cc
     mounts.cc

@@ -34,7 +34,8 @@ constexpr std::array kParameters = {
               .choices = "auto force no",
               .reloadable = true,
               .summary = "When to run fsck",
-              .description = "With auto, start checks only ext2 and ext4 without a journal. With "
+              .description = "With auto, start checks an ext2, ext3 or ext4 file system that has "
+                             "no journal or is flagged as damaged. With "
                              "force, it runs fsck on every local file system."},
     Parameter{.name = "force_unmount",
               .default_value = "true",

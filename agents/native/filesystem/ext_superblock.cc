@@ -8,10 +8,12 @@ namespace {
 
 constexpr size_t kSuperblock = 1024;
 constexpr size_t kLogBlockSize = kSuperblock + 0x18;
+constexpr size_t kStateFlags = kSuperblock + 0x3A;
 constexpr size_t kCompatibleFeatures = kSuperblock + 0x5C;
 constexpr size_t kIncompatibleFeatures = kSuperblock + 0x60;
 constexpr size_t kMmpInterval = kSuperblock + 0x166;
 constexpr size_t kMmpBlock = kSuperblock + 0x168;
+constexpr uint64_t kStateErrors = 0x2;
 constexpr uint64_t kFeatureJournal = 0x4;
 constexpr uint64_t kFeatureMmp = 0x100;
 constexpr uint64_t kLargestLogBlockSize = 6;
@@ -37,6 +39,7 @@ base::Result<ExtState> read_ext_state(const std::string& device) {
   Block block;
   if (const auto done = read_block(device, 0, block); !done) return done.error();
   ExtState state;
+  state.has_errors = (little_endian(block, kStateFlags, 2) & kStateErrors) != 0;
   state.has_journal = (little_endian(block, kCompatibleFeatures, 4) & kFeatureJournal) != 0;
   if ((little_endian(block, kIncompatibleFeatures, 4) & kFeatureMmp) == 0) return state;
 

@@ -19,6 +19,8 @@ struct MmpMark {
 
 struct ExtState {
   bool has_journal = false;
+  /// The kernel has met damage, and no check has repaired it. A crash alone does not set this.
+  bool has_errors = false;
   std::optional<MmpMark> mark;
 };
 

@@ -1,17 +1,14 @@
 #include "agents/native/filesystem/actions.h"
 
-#include <spawn.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
-#include <array>
-#include <cerrno>
 #include <chrono>
 #include <filesystem>
 #include <thread>
-#include "agents/native/common/small_file.h"
 #include "agents/native/filesystem/device.h"
 #include "agents/native/filesystem/ext_superblock.h"
+#include "agents/native/filesystem/fsck.h"
 #include "agents/native/filesystem/identity.h"
 
 namespace systole::native::filesystem {
@@ -21,8 +18,6 @@ constexpr int kHostCheckLevel = 10;
 /// udev creates the links of a device a moment after the resource that provides it has started.
 constexpr int kDeviceLookups = 10;
 constexpr std::chrono::milliseconds kLookupPause(100);
-/// Lower exit codes of fsck mean that it has corrected all errors.
-constexpr int kFsckUncorrected = 4;
 
 Outcome wrong_here(Exit exit, std::string_view parameter, std::string_view problem) {
   return {exit, bad_parameter(parameter, problem).message};
@@ -42,25 +37,24 @@ Outcome check_source(const Config& config) {
   return {};
 }
 
-Outcome run_fsck(const Config& disk) {
-  std::string program = "fsck." + disk.type;
-  std::string automatic = "-p";
-  std::string device = disk.device;
-  const std::array<char*, 4> words = {program.data(), automatic.data(), device.data(), nullptr};
-  pid_t child = 0;
-  const int error = posix_spawnp(&child, words[0], nullptr, nullptr, words.data(), environ);
-  if (error != 0) return {Exit::kInstalled, system_error("run " + program, error).message};
-  int status = 0;
-  if (waitpid(child, &status, 0) < 0) return failed(system_error("wait for " + program, errno));
-  if (WIFEXITED(status) && WEXITSTATUS(status) < kFsckUncorrected) return {};
-  return {Exit::kGeneric,
-          base::cat("The check of ", device, " failed; run ", program, " on it by hand")};
-}
-
 Outcome check_and_attach(const Config& disk, bool needs_fsck) {
   if (needs_fsck) {
     if (Outcome checked = run_fsck(disk); !checked.ok()) return checked;
   }
+  return outcome_of(attach(disk));
+}
+
+/// Mounts a file system with a journal, and checks it only if it is flagged as damaged.
+Outcome attach_repaired(const Call& call, const Config& disk, const ExtState& state) {
+  const auto deadline = std::chrono::steady_clock::now() + call.timeout() * 2 / 3;
+  if (!state.has_errors) {
+    if (const auto attached = attach(disk); !attached) return outcome_of(attached);
+    // After a crash the flag may be only in the journal, which the mount has replayed by now.
+    const base::Result<ExtState> replayed = read_ext_state(disk.device);
+    if (!replayed || !replayed->has_errors || umount(disk.directory.c_str()) != 0) return {};
+  }
+  // Without a deadline, a large file system that served a moment ago would start on no node.
+  if (Outcome checked = run_fsck(disk, deadline); !checked.ok()) return checked;
   return outcome_of(attach(disk));
 }
 
@@ -81,15 +75,16 @@ Outcome attach_ext(const Call& call, const Config& disk) {
   const std::string_view policy = call.text("run_fsck");
   const bool needs_fsck = policy == "force" || (policy == "auto" && !state->has_journal);
   const std::optional<MmpMark>& mark = state->mark;
-  if (!mark) return check_and_attach(disk, needs_fsck);
   // The kernel and e2fsck watch the MMP block themselves, and watching it here too would delay
   // every failover. But the kernel skips this for a read-only mount, and still replays the journal.
-  if (disk.read_only) {
+  if (mark && disk.read_only) {
     if (!mark->by_fsck) std::this_thread::sleep_for(2 * mark->interval + std::chrono::seconds(1));
     if (Outcome unused = check_unused_since(disk.device, *mark); !unused.ok()) return unused;
   }
-  const Outcome attached = check_and_attach(disk, needs_fsck);
-  if (attached.ok()) return {};
+  const bool follows_flag = policy == "auto" && state->has_journal && !disk.read_only;
+  Outcome attached =
+      follows_flag ? attach_repaired(call, disk, *state) : check_and_attach(disk, needs_fsck);
+  if (attached.ok() || !mark) return attached;
   const Outcome unused = check_unused_since(disk.device, *mark);
   return unused.ok() ? attached : unused;
 }
