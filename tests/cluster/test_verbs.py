@@ -45,6 +45,17 @@ class Verbs(ClusterTest):
         self.node.run("crm_resource --move --resource web --node node2 && crm_resource --wait")
         self.assertIn("nothing was changed", self.systole("move web node1", 3))
 
+    def test_commands_survive_the_stop_of_the_mount_in_which_they_were_started(self):
+        """The stop kills every process whose working directory is in the mount."""
+        self.systole("service add data --mount tmpfs,/srv/data,tmpfs --force")
+        for words in ("move data node2", "move data node2 --no-wait", "restart data", "apply changed.xml"):
+            self.systole("move data node1")
+            self.node.run("cibadmin --query --scope configuration | sed s,/srv/data,/srv/other, >/srv/data/changed.xml")
+            self.node.run(f"env --chdir /srv/data systole {words} {FORCED}")
+            labs.wait_until(lambda: "rsc_location" not in self.constraints(), SETTLE_SECONDS, "the constraint is gone")
+        self.node.run("mountpoint /srv/other")
+        self.systole("service remove data")
+
     def test_drain_refuses_the_last_node_and_undo_takes_it_back_once(self):
         """A second undo does not drain the node again."""
         self.systole("drain node1")

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "crmd/cli/apply/progress.h"
+#include "crmd/cli/apply/working_directory.h"
 #include "crmd/cli/plan/preview_output.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/printable.h"
@@ -127,6 +128,8 @@ Result<bool> Application::run(const Change& change) {
   }
   if (auto allowed = seek_consent(review); !allowed || !*allowed) return allowed;
   confirmed_ = true;
+  // The files that the user has named were read for the plan. A guardian starts in `prepare`.
+  if (source_.is_local()) leave_working_directory();
   if (change.prepare) {
     if (auto prepared = change.prepare(preview); !prepared) return prepared.error();
   }

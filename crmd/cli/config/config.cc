@@ -114,8 +114,10 @@ Result<int> edit(cli::Call& call, bool in_crmsh) {
   if (!application) return application.error();
   const auto before = export_configuration(application->source(), in_crmsh);
   if (!before) return before.error();
+  // The path is still used after the command has left its working directory.
+  const std::string folder = variable_or("TMPDIR", "");
   std::string path =
-      cat(variable_or("TMPDIR", "/tmp"), "/systole-XXXXXX", in_crmsh ? ".crm" : ".xml");
+      cat(folder.starts_with('/') ? folder : "/tmp", "/systole-XXXXXX", in_crmsh ? ".crm" : ".xml");
   const process::UniqueFd file(::mkostemps(path.data(), 4, O_CLOEXEC));
   if (!file || !process::write_all(file.get(), before->text)) {
     return process::system_error(cat("write ", path), errno);

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "crmd/cli/apply/application.h"
+#include "crmd/cli/apply/working_directory.h"
 #include "crmd/cli/drill/guard.h"
 #include "crmd/cli/drill/planning.h"
 #include "crmd/cli/drill/rehearsal.h"
@@ -284,6 +285,7 @@ base::Result<int> run_drill(cli::Call& call) {
     return {base::Errc::kUsage,
             "CIB_file, CIB_shadow or CIB_port is set, but this command changes real machines"};
   }
+  apply_command::leave_working_directory();
   if (!call.arguments().empty() && call.arguments().front() == kGuardWord)
     return run_guard(*source, call.arguments());
   auto scene = read_scene(*source);

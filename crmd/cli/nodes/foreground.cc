@@ -11,7 +11,8 @@
 
 namespace systole::crmd::nodes {
 
-base::Result<pid_t> spawn_in_foreground(std::vector<std::string> argv, const Streams& streams) {
+base::Result<pid_t> spawn_in_foreground(std::vector<std::string> argv, const Streams& streams,
+                                        const std::string& directory) {
   std::vector<char*> words;
   words.reserve(argv.size() + 1);
   for (std::string& word : argv) words.push_back(word.data());
@@ -23,6 +24,7 @@ base::Result<pid_t> spawn_in_foreground(std::vector<std::string> argv, const Str
     if (source >= 0) ::posix_spawn_file_actions_adddup2(&actions, source, target);
     ++target;
   }
+  if (!directory.empty()) ::posix_spawn_file_actions_addchdir_np(&actions, directory.c_str());
   pid_t pid = 0;
   const int error = ::posix_spawnp(&pid, words.front(), &actions, nullptr, words.data(), environ);
   ::posix_spawn_file_actions_destroy(&actions);

@@ -19,8 +19,10 @@ struct Streams {
   int err = -1;
 };
 
-/// `argv[0]` is looked up in PATH. The caller has to wait for the process.
-base::Result<pid_t> spawn_in_foreground(std::vector<std::string> argv, const Streams& streams);
+/// `argv[0]` is looked up in PATH. The caller has to wait for the process. An empty `directory`
+/// keeps our working directory.
+base::Result<pid_t> spawn_in_foreground(std::vector<std::string> argv, const Streams& streams,
+                                        const std::string& directory = {});
 
 /// The exit code of a child, or 128 plus the number of the signal that ended it.
 int wait_for_exit(pid_t pid);

@@ -49,8 +49,9 @@ Result<std::unique_ptr<Session>> Session::start(std::string name, std::vector<st
   }
   session->socket_ = process::UniqueFd(ends[0]);
   const process::UniqueFd theirs(ends[1]);
-  const auto pid =
-      spawn_in_foreground(std::move(argv), {theirs.get(), theirs.get(), session->errors_.get()});
+  // Our working directory may be in a mount, whose stop would kill the session.
+  const auto pid = spawn_in_foreground(std::move(argv),
+                                       {theirs.get(), theirs.get(), session->errors_.get()}, "/");
   if (!pid) return {pid.error().code, cat(session->name_, ": ", pid.error().message)};
   session->pid_ = *pid;
   return session;
