@@ -42,6 +42,7 @@ systole_library(agents_native_lvs
     agent/checker_process.cc
     agent/claim.cc
     agent/node_setup.cc
+    agent/unserved_attribute.cc
     director/director.cc
     director/kernel_table.cc
     director/request_server.cc

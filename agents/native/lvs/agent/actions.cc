@@ -8,7 +8,9 @@
 #include "agents/native/lvs/agent/checker_process.h"
 #include "agents/native/lvs/agent/claim.h"
 #include "agents/native/lvs/agent/node_setup.h"
+#include "agents/native/lvs/agent/unserved_attribute.h"
 #include "agents/native/lvs/control/channel.h"
+#include "agents/native/lvs/control/report.h"
 #include "agents/native/lvs/table/parameters.h"
 #include "lib/base/log.h"
 
@@ -169,10 +171,11 @@ native::Outcome start(const Call& call) {
 }
 
 native::Outcome stop(const Call& call) {
+  publish_unserved(call, {});
   return native::outcome_of(uninstall(call));
 }
 
-/// The health of the real servers does not count: another director would find the same.
+/// The health of the real servers is only reported: another director would find the same.
 native::Outcome monitor(const Call& call) {
   const auto claim = read_claim(files_of(call));
   if (!claim) return native::failed(claim.error());
@@ -180,6 +183,10 @@ native::Outcome monitor(const Call& call) {
   const auto verified = ask(call, {{"verify"}});
   // Not kInstalled, which a probe would report as "not running" although the table is there.
   if (!verified) return {Exit::kGeneric, verified.error().message};
+  if (call.is_probe()) return {};
+  if (const auto report = ask_checker(files_of(call), {{"report"}}, call.timeout() / 8)) {
+    publish_unserved(call, unserved_services(report_from(*report)));
+  }
   return {};
 }
 

@@ -1,5 +1,6 @@
 #include "agents/native/lvs/control/report.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "lib/base/strings.h"
@@ -66,6 +67,19 @@ Report make_report(std::string resource, const Config& config, const HealthMap& 
     report.services.push_back(std::move(described));
   }
   return report;
+}
+
+std::vector<std::string> unserved_services(const Report& report) {
+  const auto works = [](const ServerReport& server) {
+    return !server.is_fallback && !server.drained && server.configured_weight > 0 &&
+           server.health != to_string(HealthState::kDown) &&
+           server.health != to_string(HealthState::kRecovering);
+  };
+  std::vector<std::string> names;
+  for (const ServiceReport& service : report.services) {
+    if (std::ranges::none_of(service.servers, works)) names.push_back(service.service);
+  }
+  return names;
 }
 
 Records to_records(const Report& report) {

@@ -49,6 +49,10 @@ using KernelTable = std::map<ipvs::ServiceId, std::vector<ipvs::DestinationEntry
 Report make_report(std::string resource, const Config& config, const HealthMap& health,
                    const KernelTable& table);
 
+/// The virtual services whose real servers are all down, drained or without weight. A fallback
+/// server does not count as a real one. A server whose first check is pending counts as working.
+std::vector<std::string> unserved_services(const Report& report);
+
 Records to_records(const Report& report);
 /// Ignores records that are unknown or incomplete.
 Report report_from(const Records& records);

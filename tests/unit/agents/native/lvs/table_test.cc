@@ -43,6 +43,21 @@ TEST(LvsConfig, OptionsApplyToTheServerBeforeThem) {
   EXPECT_EQ(servers[1].destination.weight, 1);
 }
 
+TEST(LvsReport, ListsTheServicesWithoutAWorkingRealServer) {
+  const ServerReport down{.health = "down", .configured_weight = 1};
+  const Report report{
+      .services = {
+          {"one up", "", {down, {.health = "up", .configured_weight = 1}}},
+          {"unchecked", "", {{.health = "unchecked", .configured_weight = 1}}},
+          {"just started", "", {{.health = "unknown", .configured_weight = 1}}},
+          {"down", "", {down, {.health = "recovering", .configured_weight = 1}}},
+          {"drained", "", {{.drained = true, .health = "up", .configured_weight = 1}}},
+          {"no weight", "", {{.health = "up"}}},
+          {"fallback", "", {down, {.is_fallback = true, .health = "up", .configured_weight = 1}}}}};
+  EXPECT_EQ(unserved_services(report),
+            (std::vector<std::string>{"down", "drained", "no weight", "fallback"}));
+}
+
 TEST(LvsHealth, ReturnsOnlyAfterTheReentryTime) {
   const Check check{.reentry = 180s, .fall = 2};
   const std::chrono::steady_clock::time_point start;
