@@ -23,6 +23,7 @@ systole_library(policy_render
 # lists above need not wait for the JSON library to compile.
 systole_library(policy_render_view
   SOURCES
+    mirror_messages.cc
     view_json.cc
     view_messages.cc
     view_names.cc

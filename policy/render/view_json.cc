@@ -4,6 +4,7 @@
 
 #include "lib/base/iso8601.h"
 #include "lib/cli/json.h"
+#include "policy/render/mirror_messages.h"
 #include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
 
@@ -60,11 +61,30 @@ Json json_object(const view::Drill& drill) {
   return {{"time", json_value(drill.time)}, {"result", drill.result}, {"summary", drill.summary}};
 }
 
+Json json_object(const model::MirrorReport& report) {
+  return {{"peer", report.peer},
+          {"primary", report.is_primary},
+          {"writes_wait", report.writes_wait},
+          {"wait_limit_seconds", json_value(report.wait_limit)},
+          {"needs_consent", report.needs_consent},
+          {"half_copied", report.is_half_copied},
+          {"split_brain", report.has_split_brain},
+          {"stalled", report.is_stalled},
+          {"free_percent", json_value(report.free_percent)},
+          {"low_space", report.is_low_on_space},
+          {"file_system_errors", report.has_file_system_errors},
+          {"differing_kib", json_value(report.differing_kib)},
+          {"verify_percent", json_value(report.verify_percent)},
+          {"verified_at", report.verified_at
+                              ? json_value(view::Time(std::chrono::seconds(*report.verified_at)))
+                              : Json()}};
+}
+
 Json json_object(const view::MirrorCopy& copy) {
-  return {{"mirror", copy.mirror},
-          {"node", copy.node},
-          {"state", copy.state},
-          {"percent", cli::or_null(copy.percent)}};
+  return {
+      {"mirror", copy.mirror},       {"node", copy.node},
+      {"state", copy.state},         {"percent", cli::or_null(copy.percent)},
+      {"notes", mirror_notes(copy)}, {"report", copy.report ? json_object(*copy.report) : Json()}};
 }
 
 Json json_object(const view::Cluster& cluster) {

@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "lib/base/strings.h"
+#include "policy/render/mirror_messages.h"
 #include "policy/render/times.h"
 #include "policy/render/view_names.h"
 #include "policy/view/without_fencing.h"
@@ -15,6 +16,10 @@ using view::ProblemKind;
 
 std::string down_message(const view::Resource& resource) {
   const std::string nodes = base::join(resource.nodes, ", ");
+  if (resource.obstacle) {
+    return base::cat(resource.id, " runs on ", nodes,
+                     " but cannot serve: ", obstacle_text(*resource.obstacle));
+  }
   if (resource.instances) return base::cat(resource.id, " has no running instance");
   switch (resource.state) {
     case view::ResourceState::kFailed:
@@ -106,53 +111,9 @@ std::string link_message(const view::LostLink& lost) {
                    base::join(lost.peers, ", "));
 }
 
-/// The nodes on which the service of a mirror runs. Both have the same name.
-std::vector<std::string> serving_nodes(const view::View& view, const std::string& mirror) {
-  const auto service = std::ranges::find(view.resources, mirror, &view::Resource::id);
-  return service == view.resources.end() ? std::vector<std::string>() : service->nodes;
-}
-
-/// Names the copy to discard only if the service runs on the other one.
-std::string standalone_advice(const view::View& view, const std::string& mirror) {
-  const std::vector<std::string> serving = serving_nodes(view, mirror);
-  for (const view::MirrorCopy& copy : view.mirror_copies) {
-    if (serving.size() != 1 || copy.mirror != mirror || copy.node == serving.front()) continue;
-    return base::cat("try drbdadm connect ", mirror, " there. If that does not help, and ",
-                     serving.front(), " has the data to keep, save what you need from ", copy.node,
-                     " and run systole mirror discard ", mirror, " ", copy.node);
-  }
-  return "see systole mirror --help";
-}
-
-std::string disconnected_text(const view::View& view, const std::string& mirror) {
-  const bool is_alone =
-      std::ranges::count(view.mirror_copies, mirror, &view::MirrorCopy::mirror) == 1;
-  const auto unclean = std::ranges::find(view.nodes, view::NodeState::kUnclean, &view::Node::state);
-  if (is_alone && unclean != view.nodes.end() && view.nodes.size() == 2) {
-    return base::cat(" has lost its peer, and cannot take over before ", unclean->name,
-                     " is fenced");
-  }
-  // In an ordinary failover, the copy keeps this state until a monitor follows its promotion.
-  const bool is_stuck = unclean == view.nodes.end() && view.planned_actions.empty() &&
-                        view.pending_operations.empty() && serving_nodes(view, mirror).empty();
-  if (!is_alone || !is_stuck) return " is disconnected and cannot take over";
-  return " is disconnected, and the other copy may be newer (bring the other node back; to go on "
-         "without it, see systole mirror --help)";
-}
-
-std::string mirror_message(const view::View& view, const view::MirrorCopy& copy) {
-  const std::string subject = base::cat("The copy of the mirror ", copy.mirror, " on ", copy.node);
-  if (copy.percent) return base::cat(subject, " is catching up: ", *copy.percent, " % done");
-  if (copy.state == "standalone") {
-    return base::cat(subject, " refuses to connect, as after a split brain (",
-                     standalone_advice(view, copy.mirror), ")");
-  }
-  if (copy.state == "disconnected") return subject + disconnected_text(view, copy.mirror);
-  if (copy.state == "diskless") {
-    return base::cat(subject, " has lost its disk (to use a new one, run systole mirror replace ",
-                     copy.mirror, " ", copy.node, " DISK)");
-  }
-  return base::cat(subject, " is ", copy.state, " and cannot take over");
+std::string director_message(const view::UnservedDirector& director) {
+  return base::cat(director.resource, " on ", director.node, " has no working real server for ",
+                   director.services, " (to see why, run systole lvs list there)");
 }
 
 std::string node_message(const view::Node& node, ProblemKind kind) {
@@ -300,6 +261,9 @@ bool waits_for_person(const view::View& view, const view::Problem& problem) {
     case ProblemKind::kAllResourcesStopped:
     case ProblemKind::kFencingFailed:
     case ProblemKind::kInterlockRefusal:
+    case ProblemKind::kMirrorWritesWait:
+    case ProblemKind::kMirrorNeedsConsent:
+    case ProblemKind::kMirrorSplitBrain:
     case ProblemKind::kNodePending:
     case ProblemKind::kResourceBlocked:
     case ProblemKind::kThresholdReached:
@@ -350,7 +314,16 @@ std::string problem_message(const view::View& view, const view::Problem& problem
     case ProblemKind::kInterlockRefusal:
       return refusal_message(view.refusals[problem.subject]);
     case ProblemKind::kMirrorNotCurrent:
-      return mirror_message(view, view.mirror_copies[problem.subject]);
+    case ProblemKind::kMirrorWritesWait:
+    case ProblemKind::kMirrorStalled:
+    case ProblemKind::kMirrorNeedsConsent:
+    case ProblemKind::kMirrorSplitBrain:
+    case ProblemKind::kMirrorLowSpace:
+    case ProblemKind::kMirrorFileSystemErrors:
+    case ProblemKind::kMirrorCopiesDiffer:
+      return mirror_message(view, view.mirror_copies[problem.subject], problem.kind);
+    case ProblemKind::kNoRealServer:
+      return director_message(view.unserved_directors[problem.subject]);
     case ProblemKind::kLinkDown:
       return link_message(view.lost_links[problem.subject]);
     default:
@@ -388,6 +361,10 @@ std::string version_message(const view::Cluster& cluster) {
         base::cat(version.empty() ? "0.2 or older" : version, " on ", base::join(nodes, ", ")));
   }
   return base::cat("The nodes run different versions of Systole: ", base::join(groups, "; "));
+}
+
+std::string_view obstacle_text(view::Obstacle obstacle) {
+  return obstacle == view::Obstacle::kWritesWait ? "writes wait" : "no working real server";
 }
 
 std::string_view stop_reason_text(view::StopReason reason) {

@@ -22,6 +22,9 @@ std::string action_message(const view::PlannedAction& action);
 /// "All online nodes run Systole 0.3.0", or which nodes run which version. Empty if none is known.
 std::string version_message(const view::Cluster& cluster);
 
+/// "writes wait".
+std::string_view obstacle_text(view::Obstacle obstacle);
+
 /// "disabled", "ticket not granted".
 std::string_view stop_reason_text(view::StopReason reason);
 

@@ -154,6 +154,22 @@ std::string_view name_of(view::ProblemKind kind) {
       return "no_standby";
     case view::ProblemKind::kMirrorNotCurrent:
       return "mirror_not_current";
+    case view::ProblemKind::kMirrorWritesWait:
+      return "mirror_writes_wait";
+    case view::ProblemKind::kMirrorStalled:
+      return "mirror_stalled";
+    case view::ProblemKind::kMirrorNeedsConsent:
+      return "mirror_needs_consent";
+    case view::ProblemKind::kMirrorSplitBrain:
+      return "mirror_split_brain";
+    case view::ProblemKind::kMirrorLowSpace:
+      return "mirror_low_space";
+    case view::ProblemKind::kMirrorFileSystemErrors:
+      return "mirror_file_system_errors";
+    case view::ProblemKind::kMirrorCopiesDiffer:
+      return "mirror_copies_differ";
+    case view::ProblemKind::kNoRealServer:
+      return "no_real_server";
   }
   return {};
 }

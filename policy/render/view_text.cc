@@ -8,6 +8,7 @@
 #include "lib/base/strings.h"
 #include "lib/cli/local_time.h"
 #include "lib/cli/table.h"
+#include "policy/render/mirror_messages.h"
 #include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
 #include "policy/view/without_fencing.h"
@@ -114,6 +115,7 @@ std::string resource_notes(const view::View& view, const view::Resource& resourc
   if (resource.stop_reason && resource.stop_reason != parent.stop_reason) {
     notes.emplace_back(stop_reason_text(*resource.stop_reason));
   }
+  if (resource.obstacle && !parent.obstacle) notes.emplace_back(obstacle_text(*resource.obstacle));
   if (resource.blocked) {
     notes.emplace_back("blocked");
   } else if (!resource.managed && parent.managed) {
@@ -184,10 +186,14 @@ std::vector<Row> node_table(const view::View& view) {
 
 std::vector<Row> mirror_table(const view::View& view) {
   std::vector<Row> rows = {{"MIRROR", "NODE", "COPY"}};
+  const bool has_notes = std::ranges::any_of(
+      view.mirror_copies, [](const view::MirrorCopy& copy) { return copy.report.has_value(); });
+  if (has_notes) rows.front().emplace_back("NOTES");
   rows.reserve(view.mirror_copies.size() + 1);
   for (const view::MirrorCopy& copy : view.mirror_copies) {
     const std::string progress = copy.percent ? base::cat(", ", *copy.percent, " %") : "";
     rows.push_back({copy.mirror, copy.node, copy.state + progress});
+    if (has_notes) rows.back().emplace_back(mirror_notes(copy));
   }
   return rows;
 }

@@ -6,6 +6,8 @@ systole_core_library(policy_view
     failures.cc
     intent.cc
     last_drill.cc
+    mirrors.cc
+    obstacles.cc
     problems.cc
     resources.cc
     standbys.cc

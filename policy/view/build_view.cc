@@ -151,6 +151,7 @@ View build_view(const Plan& plan, const std::vector<NodeStorage>& storage,
   view.refusals = list_refusals(waits);
   view.mirror_copies = list_mirror_copies(view.nodes);
   mark_missing_standbys(plan, view);
+  mark_obstacles(plan, view);
   add_node_warnings(status, view);
   judge(view);
   return view;

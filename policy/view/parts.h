@@ -41,7 +41,15 @@ void add_node_warnings(const Status& status, View& view);
 
 /// Sets Resource::lacks_standby. `view` has its resources.
 void mark_missing_standbys(const Plan& plan, View& view);
+
 std::vector<MirrorCopy> list_mirror_copies(const std::vector<Node>& nodes);
+/// Whether the file system on this copy completes no write.
+bool blocks_writes(const MirrorCopy& copy);
+void add_mirror_problems(const View& view, std::vector<Problem>& problems);
+
+/// Sets Resource::obstacle and View::unserved_directors. `view` has its nodes, resources and
+/// copies.
+void mark_obstacles(const Plan& plan, View& view);
 
 /// The problems of a view whose other lists are complete, the most severe first.
 std::vector<Problem> find_problems(const View& view);

@@ -63,17 +63,23 @@ void add_link_problems(const View& view, std::vector<Problem>& problems) {
   }
 }
 
-void add_mirror_problems(const View& view, std::vector<Problem>& problems) {
-  for (std::size_t i = 0; i < view.mirror_copies.size(); ++i) {
-    const MirrorCopy& copy = view.mirror_copies[i];
-    if (copy.is_current()) continue;
-    problems.push_back({.kind = ProblemKind::kMirrorNotCurrent, .node = copy.node, .subject = i});
+void add_director_problems(const View& view, std::vector<Problem>& problems) {
+  for (std::size_t i = 0; i < view.unserved_directors.size(); ++i) {
+    const UnservedDirector& director = view.unserved_directors[i];
+    problems.push_back({.kind = ProblemKind::kNoRealServer,
+                        .severity = director.has_clients ? Health::kDown : Health::kDegraded,
+                        .resource = director.resource,
+                        .node = director.node,
+                        .subject = i});
   }
 }
 
 /// Reports a group through its members, and an anonymous clone or a bundle as a whole.
 std::optional<ProblemKind> availability_problem(const Resource& resource) {
   if (resource.health == Health::kHealthy) return std::nullopt;
+  if (resource.obstacle) {
+    return resource.parent ? std::nullopt : std::optional(ProblemKind::kResourceDown);
+  }
   if (resource.lacks_standby) return ProblemKind::kNoStandby;
   if (!resource.instances) {
     if (!resource.agent) return std::nullopt;
@@ -147,6 +153,7 @@ std::vector<Problem> find_problems(const View& view) {
   for (std::size_t i = 0; i < view.nodes.size(); ++i) add_node_problems(view, i, problems);
   add_link_problems(view, problems);
   add_mirror_problems(view, problems);
+  add_director_problems(view, problems);
   for (std::size_t i = 0; i < view.resources.size(); ++i) add_resource_problems(view, i, problems);
   add_failure_problems(view, problems);
   std::ranges::stable_sort(problems, std::greater(), &Problem::severity);

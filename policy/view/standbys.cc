@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "lib/base/strings.h"
-#include "lib/model/records.h"
 #include "policy/placement/placement.h"
 #include "policy/status/queries.h"
 #include "policy/view/parts.h"
@@ -68,23 +66,6 @@ void mark_missing_standbys(const Plan& plan, View& view) {
     shown->lacks_standby = true;
     shown->health = Health::kDegraded;
   }
-}
-
-std::vector<MirrorCopy> list_mirror_copies(const std::vector<Node>& nodes) {
-  std::vector<MirrorCopy> copies;
-  for (const Node& node : nodes) {
-    if (node.state != NodeState::kOnline) continue;
-    for (const auto& [name, value] : node.attributes) {
-      const std::vector<std::string_view> words = base::split(value, " ");
-      if (!name.starts_with(model::kMirrorAttributePrefix) || words.empty()) continue;
-      const auto percent = base::parse_integer<int>(words.back());
-      copies.push_back({name.substr(model::kMirrorAttributePrefix.size()), node.name,
-                        std::string(words.front()),
-                        percent ? std::optional(std::clamp(*percent, 0, 100)) : std::nullopt});
-    }
-  }
-  std::ranges::stable_sort(copies, {}, &MirrorCopy::mirror);
-  return copies;
 }
 
 }  // namespace systole::policy::view

@@ -11,6 +11,7 @@
 #include "lib/base/score.h"
 #include "lib/model/configuration.h"
 #include "lib/model/execution.h"
+#include "lib/model/mirror_report.h"
 #include "lib/model/node_warnings.h"
 #include "lib/model/waits.h"
 #include "policy/status/options.h"
@@ -113,6 +114,12 @@ enum class StopReason : std::uint8_t {
   kRemoved,     ///< it is no longer configured, or beyond the size of its clone
 };
 
+/// Why a resource serves no client although it runs. A restart would not help.
+enum class Obstacle : std::uint8_t {
+  kWritesWait,    ///< its mirror completes no write
+  kNoRealServer,  ///< its director has no working real server
+};
+
 /// The instances of a clone, or the replicas of a bundle.
 struct InstanceCounts {
   int running = 0;
@@ -149,6 +156,8 @@ struct Resource {
   bool multiple_active = false;
   /// A promotable clone of which no unpromoted instance may be promoted.
   bool lacks_standby = false;
+  /// Set for a top-level resource and its running members, which are then down.
+  std::optional<Obstacle> obstacle;
   std::optional<InstanceCounts> instances;  ///< of a clone or bundle
 
   bool should_run() const { return !stop_reason; }
@@ -250,10 +259,20 @@ struct Refusal {
 struct MirrorCopy {
   std::string mirror;  ///< the name of the DRBD resource
   std::string node;
-  std::string state;           ///< as ocf:systole:mirror-state reports it
+  std::string state;           ///< see lib/model/mirror_report.h
   std::optional<int> percent;  ///< of a resync
+  /// Absent for ocf:systole:mirror-state, which reports only the state.
+  std::optional<model::MirrorReport> report{};
 
   bool is_current() const { return state == "current"; }
+};
+
+/// A running director that has no working real server for some of its virtual services.
+struct UnservedDirector {
+  std::string resource;  ///< the configured id
+  std::string node;
+  std::string services;      ///< separated by blanks
+  bool has_clients = false;  ///< false for a standby director
 };
 
 enum class ProblemKind : std::uint8_t {
@@ -287,6 +306,14 @@ enum class ProblemKind : std::uint8_t {
   kNodeImpaired,
   kNoStandby,
   kMirrorNotCurrent,
+  kMirrorWritesWait,
+  kMirrorStalled,
+  kMirrorNeedsConsent,
+  kMirrorSplitBrain,
+  kMirrorLowSpace,
+  kMirrorFileSystemErrors,
+  kMirrorCopiesDiffer,
+  kNoRealServer,
 };
 
 /// One reason why the cluster is not healthy.
@@ -299,8 +326,8 @@ struct Problem {
   /// The position of its subject in View::resources; for a node's problem in View::nodes, for
   /// kOperationFailed in View::failures, for kThresholdReached in View::fail_counts, for
   /// kFencingFailed in View::failed_fencings, for kLinkDown in View::lost_links, for
-  /// kInterlockRefusal in View::refusals, and for kMirrorNotCurrent in View::mirror_copies. Unused
-  /// for a problem of the whole cluster.
+  /// kInterlockRefusal in View::refusals, for kNoRealServer in View::unserved_directors, and for a
+  /// mirror's problem in View::mirror_copies. Unused for a problem of the whole cluster.
   std::size_t subject = 0;
 };
 
@@ -322,6 +349,7 @@ struct View {
   std::vector<LostLink> lost_links;
   std::vector<Refusal> refusals;
   std::vector<MirrorCopy> mirror_copies;  ///< by mirror, then in the order of the nodes
+  std::vector<UnservedDirector> unserved_directors;
   /// Access control hides a part of the CIB. There are no planned actions then.
   bool partial = false;
 };

@@ -12,8 +12,10 @@ namespace {
 /// One instance is enough for a clone, if it has the role that its clients need.
 bool is_serving(const policy::view::View& view, const std::string& id) {
   return std::ranges::any_of(view.resources, [&](const policy::view::Resource& resource) {
-    if (resource.configured_id != id || resource.health == policy::view::Health::kDown)
-      return false;
+    // The real servers of a new balancer are often set up after it.
+    const bool is_down = resource.health == policy::view::Health::kDown &&
+                         resource.obstacle != policy::view::Obstacle::kNoRealServer;
+    if (resource.configured_id != id || is_down) return false;
     return resource.instances ? resource.instances->running > 0
                               : resource.state == policy::view::ResourceState::kRunning;
   });

@@ -59,6 +59,52 @@ groups:
         annotations:
           summary: "A service may be running twice, because the property interlock is set to warn"
           description: "Run `systole claims` and `systole history --since 1h`."
+      - alert: SystoleMirrorWritesWait
+        expr: max by (job, cluster, resource) (systole_problem{kind="mirror_writes_wait"})
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Writes to mirror {{ $labels.resource }} wait, because it has lost its other copy"
+          description: "Run `systole status` to see the command that ends the wait."
+      - alert: SystoleMirrorStalled
+        expr: max by (job, cluster, resource) (systole_problem{kind="mirror_stalled"})
+        labels: {severity: critical}
+        annotations:
+          summary: "A disk of mirror {{ $labels.resource }} has stalled"
+          description: "Run `systole status` to see the node, and check its storage."
+      - alert: SystoleMirrorNeedsAdministrator
+        expr: max by (job, cluster, resource) (systole_problem{kind=~"mirror_needs_consent|mirror_split_brain"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Somebody must choose a copy of mirror {{ $labels.resource }}"
+          description: "Run `systole status` to see the choices."
+      - alert: SystoleMirrorFileSystemErrors
+        expr: max by (job, cluster, resource) (systole_problem{kind="mirror_file_system_errors"})
+        labels: {severity: critical}
+        annotations:
+          summary: "The file system of mirror {{ $labels.resource }} has errors"
+          description: "Run `systole restart {{ $labels.resource }}` to check and repair it."
+      - alert: SystoleMirrorCopiesDiffer
+        expr: max by (job, cluster, resource) (systole_problem{kind="mirror_copies_differ"})
+        labels: {severity: critical}
+        annotations:
+          summary: "The copies of mirror {{ $labels.resource }} differ"
+          description: "Run `systole status` to see how to overwrite one."
+      - alert: SystoleMirrorLowSpace
+        expr: max by (job, cluster, resource) (systole_problem{kind="mirror_low_space"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The file system of mirror {{ $labels.resource }} is nearly full"
+          description: "Delete files, or enlarge both disks and run `systole mirror grow {{ $labels.resource }}`."
+      - alert: SystoleNoRealServer
+        expr: max by (job, cluster, resource) (systole_problem{kind="no_real_server"})
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A director of {{ $labels.resource }} has no working real server"
+          description: "Run `systole lvs list` on each director to see why."
       - alert: SystoleNodeOffline
         expr: max by (job, cluster, node) (systole_problem{kind=~"node_offline|node_pending"})
         for: 5m

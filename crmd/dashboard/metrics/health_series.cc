@@ -1,5 +1,7 @@
 #include "crmd/dashboard/metrics/health_series.h"
 
+#include <array>
+
 #include "crmd/dashboard/metrics/exposition.h"
 #include "lib/model/records.h"
 #include "policy/render/view_names.h"
@@ -7,6 +9,38 @@
 namespace systole::crmd::dashboard {
 
 namespace {
+
+/// A number of a copy's report. The flags that are problems appear in systole_problem.
+struct ReportGauge {
+  std::string_view name;
+  std::string_view help;
+  std::optional<std::int64_t> model::MirrorReport::*field;
+  double divisor;
+};
+
+constexpr std::array kReportGauges = {
+    ReportGauge{"systole_mirror_free_ratio",
+                "The lesser of the free space and inodes, from 0 to 1.",
+                &model::MirrorReport::free_percent, 100},
+    ReportGauge{"systole_mirror_differing_bytes", "How much a verify has found to differ.",
+                &model::MirrorReport::differing_kib, 1.0 / 1024},
+    ReportGauge{"systole_mirror_verify_ratio", "The progress of a running verify, from 0 to 1.",
+                &model::MirrorReport::verify_percent, 100},
+    ReportGauge{"systole_mirror_verify_timestamp_seconds", "When the last verify ended.",
+                &model::MirrorReport::verified_at, 1},
+};
+
+void append_report_series(std::string& out, const policy::view::View& view) {
+  for (const ReportGauge& gauge : kReportGauges) {
+    Family family(out, gauge.name, MetricType::kGauge, gauge.help);
+    for (const policy::view::MirrorCopy& copy : view.mirror_copies) {
+      const auto value = copy.report ? (*copy.report).*gauge.field : std::nullopt;
+      if (!value) continue;
+      family.add({{"mirror", copy.mirror}, {"node", copy.node}},
+                 static_cast<double>(*value) / gauge.divisor);
+    }
+  }
+}
 
 void append_mirror_series(std::string& out, const policy::view::View& view) {
   Family current(out, "systole_mirror_current", MetricType::kGauge,
@@ -69,6 +103,7 @@ void append_health_series(std::string& out, const policy::view::View& view) {
     conflicts.add({{"node", node.name}}, static_cast<double>(node.conflict_files.size()));
   }
   append_mirror_series(out, view);
+  append_report_series(out, view);
   if (view.cluster.last_drill) append_drill_series(out, *view.cluster.last_drill);
 }
 

@@ -45,6 +45,7 @@ export function resourceLook(instances) {
   if (!some((each) => each.state !== "stopped")) {
     return some((each) => each.should_run) ? look(tone, "cross", "Down") : look("idle", "stop", STOP_REASONS[first.stop_reason] ?? "Stopped");
   }
+  if (instances.every((each) => each.state === "running" && each.health === "down" && !each.instances)) return look("bad", "warning", "Not serving");
   const counts = first.instances;
   let text = first.state === "partial" ? "Partial" : "Running";
   if (counts) text = counts.promoted_expected && !counts.promoted ? "Not promoted" : `Running ${counts.running}/${counts.expected}`;

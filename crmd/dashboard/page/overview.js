@@ -96,6 +96,15 @@ function wantedStates(resources) {
   return states;
 }
 
+function copyLines(copy, problems) {
+  const worst = problems.find((each) =>
+    each.kind.startsWith("mirror_") && each.resource === copy.mirror && (each.node ?? copy.node) === copy.node);
+  const look = HEALTH[worst?.severity ?? (copy.state === "current" ? "healthy" : "degraded")];
+  const text = copy.percent === null ? sentence(copy.state) : `Syncing, ${copy.percent} %`;
+  return el("div", el("div.line", `${copy.mirror} on ${copy.node}`, badge({ ...look, text })),
+    Boolean(copy.notes) && el("div.muted", sentence(copy.notes)));
+}
+
 function showFacts({ cluster, nodes, resources, problems }) {
   const fact = (label, value, more) => el("div.card.fact", el("span.muted", label), el("div.value", value), more);
   const ratio = (part, whole) => [part.toLocaleString("en"), el("small", ` of ${whole.toLocaleString("en")}`)];
@@ -144,9 +153,8 @@ export function showOverview(status, query) {
     el(`span.mark.${action.blocked ? "bad" : "info"}`, { role: "img", "aria-label": action.blocked ? "Blocked" : "Planned" },
       icon(action.blocked ? "pause" : "arrow")),
     el("span", sentence(action.message))]);
-  card("mirrors", "Mirrors", (status.mirror_copies ?? []).filter((each) => matches(query, each.mirror, each.node)), (copy) =>
-    el("div.line", `${copy.mirror} on ${copy.node}`, badge({ ...HEALTH[copy.state === "current" ? "healthy" : "degraded"],
-      text: copy.percent === null ? sentence(copy.state) : `Syncing, ${copy.percent} %` })));
+  card("mirrors", "Mirrors", (status.mirror_copies ?? []).filter((each) => matches(query, each.mirror, each.node)),
+    (copy) => copyLines(copy, status.problems));
   card("drill", "Last drill", status.cluster.last_drill ? [status.cluster.last_drill] : [], (drill) => el("div",
     el("div.line", `${duration(Math.max(0, Date.parse(status.time) - Date.parse(drill.time)) / 1000)} ago`,
       badge({ ...HEALTH[{ passed: "healthy", failed: "down" }[drill.result] ?? "degraded"], text: sentence(drill.result) })),

@@ -103,6 +103,30 @@ tests:
           - {labels: '{alertname="SystoleInterlockRefusal", resource="db"}', value: 1}
           - {labels: '{alertname="SystoleInterlockBypassed"}', value: 1}
 
+  - name: each problem of a mirror or a director raises one alert, and a short wait raises none
+    interval: 1m
+    input_series:
+      - {series: 'systole_problem{instance="a", kind="mirror_writes_wait", resource="db"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", kind="mirror_stalled", resource="db"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", kind="mirror_needs_consent", resource="db"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", kind="mirror_split_brain", resource="db"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", kind="mirror_low_space", resource="db"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", kind="mirror_file_system_errors", resource="db"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", kind="mirror_copies_differ", resource="db"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", kind="no_real_server", resource="db"}', values: 1x10}
+      - {series: 'systole_problem{instance="b", kind="mirror_stalled", resource="db"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", kind="mirror_writes_wait", resource="quick"}', values: _x10 1}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="SystoleMirrorWritesWait"}', value: 1}
+          - {labels: '{alertname="SystoleMirrorStalled"}', value: 1}
+          - {labels: '{alertname="SystoleMirrorNeedsAdministrator"}', value: 1}
+          - {labels: '{alertname="SystoleMirrorFileSystemErrors"}', value: 1}
+          - {labels: '{alertname="SystoleMirrorCopiesDiffer"}', value: 1}
+          - {labels: '{alertname="SystoleMirrorLowSpace"}', value: 1}
+          - {labels: '{alertname="SystoleNoRealServer"}', value: 1}
   - name: a copy that stays behind raises a warning, and a short resync does not
     interval: 1m
     input_series:

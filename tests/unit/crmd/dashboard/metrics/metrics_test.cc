@@ -7,6 +7,7 @@
 
 #include "crmd/dashboard/metrics/collector.h"
 #include "crmd/dashboard/metrics/exposition.h"
+#include "crmd/dashboard/metrics/health_series.h"
 #include "crmd/dashboard/metrics/history_series.h"
 #include "lib/base/strings.h"
 #include "lib/history/database_source.h"
@@ -36,6 +37,19 @@ TEST(Exposition, BucketsAreCumulativeAndInclusive) {
   Family(out, "m", MetricType::kHistogram, "Help.").add({}, histogram);
   EXPECT_THAT(out, testing::EndsWith("m_bucket{le=\"0.01\"} 2\nm_bucket{le=\"1\"} 3\n"
                                      "m_bucket{le=\"+Inf\"} 4\nm_sum 2.021\nm_count 4\n"));
+}
+
+TEST(HealthSeries, HasTheNumbersThatACopyReports) {
+  policy::view::View view;
+  view.mirror_copies = {
+      {"db", "a", "current", {}, model::MirrorReport{.free_percent = 7, .differing_kib = 4}},
+      {"old", "a", "current", {}}};
+  std::string out;
+  append_health_series(out, view);
+  EXPECT_THAT(out, HasSubstr("systole_mirror_free_ratio{mirror=\"db\",node=\"a\"} 0.07\n#"));
+  EXPECT_THAT(out, HasSubstr("systole_mirror_differing_bytes{mirror=\"db\",node=\"a\"} 4096\n"));
+  EXPECT_THAT(out, HasSubstr("systole_mirror_current{mirror=\"old\",node=\"a\"} 1\n"));
+  EXPECT_THAT(out, testing::Not(HasSubstr("systole_mirror_verify")));
 }
 
 TEST(Collector, FailsWithoutMoreReads_SourceHangs) {

@@ -1,0 +1,70 @@
+// The copies of the mirrored disks, and their problems.
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "lib/base/strings.h"
+#include "lib/model/records.h"
+#include "policy/view/parts.h"
+
+namespace systole::policy::view {
+
+std::vector<MirrorCopy> list_mirror_copies(const std::vector<Node>& nodes) {
+  std::vector<MirrorCopy> copies;
+  for (const Node& node : nodes) {
+    if (node.state != NodeState::kOnline) continue;
+    for (const auto& [name, value] : node.attributes) {
+      const std::vector<std::string_view> words = base::split(value, " ");
+      if (!name.starts_with(model::kMirrorAttributePrefix) || words.empty()) continue;
+      const auto percent = base::parse_integer<int>(words.back());
+      copies.push_back({name.substr(model::kMirrorAttributePrefix.size()), node.name,
+                        std::string(words.front()),
+                        percent ? std::optional(std::clamp(*percent, 0, 100)) : std::nullopt});
+      const auto report =
+          node.attributes.find(base::cat(model::kMirrorReportPrefix, copies.back().mirror));
+      if (report == node.attributes.end()) continue;
+      auto& parsed = copies.back().report = model::parse_mirror_report(report->second);
+      if (parsed && !recorded_time(parsed->verified_at)) parsed->verified_at.reset();
+    }
+  }
+  std::ranges::stable_sort(copies, {}, &MirrorCopy::mirror);
+  return copies;
+}
+
+bool blocks_writes(const MirrorCopy& copy) {
+  return copy.report &&
+         (copy.report->writes_wait || (copy.report->is_stalled && copy.report->is_primary));
+}
+
+void add_mirror_problems(const View& view, std::vector<Problem>& problems) {
+  using enum ProblemKind;
+  std::set<std::pair<std::string, ProblemKind>> listed;
+  for (std::size_t i = 0; i < view.mirror_copies.size(); ++i) {
+    const MirrorCopy& copy = view.mirror_copies[i];
+    const model::MirrorReport report = copy.report.value_or(model::MirrorReport());
+    const auto add = [&](ProblemKind kind, Health severity = Health::kDegraded) {
+      problems.push_back({.kind = kind,
+                          .severity = severity,
+                          .resource = copy.mirror,
+                          .node = copy.node,
+                          .subject = i});
+    };
+    const auto add_for_both_copies = [&](ProblemKind kind) {
+      if (!listed.emplace(copy.mirror, kind).second) return;
+      problems.push_back({.kind = kind, .resource = copy.mirror, .subject = i});
+    };
+    if (report.writes_wait) add(kMirrorWritesWait, Health::kDown);
+    if (report.is_stalled)
+      add(kMirrorStalled, report.is_primary ? Health::kDown : Health::kDegraded);
+    if (report.needs_consent) add(kMirrorNeedsConsent);
+    if (report.has_split_brain) add_for_both_copies(kMirrorSplitBrain);
+    if (!copy.is_current())
+      problems.push_back({.kind = kMirrorNotCurrent, .node = copy.node, .subject = i});
+    if (report.is_low_on_space) add(kMirrorLowSpace);
+    if (report.has_file_system_errors) add(kMirrorFileSystemErrors);
+    if (report.differing_kib > 0) add_for_both_copies(kMirrorCopiesDiffer);
+  }
+}
+
+}  // namespace systole::policy::view

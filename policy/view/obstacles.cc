@@ -1,0 +1,109 @@
+// Services that run, but that a mirror or a director keeps from serving.
+
+#include <algorithm>
+#include <set>
+
+#include "lib/base/strings.h"
+#include "lib/model/balancer_report.h"
+#include "policy/placement/placement.h"
+#include "policy/status/queries.h"
+#include "policy/view/parts.h"
+
+namespace systole::policy::view {
+namespace {
+
+using NameSet = std::set<std::string>;
+
+/// The top-level resources that must run with the top-level resource `top`. It does not follow
+/// chains, because a service may share a node with another one without using its disk or servers.
+NameSet dependents_of(const Plan& plan, RscId top) {
+  const Status& status = *plan.status;
+  NameSet ids;
+  for (const Colocation& colocation : plan.placement->colocations) {
+    if (!colocation.score.is_plus_infinity() || top_of(status, colocation.primary, true) != top)
+      continue;
+    const RscId dependent = top_of(status, colocation.dependent, true);
+    if (dependent != top) ids.emplace(status.resource(dependent).id);
+  }
+  return ids;
+}
+
+/// Marks those of `services` that run only on `nodes`, and returns where they run.
+NameSet obstruct(const NameSet& services, const NameSet& nodes, Obstacle obstacle, View& view) {
+  NameSet used;
+  const auto is_affected = [&](const std::string& node) { return nodes.contains(node); };
+  for (Resource& resource : view.resources) {
+    const bool is_meant = resource.parent ? view.resources[*resource.parent].obstacle == obstacle
+                                          : services.contains(resource.id);
+    if (!is_meant || resource.state > ResourceState::kPartial || !resource.should_run() ||
+        !std::ranges::all_of(resource.nodes, is_affected)) {
+      continue;
+    }
+    resource.obstacle = obstacle;
+    resource.health = Health::kDown;
+    if (!resource.parent) used.insert(resource.nodes.begin(), resource.nodes.end());
+  }
+  return used;
+}
+
+/// The primitives with this agent of the provider systole, by their configured ids.
+std::map<std::string, RscId> primitives_of_type(const Status& status, std::string_view type) {
+  std::map<std::string, RscId> found;
+  for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
+    const policy::Resource& resource = status.resources[i];
+    if (resource.agent.provider == "systole" && resource.agent.type == type)
+      found.emplace(resource.base_id, RscId(i));
+  }
+  return found;
+}
+
+void mark_users_of_mirror(const Plan& plan, const MirrorCopy& copy, View& view) {
+  const Status& status = *plan.status;
+  NameSet services = {copy.mirror};
+  for (const auto& [name, id] : primitives_of_type(status, "mirror")) {
+    if (parameters_on(status, id, std::nullopt).value_or("resource", "") != copy.mirror) continue;
+    services.merge(dependents_of(plan, top_of(status, id, true)));
+  }
+  obstruct(services, {copy.node}, Obstacle::kWritesWait, view);
+}
+
+void mark_users_of_director(const Plan& plan, const std::string& name, RscId id, View& view) {
+  std::vector<UnservedDirector> directors;
+  NameSet nodes;
+  for (const Node& node : view.nodes) {
+    const auto value = node.attributes.find(base::cat(model::kUnservedAttributePrefix, name));
+    const auto runs_here = [&](const Resource& each) {
+      return each.configured_id == name && each.state == ResourceState::kRunning &&
+             std::ranges::count(each.nodes, node.name) > 0;
+    };
+    if (value == node.attributes.end() || value->second.empty() ||
+        std::ranges::none_of(view.resources, runs_here))
+      continue;
+    directors.push_back({name, node.name, value->second});
+    nodes.insert(node.name);
+  }
+  if (nodes.empty()) return;
+  const RscId top = top_of(*plan.status, id, true);
+  const policy::Resource& own = plan.status->resource(top);
+  // A clone of directors gets its clients through an address that is placed with it.
+  NameSet services = dependents_of(plan, top);
+  if (services.empty() || !own.is_clone()) services.emplace(own.id);
+  const NameSet used = obstruct(services, nodes, Obstacle::kNoRealServer, view);
+  for (UnservedDirector& director : directors) {
+    director.has_clients = used.contains(director.node);
+    view.unserved_directors.push_back(std::move(director));
+  }
+}
+
+}  // namespace
+
+void mark_obstacles(const Plan& plan, View& view) {
+  for (const MirrorCopy& copy : view.mirror_copies) {
+    if (blocks_writes(copy)) mark_users_of_mirror(plan, copy, view);
+  }
+  for (const auto& [name, id] : primitives_of_type(*plan.status, "lvs")) {
+    mark_users_of_director(plan, name, id, view);
+  }
+}
+
+}  // namespace systole::policy::view
