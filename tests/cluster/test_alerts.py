@@ -120,6 +120,16 @@ class Alerts(ClusterTest):
         labs.wait_until(lambda: not self.lab.node("node2").pids("sleep"), 30, "nothing of the slow agent is left")
         self.lab.nodes[0].run("crm_resource", "--resource", "service", "--clear")
 
+    def test_a_problem_of_a_mirror_is_told_when_it_begins_and_ends(self):
+        coordinator = self.coordinator()
+        self.forget()
+        for report in ("1 free=5 low-space", "1 free=4 low-space", "1 free=50"):
+            self.lab.node("node2").run("attrd_updater", "-n", "systole-copy-db", "-U", report)
+        for task in ("mirror-low-space", "mirror-low-space-ended"):
+            self.wait_told(coordinator, "configuration", task=task, node="node2")
+        self.assertEqual(len(self.told(coordinator, "configuration")), 2)
+        self.assertNotIn("conflict", self.lab.node(coordinator).run("systole history --output-as=json").stdout)
+
     def test_a_change_of_the_configuration_holds_at_once(self):
         coordinator = self.coordinator()
         self.lab.node(coordinator).run("cibadmin", "--delete", "--scope", "alerts", "--xml-text", '<alert id="all"/>')

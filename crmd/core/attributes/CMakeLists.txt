@@ -7,6 +7,7 @@ systole_core_library(crmd_core_attributes
     attribute_table.cc
     attributes.cc
     node_lifecycle.cc
+    mirror_alerts.cc
     planned_attributes.cc
   DEPS crmd_core_membership
 )

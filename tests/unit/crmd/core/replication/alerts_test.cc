@@ -215,6 +215,46 @@ TEST_F(Alerts, OfAttributes_ComeFromTheCoordinatorOnce) {
   EXPECT_EQ(told(coordinator), Told({base::cat("color of node", other, " ", other, ": ")}));
 }
 
+class MirrorAlerts : public Alerts {
+ protected:
+  /// What all nodes together send about the mirror when one publishes a report.
+  Told report(std::uint32_t node, std::optional<std::string> text) {
+    group_.clear();
+    set(node, "systole-copy-db", std::move(text));
+    Told all;
+    for (const std::uint32_t each : {1U, 2U, 3U}) {
+      for (const std::string& line : told(each)) {
+        if (line.starts_with("Mirror")) all.push_back(line);
+      }
+    }
+    return all;
+  }
+};
+
+TEST_F(MirrorAlerts, ReportTheBeginningAndTheEndOnce_WhateverThePercentages) {
+  EXPECT_EQ(report(2, "1 primary free=50"), Told());
+  for (const std::string flag : {"writes-wait", "stalled", "low-space", "fs-errors",
+                                 "differing-kib=4", "split-brain", "needs-consent"}) {
+    EXPECT_EQ(report(2, "1 free=9 " + flag).size(), 1U) << flag;
+    EXPECT_EQ(report(2, "1 free=8 verifying=3 " + flag), Told()) << flag;
+    EXPECT_EQ(report(2, "1 free=50").size(), 1U) << flag;
+  }
+}
+
+TEST_F(MirrorAlerts, ReportDifferingCopiesOnce_AlthoughBothNodesSeeThem) {
+  EXPECT_EQ(report(2, "1 differing-kib=4"),
+            Told({"Mirror db on node2: the copies differ; see systole status"}));
+  EXPECT_EQ(report(3, "1 differing-kib=8"), Told());
+  EXPECT_EQ(report(2, "1 differing-kib=0"), Told());
+  EXPECT_EQ(report(3, "1"), Told({"Mirror db on node3: the copies no longer differ"}));
+}
+
+TEST_F(MirrorAlerts, ClaimNoRepair_WhenTheNodeStopsLooking) {
+  report(2, "1 free=1 low-space stalled");
+  EXPECT_TRUE(report(2, "1 stalled").at(0).starts_with("Mirror db on node2: unmounted"));
+  EXPECT_TRUE(report(2, std::nullopt).at(0).starts_with("Mirror db on node2: stopped"));
+}
+
 TEST_F(Alerts, OfPrivateAttributes_AreNone) {
   set(1, "secret", "x", true);
   EXPECT_TRUE(told(group_[1].coordinator()->value()).empty());
