@@ -1,7 +1,8 @@
-"""Puts a cluster through ordinary faults and those of sick machines, and reports what its client saw.
+"""Puts a cluster through ordinary faults and those of sick machines and mirrors, and reports what its client saw.
 
-The exit status is 1 if Systole left both nodes off, or had two holders without --stateless. It is 2 if a site could not be
-set up or repaired, or if a fault had no effect. doc/measurements.md describes the method.
+The exit status is 1 if Systole left both nodes off, or had two holders without --stateless. It is also 1 if a mirror lost a
+commit, or was "healthy" for over 30 s while its client was not served. It is 2 if a site could not be set up or repaired, or
+if a fault had no effect. doc/measurements.md describes the method.
 """
 
 import argparse
@@ -15,8 +16,12 @@ import textwrap
 from tests.bench.days import report, rows, runner, verdicts
 from tests.bench.days import results as saved
 from tests.bench.days.managers import Keepalived, Pacemaker, Systole
+from tests.bench.days.mirror import outcome as mirror_outcome
+from tests.bench.days.mirror import report as mirror_report
+from tests.bench.days.mirror import runner as mirror_runner
 from tests.harness import lab as labs
 from tests.harness import root as roots
+from tests.lab import mirror_site
 
 PRODUCTS = (Systole.name, Pacemaker.name, Keepalived.name)
 
@@ -34,9 +39,20 @@ def listing() -> str:
     lines = ["rows:"]
     for name, row in rows.ROWS.items():
         variants = dict.fromkeys(rows.draw(name, seed).description for seed in range(2)) if row.layout else [row.description]
-        lines.append(f"  {name:19}{'; with an odd seed, '.join(variants)}")
-    return "\n".join([*lines, "", "groups:", *(textwrap.fill(f"  {name:19}{' '.join(members)}", 120, subsequent_indent=" " * 21,
+        lines.append(f"  {name:23}{'; with an odd seed, '.join(variants)}")
+    return "\n".join([*lines, "", "groups:", *(textwrap.fill(f"  {name:23}{' '.join(members)}", 120, subsequent_indent=" " * 25,
                                                              break_on_hyphens=False) for name, members in rows.GROUPS.items())])
+
+
+def check_mirror_arguments(parser: argparse.ArgumentParser, args: argparse.Namespace) -> None:
+    """Exits if an option does not fit the rows."""
+    are_mirrored = [name in rows.MIRROR for name in args.rows]
+    if any(are_mirrored) and (args.products != [Systole.name] or args.stateless or args.ipmi):
+        parser.error("the mirror rows take neither other products, --stateless nor --ipmi")
+    if args.stage and not all(are_mirrored):
+        parser.error("only the mirror rows take --stage")
+    if args.stage and not (args.stage / "usr/sbin/pacemakerd").exists():
+        parser.error(f"{args.stage} is not an installed tree: it has no usr/sbin/pacemakerd")
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -63,6 +79,8 @@ def parse_arguments() -> argparse.Namespace:
     add("--resume", action="store_true", help="with --results and --seed: leave out the days that the file has")
     add("--report", action="store_true", help="with --results: run nothing")
     add("--packages", type=pathlib.Path, default="build/package", metavar="DIR", help="judge these packages, and build none")
+    add("--stage", type=pathlib.Path, metavar="DIR", help="mirror rows: judge this installed tree instead of packages")
+    add("--tolerate", default="6s", metavar="TIME", help="mirror rows: the value for 'systole cluster create' (default: 6s)")
     add("--work", type=pathlib.Path, default="build/roots", metavar="DIR", help="keeps the roots and logs (default: build/roots)")
     args = parser.parse_intermixed_args()
     for kind, given, known in (("row", args.rows, [*rows.GROUPS, *rows.ROWS]), ("product", args.products, PRODUCTS)):
@@ -75,6 +93,7 @@ def parse_arguments() -> argparse.Namespace:
     args.rows = [name for given in args.rows or ["ordinary"] for name in rows.GROUPS.get(given, [given])]
     if Keepalived.name in args.products and any(rows.ROWS[name].layout for name in args.rows):
         parser.error("keepalived has only the ordinary rows")
+    check_mirror_arguments(parser, args)
     if args.resume and (not args.results or args.seed is None):
         parser.error("--resume needs --results and --seed")
     if args.report:
@@ -82,7 +101,7 @@ def parse_arguments() -> argparse.Namespace:
             parser.error("--report needs --results with a file that exists")
         return args
     args.package_files = sorted(args.packages.resolve().glob("systole*.deb"))
-    if not args.package_files:
+    if not args.package_files and not args.stage:
         parser.error(f"no packages in {args.packages}: ./dev package builds them")
     if os.geteuid() != 0:
         parser.error("the benchmark needs root, for namespaces")
@@ -91,7 +110,8 @@ def parse_arguments() -> argparse.Namespace:
 
 def run(args: argparse.Namespace) -> tuple[list[saved.Result], list[str]]:
     """Runs the days that the command line asks for. Returns their results and the errors."""
-    roots.enter_mount_namespace()
+    if any(name not in rows.MIRROR for name in args.rows):
+        roots.enter_mount_namespace()
     work = args.work.resolve()
     roots.make_base(work)
     managers = [each for each in (Systole(args.stateless, not args.no_fence_device), Pacemaker(), Keepalived())
@@ -105,9 +125,17 @@ def run(args: argparse.Namespace) -> tuple[list[saved.Result], list[str]]:
         # A file that cannot be used must fail now, and not after the days.
         args.results.touch()
         known = {(each.product, each.day.label) for each in saved.load(args.results) if args.resume}
-    plan = [(manager, [day for day in days if (manager.name, day.label) not in known]) for manager in managers]
+    plan = [(manager, [day for day in days if not day.row.mirrors and (manager.name, day.label) not in known])
+            for manager in managers]
     print(f"The first seed is {seed}. The logs are in {work / runner.LOGS}.", flush=True)
-    return runner.run_days(work, args.package_files, plan, args.jobs, args.results)
+    parts = []
+    if any(own for _, own in plan):
+        parts.append(runner.run_days(work, args.package_files, plan, args.jobs, args.results))
+    if mirrored := [day for day in days if day.row.mirrors and (Systole.name, day.label) not in known]:
+        made = mirror_site.make_image(work, None if args.stage else args.packages)
+        options = mirror_runner.Options(work, made, args.stage, args.tolerate, args.results)
+        parts.append(mirror_runner.run_days(options, mirrored, args.jobs))
+    return [result for results, _ in parts for result in results], [error for _, errors in parts for error in errors]
 
 
 def main() -> int:
@@ -116,14 +144,18 @@ def main() -> int:
     results, errors = ([], []) if args.report else run(args)
     if args.results:
         results = saved.load(args.results)
-    ordinary = [result for result in results if not result.day.row.layout]
-    for part in filter(None, (report.table(ordinary), verdicts.comparison(results), verdicts.recoveries(results))):
+    mirrored = [result for result in results if result.day.row.mirrors]
+    others = [result for result in results if not result.day.row.mirrors]
+    ordinary = [result for result in others if not result.day.row.layout]
+    for part in filter(None, (report.table(ordinary), verdicts.comparison(others), verdicts.recoveries(others),
+                              mirror_report.table(mirrored))):
         print(f"\n{part}")
     if errors:
         print("\nSome days were not judged:", *(error.splitlines()[0] for error in errors), sep="\n  ")
         return 2
     ours = [result.outcome for result in results if result.product == Systole.name]
-    return int(any(each.both_off or (each.two_holders and not args.stateless) for each in ours))
+    return int(any(each.both_off or (each.two_holders and not args.stateless) for each in ours)
+               or any(mirror_outcome.has_failed(result.outcome) for result in mirrored))
 
 
 if __name__ == "__main__":

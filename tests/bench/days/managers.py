@@ -2,11 +2,15 @@
 
 import abc
 import dataclasses
+import functools
+import json
 import re
+import subprocess
+from collections.abc import Callable
 
 from tests.bench import two_nodes
 from tests.bench.days import layout as layouts
-from tests.bench.days.server import Server
+from tests.bench.days.server import Server, State
 from tests.bench.days.site import GATEWAY, PASSWORD_FILE, Site
 from tests.harness import lab as labs
 from tests.package import first_cluster, founding, ipmi, rack
@@ -83,6 +87,21 @@ class Manager(abc.ABC):
     def repair(self, site: Site, serving: Server) -> None:
         """Clears all failures and moves the service to a node. The unit runs on all nodes."""
 
+    def health_readers(self, _site: Site) -> dict[str, Callable[[], str | None]]:
+        """A function for each node that asks for the cluster's health. It is empty if the product has no such verdict."""
+        return {}
+
+
+def health_on(server: Server) -> str | None:
+    """The health in `systole status`, or None if the node gives none."""
+    if server.state is not State.RUNNING:
+        return None
+    try:
+        command = server.machine.command("timeout 5 systole status --output-as=json 2>/dev/null")
+        return json.loads(labs.run(*command, check=False, timeout=10).stdout).get("health")
+    except (ValueError, subprocess.TimeoutExpired):
+        return None
+
 
 def clear_failures(site: Site) -> None:
     """Waits for all nodes of a Corosync cluster, and makes it forget the previous day."""
@@ -128,6 +147,9 @@ class Systole(Manager):
         clear_failures(site)
         if site.holders() != (serving.name,):
             serving.machine.run(f"systole move web {serving.name} {FORCED}")
+
+    def health_readers(self, site: Site) -> dict[str, Callable[[], str | None]]:
+        return {server.name: functools.partial(health_on, server) for server in site.servers}
 
 
 class Pacemaker(Manager):

@@ -5,6 +5,7 @@ import itertools
 import math
 from collections.abc import Callable, Mapping, Sequence
 
+from tests.bench.days import health
 from tests.bench.days.client import Sample
 from tests.bench.days.rows import Day
 from tests.bench.days.server import Change, State
@@ -14,7 +15,7 @@ STEADY_SECONDS = 3
 
 
 @dataclasses.dataclass(frozen=True)
-class Observations:
+class Observations:  # pylint: disable=too-many-instance-attributes  # Each has another source.
     """What the client, the kernels and the power switch saw from the start of the fault on."""
 
     began: float
@@ -24,6 +25,7 @@ class Observations:
     stopped_managers: Sequence[str]  # the running nodes on which systemd no longer runs the product
     ended: float | None = None  # when the fault ended, unless it lasts
     process: str = ""  # the id of the process that answered before the fault, if the page has it
+    readings: Sequence[health.Reading] | None = None  # None if the product is not asked for its health
 
 
 @dataclasses.dataclass(frozen=True)
@@ -40,6 +42,12 @@ class Outcome:  # pylint: disable=too-many-instance-attributes  # These are the 
     needs_person: str | None  # the reason
     restarted_healthy: bool = False  # more new processes answered than the fault made necessary
     back_after: float | None = None  # from the end of the fault until no request fails any more
+    falsely_healthy: float | None = None  # the status said "healthy" while the client was not served; None if not measured
+    # Only the days of a mirror have the rest.
+    lost_commits: int | None = None  # None if a database could not be read
+    resumed_after: float | None = None  # from the start of the fault to the end of the last outage; None if that did not end
+    failovers: int = 0
+    status: str | None = None  # the health before a person acts or a lasting fault ends
 
 
 def steady_server(samples: Sequence[Sample]) -> str | None:
@@ -49,10 +57,10 @@ def steady_server(samples: Sequence[Sample]) -> str | None:
     return servers.pop()[0] if len(servers) == 1 else None
 
 
-def seconds_with(samples: Sequence[Sample], condition: Callable[[Sample], bool]) -> float:
+def periods_with(samples: Sequence[Sample], condition: Callable[[Sample], bool]) -> list[health.Period]:
     """Each sample stands for the time until the next one, so a client that is late does not shorten an outage."""
     ordered = sorted(samples, key=lambda sample: sample.sent)
-    return sum(following.sent - sample.sent for sample, following in itertools.pairwise(ordered) if condition(sample))
+    return [(sample.sent, following.sent) for sample, following in itertools.pairwise(ordered) if condition(sample)]
 
 
 def reason_for_person(day: Day, seen: Observations) -> str | None:
@@ -88,11 +96,13 @@ def judge(day: Day, seen: Observations) -> Outcome:
     """A fenced node counts as alive unless it was hung."""
     moved = (sample.sent - seen.began for sample in seen.samples if set(sample.holders) - {day.serving})
     answered = (sample.ended - seen.began for sample in seen.samples if sample.served_by not in (None, day.serving))
-    return Outcome(lost=seconds_with(seen.samples, lambda sample: sample.served_by is None),
+    outages = periods_with(seen.samples, lambda sample: sample.served_by is None)
+    return Outcome(lost=health.seconds(outages),
                    moved_after=min(moved, default=None), answered_after=min(answered, default=None),
                    fenced_alive=[change.node for change in seen.changes if change.is_fencing and change.before is not State.HUNG],
-                   two_holders=seconds_with(seen.samples, lambda sample: len(sample.holders) > 1),
+                   two_holders=health.seconds(periods_with(seen.samples, lambda sample: len(sample.holders) > 1)),
                    served_by=steady_server(seen.samples),
                    both_off=all(state is State.OFF for state in seen.states.values()),
                    needs_person=reason_for_person(day, seen),
-                   restarted_healthy=restarts(day, seen) > day.row.necessary_restarts, back_after=back_after(seen))
+                   restarted_healthy=restarts(day, seen) > day.row.necessary_restarts, back_after=back_after(seen),
+                   falsely_healthy=None if seen.readings is None else health.falsely_healthy(outages, seen.readings))

@@ -1,10 +1,12 @@
 """Checks the judgement of a day on observations that are made up."""
 
+import dataclasses
+import json
 import pathlib
 import tempfile
 import unittest
 
-from tests.bench.days import outcome, report, results, rows, verdicts
+from tests.bench.days import health, outcome, report, results, rows, verdicts
 from tests.bench.days.client import Sample
 from tests.bench.days.server import Change, State
 from tests.harness import lab as labs
@@ -106,6 +108,34 @@ class SickMachines(unittest.TestCase):
             self.assertEqual(results.load(path), days[1:])
             path.write_bytes(path.read_bytes()[:-9])
             self.assertRaisesRegex(labs.LabError, "line 3", results.load, path)
+
+
+class FalseHealth(unittest.TestCase):
+    """The time in which the status says "healthy" while the client is not served."""
+
+    def test_each_moment_takes_the_nearest_reading(self) -> None:
+        readings = [health.Reading(time, "node1", word) for time, word in ((12, "healthy"), (16, "down"), (18, None))]
+        self.assertEqual(health.falsely_healthy([(10, 13), (13, 30)], readings), 4)
+
+    def test_one_node_is_enough_and_two_count_once(self) -> None:
+        for other in ("healthy", "down"):
+            readings = [health.Reading(5, "node1", "healthy"), health.Reading(6, "node2", other)]
+            self.assertEqual(health.falsely_healthy([(0, 10)], readings), 10)
+
+    def test_a_reading_after_the_outage_counts_nothing(self) -> None:
+        self.assertEqual(health.falsely_healthy([(0, 10)], [health.Reading(11, "node1", "healthy")]), 0)
+
+    def test_failed_requests_are_the_outage(self) -> None:
+        samples = [Sample(second, second, *each) for second, each in enumerate([NOBODY] * 3 + [FIRST] * 5)]
+        seen = outcome.Observations(0, samples, [], {}, [], readings=[health.Reading(1, "node2", "healthy")])
+        self.assertEqual(outcome.judge(rows.draw("hang", 0), seen).falsely_healthy, 3)
+
+    def test_an_older_result_has_no_figure(self) -> None:
+        saved = dataclasses.asdict(sick_day("no-fork", "aaaa"))
+        for field in ("falsely_healthy", "lost_commits", "resumed_after", "failovers", "status"):
+            del saved["outcome"][field]
+        result = results.parse(json.dumps({"version": 1, **saved}).encode())
+        self.assertEqual(report.most_falsely_healthy([result.outcome]), "-")
 
 
 if __name__ == "__main__":

@@ -4,11 +4,15 @@ import itertools
 import statistics
 from collections.abc import Sequence
 
+from tests.bench.days import health
 from tests.bench.days.managers import Keepalived
 from tests.bench.days.outcome import Observations, Outcome
 from tests.bench.days.results import Result
+from tests.bench.days.server import Change
 
-COLUMNS = ("row", "product", "days", "lost, s", "moved, s", "answered, s", "fenced alive", "both off", "two holders, s", "person")
+FALSELY_HEALTHY = "falsely healthy, s"
+COLUMNS = ("row", "product", "days", "lost, s", "moved, s", "answered, s", "fenced alive", "both off", "two holders, s", "person",
+           FALSELY_HEALTHY)
 
 
 def line(result: Result) -> str:
@@ -21,6 +25,7 @@ def line(result: Result) -> str:
              outcome.fenced_alive and f"fenced alive: {' '.join(outcome.fenced_alive)}",
              outcome.restarted_healthy and "the healthy service was restarted",
              outcome.two_holders and f"two holders for {outcome.two_holders:.1f} s",
+             outcome.falsely_healthy and f"falsely healthy for {outcome.falsely_healthy:.1f} s",
              outcome.both_off and "BOTH OFF",
              outcome.served_by and f"{outcome.served_by} serves",
              outcome.needs_person and f"needs a person: {outcome.needs_person}"]
@@ -28,11 +33,15 @@ def line(result: Result) -> str:
             f"power-off {day.power_off:.1f} s): {'; '.join(filter(None, facts))}")
 
 
+def power_events(changes: Sequence[Change]) -> list[tuple[float, str]]:
+    """The time and the text of each change."""
+    return [(change.time, f"{change.node} is {'fenced' if change.is_fencing else change.after.value}") for change in changes]
+
+
 def timeline(seen: Observations) -> str:
     """Each change that was seen, with the monotonic time that the journals have too, and the time since the fault."""
     events = [(seen.began, "the fault begins")] + ([(seen.ended, "the fault ends")] if seen.ended else [])
-    events += [(change.time, f"{change.node} is {'fenced' if change.is_fencing else change.after.value}")
-               for change in seen.changes]
+    events += power_events(seen.changes) + health.events(seen.readings or [])
     ordered = sorted(seen.samples, key=lambda sample: sample.sent)
     for _, samples in itertools.groupby(ordered, lambda sample: (sample.served_by, sample.process, sample.holders)):
         first = next(samples)
@@ -57,13 +66,20 @@ def compared(times: Sequence[float | None], reference: Sequence[float | None]) -
     return f"{text}, {statistics.median(times) / statistics.median(reference):.2f}x"
 
 
+def most_falsely_healthy(outcomes: Sequence[Outcome]) -> str:
+    """The figure of the worst day that has one."""
+    times = [each.falsely_healthy for each in outcomes if each.falsely_healthy is not None]
+    return f"{max(times):.1f}" if times else "-"
+
+
 def cells(outcomes: Sequence[Outcome], keepalived: Sequence[Outcome]) -> list[object]:
     """The figures of one product in one row."""
     return [len(outcomes), spread([each.lost for each in outcomes], 1),
             compared([each.moved_after for each in outcomes], [each.moved_after for each in keepalived]),
             compared([each.answered_after for each in outcomes], [each.answered_after for each in keepalived]),
             sum(bool(each.fenced_alive) for each in outcomes), sum(each.both_off for each in outcomes),
-            f"{max(each.two_holders for each in outcomes):.1f}", sum(bool(each.needs_person) for each in outcomes)]
+            f"{max(each.two_holders for each in outcomes):.1f}", sum(bool(each.needs_person) for each in outcomes),
+            most_falsely_healthy(outcomes)]
 
 
 def table(results: Sequence[Result]) -> str:

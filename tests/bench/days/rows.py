@@ -7,6 +7,9 @@ from functools import partial
 
 from tests.bench.days.faults import Fault, hardware, limits, network, service, storage
 from tests.bench.days.layout import Layout, node_names
+from tests.bench.days.mirror import faults as mirror
+from tests.lab import mirror_disks, mirror_network
+from tests.lab.mirror_machines import Machine
 
 Range = tuple[float, float]
 
@@ -19,7 +22,7 @@ class Row:  # pylint: disable=too-many-instance-attributes  # These are the colu
     """A kind of day. All times are seconds."""
 
     description: str
-    fault: Fault
+    fault: Fault | mirror.Fault
     victims: str  # "serving", "idle", "either" or "all"
     length: Range | None = None  # None if the fault lasts until the day has been judged
     ends_on_one: bool = False  # the fault ends on one victim only
@@ -32,6 +35,9 @@ class Row:  # pylint: disable=too-many-instance-attributes  # These are the colu
     cuts_client: bool = False  # the serving node cannot answer during the fault
     repeats: bool = False  # the fault also kills the service after a restart
     alternative: "Row | None" = None  # takes the place of this row if the seed is odd
+    patience: float = 120  # how long a product has to serve again; more than a failure timeout of one minute
+    mirrors: int = 0  # with any, the site is that of tests/lab/mirror_site.py, and "serving" refers to the first
+    leaves_damage: bool = False  # the next day must not use the same mirror
 
     @property
     def necessary_restarts(self) -> float:
@@ -121,13 +127,61 @@ SICK = {
     "three-blackout": blackout(4, layout=THREE),
 }
 
+
+def mirrored(description: str, fault: mirror.Fault, victims: str, seconds: float | None = None, **more) -> Row:
+    """A row of a mirror. The patience exceeds the two minutes for which a dead standby may hold up the writes."""
+    return Row(description, fault, victims, **{"length": (seconds, seconds) if seconds else None, "mirrors": 1, "warm_up": 2,
+                                               "watch": 20, "patience": 150, **more})
+
+
+def ordinary_mirrored(name: str, fault: mirror.Fault, **more) -> dict[str, Row]:
+    """An ordinary row on a mirror site."""
+    row = ORDINARY[name]
+    return {name: mirrored(row.description, fault, row.victims, length=row.length, ends_on_one=row.ends_on_one, **more)}
+
+
+PLUG, CABLE, PAUSE = map(mirror.of_node, (mirror_network.pulled_plug, mirror_network.no_carrier, Machine.paused))
+STALL, ERRORS = map(mirror.of_node, (mirror_disks.stalled, mirror_disks.failing))
+MIRROR = {f"mirror-{name}": row for name, row in {
+    **ordinary_mirrored("power-off", mirror.power_off),
+    # Only a person can end this outage and that of one-returns, so a longer wait would show nothing.
+    **ordinary_mirrored("pulled-plug", PLUG, patience=75),
+    **ordinary_mirrored("one-returns", PLUG, patience=45),
+    **ordinary_mirrored("hang", mirror.hang),
+    **ordinary_mirrored("switch-restart", mirror.switch_restart, watch=30),
+    **ordinary_mirrored("serving-cable", CABLE),
+    **ordinary_mirrored("idle-cable", CABLE),
+    **ordinary_mirrored("split", mirror.split),
+    **ordinary_mirrored("pause-one", PAUSE, warm_up=10),
+    **ordinary_mirrored("pause-both", PAUSE, warm_up=10),
+    **ordinary_mirrored("reboot", mirror.once(mirror.reboot)),
+    **{f"split-{seconds}": mirrored(f"two mirrors; a split of {seconds} s without a fence device", mirror.split_without_fencing,
+                                    "all", seconds, mirrors=2) for seconds in (60, 115, 300)},
+    "standby-plug": mirrored("the standby and its fence device lose power", PLUG, "idle"),
+    "address-away": mirrored("the standby's address is away", mirror.of_node(mirror_network.address_away), "idle", 9),
+    "primary-stalls": mirrored("the primary's disk stalls", STALL, "serving"),
+    "standby-stalls": mirrored("the standby's disk stalls", STALL, "idle"),
+    "both-stall": mirrored("both disks stall", STALL, "all", 100, watch=10),
+    "primary-errors": mirrored("the primary's disk gives errors", ERRORS, "serving", 3),
+    "both-errors": mirrored("both disks give errors", ERRORS, "all", 3),
+    "read-only": mirrored("the file system goes read-only", mirror.once(mirror_disks.make_read_only), "serving"),
+    "fs-errors": mirrored("the file system has errors", mirror.once(mirror_disks.flag_errors), "serving", watch=30,
+                          leaves_damage=True),
+    # The clients can need half a minute to fill the last page of their table.
+    "full": mirrored("the file system is full", mirror.of_node(mirror_disks.full), "serving", 75, watch=10),
+    "copies-differ": mirrored("a block rots on the standby, and the copies are compared", mirror.rotten_block, "idle",
+                              patience=20, leaves_damage=True),
+    "slow-disk": mirrored("pgbench runs on the primary's slow disk", mirror.slow_disk_under_load, "serving", 600, watch=5),
+}.items()}
+
 ROWS = {
-    **ORDINARY, **SICK,
+    **ORDINARY, **SICK, **MIRROR,
     "daemon-hangs": sick("the web server hangs", service.hang, "serving", cuts_client=True, layout=Layout(has_check=True)),
 }
 GROUPS = {
     "ordinary": list(ORDINARY),
     "sick": list(SICK),
+    "mirror": list(MIRROR),
     "all-nodes": ["carrier-all", "backend-away", "pause-all", "blackout", "three-blackout"],
 }
 
@@ -168,6 +222,10 @@ class Day:  # pylint: disable=too-many-instance-attributes  # These are the valu
         if (self.serving == coordinator) == self.serves_on_coordinator:
             return self
         serving = coordinator if self.serves_on_coordinator else next(node for node in NODES if node != coordinator)
+        return self.served_by(serving)
+
+    def served_by(self, serving: str) -> "Day":
+        """The same day with two nodes exchanged if necessary, so that this one serves."""
         swap = {self.serving: serving, serving: self.serving}
         return dataclasses.replace(self, serving=serving, victims=tuple(swap.get(node, node) for node in self.victims))
 

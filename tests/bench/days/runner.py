@@ -3,14 +3,14 @@
 import contextlib
 import dataclasses
 import math
-import multiprocessing
+import multiprocessing.pool
 import os
 import pathlib
 import signal
 import subprocess
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from tests.bench import failover_probes as probes
 from tests.bench.days import outcome, report, trial
@@ -102,6 +102,18 @@ def prepare_worker() -> None:
     limits.make_room_for_oom_scores()
 
 
+@contextlib.contextmanager
+def workers(jobs: int, prepare: Callable[[], None]) -> Iterator[multiprocessing.pool.Pool]:
+    """Yields a pool of processes, each of which has called `prepare`."""
+    with contextlib.ExitStack() as stack:
+        # The workers inherit this handler, and so remove their machines when they are terminated.
+        stack.callback(signal.signal, signal.SIGTERM, signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM)))
+        pool = stack.enter_context(multiprocessing.get_context("fork").Pool(jobs, prepare))
+        yield pool
+        pool.close()
+        pool.join()
+
+
 def divide(days: Sequence[Day], most: int) -> list[list[Day]]:
     """The days of each site. A day with a layout has its own, and the others share at most so many."""
     sharing = [day for day in days if not day.row.layout]
@@ -122,11 +134,6 @@ def run_days(work: pathlib.Path, packages: Sequence[pathlib.Path], plan: Sequenc
     # The longest go first, and the products have the same day at about the same time.
     batches.sort(key=lambda batch: (-sum(day.row.warm_up + (day.length or day.row.watch) for day in batch.days),
                                     batch.days[0].label))
-    with contextlib.ExitStack() as stack:
-        # The workers inherit this handler, and so remove their machines when they are terminated.
-        stack.callback(signal.signal, signal.SIGTERM, signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM)))
-        pool = stack.enter_context(multiprocessing.get_context("fork").Pool(jobs, prepare_worker))
+    with workers(jobs, prepare_worker) as pool:
         done = pool.map(Batch.run, batches, chunksize=1)
-        pool.close()
-        pool.join()
     return [result for batch in done for result in batch.results], [error for batch in done for error in batch.errors]

@@ -6,7 +6,7 @@ import itertools
 import time
 from collections.abc import Callable, Sequence
 
-from tests.bench.days import client, outcome
+from tests.bench.days import client, health, outcome
 from tests.bench.days.managers import Manager, coordinator
 from tests.bench.days.rows import Day
 from tests.bench.days.server import State
@@ -14,11 +14,10 @@ from tests.bench.days.site import Site
 from tests.harness import lab as labs
 from tests.harness import systemd_machine as machines
 
-# How long a product has to serve again. That is more than a failure timeout of one minute.
-PATIENCE_SECONDS = 120
 # How long a day goes on after a boot or a power-off, since a node that returns can do harm too.
 AFTERMATH_SECONDS = 10
 LONGEST_STALL_SECONDS = 1
+POLL_SECONDS = 1
 
 
 def prepare(site: Site, manager: Manager, day: Day) -> Day:
@@ -55,7 +54,7 @@ def wait_for_end(site: Site, day: Day, samples: Sequence[client.Sample]) -> None
     """Returns when the site has come to rest with the client served or with both nodes off, or when the time is up."""
     began = time.monotonic()
     time.sleep(day.row.watch)
-    while time.monotonic() < began + PATIENCE_SECONDS:
+    while time.monotonic() < began + day.row.patience:
         is_at_rest = (time.monotonic() > site.changes()[-1].time + AFTERMATH_SECONDS
                       and not any(server.is_changing() for server in site.servers))
         is_served = outcome.steady_server(samples) is not None and len(site.holders()) == 1
@@ -78,12 +77,18 @@ def reject_stalled_host(samples: Sequence[client.Sample]) -> None:
         raise labs.LabError(f"the host held up the client for {longest:.1f} s; repeat the day with fewer --jobs")
 
 
+def is_outage(samples: Sequence[client.Sample]) -> bool:
+    """Whether the latest request has failed."""
+    return bool(samples) and samples[-1].served_by is None
+
+
 def observe(site: Site, manager: Manager, day: Day) -> outcome.Observations:
     """Causes the fault on a prepared site. Its cause is gone when this returns."""
     servers = {server.name: server for server in site.servers}
+    readers = manager.health_readers(site)
     with contextlib.ExitStack() as stack:
         faults = {node: stack.enter_context(contextlib.ExitStack()) for node in day.victims}
-        with client.requesting(site) as samples:
+        with client.requesting(site) as samples, health.polling(readers, lambda: is_outage(samples), POLL_SECONDS) as readings:
             first = machines.wait_until(lambda: next((each for each in samples if each.served_by), None), 10, "a node answers")
             time.sleep(day.phase)
             began = time.monotonic()
@@ -98,4 +103,4 @@ def observe(site: Site, manager: Manager, day: Day) -> outcome.Observations:
                 reject_stalled_host(samples)
             return outcome.Observations(began, [sample for sample in samples if sample.ended >= began], site.changes(began),
                                         {node: server.state for node, server in servers.items()}, stopped_managers(site, manager),
-                                        ended, first.process)
+                                        ended, first.process, readings if readers else None)

@@ -80,10 +80,11 @@ def comparison(results: Sequence[Result]) -> str:
     pairs = {name: [is_worse(one, other) for one in ours[name] for other in theirs[name] if one.day.label == other.day.label]
              for name in names}
     lines = [(f"`{name}`", ", or ".join(sorted({each.day.description for each in ours[name] + theirs[name]})),
-              cell(ours[name]), cell(theirs[name]), "**worse**" if any(pairs[name]) else "") for name in names]
+              cell(ours[name]), report.most_falsely_healthy([each.outcome for each in ours[name]]),
+              cell(theirs[name]), "**worse**" if any(pairs[name]) else "") for name in names]
     return "\n".join([
-        report.markdown([("row", "fault", "Systole: harm, lost", "Pacemaker: harm, lost", ""), *lines]), "",
-        score("Systole", ours), score("Pacemaker", theirs),
+        report.markdown([("row", "fault", "Systole: harm, lost", report.FALSELY_HEALTHY, "Pacemaker: harm, lost", ""), *lines]),
+        "", score("Systole", ours), score("Pacemaker", theirs),
         f"Of {sum(map(bool, pairs.values()))} compared rows, worse than Pacemaker's: "
         f"{listed([name for name in names if any(pairs[name])])}.",
         f"A row is worse if, on the same day, the harm is graver ({' < '.join(map(str, Harm))}), "
