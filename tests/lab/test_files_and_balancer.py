@@ -24,6 +24,9 @@ ln note hard && ln -s note soft &&
 chown -R postgres:mysql sub && chmod 2750 sub && chmod 777 . && setfattr -n user.colour -v red note && sync"""
 DESCRIBE = ("find . ! -name .nfs-clients -printf '%p %y %m %u %g %l\\n' -o -prune | sort &&"
             " getfattr -d note && md5sum note sub/large")
+# This runs the scripts of an upgrade. The image's policy would keep them from starting units.
+UPGRADE = """[ ! -e /usr/sbin/policy-rc.d ] || mount --bind /usr/bin/true /usr/sbin/policy-rc.d
+DEBIAN_FRONTEND=noninteractive dpkg-reconfigure nfs-common nfs-kernel-server"""
 # It holds a lock. If a new server did not give it back, the next write would fail.
 NFS_CLIENT = """\
 #!/usr/bin/python3
@@ -39,8 +42,8 @@ print("finished")
 """
 
 
-class FilesAndBalancer(ServiceTest):
-    """doc/admin/recipes/nfs.md and lvs-directors.md. The tests depend on each other."""
+class FilesTest(ServiceTest):
+    """Two nodes and an NFS client."""
 
     has_client = True
 
@@ -54,6 +57,59 @@ class FilesAndBalancer(ServiceTest):
         before = len(self.read("acknowledged").split())
         self.wait(lambda: self.read("client.log") or len(self.read("acknowledged").split()) > before + 5, "the client writes")
         self.assertEqual(self.read("client.log"), "")
+
+    def start_writing(self):
+        """Starts the client's program on the mounted export."""
+        client = self.lab.servers[0]
+        client.install("client", NFS_CLIENT)
+        client.run("setsid /lab/srv/client >/lab/srv/client.log 2>&1 &")
+        self.wait_for_writes()
+
+
+class Upkeep(FilesTest):
+    """What happens to both services after their first day. The tests of NFS depend on each other."""
+
+    def test_1_a_balancer_without_a_working_server_is_down_and_stays_in_place(self):
+        """It is healthy again as soon as one server answers."""
+        self.exits(0, f"systole service add www --balance {BALANCED}:80 --to 10.99.0.21,10.99.0.22 {YES}")
+        roles = self.roles(BALANCED)
+        self.wait(lambda: self.status()["health"] == "down", "the balancer is down")
+        self.exits(2, "systole status", "DOWN: www ", f"no working real server for tcp/{BALANCED}:80")
+        recipe.web_servers(self, "10.99.0.21")
+        self.wait_healthy()
+        self.assertEqual(self.roles(BALANCED), roles)
+        self.exits(0, f"systole service remove www {YES}")
+
+    def test_2_the_nfs_recipe_creates_its_directory(self):
+        """The first run of the command succeeds."""
+        self.exits(0, "test ! -e /srv/files")
+        self.lab.follow("nfs.md", slice(2))
+
+    def test_3_nfs_survives_an_upgrade_of_its_package_on_both_nodes(self):
+        """The client sees no error, and the standby can take over."""
+        self.exits(0, ADD)
+        self.wait_healthy()
+        active, standby = self.roles(FILES)
+        active.run("chmod 777 /srv/files")
+        self.lab.follow("nfs.md", slice(2, None), {"a client": lambda script: self.lab.shell(self.lab.servers[0], script)})
+        self.start_writing()
+        for node in (standby, active):
+            self.lab.shell(node, UPGRADE)
+            self.wait_for_writes()
+        self.assertEqual(active.run("systemctl is-active nfs-server", check=False).stdout.strip(), "inactive")
+        self.lab.shell(active, f"env --chdir /srv/files systole move files {standby.name} {YES}")
+        self.wait_for_writes()
+        self.assertEqual(self.status()["failures"], [])
+
+    def test_4_the_package_has_its_server_back_after_the_removal(self):
+        """No unit stays masked."""
+        self.exits(0, f"systole service remove files {YES}")
+        for node in self.lab.nodes:
+            self.lab.shell(node, "systemctl start nfs-kernel-server; systemctl is-active nfs-server")
+
+
+class FilesAndBalancer(FilesTest):
+    """doc/admin/recipes/nfs.md and lvs-directors.md. The tests depend on each other."""
 
     def refused(self, prepare, undo, text, command=ADD):
         """After `prepare` on the second node, the command names the obstacle and changes nothing."""
@@ -123,9 +179,7 @@ class FilesAndBalancer(ServiceTest):
         refusal = standby.run("systole sync /srv/files --delete --force --yes", check=False).stdout
         self.assertIn("a service mounts its data", refusal)
         self.exits(0, f"systole move www {active.name} {YES}")
-        client.install("client", NFS_CLIENT)
-        client.run("setsid /lab/srv/client >/lab/srv/client.log 2>&1 &")
-        self.wait_for_writes()
+        self.start_writing()
         with subprocess.Popen(["ip", "netns", "exec", self.lab.switch, "bash", "-c",
                                f"exec 3<>/dev/tcp/{BALANCED}/80; while read -r line; do echo $line >&3; done; cat <&3"],
                               stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as browser:
