@@ -16,7 +16,7 @@ Fault = Callable[[Site, Machine], contextlib.AbstractContextManager[None]]
 # How long a split outlasts the return of the fence devices if nobody is fenced.
 FENCING_SECONDS = 90
 SLOW_MILLISECONDS = 100
-PGBENCH = f"/usr/lib/postgresql/15/bin/pgbench --host {DB.address} --username shop"
+PGBENCH = f"/usr/lib/postgresql/15/bin/pgbench --host {DB.address} --username shop shop"
 
 
 def of_node(fault: Callable[[Machine], contextlib.AbstractContextManager[None]]) -> Fault:

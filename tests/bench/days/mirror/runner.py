@@ -18,6 +18,7 @@ from tests.harness import machines
 from tests.lab import image
 from tests.lab.mirror_site import SECOND, YES, Site
 
+NODE_LOGS = ("journal.log", "console.log", "var-log/pacemaker/pacemaker.log")
 # How many batches the workers have taken. They inherit it.
 TAKEN = multiprocessing.get_context("fork").Value("i")
 
@@ -40,23 +41,27 @@ class Options:
 @contextlib.contextmanager
 def logging(site: Site, work: pathlib.Path, name: str) -> Iterator[list[str]]:
     """At the end, saves the texts of the yielded list, and all that the nodes and their kernels have logged since."""
-    files = [node.directory / file for node in site.nodes for file in ("journal.log", "console.log")]
+    files = [node.directory / file for node in site.nodes for file in NODE_LOGS]
     offsets = {file: file.stat().st_size for file in files if file.exists()}
     texts: list[str] = []
     try:
         yield texts
     finally:
-        texts += [f"== {file.parent.name}: {file.name}\n{file.read_bytes()[offsets.get(file, 0):].decode(errors='replace')}"
+        texts += [f"== {file.relative_to(site.lab.directory)}\n"
+                  f"{file.read_bytes()[offsets.get(file, 0):].decode(errors='replace')}"
                   for file in files if file.exists()]
         (work / LOGS / f"{Systole.name}-{name}.log").write_text("\n\n".join(texts))
 
 
 def divide(days: Sequence[Day]) -> list[list[Day]]:
-    """The batches, with the longest first. The days of one seed with two mirrors share the set-up of the second."""
+    """The batches, with the longest first, and those last after which a site must boot again.
+
+    The days of one seed with two mirrors share the set-up of the second."""
     batches: dict[object, list[Day]] = {}
     for day in days:
         batches.setdefault(day.seed if day.row.mirrors == 2 else day, []).append(day)
-    return sorted(batches.values(), key=lambda batch: -sum((day.length or day.row.patience / 2) + day.row.watch for day in batch))
+    return sorted(batches.values(), key=lambda batch: (
+        batch[0].row.leaves_damage, -sum((day.length or day.row.patience / 2) + day.row.watch for day in batch)))
 
 
 def clean_up(site: Site) -> bool:

@@ -15,6 +15,7 @@ from tests.lab.mirror_clients import Clients
 from tests.lab.mirror_site import DB, SECOND, SECONDS, Site
 
 POLL_SECONDS = 5
+STEADY_SECONDS = 8
 # How long a day goes on after a boot or a power-off, since a node that returns can do harm too.
 AFTERMATH_SECONDS = 30
 # How long the cluster has for a repair, after the end of the fault or a person's command.
@@ -42,8 +43,10 @@ class Trial:
         return all(each.is_served(outcome.GAP_SECONDS) for each in self.clients)
 
     def is_calm(self) -> bool:
-        """Whether the clients are served, and no machine has gone off or on lately."""
-        return self.is_served() and all(time.monotonic() > change.time + AFTERMATH_SECONDS for change in self.changes)
+        """Whether the clients have had no outage, and no machine has gone off or on lately."""
+        now = time.monotonic()
+        return (not any(outcome.gaps(each.times(), (now - STEADY_SECONDS, now)) for each in self.clients)
+                and all(now > change.time + AFTERMATH_SECONDS for change in self.changes))
 
     def are_both_off(self) -> bool:
         """Nobody is left to switch a node on then."""
