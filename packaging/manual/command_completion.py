@@ -26,7 +26,7 @@ ARGUMENTS = {
     "service remove": ("@resources",),
     "set": ("@resources @nodes cluster defaults",),
     "unset": ("@resources @nodes cluster defaults",),
-    "mirror": ("replace discard", "@resources", "@nodes", "@files"),
+    "mirror": ("status verify grow replace discard convert", "@resources", "@nodes", "@files"),
     "alert": ("add test remove list", "mail snmp"),
     "config": ("show edit mask",),
     "sync": ("@files", "..."),

@@ -146,6 +146,7 @@ put packaging/debian/systole.pacemaker.service %{_unitdir}/pacemaker.service
 put packaging/debian/systole.systole-dashboard.service %{_unitdir}/systole-dashboard.service
 put packaging/debian/systole.systole-actions.service %{_unitdir}/systole-actions.service
 put packaging/debian/systole.systole-actions.socket %{_unitdir}/systole-actions.socket
+put packaging/debian/systole.systole-lone-start.service %{_unitdir}/systole-lone-start.service
 put agents/remote/pacemaker_remote.service %{_unitdir}/pacemaker_remote.service
 put packaging/debian/etc/default/pacemaker %{settingsdir}/pacemaker
 put packaging/debian/systole-common.pacemaker.logrotate %{_sysconfdir}/logrotate.d/pacemaker
@@ -169,10 +170,10 @@ getent passwd systole-dashboard >/dev/null ||
 # An upgrade neither stops nor starts a node. It restarts the dashboard if that runs. Debian's rpm lacks these macros.
 %if %{defined systemd_post}
 %post
-%systemd_post pacemaker.service systole-dashboard.service systole-actions.socket systole-actions.service
+%systemd_post pacemaker.service systole-dashboard.service systole-actions.socket systole-actions.service systole-lone-start.service
 
 %preun
-%systemd_preun pacemaker.service systole-dashboard.service systole-actions.socket systole-actions.service
+%systemd_preun pacemaker.service systole-dashboard.service systole-actions.socket systole-actions.service systole-lone-start.service
 
 %postun
 %systemd_postun pacemaker.service
@@ -198,6 +199,7 @@ getent passwd systole-dashboard >/dev/null ||
 %{_unitdir}/pacemaker.service
 %{_unitdir}/systole-actions.*
 %{_unitdir}/systole-dashboard.service
+%{_unitdir}/systole-lone-start.service
 %{completiondir}/crm_node
 %{completiondir}/pacemakerd
 %{_mandir}/man7/*

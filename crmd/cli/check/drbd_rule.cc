@@ -4,6 +4,7 @@
 #include "crmd/cli/check/fixes.h"
 #include "crmd/cli/check/rules.h"
 #include "lib/base/strings.h"
+#include "lib/model/mirror_report.h"
 #include "policy/status/queries.h"
 
 namespace systole::crmd::check_command {
@@ -27,13 +28,15 @@ std::string parameter_of(const Facts& facts, policy::RscId id, std::string_view 
 /// A path such as /dev/drbd0 does not name its resource, so every DRBD resource is a candidate.
 bool may_provide(const Facts& facts, policy::RscId drbd, std::string_view device) {
   constexpr std::string_view kByName = "/dev/drbd/by-res/";
-  if (facts.status.resource(drbd).agent.type != "drbd" ||
-      !policy::in_promotable(facts.status, drbd)) {
+  const ocf::AgentName agent = agent_name(facts.status.resource(drbd));
+  const bool is_native = ocf::to_string(agent) == model::kMirrorAgent;
+  if ((agent.type != "drbd" && !is_native) || !policy::in_promotable(facts.status, drbd)) {
     return false;
   }
   if (!device.starts_with(kByName)) return true;
   device.remove_prefix(kByName.size());
-  return device.substr(0, device.find('/')) == parameter_of(facts, drbd, "drbd_resource");
+  return device.substr(0, device.find('/')) ==
+         parameter_of(facts, drbd, is_native ? "resource" : "drbd_resource");
 }
 
 Finding drbd_finding(const Facts& facts, std::string_view mount, const std::string& dependent,
@@ -99,6 +102,28 @@ Findings find_unconstrained_drbd_mounts(const Facts& facts) {
                                     std::string(dependencies.outermost(mount.config)->id), best));
     if (ambiguous)
       findings.back().fix += cat(" Replace DRBD_CLONE with the clone of ", device, ".");
+  }
+  return findings;
+}
+
+Findings find_unconverted_mirrors(const Facts& facts) {
+  Findings findings;
+  for (const policy::RscId id : facts.primitives) {
+    const auto clone = policy::clone_of(facts.status, id);
+    if (!clone || facts.status.resource(id).agent.type != "drbd") continue;
+    const std::string name = parameter_of(facts, id, "drbd_resource");
+    // These are the ids that `service add` gives.
+    if (facts.status.resource(*clone).id != name + "-mirror" ||
+        facts.status.resource(id).base_id != name + "-drbd") {
+      continue;
+    }
+    findings.push_back(
+        {.subject = name,
+         .problem = cat("The mirror ", name, " is from release 0.4, and uses DRBD's own handler."),
+         .consequence = "A split of more than 90 s without fencing can lose completed writes. "
+                        "Nothing watches the disks or repairs the mirror.",
+         .fix = "Convert it. That restarts the service once, and copies no data.",
+         .commands = {cat("systole mirror convert ", name)}});
   }
   return findings;
 }

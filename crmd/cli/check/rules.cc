@@ -20,6 +20,7 @@ constexpr Rule kRules[] = {
     {"qdevice-no-vote", Severity::kError, find_qdevice_without_vote, false},
     {"missing-parameter", Severity::kError, find_missing_parameters, true},
     {"drbd-constraints", Severity::kError, find_unconstrained_drbd_mounts, true},
+    {"mirror-can-lose-writes", Severity::kError, find_unconverted_mirrors, false},
     {"enabled-at-boot", Severity::kError, find_enabled_units, false},
     {"started-by-unit", Severity::kError, find_other_starters, true},
     {"mounted-at-boot", Severity::kError, find_boot_mounts, true},

@@ -38,5 +38,8 @@ base::Result<int> start(const Invocation& invocation);
 base::Result<int> stop(const Invocation& invocation);
 base::Result<int> restart(const Invocation& invocation);
 base::Result<int> unblock(const Invocation& invocation);
+/// For systole-lone-start.service: unblocks one of two nodes that has booted alone, if it knows
+/// that its peer's copy of each mirror is outdated.
+base::Result<int> start_alone(const Invocation& invocation);
 
 }  // namespace systole::crmd::cluster_command

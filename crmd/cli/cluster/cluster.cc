@@ -2,6 +2,7 @@
 #include <array>
 
 #include "crmd/cli/apply/application.h"
+#include "crmd/cli/apply/working_directory.h"
 #include "crmd/cli/cluster/actions.h"
 #include "crmd/cli/nodes/connector.h"
 #include "crmd/cli/nodes/server.h"
@@ -27,6 +28,10 @@ constexpr std::string_view kClusterHelp =
     "root. After a failure or an interruption, run it again. A second address of each node gives\n"
     "Corosync a second link. A shorter --tolerate makes a failover faster, but also fences a\n"
     "healthy node sooner after a pause.\n"
+    "\n"
+    "'unblock' also starts a mirror that has only one copy left, and first says whether writes "
+    "can\n"
+    "be lost. It needs --force for a copy that is known to be outdated.\n"
     "\n"
     "Examples:\n"
     "  Make a cluster of two nodes:\n"
@@ -57,6 +62,7 @@ constexpr std::array kActionRows = {
     ActionRow{"stop", stop, "all yes"},
     ActionRow{"restart", restart, "rolling yes"},
     ActionRow{"unblock", unblock, "confirm yes allow-interruption"},
+    ActionRow{"lone-start", start_alone, ""},
 };
 
 std::vector<cli::CommandOption> cluster_options() {
@@ -91,6 +97,7 @@ base::Result<int> run_action(cli::Call& call) {
     return {base::Errc::kUsage,
             "CIB_file, CIB_shadow or CIB_port is set, but this command changes real machines"};
   }
+  apply_command::leave_working_directory();
   nodes::Steps steps(call);
   const auto code = row->run({call, {arguments.begin() + 1, arguments.end()}, steps});
   return code ? code : steps.explain(code.error());

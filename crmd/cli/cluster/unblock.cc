@@ -7,6 +7,7 @@
 #include "crmd/cli/fence/node_fencer.h"
 #include "crmd/cli/nodes/retry.h"
 #include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/facts/fence_routes.h"
 #include "crmd/facts/node_names.h"
 #include "lib/base/strings.h"
 #include "policy/status/node_named.h"
@@ -17,6 +18,9 @@ namespace {
 /// For so long, `systole fence confirm` stands in for the fencing of a node.
 constexpr std::chrono::minutes kConfirmationLasts{5};
 constexpr std::chrono::seconds kQuorumTimeout{30};
+/// After a boot, the peer has this long to join.
+constexpr std::chrono::seconds kBootPatience{60};
+constexpr std::chrono::seconds kFencingPause{30};
 
 /// One run of `cluster unblock`.
 class Unblocking {
@@ -32,10 +36,7 @@ class Unblocking {
 
   base::Result<int> run() {
     const std::vector<std::string> absent = awaited_nodes();
-    if (absent.empty() && votes_.quorate) {
-      steps_.say("The cluster has quorum and waits for no absent node; see systole status.");
-      return steps_.finish();
-    }
+    if (absent.empty() && votes_.quorate) return start_waiting_mirrors();
     if (absent.empty()) {
       return {base::Errc::kNoQuorum,
               "all nodes are present, but have no quorum; check expected_votes and the quorum "
@@ -53,11 +54,14 @@ class Unblocking {
           "the services could run twice if you switch on ", names,
           " before the network works: without fencing by power, only quorum protects them")});
     }
-    base::Result<void> done = fence_command::ask_unless_yes(call_, question(names));
+    mirror_command::LoneCopies mirrors(call_);
+    base::Result<void> done =
+        fence_command::ask_with_mirrors(call_, question(names), absent, mirrors, steps_);
     for (const std::string& name : absent) {
       if (done) done = ensure_off(name);
     }
     if (done) done = gain_quorum();
+    if (done) done = mirrors.start(steps_);
     if (!done) return done.error();
     steps_.say(base::cat("The cluster goes on without ", names, "; see systole status."));
     steps_.say(
@@ -66,7 +70,50 @@ class Unblocking {
     return steps_.finish();
   }
 
+  /// An error means that another attempt may succeed.
+  base::Result<int> run_unattended() {
+    const std::vector<std::string> absent = awaited_nodes();
+    if (votes_.quorate || absent.size() != 1 || !may_go_on_alone(absent.front())) return 0;
+    // The peer may only be slow to boot, so it is not left off. It waits for all nodes again.
+    base::Result<void> done =
+        ensure_off(absent.front(), status_.options.fence_with_off ? "off" : "reboot");
+    if (done) done = gain_quorum();
+    return done ? steps_.finish() : base::Result<int>(done.error());
+  }
+
  private:
+  base::Result<int> start_waiting_mirrors() {
+    mirror_command::LoneCopies mirrors(call_);
+    base::Result<void> done = fence_command::ask_with_mirrors(call_, "", {}, mirrors, steps_);
+    if (done) done = mirrors.start(steps_);
+    if (!done) return done.error();
+    if (mirrors.copies().empty()) {
+      steps_.say("The cluster has quorum and waits for no absent node; see systole status.");
+    }
+    return steps_.finish();
+  }
+
+  /// The peer cannot come to the same conclusion, so the two never fence each other in turn. Of
+  /// other replicated data than a mirror, nobody knows which node has the newest.
+  bool may_go_on_alone(const std::string& peer) {
+    if (!facts::uses_two_node(settings_) || !settings_.wait_for_all ||
+        !status_.options.fencing_enabled ||
+        std::ranges::any_of(status_.nodes, &policy::Node::maintenance)) {
+      return false;
+    }
+    mirror_command::LoneCopies mirrors(call_);
+    mirrors.survey({peer});
+    mirrors.explain(steps_);
+    auto complete = std::ranges::count(mirrors.copies(), mirror_command::LoneCopy::Data::kComplete,
+                                       &mirror_command::LoneCopy::data);
+    if (complete == 0) return false;
+    for (const policy::Resource& resource : status_.resources) {
+      if (!resource.is_clone() || !resource.clone.promotable) continue;
+      if (!resource.managed || --complete < 0) return false;
+    }
+    return true;
+  }
+
   bool is_unclean(const std::string& name) const {
     const auto id = policy::node_named(status_, name);
     return id && status_.node(*id).unclean;
@@ -119,7 +166,7 @@ class Unblocking {
                      ".\nSwitch off ", names, ", and run the services here?");
   }
 
-  base::Result<void> ensure_off(const std::string& name) {
+  base::Result<void> ensure_off(const std::string& name, const std::string& action = "off") {
     if (call_.has(kConfirm)) {
       steps_.change(base::cat("Recording that ", name, " is off."));
       return fence_command::confirm_off(name);
@@ -128,10 +175,10 @@ class Unblocking {
       steps_.say(base::cat(name, " has just been confirmed to be off."));
       return {};
     }
-    steps_.change(base::cat("Switching off ", name, "."));
+    steps_.change(base::cat(action == "off" ? "Switching off " : "Resetting ", name, "."));
     // After a reboot behind a broken network, the absent nodes could gain quorum of their own.
     const auto fenced = fence_command::fence_now(
-        name, "off", status_.options,
+        name, action, status_.options,
         votes_.quorate ? fence_command::Delays::kKept : fence_command::Delays::kSkipped);
     if (fenced) return {};
     return {fenced.error().code,
@@ -178,12 +225,8 @@ class Unblocking {
   Votes votes_;  ///< when the command began
 };
 
-}  // namespace
-
-base::Result<int> unblock(const Invocation& invocation) {
-  if (!invocation.words.empty()) {
-    return {base::Errc::kUsage, "'unblock' takes no node; run it on a node that is to go on"};
-  }
+base::Result<int> run_unblocking(const Invocation& invocation,
+                                 base::Result<int> (Unblocking::*work)()) {
   const auto cib = facts::Source().read_cib();
   auto cluster = cib ? nodes::RunningCluster::open(invocation.call) : cib.error();
   const auto own = cluster ? cluster->own_session() : cluster.error();
@@ -194,7 +237,26 @@ base::Result<int> unblock(const Invocation& invocation) {
   const corosync_conf::Settings settings =
       facts::with_cib_names(running->value.value_or(cluster->settings()), *cib->snapshot);
   const policy::Plan plan = policy::plan(*cib->snapshot);
-  return Unblocking(invocation, **own, settings, *plan.status, *votes).run();
+  return (Unblocking(invocation, **own, settings, *plan.status, *votes).*work)();
+}
+
+}  // namespace
+
+base::Result<int> unblock(const Invocation& invocation) {
+  if (!invocation.words.empty()) {
+    return {base::Errc::kUsage, "'unblock' takes no node; run it on a node that is to go on"};
+  }
+  return run_unblocking(invocation, &Unblocking::run);
+}
+
+base::Result<int> start_alone(const Invocation& invocation) {
+  for (std::this_thread::sleep_for(kBootPatience);; std::this_thread::sleep_for(kFencingPause)) {
+    // An administrator who has stopped the cluster here decides what happens next.
+    if (!facts::Source().read_cib()) return 0;
+    const auto code = run_unblocking(invocation, &Unblocking::run_unattended);
+    if (code) return *code;
+    invocation.call.warn(code.error().message);
+  }
 }
 
 }  // namespace systole::crmd::cluster_command

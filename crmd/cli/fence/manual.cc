@@ -35,11 +35,16 @@ base::Result<void> fence_by_hand(const cli::Call& call, const policy::Status& st
   return {};
 }
 
-base::Result<void> confirm_by_hand(const cli::Call& call, const std::string& name,
-                                   nodes::Steps& steps) {
-  if (auto agreed = ask_unless_yes(call, power_question(name)); !agreed) return agreed;
+base::Result<void> confirm_by_hand(const cli::Call& call, const policy::Status& status,
+                                   const std::string& name, nodes::Steps& steps) {
+  mirror_command::LoneCopies mirrors(call);
+  // Without quorum nothing starts, and `cluster unblock` asks about the mirrors.
+  auto done = status.quorate ? ask_with_mirrors(call, power_question(name), {name}, mirrors, steps)
+                             : ask_unless_yes(call, power_question(name));
+  if (!done) return done;
   steps.change(base::cat("Recording that ", name, " is off."));
-  return confirm_off(name);
+  done = confirm_off(name);
+  return done ? mirrors.start(steps) : done;
 }
 
 }  // namespace
@@ -48,6 +53,27 @@ base::Result<void> ask_unless_yes(const cli::Call& call, const std::string& ques
   if (call.has(apply_command::kYes)) return {};
   if (!call.wants_text()) return {base::Errc::kUsage, "cannot ask without text output; use --yes"};
   return apply_command::confirm(question);
+}
+
+base::Result<void> ask_with_mirrors(const cli::Call& call, const std::string& question,
+                                    const std::vector<std::string>& absent,
+                                    mirror_command::LoneCopies& mirrors, nodes::Steps& steps) {
+  mirrors.survey(absent);
+  for (;;) {
+    mirrors.explain(steps);
+    auto agreed = question.empty() ? base::Result<void>() : ask_unless_yes(call, question);
+    if (agreed && mirrors.risks_writes() &&
+        !ask_unless_yes(call, "Start the mirrored services too, although writes can be lost?")) {
+      steps.say("These services stay down until their other copy returns.");
+      mirrors.decline();
+      return {};
+    }
+    if (!agreed || call.has(apply_command::kYes) || mirrors.copies().empty()) return agreed;
+    // A standby's right to take over may have expired while the question was open.
+    const std::vector<mirror_command::LoneCopy> explained = mirrors.copies();
+    mirrors.survey(absent);
+    if (mirrors.copies() == explained) return {};
+  }
 }
 
 std::string power_question(const std::string& nodes) {
@@ -86,8 +112,8 @@ base::Result<int> run_manual_action(cli::Call& call, const cli::Command& command
   if (confirms && answers && !call.has(apply_command::kForce)) {
     return steps.refuse({base::cat(name, " is still a member of the cluster, so it is not off")});
   }
-  const auto done =
-      confirms ? confirm_by_hand(call, name, steps) : fence_by_hand(call, status, node, steps);
+  const auto done = confirms ? confirm_by_hand(call, status, name, steps)
+                             : fence_by_hand(call, status, node, steps);
   if (!done) return done.error();
   if (!status.quorate) {
     steps.say(

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "crmd/cli/mirror/lone_copy.h"
 #include "lib/cli/command.h"
 
 /// `systole fence node` and `systole fence confirm`.
@@ -12,6 +13,12 @@ base::Result<int> run_manual_action(cli::Call& call, const cli::Command& command
 
 /// Asks `question` unless --yes is given. Errors: kCancelled, and kUsage without text output.
 base::Result<void> ask_unless_yes(const cli::Call& call, const std::string& question);
+
+/// The same, but it first says for each mirror of the `absent` nodes whether writes can be lost.
+/// `question` may be empty.
+base::Result<void> ask_with_mirrors(const cli::Call& call, const std::string& question,
+                                    const std::vector<std::string>& absent,
+                                    mirror_command::LoneCopies& mirrors, nodes::Steps& steps);
 
 /// The question before a person confirms that `nodes` are off.
 std::string power_question(const std::string& nodes);

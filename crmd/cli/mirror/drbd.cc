@@ -1,5 +1,6 @@
 #include "crmd/cli/mirror/drbd.h"
 
+#include "agents/native/mirror/control/settings.h"
 #include "crmd/cli/mirror/resource_file.h"
 #include "crmd/cli/nodes/retry.h"
 #include "lib/base/strings.h"
@@ -7,7 +8,7 @@
 namespace systole::crmd::mirror_command {
 
 base::Result<DrbdState> read_drbd_state(nodes::Session& node, const std::string& name) {
-  const auto shown = node.attempt({{"drbdsetup", "events2", "--now", name}});
+  const auto shown = node.attempt({{"drbdsetup", "events2", "--now", "--statistics", name}});
   if (!shown) return shown.error();
   DrbdState state;
   for (const std::string_view word : base::split(shown->out, " \n")) {
@@ -18,6 +19,10 @@ base::Result<DrbdState> read_drbd_state(nodes::Session& node, const std::string&
     if (key == "connection") state.connection = value;
     if (key == "disk") state.disk = value;
     if (key == "peer-disk") state.peer_disk = value;
+    if (key == "replication") state.replication = value;
+    const std::uint64_t number = base::parse_integer<std::uint64_t>(value).value_or(0);
+    if (key == "size") state.size_kib = number;
+    if (key == "out-of-sync") state.out_of_sync_kib = number;
   }
   return state;
 }
@@ -41,6 +46,18 @@ base::Result<void> require_drbd(nodes::Session& node) {
   return {base::Errc::kUnsupported,
           base::cat(node.name(), " has DRBD ", base::trim(module->out),
                     ", but this command sets up only DRBD 8.4, which Debian's kernel has")};
+}
+
+base::Result<void> require_native_agent(nodes::Session& node) {
+  const auto found = node.list(std::string(mirror::kProgramPath), nodes::Depth::kItself);
+  if (!found) return found.error();
+  if (!found->empty()) return {};
+  return {base::Errc::kNoSuchFile,
+          base::cat(node.name(), " has no agent ocf:systole:mirror; upgrade Systole there first")};
+}
+
+base::Result<void> ask_agent(nodes::Session& node, const std::string& name, std::string request) {
+  return node.execute({{std::string(mirror::kProgramPath), "ask", name, std::move(request)}});
 }
 
 base::Result<void> drbdadm(nodes::Session& node, const std::string& name,

@@ -1,13 +1,9 @@
-// systole mirror: repairs the mirror of a service.
+// systole mirror: its help, and the choice of the action.
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/mirror/disk.h"
-#include "crmd/cli/mirror/drbd.h"
-#include "crmd/cli/mirror/resource_file.h"
-#include "crmd/cli/nodes/retry.h"
-#include "crmd/cli/nodes/running_cluster.h"
-#include "crmd/cli/plan/editing.h"
-#include "crmd/cli/verbs/temporary.h"
+#include <algorithm>
+#include <array>
+
+#include "crmd/cli/mirror/actions.h"
 #include "lib/base/strings.h"
 #include "lib/xml/name.h"
 
@@ -16,255 +12,54 @@ namespace {
 
 constexpr std::string_view kMirrorHelp =
     "Actions:\n"
+    "  status [SERVICE]              show the copies, their free space and their problems\n"
+    "  verify SERVICE                compare the two copies, and repair nothing\n"
+    "  grow SERVICE                  use the new space after you have enlarged both disks\n"
     "  replace SERVICE NODE [DISK]   give NODE a new copy, on a blank disk\n"
-    "  discard SERVICE NODE          end a split brain: drop the changes that only NODE has\n"
+    "  discard SERVICE NODE          drop what only the copy on NODE has\n"
+    "  convert SERVICE               give a mirror of release 0.4 the present agent\n"
     "\n"
-    "'systole service add --mirror' makes a mirror, and 'systole status' shows its copies.\n"
+    "'systole service add --mirror' makes a mirror. To start one without its other node, run\n"
+    "'systole cluster unblock'.\n"
     "\n"
     "Use 'replace' after you have changed a disk, or rebuilt a node and run 'systole cluster "
     "add'.\n"
     "Give DISK unless the disk itself is the same. The command never erases a disk.\n"
     "\n"
-    "'discard' first moves the service to the other node. What clients have written only to NODE\n"
-    "is lost, so copy it before, if you need it. With both actions the service runs while the\n"
-    "copy catches up.\n"
+    "'discard' ends a split brain, or repairs the differences that 'verify' has found. It first\n"
+    "moves the service to the other node. What clients have written only to NODE is lost, so copy\n"
+    "it before, if you need it. The service runs while a copy catches up.\n"
     "\n"
-    "A node that has booted without its peer does not use its copy, because the other one may be\n"
-    "newer. To go on, and lose what only the peer has, run 'systole cluster unblock' and then, on\n"
-    "the same node, 'drbdadm primary --force SERVICE && drbdadm secondary SERVICE'. Do that only\n"
-    "if the status calls the copy 'disconnected'. An 'outdated' copy may be corrupt. If the peer\n"
-    "returns with a split brain, save what you need from it, and use 'discard'.\n"
+    "'convert' restarts the service once, and copies no data.\n"
     "\n"
     "Example:\n"
     "  Use a new disk in node2:\n"
     "    systole mirror replace db node2 /dev/sdc\n"
     "\n"
-    "The options, the exit status and the JSON are those of 'systole apply'.";
+    "'status' has the exit status and the JSON of 'systole status', with only the mirrors'\n"
+    "problems. The other actions have the options, the exit status and the JSON of 'systole\n"
+    "apply'. 'verify' exits with 4 if the copies differ.";
 
-/// One run of the command. The target is the node whose copy is given up.
-class Repair {
- public:
-  Repair(std::string name, nodes::Session& target, nodes::Steps& steps)
-      : name_(std::move(name)), target_(target), steps_(steps) {}
-
-  base::Result<void> survey(nodes::RunningCluster& cluster) {
-    if (auto installed = require_drbd(target_); !installed) return installed;
-    for (const corosync_conf::Node& node : cluster.settings().nodes) {
-      const auto other = node.name == target_.name() ? nullptr : cluster.session(node.name);
-      if (!other) return other.error();
-      if (*other == nullptr) continue;
-      const auto file = (*other)->read(resource_path(name_));
-      if (!file) return file.error();
-      const std::string text = file->value_or("");
-      if (disk_in(text, node.name).empty() || disk_in(text, target_.name()).empty()) continue;
-      keeper_ = *other;
-      text_ = text;
-    }
-    if (keeper_ == nullptr) {
-      return {base::Errc::kNotFound,
-              base::cat("no other node has a mirror '", name_, "' with ", target_.name())};
-    }
-    const auto own = read_drbd_state(target_, name_);
-    const auto kept = own ? read_drbd_state(*keeper_, name_) : own;
-    if (!kept) return kept.error();
-    state_ = *own;
-    keeper_state_ = *kept;
-    if (kept->disk.empty() || kept->disk == "UpToDate" || kept->disk == "Consistent") return {};
-    return {base::Errc::kUnsafe, base::cat("the copy on ", keeper_->name(), " is ", kept->disk,
-                                           ", so it cannot be the source for ", target_.name())};
-  }
-
-  base::Result<void> check_replacement(const std::string& path) {
-    const std::string old = disk_in(text_, target_.name());
-    auto disk = inspect_disk(target_, path.empty() ? old : path);
-    if (!disk && path.empty()) {
-      return {disk.error().code,
-              base::cat(disk.error().message, "; add the name of the new disk to the command")};
-    }
-    const auto model = disk ? inspect_disk(*keeper_, disk_in(text_, keeper_->name())) : disk;
-    if (!model) return model.error();
-    disk_ = *std::move(disk);
-    if (!model->has_drbd_metadata()) {
-      return {base::Errc::kUnsafe, base::cat(model->title, " has no copy of the mirror either")};
-    }
-    // An interrupted run has written the file and the metadata, and the resync may have begun.
-    has_metadata_ = disk_.has_drbd_metadata() && disk_.obstacle.empty() &&
-                    inspect_disk(target_, old).value_or({}).kernel_name == disk_.kernel_name;
-    if (has_metadata_) return {};
-    if (state_.role == "Primary") {
-      return {base::Errc::kBusy, base::cat("the service runs on ", target_.name(),
-                                           "; first run: systole move ", name_)};
-    }
-    const std::string sectors =
-        keeper_->run({{"lsblk", "--bytes", "--noheadings", "--output", "SIZE", device_in(text_)}})
-            .value_or("");
-    const auto size = base::parse_integer<std::uint64_t>(base::trim(sectors));
-    auto blank = require_blank(disk_);
-    if (!blank || disk_.size >= model->size) return blank;
-    return require_room(disk_, size.value_or(model->size));
-  }
-
-  std::string replacement_text() const {
-    return base::cat(disk_.title, has_metadata_ ? " is attached again" : " becomes a new copy",
-                     ", and gets the data from ", keeper_->name(), ".");
-  }
-
-  base::Result<void> replace() {
-    base::Result<void> done;
-    if (!has_metadata_) {
-      steps_.change(base::cat("Writing DRBD's metadata to ", disk_.title, "."));
-      if (!state_.disk.empty() && state_.disk != "Diskless") {
-        done = drbdadm(target_, name_, {"detach"});
-      }
-      const std::string text = with_disk(text_, target_.name(), disk_.path);
-      if (done) done = write_resource_file(*keeper_, name_, text);
-      if (done) done = write_resource_file(target_, name_, text);
-      const auto disk = done ? inspect_disk(target_, disk_.path) : done.error();
-      done = disk ? require_blank(*disk) : disk.error();
-      if (done) done = drbdadm(target_, name_, {"create-md", "--force"});
-    }
-    if (!done) return done;
-    steps_.change("Connecting the disks.");
-    done = bring_up(*keeper_, name_);
-    if (done) done = bring_up(target_, name_);
-    return done ? await_connection(target_, name_) : done;
-  }
-
-  base::Result<void> check_split() const {
-    std::string_view reason;
-    if (state_.disk.empty() || keeper_state_.disk.empty()) {
-      reason = "it is not running on both nodes";
-    } else if (state_.connection == "StandAlone" || keeper_state_.connection == "StandAlone") {
-      // DRBD gives up the connection when it finds a split brain.
-      return {};
-    } else {
-      const bool is_up = state_.connection == "Connected" || state_.connection.starts_with("Sync");
-      reason = is_up ? "it is connected" : "its link is down; repair that first";
-    }
-    return {base::Errc::kUnsafe, base::cat("the mirror ", name_, " has no split brain: ", reason)};
-  }
-
-  std::string loss_text() const {
-    return base::cat("All changes that only ", target_.name(),
-                     " has are lost. It gets the data of ", keeper_->name(), ".");
-  }
-
-  /// The target must have been demoted.
-  base::Result<void> discard() {
-    steps_.change(base::cat("Discarding the changes of ", target_.name(), "."));
-    // This fails if DRBD has already given up the connection. The next step reports any real fault.
-    static_cast<void>(drbdadm(target_, name_, {"disconnect"}));
-    base::Result<void> done = drbdadm(target_, name_, {"connect", "--discard-my-data"});
-    if (done) done = bring_up(*keeper_, name_);
-    return done ? await_connection(target_, name_) : done;
-  }
-
-  /// The id of the promotable clone; empty if the service has been removed.
-  std::string find_clone(xml::Element configuration) const {
-    for (const xml::Element element : plan_command::elements_in(configuration)) {
-      if (plan_command::value_of(element, plan_command::kInstance, "drbd_resource") == name_) {
-        return std::string(element.parent().id());
-      }
-    }
-    return "";
-  }
-
-  /// A start without a disk has failed, and the cluster would wait before it tries again.
-  base::Result<void> forget_failures(const std::string& clone) {
-    if (clone.empty()) return {};
-    return keeper_->execute(
-        {{"crm_resource", "--refresh", "--resource", clone, "--node", target_.name()}});
-  }
-
-  /// Both sides of a split brain may have banned the other.
-  void lift_ban_on_keeper(xml::Element configuration, const std::string& clone) const {
-    for (xml::Element element :
-         plan_command::elements_in(configuration.first_child("constraints"))) {
-      if (!element.is("expression") || element.attribute("value") != target_.name()) continue;
-      xml::Element ban = element.parent().parent();
-      if (ban.id().starts_with(model::kDrbdBanPrefix) && ban.attribute("rsc") == clone) {
-        return ban.remove();
-      }
-    }
-  }
-
-  const std::string& target() const { return target_.name(); }
-
- private:
-  std::string name_;
-  nodes::Session& target_;
-  nodes::Steps& steps_;
-  nodes::Session* keeper_ = nullptr;
-  std::string text_;
-  DrbdState state_;
-  DrbdState keeper_state_;
-  Disk disk_;
-  bool has_metadata_ = false;
+struct ActionRow {
+  std::string_view name;
+  base::Result<int> (*run)(const Invocation& invocation);
+  std::string_view usage = "SERVICE";
+  std::size_t least_words = 2;
+  std::size_t most_words = 2;
 };
 
-constexpr std::string_view kCatchingUp =
-    "The copy is catching up; systole status shows how far it is.";
+constexpr std::array kActionRows = {
+    ActionRow{"verify", verify},
+    ActionRow{"grow", grow},
+    ActionRow{"replace", replace_copy, "SERVICE NODE [DISK]", 3, 4},
+    ActionRow{"discard", discard_changes, "SERVICE NODE", 3, 3},
+    ActionRow{"convert", convert},
+};
 
-base::Result<int> run_replace(apply_command::Application& application, Repair& repair,
-                              const std::string& clone, const std::string& disk) {
-  if (auto checked = repair.check_replacement(disk); !checked) return checked.error();
-  const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
-    found.has_work = true;
-    preview.warnings.push_back(repair.replacement_text());
-    return base::Result<void>();
-  };
-  const auto prepare = [&](const plan_command::Preview&) {
-    base::Result<void> done = repair.replace();
-    if (done) done = repair.forget_failures(clone);
-    if (done) application.say(kCatchingUp);
-    return done;
-  };
-  return application.complete({.review = review, .prepare = prepare});
-}
-
-base::Result<int> run_discard(apply_command::Application& application, Repair& repair,
-                              const std::string& clone) {
-  if (auto checked = repair.check_split(); !checked) return checked.error();
-  if (clone.empty()) return {base::Errc::kNotFound, "no service of the cluster uses this mirror"};
-  const auto ban =
-      verbs::set_temporary(application.timeout(), clone,
-                           {{.node = repair.target(), .is_ban = true, .promoted_role = true}});
-  const auto edit = [&](xml::Element configuration) {
-    repair.lift_ban_on_keeper(configuration, clone);
-    return ban.edit(configuration);
-  };
-  const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
-    preview.is_temporary = true;
-    // A loss of data needs the same consent as an interruption.
-    found.interrupts = true;
-    preview.warnings.push_back(repair.loss_text());
-    return base::Result<void>();
-  };
-  verbs::Guardian guardian;
-  const auto guard = [&](const plan_command::Preview& preview) {
-    return guardian.start(application, preview, clone);
-  };
-  const auto moved = application.run(
-      {.request = {.edit = edit}, .review = review, .prepare = guard, .must_settle = true});
-  if (!moved) return moved.error();
-  if (!*moved && application.verdict() != apply_command::Verdict::kDiffers) {
-    return application.finish();
-  }
-  if (auto done = repair.discard(); !done) return done.error();
-  application.say(kCatchingUp);
-  // The agent withdraws the target's promotion score only at its next monitor.
-  const auto forgotten = repair.forget_failures(clone);
-  auto code = forgotten ? application.complete({.request = verbs::set_temporary({}, clone, {})})
-                        : forgotten.error();
-  if (code) guardian.dismiss();
-  return code;
-}
-
-base::Result<int> run_repair(cli::Call& call, nodes::Steps& steps) {
+base::Result<int> change_machines(cli::Call& call, const ActionRow& row, nodes::Steps& steps) {
   const std::vector<std::string>& words = call.arguments();
-  const bool replaces = words.size() >= 3 && words[0] == "replace";
-  if ((!replaces && (words.size() != 3 || words[0] != "discard")) || !xml::is_name(words[1])) {
-    return {base::Errc::kUsage, "say 'replace SERVICE NODE [DISK]' or 'discard SERVICE NODE'"};
+  if (words.size() < row.least_words || words.size() > row.most_words || !xml::is_name(words[1])) {
+    return {base::Errc::kUsage, base::cat("say '", row.name, " ", row.usage, "'")};
   }
   auto application = apply_command::Application::open(call);
   if (application && !application->source().is_local()) {
@@ -272,18 +67,30 @@ base::Result<int> run_repair(cli::Call& call, nodes::Steps& steps) {
   }
   const auto cib = application ? application->source().read_cib() : application.error();
   auto cluster = cib ? nodes::RunningCluster::open(call) : cib.error();
-  const auto target = cluster ? cluster->session(words[2]) : cluster.error();
-  if (!target) return target.error();
-  Repair repair(words[1], **target, steps);
-  if (auto surveyed = repair.survey(*cluster); !surveyed) return surveyed.error();
-  const std::string clone = repair.find_clone(cib->document.root().first_child("configuration"));
-  if (!replaces) return run_discard(*application, repair, clone);
-  return run_replace(*application, repair, clone, words.size() > 3 ? words[3] : "");
+  if (!cluster) return cluster.error();
+  return row.run({.name = words[1],
+                  .words = {words.begin() + 2, words.end()},
+                  .configuration = cib->document.root().first_child("configuration"),
+                  .call = call,
+                  .application = *application,
+                  .cluster = *cluster,
+                  .steps = steps});
 }
 
 base::Result<int> run_mirror(cli::Call& call) {
+  const std::vector<std::string>& words = call.arguments();
+  const std::string action = words.empty() ? "" : words.front();
+  if (action == "status") {
+    if (words.size() > 2) return {base::Errc::kUsage, "say 'status [SERVICE]'"};
+    return show_status(call, words.size() > 1 ? words[1] : "");
+  }
+  const auto* row = std::ranges::find(kActionRows, action, &ActionRow::name);
+  if (row == kActionRows.end()) {
+    return {base::Errc::kUsage,
+            "name an action: status, verify, grow, replace, discard or convert"};
+  }
   nodes::Steps steps(call);
-  const auto code = run_repair(call, steps);
+  const auto code = change_machines(call, *row, steps);
   return code ? code : steps.explain(code.error());
 }
 
@@ -291,8 +98,8 @@ base::Result<int> run_mirror(cli::Call& call) {
 
 cli::Command command() {
   return {.name = "mirror",
-          .summary = "replace a disk of a mirror, or end a split brain",
-          .usage = "ACTION SERVICE NODE [DISK]",
+          .summary = "show, verify, grow or repair the mirror of a service",
+          .usage = "ACTION [SERVICE [NODE [DISK]]]",
           .max_arguments = 4,
           .options = apply_command::with_verb_options({nodes::kSshUser}),
           .help = kMirrorHelp,

@@ -1,8 +1,10 @@
 #include "crmd/cli/mirror/resource_file.h"
 
 #include <algorithm>
+#include <array>
 #include <vector>
 
+#include "agents/native/mirror/control/settings.h"
 #include "lib/base/check.h"
 #include "lib/base/strings.h"
 
@@ -14,6 +16,13 @@ using Words = std::vector<std::string_view>;
 constexpr int kFirstDrbdPort = 7789;
 constexpr std::string_view kFencingOn = "fencing resource-and-stonith;";
 constexpr std::string_view kFencingOff = "fencing dont-care;";
+/// With "consensus", a primary resyncs a peer that was promoted but has written nothing.
+constexpr std::array<std::string_view, 2> kAddedNetSettings = {"        after-sb-1pri consensus;\n",
+                                                               "        verify-alg sha256;\n"};
+
+std::string handler_line() {
+  return base::cat("        fence-peer \"", mirror::kProgramPath, " fence-peer\";\n");
+}
 
 /// Without comments and punctuation. The words point into `text`.
 Words words_of(std::string_view text) {
@@ -56,7 +65,8 @@ std::string resource_text(const MirrorSpec& spec) {
       ";\n"
       "    meta-disk internal;\n"
       "    net {\n"
-      "        protocol C;\n"
+      "        protocol C;\n",
+      kAddedNetSettings[0], kAddedNetSettings[1],
       "        cram-hmac-alg sha256;\n"
       "        shared-secret \"",
       spec.secret,
@@ -78,11 +88,9 @@ std::string resource_text(const MirrorSpec& spec) {
       "        # By default, any write of the service slows a resync down to 250 KiB/s.\n"
       "        c-min-rate 20M;\n"
       "    }\n"
-      "    handlers {\n"
-      "        fence-peer \"/usr/lib/drbd/crm-fence-peer.sh\";\n"
-      "        unfence-peer \"/usr/lib/drbd/crm-unfence-peer.sh\";\n"
-      "    }\n",
-      end_text(spec.ends[0], spec.port), end_text(spec.ends[1], spec.port), "}\n");
+      "    handlers {\n",
+      handler_line(), "    }\n", end_text(spec.ends[0], spec.port),
+      end_text(spec.ends[1], spec.port), "}\n");
 }
 
 std::string with_fencing(std::string text, DrbdFencing fencing) {
@@ -92,6 +100,40 @@ std::string with_fencing(std::string text, DrbdFencing fencing) {
     text.replace(at, other.size(), on ? kFencingOn : kFencingOff);
   }
   return text;
+}
+
+std::string for_native_agent(std::string_view text) {
+  const Words all = words_of(text);
+  std::string result;
+  while (!text.empty()) {
+    const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
+    text.remove_prefix(line.size());
+    const Words words = words_of(line);
+    const std::string_view code = line.substr(0, line.find('#'));
+    const bool is_one_setting = words.size() >= 2 && std::ranges::count(code, ';') == 1 &&
+                                code.find_first_of("{}") == std::string_view::npos;
+    if (is_one_setting && words[1].ends_with("/crm-unfence-peer.sh")) continue;
+    result += is_one_setting && words[1].ends_with("/crm-fence-peer.sh") ? handler_line()
+                                                                         : std::string(line);
+    if (!is_one_setting || words[0] != "protocol") continue;
+    for (const std::string_view setting : kAddedNetSettings) {
+      if (std::ranges::count(all, words_of(setting).front()) == 0) result += setting;
+    }
+  }
+  return result;
+}
+
+base::Result<void> check_for_native_agent(std::string_view name, std::string_view text) {
+  const Words words = words_of(text);
+  for (const std::string& setting :
+       {handler_line(), std::string(kFencingOn), std::string("protocol C;")}) {
+    if (!std::ranges::search(words, words_of(setting)).empty()) continue;
+    return {
+        base::Errc::kUnsupported,
+        base::cat(resource_path(name),
+                  " has been edited, and needs this setting on both nodes: ", base::trim(setting))};
+  }
+  return {};
 }
 
 std::string device_in(std::string_view text) {

@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "lib/base/result.h"
+
 /// The text of a resource file of DRBD 8.4. The readers also accept a file that a user has edited.
 namespace systole::crmd::mirror_command {
 
@@ -29,6 +31,12 @@ std::string resource_text(const MirrorSpec& spec);
 /// good if the link broke.
 enum class DrbdFencing : std::uint8_t { kOff, kOn };
 std::string with_fencing(std::string text, DrbdFencing fencing);
+
+/// Gives a file of release 0.4 the handler and the settings of ocf:systole:mirror. It keeps what
+/// the user has added, and leaves a file that has them as it is.
+std::string for_native_agent(std::string_view text);
+/// kUnsupported if the user's changes would keep that agent from starting.
+base::Result<void> check_for_native_agent(std::string_view name, std::string_view text);
 
 /// These two are empty if the text does not have them.
 std::string device_in(std::string_view text);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "agents/native/mirror/control/settings.h"
 #include "crmd/cli/mirror/drbd.h"
 #include "crmd/cli/mirror/resource_file.h"
 #include "crmd/cli/nodes/network.h"
@@ -213,6 +214,9 @@ Result<MirrorRequest> parse_mirror(const std::string& name, const std::string& t
       !parts[1].starts_with('/') || text.find_first_of(" \t\n\"\\#;{}*?[") != std::string::npos) {
     return {Errc::kUsage, "--mirror takes DISK,DIRECTORY[,TYPE], such as /dev/sdb,/srv/data"};
   }
+  if (!mirror::is_mirror_name(name)) {
+    return {Errc::kUsage, cat("'", name, "' cannot be the name of a mirror; choose another")};
+  }
   std::string directory = std::filesystem::path(parts[1]).lexically_normal();
   if (directory.size() > 1 && directory.ends_with('/')) directory.pop_back();
   for (const std::string_view folder : base::split(kSystemFolders, " ")) {
@@ -237,7 +241,10 @@ Result<MirrorSetup> survey_mirror(nodes::RunningCluster& cluster, MirrorRequest 
       setup.sides[0].disk.has_drbd_metadata() || setup.sides[1].disk.has_drbd_metadata();
   if (earlier->empty() && !setup.text.empty() && has_metadata) setup.stage = Stage::kFilled;
   if (is_in_use) setup.stage = Stage::kInUse;
+  setup.text = for_native_agent(setup.text);
   for (MirrorSide& side : setup.sides) {
+    if (done = is_in_use ? Result<void>() : require_native_agent(*side.node); !done)
+      return done.error();
     const auto directory =
         is_in_use ? Directory() : inspect_directory(*side.node, setup.request.directory);
     if (!directory) return directory.error();

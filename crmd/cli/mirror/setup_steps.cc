@@ -2,6 +2,7 @@
 
 #include <future>
 
+#include "agents/native/mirror/control/settings.h"
 #include "crmd/cli/mirror/drbd.h"
 #include "crmd/cli/mirror/resource_file.h"
 #include "crmd/cli/mirror/setup.h"
@@ -12,8 +13,9 @@ namespace systole::crmd::mirror_command {
 namespace {
 
 constexpr std::chrono::days kCopyTimeout{7};
-/// What the agent gives a copy that is up to date.
-constexpr std::string_view kBestScore = "10000";
+/// Prints a checksum of the first 4 MiB of a disk, and of seven more pieces that are $1 MiB apart.
+constexpr std::string_view kSampleScript = R"(for i in 0 1 2 3 4 5 6 7; do
+  dd if="$0" iflag=direct status=none bs=1M count=$((i ? 1 : 4)) skip=$((i * $1)); done | cksum)";
 
 class MirrorBuilder {
  public:
@@ -44,13 +46,14 @@ class MirrorBuilder {
     steps_.change("Turning DRBD's fencing on.");
     done = on_both(&MirrorBuilder::turn_fencing_on);
     if (done) done = await_connection(source_, name_);
+    if (done && setup_.stage == MirrorSetup::Stage::kEmpty) done = equalize_used_disks();
     if (done) done = on_both(&MirrorBuilder::remove_note);
     // The cluster can then promote at once.
     for (nodes::Session* node : {&source_, &peer_}) {
       if (!done || read_drbd_state(*node, name_).value_or({}).disk != "UpToDate") continue;
-      done =
-          node->execute({{"crm_attribute", "--node", node->name(), "--lifetime", "reboot", "--name",
-                          "master-" + primitive, "--update", std::string(kBestScore)}});
+      done = node->execute(
+          {{"crm_attribute", "--node", node->name(), "--lifetime", "reboot", "--name",
+            "master-" + primitive, "--update", std::string(mirror::kPromotionScore)}});
     }
     if (!done || setup_.original.empty()) return done;
     return source_.execute({{"rmdir", "--ignore-fail-on-non-empty", "--", setup_.original}});
@@ -64,9 +67,11 @@ class MirrorBuilder {
 
   base::Result<void> claim_disks() {
     steps_.change(base::cat("Writing ", resource_path(name_), " on both nodes."));
-    auto done =
-        source_.write({.path = note_path(name_), .mode = 0600},
-                      base::cat(kNoteHeading, "\n", setup_.uuid, "\n", setup_.original, "\n"));
+    // keep_original() takes a directory that is newer than the note for one that has changed.
+    auto done = source_.execute({{"mkdir", "-p", "--", directory_}});
+    if (!done) return done;
+    done = source_.write({.path = note_path(name_), .mode = 0600},
+                         base::cat(kNoteHeading, "\n", setup_.uuid, "\n", setup_.original, "\n"));
     if (done) done = remove_note(peer_);
     return done ? on_both(&MirrorBuilder::write_unfenced_file) : done;
   }
@@ -101,7 +106,7 @@ class MirrorBuilder {
     return nodes::retry(std::chrono::seconds(30), [this]() -> base::Result<void> {
       const auto state = read_drbd_state(source_, name_);
       if (!state) return state.error();
-      if (state->disk == "UpToDate" && state->peer_disk == "UpToDate") return {};
+      if (state->is_in_sync()) return {};
       return {base::Errc::kIo, base::cat("the two copies are not equal (", state->disk, " and ",
                                          state->peer_disk, "); see dmesg on both nodes")};
     });
@@ -123,7 +128,7 @@ class MirrorBuilder {
     mkfs.argv.push_back(device_in(setup_.text));
     base::Result<void> done = drbdadm(source_, name_, {"primary"});
     if (done) done = source_.execute(mkfs);
-    if (done) done = source_.execute({{"mkdir", "-p", "--", directory_, mount_point_}});
+    if (done) done = source_.execute({{"mkdir", "-p", "--", mount_point_}});
     if (done) done = source_.execute({{"mount", device_in(setup_.text), mount_point_}});
     // Databases take this folder for one of theirs. fsck makes it again when it needs it.
     return done ? source_.execute({{"rm", "-df", "--", mount_point_ + "/lost+found"}}) : done;
@@ -199,6 +204,22 @@ class MirrorBuilder {
   base::Result<void> turn_fencing_on(nodes::Session& node) {
     const auto done = write_resource_file(node, name_, with_fencing(setup_.text, DrbdFencing::kOn));
     return done ? bring_up(node, name_) : done;
+  }
+
+  /// A verify would report the old contents of the blocks that the file system has not written.
+  base::Result<void> equalize_used_disks() {
+    const std::uint64_t size = std::min(setup_.sides[0].disk.size, setup_.sides[1].disk.size);
+    const auto sample = [&](const MirrorSide& side) {
+      return side.node->run(
+          {{"sh", "-c", std::string(kSampleScript), side.disk.path, base::cat((size >> 20U) / 8)}});
+    };
+    const auto first = sample(setup_.sides[0]);
+    const auto second = first ? sample(setup_.sides[1]) : first;
+    if (!second) return second.error();
+    if (*first == *second) return {};
+    steps_.change(base::cat("The disks have been used before, so ", peer_.name(),
+                            " gets a complete copy while the service runs."));
+    return drbdadm(peer_, name_, {"invalidate"});
   }
 
   /// If the note came back after a power cut, a later run could format a mirror that is in use.

@@ -1,5 +1,6 @@
 // systole service add.
 
+#include "crmd/cli/mirror/configured.h"
 #include "crmd/cli/mirror/resource_file.h"
 #include "crmd/cli/mirror/setup.h"
 #include "crmd/cli/service/actions.h"
@@ -75,9 +76,12 @@ class Addition {
     auto setup = mirror_command::survey_mirror(**cluster, *std::move(request),
                                                plan_command::has_id(configuration, name_));
     if (!setup) return setup.error();
+    const auto existing = mirror_command::find_mirror(configuration, name_);
+    const bool is_native =
+        !existing || existing->is_native || !plan_command::has_id(configuration, name_);
     options_.mirror =
         MirroredMount{mirror_command::device_in(setup->text), setup->request.directory,
-                      setup->request.type, setup->request.nodes};
+                      setup->request.type, setup->request.nodes, is_native};
     mirror_ = *std::move(setup);
     return {};
   }

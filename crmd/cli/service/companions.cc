@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "crmd/cli/mirror/configured.h"
 #include "crmd/cli/service/needs.h"
 #include "crmd/cli/service/relations.h"
 #include "lib/base/strings.h"
@@ -18,6 +19,8 @@ struct CompanionRow {
 
 constexpr std::array kCompanions = {
     CompanionRow{Member::Kind::kNeeds, "-needs", "ocf:systole:reach"},
+    CompanionRow{Member::Kind::kMirror, "-mirror", "ocf:systole:mirror"},
+    // A mirror of release 0.4 has these two.
     CompanionRow{Member::Kind::kMirror, "-mirror", "ocf:linbit:drbd"},
     CompanionRow{Member::Kind::kMirrorState, "-copies", "ocf:systole:mirror-state"},
     CompanionRow{Member::Kind::kDirector, "-directors", "ocf:systole:lvs"},
@@ -49,15 +52,18 @@ std::string drbd_id(const std::string& service) {
 }
 
 std::vector<Member> plan_mirror(const std::string& service, const MirroredMount& mirror) {
-  // By default the agent also lets a copy be promoted while it is catching up. Five
-  // notifications would delay each takeover, so mirror-state gets them instead and reconnects.
-  const plan_command::Parameters parameters = {{"drbd_resource", service},
-                                               {"adjust_master_score", "0 0 1000 10000"},
-                                               {"ignore_missing_notifications", "true"},
-                                               {"unfence_if_all_uptodate", "true"}};
+  if (mirror.is_native) {
+    return {{.id = drbd_id(service),
+             .agent = mirror_command::native_agent(),
+             .parameters = mirror_command::native_parameters(service, mirror.nodes),
+             .kind = Member::Kind::kMirror,
+             .nodes = mirror.nodes,
+             .can_be_validated = false}};
+  }
+  // These are never created. A repeated command finds them, and changes nothing.
   return {{.id = drbd_id(service),
            .agent = {"ocf", "linbit", "drbd"},
-           .parameters = parameters,
+           .parameters = {{"drbd_resource", service}},
            .kind = Member::Kind::kMirror,
            .nodes = mirror.nodes,
            .can_be_validated = false},
@@ -103,7 +109,6 @@ base::Result<xml::Element> put_companion(xml::Element configuration, xml::Elemen
     restrict_to_nodes(configuration, clone, member.nodes);
   }
   if (member.kind == Member::Kind::kMirror) set("promotable", "true");
-  if (member.kind == Member::Kind::kMirrorState) set("notify", "true");
   if (member.kind == Member::Kind::kMirror || member.kind == Member::Kind::kDirector) {
     put_colocation(configuration, group, clone, "INFINITY");
     put_order(configuration, group, clone);
@@ -113,7 +118,7 @@ base::Result<xml::Element> put_companion(xml::Element configuration, xml::Elemen
 
 void add_promotion_operations(xml::Element configuration, xml::Element primitive) {
   const xml::Element operations = primitive.first_child("operations");
-  // The monitor of the standby raises its promotion score when it has caught up.
+  // The monitors of the two roles must have different intervals.
   for (xml::Element operation : operations.children("op")) {
     if (operation.attribute("name") != "monitor") continue;
     operation.set_attribute("interval", "7s");

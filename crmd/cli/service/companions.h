@@ -2,14 +2,14 @@
 
 #include "crmd/cli/service/members.h"
 
-/// The clones that belong to a service but run outside its group: the probe of --needs, the mirror
-/// with the agent that reports its state, and the directors. Their ids follow from its name.
+/// The clones that belong to a service but run outside its group: the probe of --needs, the mirror,
+/// and the directors. Their ids follow from its name.
 namespace systole::crmd::service_command {
 
 /// The id of the DRBD primitive.
 std::string drbd_id(const std::string& service);
 
-/// The DRBD primitive, and the one that reports its state.
+/// The primitive of the mirror; for one of release 0.4, also the one that reports its state.
 std::vector<Member> plan_mirror(const std::string& service, const MirroredMount& mirror);
 
 /// The clones that a service has.

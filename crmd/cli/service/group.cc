@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agents/native/health/target.h"
+#include "crmd/cli/mirror/configured.h"
 #include "crmd/cli/nodes/network.h"
 #include "crmd/cli/service/companions.h"
 #include "crmd/cli/service/needs.h"
@@ -208,7 +209,9 @@ base::Result<void> put_service(xml::Element configuration, const std::string& se
     const auto parent = member.is_in_group() ? group : put_companion(configuration, group, member);
     if (!parent) return parent.error();
     const xml::Element primitive = append_to(*parent, member);
-    if (member.kind == Member::Kind::kMirror) add_promotion_operations(configuration, primitive);
+    if (member.kind != Member::Kind::kMirror) continue;
+    add_promotion_operations(configuration, primitive);
+    mirror_command::allow_time_for_check(group);
   }
   update_checks(group);
   return {};

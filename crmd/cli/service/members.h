@@ -15,6 +15,7 @@ struct MirroredMount {
   std::string directory;
   std::string type;
   std::vector<std::string> nodes;
+  bool is_native = true;  ///< false for an existing mirror of release 0.4
 };
 
 /// `--balance` with its options.

@@ -6,6 +6,7 @@ systole_test(crmd_cli_test
     command_test.cc
     explain_test.cc
     foreign_cluster_test.cc
+    mirror_test.cc
     setup_test.cc
     status_test.cc
   DEPS crmd_cli_cluster crmd_cli_explain crmd_cli_status
