@@ -41,7 +41,7 @@ base::Result<void> grow_device(const std::array<End, 2>& ends, const std::string
   });
   // Each node notes where its metadata are now, for the case that its disk grows while it is off.
   for (const End& end : ends) {
-    if (done) done = drbdadm(*end.node, name, {"check-resize"});
+    if (done) done = end.node->execute({{"drbdsetup", "check-resize", device_in(end.text)}});
   }
   return done;
 }
@@ -54,9 +54,7 @@ base::Result<int> grow(const Invocation& invocation) {
   const auto ends = mirror ? open_ends(invocation.cluster, name) : mirror.error();
   if (!ends) return ends.error();
   const End& primary = ends->front();
-  const auto current = require_current(primary, name);
-  const auto job =
-      current ? file_system_job(*primary.node, device_in(primary.text)) : current.error();
+  const auto job = file_system_job(*primary.node, device_in(primary.text));
   if (!job) return job.error();
   std::vector<Disk> disks;
   for (const End& end : *ends) {
@@ -67,6 +65,7 @@ base::Result<int> grow(const Invocation& invocation) {
   const Disk& smaller = *std::ranges::min_element(disks, {}, &Disk::size);
   const std::uint64_t size = primary.state.size_kib << 10U;
   const bool has_room = require_room(smaller, size + (1U << 20U)).ok();
+  if (auto current = require_current(primary, name); has_room && !current) return current.error();
   const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
     found.has_work = true;
     preview.warnings.push_back(

@@ -43,7 +43,7 @@ base::Result<int> verify(const Invocation& invocation) {
   const auto prepare = [&](const plan_command::Preview&) {
     application.say("Comparing the copies. If you interrupt this command, the comparison goes on.");
     if (source.state.is_verifying()) return base::Result<void>();
-    return drbdadm(*source.node, name, {"verify", "--start=0"});
+    return drbdadm(*source.node, name, {"--", "--start=0", "verify"});
   };
   const auto begun = application.run({.review = review, .prepare = prepare});
   if (!begun) return begun.error();

@@ -55,7 +55,7 @@ std::vector<std::string> command_for(Job job, const std::string& mirror) {
     case Job::kOutdate:
       return {"drbdadm", "outdate", mirror};
     case Job::kVerify:
-      return {"drbdadm", "verify", "--start=0", mirror};
+      return {"drbdadm", "--", "--start=0", "verify", mirror};
     case Job::kNone:
       break;
   }
