@@ -1,7 +1,8 @@
 """The case `database` of the failover benchmark: PostgreSQL's primary loses power, on machines with kernels of their own.
 
-Systole runs the recipe for PostgreSQL. Debian's Patroni runs in synchronous mode and otherwise with its defaults, with etcd on a
-third machine. The same client writes to both; for Patroni it tries both nodes, so that no proxy adds time.
+Systole runs the recipe for PostgreSQL, and so does its release 0.4.
+Debian's Patroni runs in synchronous mode and otherwise with its defaults, with etcd on a
+third machine. The same client writes to all; for Patroni it tries both nodes, so that no proxy adds time.
 """
 
 import argparse
@@ -18,6 +19,7 @@ from tests.lab.service_machines import SECONDS, Machines, SqlClient
 
 LIMIT = 0.5
 RATE_SECONDS = 10
+RELEASE_4 = pathlib.Path("build/release-4/stage")
 PATRONI_CONF = """scope: shop
 name: {name}
 restapi: {{listen: "0.0.0.0:8008", connect_address: "{address}:8008"}}
@@ -69,8 +71,9 @@ def measure(lab: Machines, hosts: str, runs: int, ready_primary: Callable[[], la
     return outages, rate
 
 
-def with_systole(runs: int) -> Figures:
+def with_systole(stage: pathlib.Path, runs: int) -> Figures:
     """The fencing only switches a node off, so that its boot does not take a processor from the takeover."""
+    os.environ["LAB_STAGE"] = str(stage.resolve())
     with Machines() as lab:
         lab.boot(with_server=False)
         lab.follow("README.md")
@@ -110,10 +113,13 @@ def with_patroni(runs: int) -> Figures:
 
 
 def compare(args: argparse.Namespace) -> bool:
-    """Returns false if Systole's outage is more than half of Patroni's."""
-    os.environ.update(LAB_NAME=args.lab, LAB_WORK=str(pathlib.Path("build/roots").resolve()), LAB_STAGE=str(args.stage.resolve()))
-    figures = {comparison.SYSTOLE: with_systole(args.runs), "Patroni": with_patroni(args.runs)}
+    """Returns false if Systole's outage is more than half of Patroni's, or longer than that of release 0.4."""
+    os.environ.update(LAB_NAME=args.lab, LAB_WORK=str(pathlib.Path("build/roots").resolve()))
+    figures = {comparison.SYSTOLE: with_systole(args.stage, args.runs), "release 0.4": with_systole(RELEASE_4, args.runs),
+               "Patroni": with_patroni(args.runs)}
     comparison.show("power-off: the client's outage", comparison.milliseconds({side: each[0] for side, each in figures.items()}))
     comparison.show("commits per second of one client", {side: f"{each[1]:.0f}" for side, each in figures.items()})
-    ours, theirs = (statistics.median(each[0]) for each in figures.values())
-    return bool(comparison.show("Systole's outage over Patroni's", {"ratio": f"{ours / theirs:.2f}"}, ours > LIMIT * theirs))
+    ours, earlier, theirs = (statistics.median(each[0]) for each in figures.values())
+    is_no_slower = comparison.show("Systole's outage over that of 0.4", {"ratio": f"{ours / earlier:.2f}"}, ours > earlier)
+    is_quick = comparison.show("Systole's outage over Patroni's", {"ratio": f"{ours / theirs:.2f}"}, ours > LIMIT * theirs)
+    return bool(is_no_slower and is_quick)

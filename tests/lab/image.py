@@ -32,8 +32,11 @@ SERVICE_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3"
                     "openssh-server", "openssh-client", "socat", "nftables", "e2fsprogs", "attr", "curl", "drbd-utils", "ipvsadm",
                     "postgresql", "mariadb-server", "nfs-kernel-server", "nfs-common", "nginx", "python3-psycopg2",
                     "python3-pymysql", "patroni", "etcd-server", "python3-etcd", "resource-agents-paf", "crmsh")
+# The least for a mirror, so that the default test run can afford it.
+MIRROR_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3", "user-mode-linux", "systemd-sysv", "dbus", "udev",
+                   "openssh-server", "openssh-client", "socat", "e2fsprogs", "dmsetup", "drbd-utils")
 # The packages of each kind of disk.
-KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES, "lab-services": SERVICE_PACKAGES}
+KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES, "lab-services": SERVICE_PACKAGES, "lab-mirror": MIRROR_PACKAGES}
 # The libraries that our programs need and Debian's Pacemaker does not. An installed tree cannot pull them in as a package does.
 LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g")
 FENCE_AGENT = SOURCE / "fencing/agents/fence_netns"
@@ -53,12 +56,12 @@ class Image:
     kernel: pathlib.Path
 
 
-def install(packages, work, kind="lab"):
-    """Makes the image unless it is there. `packages`: this project's .deb files; `work` is kept between runs."""
-    disk = work / f"{kind}-ours/disk.img"
+def install(packages, work, kind="lab", name="ours"):
+    """Makes the image unless it is there. `packages`: this project's .deb files; `work` keeps one for each `name`."""
+    disk = work / f"{kind}-{name}/disk.img"
     with locked(work):
         debian = debian_layers(work, kind)
-        roots.made(work, f"{kind}-ours", debian, [package.read_bytes() for package in packages],
+        roots.made(work, f"{kind}-{name}", debian, [package.read_bytes() for package in packages],
                    lambda root: install_ours(root, packages, disk))
     return Image(disk, debian[0] / "usr/bin/linux.uml")
 

@@ -30,6 +30,10 @@ ln -s ubdd /dev/sdc
 if [ -x /usr/sbin/drbdadm ]; then
     # The power switch listens outside.
     setsid socat UNIX-LISTEN:/power.socket,fork,unlink-early "TCP:$LAB_POWER" &
+else
+    mount --bind /lab/srv /srv
+fi
+if [ -d /etc/postgresql ]; then
     # A test enables the services that it needs.
     if [ ! -e /etc/lab-has-booted ]; then
         systemctl --root=/ --quiet disable postgresql mariadb nfs-server rpcbind nginx patroni etcd
@@ -37,8 +41,6 @@ if [ -x /usr/sbin/drbdadm ]; then
     fi
     mkdir -p /var/log/nginx /var/log/crmsh
     install -d -m 1775 -g postgres /var/log/postgresql
-else
-    mount --bind /lab/srv /srv
 fi
 
 unwanted=(apt-daily.timer apt-daily-upgrade.timer getty.target openipmi.service ipmievd.service e2scrub_reap.service)

@@ -133,7 +133,7 @@ class Postgresql(ServiceTest):
         """The service then runs from the new disk."""
         active, standby = self.roles(ADDRESS)
         self.exits(1, f"systole mirror replace db {standby.name} /dev/ubda {YES}", f"/dev/ubda on {standby.name} is mounted")
-        standby.run("drbdadm detach db")
+        standby.run("drbdadm detach db && wipefs --all --quiet /dev/sdb")
         self.wait(lambda: self.copy_of(standby) == "diskless", "the status shows the lost disk")
         for _ in range(2):
             self.exits(0, f"systole mirror replace db {standby.name} /dev/sdc {YES}")
@@ -147,7 +147,7 @@ class Postgresql(ServiceTest):
         active, standby = self.roles(ADDRESS)
         self.exits(1, f"systole mirror discard db {standby.name} {YES}", "no split brain")
         self.outdate(standby)
-        self.exits(1, f"systole mirror discard db {active.name} {YES}", "no split brain", "link")
+        self.exits(1, f"systole mirror discard db {active.name} {YES}", "is Outdated")
         self.exits(0, f"systole maintenance on {standby.name} --yes")
         standby.run("drbdadm disk-options --fencing=dont-care db && drbdadm primary --force db && mount /dev/drbd0 /mnt &&"
                     f" touch /mnt/stray && umount /mnt && sleep 1 && drbdadm secondary db && drbdadm adjust db && {REPAIR_LINK}")
@@ -158,24 +158,6 @@ class Postgresql(ServiceTest):
         self.assert_whole()
         self.move(*self.roles(ADDRESS))
         standby.run("test -d /var/lib/postgresql/15 -a ! -e /var/lib/postgresql/stray")
-        self.assert_whole()
-
-    def test_4_one_copy_serves_after_both_nodes_have_lost_power(self):
-        """The section "Start with only one copy" of mirror.md, on the former standby."""
-        active, standby = self.roles(ADDRESS)
-        number = self.lab.nodes.index(standby)
-        active.kill()
-        standby.kill()
-        standby.start()
-        self.wait(lambda: self.status().get("cluster", {}).get("dc"), "the node runs alone")
-        self.exits(0, "systole cluster unblock --confirm --yes", node=number)
-        self.wait(lambda: "may be newer" in standby.run("systole status", check=False).stdout, "the status explains the wait")
-        standby.run("drbdadm primary --force db && drbdadm secondary db")
-        self.client.wait_for_commits()
-        active.start()
-        discard = f"systole mirror discard db {active.name}"
-        self.wait(lambda: discard in standby.run("systole status", check=False).stdout, "the status names the copy to discard")
-        self.exits(0, f"{discard} {YES}", node=number)
         self.assert_whole()
 
     def test_5_a_removed_service_keeps_its_data(self):

@@ -85,7 +85,7 @@ long_scheduler() { # the properties of 100,000 plans, and all takeovers
     build/release/bin/policy_takeovers
 }
 
-long_models() { # the models of the interlock, with Spin
+long_models() { # the models of the interlock and of the mirror, with Spin
     verb_models
 }
 
