@@ -61,7 +61,7 @@ class Unblocking {
       if (done) done = ensure_off(name);
     }
     if (done) done = gain_quorum();
-    if (done) done = mirrors.start(steps_);
+    if (done) done = fence_command::start_mirrors(call_, absent, mirrors, steps_);
     if (!done) return done.error();
     steps_.say(base::cat("The cluster goes on without ", names, "; see systole status."));
     steps_.say(
@@ -104,12 +104,12 @@ class Unblocking {
     mirror_command::LoneCopies mirrors(call_);
     mirrors.survey({peer});
     mirrors.explain(steps_);
-    auto complete = std::ranges::count(mirrors.copies(), mirror_command::LoneCopy::Data::kComplete,
-                                       &mirror_command::LoneCopy::data);
+    std::size_t complete = mirrors.complete_copies();
     if (complete == 0) return false;
     for (const policy::Resource& resource : status_.resources) {
       if (!resource.is_clone() || !resource.clone.promotable) continue;
-      if (!resource.managed || --complete < 0) return false;
+      if (!resource.managed || complete == 0) return false;
+      --complete;
     }
     return true;
   }

@@ -44,7 +44,7 @@ base::Result<void> confirm_by_hand(const cli::Call& call, const policy::Status& 
   if (!done) return done;
   steps.change(base::cat("Recording that ", name, " is off."));
   done = confirm_off(name);
-  return done ? mirrors.start(steps) : done;
+  return done ? start_mirrors(call, {name}, mirrors, steps) : done;
 }
 
 }  // namespace
@@ -74,6 +74,19 @@ base::Result<void> ask_with_mirrors(const cli::Call& call, const std::string& qu
     mirrors.survey(absent);
     if (mirrors.copies() == explained) return {};
   }
+}
+
+base::Result<void> start_mirrors(const cli::Call& call, const std::vector<std::string>& absent,
+                                 mirror_command::LoneCopies& mirrors, nodes::Steps& steps) {
+  if (const std::size_t before = mirrors.complete_copies(); before > 0) {
+    mirror_command::LoneCopies now(call);
+    now.survey(absent);
+    if (now.complete_copies() < before) {
+      const auto agreed = ask_with_mirrors(call, "", absent, now, steps);
+      return agreed ? now.start(steps) : agreed;
+    }
+  }
+  return mirrors.start(steps);
 }
 
 std::string power_question(const std::string& nodes) {

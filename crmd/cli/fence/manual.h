@@ -20,6 +20,11 @@ base::Result<void> ask_with_mirrors(const cli::Call& call, const std::string& qu
                                     const std::vector<std::string>& absent,
                                     mirror_command::LoneCopies& mirrors, nodes::Steps& steps);
 
+/// Starts these mirrors when the nodes are off. It asks again if a standby's right to take over has
+/// expired during the fencing.
+base::Result<void> start_mirrors(const cli::Call& call, const std::vector<std::string>& absent,
+                                 mirror_command::LoneCopies& mirrors, nodes::Steps& steps);
+
 /// The question before a person confirms that `nodes` are off.
 std::string power_question(const std::string& nodes);
 

@@ -147,6 +147,10 @@ void LoneCopies::survey(const std::vector<std::string>& absent) {
   }
 }
 
+std::size_t LoneCopies::complete_copies() const {
+  return static_cast<std::size_t>(std::ranges::count(copies_, Data::kComplete, &LoneCopy::data));
+}
+
 void LoneCopies::explain(nodes::Steps& steps) const {
   for (const LoneCopy& copy : copies_) {
     steps.say(base::cat("The copy of the mirror ", copy.mirror, " on ", copy.node, " ",

@@ -40,6 +40,7 @@ class LoneCopies {
   void survey(const std::vector<std::string>& absent);
 
   const std::vector<LoneCopy>& copies() const { return copies_; }
+  std::size_t complete_copies() const;
   /// Says for each copy whether writes can be lost.
   void explain(nodes::Steps& steps) const;
   /// Whether start() would use a copy that may lack writes.
