@@ -85,7 +85,9 @@ class Alone(MirrorTest):
         """Not even with --force."""
         with mirror_disks.slow(self.standby, 1000):
             self.standby.run("drbdadm invalidate db", timeout=SECONDS)
-            labs.wait_until(lambda: self.standby.copies()[0].connection == "SyncTarget", SECONDS, "the resync runs", 1)
+            labs.wait_until(lambda: self.standby.copies()[0].connection == "SyncTarget", SECONDS, "the resync begins", 1)
+            missing = self.standby.copies()[0].out_of_sync_kib
+            labs.wait_until(lambda: self.standby.copies()[0].out_of_sync_kib < missing - 1024, SECONDS, "a part is copied", 1)
             self.boot_alone(self.standby)
         self.systole(self.standby, f"{UNBLOCK} --force", "half copied")
         self.assertIn("incomplete", self.wait_for_problem(self.standby, "mirror_not_current")["message"])
