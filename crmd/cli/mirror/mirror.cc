@@ -36,9 +36,9 @@ constexpr std::string_view kMirrorHelp =
     "  Use a new disk in node2:\n"
     "    systole mirror replace db node2 /dev/sdc\n"
     "\n"
-    "'status' has the exit status and the JSON of 'systole status', with only the mirrors'\n"
-    "problems. The other actions have the options, the exit status and the JSON of 'systole\n"
-    "apply'. 'verify' exits with 4 if the copies differ.";
+    "The options, the exit status and the JSON are those of 'systole apply'.\n"
+    "'verify' exits with 4 if the copies differ. 'status' has the exit status and the JSON of\n"
+    "'systole status', with only the mirrors' problems.";
 
 struct ActionRow {
   std::string_view name;
