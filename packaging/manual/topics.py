@@ -60,7 +60,6 @@ RESOURCE_AGENTS = {
     "pacemaker:o2cb": ("ocf_pacemaker_controld:7", "mkfs.ocfs2", "crm_resource"),
     "pacemaker:remote": ("pacemaker-remoted", "crm_resource"),
     "systole:Dummy": ("crm_resource",),
-    "systole:mirror": ("systole-mirror", "drbdadm"),
     "systole:mirror-state": ("systole-mirror", "drbdadm"),
     "systole:nfs": ("systole-service", "exports:5"),
     "systole:checkpoint": ("criu", "crm_resource"),
