@@ -127,7 +127,9 @@ base::Result<void> check_for_native_agent(std::string_view name, std::string_vie
   const Words words = words_of(text);
   for (const std::string& setting :
        {handler_line(), std::string(kFencingOn), std::string("protocol C;")}) {
-    if (!std::ranges::search(words, words_of(setting)).empty()) continue;
+    const Words wanted = words_of(setting);
+    if (std::search(words.begin(), words.end(), wanted.begin(), wanted.end()) != words.end())
+      continue;
     return {
         base::Errc::kUnsupported,
         base::cat(resource_path(name),
