@@ -20,9 +20,13 @@ class Storage(MirrorTest):
     def test_maintenance_stops_the_repairs(self):
         """They begin when it ends."""
         self.systole(self.primary, "maintenance on db --yes")
-        self.standby.run("drbdadm disconnect db")
+        self.standby.run("drbdadm down db")
+        time.sleep(10)
+        self.assertEqual(self.standby.copies(), {})
+        self.standby.run("drbdadm up db")
+        self.primary.run("drbdadm disconnect db")
         time.sleep(8)
-        self.assertEqual(self.standby.copies()[0].connection, "StandAlone")
+        self.assertEqual(self.primary.copies()[0].connection, "StandAlone")
         self.systole(self.primary, "maintenance off db --yes")
         self.assert_whole()
 

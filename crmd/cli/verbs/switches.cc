@@ -166,6 +166,14 @@ Result<void> set_maintenance(xml::Element configuration, const std::string& name
   return {};
 }
 
+/// Whether `service add` has given this service a mirror. Left alone, the cluster would restart
+/// DRBD below the service, and undo what the administrator does.
+bool has_mirror(xml::Element configuration, const std::string& service) {
+  const auto primitive = plan_command::find_resource(configuration, service + "-drbd");
+  return primitive && primitive->parent().id() == service + "-mirror" &&
+         !plan_command::has_node(configuration, service);
+}
+
 Result<int> run_maintenance(cli::Call& call) {
   std::vector<std::string> names = call.arguments();
   if (names.empty() || (names.front() != "on" && names.front() != "off")) {
@@ -177,7 +185,9 @@ Result<int> run_maintenance(cli::Call& call) {
   if (std::ranges::count(names, "") > 0) return {Errc::kUsage, "a name is empty"};
   if (names.empty()) names.emplace_back();
   const auto edit = [on](xml::Element configuration, const std::string& name) {
-    return set_maintenance(configuration, name, on);
+    Result<void> done = set_maintenance(configuration, name, on);
+    if (!done || !has_mirror(configuration, name)) return done;
+    return set_maintenance(configuration, name + "-mirror", on);
   };
   const auto scrutinize = [on](Preview& preview, const std::string& name, Review&) {
     const auto stays = [&](const policy::view::Resource& resource) {
