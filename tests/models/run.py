@@ -49,7 +49,7 @@ def search(row: list[str], show_trail: bool) -> bool:
     defines = [f"-D{option}" for option in options] + [f"-D{off}=0" for off in options_of(model) - set(options)]
     if show_trail:
         defines.append("-Dhidden=")  # Spin has no breadth-first search with hidden variables.
-    is_large = "NODES=3" in options or "MIRRORS=2" in options
+    is_large = "NODES=3" in options or "MIRRORS=2" in options or options == ["PROMOTABLE=1"]
     with tempfile.TemporaryDirectory() as work:
         def run(*command: str) -> str:
             done = subprocess.run(command, cwd=work, capture_output=True, text=True, check=False)
