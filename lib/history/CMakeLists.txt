@@ -43,6 +43,7 @@ systole_library(lib_history
     lost_starts.cc
     outages.cc
     query.cc
+    incident_search.cc
     remote_outages.cc
     resource_edits.cc
     service_log.cc

@@ -149,6 +149,10 @@ base::Result<std::vector<Availability>> measure_availability(Source& source, Per
   OutageTracker tracker(layout);
   const auto gaps = track_history(source, now, tracker);
   if (!gaps) return gaps.error();
+  if (const Coverage coverage = source.coverage().value_or({}); !coverage.empty()) {
+    const auto newest = xml::Document::parse(source.state_at(coverage.back().end).value_or(""));
+    if (newest) tracker.add_quiet(newest->root());
+  }
   std::map<std::string, std::string, std::less<>> group_of;
   for (const auto& [group, members] : layout.groups()) {
     for (const std::string& member : members) group_of.emplace(member, group);

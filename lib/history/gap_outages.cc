@@ -90,6 +90,18 @@ std::map<std::string, std::vector<xml::Element>> records_in(xml::Element cib) {
 
 }  // namespace
 
+void OutageTracker::add_quiet(xml::Element cib) {
+  for (const auto& [node, resources] : records_in(cib)) {
+    for (const xml::Element resource : resources) {
+      for (const bool role : {false, true}) {
+        if (evidence_in(resource, role) != Evidence::kRuns) continue;
+        InstanceLog& instances = service({std::string(resource.id()), role}).instances();
+        if (!instances.known_since()) instances.presume(node);
+      }
+    }
+  }
+}
+
 void OutageTracker::add_gap(Period gap, xml::Element cib) {
   settle_members(gap.begin);
   for (const auto& [name, node] : nodes_.all()) {

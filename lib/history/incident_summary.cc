@@ -256,9 +256,11 @@ std::string summarize(const Incident& incident, const Layout& layout) {
   for (const FailureSeries& series : find_failure_series(incident.events)) {
     if (!series.is_loop()) continue;
     const Event& first = incident.events[series.failures.front()];
-    const Event& last = incident.events[series.failures.back()];
-    text += cat("; ", first.as<Action>()->resource, " failed ", series.failures.size(),
-                " times in ", text::duration_text(last.time - first.time));
+    const std::string& resource = first.as<Action>()->resource;
+    Incident::LaterFailures later{0, incident.events[series.failures.back()].time};
+    if (incident.later_failures.contains(resource)) later = incident.later_failures.at(resource);
+    text += cat("; ", resource, " failed ", series.failures.size() + later.count, " times in ",
+                text::duration_text(later.last - first.time));
     break;
   }
   if (const Outage* longest = longest_outage(incident)) text += outage_text(*longest);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,12 @@ constexpr bool is_failure(IncidentKind kind) {
 
 /// Events that are linked by their causes, if they include a problem or change a resource's state.
 struct Incident {
+  /// The failures of a loop that come after the last of `events`.
+  struct LaterFailures {
+    std::size_t count = 0;
+    Time last{};
+  };
+
   EventId id;  ///< of its first event
   Time time;   ///< of its first event
   Time end;    ///< of its last event
@@ -43,6 +50,7 @@ struct Incident {
   /// Before the loss of a node: its links that were down, and the near misses of the last day.
   std::vector<Event> warnings{};
   Position position{};  ///< where its first event is stored; set by run_query()
+  std::map<std::string, LaterFailures> later_failures{};  ///< by resource; set by run_query()
 };
 
 /// Groups `events`, which are ascending. `outages` are those that OutageTracker found in them, and

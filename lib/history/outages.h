@@ -30,6 +30,9 @@ class OutageTracker {
   void add(const Event& event);
   /// Nothing was recorded in `gap`. `cib` is the state at its end, and may be null.
   void add_gap(Period gap, xml::Element cib);
+  /// Adds the resources that run in `cib`, the newest state, and whose last event is older than the
+  /// history. Call it after the newest event.
+  void add_quiet(xml::Element cib);
   /// Call it after the newest event of the history. It ends the outages of resources that have left
   /// the configuration without an event, as they do when partitions merge, and takes back a
   /// deletion that a merge has overridden.

@@ -5,15 +5,13 @@
 #include <charconv>
 #include <functional>
 #include <iterator>
-#include <unordered_map>
 #include <utility>
 
 #include "lib/base/strings.h"
 #include "lib/history/availability.h"
 #include "lib/history/event_filter.h"
-#include "lib/history/event_order.h"
 #include "lib/history/event_text.h"
-#include "lib/history/failure_series.h"
+#include "lib/history/incident_search.h"
 #include "lib/history/incident_summary.h"
 #include "lib/history/periods.h"
 #include "lib/history/warnings.h"
@@ -23,16 +21,6 @@ namespace {
 
 constexpr std::array<std::string_view, 4> kViewNames = {"incidents", "events", "changes",
                                                         "availability"};
-constexpr std::size_t kEventsPerRead = 2000;
-/// How far around a period the events of its incidents are looked for.
-constexpr Milliseconds kMargin = std::chrono::hours(1);
-
-/// The positions that a query asks for.
-struct Range {
-  Position begin;
-  Position end;
-  bool is_oldest = true;  ///< the query reads no range before this one
-};
 
 /// Drops the oldest entries beyond the limit, and returns the cursor for them.
 template <typename Entry>
@@ -61,98 +49,6 @@ base::Result<std::vector<Event>> newest_events(Source& source, const Query& quer
   return found;
 }
 
-/// Whether a service is still down after a failure, or in doubt, since before `time`.
-bool is_unresolved(const OutageTracker& tracker, Time time) {
-  return std::ranges::any_of(tracker.services(), [&](const auto& entry) {
-    const InstanceLog& instances = entry.second.instances();
-    if (instances.is_up() || instances.last_end().since >= time) return false;
-    const std::vector<Outage> outages = entry.second.summary().outages;
-    return instances.is_unknown() ||
-           (!outages.empty() && !outages.back().end && !outages.back().planned);
-  });
-}
-
-/// Reads on from `from` until the unplanned outages that began before it have ended.
-base::Result<void> follow_outages(Source& source, Position from, OutageTracker& tracker) {
-  Selection selection{.begin = from, .subset = Subset::kSignificant, .limit = kEventsPerRead};
-  while (is_unresolved(tracker, from.time)) {
-    auto events = source.events(selection);
-    if (!events) return events.error();
-    const bool more = events->size() == kEventsPerRead;
-    if (more) selection.begin = position_of(events->back()).next();
-    put_in_order(*events);
-    for (const Event& event : *events) tracker.add(event);
-    if (more) continue;
-    tracker.finish();
-    break;
-  }
-  return {};
-}
-
-bool has_loop_after(const Incident& incident, Time time) {
-  return std::ranges::any_of(find_failure_series(incident.events), [&](const FailureSeries& each) {
-    return each.is_loop() && incident.events[each.failures.back()].time >= time;
-  });
-}
-
-/// The incidents that begin in `range`. A crash loop can last for days, so the oldest range also
-/// has the loops that continue into it.
-base::Result<std::vector<Incident>> incidents_in(Source& source, Range range,
-                                                 const EventFilter& filter, const Layout& layout) {
-  const Position end{std::min(range.end.time + kMargin, kLatest)};
-  auto events =
-      source.events({.begin = {std::max(range.begin.time - kMargin, kEarliest)}, .end = end});
-  if (!events) return events.error();
-  // Corrected times depend on the range that was read, so only the stored ones can divide pages.
-  std::unordered_map<EventId, Time> stored;
-  for (const Event& event : *events) stored.emplace(event.id, event.time);
-  put_in_order(*events);
-  OutageTracker tracker(layout);
-  for (const Event& event : *events) tracker.add(event);
-  if (auto followed = follow_outages(source, end, tracker); !followed) return followed.error();
-  std::vector<Incident> incidents = group_incidents(std::move(*events), tracker.outages(), layout);
-  for (Incident& incident : incidents) incident.position = {stored[incident.id], incident.id};
-  std::ranges::sort(incidents, {}, &Incident::position);
-  std::erase_if(incidents, [&](const Incident& incident) {
-    const Position& position = incident.position;
-    const auto any = [&](bool (EventFilter::*about)(const Event&) const) {
-      return std::ranges::any_of(incident.events,
-                                 [&](const Event& event) { return (filter.*about)(event); });
-    };
-    const bool is_earlier =
-        position < range.begin && !(range.is_oldest && has_loop_after(incident, range.begin.time));
-    return is_earlier || position >= range.end || !any(&EventFilter::about_resource) ||
-           !any(&EventFilter::about_node);
-  });
-  for (Incident& incident : incidents) {
-    const auto other = [&](const Outage& outage) { return !filter.is_resource(outage.resource); };
-    if (std::erase_if(incident.outages, other) > 0) incident.summary = summarize(incident, layout);
-  }
-  return incidents;
-}
-
-/// Goes back a day at a time, so that a page of a long history is quick, and so that the events of
-/// incidents that the filter rejects are never in memory together.
-base::Result<std::vector<Incident>> newest_incidents(Source& source, const Query& query,
-                                                     Range range, const EventFilter& filter,
-                                                     const Layout& layout) {
-  std::vector<Incident> found;
-  while (query.limit == 0 || found.size() <= query.limit) {
-    const auto newest = source.events({range.begin, range.end, Subset::kAll, 1, true});
-    if (!newest) return newest.error();
-    if (newest->empty()) break;
-    const Time last = newest->front().time;
-    const Position begin = std::max(range.begin, Position{last - std::chrono::days(1)});
-    const Range day{begin, position_of(newest->front()).next(), begin == range.begin};
-    auto incidents = incidents_in(source, day, filter, layout);
-    if (!incidents) return incidents.error();
-    std::move(incidents->rbegin(), incidents->rend(), std::back_inserter(found));
-    range.end = day.begin;
-  }
-  std::ranges::reverse(found);
-  return found;
-}
-
 base::Result<void> fill(Report& report, Source& source, const Query& query, Time now) {
   const EventFilter filter(source, query.resource, query.node);
   Range range{{query.since.value_or(kEarliest)},
@@ -166,7 +62,7 @@ base::Result<void> fill(Report& report, Source& source, const Query& query, Time
     report.availability = std::move(*entries);
   } else if (query.view == View::kIncidents) {
     const Layout layout(source);
-    auto incidents = newest_incidents(source, query, range, filter, layout);
+    auto incidents = newest_incidents(source, query.limit, range, filter, layout);
     if (!incidents) return incidents.error();
     report.incidents = std::move(*incidents);
     report.next = cut_page(report.incidents, query.limit, &Incident::position);

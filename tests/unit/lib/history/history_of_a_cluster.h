@@ -32,6 +32,7 @@ class HistoryOfACluster : public ::testing::Test, public Source, public Timeline
     if (selection.newest && found.size() > selection.limit) {
       found.erase(found.begin(), found.end() - static_cast<std::ptrdiff_t>(selection.limit));
     }
+    events_read_ += found.size();
     return found;
   }
   base::Result<Coverage> coverage() override { return coverage_; }
@@ -103,6 +104,7 @@ class HistoryOfACluster : public ::testing::Test, public Source, public Timeline
 
   Coverage coverage_{{at(0), at(100'000)}};
   std::string status_;
+  std::size_t events_read_ = 0;
 };
 
 }  // namespace systole::history::testing
