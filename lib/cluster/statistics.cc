@@ -89,6 +89,11 @@ Result<void> read_timeouts(const Cmap& cmap, RingFacts& ring) {
 
 }  // namespace
 
+milliseconds token_age(std::uint64_t reported) {
+  // Corosync subtracts two unsigned times, so an absurd age must not overflow here.
+  return milliseconds(std::min<std::uint64_t>(reported & UINT32_MAX, INT32_MAX));
+}
+
 Result<std::unique_ptr<Statistics>> Statistics::open() {
   std::unique_ptr<Statistics> statistics(new Statistics());
   for (cmap_handle_t* handle : {&statistics->urgent_, &statistics->queued_}) {
@@ -127,10 +132,9 @@ Result<void> Statistics::track(cmap_handle_t handle, const std::string& key, int
 void Statistics::note(std::string_view key, int event, const cmap_notify_value& value) {
   using Kind = TokenSample::Kind;
   const std::uint64_t number = statistic_value(value.type, value.data, value.len);
-  // Corosync subtracts two unsigned times, so an absurd age must not overflow here.
   const milliseconds length(std::min<std::uint64_t>(number, INT32_MAX));
   if (key == kTokenAgeKey) {
-    news_.samples.push_back({Kind::kAge, length});
+    news_.samples.push_back({Kind::kAge, token_age(number)});
   } else if (key == kPauseKey) {
     news_.samples.push_back({Kind::kPause, length});
   } else if (key == kRetransmissionsKey) {

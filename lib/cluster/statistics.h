@@ -2,6 +2,8 @@
 
 #include <corosync/cmap.h>
 
+#include <chrono>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <string>
@@ -12,6 +14,10 @@
 #include "lib/cluster/network_facts.h"
 
 namespace systole::cluster {
+
+/// Some releases of Corosync keep only 32 bits of the token's arrival time. The age that they
+/// report is too large by 2^32 ms for each 49.7 days of uptime.
+std::chrono::milliseconds token_age(std::uint64_t reported);
 
 /// Follows Corosync's statistics map. The calls that ask Corosync block while it is paused, so do
 /// not use this on an event loop.

@@ -1,4 +1,5 @@
 #include "lib/cluster/cluster.h"
+#include "lib/cluster/statistics.h"
 
 #include <gtest/gtest.h>
 
@@ -38,6 +39,11 @@ TEST(ExpectedVotes, OfLastManStanding_AllowASplitIfTheAbsentNodesCanBeAQuorum) {
   EXPECT_FALSE(allows_split(quorum, 4, 5));
   quorum.auto_tie_breaker = true;
   EXPECT_TRUE(allows_split(quorum, 4, 5));
+}
+
+TEST(TokenAge, IsTheSame_AfterAnyUptime) {
+  for (const std::uint64_t wraps : {0U, 1U, 15U})
+    EXPECT_EQ(token_age((wraps << 32) + 1200).count(), 1200);
 }
 
 }  // namespace
