@@ -19,4 +19,8 @@ inline std::string keep_address_marker(std::string_view resource,
   return base::cat(folder, "/keep-address-1.", resource.substr(0, resource.find(':')));
 }
 
+/// The name of an empty file in the same folder begins like this, and ends with the id of an
+/// address resource that is not managed. Its monitor then does not put a missing address back.
+inline constexpr std::string_view kUnmanagedAddressPrefix = "unmanaged-address-1.";
+
 }  // namespace systole::model

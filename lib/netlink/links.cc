@@ -6,6 +6,9 @@
 #include <linux/if_arp.h>
 #include <linux/rtnetlink.h>
 
+#include <algorithm>
+#include <utility>
+
 #include "lib/base/strings.h"
 
 namespace systole::netlink {
@@ -17,9 +20,41 @@ ifinfomsg link_header(int index) {
   return header;
 }
 
+/// Higher for a port that is more likely to lead to other machines. Guests have taps, and
+/// containers have veths. Inside a container, a veth is the uplink.
+int uplink_rank(const Link& port) {
+  if (port.kind == "tun" || port.kind == "dummy") return 0;
+  return port.kind == "veth" ? 1 : 2;
+}
+
+bool is_stacked(const Link& link) {
+  return link.kind == "vlan" || link.kind == "macvlan";
+}
+
+bool has_lost_uplink(const Link& link, const std::vector<Link>& links) {
+  if (is_stacked(link)) {
+    const auto parent = std::ranges::find(links, link.parent, &Link::index);
+    return parent != links.end() && !parent->carrier;
+  }
+  if (link.kind != "bridge") return false;
+  std::pair best(-1, true);
+  for (const Link& port : links) {
+    if (port.master == link.index) best = std::max(best, {uplink_rank(port), port.carrier});
+  }
+  return best.first > 0 && !best.second;
+}
+
+base::Result<Link> with_uplink(Socket& socket, Link link) {
+  if (!link.carrier || (link.kind != "bridge" && !is_stacked(link))) return link;
+  const auto links = list_links(socket);
+  if (!links) return links.error();
+  link.carrier = !has_lost_uplink(link, *links);
+  return link;
+}
+
 base::Result<Link> query_link(Socket& socket, const Request& request, std::string_view name) {
   const auto replies = socket.query(request);
-  if (replies && !replies->empty()) return parse_link(replies->front());
+  if (replies && !replies->empty()) return with_uplink(socket, parse_link(replies->front()));
   if (replies || replies.error().code == base::Errc::kNotFound) {
     return {base::Errc::kNotFound, base::cat("interface ", name, " does not exist")};
   }
@@ -39,6 +74,7 @@ Link parse_link(const Reply& reply) {
   if (!attributes.bytes(IFLA_LINK_NETNSID)) {
     link.parent = attributes.get<int>(IFLA_LINK).value_or(0);
   }
+  link.master = attributes.get<int>(IFLA_MASTER).value_or(0);
   if (header.ifi_type == ARPHRD_ETHER) link.mac = attributes.get<MacAddress>(IFLA_ADDRESS);
   link.up = (header.ifi_flags & IFF_UP) != 0;
   link.carrier = (header.ifi_flags & IFF_LOWER_UP) != 0;
@@ -48,11 +84,22 @@ Link parse_link(const Reply& reply) {
   return link;
 }
 
+void follow_uplinks(std::vector<Link>& links) {
+  for (bool has_changed = true; std::exchange(has_changed, false);) {
+    for (Link& link : links) {
+      if (!link.carrier || !has_lost_uplink(link, links)) continue;
+      link.carrier = false;
+      has_changed = true;
+    }
+  }
+}
+
 base::Result<std::vector<Link>> list_links(Socket& socket) {
   const auto replies = socket.query(Request(RTM_GETLINK, NLM_F_DUMP, link_header(0)));
   if (!replies) return failed_to("list the interfaces", replies.error());
   std::vector<Link> links;
   for (const Reply& reply : *replies) links.push_back(parse_link(reply));
+  follow_uplinks(links);
   return links;
 }
 

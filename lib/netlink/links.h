@@ -20,6 +20,7 @@ struct Link {
   std::string name;
   std::string kind;               ///< "macvlan", "veth" and so on; empty for hardware
   int parent = 0;                 ///< the index of the link below a macvlan or VLAN, or 0
+  int master = 0;                 ///< the index of the bridge or bond whose port it is, or 0
   std::optional<MacAddress> mac;  ///< only for Ethernet
   bool up = false;                ///< enabled by the administrator (IFF_UP)
   bool carrier = false;           ///< enabled, and the driver reports a signal (IFF_LOWER_UP)
@@ -30,6 +31,11 @@ struct Link {
 
 /// The link that an RTM_NEWLINK or RTM_DELLINK message describes.
 Link parse_link(const Reply& reply);
+
+/// The kernel gives a bridge a carrier while any port has one, even that of a guest. This takes the
+/// carrier from each bridge whose uplinks have none, and from the links on top of it. The next
+/// three functions apply it.
+void follow_uplinks(std::vector<Link>& links);
 
 base::Result<std::vector<Link>> list_links(Socket& socket);
 

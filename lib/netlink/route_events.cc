@@ -44,7 +44,12 @@ base::Result<std::vector<RouteEvent>> RouteEvents::read() {
   if (!notifications) return notifications.error();
   std::vector<RouteEvent> events;
   for (const Reply& message : notifications->messages) {
-    if (const std::optional<RouteEvent> event = event_of(message)) events.push_back(*event);
+    const std::optional<RouteEvent> event = event_of(message);
+    if (!event) continue;
+    events.push_back(*event);
+    // The port may be the uplink of a bridge; see follow_uplinks().
+    const int master = std::holds_alternative<CarrierLost>(*event) ? parse_link(message).master : 0;
+    if (master != 0) events.emplace_back(CarrierLost{master});
   }
   if (notifications->overrun) events.emplace_back(Overrun{});
   return events;

@@ -102,6 +102,17 @@ class NativeNetwork(unittest.TestCase):  # pylint: disable=too-many-public-metho
         self.expect(0, "stop", ip=V4)
         self.expect(1, "start", ip=V4)
 
+    def test_a_recurring_monitor_puts_back_only_an_address_that_was_started(self):
+        for address in (V4, V6):
+            self.expect(0, "start", ip=address)
+            self.shell(self.node, f"ip address flush dev eth0 to {address}")
+            self.expect(0, "monitor", ip=address, CRM_meta_interval="10000")
+            self.assertTrue(self.answers(address))
+            self.shell(self.node, f"ip address flush dev eth0 to {address}")
+            for interval in ("0", "10000"):
+                self.expect(7, "monitor", ip=address, CRM_meta_interval=interval)
+            self.assertEqual(self.holders(address), [])
+
     def test_enables_the_interface_only_if_it_may(self):
         self.shell(self.node, "ip link set eth0 down")
         self.assertIn("eth0 is down", self.expect(1, "start", ip=V4, nic="eth0", cidr_netmask="24", enable_interface="false"))

@@ -1,9 +1,11 @@
 #include "agents/native/ip/actions.h"
 
 #include <linux/if_addr.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <set>
+#include <thread>
 
 #include "agents/native/ip/announcers.h"
 #include "agents/native/ip/attachment.h"
@@ -12,6 +14,7 @@
 #include "agents/native/ip/neighbours.h"
 #include "agents/native/network/service_address.h"
 #include "lib/base/log.h"
+#include "lib/model/carrier.h"
 
 namespace systole::native::ip {
 namespace {
@@ -19,6 +22,8 @@ namespace {
 constexpr size_t kLongestLabel = 15;
 /// Ethernet needs a few seconds to negotiate after an interface is set up.
 constexpr std::chrono::milliseconds kCarrierWait{8000};
+/// A network manager first removes all addresses, and then may set the link down.
+constexpr std::chrono::milliseconds kManagerTime{300};
 constexpr std::chrono::milliseconds kAnnouncerWait{2000};
 
 SettingsHolder vmac_holder(const Call& call, const netlink::IpAddress& address) {
@@ -227,6 +232,51 @@ base::Result<void> withdraw(const Call& call, netlink::Socket& socket, const Ide
   return {};
 }
 
+/// A probe only looks, and so does a monitor of a resource that is stopped or not managed.
+bool may_put_back(const Call& call) {
+  const std::string_view id = call.instance();
+  const std::string marker =
+      base::cat("/run/crm/", model::kUnmanagedAddressPrefix, id.substr(0, id.find(':')));
+  return !call.is_probe() && call.variable("OCF_RESKEY_CRM_meta_op_target_rc") != "7" &&
+         access(marker.c_str(), F_OK) != 0;
+}
+
+/// Network managers remove the addresses that they do not know whenever they configure a link. A
+/// failed monitor would restart the whole service, so this adds the address again when the link is
+/// ready. Returns nothing if it does not become ready.
+std::optional<Outcome> put_back(const Call& call, netlink::Socket& socket,
+                                const Identity& identity) {
+  std::this_thread::sleep_for(std::min(kManagerTime, call.timeout() / 10));
+  std::optional<Outcome> last;
+  const bool stays =
+      outlasts(call, 2 * call.duration("carrier_grace"), [&]() -> std::optional<bool> {
+        const auto attachment = choose_attachment(socket, identity);
+        if (!attachment || !check_link(call, attachment->link).ok()) return std::nullopt;
+        last = start(call);
+        if (!last->ok()) return std::nullopt;
+        base::log(base::LogLevel::kWarning, "Address ", identity.address.text(),
+                  " was removed from ", attachment->link.name, ", and is now back");
+        return true;
+      });
+  return stays ? Outcome{} : last;
+}
+
+Outcome report_missing(const Call& call, netlink::Socket& socket, const Identity& identity,
+                       const Holdings& holdings) {
+  std::string reason = base::cat("Address ", identity.address.text(), " is not on ",
+                                 identity.nic.empty() ? "any interface" : identity.nic);
+  if (!holdings.is_started) return {Exit::kNotRunning, reason};
+  if (may_put_back(call)) {
+    const std::optional<Outcome> outcome = put_back(call, socket, identity);
+    if (outcome && outcome->ok()) return {};
+    if (outcome) reason += base::cat(", and cannot be put back: ", outcome->reason);
+  }
+  // The cluster may now start it elsewhere, so no later monitor may put it back.
+  if (const auto ended = remove_holdings(call, socket, identity, holdings); !ended)
+    return failed(ended.error());
+  return {Exit::kNotRunning, reason};
+}
+
 }  // namespace
 
 Outcome start(const Call& call) {
@@ -278,10 +328,7 @@ Outcome monitor(const Call& call) {
   if (!socket) return failed(socket.error());
   const auto holdings = find_holdings(call, *socket, *identity);
   if (!holdings) return failed(holdings.error());
-  if (holdings->own.empty()) {
-    return {Exit::kNotRunning, base::cat("Address ", identity->address.text(), " is not on ",
-                                         identity->nic.empty() ? "any interface" : identity->nic)};
-  }
+  if (holdings->own.empty()) return report_missing(call, *socket, *identity, *holdings);
   try_to_adopt(call, *identity, *holdings);
   const Holding& holding = holdings->own.front();
   if (Outcome state = check_holding(call, holding); !state.ok()) return state;

@@ -92,6 +92,9 @@ Result<Holdings> find_holdings(const Call& call, netlink::Socket& socket,
       return added.error();
   }
   Holdings holdings;
+  holdings.is_started = std::ranges::any_of(survey->claims, [&](const Claim& claim) {
+    return is_resources_claim(claim, call, identity);
+  });
   for (Holding& holding : found) {
     holding.owner = owner_of(*survey, holding.entry, holding.link);
     const Claim* claim = survey->claim_for(holding.entry);

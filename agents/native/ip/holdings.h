@@ -19,6 +19,8 @@ struct Holding {
 struct Holdings {
   std::vector<Holding> own;      ///< the misplaced ones come last
   std::vector<Holding> foreign;  ///< the node's and those of others
+  /// The resource has had its address here, and has not been stopped or reported as stopped.
+  bool is_started = false;
 };
 
 /// Routes play no part for a claimed address, so a change of routes cannot fail a monitor.

@@ -62,17 +62,16 @@ base::Result<netlink::Link> bring_up(const Call& call, netlink::Socket& socket,
   return await_carrier(socket, link.index, deadline);
 }
 
-bool outlasts_carrier_loss(const Call& call, netlink::Socket& socket, const netlink::Link& link) {
-  const auto grace = std::min(call.duration("carrier_grace"), call.timeout() / 3);
+bool outlasts(const Call& call, std::chrono::milliseconds wanted_grace,
+              const std::function<std::optional<bool>()>& look) {
+  const auto grace = std::min(wanted_grace, call.timeout() / 3);
   const std::string marker = model::keep_address_marker(call.instance());
   const auto began = std::chrono::steady_clock::now();
   // The ports of a switch do not return together, so another node's lead also gets the grace.
   auto last_kept = began;
   while (true) {
     const auto now = std::chrono::steady_clock::now();
-    const auto current = netlink::find_link(socket, link.index);
-    if (!current || !current->up) return false;
-    if (current->carrier) return true;
+    if (const std::optional<bool> verdict = look()) return *verdict;
     if (access(marker.c_str(), F_OK) == 0) {
       if (now - began >= grace) return true;
       last_kept = now;
@@ -80,6 +79,14 @@ bool outlasts_carrier_loss(const Call& call, netlink::Socket& socket, const netl
     if (now - last_kept >= grace) return false;
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   }
+}
+
+bool outlasts_carrier_loss(const Call& call, netlink::Socket& socket, const netlink::Link& link) {
+  return outlasts(call, call.duration("carrier_grace"), [&]() -> std::optional<bool> {
+    const auto current = netlink::find_link(socket, link.index);
+    if (!current || !current->up) return false;
+    return current->carrier ? std::optional(true) : std::nullopt;
+  });
 }
 
 base::Result<netlink::Link> create_vmac(netlink::Socket& socket, const netlink::IpAddress& address,

@@ -1,6 +1,8 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
+#include <optional>
 
 #include "agents/native/ip/config.h"
 #include "agents/native/network/held_settings.h"
@@ -16,6 +18,11 @@ bool is_vmac(const netlink::Link& link);
 /// because that would delay a failover. Returns the new state.
 base::Result<netlink::Link> bring_up(const Call& call, netlink::Socket& socket,
                                      const netlink::Link& link, std::chrono::milliseconds wait);
+
+/// Asks `look` until it has a verdict on a fault of the network, for up to twice the grace. Without
+/// one, it returns whether the controller knows no node that is better off.
+bool outlasts(const Call& call, std::chrono::milliseconds wanted_grace,
+              const std::function<std::optional<bool>()>& look);
 
 /// Waits for a lost carrier, for up to twice the parameter `carrier_grace`. Returns whether the
 /// address should stay: the carrier is back, or the controller knows no node that has one.

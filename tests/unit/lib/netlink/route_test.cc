@@ -132,5 +132,22 @@ TEST_F(RouteNetlink, ReportsAnOverrun) {
   EXPECT_TRUE(arrives<Overrun>(*events, [](Overrun) { return true; }));
 }
 
+TEST(Bridge, HasTheCarrierOfItsUplink) {
+  for (const bool is_plugged_in : {true, false}) {
+    std::vector<Link> links;
+    for (const char* kind : {"vlan", "bridge", "", "tun", "veth"}) {
+      Link& link = links.emplace_back();
+      link.index = static_cast<int>(links.size());
+      link.kind = kind;
+      link.master = link.index > 2 ? 2 : 0;
+      link.carrier = is_plugged_in || !link.kind.empty();
+    }
+    links[0].parent = 2;
+    follow_uplinks(links);
+    EXPECT_EQ(links[0].carrier, is_plugged_in);
+    EXPECT_EQ(links[1].carrier, is_plugged_in);
+  }
+}
+
 }  // namespace
 }  // namespace systole::netlink
