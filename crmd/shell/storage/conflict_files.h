@@ -10,8 +10,13 @@ namespace systole::crmd {
 
 /// The files `conflict-*.xml` beside the CIB, each a configuration that was overridden. Calls
 /// block; use one thread at a time.
+///
+/// There are at most kMostFiles. The oldest others move into one compressed file, which is listed
+/// too.
 class ConflictFiles {
  public:
+  static constexpr std::size_t kMostFiles = 20;
+
   explicit ConflictFiles(std::string directory) : directory_(std::move(directory)) {}
 
   /// Queues a CIB for flush().
@@ -27,6 +32,7 @@ class ConflictFiles {
 
  private:
   std::string unused_path() const;
+  base::Result<void> archive_oldest() const;
 
   std::string directory_;
   std::vector<std::string> unsaved_;

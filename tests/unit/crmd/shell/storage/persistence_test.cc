@@ -4,10 +4,12 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <vector>
 
+#include "crmd/shell/storage/conflict_files.h"
 #include "lib/base/strings.h"
 #include "lib/daemon/event_loop.h"
 #include "lib/xml/document.h"
@@ -196,6 +198,15 @@ TEST_F(PersistenceTest, ConflictIsKeptBeside) {
     kept += entry.path().filename().string().find("conflict") == 0 ? 1 : 0;
   }
   EXPECT_EQ(kept, 1);
+}
+
+TEST_F(PersistenceTest, ManyConflicts_TakeFewFiles_AndNoneIsLost) {
+  for (int epoch = 1; epoch <= 30; ++epoch) make(folder_)->keep_conflict({cib(epoch)});
+  EXPECT_EQ(ConflictFiles(folder_).list()->size(), ConflictFiles::kMostFiles + 1);
+  const std::string count =
+      base::cat("test $(bzcat -f ", folder_.string(),
+                "/conflict* | grep -o ' epoch=.[0-9]*' | sort -u | wc -l) = 30");
+  EXPECT_EQ(std::system(count.c_str()), 0);
 }
 
 }  // namespace
