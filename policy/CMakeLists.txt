@@ -88,6 +88,9 @@ systole_core_library(policy_core
     status/unsure_states.cc
     status/retry_policy.cc
     placement/failure_bans.cc
+    placement/attempts.cc
+    placement/kept_failures.cc
+    placement/working.cc
     status/health_checks.cc
   DEPS lib_model lib_base
 )

@@ -7,6 +7,7 @@
 #include "policy/ordering/blocked_instances.h"
 #include "policy/ordering/inputs.h"
 #include "policy/ordering/orderer.h"
+#include "policy/placement/kept_failures.h"
 #include "policy/placement/tickets.h"
 #include "policy/watched_plan.h"
 
@@ -90,6 +91,11 @@ Plan make_plan(const model::Snapshot& snapshot, std::uint32_t transition_id, Rea
                LoadWatch* watch) {
   Plan out;
   out.status = std::make_unique<Status>(read_status(snapshot, reasons));
+  if (FailCountIds kept = failures_to_keep(*out.status); !kept.empty()) {
+    const std::int64_t review = out.status->next_change.when().value_or(0);
+    *out.status = read_status(snapshot, reasons, std::move(kept));
+    out.status->next_change.consider(review, snapshot.now);
+  }
   reset_guests_without_ticket(*out.status);
   do {
     out.actions.reset();

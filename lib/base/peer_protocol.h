@@ -30,8 +30,12 @@ struct ProtocolRange {
 /// Release 1 does not advertise a range, so a peer that advertises none has this one.
 inline constexpr ProtocolRange kReleaseOneProtocol{1, 1};
 
+/// From this level on, a refresh and the end of maintenance adopt what really runs, and a node can
+/// be a mere voter.
+inline constexpr ProtocolLevel kAdoptionLevel = 7;
+
 /// The levels that this release implements.
-inline constexpr ProtocolRange kSupportedProtocol{1, 6};
+inline constexpr ProtocolRange kSupportedProtocol{1, kAdoptionLevel};
 
 /// Formats a range as "2" or "1-2".
 std::string to_string(const ProtocolRange& range);

@@ -14,6 +14,7 @@ systole_library(lib_cib
     empty.cc
     excerpt.cc
     fence_devices.cc
+    group_mounts.cc
     merge.cc
     operations.cc
     patch_writer.cc

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -15,6 +16,9 @@ inline constexpr std::string_view kPacemakerPolicy = "pacemaker";
 
 /// Every operation of a resource with the policy has this parameter, with the value kRetryPolicy.
 inline constexpr std::string_view kFailurePolicyParameter = "CRM_meta_failure_policy";
+
+/// A resource that has not failed for so long has recovered.
+inline constexpr std::int64_t kFadeSeconds = 300;
 
 inline constexpr std::string_view kStreakSuffix = "#streak_0";
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "lib/model/configuration.h"
+#include "lib/model/failure_times.h"
 #include "lib/model/owed_work.h"
 #include "lib/model/text.h"
 
@@ -96,6 +97,7 @@ struct Snapshot {
   /// The controllers use a peer protocol below level 3. Their status can lose an unfinished live
   /// migration, and the role of an instance that is reloaded, so the plan restarts instead.
   bool limited_status = false;
+  FailureTimes failure_times;  ///< empty outside the DC
 
   AttributeSets cluster_properties;
   std::vector<NodeConfig> nodes;

@@ -28,6 +28,7 @@ constexpr std::array kWaitNames = {
     WaitName{WaitReason::kStartup, "startup"},
     WaitName{WaitReason::kTransitionDelay, "transition_delay"},
     WaitName{WaitReason::kInterlock, "interlock"},
+    WaitName{WaitReason::kLeftoverClaim, "leftover_claim"},
 };
 
 std::string describe_operation(const Wait& wait) {
@@ -93,6 +94,7 @@ std::string describe(const Wait& wait) {
     case WaitReason::kTransitionDelay:
       return "the end of transition-delay";
     case WaitReason::kInterlock:
+    case WaitReason::kLeftoverClaim:
       return describe_refusal(wait);
   }
   return {};

@@ -27,6 +27,9 @@ enum class WaitReason : std::uint8_t {
   /// The interlock has refused the operation, because the resource may be running on the node.
   /// Without a resource, the node's state is unknown. Without a node, there is no quorum.
   kInterlock,
+  /// No action waits yet, but a recovery would: the resource has a claim on the node that no probe
+  /// has released. The subject is that of no action.
+  kLeftoverClaim,
 };
 
 /// The names are part of the status section and of the JSON of `systole status`.

@@ -12,4 +12,7 @@ inline constexpr std::string_view kServiceSuffix = ".service";
 /// (systemd.unit(5)). Empty for a name that no unit can have.
 std::string unit_name(std::string_view type);
 
+/// "srv-data.mount" for "/srv/data".
+std::string mount_unit(std::string_view directory);
+
 }  // namespace systole::ocf

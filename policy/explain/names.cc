@@ -48,6 +48,7 @@ constexpr Name<ScoreCause> kCauses[] = {
     {ScoreCause::kNodeFull, "node-full"},
     {ScoreCause::kCloneFull, "clone-full"},
     {ScoreCause::kOrder, "order"},
+    {ScoreCause::kStays, "stays"},
 };
 
 constexpr Name<NodeState> kStates[] = {

@@ -3,6 +3,7 @@
 #include "lib/base/strings.h"
 #include "policy/ordering/orderer.h"
 #include "policy/placement/references.h"
+#include "policy/placement/working.h"
 #include "policy/status/queries.h"
 
 namespace systole::policy {
@@ -139,10 +140,15 @@ Orderer::Kind Orderer::kind_of(const model::OrderConstraint& config) const {
 }
 
 void Orderer::relate(RscId first, Task first_task, RscId then, Task then_task, const Kind& kind) {
+  // Interleaved instances depend only on their own node, where the order must keep its force.
+  const bool spares = first_task == Task::kStart && !status_.resource(then).clone.interleave &&
+                      changes_only_by_attempts(status_, plan_.placement(), first);
+  const effect::Bits unforced =
+      spares ? effect::kFirstImpliesThen | effect::kThenImpliesFirst : effect::kNone;
   store(first, first_task, then, then_task,
-        forward_effects(kind.kind, kind.symmetrical, first_task));
+        forward_effects(kind.kind, kind.symmetrical, first_task) & ~unforced);
   if (!kind.symmetrical) return;
-  store(then, invert(then_task), first, invert(first_task), inverse_effects(kind.kind));
+  store(then, invert(then_task), first, invert(first_task), inverse_effects(kind.kind) & ~unforced);
 }
 
 /// Some of `first` must have run before any of `then`.

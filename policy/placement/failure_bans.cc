@@ -12,12 +12,6 @@
 namespace systole::policy {
 namespace {
 
-bool has_fail_counts(const Node& node) {
-  return std::any_of(node.attributes.begin(), node.attributes.end(), [](const auto& attribute) {
-    return attribute.name.starts_with("fail-count-");
-  });
-}
-
 bool is_clearing(const Status& status, RscId rsc, NodeId node) {
   return std::any_of(status.demands.begin(), status.demands.end(), [&](const Demand& demand) {
     return demand.kind == Demand::Kind::kClearFailures && demand.resource == rsc &&
@@ -76,42 +70,6 @@ std::int64_t end_of_pause(const Status& status, const LatestFailure& latest) {
   return latest.time + retry_pause_seconds(status, latest.resource);
 }
 
-/// Whether another service, with which this one must run, would have to move to the node.
-bool moves_another_service(const Status& status, const Placement& placement, RscId service,
-                           NodeId node) {
-  return std::ranges::any_of(placement.colocations, [&](const Colocation& colocation) {
-    if (!colocation.score.is_plus_infinity() || top_of(status, colocation.dependent) != service ||
-        top_of(status, colocation.primary) == service) {
-      return false;
-    }
-    bool is_there = false;
-    for_each_primitive(status, colocation.primary, [&](RscId id) {
-      const Resource& primary = status.resource(id);
-      if (colocation.primary_role == Role::kPromoted && primary.role != Role::kPromoted) return;
-      is_there = is_there || is_active_on(primary, node);
-    });
-    return !is_there;
-  });
-}
-
-/// Addresses and mounts serve no client by themselves.
-bool is_program(const Resource& resource) {
-  const std::string type = base::to_lower(resource.agent.type);
-  return type != "ip" && type != "ipv6addr" && !type.starts_with("ipaddr") &&
-         type != "filesystem" && !type.ends_with(".mount");
-}
-
-/// Whether an attempt on the node would interrupt a member of the group that works elsewhere.
-bool moves_a_working_program(const Status& status, RscId service, NodeId node) {
-  const Resource& group = status.resource(service);
-  return group.is_group() && std::ranges::any_of(group.children, [&](RscId id) {
-           const Resource& member = status.resource(id);
-           return is_program(member) && std::ranges::any_of(member.active_on, [&](NodeId at) {
-                    return at != node && works_again_on(status, member, at);
-                  });
-         });
-}
-
 /// Whether the node may be cut off from a peer that runs the resource. Unless the start needs a
 /// fencing, an attempt just after the carrier's return would then run a second copy.
 bool must_await_carrier(const Status& status, RscId id, NodeId node) {
@@ -121,6 +79,13 @@ bool must_await_carrier(const Status& status, RscId id, NodeId node) {
          std::ranges::count(base::split(lacking, " "), resource.base_id) > 0;
 }
 
+bool lacks_node(const Status& status, const Placement& placement, RscId id) {
+  const PlacedResource& placed = placement.resource(id);
+  const Resource& resource = status.resource(id);
+  return !placed.node && placed.managed && !resource.removed &&
+         resource.next_role != Role::kStopped;
+}
+
 struct RetryAttempt {
   NodeId node;
   std::int64_t due = 0;
@@ -128,8 +93,8 @@ struct RetryAttempt {
 
 /// The best comes first. The nodes take turns, because a repair may have reached only one of them.
 /// They share one pause, unless each is meant to run an instance.
-std::vector<RetryAttempt> list_attempts(const Status& status, const Placement& placement,
-                                        RscId service, const std::vector<NodeId>& nodes) {
+std::vector<RetryAttempt> list_attempts(const Status& status, RscId service,
+                                        const std::vector<NodeId>& nodes) {
   if (nodes.empty()) return {};
   std::vector<LatestFailure> failures;
   failures.reserve(nodes.size());
@@ -137,9 +102,7 @@ std::vector<RetryAttempt> list_attempts(const Status& status, const Placement& p
   const LatestFailure newest = std::ranges::max(failures, {}, &LatestFailure::time);
   const bool stays = is_single_crash(status, newest);
   std::ranges::sort(failures, {}, [&](const LatestFailure& each) {
-    return std::tuple(moves_another_service(status, placement, service, each.node),
-                      moves_a_working_program(status, service, each.node),
-                      stays && each.node != newest.node, each.time, each.node);
+    return std::tuple(stays && each.node != newest.node, each.time, each.node);
   });
   const Resource& top = status.resource(service);
   const bool has_instances = top.is_clone() || top.is_bundle();
@@ -153,6 +116,12 @@ std::vector<RetryAttempt> list_attempts(const Status& status, const Placement& p
 
 }  // namespace
 
+bool has_fail_counts(const Node& node) {
+  return std::any_of(node.attributes.begin(), node.attributes.end(), [](const auto& attribute) {
+    return attribute.name.starts_with("fail-count-");
+  });
+}
+
 bool has_reached_threshold(const Status& status, RscId id, NodeId node) {
   const Resource& rsc = status.resource(id);
   if (rsc.migration_threshold.value() == 0 || rsc.failure_ignored) return false;
@@ -161,7 +130,7 @@ bool has_reached_threshold(const Status& status, RscId id, NodeId node) {
   return !is_clearing(status, id, node);
 }
 
-FailureBans::FailureBans(const Status& status) : status_(status) {
+FailureBans::FailureBans(const Status& status) : status_(&status) {
   for (const NodeId node : status.node_order) {
     if (!has_fail_counts(status.node(node))) continue;
     for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
@@ -169,7 +138,10 @@ FailureBans::FailureBans(const Status& status) : status_(status) {
       const Resource& resource = status.resource(id);
       if (!resource.is_primitive() || !has_reached_threshold(status, id, node)) continue;
       if (is_retried(resource)) {
-        if (works_again_on(status, resource, node)) continue;
+        if (works_again_on(status, resource, node)) {
+          if (is_active_on(resource, node)) on_trial_.push_back({id, node});
+          continue;
+        }
         retried_[top_of(status, id, true)].push_back({id, node});
       }
       all_.push_back({id, node});
@@ -186,49 +158,59 @@ std::vector<FailureBans::Ban> FailureBans::list() const {
 
 std::vector<NodeId> FailureBans::closed_nodes(const std::vector<Ban>& bans,
                                               const Placement& placement) const {
-  const auto lacks_node = [&](const Ban& ban) {
-    const PlacedResource& placed = placement.resource(ban.resource);
-    const Resource& resource = status_.resource(ban.resource);
-    return !placed.node && placed.managed && !resource.removed &&
-           resource.next_role != Role::kStopped;
+  const auto is_homeless = [&](const Ban& ban) {
+    return lacks_node(*status_, placement, ban.resource);
   };
   std::vector<NodeId> nodes;
-  if (std::ranges::none_of(bans, lacks_node)) return nodes;
+  if (std::ranges::none_of(bans, is_homeless)) return nodes;
   for (const Ban& ban : bans) {
     if (!contains(ban.resource, ban.node) || !placement.node(ban.node).available()) continue;
     // A failed stop and on-fail exclude nodes in a way that no attempt overrides.
-    const TableCell& cell = status_.tables.at(ban.resource, ban.node);
+    const TableCell& cell = status_->tables.at(ban.resource, ban.node);
     if (cell.present && cell.score.is_minus_infinity()) continue;
-    if (must_await_carrier(status_, ban.resource, ban.node)) continue;
+    if (must_await_carrier(*status_, ban.resource, ban.node)) continue;
     if (nodes.empty() || nodes.back() != ban.node) nodes.push_back(ban.node);
   }
   return nodes;
 }
 
-bool FailureBans::lift_next(const Placement& placement) {
-  const std::int64_t now = status_.snapshot->now;
-  bool lifted = false;
+std::vector<RscId> FailureBans::homeless(const Placement& placement) const {
+  std::vector<RscId> ids;
   for (const auto& [service, bans] : retried_) {
-    const std::vector<NodeId> nodes = closed_nodes(bans, placement);
-    for (const RetryAttempt& attempt : list_attempts(status_, placement, service, nodes)) {
-      if (attempt.due > now) {
-        status_.next_change.consider(attempt.due, now);
-        continue;
-      }
-      for (const Ban& ban : bans) in_force_.erase({ban.resource, attempt.node});
-      lifted = true;
-      break;
+    for (const Ban& ban : bans) {
+      if (lacks_node(*status_, placement, ban.resource)) ids.push_back(ban.resource);
     }
   }
-  return lifted;
+  return ids;
+}
+
+std::vector<FailureBans::Attempt> FailureBans::due_attempts(const Placement& placement) const {
+  const std::int64_t now = status_->snapshot->now;
+  std::vector<Attempt> due;
+  for (const auto& [service, bans] : retried_) {
+    for (const RetryAttempt& attempt :
+         list_attempts(*status_, service, closed_nodes(bans, placement))) {
+      if (attempt.due > now) {
+        status_->next_change.consider(attempt.due, now);
+      } else if (!rejected_.contains({service, attempt.node})) {
+        due.push_back({service, attempt.node});
+        break;
+      }
+    }
+  }
+  return due;
+}
+
+void FailureBans::lift(const Attempt& attempt) {
+  for (const Ban& ban : retried_.at(attempt.service)) in_force_.erase({ban.resource, attempt.node});
 }
 
 std::map<RscId, std::int64_t> FailureBans::next_attempts(const Placement& placement) const {
   std::map<RscId, std::int64_t> times;
   for (const auto& [service, bans] : retried_) {
     const std::vector<NodeId> nodes = closed_nodes(bans, placement);
-    for (const RetryAttempt& attempt : list_attempts(status_, placement, service, nodes)) {
-      if (attempt.due <= status_.snapshot->now) continue;
+    for (const RetryAttempt& attempt : list_attempts(*status_, service, nodes)) {
+      if (attempt.due <= status_->snapshot->now) continue;
       std::int64_t& time = times.try_emplace(service, attempt.due).first->second;
       time = std::min(time, attempt.due);
     }

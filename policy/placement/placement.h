@@ -2,6 +2,7 @@
 
 #include <deque>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -76,6 +77,9 @@ struct Placement {
   std::vector<ScoreLine> score_lines;              ///< if the status asked for scores
   std::vector<UtilizationLine> utilization_lines;  ///< likewise
   std::vector<NodeId> ticket_fenced;               ///< nodes to be fenced because a ticket was lost
+  /// The primitives that failure-policy=retry keeps trying, or has recently started on a node where
+  /// they had failed too often. It includes the addresses and disks that move with them.
+  std::set<RscId> retried;
   /// Locks that their resources outlived: the histories are erased.
   std::vector<std::pair<RscId, NodeId>> released_locks;
 

@@ -67,8 +67,9 @@ Placer::Placer(const Status& status, LoadWatch* watch)
   for (const Node& node : status.nodes) out_.nodes.push_back(placed_node(node));
 }
 
-Placement Placer::run(const FailureBans& failure_bans) && {
+Placement Placer::run(const FailureBans& failure_bans, const Pins& pins) && {
   failure_bans_ = &failure_bans;
+  pins_ = &pins;
   add_health_locations();
   read_locations();
   read_colocations();
@@ -77,6 +78,7 @@ Placement Placer::run(const FailureBans& failure_bans) && {
   apply_locations();
   apply_stickiness();
   apply_failure_bans();
+  apply_pins(pins);
   apply_exclusive_discovery();
   add_implied_constraints();
   assign_all();
@@ -112,19 +114,6 @@ void Placer::assign_all() {
     assign(id, std::nullopt);
   }
   report_capacity(UtilizationLine::Kind::kRemaining);
-}
-
-Placement place(const Status& status) {
-  return place(status, nullptr);
-}
-
-Placement place(const Status& status, LoadWatch* watch) {
-  FailureBans bans(status);
-  for (;;) {
-    if (watch != nullptr) ++watch->placements;
-    Placement placement = Placer(status, watch).run(bans);
-    if (!bans.lift_next(placement)) return placement;
-  }
 }
 
 void Placer::adjust(RscId rsc, NodeId node, base::Score score, const ScoreWhy& why) {

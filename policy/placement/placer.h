@@ -22,11 +22,15 @@ struct MergeMode {
   std::vector<ScoreEntry>* entries = nullptr;  ///< where the ledger's entries are collected
 };
 
+/// The only node that each of these primitives may get, or none. One that is promoted there keeps
+/// its role.
+using Pins = std::map<RscId, std::optional<NodeId>>;
+
 /// Works placement out. Rules live in one file each; the class holds what they share.
 class Placer {
  public:
   explicit Placer(const Status& status, LoadWatch* watch = nullptr);
-  Placement run(const FailureBans& failure_bans) &&;
+  Placement run(const FailureBans& failure_bans, const Pins& pins) &&;
   /// The location constraints alone, in the order of the configuration.
   std::vector<Location> locations() &&;
 
@@ -64,6 +68,7 @@ class Placer {
   void apply_shutdown_locks();
   void apply_stickiness();
   void apply_failure_bans();
+  void apply_pins(const Pins& pins);
   void apply_exclusive_discovery();
   void add_implied_constraints();
   void keep_off_bundle_nodes(RscId id);
@@ -208,6 +213,7 @@ class Placer {
   const Status& status_;
   LoadWatch* const watch_;
   const FailureBans* failure_bans_ = nullptr;  ///< set by run()
+  const Pins* pins_ = nullptr;                 ///< set by run()
   const ClonePresence presence_;
   Placement out_;
   std::vector<Location> locations_;

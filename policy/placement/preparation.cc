@@ -51,6 +51,14 @@ void Placer::apply_failure_bans() {
   }
 }
 
+void Placer::apply_pins(const Pins& pins) {
+  for (const auto& [id, only] : pins) {
+    for (const NodeId node : status_.node_order) {
+      if (node != only && cell(id, node).present) ban(id, node, {ScoreCause::kStays});
+    }
+  }
+}
+
 void Placer::apply_exclusive_discovery() {
   for (std::size_t i = 0; i < status_.resources.size(); ++i) {
     const RscId top = top_of(status_, nth(i));

@@ -48,6 +48,17 @@ bool has_promoted_part(const Status& status, RscId instance) {
   return found;
 }
 
+bool has_pinned_role(const Status& status, const Pins& pins, RscId instance) {
+  bool found = false;
+  for_each_primitive(status, instance, [&](RscId id) {
+    const auto pin = pins.find(id);
+    const Resource& part = status.resource(id);
+    found = found || (pin != pins.end() && pin->second && part.role == Role::kPromoted &&
+                      is_active_on(part, *pin->second));
+  });
+  return found;
+}
+
 /// The part of the instance that the retry policy has let back to a node on which it failed too
 /// often, unless that part works in the promoted role.
 std::optional<RscId> part_on_trial(const Status& status, const Placement& placement,
@@ -271,6 +282,10 @@ void Placer::choose_promoted(RscId id) {
   // Each attempt would otherwise take the role from an instance that works.
   std::stable_partition(instances.begin(), instances.end(),
                         [&](RscId it) { return !part_on_trial(status_, out_, it); });
+  if (!pins_->empty()) {
+    std::ranges::stable_partition(instances,
+                                  [&](RscId it) { return has_pinned_role(status_, *pins_, it); });
+  }
   // The promotion of a successor would be blocked, so a switchover would end without any.
   const auto keeps_role = [&](RscId it) { return keeps_promoted_role(status_, out_, it); };
   if (std::ranges::any_of(instances, keeps_role)) {

@@ -149,6 +149,10 @@ std::string node_message(const view::Node& node, ProblemKind kind) {
       return low_disk_message(node.name, node.low_disk.value_or(model::LowDisk()));
     case ProblemKind::kNodeImpaired:
       return base::cat("Node ", node.name, " is impaired: ", base::join(node.impairments, "; "));
+    case ProblemKind::kStrayUnit:
+      return base::cat("Node ", node.name, " runs ", base::join(node.stray_units, ", "),
+                       " outside of the cluster (on that node, run systemctl stop ",
+                       base::join(node.stray_units, " "), ")");
     case ProblemKind::kClockOffset:
       return clock_message(node.clock_offset.value_or(model::ClockOffset()));
     default:
@@ -249,6 +253,17 @@ std::string refusal_message(const view::Refusal& refusal) {
                    refusal_cause(refusal.cause));
 }
 
+std::string leftover_claim_message(const std::string& resource, const std::string& node) {
+  return base::cat("The interlock would block a recovery, because ",
+                   refusal_cause({.resource = resource, .node = node}));
+}
+
+std::string repair_message(const view::FailCount& count) {
+  return base::cat(count.resource, " avoids ", count.node,
+                   ", where it has failed (after the repair, run systole cleanup ", count.resource,
+                   ")");
+}
+
 bool waits_for_person(const view::View& view, const view::Problem& problem) {
   switch (problem.kind) {
     case ProblemKind::kNoQuorum:
@@ -313,6 +328,10 @@ std::string problem_message(const view::View& view, const view::Problem& problem
       return unclean_message(view, problem);
     case ProblemKind::kInterlockRefusal:
       return refusal_message(view.refusals[problem.subject]);
+    case ProblemKind::kLeftoverClaim:
+      return leftover_claim_message(problem.resource.value_or(""), problem.node.value_or(""));
+    case ProblemKind::kAwaitsRepair:
+      return repair_message(view.fail_counts[problem.subject]);
     case ProblemKind::kMirrorNotCurrent:
     case ProblemKind::kMirrorWritesWait:
     case ProblemKind::kMirrorStalled:

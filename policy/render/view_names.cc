@@ -170,6 +170,12 @@ std::string_view name_of(view::ProblemKind kind) {
       return "mirror_copies_differ";
     case view::ProblemKind::kNoRealServer:
       return "no_real_server";
+    case view::ProblemKind::kLeftoverClaim:
+      return "leftover_claim";
+    case view::ProblemKind::kStrayUnit:
+      return "stray_unit";
+    case view::ProblemKind::kAwaitsRepair:
+      return "awaits_repair";
   }
   return {};
 }

@@ -6,6 +6,7 @@
 #include "lib/model/failure_policy.h"
 #include "policy/status/history_keys.h"
 #include "policy/status/queries.h"
+#include "policy/status/retry_policy.h"
 
 namespace systole::policy {
 
@@ -79,6 +80,8 @@ FailCount own_count(const Status& status, const Resource& rsc, NodeId node) {
           std::max(out.last_failure, model::leading_time(attribute.value).value_or(0));
     }
   }
+  if (out.last_failure > 0)
+    out.last_failure = measured_failure_time(status, rsc, node).value_or(out.last_failure);
   return out;
 }
 
@@ -99,7 +102,7 @@ bool has_fail_count(const Status& status, RscId rsc, NodeId node, Text operation
 
 std::int64_t failure_timeout_ms(const Status& status, RscId id, NodeId node) {
   const Resource& rsc = status.resource(id);
-  if (rsc.failure_timeout_ms <= 0) return 0;
+  if (rsc.failure_timeout_ms <= 0 || is_kept(status, rsc, node)) return 0;
   return has_blocking_failure(rsc, node) ? 0 : rsc.failure_timeout_ms;
 }
 

@@ -199,8 +199,9 @@ void read_histories(Status& status) {
   apply_unconfirmed_migrations(status);
 }
 
-Status read_status(const model::Snapshot& snapshot, Reasons reasons) {
+Status read_status(const model::Snapshot& snapshot, Reasons reasons, FailCountIds kept_failures) {
   Status status;
+  status.kept_failures = std::move(kept_failures);
   status.ledger = ScoreLedger(reasons);
   status.remarks = Remarks(reasons != Reasons::kNone);
   status.snapshot = &snapshot;

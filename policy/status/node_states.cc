@@ -44,7 +44,7 @@ void determine_without_fencing(Status& status, NodeId id, const Membership& memb
 /// A node that nobody expects to be up.
 void determine_unexpected(Status& status, NodeId id, const Membership& member) {
   const std::int64_t timeout = model::to_seconds(status.options.node_pending_timeout_ms);
-  if (timeout > 0 && member.in_cluster > 0 && member.process <= 0) {
+  if (timeout > 0 && !status.node(id).only_votes && member.in_cluster > 0 && member.process <= 0) {
     const std::int64_t deadline = member.in_cluster + timeout;
     note_change(status, deadline);
     if (status.snapshot->now >= deadline) {
@@ -105,7 +105,7 @@ void read_cluster_state(Status& status, NodeId id) {
   node.unclean = false;
   node.unseen = false;
   read_transient_attributes(status, node);
-  node.standby = model::is_true(node.attributes.value_or("standby", "false"));
+  node.standby = node.only_votes || model::is_true(node.attributes.value_or("standby", "false"));
   node.maintenance = model::is_true(node.attributes.value_or("maintenance", "false"));
   node.shutdown = is_shutdown_requested(node);
   Membership member;

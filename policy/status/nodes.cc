@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "lib/base/natural_order.h"
+#include "lib/model/voter.h"
 #include "policy/status/build.h"
 #include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
@@ -91,6 +92,9 @@ void read_nodes(Status& status) {
     collect(config.attributes, context, node.attributes);
     collect(config.utilization, context, node.utilization);
     set_site_name(status, node);
+    node.only_votes = node.kind == NodeKind::kCluster &&
+                      model::is_true(node.attributes.value_or(model::kOnlyVotesAttribute, ""));
+    if (node.only_votes) node.unclean = node.discovery = false;
   }
 }
 

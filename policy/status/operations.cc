@@ -218,6 +218,7 @@ namespace {
 void remark_ignored_timeout(HistoryEntry& entry) {
   Remarks& remarks = entry.status.remarks;
   if (!remarks.asked() || entry.resource().failure_timeout_ms <= 0) return;
+  if (is_kept(entry.status, entry.resource(), entry.node)) return;
   const bool is_told =
       std::any_of(remarks.list().begin(), remarks.list().end(), [&](const Remark& told) {
         const auto* ignored = std::get_if<remark::TimeoutIgnored>(&told);
@@ -248,7 +249,7 @@ bool is_expired(HistoryEntry& entry, const HistoryOperation& op) {
       const FailCount live = fail_count(entry.status, entry.id, entry.node, Expiry::kApplied,
                                         &entry.status.next_change);
       if (live.count.value() == 0) {
-        clear_failures(entry, "it expired");
+        clear_failures(entry, kExpiredReason);
       } else {
         expired = false;
       }

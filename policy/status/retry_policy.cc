@@ -24,7 +24,34 @@ bool has_own_failure_timeout(const Resource& resource) {
                                     "default");
 }
 
+void demand_clearing(HistoryEntry& entry, std::string_view reason) {
+  entry.status.demands.push_back(
+      {Demand::Kind::kClearFailures, entry.id, entry.node, {}, 0, reason});
+}
+
 }  // namespace
+
+std::optional<std::int64_t> measured_failure_time(const Status& status, const Resource& resource,
+                                                  NodeId node) {
+  const model::FailureTimes& times = status.snapshot->failure_times;
+  const auto nodes = times.find(resource.executor_name());
+  if (nodes == times.end()) return std::nullopt;
+  const auto time = nodes->second.find(status.node(node).name);
+  return time == nodes->second.end() ? std::nullopt : std::optional(time->second);
+}
+
+bool awaits_repair(const Status& status, RscId id, NodeId node) {
+  const Resource& resource = status.resource(id);
+  // A fence device serves no client, so another attempt costs nothing.
+  return is_retried(resource) && !has_own_failure_timeout(resource) &&
+         !resource.is_fence_device() && !is_active_on(resource, node) &&
+         has_fail_count(status, id, node, "start");
+}
+
+bool is_kept(const Status& status, const Resource& resource, NodeId node) {
+  return !status.kept_failures.empty() &&
+         status.kept_failures.contains({std::string(resource.executor_name()), node});
+}
 
 bool is_retried(const Resource& resource) {
   const model::Text value = resource.meta.value_or(model::kFailurePolicy, "");
@@ -65,20 +92,24 @@ void fade_failures(HistoryEntry& entry) {
   if (entry.on_fail != OnFail::kIgnore) return;
   const FailCount counted = recorded_fail_count(entry.status, entry.id, entry.node);
   std::int64_t last = counted.count.value() > 0 ? counted.last_failure : 0;
+  const bool is_measured = last > 0 && measured_failure_time(entry.status, resource, entry.node);
   for (const model::HistoryOperation& op : entry.record.operations) {
     if (op.status == op_status::kPending) return;
     // A failed probe has no count.
-    if (entry.last_failure != nullptr && op.id.ends_with("_last_failure_0")) {
+    if (!is_measured && entry.last_failure != nullptr && op.id.ends_with("_last_failure_0")) {
       last = std::max(last, op.last_change.value_or(0));
     }
   }
   if (last <= 0) return;
-  if (entry.status.snapshot->now < last + kFadeSeconds) {
-    note_change(entry.status, last + kFadeSeconds);
+  if (resource.agent != entry.record.agent) return demand_clearing(entry, "its agent has changed");
+  if (awaits_repair(entry.status, entry.id, entry.node) ||
+      is_kept(entry.status, resource, entry.node))
+    return;
+  if (entry.status.snapshot->now < last + model::kFadeSeconds) {
+    note_change(entry.status, last + model::kFadeSeconds);
     return;
   }
-  entry.status.demands.push_back(
-      {Demand::Kind::kClearFailures, entry.id, entry.node, {}, 0, "it expired"});
+  demand_clearing(entry, kExpiredReason);
 }
 
 }  // namespace systole::policy

@@ -12,11 +12,22 @@ struct HistoryEntry;
 /// The default of migration-threshold.
 inline constexpr int kRetryThreshold = 3;
 inline constexpr std::int64_t kLongestRetryPauseSeconds = 60;
-/// How long failures count after the last one on their node, unless failure-timeout is set.
-inline constexpr std::int64_t kFadeSeconds = 300;
 
 /// Whether the policy applies. A connection with a reconnect_interval has its own schedule.
 bool is_retried(const Resource& resource);
+
+/// See model::FailureTimes. Nothing if the DC has not seen the resource fail on the node.
+std::optional<std::int64_t> measured_failure_time(const Status& status, const Resource& resource,
+                                                  NodeId node);
+
+/// Whether the start has failed on the node, and no time that passes is going to clear that.
+bool awaits_repair(const Status& status, RscId id, NodeId node);
+
+/// Whether the fail count is among Status::kept_failures.
+bool is_kept(const Status& status, const Resource& resource, NodeId node);
+
+/// The reason of the demand that clears a fail count because of its age.
+inline constexpr std::string_view kExpiredReason = "it expired";
 
 /// How often the primitive has failed on the node since it last worked anywhere. It is 0 if the
 /// controllers have not counted, as below protocol level 6.

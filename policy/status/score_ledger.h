@@ -48,6 +48,7 @@ enum class ScoreCause : std::uint8_t {
   kNodeFull,            ///< the node has as many instances as it may have
   kCloneFull,           ///< the clone has as many instances as it may have
   kOrder,               ///< the clone is ordered after an interleaved one that does not run there
+  kStays,  ///< it works, and must not move for the attempts to restart another resource
 };
 
 /// What is behind one change of a score.

@@ -4,6 +4,8 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
 #include <string_view>
 #include <unordered_map>
 #include <unordered_set>
@@ -40,6 +42,7 @@ struct Node {
   bool was_in_maintenance = false;  ///< a remote node, as its connection knows it
   bool discovery = true;            ///< resources may be probed here
   bool probe_nothing = false;       ///< no resource but its own may run here (bundles)
+  bool only_votes = false;          ///< see lib/model/voter.h
   bool history_read = false;
   bool fence_delayed = false;  ///< lost from membership: the priority fencing delay applies
   AttributeTable attributes;
@@ -201,6 +204,9 @@ struct Demand {
   std::string_view reason;
 };
 
+/// Fail counts, by the executor's name of the resource and the node.
+using FailCountIds = std::set<std::pair<std::string, NodeId>>;
+
 /// What there is and how it is: the snapshot resolved to nodes and resources. Points into its
 /// Snapshot, which must outlive it.
 struct Status {
@@ -221,6 +227,7 @@ struct Status {
   std::vector<Demand> demands;
   std::vector<NodeId> fence_order;  ///< nodes in the order in which fencing was asked for
   std::vector<FailedOperation> failures;
+  FailCountIds kept_failures;  ///< these neither expire nor fade
   /// Recurring operations whose failure expired: they must be started anew.
   std::unordered_set<const model::HistoryOperation*> expired;
   std::unordered_map<std::string_view, model::TicketState> tickets;
@@ -246,6 +253,7 @@ struct Status {
 };
 
 /// Reads the status of `snapshot`.
-Status read_status(const model::Snapshot& snapshot, Reasons reasons = Reasons::kNone);
+Status read_status(const model::Snapshot& snapshot, Reasons reasons = Reasons::kNone,
+                   FailCountIds kept_failures = {});
 
 }  // namespace systole::policy

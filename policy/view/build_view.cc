@@ -71,6 +71,7 @@ Node describe_node(const Status& status, NodeId id, const std::vector<Intent>& i
   node.standby =
       source.standby_on_fail || model::is_true(source.attributes.value_or("standby", "false"));
   node.maintenance = source.maintenance;
+  node.only_votes = source.only_votes;
   node.shutting_down = source.shutdown && source.online;
   if (node.shutting_down) {
     node.shutdown_requested =
@@ -104,6 +105,21 @@ std::vector<Refusal> list_refusals(const model::Waits& waits) {
     refusals.push_back({subject.substr(0, at), subject.substr(at + 1), wait});
   }
   return refusals;
+}
+
+std::vector<model::Wait> list_leftover_claims(const model::Waits& waits,
+                                              const std::vector<Refusal>& refusals) {
+  std::vector<model::Wait> claims;
+  for (const auto& entry : waits) {
+    const model::Wait& claim = entry.second;
+    const auto names_it = [&](const Refusal& refusal) {
+      return refusal.cause.resource == claim.resource && refusal.cause.node == claim.node;
+    };
+    if (claim.reason == model::WaitReason::kLeftoverClaim &&
+        std::ranges::none_of(refusals, names_it))
+      claims.push_back(claim);
+  }
+  return claims;
 }
 
 void judge(View& view) {
@@ -149,6 +165,7 @@ View build_view(const Plan& plan, const std::vector<NodeStorage>& storage,
   view.planned_actions = list_planned_actions(plan, waits);
   view.tickets = list_tickets(status);
   view.refusals = list_refusals(waits);
+  view.leftover_claims = list_leftover_claims(waits, view.refusals);
   view.mirror_copies = list_mirror_copies(view.nodes);
   mark_missing_standbys(plan, view);
   mark_obstacles(plan, view);

@@ -3,7 +3,9 @@
 #include <tuple>
 
 #include "lib/model/scalars.h"
+#include "policy/placement/working.h"
 #include "policy/status/fail_counts.h"
+#include "policy/status/queries.h"
 #include "policy/status/retry_policy.h"
 #include "policy/view/parts.h"
 
@@ -104,6 +106,9 @@ std::vector<FailCount> list_fail_counts(const Status& status) {
       if (resource.migration_threshold.value() > 0 && !is_retried(resource)) {
         count.threshold = resource.migration_threshold;
       }
+      count.awaits_repair =
+          works(status, id) && !clone_of(status, id) &&
+          (awaits_repair(status, id, NodeId(i)) || is_kept(status, resource, NodeId(i)));
       count.last_failure = recorded_time(recorded.last_failure);
     }
   }

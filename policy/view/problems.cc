@@ -21,7 +21,7 @@ void add_node_problems(const View& view, std::size_t index, std::vector<Problem>
     problems.push_back({.kind = kind, .node = node.name, .since = since, .subject = index});
   };
   if (node.state == NodeState::kUnclean) add(ProblemKind::kNodeUnclean);
-  if (node.state == NodeState::kPending) add(ProblemKind::kNodePending);
+  if (node.state == NodeState::kPending && !node.only_votes) add(ProblemKind::kNodePending);
   if (node.state == NodeState::kOffline && node.should_be_online) add(ProblemKind::kNodeOffline);
   if (node.state == NodeState::kOnline) {
     if (node.shutting_down) add(ProblemKind::kNodeShuttingDown, node.shutdown_requested);
@@ -32,6 +32,7 @@ void add_node_problems(const View& view, std::size_t index, std::vector<Problem>
   if (node.disk_error) add(ProblemKind::kDiskError);
   if (node.low_disk) add(ProblemKind::kDiskLow);
   if (!node.impairments.empty()) add(ProblemKind::kNodeImpaired);
+  if (!node.stray_units.empty()) add(ProblemKind::kStrayUnit);
   if (node.clock_offset) add(ProblemKind::kClockOffset);
 }
 
@@ -52,6 +53,10 @@ void add_refusal_problems(const View& view, std::vector<Problem>& problems) {
                         .resource = refusal.resource,
                         .node = unless_empty(refusal.cause.node),
                         .subject = i});
+  }
+  for (const model::Wait& claim : view.leftover_claims) {
+    problems.push_back(
+        {.kind = ProblemKind::kLeftoverClaim, .resource = claim.resource, .node = claim.node});
   }
 }
 
@@ -134,12 +139,13 @@ void add_failure_problems(const View& view, std::vector<Problem>& problems) {
   }
   for (std::size_t i = 0; i < view.fail_counts.size(); ++i) {
     const FailCount& count = view.fail_counts[i];
-    if (!count.threshold_reached()) continue;
-    problems.push_back({.kind = ProblemKind::kThresholdReached,
-                        .resource = count.resource,
-                        .node = count.node,
-                        .since = count.last_failure,
-                        .subject = i});
+    if (!count.threshold_reached() && !count.awaits_repair) continue;
+    problems.push_back(
+        {.kind = count.awaits_repair ? ProblemKind::kAwaitsRepair : ProblemKind::kThresholdReached,
+         .resource = count.resource,
+         .node = count.node,
+         .since = count.last_failure,
+         .subject = i});
   }
 }
 

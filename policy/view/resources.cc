@@ -83,6 +83,9 @@ class ResourceLister {
         list_[*index].next_attempt = recorded_time(attempts.at(id));
       }
     }
+    std::set<model::Text> retried;
+    for (const RscId id : plan_.placement->retried) retried.insert(status_.resource(id).id);
+    for (Resource& resource : list_) resource.is_retried = retried.contains(resource.id);
     return std::move(list_);
   }
 

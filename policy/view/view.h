@@ -75,6 +75,7 @@ struct Node {
   bool should_be_online = true;
   bool standby = false;
   bool maintenance = false;
+  bool only_votes = false;
   bool shutting_down = false;
   std::optional<Time> shutdown_requested;
   std::optional<std::string> unclean_reason;
@@ -94,6 +95,8 @@ struct Node {
   std::optional<model::ClockOffset> clock_offset;
   /// What hinders the cluster software on an online node, such as "/run is full".
   std::vector<std::string> impairments;
+  /// The units that run on an online node although the cluster has not started them there.
+  std::vector<std::string> stray_units;
 };
 
 enum class ResourceState : std::uint8_t {
@@ -144,6 +147,7 @@ struct Resource {
   std::optional<Time> since;
   /// When failure-policy=retry tries it again, if it waits for that.
   std::optional<Time> next_attempt;
+  bool is_retried = false;  ///< it is among Placement::retried
   /// Where it is active, in the order of View::nodes.
   std::vector<std::string> nodes;
   Role role = Role::kStopped;             ///< never kUnknown; the highest role of its members
@@ -184,6 +188,8 @@ struct FailCount {
   base::Score count;
   std::optional<base::Score> threshold;  ///< migration-threshold; absent if it is switched off
   std::optional<Time> last_failure;
+  /// The retry policy runs the resource elsewhere, and does not forget this count by itself.
+  bool awaits_repair = false;
 
   bool threshold_reached() const { return threshold && count >= *threshold; }
 };
@@ -314,6 +320,9 @@ enum class ProblemKind : std::uint8_t {
   kMirrorFileSystemErrors,
   kMirrorCopiesDiffer,
   kNoRealServer,
+  kLeftoverClaim,
+  kStrayUnit,
+  kAwaitsRepair,
 };
 
 /// One reason why the cluster is not healthy.
@@ -324,10 +333,11 @@ struct Problem {
   std::optional<std::string> node = {};
   std::optional<Time> since = {};
   /// The position of its subject in View::resources; for a node's problem in View::nodes, for
-  /// kOperationFailed in View::failures, for kThresholdReached in View::fail_counts, for
-  /// kFencingFailed in View::failed_fencings, for kLinkDown in View::lost_links, for
-  /// kInterlockRefusal in View::refusals, for kNoRealServer in View::unserved_directors, and for a
-  /// mirror's problem in View::mirror_copies. Unused for a problem of the whole cluster.
+  /// kOperationFailed in View::failures, for kThresholdReached and kAwaitsRepair in
+  /// View::fail_counts, for kFencingFailed in View::failed_fencings, for kLinkDown in
+  /// View::lost_links, for kInterlockRefusal in View::refusals, for kNoRealServer in
+  /// View::unserved_directors, and for a mirror's problem in View::mirror_copies. Unused for any
+  /// other problem.
   std::size_t subject = 0;
 };
 
@@ -348,7 +358,8 @@ struct View {
   std::vector<FailedFencing> failed_fencings;  ///< of the nodes that still need it
   std::vector<LostLink> lost_links;
   std::vector<Refusal> refusals;
-  std::vector<MirrorCopy> mirror_copies;  ///< by mirror, then in the order of the nodes
+  std::vector<model::Wait> leftover_claims;  ///< that no refusal names
+  std::vector<MirrorCopy> mirror_copies;     ///< by mirror, then in the order of the nodes
   std::vector<UnservedDirector> unserved_directors;
   /// Access control hides a part of the CIB. There are no planned actions then.
   bool partial = false;

@@ -4,6 +4,7 @@
 
 #include "lib/model/impairments.h"
 #include "lib/model/node_warnings.h"
+#include "lib/model/unit_guard.h"
 #include "policy/view/parts.h"
 
 namespace systole::policy::view {
@@ -53,6 +54,10 @@ void add_node_warnings(const Status& status, View& view) {
     for (const model::Impairment each :
          model::parse_impairments_value(attributes.value_or(model::kImpairmentsAttribute, ""))) {
       view.nodes[index].impairments.emplace_back(model::impairment_text(each));
+    }
+    for (const std::string_view unit :
+         base::split(attributes.value_or(model::kStrayUnitsAttribute, ""), " ")) {
+      view.nodes[index].stray_units.emplace_back(unit);
     }
     for (const model::ClockOffset& clock :
          model::parse_clocks_value(attributes.value_or(model::kClocksAttribute, ""))) {

@@ -111,6 +111,8 @@ std::string ban_change(const Plan& plan, RscId rsc, const Contribution& contribu
       return base::cat("the other instance of ", other(plan, entry), " must leave ", node);
     case ScoreCause::kCloneFull:
       return base::cat(other(plan, entry), " must be allowed more instances");
+    case ScoreCause::kStays:
+      return "the resources that keep failing must recover or be cleaned up";
     case ScoreCause::kOrder:
       return base::cat("the clone that ", other(plan, entry), " is ordered after must run on ",
                        node);

@@ -312,6 +312,8 @@ std::string cause(const Plan& plan, RscId rsc, const Contribution& contribution)
       return node_full(plan, why);
     case ScoreCause::kCloneFull:
       return clone_full(plan, why);
+    case ScoreCause::kStays:
+      return "it works, and does not move for the attempts to restart another resource";
     case ScoreCause::kOrder:
       return base::cat(resource_name(plan, *why.other),
                        " is ordered after an interleaved clone that does not run there");

@@ -70,6 +70,7 @@ class RetryPolicy : public ::testing::Test {
   std::set<std::string> broken_;  ///< "start a"
   int exit_code_ = policy::rc::kGeneric;
   std::map<std::string, int> streaks_;
+  std::set<std::string> touched_;  ///< the resources that had an action
   std::unique_ptr<ClusterModel> model_;
   policy::view::View view_;
 
@@ -91,6 +92,7 @@ class RetryPolicy : public ::testing::Test {
     const Prediction prediction = settle(*model_, assumptions);
     EXPECT_TRUE(prediction.settled);
     view_ = prediction.after;
+    for (const Step& step : prediction.steps) touched_.insert(step.configured_id);
   }
 
   std::vector<std::unique_ptr<ClusterModel>> earlier_;  ///< they own text of the snapshot
@@ -148,8 +150,63 @@ TEST_F(RetryPolicy, FindsTheRepairedNodeAndStays_WhateverTheExitCode) {
       wait(seconds);
       EXPECT_THAT(find("web").nodes, ElementsAre("b")) << code;
     }
-    EXPECT_EQ(view_.health, Health::kHealthy);
+    EXPECT_EQ(view_.health, Health::kDegraded);
   }
+}
+
+TEST_F(RetryPolicy, ReturnsToANodeWhereTheStartFailed_OnlyAfterACleanup) {
+  broken_ = {"start a"};
+  configure("group", primitive("web"));
+  for (int i = 0; i < 4; ++i) wait(400);
+  EXPECT_EQ(streaks_["a"], 1);
+  EXPECT_THAT(view_.problems,
+              ::testing::Contains(::testing::Field(&policy::view::Problem::kind,
+                                                   policy::view::ProblemKind::kAwaitsRepair)));
+  broken_.clear();
+  model_->set_attribute("a", "fail-count-web#start_0", "0");
+  wait(0);
+  EXPECT_THAT(find("web").nodes, ElementsAre("a"));
+}
+
+TEST_F(RetryPolicy, MovesNoWorkingService_WhateverTheColocation) {
+  for (const char* colocation :
+       {"rsc='web' with-rsc='db' score='INFINITY'", "rsc='web' with-rsc='db' score='500'",
+        "rsc='db' with-rsc='web' score='500'", "rsc='db' with-rsc='web' score='-500'",
+        "rsc='db' with-rsc='web' score='-INFINITY'", "rsc='db' with-rsc='web' score='0'"}) {
+    streaks_.clear();
+    broken_ = {"start a", "start b"};
+    use({.resources = primitive("db") + primitive("web", meta("failure-policy", "retry")),
+         .constraints = base::cat("<rsc_colocation id='c' ", colocation, "/>")});
+    touched_.clear();
+    for (int i = 0; i < 20; ++i) wait(60);
+    EXPECT_THAT(touched_, ElementsAre("web")) << colocation;
+  }
+}
+
+TEST_F(RetryPolicy, DoesNotMoveThePromotedRoleOfAWorkingService) {
+  broken_ = {"start a", "start b"};
+  use({.resources = "<clone id='all'>" + meta("promotable", "true") + primitive("db") +
+                    "</clone><group id='top'>" + meta("failure-policy", "retry") +
+                    "<primitive id='ip' class='ocf' provider='systole' type='ip'/>" +
+                    primitive("web") + "</group>",
+       .constraints = "<rsc_location id='l' rsc='top' node='a' score='3000'/>"
+                      "<rsc_colocation id='c' rsc='top' with-rsc='all' with-rsc-role='Promoted' "
+                      "score='INFINITY'/>"});
+  touched_.clear();
+  for (int i = 0; i < 10; ++i) wait(60);
+  EXPECT_TRUE(touched_.contains("web"));
+  EXPECT_FALSE(touched_.contains("db"));
+}
+
+TEST_F(RetryPolicy, Pauses_IgnoreAFailureTimeFromAWrongClock) {
+  broken_ = {"start a", "start b"};
+  configure_group();
+  for (int i = 0; i < 20; ++i) wait(60);
+  model::Snapshot ahead = model_->snapshot();
+  ahead.now += 3600;
+  EXPECT_FALSE(predict(ahead).steps.empty());
+  ahead.failure_times["web"] = {{"a", ahead.now}, {"b", ahead.now}};
+  EXPECT_TRUE(predict(ahead).steps.empty());
 }
 
 TEST_F(RetryPolicy, TriesAtOnce_WhenTheFailCountIsCleared) {

@@ -33,7 +33,7 @@ TEST(DaemonMetadata, HasTheDefaultsThatToolsShow) {
   const auto scheduler = defaults("pacemaker-schedulerd");
   EXPECT_EQ(scheduler.at("no-quorum-policy"), "stop");
   EXPECT_EQ(scheduler.at("node-health-red"), "-INFINITY");
-  EXPECT_EQ(scheduler.at("pe-error-series-max"), "-1");
+  EXPECT_EQ(scheduler.at("pe-error-series-max"), "4000");
   EXPECT_EQ(defaults("pacemaker-based").at("cluster-ipc-limit"), "500");
 }
 

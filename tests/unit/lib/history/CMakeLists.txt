@@ -3,6 +3,7 @@ systole_test(lib_history_test
     availability_test.cc
     incidents_test.cc
     incomplete_evidence_test.cc
+    long_history_test.cc
     remote_outages_test.cc
     secrets_test.cc
     storage_test.cc

@@ -1,0 +1,41 @@
+#include "lib/cib/group_mounts.h"
+
+#include "lib/base/strings.h"
+#include "lib/cib/attribute_sets.h"
+
+namespace systole::cib {
+namespace {
+
+Values values_without_rules(xml::Element configuration, xml::Element owner, std::string_view kind) {
+  Values values;
+  for (const xml::Element set : ranked_sets(configuration, owner, kind)) {
+    if (!set.first_child("rule")) collect_values(configuration, set, values);
+  }
+  return values;
+}
+
+}  // namespace
+
+std::map<std::string, std::vector<std::string>, std::less<>> mounts_before_members(
+    xml::Element configuration) {
+  std::map<std::string, std::vector<std::string>, std::less<>> found;
+  const xml::Element resources =
+      configuration ? configuration.first_child("resources") : configuration;
+  if (!resources) return found;
+  for (const xml::Element group : resources.children("group")) {
+    if (!base::parse_bool(values_without_rules(configuration, group, "meta_attributes")["ordered"])
+             .value_or(true))
+      continue;
+    std::vector<std::string> directories;
+    for (const xml::Element member : group.children("primitive")) {
+      if (!directories.empty()) found.emplace(member.id(), directories);
+      if (!base::equal_ignoring_case(member.attribute_or("type", ""), "filesystem")) continue;
+      const std::string_view directory =
+          values_without_rules(configuration, member, "instance_attributes")["directory"];
+      if (directory.starts_with('/')) directories.emplace_back(directory);
+    }
+  }
+  return found;
+}
+
+}  // namespace systole::cib

@@ -1,0 +1,16 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "lib/xml/element.h"
+
+namespace systole::cib {
+
+/// For each member of a group that follows a file system: the directories that are mounted before
+/// it starts. Parameters with rules are left out.
+std::map<std::string, std::vector<std::string>, std::less<>> mounts_before_members(
+    xml::Element configuration);
+
+}  // namespace systole::cib

@@ -1,0 +1,43 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "lib/base/strings.h"
+
+/// The files with which the commands, the executor and the controller guard the units of systemd
+/// (decision 0058). A guarded unit starts only while one of its permits exists. A permit is an
+/// empty file, so it needs no free space. The numbers in the names are the versions of the formats.
+namespace systole::model {
+
+inline constexpr std::string_view kAdministratorsUnits = "/etc/systemd/system";
+/// The permanent drop-in with the condition. It sorts before the next one, which overrides it.
+inline constexpr std::string_view kGuardDropIn = "40-systole-guard-1.conf";
+/// The drop-in that every release writes below /run before a start. It counts as a permit.
+inline constexpr std::string_view kStartDropIn = "50-pacemaker.conf";
+
+/// The executor's permits, from the start or the adoption of a unit until its stop.
+inline constexpr std::string_view kClaimPermits = "/run";
+/// For the same, when /run has no inode left.
+inline constexpr std::string_view kSparePermits = "/dev";
+/// The controller's permits for units in maintenance.
+inline constexpr std::string_view kMaintenancePermits = "/run/crm";
+/// The controller's permits for guarded units that are not resources. They outlast a reboot.
+inline constexpr std::string_view kLastingPermits = "/var/lib/pacemaker";
+
+inline constexpr std::string_view kPermitPrefix = "systole-permit-1.";
+
+inline std::string permit_path(std::string_view folder, std::string_view unit) {
+  return base::cat(folder, "/", kPermitPrefix, unit);
+}
+
+/// A parameter of a unit's starts and probes: the directories that its group mounts before it,
+/// separated by kMountSeparator.
+inline constexpr std::string_view kMountsParameter = "CRM_meta_systole_mounts";
+inline constexpr std::string_view kMountSeparator = "|";
+
+/// A transient node attribute: the managed units that run there without a claim, separated by
+/// blanks.
+inline constexpr std::string_view kStrayUnitsAttribute = "#systole-stray-units-1";
+
+}  // namespace systole::model

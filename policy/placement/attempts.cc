@@ -1,0 +1,125 @@
+// Places all resources, and then makes the attempts of the retry policy (decision 0050).
+
+#include <algorithm>
+#include <utility>
+
+#include "policy/placement/placer.h"
+#include "policy/placement/working.h"
+#include "policy/status/queries.h"
+
+namespace systole::policy {
+namespace {
+
+class Attempts {
+ public:
+  Attempts(const Status& status, LoadWatch* watch)
+      : status_(status), watch_(watch), bans_(status), placement_(place_with(bans_, {})) {}
+
+  Placement run() && {
+    const std::vector<RscId> homeless = bans_.homeless(placement_);
+    std::set<RscId> broken(homeless.begin(), homeless.end());
+    movable_ = broken.empty() ? broken : with_idle_supports(status_, placement_, broken);
+    for (const FailureBans::Ban& ban : bans_.on_trial()) broken.insert(ban.resource);
+    if (broken.empty()) return std::move(placement_);
+    std::set<RscId> retried = with_idle_supports(status_, placement_, broken);
+    cancel_influence(broken, retried);
+    for (auto due = bans_.due_attempts(placement_); !due.empty();
+         due = bans_.due_attempts(placement_)) {
+      if (due.size() > 1 && try_attempts(due)) continue;
+      for (const FailureBans::Attempt& attempt : due) {
+        if (!try_attempts({attempt})) bans_.reject(attempt);
+      }
+    }
+    placement_.retried = std::move(retried);
+    return std::move(placement_);
+  }
+
+ private:
+  Placement place_with(const FailureBans& bans, const Pins& pins) const {
+    if (watch_ != nullptr) ++watch_->placements;
+    return Placer(status_, watch_).run(bans, pins);
+  }
+
+  /// The working primitives outside of `ignored` that `placement` interrupts.
+  std::vector<RscId> leaving(const Placement& placement, const std::set<RscId>& ignored) const {
+    std::vector<RscId> ids;
+    for (std::uint32_t i = 0; i < status_.resources.size(); ++i) {
+      const RscId id(i);
+      if (works(status_, id) && !stays(status_, placement, id) && !ignored.contains(id))
+        ids.push_back(id);
+    }
+    return ids;
+  }
+
+  /// Places again until each working resource either stays, or goes where `reference` has it.
+  void hold_to(const Placement& reference, const std::set<RscId>& ignored, const FailureBans& bans,
+               Pins& pins, Placement& placement) const {
+    for (;;) {
+      const std::size_t count = pins.size();
+      for (const RscId id : leaving(placement, ignored)) {
+        const std::optional<NodeId> node = reference.resource(id).node;
+        if (node && (node != placement.resource(id).node || stays(status_, reference, id)))
+          pins.emplace(id, node);
+      }
+      if (pins.size() == count) return;
+      placement = place_with(bans, pins);
+    }
+  }
+
+  /// A broken service comes and goes, and so do its load and its wishes. A working resource
+  /// therefore moves only if it would also do so without that service.
+  void cancel_influence(const std::set<RscId>& broken, const std::set<RscId>& retried) {
+    if (leaving(placement_, retried).empty()) return;
+    Pins absent;
+    for (const RscId id : retried) {
+      if (broken.contains(id) || !clone_of(status_, id)) absent.emplace(id, std::nullopt);
+    }
+    Pins pins;
+    Placement held = place_with(bans_, pins);
+    hold_to(place_with(bans_, absent), retried, bans_, pins, held);
+    for (std::size_t i = 0; i < held.resources.size(); ++i) {
+      // The moves are needed, as when a dependent must leave its node.
+      if (placement_.resources[i].node && !held.resources[i].node &&
+          status_.resources[i].is_primitive() &&
+          !movable_.contains(RscId(static_cast<std::uint32_t>(i)))) {
+        return;
+      }
+    }
+    pins_ = std::move(pins);
+    placement_ = std::move(held);
+  }
+
+  /// Changes nothing, and returns false, if the attempts would interrupt a resource that works.
+  bool try_attempts(const std::vector<FailureBans::Attempt>& attempts) {
+    FailureBans bans = bans_;
+    for (const FailureBans::Attempt& attempt : attempts) bans.lift(attempt);
+    Pins pins = pins_;
+    Placement tried = place_with(bans, pins);
+    hold_to(placement_, movable_, bans, pins, tried);
+    const auto is_movable = [&](RscId id) { return movable_.contains(id); };
+    if (!std::ranges::all_of(interrupted(status_, placement_, tried), is_movable)) return false;
+    bans_ = std::move(bans);
+    pins_ = std::move(pins);
+    placement_ = std::move(tried);
+    return true;
+  }
+
+  const Status& status_;
+  LoadWatch* const watch_;
+  FailureBans bans_;
+  Placement placement_;
+  Pins pins_;
+  std::set<RscId> movable_;  ///< the resources that lack a node, with their idle supports
+};
+
+}  // namespace
+
+Placement place(const Status& status) {
+  return place(status, nullptr);
+}
+
+Placement place(const Status& status, LoadWatch* watch) {
+  return Attempts(status, watch).run();
+}
+
+}  // namespace systole::policy
