@@ -72,6 +72,7 @@ base::Result<void> replay(ControllerState& copy, const std::vector<std::string>&
       return {base::Errc::kProtocol, "it is damaged"};
     copy.ledger.rules =
         interlock::read_rules(copy.replica.document.root().first_child("configuration"));
+    copy.ledger.adopts = base.level >= base::kAdoptionLevel;
     commit_rows(copy.ledger);
   }
   for (auto record = records.begin() + 1; record != records.end(); ++record) {

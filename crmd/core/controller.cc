@@ -23,6 +23,7 @@
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history.h"
+#include "crmd/core/operations/lasting_failures.h"
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/ancestry.h"
@@ -143,6 +144,9 @@ void on_timer(ControllerState& state, const TimerId& timer) {
       break;
     case TimerId::Kind::kPins:
       tell_ended_pins(state.operation_context());
+      break;
+    case TimerId::Kind::kFailures:
+      review_lasting_failures(state.operation_context());
       break;
     case TimerId::Kind::kPersist:
       on_persist_retry(state.storage_context());
@@ -352,6 +356,14 @@ std::optional<std::vector<ClaimView>> Controller::claims() const {
 
 std::vector<std::string> Controller::unknown_nodes() const {
   return interlock::unknown_nodes(state_->ledger);
+}
+
+const interlock::Ledger& Controller::ledger() const {
+  return state_->ledger;
+}
+
+bool Controller::resumes_alone() const {
+  return state_->handover.resumes_alone;
 }
 
 bool Controller::keeps_services() const {

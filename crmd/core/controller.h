@@ -18,6 +18,10 @@ class Schemas;
 
 namespace systole::crmd {
 
+namespace interlock {
+struct Ledger;
+}
+
 struct ControllerState;
 
 /// A node as the controllers know it.
@@ -79,6 +83,11 @@ class Controller {
   std::optional<std::vector<ClaimView>> claims() const;
   /// The cluster nodes whose claims are not known.
   std::vector<std::string> unknown_nodes() const;
+  /// Its rules are those of the configuration once the controller has been synchronized.
+  const interlock::Ledger& ledger() const;
+  /// Whether this node had quorum by itself before its cluster services were restarted, and no
+  /// other node can have run services since. Corosync then need not wait for all nodes.
+  bool resumes_alone() const;
   /// Whether services may go on running on this node after the cluster manager has ended.
   bool keeps_services() const;
   /// Joined, and the replica is that of the group.

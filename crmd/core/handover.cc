@@ -150,6 +150,24 @@ std::map<NodeNumber, std::string> nodes_that_stay_stopped(const ControllerState&
   return nodes;
 }
 
+/// Whether a stopped node could have started services only after ending this boot. The copy of the
+/// ledger survives a clean stop only where a fencing would erase it (rule 14 of the interlock).
+bool had_to_fence_this_node(const ControllerState& state, const std::string& node) {
+  const std::optional<interlock::Copy>& copy = state.ledger.own.copy;
+  return copy && copy->rows.contains(node) && copy->rows.at(node).claims.empty() &&
+         fencing_enabled(state.replica) && property_is_true(state.replica, "startup-fencing");
+}
+
+bool have_all_others_stayed_stopped(const ControllerState& state) {
+  const auto& stopped = state.handover.inherited.stopped;
+  return !stopped.empty() && state.agreement.group.size() == 1 &&
+         std::ranges::all_of(state.replica.nodelist, [&](const ConfiguredNode& node) {
+           const auto found = stopped.find(node.number);
+           return node.number == state.self() ||
+                  (found != stopped.end() && had_to_fence_this_node(state, found->second));
+         });
+}
+
 /// A node holds the tickets from the moment at which it could be sent the status, until a group
 /// with quorum has continued without it.
 void follow_ticket_holders(ControllerState& state) {
@@ -211,7 +229,10 @@ void load_handover(ControllerState& state, std::string_view record) {
 void offer_handover(const ControllerState& state, message::Summary& summary) {
   summary.handover = state.handover.inherited;
   // In another ring, the stopped nodes may have had a partition of their own in between.
-  if (state.quorum.ring != state.handover.inherited_ring) summary.handover.stopped.clear();
+  if (state.quorum.ring != state.handover.inherited_ring) {
+    std::erase_if(summary.handover.stopped,
+                  [&](const auto& node) { return !had_to_fence_this_node(state, node.second); });
+  }
   // Booth writes when its lease ends, and cannot revoke a ticket while no controller answers.
   remove_tickets(summary.handover.tickets, [&](xml::Element ticket) {
     const std::int64_t expires =
@@ -221,6 +242,7 @@ void offer_handover(const ControllerState& state, message::Summary& summary) {
 }
 
 void accept_handovers(ControllerState& state) {
+  state.handover.resumes_alone = have_all_others_stayed_stopped(state);
   state.handover.inherited.stopped.clear();
   if (state.agreement.level < 4) return;
   restore_tickets(state);

@@ -9,6 +9,7 @@
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/node_entries.h"
 #include "crmd/core/operations/gated_orders.h"
+#include "crmd/core/operations/maintenance_end.h"
 #include "crmd/core/operations/offline_records.h"
 #include "crmd/core/operations/old_levels/first_ledger.h"
 #include "crmd/core/operations/shown_claims.h"
@@ -32,7 +33,10 @@ interlock::Roll roll_of(const ControllerState& state) {
   for (const xml::Element entry : node_entries(state.replica)) {
     const std::string name =
         known_spelling(state.replica, std::string(entry.attribute_or("uname", "")));
-    const bool is_member = !is_remote_entry(entry) && entry.attribute("type") != "ping";
+    const bool only_votes =
+        state.ledger.adopts && rules.voters.contains(std::string(entry.attribute_or("uname", "")));
+    const bool is_member =
+        !is_remote_entry(entry) && entry.attribute("type") != "ping" && !only_votes;
     if (rules.startup_fencing && is_member && !name.empty() && !rules.remotes.contains(name)) {
       roll.nodes.insert(name);
     }
@@ -117,6 +121,7 @@ void merge_claims(ControllerState& state) {
   const Agreement& agreement = state.agreement;
   interlock::Ledger& ledger = state.ledger;
   ledger.rules = configured_rules(state.replica);
+  ledger.adopts = agreement.level >= base::kAdoptionLevel;
   state.operations.probe_pauses.clear();
   state.operations.postponed_leaves.clear();
   const std::string self = node_name(state.replica, state.self());
@@ -137,7 +142,11 @@ void merge_claims(ControllerState& state) {
 void update_ledger(ControllerState& state, bool configuration_changed) {
   interlock::Ledger& ledger = state.ledger;
   if (state.exiting) return;
-  if (configuration_changed) follow_rules(ledger, configured_rules(state.replica));
+  if (configuration_changed) {
+    const Maintenance before = maintenance_in(ledger.rules);
+    follow_rules(ledger, configured_rules(state.replica));
+    probe_after_maintenance(state.operation_context(), before);
+  }
   if (!ledger.active) return;
   follow_roll(ledger, roll_of(state));
   if (ledger.quorate && ledger.rules.enforced && ledger.rules.unconfigured.needs_fencing) {

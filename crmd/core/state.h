@@ -36,6 +36,7 @@ struct HandoverState {
   std::uint64_t inherited_ring = 0;     ///< Corosync's ring when that controller stopped
   std::set<NodeNumber> ticket_holders;  ///< as in message::Handover, for this node's own record
   std::string written;                  ///< the record that the shell has
+  bool resumes_alone = false;           ///< see Controller::resumes_alone()
 };
 
 /// A question of a client of this node that another one is to answer.

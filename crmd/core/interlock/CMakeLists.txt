@@ -2,6 +2,7 @@
 systole_core_library(crmd_core_interlock
   SOURCES
     claims.cc
+    definitions.cc
     discovery.cc
     gate.cc
     ledger.cc

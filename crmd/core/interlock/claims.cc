@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "crmd/core/interlock/definitions.h"
 #include "lib/base/check.h"
 #include "lib/model/execution.h"
 #include "lib/model/plan_units.h"
@@ -53,7 +54,8 @@ void take(Claim& claim, const Operation& operation) {
   if (redefines || claim.level == Level::kNone || claim.assumed)
     claim.service = service_of(operation);
   claim.level = std::max(claim.level, level_of(operation));
-  claim.unsure = claim.assumed = false;
+  drop_definition(claim, claim.service);
+  claim.unsure = claim.assumed = claim.only_probed = false;
   claim.void_proofs = 0;
   claim.proofs.clear();
   if (redefines) claim.distinct.clear();
@@ -132,7 +134,8 @@ void expect_proof(Ledger& ledger, const Operation& operation, const std::string&
   const auto expect = [&](Claim& claim) {
     const bool finds_it = claim.level == Level::kNone || claim.unsure || claim.assumed ||
                           operation.task == "demote" || is_same_service(claim.service, service);
-    if (finds_it && !claim.is_pinned()) claim.proofs.insert(operation.transition_key);
+    const bool is_early = claim.awaits_probe && operation.task == "stop" && !claim.deleted;
+    if (finds_it && !is_early && !claim.is_pinned()) claim.proofs.insert(operation.transition_key);
   };
   for (const Place& alias : aliases_of(ledger, operation)) change_claim(ledger, alias, expect);
   change_claim(ledger, {operation.node, operation.resource}, [&](Claim& claim) {
@@ -185,6 +188,7 @@ void note_other_result(Claim& claim, const ResourceRule& rule, const OperationRe
       result.status == OpStatus::kDone || result.status == OpStatus::kNotInstalled;
   if (operation.task.starts_with("reload") && answered && result.rc == 0) {
     claim.service = service_of(operation);
+    drop_definition(claim, claim.service);
   } else if (level_of(operation) != Level::kNone && has_code(result, ExitCode::kOk)) {
     claim.has_run = claim.level != Level::kNone;
   } else if (is_probe(operation) && claim.level == Level::kNone) {
@@ -206,6 +210,20 @@ void note_found(Claim& claim, const Operation& operation, Level level, bool is_p
   }
   claim.level = std::max(claim.level, level);
   claim.has_run = true;
+  claim.only_probed = false;
+  prefer_definition(claim, service_of(operation));
+}
+
+/// Rule 17, for a result that counts. Returns whether the claim goes on with another definition. An
+/// agent's error rules a definition out too: its paths may be gone, and another one is left.
+bool turn_to_next_definition(Claim& claim, const OperationResult& result,
+                             std::optional<Level> level) {
+  const bool is_error = !level && is_probe(result.operation) && result.status == OpStatus::kDone;
+  if (level != Level::kNone && !is_error) return false;
+  // No probe would follow for a deleted resource.
+  if (claim.deleted || !rule_out_definition(claim, service_of(result.operation))) return false;
+  claim.has_run = claim.has_run && (is_error || is_blind_probe(result));
+  return true;
 }
 
 /// Rule 9: a probe under the new id takes the claim over, or shows that it is another service.
@@ -312,9 +330,16 @@ void note_result(Ledger& ledger, const OperationResult& result, const std::strin
   change_claim(ledger, {operation.node, operation.resource}, [&](Claim& claim) {
     was_pinned = claim.pins.erase(operation.transition_key) != 0;
     const bool is_proof = claim.proofs.erase(operation.transition_key) != 0;
-    if (!level) return note_other_result(claim, rule, result);
+    if (is_proof && turn_to_next_definition(claim, result, level)) return;
+    if (!level) {
+      const bool was_stopped = claim.level == Level::kNone;
+      note_other_result(claim, rule, result);
+      if (was_stopped) claim.only_probed = ledger.adopts && claim.level != Level::kNone;
+      return;
+    }
     if (operation.task == "monitor" && *level != Level::kNone) {
       note_found(claim, operation, *level, is_proof);
+      if (ledger.adopts) claim.void_proofs = 0;
       if (is_proof && !claim.departing && can_have_right(ledger, operation)) {
         claim.right = std::max(claim.right, *level);
       }
@@ -323,7 +348,9 @@ void note_result(Ledger& ledger, const OperationResult& result, const std::strin
     if (is_lowered) {
       lower(claim, *level);
     } else if (*level == Level::kNone && !claim.is_pinned()) {
-      ++claim.void_proofs;
+      // A probe that could not look would give the same answer again.
+      const bool is_futile = ledger.adopts && claim.has_run && is_blind_probe(result);
+      claim.void_proofs += is_futile ? kMostVoidProofs : 1;
     }
   });
   const bool has_migrated =
@@ -339,6 +366,24 @@ void note_result(Ledger& ledger, const OperationResult& result, const std::strin
 void unpin(Ledger& ledger, const Place& place, const std::string& key) {
   change_claim(ledger, place, [&](Claim& claim) { claim.pins.erase(key); });
   ledger.eased = true;
+}
+
+void note_end_of_maintenance(Ledger& ledger, const Place& place) {
+  const ResourceRule& rule = ledger.rules.of(place.resource);
+  // Only plans know the numbers of instances, and where a restricted resource may be probed.
+  if (place.resource != model::without_instance(place.resource) || rule.unique) return;
+  change_claim(ledger, place, [&](Claim& claim) {
+    if (claim.level != Level::kNone) {
+      claim.awaits_probe = claim.is_definite();
+    } else if (rule.restricts_discovery || rule.ignores_failed_probe) {
+      return;
+    } else {
+      claim.service = {rule.agent, {}};
+      claim.assumed = claim.only_probed = true;
+    }
+    claim.level = std::max(claim.level, rule.promotable ? Level::kPromoted : Level::kActive);
+    claim.proofs.clear();
+  });
 }
 
 bool release(Ledger& ledger, const Place& place) {

@@ -23,6 +23,9 @@ void note_result(Ledger& ledger, const OperationResult& result, const std::strin
 /// The operation has no result, and will not begin any more.
 void unpin(Ledger& ledger, const Place& place, const std::string& key);
 
+/// Rule 18: the resource counts as running there, in its highest role, until it has been probed.
+void note_end_of_maintenance(Ledger& ledger, const Place& place);
+
 /// A person says that the resource does not run there. Returns false if it has no claim.
 bool release(Ledger& ledger, const Place& place);
 

@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "lib/base/score.h"
 #include "lib/model/scalars.h"
 
 namespace systole::crmd::interlock {
@@ -74,7 +75,40 @@ bool turns_discovery_off(xml::Element element) {
   return false;
 }
 
+void restrict_discovery(xml::Element location, ResourceRule& rule) {
+  rule.restricts_discovery = true;
+  const std::string node(location.attribute_or("node", ""));
+  if (node.empty() || location.attribute_or("rsc-pattern", ".*") != ".*") return;
+  if (location.attribute("resource-discovery") == "exclusive") {
+    rule.only_discovered_on.insert(node);
+    return;
+  }
+  rule.undiscovered_on.insert(node);
+  const auto score = base::parse_score(location.attribute_or("score", ""));
+  if (score && score->is_minus_infinity() && location.attribute_or("role", "Started") == "Started")
+    rule.excluded_from.insert(node);
+}
+
 }  // namespace
+
+void add_discovery(xml::Element configuration, Rules& rules) {
+  const xml::Element constraints = configuration.first_child("constraints");
+  if (!constraints) return;
+  References references;
+  for (const xml::Element location : constraints.children("rsc_location")) {
+    if (location.attribute_or("resource-discovery", "always") == "always") continue;
+    if (location.attribute("rsc-pattern")) {
+      for (auto& [id, rule] : rules.resources) restrict_discovery(location, rule);
+      continue;
+    }
+    if (references.restricted.empty()) references.read(configuration);
+    for (const std::string_view id :
+         closure({location.id(), location.attribute_or("rsc", "")}, references.contains)) {
+      const auto rule = rules.resources.find(id);
+      if (rule != rules.resources.end()) restrict_discovery(location, rule->second);
+    }
+  }
+}
 
 void add_candidates(xml::Element configuration, Rules& rules) {
   if (rules.remotes.empty()) return;

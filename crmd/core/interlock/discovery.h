@@ -4,6 +4,9 @@
 
 namespace systole::crmd::interlock {
 
+/// Fills in what the location constraints say about the discovery of each resource.
+void add_discovery(xml::Element configuration, Rules& rules);
+
 /// Fills RemoteRule::candidates (rule 16). It leaves out the resources whose discovery is
 /// restricted, and those that a connection may need: they must start before they can be probed
 /// behind that connection.

@@ -32,6 +32,9 @@ struct Pin {
   Milliseconds delay{};  ///< during which a later operation can overtake it
 };
 
+/// If so many stops or probes have not released a claim, only a refusal causes another probe.
+inline constexpr std::uint32_t kMostVoidProofs = 3;
+
 /// What is known of one resource on one machine.
 struct Claim {
   Level level = Level::kNone;
@@ -55,6 +58,13 @@ struct Claim {
   bool deleted = false;            ///< its id is not configured
   std::set<std::string> distinct;  ///< the ids that are known not to be its new name
 
+  // Adoption (rules 17 to 19).
+  std::vector<Service> others;  ///< further definitions that have yet to be ruled out
+  bool awaits_probe = false;    ///< none has been ordered since the end of a maintenance
+  bool only_probed = false;     ///< nothing but a failed probe speaks for the service
+
+  /// Whether `service` is the definition with which the service must be looked for.
+  bool is_definite() const { return level != Level::kNone && !unsure && !assumed; }
   bool is_pinned() const { return !pins.empty() || (!source.empty() && !arrived); }
 };
 
@@ -119,6 +129,7 @@ struct OwnPart {
 /// only its own row, and nothing is refused.
 struct Ledger {
   bool active = false;
+  bool adopts = false;  ///< the group has base::kAdoptionLevel
   Rules rules;
   Rows rows;
   std::set<std::string> nodes;  ///< the cluster nodes that may run services

@@ -39,11 +39,20 @@ void add_remote_rows(Ledger& ledger, bool are_unused) {
 void fit_claims_to_rules(Ledger& ledger) {
   const Rules& rules = ledger.rules;
   for (auto& [name, row] : ledger.rows) {
-    for (auto& [id, claim] : row.claims) claim.deleted = rules.find(id) == nullptr;
+    for (auto& [id, claim] : row.claims) {
+      claim.deleted = rules.find(id) == nullptr;
+      if (ledger.adopts) continue;
+      // Members of release 0.4 must come to the same results.
+      claim.others.clear();
+      claim.awaits_probe = claim.only_probed = false;
+    }
     const auto remote = rules.remotes.find(name);
     const bool is_remote_row = row.state == State::kRemote;
-    std::erase_if(row.claims, [&](const auto& entry) {
-      if (!rules.of(entry.first).gated) return true;
+    std::erase_if(row.claims, [&, &machine = name](const auto& entry) {
+      const ResourceRule& rule = rules.of(entry.first);
+      if (!rule.gated) return true;
+      // Rule 19.
+      if (entry.second.only_probed && !rule.is_discovered_on(machine)) return true;
       if (!is_remote_row || !entry.second.assumed) return false;
       return remote == rules.remotes.end() ||
              (!entry.second.deleted && !remote->second.candidates.contains(entry.first));

@@ -9,6 +9,7 @@
 #include "lib/cib/properties.h"
 #include "lib/model/plan_units.h"
 #include "lib/model/scalars.h"
+#include "lib/model/voter.h"
 
 namespace systole::crmd::interlock {
 namespace {
@@ -62,6 +63,11 @@ class Settings {
     return out;
   }
 
+  /// The value that applies while no rule expression holds.
+  bool is_true(std::string_view name, bool unset = false) const {
+    return base::parse_bool(values(name).back()).value_or(unset);
+  }
+
   bool may_be(std::string_view name, std::string_view wanted) const {
     return std::ranges::any_of(values(name), [&](std::string_view value) {
       return base::equal_ignoring_case(value, wanted);
@@ -100,15 +106,34 @@ class RuleReader {
     rules_.ignores_quorum = property_may_be("no-quorum-policy", "ignore");
     rules_.startup_fencing = !property_may_be("startup-fencing", "false");
     rules_.unconfigured.needs_fencing = !property_may_be("stonith-enabled", "false");
+    rules_.unconfigured.unmanaged =
+        model::is_true(cib::property_text(configuration_.parent(), "maintenance-mode"));
     const Settings defaults(configuration_, configuration_.first_child("rsc_defaults"), nullptr);
     if (const xml::Element resources = configuration_.first_child("resources")) {
       read_children(resources, defaults, rules_.unconfigured);
     }
     if (!property_may_be("enable-startup-probes", "false")) add_candidates(configuration_, rules_);
+    add_discovery(configuration_, rules_);
+    if (const xml::Element nodes = configuration_.first_child("nodes")) {
+      for (const xml::Element node : nodes.children("node")) read_node(node);
+    }
     return std::move(rules_);
   }
 
  private:
+  void read_node(xml::Element node) {
+    const std::string name(node.attribute_or("uname", ""));
+    const Settings attributes(configuration_, node, nullptr, "instance_attributes");
+    if (attributes.is_true("maintenance")) rules_.nodes_in_maintenance.insert(name);
+    const auto is_excluded = [&](const auto& entry) {
+      return entry.second.excluded_from.contains(name);
+    };
+    if (attributes.is_true(model::kOnlyVotesAttribute) ||
+        (!rules_.resources.empty() && std::ranges::all_of(rules_.resources, is_excluded))) {
+      rules_.voters.insert(name);
+    }
+  }
+
   bool property_may_be(std::string_view name, std::string_view wanted) const {
     const auto is_wanted = [&](std::string_view value) {
       if (wanted == "false") return !base::parse_bool(value).value_or(true);
@@ -214,6 +239,8 @@ class RuleReader {
                            !base::equal_ignoring_case(rule.agent.type, "filesystem");
     if (stateless) rule.most_active = kUnlimited;
     rule.needs_fencing = rule.needs_fencing && requires_fencing(meta) && !stateless;
+    rule.unmanaged =
+        rule.unmanaged || meta.is_true("maintenance") || !meta.is_true("is-managed", true);
     rule.gated = meta.may_be("container", "");
     const auto ignores = [&](std::string_view task) {
       const Settings defaults(configuration_, configuration_.first_child("op_defaults"), nullptr,

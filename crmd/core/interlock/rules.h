@@ -36,6 +36,18 @@ struct ResourceRule {
   bool gated = true;          ///< false for a resource that only watches its container
   bool ignores_failed_stop = false;
   bool ignores_failed_probe = false;
+  bool unmanaged = false;  ///< by maintenance or is-managed=false; rule expressions do not count
+
+  bool restricts_discovery = false;
+  // These come only from constraints that name their node.
+  std::set<std::string> undiscovered_on;
+  std::set<std::string> only_discovered_on;
+  std::set<std::string> excluded_from;  ///< banned there, and never probed
+
+  bool is_discovered_on(const std::string& node) const {
+    return !undiscovered_on.contains(node) &&
+           (only_discovered_on.empty() || only_discovered_on.contains(node));
+  }
 };
 
 /// Of a remote node, a guest or a bundle's node.
@@ -53,6 +65,8 @@ struct Rules {
   std::map<std::string, ResourceRule, std::less<>> addresses;  ///< of bundles, by the bundle's id
   ResourceRule unconfigured;
   std::map<std::string, RemoteRule> remotes;
+  std::set<std::string> nodes_in_maintenance;
+  std::set<std::string> voters;  ///< the cluster nodes that can run no service (rule 20)
 
   /// Null if the resource is not configured. `id` may have the number of an instance.
   const ResourceRule* find(std::string_view id) const;

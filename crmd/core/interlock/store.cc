@@ -12,11 +12,38 @@ void fields(Codec& codec, Pin& v) {
   codec(v.sender, v.delay);
 }
 template <typename Codec>
+void fields(Codec& codec, Service& v) {
+  codec(v.agent.standard, v.agent.provider, v.agent.type, v.parameters);
+}
+
+/// Release 0.4 rejects a claim with more fields. The newer fields therefore travel as an entry of
+/// `distinct` that begins with this version mark. No id begins like that, and it sorts first.
+constexpr std::string_view kClaimExtension = "\n1";
+
+template <typename Codec>
+void extension_fields(Codec& codec, Claim& v) {
+  codec(v.others, v.awaits_probe, v.only_probed);
+}
+template <typename Codec>
 void fields(Codec& codec, Claim& v) {
-  Agent& agent = v.service.agent;
-  codec(v.level, v.right, agent.standard, agent.provider, agent.type, v.service.parameters,
-        v.unsure, v.assumed, v.has_run, v.pins, v.proofs, v.void_proofs, v.departing, v.source,
-        v.arrived, v.deleted, v.distinct);
+  codec(v.level, v.right, v.service, v.unsure, v.assumed, v.has_run, v.pins, v.proofs,
+        v.void_proofs, v.departing, v.source, v.arrived, v.deleted);
+  if constexpr (std::is_same_v<Codec, Decoder>) {
+    codec(v.distinct);
+    if (v.distinct.empty() || !v.distinct.begin()->starts_with(kClaimExtension)) return;
+    const auto entry = v.distinct.extract(v.distinct.begin());
+    Decoder extension(std::string_view(entry.value()).substr(kClaimExtension.size()));
+    extension_fields(extension, v);
+    if (!extension.ok()) codec.fail();
+  } else {
+    std::set<std::string> carrier = v.distinct;
+    if (!v.others.empty() || v.awaits_probe || v.only_probed) {
+      Encoder extension;
+      extension_fields(extension, v);
+      carrier.insert(std::string(kClaimExtension) + extension.take());
+    }
+    codec(carrier);
+  }
 }
 template <typename Codec>
 void fields(Codec& codec, Row& v) {

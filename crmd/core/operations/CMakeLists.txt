@@ -23,6 +23,8 @@ systole_core_library(crmd_core_operations
     old_levels/migration_guards.cc
     old_levels/unseen_migrations.cc
     failure_streaks.cc
+    lasting_failures.cc
+    maintenance_end.cc
   DEPS crmd_core_attributes crmd_core_interlock
 )
 # When GCC 12 inlines the move of a Report, it also warns about the alternatives that the variant does not hold.

@@ -15,12 +15,6 @@ constexpr base::ProtocolLevel kStreakLevel = 6;
 /// A resource that fails sooner after its start has not recovered.
 constexpr std::int64_t kWorkingSeconds = 10;
 
-bool has_retry_policy(const Operation& operation) {
-  return std::ranges::any_of(operation.parameters, [](const auto& each) {
-    return each.first == model::kFailurePolicyParameter && each.second == model::kRetryPolicy;
-  });
-}
-
 bool had_been_working(const Replica& replica, const Operation& failed, std::int64_t time) {
   const xml::Element record = recorded_resource(replica, failed.node_id, failed.resource);
   if (!record || !is_recurring(failed)) return false;
@@ -33,6 +27,12 @@ bool had_been_working(const Replica& replica, const Operation& failed, std::int6
 }
 
 }  // namespace
+
+bool has_retry_policy(const Operation& operation) {
+  return std::ranges::any_of(operation.parameters, [](const auto& each) {
+    return each.first == model::kFailurePolicyParameter && each.second == model::kRetryPolicy;
+  });
+}
 
 void count_in_streak(const OperationContext& state, const Operation& failed, std::int64_t time) {
   if (state.agreement.level < kStreakLevel || !has_retry_policy(failed)) return;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "crmd/core/interlock/claims.h"
+#include "crmd/core/interlock/definitions.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/operations/executor_link.h"
 #include "crmd/core/operations/history.h"
@@ -19,9 +20,7 @@ namespace {
 /// Only a probe with the parameters of a claim can release it; see probe_parameters.h.
 void recall_parameters(const OperationContext& state, const Operation& probe) {
   const interlock::Claim* const claim = find_claim(state.ledger, {probe.node, probe.resource});
-  if (claim == nullptr || claim->level == interlock::Level::kNone || claim->unsure ||
-      claim->assumed)
-    return;
+  if (claim == nullptr || !claim->is_definite()) return;
   const interlock::Service service = interlock::service_of(probe);
   if (claim->service.agent != service.agent) return;
   state.operations.running[probe.node_id][probe.resource] =
@@ -80,9 +79,11 @@ bool passes_interlock(const OperationContext& state, const message::Execute& mes
       return false;
     }
   }
-  if (ledger.active && is_probe(operation)) recall_parameters(state, operation);
-  const std::optional<Operation> as_started = probe_as_started(state, operation);
-  interlock::note_order(ledger, as_started ? *as_started : operation,
+  if (ledger.active && is_probe(operation)) {
+    interlock::note_configured(ledger, operation);
+    recall_parameters(state, operation);
+  }
+  interlock::note_order(ledger, as_executed(state, operation),
                         node_name(state.replica, message.target), verdict);
   if (ledger.unsaved.contains(operation.transition_key)) {
     state.multicast(message::ClaimsSaved{operation.transition_key});
@@ -134,6 +135,10 @@ void enter_result(const OperationContext& state, NodeNumber sender,
               base::cat("the stop of ", operation.resource, " on ", operation.node,
                         " has failed; because of on-fail=ignore, it may now run twice"));
   }
+  // A node that leaves must wait for the probe with each further definition.
+  const interlock::Claim* const claim =
+      find_claim(state.ledger, {operation.node, operation.resource});
+  if (claim != nullptr && !claim->others.empty()) state.operations.postponed_leaves.erase(sender);
   interlock::note_result(state.ledger, result, node_name(state.replica, sender));
 }
 
@@ -182,6 +187,7 @@ ResourceAnswer release_claim(const OperationContext& state, const ResourceReques
         effect::Alert{ConfigurationAlert{request.node, id, "claim-released", text}});
   }
   state.operations.running[id].erase(request.resource);
+  state.report(report::PlanNeeded{Urgency::kHard});
   forget_resource(state, id, request.resource, Cause::kOutside);
   if (state.ledger.rules.find(request.resource) == nullptr)
     forget_unclaimed_doubts(state, request.node, id);

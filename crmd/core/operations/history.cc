@@ -11,6 +11,8 @@
 #include "crmd/core/operations/failure_streaks.h"
 #include "crmd/core/operations/gated_orders.h"
 #include "crmd/core/operations/history_entry.h"
+#include "crmd/core/operations/lasting_failures.h"
+#include "crmd/core/operations/maintenance_end.h"
 #include "crmd/core/operations/migration_targets.h"
 #include "crmd/core/operations/migration_times.h"
 #include "crmd/core/operations/old_levels/migration_guards.h"
@@ -161,6 +163,7 @@ void count_failure(const OperationContext& state, const message::Result& message
                 fatal ? "INFINITY" : "value++");
   set_attribute(state, operation.node, base::cat("last-failure-", subject), std::to_string(at));
   count_in_streak(state, operation, at);
+  note_failure(state, operation);
 }
 
 }  // namespace
@@ -260,9 +263,17 @@ void reprobe_after_lost_order(const OperationContext& state, const Operation& op
 /// See probe_parameters.h.
 void apply_probe_as_started(const OperationContext& state, message::Result message,
                             const Operation& order, bool awaited) {
-  if (may_have_found_resource(message.result)) {
-    // The digest is that of the current parameters, so that a refresh does not cause a restart.
-    message.result.operation.parameters = order.parameters;
+  Operation& probe = message.result.operation;
+  if (may_have_found_resource(message.result) || would_repeat(state, probe)) {
+    if (!state.ledger.adopts) {
+      probe.parameters = order.parameters;
+    } else if (owes_restart(state.replica, order)) {
+      // The pending entry has the configured agent, whose provider would stay in the record.
+      forget_resource(state, order.node_id, order.resource, Cause::kOutside);
+    } else {
+      // The record gets the current definition, so that a refresh does not cause a restart.
+      probe = order;
+    }
     apply_answer(state, message, &order, awaited);
     return;
   }
@@ -316,7 +327,7 @@ void on_execute(const OperationContext& state, NodeNumber sender, const message:
   note_stop_after_arrival(state, operation);
   if (ends_monitoring(operation)) cancel_recurring_of(state, operation);
   if (is_probe(operation)) cancel_unrecorded_recurring_of(state, operation);
-  effect::Execute order{probe_as_started(state, operation).value_or(operation), remote};
+  effect::Execute order{as_executed(state, operation), remote};
   std::erase_if(order.operation.parameters,
                 [](const auto& each) { return each.first == model::kKeptTiesParameter; });
   execute_when_saved(state, std::move(order));
@@ -346,7 +357,7 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
     return;
   }
   if (!state.members.peers.contains(sender)) return;
-  alert_of_result(state, sender, message);
+  alert_of_result(state, sender, message, is_repeated_failure(state.operations, result));
   const auto flight = state.operations.in_flight.find(operation.transition_key);
   const bool under_way = flight != state.operations.in_flight.end();
   // From another sender that is the coordinator, which concluded it: what the executor may yet say
@@ -359,7 +370,7 @@ void on_result(const OperationContext& state, NodeNumber sender, const message::
   if (under_way) {
     if (message.never_ran) abandon(state.operations, flight->second);
     order = std::move(flight->second.operation);
-    as_started = probe_as_started(state, *order).has_value();
+    as_started = had_other_definition(state, *order, operation);
     if (!message.never_ran && !as_started) {
       note_result(state.operations.running[order->node_id], *order, result);
     }

@@ -131,6 +131,10 @@ bool has_failed(xml::Element entry) {
 
 }  // namespace
 
+std::string digest_of(const Operation& operation) {
+  return cib::parameters_digest(digest_parameters(operation));
+}
+
 xml::Element append_lrm_resource(xml::Element resources, const Operation& operation) {
   xml::Element out = resources.append("lrm_resource");
   out.set_attribute("id", operation.resource);

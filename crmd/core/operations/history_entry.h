@@ -19,6 +19,9 @@ void append_pending(xml::Element lrm_resource, const Operation& operation, std::
 /// Appends the records of a result: the one of its kind, and one more of a failure.
 void append_result(xml::Element lrm_resource, const OperationResult& result, bool failure);
 
+/// The `op-digest` that a result of the operation gets.
+std::string digest_of(const Operation& operation);
+
 /// Recorded as begun, with no word of its end.
 bool is_pending(xml::Element entry);
 

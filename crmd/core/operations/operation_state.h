@@ -76,6 +76,14 @@ struct ProbePause {
   Milliseconds length{};
 };
 
+/// The failures of one resource with the retry policy; see lasting_failures.h. The times are
+/// steady.
+struct LastingFailure {
+  std::map<std::string, Milliseconds> last_on;  ///< by node
+  Milliseconds announced{};                     ///< the first alert, or the last reminder
+  bool has_ended = false;                       ///< only its fail counts are left
+};
+
 /// What the group knows of operations beyond their history in the CIB.
 struct Operations {
   // The same on all members of a synchronised group.
@@ -99,6 +107,7 @@ struct Operations {
   std::optional<Milliseconds> last_operation_end;    ///< on any node (steady)
   std::map<std::string, Milliseconds> remote_boots;  ///< when remote nodes were connected (steady)
   std::optional<OwnReport> report;
+  std::map<std::string, LastingFailure> lasting_failures;  ///< by resource
   /// Stops and demotions that were in flight when their node was lost, by the name of that node.
   /// They are kept until it gets its next order.
   std::multimap<std::string, InFlight> abandoned;

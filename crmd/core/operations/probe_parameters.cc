@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "crmd/core/interlock/definitions.h"
 #include "crmd/core/operations/history_entry.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/wire/running_parameters.h"
@@ -19,6 +20,28 @@ std::optional<Operation> probe_as_started(const OperationContext& state, const O
   stop_as_it_runs(running->second, probe);
   if (std::ranges::is_permutation(probe.parameters, order.parameters)) return std::nullopt;
   return probe;
+}
+
+Operation as_executed(const OperationContext& state, const Operation& order) {
+  Operation operation = probe_as_started(state, order).value_or(order);
+  if (!state.ledger.adopts || (!is_probe(order) && order.task != "stop")) return operation;
+  const interlock::Claim* const claim = find_claim(state.ledger, {order.node, order.resource});
+  if (claim != nullptr && claim->is_definite() && !claim->others.empty())
+    use_definition(claim->service, operation);
+  return operation;
+}
+
+bool had_other_definition(const OperationContext& state, const Operation& order,
+                          const Operation& executed) {
+  if (probe_as_started(state, order)) return true;
+  return state.ledger.adopts && is_probe(order) && !executed.type.empty() &&
+         interlock::service_of(executed).agent != interlock::service_of(order).agent;
+}
+
+bool would_repeat(const OperationContext& state, const Operation& probe) {
+  const interlock::Claim* const claim = find_claim(state.ledger, {probe.node, probe.resource});
+  return state.ledger.adopts && claim != nullptr && claim->is_definite() &&
+         is_same_service(claim->service, interlock::service_of(probe));
 }
 
 bool may_have_found_resource(const OperationResult& result) {

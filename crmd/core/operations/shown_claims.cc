@@ -16,8 +16,6 @@ using interlock::Claim;
 using interlock::Place;
 using interlock::Row;
 
-/// If so many stops or probes have not released a claim, only a refusal causes another probe.
-constexpr std::uint32_t kMostVoidProofs = 3;
 constexpr Milliseconds kFirstProbePause = std::chrono::seconds(5);
 constexpr Milliseconds kLongestProbePause = std::chrono::seconds(80);
 
@@ -53,7 +51,9 @@ class Doubts {
     const interlock::ResourceRule* const rule = state_.ledger.rules.find(place.resource);
     const bool as_configured = rule != nullptr && (claim.unsure || claim.assumed);
     if (!as_configured) state_.operations.running[id][place.resource] = claim.service.parameters;
-    const interlock::Agent& agent = as_configured ? rule->agent : claim.service.agent;
+    // Plans probe only a doubt with the configured agent. The probe then gets that of the claim.
+    const bool is_probed = rule != nullptr && state_.ledger.adopts;
+    const interlock::Agent& agent = as_configured || is_probed ? rule->agent : claim.service.agent;
     const xml::Document record = xml::Document::create("lrm_resource");
     record.root().set_attribute("id", place.resource);
     record.root().set_attribute("type", agent.type);
@@ -118,7 +118,7 @@ void show_claim(const OperationContext& state, const Place& place, const Claim& 
     // People delete a resource and its record in order to keep the service.
     if (!claim.deleted) doubts.add(place, claim, false);
   } else if (!can_probe || (!claim.is_pinned() && !has_pending_entry(record) &&
-                            claim.void_proofs < kMostVoidProofs)) {
+                            claim.void_proofs < interlock::kMostVoidProofs)) {
     doubts.add(place, claim, true);
   }
 }

@@ -93,8 +93,8 @@ void alert_of_fencing(const ReplicaContext& state, const event::FenceObserved& f
   tell(state, FencingAlert{fencing.target, fencing.description, fencing.rc});
 }
 
-void alert_of_result(const ReplicaContext& state, NodeNumber sender,
-                     const message::Result& message) {
+void alert_of_result(const ReplicaContext& state, NodeNumber sender, const message::Result& message,
+                     bool is_repeated) {
   const OperationResult& result = message.result;
   if (sender != state.self() || !comes_from_executor(message) || is_expected_probe(result) ||
       !has_alerts(state.replica)) {
@@ -111,6 +111,7 @@ void alert_of_result(const ReplicaContext& state, NodeNumber sender,
   alert.status = static_cast<int>(result.status);
   alert.description = describe_end(result);
   alert.exec_time = result.exec_time;
+  alert.is_repeated = is_repeated;
   tell(state, std::move(alert));
 }
 

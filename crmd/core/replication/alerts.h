@@ -24,8 +24,8 @@ void alert_of_fencing(const ReplicaContext& state, const event::FenceObserved& f
 
 /// The node whose executor had the operation tells its result, before it is recorded. Probes that
 /// found what was expected are no news.
-void alert_of_result(const ReplicaContext& state, NodeNumber sender,
-                     const message::Result& message);
+void alert_of_result(const ReplicaContext& state, NodeNumber sender, const message::Result& message,
+                     bool is_repeated);
 
 /// For the coordinator: tells of a value that the CIB is about to show; a null one is deleted.
 void alert_of_attribute(const ReplicaContext& state, const std::string& node,

@@ -6,6 +6,7 @@
 #include "crmd/core/attributes/attributes.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/membership/roster.h"
+#include "crmd/core/operations/lasting_failures.h"
 #include "crmd/core/operations/remote_nodes.h"
 #include "crmd/core/replication/agreement.h"
 #include "crmd/core/replication/change.h"
@@ -77,6 +78,7 @@ void stop_coordinating(const TransitionContext& state) {
   Coordination& coordination = state.coordination;
   coordination.active = false;
   coordination.refused.clear();
+  coordination.leftover_claims.clear();
   coordination.collecting_since.reset();
   drop_plans(coordination);
 }
@@ -162,7 +164,8 @@ void request_plan(const TransitionContext& state) {
   state.out.push_back(effect::CancelTimer{{TimerId::Kind::kUnreachable, 0}});
   state.out.push_back(effect::Plan{coordination.planning->id, wall_seconds(state.now),
                                    state.now.utc_offset,
-                                   state.agreement.level < 3 || has_stuck_migration(state)});
+                                   state.agreement.level < 3 || has_stuck_migration(state),
+                                   failure_times(state.operations, state.now)});
 }
 
 /// Starts what the transition may start now. Returns whether it has ended.
@@ -264,6 +267,7 @@ void accept_plan(const TransitionContext& state, const model::TransitionGraph& g
   const model::Holds holds = model::find_holds(reordered, unfinished);
   CHECK(!model::acts_on_tied_units(graph, holds, list_remaining_work(coordination)));
   coordination.held = list_held_work(graph, holds, unfinished);
+  coordination.leftover_claims = list_leftover_claims(state.ledger);
   const std::uint32_t number = ++coordination.transitions;
   put_recoveries_first(reordered, state.attributes.table);
   Transition transition(std::move(reordered), number);

@@ -142,6 +142,7 @@ struct Coordination {
   std::optional<PlanRequest> planning;
   HeldWork held;
   model::Waits refused;  ///< by the interlock; see refusals.h
+  model::Waits leftover_claims;
   ShownWaits shown;
   std::uint32_t transitions = 0;  ///< transitions of this process so far
   /// By number. No two of them act on resources that are tied to each other, which is checked

@@ -84,7 +84,44 @@ void forget_unplanned_refusals(model::Waits& refused, const model::TransitionGra
   }
 }
 
+/// Whether the claim of a deleted resource counts against a service that runs elsewhere (rule 9).
+bool competes_under_old_name(const interlock::Ledger& ledger, const interlock::Claim& old) {
+  return std::ranges::any_of(ledger.rows, [&](const auto& row) {
+    return std::ranges::any_of(row.second.claims, [&](const auto& each) {
+      return !each.second.deleted && each.second.level != interlock::Level::kNone &&
+             !old.distinct.contains(each.first) &&
+             is_same_service(each.second.service, old.service);
+    });
+  });
+}
+
+bool is_left_over(const interlock::Ledger& ledger, const interlock::Place& place,
+                  const interlock::Claim& claim) {
+  if (claim.level == interlock::Level::kNone || claim.is_pinned()) return false;
+  const interlock::ResourceRule& rule = ledger.rules.of(place.resource);
+  if (claim.deleted) {
+    return rule.needs_fencing && !is_reachable(ledger, place.machine) &&
+           competes_under_old_name(ledger, claim);
+  }
+  return claim.void_proofs >= interlock::kMostVoidProofs &&
+         (rule.most_active != interlock::kUnlimited || rule.unique ||
+          claim.level == interlock::Level::kPromoted);
+}
+
 }  // namespace
+
+model::Waits list_leftover_claims(const interlock::Ledger& ledger) {
+  model::Waits found;
+  if (!ledger.adopts || !ledger.rules.enforced) return found;
+  for (const auto& [machine, row] : ledger.rows) {
+    for (const auto& [id, claim] : row.claims) {
+      if (!is_left_over(ledger, {machine, id}, claim)) continue;
+      found[base::cat("claim/", model::wait_subject(id, machine))] = {
+          .reason = model::WaitReason::kLeftoverClaim, .resource = id, .node = machine};
+    }
+  }
+  return found;
+}
 
 void on_interlock_objection(const TransitionContext& state,
                             const report::InterlockObjects& objection) {

@@ -18,6 +18,9 @@ void on_interlock_objection(const TransitionContext& state,
 std::vector<model::UnfinishedWork> hold_refused_moves(const TransitionContext& state,
                                                       const model::TransitionGraph& graph);
 
+/// The claims that would block a recovery, and that no probe is going to release.
+model::Waits list_leftover_claims(const interlock::Ledger& ledger);
+
 /// Whether a migration was refused because an earlier one may still go on. Only a stop ends that.
 bool has_stuck_migration(const TransitionContext& state);
 

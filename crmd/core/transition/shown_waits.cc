@@ -69,6 +69,7 @@ model::Waits list_waits(const TransitionContext& state,
   // The latest plan also holds what earlier transitions are going to do, which they know better.
   const model::Waits& held = state.coordination.held.waits;
   waits.insert(held.begin(), held.end());
+  waits.merge(model::Waits(state.coordination.leftover_claims));
   if (before_planning) waits.emplace(model::kEverySubject, model::Wait{.reason = *before_planning});
   return waits;
 }
@@ -129,7 +130,7 @@ void show_waits(const TransitionContext& state, std::optional<model::WaitReason>
     if (std::exchange(timer, ShownWaits::Timer::kOff) == ShownWaits::Timer::kArmed) {
       state.out.push_back(effect::CancelTimer{id});
     }
-    update_waits(state, {});
+    update_waits(state, coordination.leftover_claims);
     return;
   }
   if (timer == ShownWaits::Timer::kFired) update_waits(state, list_waits(state, before_planning));

@@ -34,6 +34,7 @@ struct ResourceAlert {
   int status = 0;           ///< `op-status` of the history
   std::string description;  ///< of rc, or of a status other than done
   base::Milliseconds exec_time{};
+  bool is_repeated = false;  ///< another failure of a fault that has been announced
 };
 
 /// A node attribute that lasts until its node leaves has a new value, empty when it has none now.

@@ -12,6 +12,7 @@
 #include "crmd/core/wire/types.h"
 #include "lib/base/log.h"
 #include "lib/history/event.h"
+#include "lib/model/failure_times.h"
 
 /// What a controller wants done. The shell carries them out in the order in which they are
 /// returned.
@@ -152,6 +153,7 @@ struct Plan {
   std::int64_t now = 0;  ///< seconds since the epoch
   std::int32_t utc_offset = 0;
   bool limited_status = false;  ///< for model::Snapshot::limited_status
+  model::FailureTimes failure_times{};
 };
 
 /// Tell the alert agents that `Controller::document()` configures, as it is when the effect is

@@ -26,6 +26,7 @@ struct TimerId {
     kDiskStalled,  ///< a write to the disk is taking too long
     kWaits,        ///< the waits in the status section are updated
     kPins,         ///< the start delay of a lost remote operation is over
+    kFailures,     ///< the resources that keep failing are reviewed
   };
   Kind kind = Kind::kSync;
   std::uint64_t number = 0;

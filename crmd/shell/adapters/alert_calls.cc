@@ -47,15 +47,17 @@ struct VariablesOf {
             {"rc", std::to_string(a.rc)}};
   }
   Variables operator()(const ResourceAlert& a) const {
-    return {{"node", a.node},
-            {"rsc", a.resource},
-            {"task", a.task},
-            {"interval", std::to_string(a.interval.count())},
-            {"target_rc", std::to_string(a.target_rc)},
-            {"status", std::to_string(a.status)},
-            {"rc", std::to_string(a.rc)},
-            {"desc", a.description},
-            {"exec_time", std::to_string(a.exec_time.count())}};
+    Variables variables = {{"node", a.node},
+                           {"rsc", a.resource},
+                           {"task", a.task},
+                           {"interval", std::to_string(a.interval.count())},
+                           {"target_rc", std::to_string(a.target_rc)},
+                           {"status", std::to_string(a.status)},
+                           {"rc", std::to_string(a.rc)},
+                           {"desc", a.description},
+                           {"exec_time", std::to_string(a.exec_time.count())}};
+    if (a.is_repeated) variables.emplace_back("repeated", "1");
+    return variables;
   }
   Variables operator()(const AttributeAlert& a) const {
     return {{"node", a.node},

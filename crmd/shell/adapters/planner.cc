@@ -42,7 +42,9 @@ Result<model::Snapshot> read_input(xml::Element cib, const effect::Plan& request
   options.utc_offset = request.utc_offset;
   options.explicit_now = true;
   auto snapshot = cib_model::read_snapshot(cib, options);
-  if (snapshot) snapshot->limited_status = request.limited_status;
+  if (!snapshot) return snapshot;
+  snapshot->limited_status = request.limited_status;
+  snapshot->failure_times = request.failure_times;
   return snapshot;
 }
 

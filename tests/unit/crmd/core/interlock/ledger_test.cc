@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "crmd/core/interlock/claims.h"
+#include "crmd/core/interlock/definitions.h"
 #include "crmd/core/interlock/members.h"
 #include "crmd/core/interlock/store.h"
 #include "lib/base/strings.h"
@@ -367,6 +368,79 @@ TEST_F(LedgerRule, DamagedFile_CostsAProbe) {
   EXPECT_FALSE(passes("start db b"));
   run("monitor db a", kAbsent);
   EXPECT_TRUE(passes("start db b"));
+}
+
+/// The same at base::kAdoptionLevel.
+class Adoption : public LedgerRule {
+ protected:
+  Adoption() { ledger_.adopts = true; }
+
+  const Claim& claim() { return ledger_.rows.at("a").claims.at("db"); }
+  /// Runs a stop or a probe on "a" with the claim's definition, and returns its disk.
+  std::string look(const std::string& task, int rc) {
+    Operation operation = make(task + " db a");
+    if (task == "monitor") note_configured(ledger_, operation);
+    use_definition(claim().service, operation);
+    note_order(ledger_, operation, "a", judge(ledger_, operation));
+    finish(operation, rc);
+    return operation.parameters.at(0).second;
+  }
+  void redefine() {
+    run("start db a");
+    disk_ = "sdb";
+  }
+};
+
+TEST_F(Adoption, Claim_LastsUntilNoDefinitionFindsTheService) {
+  redefine();
+  EXPECT_EQ(look("monitor", kAbsent), "sda");
+  EXPECT_FALSE(passes("start db b"));
+  EXPECT_EQ(look("monitor", kAbsent), "sdb");
+  EXPECT_TRUE(passes("start db b"));
+}
+
+TEST_F(Adoption, Stop_UsesTheDefinitionThatFoundTheService) {
+  redefine();
+  look("monitor", kAbsent);
+  look("monitor", 0);
+  EXPECT_EQ(look("stop", 0), "sdb");
+  EXPECT_TRUE(passes("start db b"));
+}
+
+TEST_F(Adoption, Stop_DoesNotCountWhileAnotherDefinitionIsLeft) {
+  redefine();
+  look("monitor", 0);
+  EXPECT_EQ(look("stop", 0), "sda");
+  EXPECT_FALSE(passes("start db b"));
+}
+
+TEST_F(Adoption, Definitions_OutlastARestartOfTheController) {
+  redefine();
+  look("monitor", 0);
+  load();
+  EXPECT_EQ(claim().others.size(), 1U);
+  EXPECT_TRUE(claim().distinct.empty());
+}
+
+TEST_F(Adoption, EndOfMaintenance_BlocksAPromotionUntilTheProbe) {
+  configure("<clone id='all'>" + meta(pair("promotable", "true")) + service("db") + "</clone>");
+  for (const char* text : {"start db a", "start db b"}) run(text);
+  note_end_of_maintenance(ledger_, {"a", "db"});
+  EXPECT_FALSE(passes("promote db b"));
+  look("monitor", 0);
+  EXPECT_TRUE(passes("promote db b"));
+}
+
+TEST_F(Adoption, DiscoveryNever_EndsOnlyTheClaimOfAFailedProbe) {
+  for (const int code : {1, 0}) {
+    configure(service("db"));
+    run("monitor db c", code);
+    EXPECT_FALSE(passes("start db a"));
+    configure(
+        service("db"), "",
+        "<rsc_location id='l' rsc='db' node='c' score='-INFINITY' resource-discovery='never'/>");
+    EXPECT_EQ(passes("start db a"), code == 1);
+  }
 }
 
 }  // namespace

@@ -85,7 +85,7 @@ TEST_F(UsableCib, OlderNodeDoesNotLowerTheLevelOfALaterFeatureSet) {
   group_.protocols[3] = kOlder;
   group_.start(3);
   group_.view({1, 2, 3}, {3}, {}, true);
-  expect_stays_out(3, "the cluster needs level 6");
+  expect_stays_out(3, "the cluster needs level 7");
   group_.ask(1, Group::option("batch-limit", "1"));
   EXPECT_TRUE(scenes::has_option(group_, 2, "batch-limit"));
 }
