@@ -67,8 +67,18 @@ Result<void> check_actions(xml::Element cib, xml::Element configuration, const P
                            const cib_model::ReadOptions& options) {
   const auto prediction = plan_command::predict_with(cib, configuration, options);
   if (!prediction) return prediction.error();
-  const std::vector<std::string> shown = plan_command::action_list(preview.prediction);
-  const std::vector<std::string> now = plan_command::action_list(*prediction);
+  if (plan_command::action_list(*prediction) == plan_command::action_list(preview.prediction))
+    return {};
+  const auto earlier = cib_model::read_snapshot(preview.cib.root(), preview.read_options);
+  const auto present = cib_model::read_snapshot(cib, options);
+  if (!earlier || !present) return (earlier ? present : earlier).error();
+  plan_command::ResourceIds ignored = plan_command::fence_devices_in(prediction->before);
+  ignored.merge(plan_command::retried_in(preview.prediction));
+  ignored.merge(plan_command::retried_in(*prediction));
+  const auto shown =
+      plan_command::own_actions(preview.prediction, crmd::prediction::predict(*earlier), ignored);
+  const auto now =
+      plan_command::own_actions(*prediction, crmd::prediction::predict(*present), ignored);
   if (now == shown) return {};
   return {Errc::kOldData,
           cat("nothing was changed, because the cluster would now act differently from the plan; "

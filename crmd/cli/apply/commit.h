@@ -21,8 +21,9 @@ struct Commit {
 /// Returns the options for reading a snapshot at the present time.
 using ReadOptionsNow = std::function<cib_model::ReadOptions()>;
 
-/// Makes the change of `preview` in one request, if the configuration and the predicted actions are
-/// still those of `preview`. Properties that the cluster maintains may have changed.
+/// Makes the change of `preview` in one request, if the configuration and the actions that the
+/// change causes are still those of `preview`. Properties that the cluster maintains may have
+/// changed.
 ///
 /// Errors: kOldData, with the reason, if the preview is outdated; otherwise those of the CIB. The
 /// message says whether the change may have been made.

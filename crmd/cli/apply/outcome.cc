@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "crmd/cli/plan/own_actions.h"
 #include "crmd/cli/plan/placement.h"
 #include "lib/base/strings.h"
 #include "lib/text/masking.h"
@@ -48,14 +49,19 @@ std::string place_text(const std::vector<std::string>& places) {
   return places.empty() ? "stopped" : cat("on ", base::join(places, ", "));
 }
 
-/// The parts of the services that the cluster keeps trying, whatever the change does. The result of
-/// an attempt cannot be predicted.
-std::set<std::string_view> retried_resources(const view::View& predicted) {
+/// What the cluster keeps trying whatever the change does, and what is down behind it. A step that
+/// only starts such a resource is one more attempt.
+std::set<std::string_view> retried_resources(const prediction::Prediction& prediction) {
+  const plan_command::ResourceIds retried = plan_command::retried_in(prediction);
   std::set<std::string_view> ids;
-  bool waits = false;
-  for (const view::Resource& resource : predicted.resources) {
-    if (!resource.parent) waits = resource.next_attempt.has_value();
-    if (waits) ids.insert(resource.configured_id);
+  if (retried.empty()) return ids;
+  for (const view::Resource& resource : prediction.before.resources) {
+    if (retried.contains(resource.configured_id) ||
+        (resource.should_run() && resource.nodes.empty()))
+      ids.insert(resource.configured_id);
+  }
+  for (const prediction::Step& step : prediction.steps) {
+    if (step.interrupts || !retried.contains(step.configured_id)) ids.erase(step.configured_id);
   }
   return ids;
 }
@@ -147,8 +153,9 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
                                           const std::vector<Operation>& operations) {
   std::set<std::string_view> planned;
   for (const prediction::Step& step : prediction.steps) planned.insert(step.configured_id);
-  std::set<std::string_view> ignored = retried_resources(prediction.after);
-  for (const std::string_view id : planned) ignored.erase(id);
+  const std::set<std::string_view> ignored = retried_resources(prediction);
+  // A fence device goes to the node with the fewest resources, and works from any.
+  const plan_command::ResourceIds devices = plan_command::fence_devices_in(prediction.after);
   std::set<std::string_view> touched;
   std::vector<std::string> differences;
   for (const Operation& operation : operations) {
@@ -157,7 +164,8 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
     touched.insert(resource);
     if (operation.failed) {
       differences.push_back(operation.text());
-    } else if (!planned.contains(resource) && !operation.began_before_commit) {
+    } else if (!planned.contains(resource) && !devices.contains(resource) &&
+               !operation.began_before_commit) {
       differences.push_back(cat(operation.name, " of ", operation.resource, " on ", operation.node,
                                 " was not predicted"));
     }
@@ -169,10 +177,14 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
       differences.push_back(cat(step.configured_id, " was not restarted on ", step.action.node));
     }
   }
-  std::set<std::string_view> anywhere;
+  std::set<std::string_view> anywhere(devices.begin(), devices.end());
   for (const prediction::Step& step : prediction.steps) {
     if (prediction.guesses_promotion && step.action.kind == view::ActionKind::kStart)
       anywhere.insert(step.configured_id);
+  }
+  // An administrator may have moved it, and the cluster adopts it there.
+  for (const view::Resource& resource : prediction.before.resources) {
+    if (!resource.managed) anywhere.insert(resource.configured_id);
   }
   compare_places(prediction.after, actual, ignored, anywhere, differences);
   return differences;

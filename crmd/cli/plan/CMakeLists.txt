@@ -10,6 +10,7 @@ systole_library(crmd_cli_plan
     masked_values.cc
     operations.cc
     options.cc
+    own_actions.cc
     patch_file.cc
     pitfalls.cc
     placement.cc

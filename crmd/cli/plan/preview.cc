@@ -14,7 +14,6 @@
 #include "lib/text/masking.h"
 #include "lib/xml/xpath.h"
 #include "policy/plan.h"
-#include "policy/render/view_messages.h"
 #include "policy/verify/problem.h"
 
 namespace systole::crmd::plan_command {
@@ -120,16 +119,20 @@ void add_downtimes(Preview& preview, const model::Snapshot& snapshot, const fact
 Result<void> add_prediction(Preview& preview, const facts::Source& source) {
   const cib_model::ReadOptions options = source.read_options();
   const xml::Element cib = preview.cib.root();
+  std::optional<ReplacedConfiguration> replaced(std::in_place, cib, preview.configuration.root());
+  const auto changed = cib_model::read_snapshot(cib, options);
+  if (!changed) return changed.error();
   std::set<std::string> problems;
-  {
-    const ReplacedConfiguration replaced(cib, preview.configuration.root());
-    const auto snapshot = cib_model::read_snapshot(cib, options);
-    if (!snapshot) return snapshot.error();
-    preview.prediction = prediction::predict(*snapshot);
-    preview.downtimes.resize(preview.prediction.steps.size());
-    if (preview.interrupts() && source.has_history()) add_downtimes(preview, *snapshot, source);
-    if (!preview.changes.empty()) problems = problems_of(cib, *snapshot);
+  if (!preview.changes.empty()) problems = problems_of(cib, *changed);
+  replaced.reset();
+  preview.read_options = options;
+  preview.prediction = prediction::predict(*changed);
+  if (!preview.changes.empty() && !retried_in(preview.prediction).empty()) {
+    if (const auto unchanged = cib_model::read_snapshot(cib, options))
+      drop_attempts(preview.prediction, prediction::predict(*unchanged));
   }
+  preview.downtimes.resize(preview.prediction.steps.size());
+  if (preview.interrupts() && source.has_history()) add_downtimes(preview, *changed, source);
   if (problems.empty()) return {};
   if (const auto snapshot = cib_model::read_snapshot(cib, options)) {
     for (const std::string& known : problems_of(cib, *snapshot)) problems.erase(known);
@@ -204,18 +207,6 @@ Result<prediction::Prediction> predict_with(xml::Element cib, xml::Element confi
   const auto snapshot = cib_model::read_snapshot(cib, options);
   if (!snapshot) return snapshot.error();
   return prediction::predict(*snapshot);
-}
-
-std::vector<std::string> action_list(const prediction::Prediction& prediction) {
-  std::vector<std::string> sentences;
-  for (const prediction::Step& step : prediction.steps) {
-    policy::view::PlannedAction action = step.action;
-    action.reason.reset();
-    if (action.resource) action.resource = step.configured_id;
-    sentences.push_back(policy::render::action_message(action));
-  }
-  std::sort(sentences.begin(), sentences.end());
-  return sentences;
 }
 
 void add_restart_downtimes(Preview& preview, const facts::Source& source) {

@@ -6,6 +6,7 @@
 
 #include "crmd/cli/plan/difference.h"
 #include "crmd/cli/plan/downtime.h"
+#include "crmd/cli/plan/own_actions.h"
 #include "crmd/cli/plan/proposal.h"
 #include "crmd/prediction/prediction.h"
 #include "lib/cib_model/snapshot_reader.h"
@@ -31,6 +32,7 @@ struct Preview {
   bool interrupts_otherwise = false;
   /// The command takes the change back by itself.
   bool is_temporary = false;
+  cib_model::ReadOptions read_options{};  ///< with which the prediction was made
 
   bool interrupts() const {
     return interrupts_otherwise || (!changes.empty() && prediction.interrupts());
@@ -46,10 +48,6 @@ base::Result<Preview> make_preview(const Invocation& invocation);
 /// What the cluster in `cib` would do with another configuration. `cib` is as before afterwards.
 base::Result<prediction::Prediction> predict_with(xml::Element cib, xml::Element configuration,
                                                   const cib_model::ReadOptions& options);
-
-/// The predicted actions as sorted sentences, without reasons and instance numbers. Two predictions
-/// with equal lists do the same.
-std::vector<std::string> action_list(const prediction::Prediction& prediction);
 
 /// For a preview whose stops are followed by starts in a later change.
 void add_restart_downtimes(Preview& preview, const facts::Source& source);

@@ -76,7 +76,7 @@ class CommitTest : public ::testing::Test {
         .append_copy(xml::Document::parse(kWeb).value().root());
     preview.prediction =
         plan_command::predict_with(preview.cib.root(), preview.configuration.root(), kNow).value();
-    EXPECT_THAT(plan_command::action_list(preview.prediction),
+    EXPECT_THAT(plan_command::action_list(preview.prediction, {"other"}),
                 ::testing::ElementsAre("Start web on n1"));
     return commit(cluster, preview, [] { return kNow; });
   }
@@ -138,6 +138,24 @@ TEST_F(CommitTest, WritesNothing_WhenTheRivalMadeTheSameChange) {
   cluster.rival = [&](const client::CibCall&) { cluster.modify("resources", kWeb); };
   EXPECT_TRUE(add_web()->redundant);
   EXPECT_EQ(cluster.document.version().epoch, 8);
+}
+
+TEST_F(CommitTest, Succeeds_WhenAnUnrelatedStartHasEndedMeanwhile) {
+  for (const std::string agent : {"class='stonith' type='fence_x'", "class='lsb' type='x'"}) {
+    cluster = RacedCib();
+    cluster.modify("resources", "<primitive id='other' " + agent + "/>");
+    cluster.rival = [&](const client::CibCall&) {
+      cluster.modify(
+          "status",
+          "<node_state id='1'><lrm id='1'><lrm_resources><lrm_resource id='other' " + agent +
+              "><lrm_rsc_op id='other_last_0' operation='start' call-id='1' rc-code='0' "
+              "op-status='0' "
+              "interval='0' "
+              "transition-key='1:1:0:x'/></lrm_resource></lrm_resources></lrm></node_state>");
+    };
+    const auto done = add_web();
+    EXPECT_TRUE(done) << done.error().message;
+  }
 }
 
 }  // namespace
