@@ -85,7 +85,11 @@ systole_library(crmd_shell
     carrier/carrier_watch.cc
     worker_watch.cc
     endpoints/claim_requests.cc
-  DEPS crmd_shell_carrier crmd_shell_history crmd_shell_protocol crmd_shell_warnings crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
+    host/host_watch.cc
+    host/marker_set.cc
+    host/own_attributes.cc
+    host/reach_watch.cc
+  DEPS agents_executor_bus crmd_shell_carrier crmd_shell_history crmd_shell_protocol crmd_shell_warnings crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
        lib_ocf lib_process lib_remote policy_core
 )
 

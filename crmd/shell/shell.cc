@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <ctime>
+#include <filesystem>
 #include <utility>
 
 #include "crmd/core/membership/shutdown.h"
@@ -14,6 +15,7 @@
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
+#include "lib/cluster/cmap.h"
 #include "lib/daemon/activity_marker.h"
 #include "lib/daemon/demand_file.h"
 #include "lib/daemon/environment.h"
@@ -117,6 +119,12 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
                  .cluster = cluster_.cluster(),
                  .marker_folder = settings_.run,
                  .deliver = [this](Event event) { deliver(std::move(event)); }}),
+      host_({.loop = loop,
+             .controller = controller_,
+             .node_id = std::to_string(context_.self.value()),
+             .marker_folder = settings_.run,
+             .lasting_folder = std::filesystem::path(settings_.cib).parent_path(),
+             .deliver = [this](Event event) { deliver(std::move(event)); }}),
       warnings_({.loop = loop,
                  .controller = controller_,
                  .history = history_,
@@ -191,6 +199,7 @@ Result<void> Shell::start() {
   fencer_.start();
   warnings_.start();
   carriers_.note_change();
+  host_.note_change();
   return {};
 }
 
@@ -267,6 +276,15 @@ void Shell::open_when_ready() {
   controller_endpoint_ = std::move(*endpoint);
   log(LogLevel::kNotice, "This node, ", context_.self_name, " (", context_.self.value(),
       "), is part of the cluster");
+  if (controller_.resumes_alone() && !controller_.quorate()) resume_alone();
+}
+
+/// A restart of Corosync begins its wait for all nodes anew (votequorum(5)).
+void Shell::resume_alone() {
+  log(LogLevel::kNotice, "The other nodes were down before this restart; not waiting for them");
+  const auto map = cluster::Cmap::open(Milliseconds::zero());
+  const auto done = map ? (*map)->set_byte("quorum.cancel_wait_for_all", 1) : map.error();
+  if (!done) log(LogLevel::kWarning, "Corosync still waits for all nodes: ", done.error().message);
 }
 
 /// The start state does not count as a user's change, so a node that has yet to join can replace
@@ -322,6 +340,11 @@ void Shell::carry_out(const effect::NotifyCib& effect) {
   history_.note_patch(effect.patchset);
   warnings_.note_change();
   carriers_.note_change();
+  host_.note_change();
+  for (event::AttributeCall& call : reach_.note_change(
+           controller_.document().root(), std::to_string(context_.self.value()), effect.patchset)) {
+    deliver(std::move(call));
+  }
 }
 
 void Shell::carry_out(const effect::ArmTimer& effect) {
@@ -342,7 +365,8 @@ void Shell::carry_out(const effect::Execute& effect) {
     return;
   }
   if (effect.remote.empty()) remotes_.release(effect.operation.resource);
-  if (ExecutorAdapter* executor = executor_of(effect.remote)) executor->execute(effect.operation);
+  if (ExecutorAdapter* executor = executor_of(effect.remote))
+    executor->execute(host_.with_mounts(effect.operation));
 }
 
 void Shell::carry_out(const effect::CancelOperation& effect) {

@@ -18,6 +18,8 @@
 #include "crmd/shell/endpoints/endpoint_context.h"
 #include "crmd/shell/endpoints/scheduler_endpoint.h"
 #include "crmd/shell/history/history_feed.h"
+#include "crmd/shell/host/host_watch.h"
+#include "crmd/shell/host/reach_watch.h"
 #include "crmd/shell/remote/remote_connections.h"
 #include "crmd/shell/storage/checkpoint_file.h"
 #include "crmd/shell/storage/persistence.h"
@@ -68,6 +70,7 @@ class Shell {
   void leave_when_heard(base::EndCode code, Milliseconds deadline);
   void open_when_ready();
   void take_start_state();
+  void resume_alone();
   void alert_of_link(const LinkAlert& alert);
   base::Result<event::Started> make_started();
   /// Runs on the planner's thread.
@@ -126,6 +129,8 @@ class Shell {
   RemoteConnections remotes_;
   FencerAdapter fencer_;
   CarrierWatch carriers_;
+  HostWatch host_;
+  ReachWatch reach_;
   NodeWarnings warnings_;
   std::unique_ptr<CibEndpoint> cib_endpoint_;
   std::unique_ptr<AttributeEndpoint> attribute_endpoint_;

@@ -23,6 +23,7 @@ ARGUMENTS = {
     "service": ("add change show remove",),
     "service change": ("@resources",),
     "service show": ("@resources",),
+    "service guard": ("@resources",),
     "service remove": ("@resources",),
     "set": ("@resources @nodes cluster defaults",),
     "unset": ("@resources @nodes cluster defaults",),

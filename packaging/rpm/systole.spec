@@ -148,6 +148,8 @@ put packaging/debian/systole.systole-actions.service %{_unitdir}/systole-actions
 put packaging/debian/systole.systole-actions.socket %{_unitdir}/systole-actions.socket
 put packaging/debian/systole.systole-lone-start.service %{_unitdir}/systole-lone-start.service
 put agents/remote/pacemaker_remote.service %{_unitdir}/pacemaker_remote.service
+put packaging/debian/docker.service.d/40-systole.conf %{_unitdir}/docker.service.d/40-systole.conf
+put packaging/debian/etc/needrestart/conf.d/systole.conf %{_sysconfdir}/needrestart/conf.d/systole.conf
 put packaging/debian/etc/default/pacemaker %{settingsdir}/pacemaker
 put packaging/debian/systole-common.pacemaker.logrotate %{_sysconfdir}/logrotate.d/pacemaker
 put packaging/debian/systole-common.pacemaker.tmpfiles %{_tmpfilesdir}/pacemaker.conf
@@ -176,6 +178,11 @@ getent passwd systole-dashboard >/dev/null ||
 %systemd_preun pacemaker.service systole-dashboard.service systole-actions.socket systole-actions.service systole-lone-start.service
 
 %postun
+# Without the cluster, nothing would let the guarded units start.
+if [ "$1" -eq 0 ]; then
+    rm -f %{_sysconfdir}/systemd/system/*.d/40-systole-guard-1.conf
+    systemctl daemon-reload || :
+fi
 %systemd_postun pacemaker.service
 %systemd_postun_with_restart systole-dashboard.service
 
@@ -255,6 +262,8 @@ getent passwd systole-dashboard >/dev/null ||
 %doc %{_datadir}/doc/systole
 %config(noreplace) %{settingsdir}/pacemaker
 %config(noreplace) %{_sysconfdir}/logrotate.d/pacemaker
+%config(noreplace) %{_sysconfdir}/needrestart/conf.d/systole.conf
+%{_unitdir}/docker.service.d
 %{_tmpfilesdir}/pacemaker.conf
 %{_datadir}/pacemaker
 %{_datadir}/snmp

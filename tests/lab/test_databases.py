@@ -47,6 +47,17 @@ class Postgresql(ServiceTest):
         self.addClassCleanup(self.client.stop)
         self.assert_whole()
 
+    def test_1b_habits_on_the_standby_start_no_server(self):
+        """A handler of a playbook, and the scripts of the package."""
+        standby = self.roles(ADDRESS)[1]
+        # The image's policy would keep the package's scripts from starting units.
+        standby.run("[ ! -e /usr/sbin/policy-rc.d ] || mount --bind /usr/bin/true /usr/sbin/policy-rc.d")
+        for command in ("systemctl restart postgresql", "systemctl restart postgresql@15-main",
+                        "DEBIAN_FRONTEND=noninteractive dpkg-reconfigure postgresql-common postgresql-15"):
+            standby.run(command, timeout=SECONDS)
+            standby.run("! pgrep --exact postgres")
+        self.assert_whole()
+
     def cut_active(self, active, _standby):
         """A fault."""
         self.cut_power(active)

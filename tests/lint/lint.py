@@ -46,7 +46,7 @@ LAYERS = {
     "crmd/core": CORE_LIBRARIES,
     **{part: CORE_LIBRARIES + CORE_PARTS[:place] for place, part in enumerate(CORE_PARTS)},
     "crmd/remote_login": [],
-    "crmd/shell": ["lib", "policy", "crmd/core"],
+    "crmd/shell": ["lib", "policy", "crmd/core", "agents/executor/shell/active_units.h", "agents/native/health/target.h"],
     "crmd/supervisor": ["lib"],
     "crmd/tools": ["lib", "policy", "crmd/prediction"],
     "crmd/tools/input": ["lib"],

@@ -1,9 +1,15 @@
+# The connection to systemd, which the controller uses too.
+systole_library(agents_executor_bus
+  SOURCES active_units.cc bus_connection.cc systemd_bus.cc
+  DEPS lib_daemon
+  SYSTEM PkgConfig::SYSTEMD
+)
+
 # The executor's process: agents, journal, endpoint.
 systole_library(agents_executor_shell
   SOURCES
     agent_result.cc
     agent_runner.cc
-    bus_connection.cc
     endpoint.cc
     executor.cc
     fencer_devices.cc
@@ -17,7 +23,9 @@ systole_library(agents_executor_shell
     watcher.cc
     orphans.cc
     space_reserve.cc
-  DEPS agents_executor_core agents_executor_run_file lib_client lib_ocf lib_process lib_ipc lib_xml
+    unit_adoption.cc
+    unit_files.cc
+  DEPS agents_executor_bus agents_executor_core agents_executor_run_file lib_client lib_ocf lib_process lib_ipc lib_xml
        lib_mounts lib_netlink
   SYSTEM PkgConfig::SYSTEMD
 )

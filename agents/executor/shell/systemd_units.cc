@@ -3,10 +3,6 @@
 #include <systemd/sd-bus.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <filesystem>
-#include <fstream>
 #include <utility>
 
 #include "agents/executor/shell/agent_result.h"
@@ -20,15 +16,7 @@ namespace {
 using base::Errc;
 using model::ExecutionStatus;
 using model::ExitCode;
-namespace fs = std::filesystem;
 
-constexpr const char* kManagerPath = "/org/freedesktop/systemd1";
-constexpr const char* kManager = "org.freedesktop.systemd1.Manager";
-constexpr const char* kUnit = "org.freedesktop.systemd1.Unit";
-constexpr const char* kService = "org.freedesktop.systemd1.Service";
-constexpr const char* kProperties = "org.freedesktop.DBus.Properties";
-constexpr const char* kDropIn = "50-pacemaker.conf";
-constexpr std::string_view kControlled = "Cluster Controlled ";
 constexpr Milliseconds kBeforeAskingAgain{100};
 /// The LoadState of a unit that can be started.
 constexpr std::string_view kLoaded = "loaded";
@@ -46,46 +34,6 @@ AgentResult succeeded() {
 AgentResult not_loaded(const std::string& unit, const std::string& load_state) {
   return refused(ExitCode::kNotInstalled, ExecutionStatus::kNotInstalled,
                  base::cat("unit ", unit, " is ", load_state));
-}
-
-std::string read_string(sd_bus_message* message) {
-  const char* text = nullptr;
-  const int code = sd_bus_message_read(message, "s", &text);
-  return code > 0 && text != nullptr ? text : "";
-}
-
-std::string read_path(sd_bus_message* message) {
-  const char* text = nullptr;
-  const int code = sd_bus_message_read(message, "o", &text);
-  return code > 0 && text != nullptr ? text : "";
-}
-
-std::string read_variant_string(sd_bus_message* message) {
-  const char* text = nullptr;
-  const int code = sd_bus_message_read(message, "v", "s", &text);
-  return code > 0 && text != nullptr ? text : "";
-}
-
-std::uint32_t read_variant_number(sd_bus_message* message) {
-  std::uint32_t number = 0;
-  return sd_bus_message_read(message, "v", "u", &number) > 0 ? number : 0;
-}
-
-/// Whether a unit's property Job is set.
-bool names_job(sd_bus_message* message) {
-  std::uint32_t number = 0;
-  return sd_bus_message_read(message, "v", "(uo)", &number, nullptr) > 0 && number != 0;
-}
-
-/// The process ids in the reply to GetProcesses.
-std::vector<std::uint32_t> read_processes(sd_bus_message* message) {
-  std::vector<std::uint32_t> processes;
-  if (sd_bus_message_enter_container(message, 'a', "(sus)") <= 0) return processes;
-  std::uint32_t pid = 0;
-  while (sd_bus_message_read(message, "(sus)", nullptr, &pid, nullptr) > 0) {
-    processes.push_back(pid);
-  }
-  return processes;
 }
 
 /// What remains of a service that is inactive or failed.
@@ -113,21 +61,6 @@ std::uint32_t surviving_process(const Remains& remains) {
   return spares_children && (had_main || stopped_cleanly) ? 0 : remains.processes.front();
 }
 
-/// ActiveState among the changed properties of a PropertiesChanged signal; empty if it is not
-/// there.
-std::string read_changed_active_state(sd_bus_message* message) {
-  if (sd_bus_message_enter_container(message, 'a', "{sv}") <= 0) return "";
-  while (sd_bus_message_enter_container(message, 'e', "sv") > 0) {
-    if (read_string(message) == "ActiveState") return read_variant_string(message);
-    if (sd_bus_message_skip(message, "v") < 0 || sd_bus_message_exit_container(message) < 0) break;
-  }
-  return "";
-}
-
-fs::path drop_in_folder_of(const SystemdSettings& settings, const std::string& unit) {
-  return fs::path(settings.drop_in_folder) / (unit + ".d");
-}
-
 }  // namespace
 
 std::optional<AgentResult> unit_state_result(std::string_view active_state) {
@@ -140,17 +73,10 @@ std::optional<AgentResult> unit_state_result(std::string_view active_state) {
   return result;
 }
 
-base::Result<BusHandle> open_system_bus() {
-  sd_bus* bus = nullptr;
-  const int code = sd_bus_open_system(&bus);
-  if (code >= 0) return BusHandle(bus);
-  const bool is_short = code == -EMFILE || code == -ENFILE || code == -ENOMEM || code == -EAGAIN;
-  return {is_short ? Errc::kBusy : Errc::kNotConnected,
-          base::cat("cannot connect to the system bus: ", strerror(-code))};
-}
-
 SystemdUnits::SystemdUnits(daemon::EventLoop& loop, SystemdSettings settings)
-    : loop_(loop), settings_(std::move(settings)) {}
+    : loop_(loop),
+      settings_(std::move(settings)),
+      files_(settings_.drop_in_folder, settings_.permit_folders) {}
 
 SystemdUnits::~SystemdUnits() = default;
 
@@ -163,6 +89,14 @@ void SystemdUnits::run(const Agent& agent, const Operation& operation, Done done
   Task& task = tasks_[id];
   task.unit = ocf::unit_name(agent.type);
   task.action = operation.action;
+  task.is_probe = operation.action != "start" && !operation.recurring();
+  for (const auto& [name, value] : operation.parameters) {
+    if (name == "CRM_meta_op_target_rc")
+      task.expects_stopped = operation.recurring() && value == "7";
+    if (name != model::kMountsParameter) continue;
+    for (const std::string_view each : base::split(value, model::kMountSeparator))
+      task.mounts.emplace_back(each);
+  }
   task.done = std::move(done);
   task.begun = std::chrono::steady_clock::now();
   task.yields_until = task.begun + std::min(settings_.job_patience, operation.timeout / 4);
@@ -233,7 +167,8 @@ void SystemdUnits::look_at_unit(TaskId id) {
   if (!task.job.empty()) {
     confirm(id);
   } else if (task.action == "stop") {
-    ask_property(id, kUnit, "LoadState", [this, id](const std::string& state) { stop(id, state); });
+    ask_property(id, kUnitInterface, "LoadState",
+                 [this, id](const std::string& state) { stop(id, state); });
   } else if (task.action == "monitor" || task.action == "status") {
     monitor(id);
   } else if (task.action == "start") {
@@ -249,10 +184,11 @@ void SystemdUnits::look_at_unit(TaskId id) {
 /// systemd forgets a stopped unit that nothing refers to, and reads its files again at the next
 /// question. Only a unit that it has kept needs a reload, which takes long on a busy machine.
 void SystemdUnits::start(TaskId id) {
-  if (const base::Result<void> written = write_drop_in(tasks_.at(id).unit); !written) {
+  files_.permit(tasks_.at(id).unit);
+  if (const base::Result<void> written = files_.write_drop_in(tasks_.at(id).unit); !written) {
     base::log(base::LogLevel::kWarning, written.error().message, ", ignoring");
   }
-  ask_property(id, kUnit, "Description", [this, id](const std::string& description) {
+  ask_property(id, kUnitInterface, "Description", [this, id](const std::string& description) {
     if (description.starts_with(kControlled)) return run_start_job(id);
     reload(id, [this, id] { run_start_job(id); });
   });
@@ -260,19 +196,20 @@ void SystemdUnits::start(TaskId id) {
 
 void SystemdUnits::run_start_job(TaskId id) {
   // Not before the reload: its file may have come just now, with a shared disk.
-  ask_property(id, kUnit, "LoadState", [this, id](const std::string& state) {
+  ask_property(id, kUnitInterface, "LoadState", [this, id](const std::string& state) {
     if (state != kLoaded) return finish(id, not_loaded(tasks_.at(id).unit, state));
     // This resets the unit's start limit. The cluster has pauses of its own between attempts.
     bus_->call({destination(), kManagerPath, kManager, "ResetFailedUnit"}, {tasks_.at(id).unit},
                [](const base::Result<sd_bus_message*>&) {});
-    run_job(id, "StartUnit");
+    start_or_replace(id);
   });
 }
 
 /// The drop-in orders the stop after that of the cluster manager, which waits for this one when it
 /// is stopped itself.
 void SystemdUnits::stop(TaskId id, const std::string& load_state) {
-  if (remove_drop_in(tasks_.at(id).unit)) {
+  const bool has_masked = files_.mask_packaged_order(tasks_.at(id).unit);
+  if (files_.remove(tasks_.at(id).unit) || has_masked) {
     // The unit may not be loaded any more after this.
     reload(id, [this, id] { look_at_unit(id); });
   } else if (load_state == kLoaded) {
@@ -280,7 +217,7 @@ void SystemdUnits::stop(TaskId id, const std::string& load_state) {
     run_stop_job(id);
   } else {
     // What runs goes on when its file is masked, removed or broken.
-    ask_property(id, kUnit, "ActiveState", [this, id](const std::string& state) {
+    ask_property(id, kUnitInterface, "ActiveState", [this, id](const std::string& state) {
       if (state == "inactive") {
         confirm_stop(id, state);  // systemd refuses a job for what it does not know.
       } else {
@@ -354,7 +291,7 @@ void SystemdUnits::conclude(TaskId id, std::string_view result) {
 }
 
 void SystemdUnits::confirm_service(TaskId id) {
-  ask_property(id, kService, "Type", [this, id](const std::string& type) {
+  ask_property(id, kServiceInterface, "Type", [this, id](const std::string& type) {
     if (!starts_unconfirmed(type)) return confirm(id);
     tasks_.at(id).pause = loop_.call_after(settings_.probation, [this, id] { confirm(id); });
   });
@@ -364,7 +301,7 @@ void SystemdUnits::confirm_service(TaskId id) {
 /// that were left to the monitor, the unit would be restarted on this node for ever; a start that
 /// fails sends it to another.
 void SystemdUnits::confirm(TaskId id) {
-  ask_property(id, kUnit, "ActiveState", [this, id](const std::string& state) {
+  ask_property(id, kUnitInterface, "ActiveState", [this, id](const std::string& state) {
     Task& task = tasks_.at(id);
     const std::optional<AgentResult> found = unit_state_result(state);
     const ExitCode wanted = task.action == "stop" ? ExitCode::kNotRunning : ExitCode::kOk;
@@ -400,30 +337,30 @@ void SystemdUnits::find_survivor(TaskId id, const std::string& active_state,
   const auto with_processes = [=, this](sd_bus_message* listed) {
     const std::vector<std::uint32_t> processes = read_processes(listed);
     if (processes.empty()) return next(0);
-    ask_property(id, kUnit, "LoadState", [=, this](const std::string& load_state) {
-      ask_property(id, kService, "KillMode", [=, this](const std::string& kill_mode) {
-        ask(id, {destination(), path.c_str(), kProperties, "Get"}, {kService, "ExecMainPID"},
-            [=](sd_bus_message* main) {
+    ask_property(id, kUnitInterface, "LoadState", [=, this](const std::string& load_state) {
+      ask_property(id, kServiceInterface, "KillMode", [=, this](const std::string& kill_mode) {
+        ask(id, {destination(), path.c_str(), kProperties, "Get"},
+            {kServiceInterface, "ExecMainPID"}, [=](sd_bus_message* main) {
               next(surviving_process(
                   {active_state, processes, load_state, kill_mode, read_variant_number(main)}));
             });
       });
     });
   };
-  ask(id, {destination(), path.c_str(), kService, "GetProcesses"}, {}, with_processes);
+  ask(id, {destination(), path.c_str(), kServiceInterface, "GetProcesses"}, {}, with_processes);
 }
 
 /// A unit without a file is "not running". "Not installed" would ban it from the node, where its
 /// file may be by the time of its start.
 void SystemdUnits::monitor(TaskId id) {
-  ask_property(id, kUnit, "ActiveState", [this, id](const std::string& state) {
+  ask_property(id, kUnitInterface, "ActiveState", [this, id](const std::string& state) {
     std::optional<AgentResult> result = unit_state_result(state);
     if (!result) {
       tasks_.at(id).waits_for_state = true;
     } else if (result->code == ExitCode::kOk) {
       const Task& task = tasks_.at(id);
       active_units_[task.path].insert(task.unit);
-      finish(id, *std::move(result));
+      adopt(id);
     } else {
       confirm_inactive(id, state, *result);
     }
@@ -434,17 +371,21 @@ void SystemdUnits::monitor(TaskId id) {
 void SystemdUnits::confirm_inactive(TaskId id, const std::string& state,
                                     const AgentResult& stopped) {
   const auto with_survivor = [this, id, state, stopped](std::uint32_t survivor) {
+    // Such a probe ends the claim, as when the service was moved by hand.
+    if (survivor == 0 && tasks_.at(id).is_probe && files_.remove(tasks_.at(id).unit))
+      return reload(id, [this, id] { look_at_unit(id); });
     if (survivor == 0) return finish(id, stopped);
     // The process may belong to a start that has begun since the state was read.
-    ask_property(id, kUnit, "ActiveState", [this, id, state, survivor](const std::string& later) {
-      if (later != state) return monitor(id);
-      finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kDone,
-                         base::cat("the unit is ", state, ", but its process ", survivor,
-                                   " still runs")));
-    });
+    ask_property(id, kUnitInterface, "ActiveState",
+                 [this, id, state, survivor](const std::string& later) {
+                   if (later != state) return monitor(id);
+                   finish(id, refused(ExitCode::kGenericError, ExecutionStatus::kDone,
+                                      base::cat("the unit is ", state, ", but its process ",
+                                                survivor, " still runs")));
+                 });
   };
   const std::string path = tasks_.at(id).path;
-  ask(id, {destination(), path.c_str(), kProperties, "Get"}, {kUnit, "Job"},
+  ask(id, {destination(), path.c_str(), kProperties, "Get"}, {kUnitInterface, "Job"},
       [this, id, state, with_survivor](sd_bus_message* message) {
         if (names_job(message) && yields(id)) return begin_again(id);
         find_survivor(id, state, with_survivor);
@@ -453,7 +394,7 @@ void SystemdUnits::confirm_inactive(TaskId id, const std::string& state,
 
 void SystemdUnits::state_changed(sd_bus_message* message) {
   const char* path = sd_bus_message_get_path(message);
-  if (path == nullptr || read_string(message) != kUnit) return;
+  if (path == nullptr || read_string(message) != kUnitInterface) return;
   std::vector<TaskId> waiting;
   for (const auto& [id, task] : tasks_) {
     if (task.waits_for_state && task.path == path) waiting.push_back(id);
@@ -470,31 +411,6 @@ void SystemdUnits::report_if_down(const std::string& path, sd_bus_message* messa
   if (state != "failed" && state != "inactive") return;
   const auto names = active_units_.extract(path);
   for (const std::string& unit : names.mapped()) report_unit_down(unit);
-}
-
-base::Result<void> SystemdUnits::write_drop_in(const std::string& unit) {
-  const fs::path folder = drop_in_folder_of(settings_, unit);
-  std::error_code error;
-  fs::create_directories(folder, error);
-  std::ofstream file(folder / kDropIn, std::ios::trunc);
-  file << "[Unit]\n"
-       << "Description=" << kControlled << unit.substr(0, unit.rfind('.')) << "\n"
-       << "Before=pacemaker.service pacemaker_remote.service\n";
-  if (unit.ends_with(ocf::kServiceSuffix)) file << "\n[Service]\nRestart=no\n";
-  file.close();
-  // Of a file that not everybody may read systemd warns at each reload.
-  fs::permissions(folder, fs::perms{0755}, error);
-  fs::permissions(folder / kDropIn, fs::perms{0644}, error);
-  if (file) return {};
-  return {Errc::kIo, base::cat("cannot write ", (folder / kDropIn).string())};
-}
-
-bool SystemdUnits::remove_drop_in(const std::string& unit) {
-  const fs::path folder = drop_in_folder_of(settings_, unit);
-  std::error_code error;
-  const bool removed = fs::remove(folder / kDropIn, error);
-  fs::remove(folder, error);  // Only when it is empty.
-  return removed;
 }
 
 void SystemdUnits::ask_manager(TaskId id, const char* method,

@@ -9,9 +9,11 @@
 #include <string>
 #include <string_view>
 
-#include "agents/executor/shell/bus_connection.h"
+#include "agents/executor/shell/systemd_bus.h"
+#include "agents/executor/shell/unit_files.h"
 #include "agents/executor/shell/unit_manager.h"
 #include "lib/daemon/event_loop.h"
+#include "lib/model/unit_guard.h"
 
 namespace systole::executor {
 
@@ -23,19 +25,17 @@ struct SystemdSettings {
   /// Opens a connection to the bus that systemd is on.
   std::function<base::Result<BusHandle>()> open{};
   /// Its name there; empty on a connection that leads to it directly.
-  std::string bus_name = "org.freedesktop.systemd1";
+  std::string bus_name = kSystemdBusName;
   /// Where units get settings that hold until the next boot.
   std::string drop_in_folder = "/run/systemd/system";
+  std::vector<std::string> permit_folders{std::string(model::kClaimPermits),
+                                          std::string(model::kSparePermits)};
   /// How long a service that does not tell when it is ready has to last to count as started.
   Milliseconds probation{500};
   /// How long a monitor or a stop waits for a job that somebody else has given to the unit. It is
   /// at most a quarter of the operation's timeout.
   Milliseconds job_patience{3000};
 };
-
-/// The system bus of this machine ($DBUS_SYSTEM_BUS_ADDRESS). kNotConnected, or kBusy when
-/// descriptors or memory are short.
-base::Result<BusHandle> open_system_bus();
 
 /// Units of systemd as resources, over D-Bus. While the cluster runs a unit, systemd does not
 /// restart it by itself, and stops it at shutdown only after the cluster manager: a drop-in says
@@ -53,6 +53,9 @@ class SystemdUnits final : public UnitManager {
   struct Task {
     std::string unit{};
     std::string action{};
+    bool is_probe = false;
+    bool expects_stopped = false;       ///< a recurring monitor of the role Stopped
+    std::vector<std::string> mounts{};  ///< the directories that it has yet to be compared with
     Done done{};
     std::chrono::steady_clock::time_point begun{};
     std::chrono::steady_clock::time_point yields_until{};  ///< to the jobs of others
@@ -90,8 +93,14 @@ class SystemdUnits final : public UnitManager {
   void state_changed(sd_bus_message* message);
   void report_if_down(const std::string& path, sd_bus_message* message);
 
-  base::Result<void> write_drop_in(const std::string& unit);
-  bool remove_drop_in(const std::string& unit);
+  // unit_adoption.cc
+  void start_or_replace(TaskId id);
+  void adopt(TaskId id);
+  /// Gives `next` the directory of a mount that is newer than the active unit, or an empty text.
+  void find_newer_mount(TaskId id, const std::function<void(const std::string&)>& next);
+  void compare_next_mount(TaskId id, std::uint64_t started,
+                          const std::function<void(const std::string&)>& next);
+
   /// Calls a method of the manager; an error ends the task.
   void ask_manager(TaskId id, const char* method, const std::vector<std::string>& arguments,
                    const Next& next);
@@ -107,6 +116,7 @@ class SystemdUnits final : public UnitManager {
 
   daemon::EventLoop& loop_;
   SystemdSettings settings_;
+  UnitFiles files_;
   TaskId last_ = 0;
   std::map<TaskId, Task> tasks_;
   /// The units that a monitor found active and that have not been reported as down since, by their

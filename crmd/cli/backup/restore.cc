@@ -6,6 +6,7 @@
 #include "crmd/cli/backup/archive.h"
 #include "crmd/cli/cluster/new_node.h"
 #include "crmd/cli/nodes/managed_units.h"
+#include "crmd/cli/nodes/unit_guards.h"
 #include "crmd/cli/plan/editing.h"
 #include "crmd/cli/plan/recorded_values.h"
 #include "crmd/cli/verbs/temporary.h"
@@ -222,6 +223,7 @@ class Restoration {
     if (machine.state == Machine::State::kUnused) done = cluster_command::clear_machine(node);
     if (done) done = nodes::write_files(node, files, steps_);
     if (done) done = nodes::disable_units(node, nodes::managed_units(cib_.root()), steps_);
+    if (done) done = nodes::complete_guards(node, cib_.root().first_child("configuration"), steps_);
     if (done && saved.runs_sbd) done = node.execute({{"systemctl", "enable", "sbd"}});
     return done ? cluster_command::install_cluster_files(node, "", conf_, settings_) : done;
   }

@@ -21,6 +21,8 @@ std::vector<std::string> fence_targets(const Facts& facts) {
   }
   for (const policy::Node& node : facts.status.nodes) {
     if (node.kind == policy::NodeKind::kRemote) targets.emplace_back(node.name);
+    // A voter is fenced only if it has run the cluster manager.
+    if (node.only_votes && (node.pending || !node.online)) std::erase(targets, node.name);
   }
   return targets;
 }

@@ -26,6 +26,7 @@ constexpr Rule kRules[] = {
     {"mounted-at-boot", Severity::kError, find_boot_mounts, true},
     {"umbrella-unit", Severity::kError, find_umbrella_units, true},
     {"agent-missing", Severity::kError, find_missing_agents, true},
+    {"unit-not-guarded", Severity::kWarning, find_unguarded_units, true},
     {"agent-invalid", Severity::kWarning, find_invalid_agents, true},
     {"file-differs", Severity::kWarning, find_differing_files, true},
     {"fence-race", Severity::kWarning, find_fence_race, true},

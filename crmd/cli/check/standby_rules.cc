@@ -196,7 +196,7 @@ std::map<std::string, NodeQuestions> standby_questions(const Facts& facts) {
   const std::vector<std::string> mounted = mounted_folders(facts);
   for (const policy::NodeId node_id : facts.status.node_order) {
     const policy::Node& node = facts.status.node(node_id);
-    if (node.is_guest()) continue;
+    if (node.is_guest() || node.only_votes) continue;
     NodeQuestions& asked = questions[std::string(node.name)];
     for (const policy::RscId id : facts.primitives) {
       const policy::Resource& resource = facts.status.resource(id);

@@ -42,7 +42,7 @@ std::vector<std::string> list_suggestions(const Facts& facts) {
     suggestions.push_back(base::cat(
         "Set interleave=true on ", id,
         ". Otherwise it restarts on all nodes whenever the clone before it starts on one node, "
-        "which failure-policy=retry repeats for as long as that start fails."));
+        "which failure-policy=retry repeats for as long as that instance keeps crashing."));
   }
   std::vector<std::string_view> without_policy;
   for (const policy::RscId id : facts.primitives) {

@@ -1,8 +1,11 @@
 #include <algorithm>
 
 #include "crmd/cli/check/rules.h"
+#include "crmd/cli/nodes/unit_guards.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
+#include "policy/status/node_named.h"
+#include "policy/status/queries.h"
 
 namespace systole::crmd::check_command {
 namespace {
@@ -74,6 +77,31 @@ Findings find_other_starters(const Facts& facts) {
       for (const nodes::Starter& starter : report.starters) {
         merge_finding(starter_finding(resource, node, report.unit.id(), starter), findings);
       }
+    }
+  }
+  return findings;
+}
+
+Findings find_unguarded_units(const Facts& facts) {
+  const policy::Status& status = facts.status;
+  Findings findings;
+  for (const auto& [node, answers] : facts.standby) {
+    const auto host = policy::node_named(status, node);
+    if (!host || status.node(*host).is_remote_kind()) continue;
+    for (const auto& [resource, report] : answers.units) {
+      const auto id = policy::find_resource(status, resource);
+      if (!id || policy::clone_of(status, *id) ||
+          status.resource(*id).agent.standard != "systemd" ||
+          report.unit.value("LoadState") != "loaded" || nodes::has_guard(report.unit)) {
+        continue;
+      }
+      const std::string service(status.resource(policy::top_of(status, *id)).id);
+      merge_finding({.subject = service,
+                     .problem = base::cat(report.unit.id(), " has no guard on ", node, "."),
+                     .consequence = "A 'systemctl restart' on a standby runs the service twice.",
+                     .fix = "Add the guard. This restarts nothing.",
+                     .commands = {"systole service guard " + base::shell_quote(service)}},
+                    findings);
     }
   }
   return findings;

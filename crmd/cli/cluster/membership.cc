@@ -13,6 +13,7 @@
 #include "crmd/cli/nodes/managed_units.h"
 #include "crmd/cli/nodes/sbd.h"
 #include "crmd/cli/nodes/timeouts.h"
+#include "crmd/cli/nodes/unit_guards.h"
 #include "crmd/cli/plan/editing.h"
 #include "crmd/cli/plan/operations.h"
 #include "crmd/facts/fence_routes.h"
@@ -128,7 +129,9 @@ Result<void> copy_cluster_files(Session& member, Session& newcomer, nodes::Steps
     return true;
   });
   const auto differing = nodes::files_to_write(newcomer, *files);
-  const auto done = differing ? nodes::write_files(newcomer, *differing, steps) : differing.error();
+  auto done = differing ? nodes::write_files(newcomer, *differing, steps) : differing.error();
+  if (done)
+    done = nodes::complete_guards(newcomer, cib->root().first_child("configuration"), steps);
   return done ? nodes::disable_units(newcomer, nodes::managed_units(cib->root()), steps) : done;
 }
 

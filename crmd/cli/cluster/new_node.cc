@@ -7,6 +7,7 @@
 #include "crmd/cli/nodes/conf_rollout.h"
 #include "crmd/cli/nodes/network.h"
 #include "crmd/cli/nodes/sbd.h"
+#include "crmd/cli/nodes/unit_guards.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/client/cib_file.h"
@@ -204,7 +205,8 @@ Result<void> retire(Session& node, const corosync_conf::Settings& settings, node
     // The unit need not be installed.
     if (auto done = node.attempt({{"systemctl", "disable", unit}}); !done) return done.error();
   }
-  Result<void> done = clear_machine(node);
+  Result<void> done = nodes::remove_guards(node, {}, steps);
+  if (done) done = clear_machine(node);
   if (done) done = node.set_aside("/etc/corosync", "authkey");
   return done ? node.set_aside("/etc/corosync", "corosync.conf") : done;
 }

@@ -18,6 +18,7 @@ systole_library(crmd_cli_nodes
     watched_paths.cc
     unit.cc
     unit_survey.cc
+    unit_guards.cc
     calling_user.cc
     cluster_files.cc
     managed_units.cc

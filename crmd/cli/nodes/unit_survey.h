@@ -51,6 +51,9 @@ class UnitSurvey {
 
   base::Result<UnitReport> report(const std::string& name);
 
+  /// The unit is empty if it cannot be read.
+  const Unit& show(const std::string& name);
+
   /// Whether a boot target pulls the unit in, through units and triggers that are no resources.
   bool starts_at_boot(const std::string& name);
 
@@ -60,7 +63,6 @@ class UnitSurvey {
 
  private:
   std::string output(std::vector<std::string> argv);
-  const Unit& show(const std::string& name);
   bool is_managed(const std::string& name);
   std::vector<std::string> unmanaged(const UnitNames& names);
   bool is_loose_trigger(const Unit& unit, const std::string& trigger);

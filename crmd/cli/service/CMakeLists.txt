@@ -3,6 +3,7 @@ systole_library(crmd_cli_service
     adding.cc
     balancer.cc
     changing.cc
+    guarding.cc
     companions.cc
     edit_review.cc
     group.cc

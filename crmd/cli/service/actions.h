@@ -55,6 +55,11 @@ base::Result<int> add_service(cli::Call& call, apply_command::Application& appli
                               const std::string& name);
 base::Result<int> change_service(cli::Call& call, apply_command::Application& application,
                                  const std::string& name);
+base::Result<int> guard_service(cli::Call& call, apply_command::Application& application,
+                                const std::string& name);
+/// Removes the guards of the units that have ceased to be resources since the configuration
+/// `before`. It may fail, because each controller also lifts them.
+void remove_unused_guards(cli::Call& call, const facts::Source& source, xml::Element before);
 /// An empty name stands for all services.
 base::Result<int> show_services(cli::Call& call, const std::string& name);
 

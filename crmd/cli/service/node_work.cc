@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "crmd/cli/nodes/managed_units.h"
+#include "crmd/cli/plan/operations.h"
 #include "crmd/cli/service/group.h"
 #include "lib/base/strings.h"
+#include "lib/model/voter.h"
 #include "lib/ocf/unit_name.h"
 
 namespace systole::crmd::service_command {
@@ -25,9 +27,9 @@ bool runs_on(const Member& member, const nodes::Session& node) {
   return member.nodes.empty() || std::ranges::count(member.nodes, node.name()) > 0;
 }
 
-void raise_timeouts(const nodes::Unit& unit, ocf::Metadata& metadata) {
+void raise_timeout(const nodes::Unit& unit, std::string_view operation, ocf::Metadata& metadata) {
   for (ocf::ActionMetadata& action : metadata.actions) {
-    if (action.name != "start" && action.name != "stop") continue;
+    if (action.name != operation) continue;
     action.timeout = std::max(action.timeout, unit.needed_timeout(action.name));
   }
 }
@@ -69,6 +71,14 @@ Result<void> validate_members(nodes::Session& node, const std::vector<Member>& m
 
 }  // namespace
 
+bool only_votes(xml::Element configuration, const std::string& node) {
+  const xml::Element entry = plan_command::find_node(configuration, node);
+  return entry && base::parse_bool(plan_command::value_of(entry, plan_command::kInstance,
+                                                          model::kOnlyVotesAttribute)
+                                       .value_or(""))
+                      .value_or(false);
+}
+
 Result<nodes::RunningCluster*> NodeWork::cluster() {
   if (cluster_) return &*cluster_;
   auto opened = nodes::RunningCluster::open(
@@ -94,6 +104,7 @@ Result<void> NodeWork::survey(xml::Element cib, std::vector<Member>& members) {
   }
   nodes::RunningCluster& opened = **found;
   for (const corosync_conf::Node& machine : opened.settings().nodes) {
+    if (only_votes(cib, machine.name)) continue;
     const auto session = opened.session(machine.name);
     auto node = session ? survey_node(**session, members) : session.error();
     if (node) {
@@ -123,7 +134,12 @@ Result<NodeWork::Node> NodeWork::survey_node(nodes::Session& session,
       auto report = units.report(name);
       if (!report) return report.error();
       if (is_unit(member.agent)) {
-        raise_timeouts(report->unit, member.metadata);
+        raise_timeout(report->unit, "start", member.metadata);
+        raise_timeout(report->unit, "stop", member.metadata);
+        // The stop of a timer waits for that of its job.
+        for (const std::string& job :
+             report->unit.related(name.ends_with(".timer") ? "Triggers" : ""))
+          raise_timeout(units.show(job), "stop", member.metadata);
         note_unit(session.name(), *report);
       } else {
         // The agent takes the place of this unit, so only the unit itself is disabled.
@@ -194,12 +210,30 @@ void NodeWork::plan_disablings(Node& node, Preview& preview, Review& found) {
   found.has_work = found.has_work || (!is_new && !node.disablings.empty());
 }
 
+Result<void> NodeWork::plan_guards(Node& node, const Preview& preview, Review& found) {
+  const nodes::UnitNames before = nodes::managed_units(preview.cib.root());
+  nodes::UnitNames names;
+  for (const auto& [name, report] : node.units) {
+    names.insert(name);
+    if (!before.contains(name)) newcomers_.insert(name);
+  }
+  auto guards = nodes::missing_guards(*node.session, preview.configuration.root(), names);
+  if (!guards) return guards.error();
+  node.guards = *std::move(guards);
+  if (!preview.changes.empty() || node.guards.empty()) return {};
+  found.has_work = true;
+  warnings_.insert(cat("The units get their guards on ", node.session->name(), "."));
+  return {};
+}
+
 Result<void> NodeWork::review(const std::vector<Member>& members, Preview& preview, Review& found) {
   for (Node& node : nodes_) {
     for (const auto& [name, report] : node.units) {
       if (auto distinct = check_aliases(name, report.unit, preview); !distinct) return distinct;
     }
-    if (const auto asked = validate_members(*node.session, members, preview, found); asked) {
+    Result<void> asked = validate_members(*node.session, members, preview, found);
+    if (asked) asked = plan_guards(node, preview, found);
+    if (asked) {
       plan_disablings(node, preview, found);
     } else {
       unreachable_.push_back(asked.error().message);
@@ -271,6 +305,8 @@ Result<void> NodeWork::take_over_units() {
   for (const Node& node : nodes_) {
     if (auto done = disable_on(node); !done) return done;
     if (auto done = verify_on(node); !done) return done;
+    if (auto done = nodes::write_guards(*node.session, node.guards, newcomers_, steps_); !done)
+      return done;
   }
   // The service is interrupted only after everything else has succeeded.
   for (const Node& node : nodes_) {

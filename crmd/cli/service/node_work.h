@@ -8,6 +8,7 @@
 
 #include "crmd/cli/apply/application.h"
 #include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/cli/nodes/unit_guards.h"
 #include "crmd/cli/nodes/unit_survey.h"
 #include "crmd/cli/service/members.h"
 
@@ -15,6 +16,9 @@ namespace systole::crmd::service_command {
 
 /// Whether a node that cannot be asked is an objection, or only a warning.
 enum class Reach : std::uint8_t { kAllNodes, kWherePossible };
+
+/// Whether the node has the attribute of lib/model/voter.h. It then need not have Systole.
+bool only_votes(xml::Element configuration, const std::string& node);
 
 /// What the nodes say about a service, and the work on them. Call the functions in this order.
 class NodeWork {
@@ -32,7 +36,8 @@ class NodeWork {
   base::Result<void> review(const std::vector<Member>& members, plan_command::Preview& preview,
                             apply_command::Review& found);
 
-  /// Disables the units and their triggers, and verifies that they no longer start by themselves.
+  /// Disables and guards the units and their triggers, and verifies that they no longer start by
+  /// themselves.
   base::Result<void> take_over_units();
 
  private:
@@ -44,6 +49,7 @@ class NodeWork {
     nodes::Session* session = nullptr;
     std::map<std::string, nodes::UnitReport> units{};  ///< by the name that the member has
     std::vector<Disabling> disablings{};
+    nodes::Guards guards{};  ///< that are missing
   };
 
   base::Result<Node> survey_node(nodes::Session& session, std::vector<Member>& members);
@@ -51,6 +57,8 @@ class NodeWork {
   void note_unit(const std::string& node, const nodes::UnitReport& report);
   static void plan_disablings(Node& node, plan_command::Preview& preview,
                               apply_command::Review& found);
+  base::Result<void> plan_guards(Node& node, const plan_command::Preview& preview,
+                                 apply_command::Review& found);
   base::Result<void> disable_on(const Node& node);
   base::Result<void> verify_on(const Node& node) const;
   base::Result<void> stop_on(const Node& node);
@@ -60,6 +68,7 @@ class NodeWork {
   Reach reach_;
   std::optional<nodes::RunningCluster> cluster_;
   nodes::UnitNames managed_;
+  nodes::UnitNames newcomers_;  ///< the units that the change makes resources
   std::vector<Node> nodes_;
   std::vector<std::string> unreachable_;  ///< an error message for each other node
   std::set<std::string> risks_;           ///< clauses; a new service is refused for them

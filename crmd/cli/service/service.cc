@@ -20,6 +20,9 @@ constexpr std::string_view kServiceHelp =
     "all nodes can run the members. It stops and disables the units there, with their sockets and\n"
     "timers, and objects if anything but the cluster would still start a member.\n"
     "\n"
+    "Each unit also gets a guard, so that it starts only where the cluster runs it, or in\n"
+    "maintenance. 'guard' adds that to a service that lacks it, without a restart.\n"
+    "\n"
     "--check sends a request every 5 seconds. Three failures in a row restart the agents and\n"
     "units. A host name in the URL stands for the service's first address.\n"
     "\n"
@@ -79,7 +82,8 @@ constexpr std::array kOptionRows = {
     OptionRow{kAfter, kBoth},     OptionRow{kIndependentOf, "change"},
 };
 
-base::Result<int> remove_service(Application& application, const std::string& name) {
+base::Result<int> remove_service(cli::Call& call, Application& application,
+                                 const std::string& name) {
   const auto cib = application.source().read_cib();
   if (!cib) return cib.error();
   const auto find = [&](xml::Element root) { return plan_command::find_resource(root, name); };
@@ -121,16 +125,21 @@ base::Result<int> remove_service(Application& application, const std::string& na
       application.run({.request = {.edit = stop}, .review = review, .must_settle = true});
   if (!stopped) return stopped.error();
   if (!*stopped) return application.finish();
-  return application.complete({.request = {.edit = erase}, .review = review});
+  const auto erased = application.run({.request = {.edit = erase}, .review = review});
+  if (!erased) return erased.error();
+  remove_unused_guards(call, application.source(),
+                       cib->document.root().first_child("configuration"));
+  return application.finish();
 }
 
 base::Result<int> run_service(cli::Call& call) {
   const std::vector<std::string>& arguments = call.arguments();
   const std::string action = arguments.empty() ? "" : arguments[0];
-  const bool is_change = action == "add" || action == "change" || action == "remove";
+  const bool is_change =
+      action == "add" || action == "change" || action == "guard" || action == "remove";
   if (action != "show" && (!is_change || arguments.size() != 2)) {
     return {base::Errc::kUsage,
-            "say 'add', 'change', 'show' or 'remove', and the name of the service"};
+            "say 'add', 'change', 'guard', 'show' or 'remove', and the name of the service"};
   }
   for (const OptionRow& row : kOptionRows) {
     if (!call.has(row.option) || std::ranges::count(base::split(row.actions, " "), action) > 0)
@@ -140,7 +149,8 @@ base::Result<int> run_service(cli::Call& call) {
   if (action == "show") return show_services(call, arguments.size() > 1 ? arguments[1] : "");
   auto application = Application::open(call);
   if (!application) return application.error();
-  if (action == "remove") return remove_service(*application, arguments[1]);
+  if (action == "remove") return remove_service(call, *application, arguments[1]);
+  if (action == "guard") return guard_service(call, *application, arguments[1]);
   return (action == "add" ? add_service : change_service)(call, *application, arguments[1]);
 }
 
@@ -162,7 +172,7 @@ cli::Command command() {
   options.push_back(nodes::kSshUser);
   return {.name = "service",
           .summary = "add, change, show or remove a service with its addresses and disks",
-          .usage = "add|change|show|remove NAME",
+          .usage = "add|change|guard|show|remove NAME",
           .max_arguments = 2,
           .options = apply_command::with_verb_options(std::move(options)),
           .help = kServiceHelp,

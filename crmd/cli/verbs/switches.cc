@@ -276,6 +276,9 @@ cli::Command command() {
       "In maintenance, resources keep running, but the cluster neither monitors nor recovers\n"
       "them. Without a name, the command applies to the whole cluster.\n"
       "\n"
+      "You may then stop, start or move their services by hand. 'off' probes them on all nodes,\n"
+      "and goes on from what it finds.\n"
+      "\n"
       "The options, the exit status and the JSON are those of 'systole apply'.",
       verbs::run_maintenance);
 }

@@ -350,7 +350,10 @@ void ExecutorAdapter::send_cancel(const effect::CancelOperation& request) {
 
 void ExecutorAdapter::forget(const std::string& resource) {
   registered_.erase(resource);
-  client_.unregister_resource(resource, [resource](const base::Result<void>& done) {
+  client_.unregister_resource(resource, [this, resource](const base::Result<void>& done) {
+    // The results of its last operations have come before this answer.
+    const bool is_gone = done || done.error().code == Errc::kNotFound;
+    if (is_gone && !registered_.contains(resource)) agent_of_.erase(resource);
     if (done || done.error().code == Errc::kNotFound || done.error().code == Errc::kBusy) return;
     log(LogLevel::kWarning, "The executor does not forget resource ", resource, ": ",
         done.error().message);

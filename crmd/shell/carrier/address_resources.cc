@@ -7,6 +7,7 @@
 #include "lib/cib/attribute_sets.h"
 #include "lib/cib/properties.h"
 #include "lib/model/carrier.h"
+#include "lib/model/voter.h"
 
 namespace systole::crmd {
 namespace {
@@ -86,8 +87,10 @@ NodeCarriers read_node_carriers(xml::Element root, const std::string& node_id) {
   cib::Values values;
   add_plain_values(configuration, transient, kInstanceSets, values);
   add_plain_values(configuration, entry, kInstanceSets, values);
-  NodeCarriers node{.is_standby = base::parse_bool(values["standby"]).value_or(false) ||
-                                  base::parse_bool(values["maintenance"]).value_or(false)};
+  NodeCarriers node{.is_standby =
+                        base::parse_bool(values["standby"]).value_or(false) ||
+                        base::parse_bool(values[model::kOnlyVotesAttribute]).value_or(false) ||
+                        base::parse_bool(values["maintenance"]).value_or(false)};
   for (const std::string_view id : base::split(values[model::kNoCarrierAttribute], " ")) {
     node.lacking.emplace(id);
   }

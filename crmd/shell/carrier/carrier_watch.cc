@@ -1,6 +1,5 @@
 #include "crmd/shell/carrier/carrier_watch.h"
 
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,10 +9,12 @@
 #include <utility>
 
 #include "crmd/shell/carrier/carrier_survey.h"
+#include "crmd/shell/host/own_attributes.h"
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
 #include "lib/model/carrier.h"
+#include "lib/process/marker.h"
 
 namespace systole::crmd {
 namespace {
@@ -79,10 +80,7 @@ void CarrierWatch::review() {
 
 void CarrierWatch::read_configuration() {
   const xml::Element root = context_.controller.document().root();
-  // Two partitions can reach the same epoch with different configurations.
-  const std::string version =
-      base::cat(root.attribute_or("admin_epoch", ""), " ", root.attribute_or("epoch", ""), " ",
-                root.attribute_or("cib-last-written", ""));
+  const std::string version = configuration_version(root);
   if (std::exchange(configuration_version_, version) == version) return;
   resources_ = read_address_resources(root);
   // An earlier process may have left markers.
@@ -168,9 +166,7 @@ void CarrierWatch::mark(const Ids& kept) {
   }
   for (const std::string& id : kept) {
     const std::string path = model::keep_address_marker(id, context_.marker_folder);
-    // This needs neither a descriptor nor free space.
-    if (mknod(path.c_str(), S_IFREG | 0644, 0) == 0 || errno == EEXIST || before.contains(id))
-      continue;
+    if (process::set_marker(path) || before.contains(id)) continue;
     base::log(base::LogLevel::kWarning, "Cannot create ", path, ": ", std::strerror(errno),
               ", ignoring");
   }
@@ -178,14 +174,7 @@ void CarrierWatch::mark(const Ids& kept) {
 
 void CarrierWatch::clear_failures(const Ids& resources) const {
   for (const std::string& id : resources) {
-    if (lacking_.contains(id)) continue;
-    event::AttributeCall call;
-    std::string literal;
-    for (const char each : id) literal += each == '.' ? "[.]" : std::string(1, each);
-    // A missing carrier never fails a stop, so that count stays.
-    call.request.pattern =
-        base::cat("^(fail-count|last-failure)-", literal, "#(start|monitor|streak)_[0-9]+$");
-    context_.deliver(std::move(call));
+    if (!lacking_.contains(id)) context_.deliver(clearing_of_failures(id));
   }
 }
 

@@ -28,7 +28,8 @@ class SystemdUnitsTest : public testing::Test {
         folder_(testing::TempDir() + "systemd_units_test." + std::to_string(getpid())),
         units_(loop_, {.open = [this] { return systemd_.open(); },
                        .bus_name = "",
-                       .drop_in_folder = folder_}) {
+                       .drop_in_folder = folder_,
+                       .permit_folders = {folder_}}) {
     systemd_.units["web.service"] = {};
   }
   ~SystemdUnitsTest() override { std::filesystem::remove_all(folder_); }
@@ -309,7 +310,8 @@ TEST_F(SystemdOnABus, JobsAndStatesAreHeardOf) {
   SystemdUnits units(loop_, {.open = [this]() -> base::Result<BusHandle> {
                                return FakeSystemd::open_bus(address_);
                              },
-                             .drop_in_folder = folder_});
+                             .drop_in_folder = folder_,
+                             .permit_folders = {folder_}});
   const auto run = [&](const std::string& action) {
     std::optional<AgentResult> result;
     units.run({"systemd", "", "web"}, {.resource = "r", .action = action, .timeout = 10s},

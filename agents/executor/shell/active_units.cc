@@ -1,0 +1,71 @@
+#include "agents/executor/shell/active_units.h"
+
+#include <systemd/sd-bus.h>
+
+#include "agents/executor/shell/systemd_bus.h"
+
+namespace systole::executor {
+
+void ActiveUnits::follow(std::set<std::string> units) {
+  if (units == units_) return;
+  units_ = std::move(units);
+  connect();
+}
+
+bool ActiveUnits::is_active(const std::string& unit) const {
+  const auto path = paths_.find(unit);
+  return path != paths_.end() && active_.at(path->second);
+}
+
+void ActiveUnits::connect_later() {
+  next_attempt_ = loop_.call_after(std::chrono::seconds(30), [this] { connect(); });
+}
+
+void ActiveUnits::connect() {
+  bus_.reset();
+  next_attempt_.cancel();
+  paths_.clear();
+  active_.clear();
+  changed_();
+  if (units_.empty()) return;
+  auto opened = open_system_bus();
+  if (!opened) return connect_later();
+  auto bus = BusConnection::attach(loop_, std::move(*opened),
+                                   [this](const base::Error&) { connect_later(); });
+  if (!bus) return connect_later();
+  bus_ = std::move(*bus);
+  const auto on_change = [this](sd_bus_message* message) {
+    const char* const path = sd_bus_message_get_path(message);
+    if (path != nullptr && read_string(message) == kUnitInterface)
+      note_state(path, read_changed_active_state(message));
+  };
+  if (!bus_->watch_signal(kSystemdBusName, kProperties, "PropertiesChanged", on_change))
+    return connect_later();
+  bus_->call({kSystemdBusName, kManagerPath, kManager, "Subscribe"}, {},
+             [this](const base::Result<sd_bus_message*>& done) {
+               if (!done) connect_later();
+             });
+  for (const std::string& unit : units_) ask_state(unit);
+}
+
+void ActiveUnits::ask_state(const std::string& unit) {
+  const auto on_loaded = [this, unit](const base::Result<sd_bus_message*>& loaded) {
+    if (!loaded) return;
+    const std::string path = paths_[unit] = read_path(*loaded);
+    active_.try_emplace(path, false);
+    bus_->call({kSystemdBusName, path.c_str(), kProperties, "Get"}, {kUnitInterface, "ActiveState"},
+               [this, path](const base::Result<sd_bus_message*>& state) {
+                 if (state) note_state(path, read_variant_string(*state));
+               });
+  };
+  bus_->call({kSystemdBusName, kManagerPath, kManager, "LoadUnit"}, {unit}, on_loaded);
+}
+
+void ActiveUnits::note_state(const std::string& path, const std::string& state) {
+  const auto known = active_.find(path);
+  if (known == active_.end() || state.empty()) return;
+  const bool is_up = state != "inactive" && state != "failed";
+  if (std::exchange(known->second, is_up) != is_up) changed_();
+}
+
+}  // namespace systole::executor

@@ -1,0 +1,171 @@
+#include "crmd/cli/nodes/unit_guards.h"
+
+#include <algorithm>
+
+#include "crmd/cli/nodes/session.h"
+#include "crmd/cli/nodes/steps.h"
+#include "lib/cib/group_mounts.h"
+#include "lib/model/unit_guard.h"
+#include "lib/ocf/unit_name.h"
+
+namespace systole::crmd::nodes {
+namespace {
+
+constexpr std::string_view kOwnersLine = "# Resources: ";
+
+struct Guard {
+  UnitNames owners;  ///< the permit of any of these lets the unit start
+  UnitNames timers;  ///< whose job it is
+};
+
+std::string guard_path(const std::string& unit) {
+  return base::cat(model::kAdministratorsUnits, "/", unit, ".d/", model::kGuardDropIn);
+}
+
+std::string joined_names(const UnitNames& names, std::string_view separator) {
+  return base::join(std::vector(names.begin(), names.end()), separator);
+}
+
+/// It is one condition, because a unit's own alternatives (those with '|') would join ours.
+std::string guard_text(const Guard& guard) {
+  std::string names = joined_names(guard.owners, ",");
+  std::ranges::replace(names, '\\', '?');
+  if (guard.owners.size() > 1) names = base::cat("{", names, "}");
+  std::vector<std::string> folders;
+  for (const std::string_view folder : {model::kClaimPermits, model::kMaintenancePermits,
+                                        model::kSparePermits, model::kLastingPermits}) {
+    folders.emplace_back(folder.substr(1));
+  }
+  std::string text = base::cat(
+      "# Systole wrote this file, so that the unit starts only where the cluster runs it.\n",
+      "# To start it by hand, use 'systole maintenance on', or see admin/outage.md in the "
+      "manual.\n",
+      kOwnersLine, joined_names(guard.owners, " "), "\n[Unit]\n",
+      "Description=%N (starts only where the cluster runs it; see systole status)\n",
+      "ConditionPathExistsGlob=/{{", base::join(folders, ","), "}/", model::kPermitPrefix, names,
+      ",run/systemd/system/", names, ".d/", model::kStartDropIn, "}\n");
+  if (!guard.timers.empty())
+    text += base::cat("StopPropagatedFrom=", joined_names(guard.timers, " "), "\n");
+  return text;
+}
+
+void collect_unit_resources(xml::Element element, std::vector<xml::Element>& found) {
+  if (element.is("primitive") && element.attribute("class") == "systemd") found.push_back(element);
+  if (!element.is("configuration") && !element.is("resources") && !element.is("group")) return;
+  for (const xml::Element child : element.children()) collect_unit_resources(child, found);
+}
+
+std::string unit_of_resource(xml::Element primitive) {
+  return ocf::unit_name(primitive.attribute_or("type", ""));
+}
+
+}  // namespace
+
+UnitNames guardable_units(xml::Element element) {
+  std::vector<xml::Element> resources;
+  collect_unit_resources(element, resources);
+  UnitNames units;
+  for (const xml::Element each : resources) units.insert(unit_of_resource(each));
+  units.erase("");
+  return units;
+}
+
+Guards plan_guards(UnitSurvey& survey, xml::Element configuration, const UnitNames& units) {
+  std::vector<xml::Element> resources;
+  collect_unit_resources(configuration, resources);
+  const UnitNames all = guardable_units(configuration);
+  auto mounts = cib::mounts_before_members(configuration);
+  std::map<std::string, Guard> guards;
+  for (const xml::Element resource : resources) {
+    const std::string name = unit_of_resource(resource);
+    if (units.empty() || name.empty()) continue;
+    const Unit& unit = survey.show(name);
+    guards[name].owners.insert(name);
+    for (const std::string& job : unit.related("Triggers")) {
+      guards[job].owners.insert(name);
+      if (name.ends_with(".timer")) guards[job].timers.insert(name);
+    }
+    // A skipped unit still pulls these in. It must also be able to when the cluster starts it.
+    UnitNames own = unit.related("TriggeredBy");
+    if (resource.parent().is("group")) own.merge(guardable_units(resource.parent()));
+    for (const std::string& directory : mounts[std::string(resource.id())])
+      own.insert(ocf::mount_unit(directory));
+    for (const std::string& needed : unit.related("Wants Requires BindsTo")) {
+      if (own.contains(needed)) guards[needed].owners.insert(name);
+    }
+    for (const std::string& trigger : unit.related("TriggeredBy")) {
+      if (!all.contains(trigger)) guards[trigger].owners.insert(name);
+    }
+  }
+  Guards texts;
+  for (const auto& [name, guard] : guards) {
+    const auto is_wanted = [&](const std::string& owner) { return units.contains(owner); };
+    if (std::ranges::any_of(guard.owners, is_wanted)) texts.emplace(name, guard_text(guard));
+  }
+  return texts;
+}
+
+base::Result<Guards> missing_guards(Session& node, xml::Element configuration,
+                                    const UnitNames& units) {
+  UnitSurvey survey(node, {});
+  Guards missing;
+  for (const auto& [unit, text] : plan_guards(survey, configuration, units)) {
+    const auto present = node.read(guard_path(unit));
+    if (!present) return present.error();
+    // A machine without systemd shows no unit at all.
+    if (*present != text && !survey.show(unit).id().empty()) missing.emplace(unit, text);
+  }
+  return missing;
+}
+
+base::Result<void> write_guards(Session& node, const Guards& guards, const UnitNames& unmanaged,
+                                Steps& steps) {
+  if (guards.empty()) return {};
+  for (const auto& [unit, text] : guards) {
+    steps.change(base::cat("Guarding ", unit, " on ", node.name(), "."));
+    base::Result<void> done;
+    if (unmanaged.contains(unit))
+      done = node.write({model::permit_path(model::kLastingPermits, unit)}, "");
+    if (done) done = node.write({guard_path(unit)}, text);
+    if (!done) return done;
+  }
+  return node.execute({{"systemctl", "daemon-reload"}});
+}
+
+base::Result<void> complete_guards(Session& node, xml::Element configuration, Steps& steps) {
+  UnitNames units = guardable_units(configuration);
+  std::erase_if(units, [&](const std::string& unit) {
+    return !node.read(guard_path(unit)).value_or(std::nullopt);
+  });
+  const auto missing = missing_guards(node, configuration, units);
+  return missing ? write_guards(node, *missing, {}, steps) : missing.error();
+}
+
+base::Result<void> remove_guards(Session& node, const UnitNames& managed, Steps& steps) {
+  const auto found =
+      node.attempt({{"grep", "-r", base::cat("--include=", model::kGuardDropIn),
+                     base::cat("^", kOwnersLine), std::string(model::kAdministratorsUnits)}});
+  if (!found) return found.error();
+  bool has_removed = false;
+  for (const std::string_view line : base::split(found->out, "\n")) {
+    const std::size_t end = line.find(base::cat(":", kOwnersLine));
+    if (end == std::string_view::npos) continue;
+    const auto is_managed = [&](std::string_view owner) {
+      return managed.contains(std::string(owner));
+    };
+    if (std::ranges::any_of(base::split(line.substr(end + 1 + kOwnersLine.size()), " "),
+                            is_managed))
+      continue;
+    const std::string path(line.substr(0, end));
+    steps.change(base::cat("Removing ", path, " on ", node.name(), "."));
+    if (auto removed = node.execute({{"rm", "-f", "--", path}}); !removed) return removed;
+    has_removed = true;
+  }
+  return has_removed ? node.execute({{"systemctl", "daemon-reload"}}) : base::Result<void>();
+}
+
+bool has_guard(const Unit& unit) {
+  return unit.value("DropInPaths").find(model::kGuardDropIn) != std::string::npos;
+}
+
+}  // namespace systole::crmd::nodes

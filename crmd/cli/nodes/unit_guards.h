@@ -1,0 +1,42 @@
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "crmd/cli/nodes/unit_survey.h"
+#include "lib/xml/element.h"
+
+/// The drop-ins that let a unit start only where the cluster runs it (lib/model/unit_guard.h).
+namespace systole::crmd::nodes {
+
+class Steps;
+
+/// The text of each drop-in, by its unit.
+using Guards = std::map<std::string, std::string>;
+
+/// The units of the resources below `element` that can have a guard. A clone runs on several nodes,
+/// and so has none.
+UnitNames guardable_units(xml::Element element);
+
+/// The guards for the resources with one of `units`. They also cover what such a unit would start
+/// on a standby: its triggers, the jobs that it triggers, and the mounts of its group.
+Guards plan_guards(UnitSurvey& survey, xml::Element configuration, const UnitNames& units);
+
+/// Those of plan_guards() that the node lacks.
+base::Result<Guards> missing_guards(Session& node, xml::Element configuration,
+                                    const UnitNames& units);
+
+/// `unmanaged` are the units that are no resources yet. They can still start, in case the command
+/// fails before its commit.
+base::Result<void> write_guards(Session& node, const Guards& guards, const UnitNames& unmanaged,
+                                Steps& steps);
+
+/// For a node that got the drop-ins of the resources' units from another node or from a backup.
+base::Result<void> complete_guards(Session& node, xml::Element configuration, Steps& steps);
+
+/// Removes the guards that serve none of `managed`.
+base::Result<void> remove_guards(Session& node, const UnitNames& managed, Steps& steps);
+
+bool has_guard(const Unit& unit);
+
+}  // namespace systole::crmd::nodes

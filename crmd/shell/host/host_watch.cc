@@ -1,0 +1,135 @@
+#include "crmd/shell/host/host_watch.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "crmd/core/interlock/ledger.h"
+#include "crmd/shell/host/marker_set.h"
+#include "crmd/shell/host/own_attributes.h"
+#include "lib/cib/document.h"
+#include "lib/cib/group_mounts.h"
+#include "lib/model/carrier.h"
+#include "lib/model/unit_guard.h"
+#include "lib/ocf/unit_name.h"
+
+namespace systole::crmd {
+namespace {
+
+/// A unit that has just been stopped, or is about to be probed, is not reported in this time.
+constexpr std::chrono::seconds kHostReviewDelay{1};
+
+bool has_claim_on(const interlock::Ledger& ledger, const std::string& node, const std::string& id) {
+  const interlock::Claim* const claim = find_claim(ledger, {node, id});
+  return claim != nullptr && claim->level != interlock::Level::kNone;
+}
+
+/// The maintenance of a standby does not concern a service that another node runs.
+bool is_left_to_people(const interlock::Ledger& ledger, const std::string& id) {
+  const auto runs_it_managed = [&](const auto& row) {
+    return !ledger.rules.nodes_in_maintenance.contains(row.first) &&
+           has_claim_on(ledger, row.first, id);
+  };
+  return ledger.rules.of(id).unmanaged ||
+         (ledger.rules.nodes_in_maintenance.contains(ledger.own.name) && ledger.whole &&
+          std::ranges::none_of(ledger.rows, runs_it_managed));
+}
+
+}  // namespace
+
+HostWatch::HostWatch(Context context)
+    : context_(std::move(context)), active_(context_.loop, [this] { review_later(); }) {}
+
+void HostWatch::note_change() {
+  if (context_.controller.synchronized()) read_configuration();
+  if (!units_.empty() || !has_lasting_permits_) review_later();
+}
+
+void HostWatch::review_later() {
+  if (review_.pending()) return;
+  review_ = context_.loop.call_after(kHostReviewDelay, [this] {
+    review_.cancel();
+    review();
+  });
+}
+
+void HostWatch::read_configuration() {
+  const xml::Element root = context_.controller.document().root();
+  const std::string version = configuration_version(root);
+  if (std::exchange(configuration_version_, version) == version) return;
+  units_.clear();
+  Names units;
+  Names unmanaged_addresses;
+  for (const auto& [id, rule] : context_.controller.ledger().rules.resources) {
+    if (rule.unmanaged && rule.agent == interlock::Agent{"ocf", "systole", "ip"})
+      unmanaged_addresses.insert(id);
+    if (rule.agent.standard != "systemd" || rule.bundled) continue;
+    units.insert(units_[id] = ocf::unit_name(rule.agent.type));
+  }
+  mounts_ = cib::mounts_before_members(units.empty() ? xml::Element()
+                                                     : root.first_child("configuration"));
+  replace_markers(context_.marker_folder, model::kUnmanagedAddressPrefix,
+                  std::move(unmanaged_addresses));
+  active_.follow(std::move(units));
+  mark_maintenance();
+  has_lasting_permits_ = false;
+  permit_unmanaged_units();
+}
+
+void HostWatch::mark_maintenance() {
+  Names lifted;
+  for (const auto& [id, unit] : units_) {
+    if (is_left_to_people(context_.controller.ledger(), id)) lifted.insert(unit);
+  }
+  if (std::exchange(lifted_, lifted) != lifted)
+    replace_markers(context_.marker_folder, model::kPermitPrefix, std::move(lifted));
+}
+
+/// Without quorum, the configuration may be an old one, or the empty one of a new node.
+void HostWatch::permit_unmanaged_units() {
+  if (!context_.controller.quorate() || std::exchange(has_lasting_permits_, true)) return;
+  worker_.submit([managed = units_, folder = context_.lasting_folder] {
+    Names units = guarded_units(std::string(model::kAdministratorsUnits));
+    for (const auto& [id, unit] : managed) units.erase(unit);
+    replace_markers(folder, model::kPermitPrefix, std::move(units));
+  });
+}
+
+void HostWatch::review() {
+  if (!context_.controller.synchronized()) return review_later();
+  read_configuration();
+  mark_maintenance();
+  permit_unmanaged_units();
+  const interlock::Ledger& ledger = context_.controller.ledger();
+  Names strays;
+  for (const auto& [id, unit] : units_) {
+    if (active_.is_active(unit)) strays.insert(unit);
+  }
+  // Several resources can name one unit.
+  for (const auto& [id, unit] : units_) {
+    const interlock::ResourceRule& rule = ledger.rules.of(id);
+    if (!rule.gated || rule.unique || !rule.is_discovered_on(ledger.own.name) ||
+        is_left_to_people(ledger, id) || has_claim_on(ledger, ledger.own.name, id)) {
+      strays.erase(unit);
+    }
+  }
+  const std::string value = base::join(std::vector(strays.begin(), strays.end()), " ");
+  cib::Values own = transient_attributes(context_.controller.document().root(), context_.node_id);
+  if (own[model::kStrayUnitsAttribute] == value) return;
+  event::AttributeCall call;
+  call.request.name = model::kStrayUnitsAttribute;
+  if (!value.empty()) call.request.value = value;
+  context_.deliver(std::move(call));
+}
+
+Operation HostWatch::with_mounts(Operation operation) const {
+  const auto mounts = mounts_.find(operation.resource);
+  if (mounts != mounts_.end() && operation.standard == "systemd" &&
+      (operation.task == "start" || is_probe(operation))) {
+    operation.parameters.emplace_back(model::kMountsParameter,
+                                      base::join(mounts->second, model::kMountSeparator));
+    std::ranges::sort(operation.parameters);
+  }
+  return operation;
+}
+
+}  // namespace systole::crmd

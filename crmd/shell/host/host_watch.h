@@ -1,0 +1,61 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agents/executor/shell/active_units.h"
+#include "crmd/core/controller.h"
+#include "crmd/shell/worker.h"
+#include "lib/daemon/event_loop.h"
+
+namespace systole::crmd {
+
+/// Keeps this machine's systemd and the cluster informed of each other (lib/model/unit_guard.h). It
+/// lifts the guards of the units that the cluster does not manage, marks the addresses that it does
+/// not manage, and reports the managed units that run here without a claim. It does not poll.
+class HostWatch {
+ public:
+  struct Context {
+    daemon::EventLoop& loop;
+    const Controller& controller;
+    std::string node_id;
+    std::string marker_folder;
+    std::string lasting_folder;
+    std::function<void(Event)> deliver;
+  };
+
+  /// The objects that `context` refers to outlive this.
+  explicit HostWatch(Context context);
+
+  /// Call it at the start and when the CIB has changed. The permits of a maintenance end before it
+  /// returns, and so before the probes that follow.
+  void note_change();
+
+  /// Adds model::kMountsParameter where it applies.
+  Operation with_mounts(Operation operation) const;
+
+ private:
+  using Names = std::set<std::string>;
+
+  void review_later();
+  void review();
+  void read_configuration();
+  void mark_maintenance();
+  void permit_unmanaged_units();
+
+  Context context_;
+  std::string configuration_version_;
+  std::map<std::string, std::string> units_;  ///< by resource
+  std::map<std::string, std::vector<std::string>, std::less<>> mounts_;
+  std::optional<Names> lifted_;       ///< the units whose permits for a maintenance exist
+  bool has_lasting_permits_ = false;  ///< for this configuration
+  daemon::Timer review_;
+  executor::ActiveUnits active_;
+  Worker worker_;  ///< for the files that are on a disk
+};
+
+}  // namespace systole::crmd

@@ -1,0 +1,17 @@
+#pragma once
+
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace systole::crmd {
+
+/// Makes `names`, each after `prefix`, the only files of `folder` that begin with `prefix`. The
+/// files are empty. It logs its errors.
+void replace_markers(const std::string& folder, std::string_view prefix,
+                     std::set<std::string> names);
+
+/// The units that have a guard among the drop-ins below `folder`.
+std::set<std::string> guarded_units(const std::string& folder);
+
+}  // namespace systole::crmd
