@@ -74,6 +74,8 @@ long_simulation() { # 6,000 simulated clusters, with every quorum mode
     done
     say "splits of two nodes and slow fence devices"
     $simulate --seeds 500 --splits
+    say "one constant fault"
+    $simulate --seeds 500 --constant-fault
     say "remote nodes"
     $simulate --seeds 1000 --remotes 2
 }

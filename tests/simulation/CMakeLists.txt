@@ -63,6 +63,8 @@ systole_library(simulation
     split_trial.cc
 
     hostile_planner.cc
+    blueprint_services.cc
+    constant_fault.cc
     cluster.cc
     system_calls.cc
   DEPS simulation_shell_parts agents_executor_core lib_cib_model lib_history policy_core

@@ -80,6 +80,8 @@ void Audit::check_limits(Services& host, const executor::Operation& operation) {
   // A fence device may be in use from several nodes, and has to be before any fencing.
   const Blueprint::Resource* const resource = blueprint_.owner_of(primitive);
   if (resource == nullptr) return;
+  // The interlock lets these run twice. After the healing, only one copy may be left.
+  if (blueprint_.hostile && (resource->stateless || resource->is_check(primitive))) return;
   const Sent& sent = sent_.at(operation.user_data);
   const bool promotes = operation.action == "promote";
   check_limit(primitive, sent, promotes);

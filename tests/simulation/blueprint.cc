@@ -6,6 +6,7 @@
 
 #include "lib/base/strings.h"
 #include "tests/simulation/blueprint_dimensions.h"
+#include "tests/simulation/blueprint_services.h"
 #include "tests/simulation/blueprint_xml.h"
 
 namespace systole::simulation {
@@ -178,6 +179,8 @@ Blueprint draw_blueprint(const Options& options, Random& random, Random& extra) 
   out.retries = options.retries;
   draw_resources(options, random, out);
   add_dimensions(options, extra, out);
+  if (options.constant_fault || (options.hostile && extra.chance(30)))
+    add_service_traits(extra, out);
   out.configuration = configuration_xml(out, random);
   return out;
 }

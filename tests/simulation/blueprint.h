@@ -38,8 +38,19 @@ struct Blueprint {
     Change change = Change::kNone;
     bool initial = true;    ///< false: only an edit adds it
     std::string renamed{};  ///< the primitive, with Change::kRenamed
+    // See blueprint_services.h.
+    bool stateless = false;
+    bool has_address = false;  ///< as the first member of its group
+    bool has_check = false;    ///< as the last member, for the one before it
+    std::string wishes{};      ///< constraints that are not mandatory, as XML
 
     bool is_clone() const { return kind == Kind::kClone || kind == Kind::kPromotable; }
+    bool is_address(std::string_view primitive) const {
+      return has_address && primitive == primitives.front();
+    }
+    bool is_check(std::string_view primitive) const {
+      return has_check && primitive == primitives.back();
+    }
     bool has_group() const { return kind == Kind::kGroup || primitives.size() > 1; }
     std::string_view element() const;
     /// Whether an edit may name it without knowing which other edits are in effect.

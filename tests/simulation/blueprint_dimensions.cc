@@ -201,7 +201,7 @@ void add_levels(const Options& options, Random& random, Blueprint& out) {
   out.protocol = options.protocol.value_or(Protocol::kMixed);
   if (out.protocol != Protocol::kMixed) return;
   // Level 4 differs from level 5 only in requests that no simulated client sends.
-  out.old_levels = {1, 2, 3, 5};
+  out.old_levels = {1, 2, 3, 5, 6};
   // Most upgrades begin with one release on all nodes.
   if (random.chance(75)) out.old_levels = {random.one_of(out.old_levels)};
   for (Resource& resource : out.resources) {

@@ -34,9 +34,17 @@ std::string id_in(const Blueprint::Resource& resource, const std::string& id, Na
 }
 
 std::string primitive_xml(const Blueprint::Resource& resource, const std::string& id) {
-  std::string out =
-      cat("<primitive id=\"", id, "\" class=\"ocf\" provider=\"sim\" type=\"Service\">");
+  std::string_view agent = R"(provider="sim" type="Service")";
   Pairs meta;
+  if (resource.is_address(id)) {
+    agent = R"(provider="sim" type="ip")";
+    meta.emplace_back("failure-timeout", resource.stateless ? "10s" : "60s");
+  } else if (resource.is_check(id)) {
+    agent = R"(provider="systole" type="url")";
+    meta.emplace_back("container", resource.primitives.end()[-2]);
+  }
+  std::string out = cat("<primitive id=\"", id, "\" class=\"ocf\" ", agent, ">");
+  if (resource.stateless) meta.emplace_back("stateless", "true");
   if (resource.migrates) meta.emplace_back("allow-migrate", "true");
   if (resource.runs_guest) meta.emplace_back("remote-node", kGuest);
   out += set_xml("meta_attributes", id + "-meta", meta);
@@ -241,10 +249,10 @@ std::string constraint_xml(const Blueprint& blueprint, const Blueprint::Constrai
 }
 
 std::string own_constraints_xml(const Blueprint& blueprint, const Blueprint::Resource& resource) {
-  std::string out;
+  std::string out = resource.wishes;
   if (resource.needs_ticket) {
-    out = cat("<rsc_ticket id=\"", resource.id, "-ticket\" rsc=\"", resource.id, "\" ticket=\"",
-              kTicket, "\" loss-policy=\"", blueprint.ticket_loss, "\"/>");
+    out += cat("<rsc_ticket id=\"", resource.id, "-ticket\" rsc=\"", resource.id, "\" ticket=\"",
+               kTicket, "\" loss-policy=\"", blueprint.ticket_loss, "\"/>");
   }
   // The agents of simulated remote nodes cannot set promotion scores.
   if (resource.kind != Kind::kPromotable) return out;

@@ -5,6 +5,7 @@
 
 #include "lib/base/cross_check.h"
 #include "tests/simulation/administrator.h"
+#include "tests/simulation/constant_fault.h"
 #include "tests/simulation/fencing_checks.h"
 #include "tests/simulation/group_checks.h"
 #include "tests/simulation/guest.h"
@@ -39,7 +40,7 @@ class Cluster : private Surroundings {
         truth_(at_) {
     at_.after_event = [this] {
       guest_.follow_machine();
-      if (options_.hostile) return;
+      if (options_.hostile || options_.constant_fault) return;
       checks_.check();
       truth_.follow();
     };
@@ -225,6 +226,10 @@ void Cluster::report() {
 
 void Cluster::cause_faults() {
   if (options_.splits) return splits_.run([this] { return heal(); });
+  if (options_.constant_fault) {
+    if (heal()) ConstantFault(at_).run();
+    return;
+  }
   World& world = at_.world;
   // Often the first faults hit the first start of the resources.
   at_.run_for(world.between(0s, 4s));
@@ -252,7 +257,7 @@ Verdict Cluster::run() {
 }  // namespace
 
 Verdict simulate(const Options& options) {
-  base::cross_checking = !options.hostile;
+  base::cross_checking = !options.hostile && !options.constant_fault;
   Options chosen = options;
   if (options.splits) {
     chosen.nodes = 2;
@@ -262,8 +267,13 @@ Verdict simulate(const Options& options) {
     chosen.basic = true;
     chosen.with.clear();
   }
-  if (options.hostile) {
-    // Older protocol levels have no interlock.
+  if (options.constant_fault) {
+    chosen.nodes = options.nodes.value_or(options.seed % 3 == 0 ? 3 : 2);
+    chosen.remotes = 0;
+    chosen.basic = chosen.retries = true;
+  }
+  if (options.hostile || options.constant_fault) {
+    // Older protocol levels have neither the interlock nor the growing pauses.
     chosen.protocol = Protocol::kCurrent;
     chosen.history = chosen.liveness = false;
   }

@@ -245,6 +245,7 @@ void ControllerDaemon::plan(const effect::Plan& order) {
     return;
   }
   snapshot->limited_status = order.limited_status;
+  snapshot->failure_times = order.failure_times;
   history_->maker().note_plan_request();
   crmd::CalculatedPlan plan = crmd::calculate_plan(*snapshot);
   machine_.site().surroundings.plan_made(machine_, plan.graph);

@@ -40,6 +40,7 @@ Each seed draws its own cluster. These options fix parts of it:
   --protocol 1|mixed|current
   --quorum majority|two-node|two-node-no-wait|device|tie-breaker|last-man-standing|weighted|lowered-votes
   --splits             two nodes that only lose contact, with slow and unreachable fence devices
+  --constant-fault     one resource keeps failing, and the healthy ones must be left alone
   --retry, --no-retry  with or without failure-policy=retry (default: every third seed, unless --basic)
   --basic              draw none of the following dimensions
   --with DIMENSION     add this one to each run, even with --basic; may be repeated:
@@ -74,6 +75,8 @@ bool parse_flag(std::string_view word, Arguments& out) {
     out.options.history = false;
   } else if (word == "--splits") {
     out.options.splits = true;
+  } else if (word == "--constant-fault") {
+    out.options.constant_fault = true;
   } else if (word == "--retry" || word == "--no-retry") {
     out.retries = word == "--retry";
   } else if (word == "--basic") {
@@ -265,7 +268,8 @@ bool summarize(const Totals& totals, const Options& options) {
   // Options that fix a part of the cluster rule some faults out.
   const bool all_drawn = !options.nodes && !options.quorum && !options.protocol &&
                          !options.remotes && !options.faulty && !options.watchdogs &&
-                         !options.splits && !options.hostile && !options.basic;
+                         !options.splits && !options.constant_fault && !options.hostile &&
+                         !options.basic;
   std::string missing;
   for (std::size_t i = 0; i < kFaultNames.size(); ++i) {
     if (totals.sum.faults.values.at(i) == 0) missing += cat(" ", kFaultNames.at(i));

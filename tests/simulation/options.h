@@ -39,8 +39,9 @@ struct Options {
   std::optional<std::chrono::seconds> faulty{};  ///< how long things go wrong
   bool basic = false;                            ///< no dimension is drawn
   Dimensions with{};                             ///< the run has these, even if it is basic
-  bool splits = false;   ///< two nodes, and no faults but those of SplitTrial
-  bool retries = false;  ///< all resources have failure-policy=retry, and nobody cleans up
+  bool splits = false;          ///< two nodes, and no faults but those of SplitTrial
+  bool retries = false;         ///< all resources have failure-policy=retry, and nobody cleans up
+  bool constant_fault = false;  ///< with `retries`, and no fault but that of ConstantFault
 };
 
 }  // namespace systole::simulation

@@ -128,6 +128,10 @@ void Services::draw_faults(Run& run) {
 Services::Run Services::begin(const executor::Operation& operation) {
   Run run{.operation = operation, .begin = world_.now()};
   draw_faults(run);
+  if (operation.action == "start") {
+    ++starts_[operation.resource];
+    run.fails = run.fails || operation.resource == unstartable_;
+  }
   audit_.agent_begins(*this, operation);
   Instance& instance = at(operation.resource);
   busy_.insert(operation.resource);

@@ -137,6 +137,9 @@ class Services {
   /// Grows whenever an instance may have changed.
   std::uint64_t changes() const { return changes_; }
 
+  /// Each start of this primitive fails, until the next call.
+  void break_starts(std::string primitive) { unstartable_ = std::move(primitive); }
+  int starts_of(const std::string& primitive) { return starts_[primitive]; }
   /// The service dies by itself.
   void kill(const std::string& primitive);
   /// The next such action of the primitive takes so long.
@@ -175,6 +178,8 @@ class Services {
   std::map<std::string, Microseconds> monitored_ids_;
   std::set<std::string, std::less<>> access_;
   SetScore set_score_;
+  std::string unstartable_;
+  std::map<std::string, int> starts_;
   std::string delayed_action_;
   std::string delayed_primitive_;
   Microseconds delay_{};

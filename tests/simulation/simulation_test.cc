@@ -34,6 +34,10 @@ TEST(Simulation, KeepsItsPromises_RandomClusters) {
   EXPECT_GT(sum.fencings, 5U);
 }
 
+TEST(Simulation, LeavesHealthyResourcesAlone_UnderAConstantFault) {
+  run_seeds({.seed = 1, .constant_fault = true}, 2);
+}
+
 TEST(Simulation, HealsWithoutACleanup_WithTheRetryPolicy) {
   run_seeds({.seed = 1, .retries = true}, 3);
 }
