@@ -14,8 +14,10 @@ namespace {
 
 bool is_clearing(const Status& status, RscId rsc, NodeId node) {
   return std::any_of(status.demands.begin(), status.demands.end(), [&](const Demand& demand) {
-    return demand.kind == Demand::Kind::kClearFailures && demand.resource == rsc &&
-           demand.node == node;
+    if (demand.kind != Demand::Kind::kClearFailures || demand.node != node) return false;
+    // The failures of a health check count for the resource that it checks.
+    const Resource& cleared = status.resource(demand.resource);
+    return demand.resource == rsc || (cleared.launcher == rsc && is_retried(cleared));
   });
 }
 

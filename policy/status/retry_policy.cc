@@ -89,7 +89,11 @@ void fade_failures(HistoryEntry& entry) {
   if (!is_retried(resource) || resource.removed || has_own_failure_timeout(resource)) return;
   const Node& node = entry.at();
   if (!node.online || node.unclean || node.maintenance || !resource.managed) return;
-  if (entry.on_fail != OnFail::kIgnore) return;
+  if (entry.on_fail != OnFail::kIgnore) {
+    // No plan follows a recovery that goes as planned.
+    note_change(entry.status, entry.status.snapshot->now + model::kFadeSeconds);
+    return;
+  }
   const FailCount counted = recorded_fail_count(entry.status, entry.id, entry.node);
   std::int64_t last = counted.count.value() > 0 ? counted.last_failure : 0;
   const bool is_measured = last > 0 && measured_failure_time(entry.status, resource, entry.node);

@@ -46,7 +46,9 @@ void ConstantFault::find_affected() {
       }
       reached.insert(i);
       const std::vector<std::string>& primitives = at_.blueprint.resources[i].primitives;
-      if (crashes_) dependents_.insert(primitives.begin(), primitives.end());
+      const std::string& needed = at_.blueprint.resources[each.primary].primitives.front();
+      if (crashes_ || companions_.contains(needed) || dependents_.contains(needed))
+        dependents_.insert(primitives.begin(), primitives.end());
       // It cannot stay on a node with the fault, but without an order it starts with each attempt.
       if (each.tie == Blueprint::Tie::kWith || each.tie == Blueprint::Tie::kWithPromoted)
         companions_.insert(primitives.begin(), primitives.end());

@@ -115,6 +115,8 @@ TEST_F(RetryPolicy, Moves_AfterFailuresOfACheck) {
   configure("group", primitive("web") + primitive("check", meta("container", "web")));
   for (int i = 0; i < 3; ++i) crash("a", "check");
   EXPECT_THAT(find("top").nodes, ElementsAre("b"));
+  wait(1000);
+  EXPECT_THAT(find("top").nodes, ElementsAre("b"));
 }
 
 TEST_F(RetryPolicy, ObeysAnExplicitThresholdAndTimeout) {

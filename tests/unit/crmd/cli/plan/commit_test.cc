@@ -74,6 +74,7 @@ class CommitTest : public ::testing::Test {
     preview.configuration.root()
         .first_child("resources")
         .append_copy(xml::Document::parse(kWeb).value().root());
+    preview.read_options = kNow;
     preview.prediction =
         plan_command::predict_with(preview.cib.root(), preview.configuration.root(), kNow).value();
     EXPECT_THAT(plan_command::action_list(preview.prediction, {"other"}),
