@@ -144,8 +144,14 @@ ProbeWaits waits_for_probes(const PlanUnits& plan, const HeldActions& held, std:
         plan.unit_named(plan.action_at(place).resource->id));
   }
   std::vector<bool> seen(plan.size());
+  std::vector<bool> seen_below(plan.size());
   for (auto& [cause, units] : probed) {
-    for (const UnitId id : plan.closure(std::move(units), PlanUnits::kUp, seen)) {
+    std::vector<UnitId> tied = plan.closure(units, PlanUnits::kUp, seen);
+    // A dependent would be restarted or moved for a start that the probe may make needless.
+    std::erase_if(units, [&](UnitId id) { return !plan.unit(id).has_effect; });
+    std::ranges::copy(plan.closure(std::move(units), PlanUnits::kDown, seen_below),
+                      std::back_inserter(tied));
+    for (const UnitId id : tied) {
       if (unit_needs_probes(plan, id)) waits.units.emplace_back(id, cause);
     }
   }

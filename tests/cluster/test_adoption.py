@@ -16,6 +16,18 @@ class Adoption(OperatedTest):
         self.settle()
         return [node.run("grep -Hc hand /run/db-* 2>/dev/null", check=False).stdout.split() for node in self.lab.nodes]
 
+    def test_a_dependent_service_keeps_running(self):
+        first = self.lab.nodes[0]
+        groups = [f'<group id="{name}">{primitive(f"{name}-1", "ocf:heartbeat:Dummy", {"state": f"/run/db-{name}"})}</group>'
+                  for name in ("base", "top")]
+        self.form("".join(groups), '<rsc_order id="after" first="base" then="top"/>')
+        for node in self.lab.nodes:
+            node.run("for file in /run/db-*; do [ ! -e $file ] || echo hand >$file; done")
+        before = self.copies()
+        for command in ("systole maintenance on base --yes && systole maintenance off base --yes", "crm_resource --refresh -r base"):
+            first.run(command)
+            self.assertEqual(self.copies(), before, command)
+
     def test_the_cluster_adopts_what_it_finds(self):
         first, second = self.lab.nodes
         self.form(primitive("db", "ocf:heartbeat:Dummy", {"state": "/run/db-1"}, interval="1s"))
