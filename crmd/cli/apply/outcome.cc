@@ -170,9 +170,14 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
                                 " was not predicted"));
     }
   }
+  // After a maintenance, a probe can find that a service already runs with its new definition.
+  const bool was_adopted = std::ranges::any_of(prediction.steps, [&](const prediction::Step& step) {
+    return step.action.reason == "resource definition change" &&
+           !touched.contains(step.configured_id);
+  });
   // Every other step shows in the final placement.
   for (const prediction::Step& step : prediction.steps) {
-    if (step.action.kind == view::ActionKind::kRestart && !step.action.blocked &&
+    if (step.action.kind == view::ActionKind::kRestart && !step.action.blocked && !was_adopted &&
         !touched.contains(step.configured_id)) {
       differences.push_back(cat(step.configured_id, " was not restarted on ", step.action.node));
     }
@@ -182,9 +187,10 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
     if (prediction.guesses_promotion && step.action.kind == view::ActionKind::kStart)
       anywhere.insert(step.configured_id);
   }
-  // An administrator may have moved it, and the cluster adopts it there.
+  // After a maintenance, the cluster adopts a resource wherever the administrator has left it.
   for (const view::Resource& resource : prediction.before.resources) {
-    if (!resource.managed) anywhere.insert(resource.configured_id);
+    const std::string_view id = resource.configured_id;
+    if (!planned.contains(id) && !touched.contains(id)) anywhere.insert(id);
   }
   compare_places(prediction.after, actual, ignored, anywhere, differences);
   return differences;
