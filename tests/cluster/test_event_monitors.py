@@ -100,7 +100,11 @@ class Agents(ClusterTest, Steps):
         self.check_mount("ocf:heartbeat:Filesystem")
 
     def test_address_of_our_ip_is_deleted(self):
-        self.check_address("ocf:systole:ip")
+        self.add(primitive("address", "ocf:systole:ip", {"ip": demo.ADDRESS, "cidr_netmask": 24}))
+        for _ in range(2):
+            self.shell(f"ip address del {demo.ADDRESS}/24 dev eth0")
+            labs.wait_until(lambda: f"{demo.ADDRESS}/" in self.shell("ip address"), SECONDS, "the address is back")
+        self.assertEqual(self.failures("address"), 0)
 
     def test_mount_of_our_filesystem_is_removed(self):
         self.check_mount("ocf:systole:filesystem")

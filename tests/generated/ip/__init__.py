@@ -33,6 +33,7 @@ class Play:
         self.kernel = Kernel(arrangement.ipv6, verbose)
         self.report = Report(arrangement.features)
         self.added: dict[str, frozenset[Entry]] = {each.name: frozenset() for each in arrangement.resources}
+        self.running: set[str] = set()
         self.sockets: list[socket.socket] = []
         self.build()
         self.state = self.kernel.read()
@@ -80,7 +81,11 @@ class Play:
             print(f"{agent.name} {step} {name} {parameters}: exit {done.returncode}")
         before, self.state = self.state, self.kernel.read()
         held = self.added[resource.name] & before.entries
-        action = judge.Action(step, done.returncode, resource.address, before, self.state, held)
+        action = judge.Action(step, done.returncode, resource.address, before, self.state, held, resource.name in self.running)
+        if step == "stop" or done.returncode == 7:
+            self.running.discard(resource.name)
+        elif done.returncode == 0:
+            self.running.add(resource.name)
         self.added[resource.name] = (action.held | action.added) & self.state.entries
         return action
 

@@ -20,6 +20,7 @@ class Action:
     before: State
     after: State
     held: frozenset[Entry]  # The entries that were added for this resource and were there before the action.
+    was_running: bool  # What the cluster believed before the action.
 
     @property
     def added(self) -> frozenset[Entry]:
@@ -50,7 +51,8 @@ def find_harm(action: Action) -> Iterator[Finding]:
     """Addresses and routes that the action should have left alone."""
     for entry in sorted(action.before.entries - action.after.entries - (action.held if action.name == "stop" else frozenset())):
         yield HARM, f"{action.name} removed {entry}"
-    for entry in sorted(action.after.entries - action.before.entries - (action.added if action.name == "start" else frozenset())):
+    may_add = action.name == "start" or (action.name == "monitor" and action.was_running and not action.held)
+    for entry in sorted(action.after.entries - action.before.entries - (action.added if may_add else frozenset())):
         yield HARM, f"{action.name} added {entry}"
     for route in sorted(action.before.routes - action.after.routes):
         lost_only_source = route.source == action.address and route._replace(source="") in action.after.routes
