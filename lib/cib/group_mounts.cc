@@ -14,7 +14,25 @@ Values values_without_rules(xml::Element configuration, xml::Element owner, std:
   return values;
 }
 
+void collect_mounts(xml::Element configuration, xml::Element element,
+                    std::vector<std::string>& directories) {
+  if (element.is("configuration") || element.is("resources") || element.is("group")) {
+    for (const xml::Element child : element.children())
+      collect_mounts(configuration, child, directories);
+  }
+  if (!base::equal_ignoring_case(element.attribute_or("type", ""), "filesystem")) return;
+  const std::string_view directory =
+      values_without_rules(configuration, element, "instance_attributes")["directory"];
+  if (directory.starts_with('/')) directories.emplace_back(directory);
+}
+
 }  // namespace
+
+std::vector<std::string> exclusive_mounts(xml::Element configuration) {
+  std::vector<std::string> directories;
+  collect_mounts(configuration, configuration, directories);
+  return directories;
+}
 
 std::map<std::string, std::vector<std::string>, std::less<>> mounts_before_members(
     xml::Element configuration) {
@@ -29,10 +47,7 @@ std::map<std::string, std::vector<std::string>, std::less<>> mounts_before_membe
     std::vector<std::string> directories;
     for (const xml::Element member : group.children("primitive")) {
       if (!directories.empty()) found.emplace(member.id(), directories);
-      if (!base::equal_ignoring_case(member.attribute_or("type", ""), "filesystem")) continue;
-      const std::string_view directory =
-          values_without_rules(configuration, member, "instance_attributes")["directory"];
-      if (directory.starts_with('/')) directories.emplace_back(directory);
+      collect_mounts(configuration, member, directories);
     }
   }
   return found;

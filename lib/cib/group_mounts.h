@@ -13,4 +13,7 @@ namespace systole::cib {
 std::map<std::string, std::vector<std::string>, std::less<>> mounts_before_members(
     xml::Element configuration);
 
+/// The directories of all file systems that are not in a clone.
+std::vector<std::string> exclusive_mounts(xml::Element configuration);
+
 }  // namespace systole::cib

@@ -2,6 +2,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "lib/base/strings.h"
 
@@ -22,13 +23,24 @@ inline constexpr std::string_view kClaimPermits = "/run";
 inline constexpr std::string_view kSparePermits = "/dev";
 /// The controller's permits for units in maintenance.
 inline constexpr std::string_view kMaintenancePermits = "/run/crm";
-/// The controller's permits for guarded units that are not resources. They outlast a reboot.
+/// The controller's permits for guarded units that serve no resource. They outlast a reboot.
 inline constexpr std::string_view kLastingPermits = "/var/lib/pacemaker";
 
 inline constexpr std::string_view kPermitPrefix = "systole-permit-1.";
 
 inline std::string permit_path(std::string_view folder, std::string_view unit) {
   return base::cat(folder, "/", kPermitPrefix, unit);
+}
+
+/// A guard's line with the units of the resources that it serves.
+inline constexpr std::string_view kOwnersLine = "# Resources: ";
+
+/// The result refers to `text`.
+inline std::vector<std::string_view> guard_owners(std::string_view text) {
+  const std::size_t line = text.find(kOwnersLine);
+  if (line == std::string_view::npos) return {};
+  text.remove_prefix(line + kOwnersLine.size());
+  return base::split(text.substr(0, text.find('\n')), " ");
 }
 
 /// A parameter of a unit's starts and probes: the directories that its group mounts before it,

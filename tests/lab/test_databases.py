@@ -58,6 +58,15 @@ class Postgresql(ServiceTest):
             standby.run("! pgrep --exact postgres")
         self.assert_whole()
 
+    def test_1c_the_end_of_maintenance_restarts_nothing(self):
+        """The cluster probes the mirror, the mount and the server again."""
+        active = self.roles(ADDRESS)[0]
+        server = active.run("pgrep --oldest --exact postgres").stdout
+        for target in ("db", active.name, ""):
+            self.exits(0, f"systole maintenance on {target} --yes && systole maintenance off {target} --yes")
+            self.assert_whole()
+            self.assertEqual(active.run("pgrep --oldest --exact postgres").stdout, server)
+
     def cut_active(self, active, _standby):
         """A fault."""
         self.cut_power(active)

@@ -90,11 +90,32 @@ def older_than_mount(site: rack.Rack) -> None:
     expect_running(site, "store", 1)
 
 
+def pulled_in(site: rack.Rack) -> None:
+    """A skipped start mounts nothing and starts no worker, also after the service has changed."""
+    first, second = site.nodes
+    for node in site.nodes:
+        node.root.file("/etc/fstab").write_text("tmpfs /srv tmpfs noauto\n")
+    write_units(site, {"pool.target": "[Unit]\nWants=worker.service\n", "boss.service": f"[Unit]\nRequires=pool.target\n{APP}",
+                       "worker.service": f"[Unit]\nPartOf=pool.target\nRequiresMountsFor=/srv\n{APP}"})
+    expect_exit(first, f"{ADD} pool --unit pool.target --unit boss --prefer node1", 0)
+    for change in ("--mount tmpfs,/srv,tmpfs", "--remove pool-boss"):
+        expect_exit(first, f"systole stop pool {FORCED} && systemctl stop srv.mount && systole service change pool {change} {FORCED}"
+                           f" && systole start pool {FORCED}", 0)
+        expect_exit(second, "systemctl restart pool.target worker && ! mountpoint /srv", 0)
+        expect_running(site, "worker", 1)
+    second.run("rm -r /etc/systemd/system/srv.mount.d && systemctl daemon-reload")
+    assert "unit-not-guarded:pool" in findings(first)
+
+
 def host_programs(site: rack.Rack) -> None:
     """Docker's order, needrestart, and a restart of Corosync while the peer is away."""
     first, second = site.nodes
     expect_exit(first, "systemctl show --property Before docker", 0, "pacemaker.service")
-    first.run(f"systole drain node2 {FORCED} && systole cluster stop node2")
+    first.run(f"systole drain node2 {FORCED} && systole maintenance on app --yes")
+    second.run("systemctl stop pacemaker corosync")
+    first.run("systole maintenance off app --yes")
+    second.run("systemctl restart app")
+    expect_running(site, "app", 1)
     corosync = first.main_pid("corosync")
     first.run("cd /usr/sbin && cp -a corosync new && mv new corosync")
     expect_exit(first, "needrestart -r a -l", 0, "corosync")
@@ -121,6 +142,6 @@ def live_with_habits(lab: scenarios.Lab) -> None:
     with rack.new_rack(lab, 2, "needrestart") as site:
         write_units(site, UNITS)
         site.nodes[0].run(f"{CREATE} --tolerate 10s && {FENCE}")
-        for part in (standby, full_run, maintenance, without_guard, older_than_mount, host_programs, removal):
+        for part in (standby, full_run, maintenance, without_guard, older_than_mount, pulled_in, host_programs, removal):
             part(site)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")

@@ -5,6 +5,7 @@
 
 #include "crmd/cli/nodes/conf_rollout.h"
 #include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/cli/nodes/unit_guards.h"
 #include "crmd/cli/nodes/watched_paths.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/unit_name.h"
@@ -31,14 +32,30 @@ base::Result<void> ask_agents(nodes::Session& node, const NodeQuestions& questio
   return {};
 }
 
+nodes::UnitNames unguarded_parts(nodes::UnitSurvey& survey, const std::string& name,
+                                 const nodes::UnitNames& mounts) {
+  nodes::UnitNames parts = nodes::parts_pulled_in(survey, name, mounts);
+  parts.insert(name);
+  std::erase_if(parts, [&](const std::string& part) {
+    const nodes::Unit& unit = survey.show(part);
+    return unit.value("LoadState") != "loaded" || nodes::has_guard(unit);
+  });
+  return parts;
+}
+
 base::Result<void> ask_units(nodes::Session& node, const NodeQuestions& questions,
                              NodeAnswers& answers) {
   const auto is_unit = [](const nodes::AgentRequest& request) {
     return request.agent.standard == "systemd" || request.agent.standard == "service";
   };
   nodes::UnitNames managed;
+  nodes::UnitNames mounts;
   for (const nodes::AgentRequest& request : questions.agents) {
     if (is_unit(request)) managed.insert(ocf::unit_name(request.agent.type));
+    const auto directory = request.parameters.find("directory");
+    if (base::to_lower(request.agent.type) == "filesystem" &&
+        directory != request.parameters.end() && !questions.cloned.contains(request.resource))
+      mounts.insert(ocf::mount_unit(directory->second));
   }
   nodes::UnitSurvey survey(node, std::move(managed));
   for (const nodes::AgentRequest& request : questions.agents) {
@@ -52,6 +69,9 @@ base::Result<void> ask_units(nodes::Session& node, const NodeQuestions& question
     if (!report) return report.error();
     if (is_cloned) report->starters.clear();
     answers.units.emplace(request.resource, *std::move(report));
+    if (is_cloned || request.agent.standard != "systemd") continue;
+    answers.unguarded[request.resource] =
+        unguarded_parts(survey, ocf::unit_name(request.agent.type), mounts);
   }
   return {};
 }

@@ -30,10 +30,11 @@ std::map<std::string, NodeQuestions> standby_questions(const Facts& facts);
 struct NodeAnswers {
   std::map<std::string, nodes::AgentReport> agents{};  ///< by resource
   std::map<std::string, nodes::Depth> asked{};
-  std::map<std::string, nodes::FileInfo> files{};    ///< by path
-  std::optional<std::string> conf_refusal{};         ///< why Corosync refuses its corosync.conf
-  std::map<std::string, nodes::UnitReport> units{};  ///< by resource
-  std::map<std::string, std::string> boot_mounts{};  ///< what else mounts it, by resource
+  std::map<std::string, nodes::FileInfo> files{};       ///< by path
+  std::optional<std::string> conf_refusal{};            ///< why Corosync refuses its corosync.conf
+  std::map<std::string, nodes::UnitReport> units{};     ///< by resource
+  std::map<std::string, std::string> boot_mounts{};     ///< what else mounts it, by resource
+  std::map<std::string, nodes::UnitNames> unguarded{};  ///< by resource
 };
 
 }  // namespace systole::crmd::check_command

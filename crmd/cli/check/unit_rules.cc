@@ -1,7 +1,6 @@
 #include <algorithm>
 
 #include "crmd/cli/check/rules.h"
-#include "crmd/cli/nodes/unit_guards.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "policy/status/node_named.h"
@@ -88,16 +87,12 @@ Findings find_unguarded_units(const Facts& facts) {
   for (const auto& [node, answers] : facts.standby) {
     const auto host = policy::node_named(status, node);
     if (!host || status.node(*host).is_remote_kind()) continue;
-    for (const auto& [resource, report] : answers.units) {
+    for (const auto& [resource, units] : answers.unguarded) {
       const auto id = policy::find_resource(status, resource);
-      if (!id || policy::clone_of(status, *id) ||
-          status.resource(*id).agent.standard != "systemd" ||
-          report.unit.value("LoadState") != "loaded" || nodes::has_guard(report.unit)) {
-        continue;
-      }
+      if (!id || units.empty()) continue;
       const std::string service(status.resource(policy::top_of(status, *id)).id);
       merge_finding({.subject = service,
-                     .problem = base::cat(report.unit.id(), " has no guard on ", node, "."),
+                     .problem = base::cat(*units.begin(), " has no guard on ", node, "."),
                      .consequence = "A 'systemctl restart' on a standby runs the service twice.",
                      .fix = "Add the guard. This restarts nothing.",
                      .commands = {"systole service guard " + base::shell_quote(service)}},

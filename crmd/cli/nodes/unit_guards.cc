@@ -11,7 +11,7 @@
 namespace systole::crmd::nodes {
 namespace {
 
-constexpr std::string_view kOwnersLine = "# Resources: ";
+using model::kOwnersLine;
 
 struct Guard {
   UnitNames owners;  ///< the permit of any of these lets the unit start
@@ -27,13 +27,14 @@ std::string joined_names(const UnitNames& names, std::string_view separator) {
 }
 
 /// It is one condition, because a unit's own alternatives (those with '|') would join ours.
-std::string guard_text(const Guard& guard) {
+std::string guard_text(std::string unit, const Guard& guard) {
   std::string names = joined_names(guard.owners, ",");
   std::ranges::replace(names, '\\', '?');
+  std::ranges::replace(unit, '\\', '?');
   if (guard.owners.size() > 1) names = base::cat("{", names, "}");
   std::vector<std::string> folders;
-  for (const std::string_view folder : {model::kClaimPermits, model::kMaintenancePermits,
-                                        model::kSparePermits, model::kLastingPermits}) {
+  for (const std::string_view folder :
+       {model::kClaimPermits, model::kMaintenancePermits, model::kSparePermits}) {
     folders.emplace_back(folder.substr(1));
   }
   std::string text = base::cat(
@@ -43,7 +44,8 @@ std::string guard_text(const Guard& guard) {
       kOwnersLine, joined_names(guard.owners, " "), "\n[Unit]\n",
       "Description=%N (starts only where the cluster runs it; see systole status)\n",
       "ConditionPathExistsGlob=/{{", base::join(folders, ","), "}/", model::kPermitPrefix, names,
-      ",run/systemd/system/", names, ".d/", model::kStartDropIn, "}\n");
+      ",run/systemd/system/", names, ".d/", model::kStartDropIn, ",",
+      model::permit_path(model::kLastingPermits.substr(1), unit), "}\n");
   if (!guard.timers.empty())
     text += base::cat("StopPropagatedFrom=", joined_names(guard.timers, " "), "\n");
   return text;
@@ -70,11 +72,26 @@ UnitNames guardable_units(xml::Element element) {
   return units;
 }
 
+UnitNames parts_pulled_in(UnitSurvey& survey, const std::string& name, UnitNames own) {
+  UnitNames parts;
+  for (std::vector<std::string> open{name}; !open.empty();) {
+    const Unit& unit = survey.show(open.back());
+    open.pop_back();
+    own.merge(unit.related("TriggeredBy ConsistsOf BoundBy"));
+    for (const std::string& needed : unit.related("Wants Requires BindsTo")) {
+      if (own.contains(needed) && parts.insert(needed).second) open.push_back(needed);
+    }
+  }
+  return parts;
+}
+
 Guards plan_guards(UnitSurvey& survey, xml::Element configuration, const UnitNames& units) {
   std::vector<xml::Element> resources;
   collect_unit_resources(configuration, resources);
   const UnitNames all = guardable_units(configuration);
-  auto mounts = cib::mounts_before_members(configuration);
+  UnitNames mounts;
+  for (const std::string& directory : cib::exclusive_mounts(configuration))
+    mounts.insert(ocf::mount_unit(directory));
   std::map<std::string, Guard> guards;
   for (const xml::Element resource : resources) {
     const std::string name = unit_of_resource(resource);
@@ -86,13 +103,10 @@ Guards plan_guards(UnitSurvey& survey, xml::Element configuration, const UnitNam
       if (name.ends_with(".timer")) guards[job].timers.insert(name);
     }
     // A skipped unit still pulls these in. It must also be able to when the cluster starts it.
-    UnitNames own = unit.related("TriggeredBy");
+    UnitNames own = mounts;
     if (resource.parent().is("group")) own.merge(guardable_units(resource.parent()));
-    for (const std::string& directory : mounts[std::string(resource.id())])
-      own.insert(ocf::mount_unit(directory));
-    for (const std::string& needed : unit.related("Wants Requires BindsTo")) {
-      if (own.contains(needed)) guards[needed].owners.insert(name);
-    }
+    for (const std::string& part : parts_pulled_in(survey, name, std::move(own)))
+      guards[part].owners.insert(name);
     for (const std::string& trigger : unit.related("TriggeredBy")) {
       if (!all.contains(trigger)) guards[trigger].owners.insert(name);
     }
@@ -100,7 +114,7 @@ Guards plan_guards(UnitSurvey& survey, xml::Element configuration, const UnitNam
   Guards texts;
   for (const auto& [name, guard] : guards) {
     const auto is_wanted = [&](const std::string& owner) { return units.contains(owner); };
-    if (std::ranges::any_of(guard.owners, is_wanted)) texts.emplace(name, guard_text(guard));
+    if (std::ranges::any_of(guard.owners, is_wanted)) texts.emplace(name, guard_text(name, guard));
   }
   return texts;
 }
@@ -124,7 +138,10 @@ base::Result<void> write_guards(Session& node, const Guards& guards, const UnitN
   for (const auto& [unit, text] : guards) {
     steps.change(base::cat("Guarding ", unit, " on ", node.name(), "."));
     base::Result<void> done;
-    if (unmanaged.contains(unit))
+    const auto is_unmanaged = [&](std::string_view owner) {
+      return unmanaged.contains(std::string(owner));
+    };
+    if (std::ranges::all_of(model::guard_owners(text), is_unmanaged))
       done = node.write({model::permit_path(model::kLastingPermits, unit)}, "");
     if (done) done = node.write({guard_path(unit)}, text);
     if (!done) return done;
@@ -132,12 +149,16 @@ base::Result<void> write_guards(Session& node, const Guards& guards, const UnitN
   return node.execute({{"systemctl", "daemon-reload"}});
 }
 
-base::Result<void> complete_guards(Session& node, xml::Element configuration, Steps& steps) {
+UnitNames guarded_units(Session& node, xml::Element configuration) {
   UnitNames units = guardable_units(configuration);
   std::erase_if(units, [&](const std::string& unit) {
     return !node.read(guard_path(unit)).value_or(std::nullopt);
   });
-  const auto missing = missing_guards(node, configuration, units);
+  return units;
+}
+
+base::Result<void> complete_guards(Session& node, xml::Element configuration, Steps& steps) {
+  const auto missing = missing_guards(node, configuration, guarded_units(node, configuration));
   return missing ? write_guards(node, *missing, {}, steps) : missing.error();
 }
 
@@ -153,9 +174,7 @@ base::Result<void> remove_guards(Session& node, const UnitNames& managed, Steps&
     const auto is_managed = [&](std::string_view owner) {
       return managed.contains(std::string(owner));
     };
-    if (std::ranges::any_of(base::split(line.substr(end + 1 + kOwnersLine.size()), " "),
-                            is_managed))
-      continue;
+    if (std::ranges::any_of(model::guard_owners(line), is_managed)) continue;
     const std::string path(line.substr(0, end));
     steps.change(base::cat("Removing ", path, " on ", node.name(), "."));
     if (auto removed = node.execute({{"rm", "-f", "--", path}}); !removed) return removed;

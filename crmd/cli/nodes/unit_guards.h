@@ -18,8 +18,15 @@ using Guards = std::map<std::string, std::string>;
 /// and so has none.
 UnitNames guardable_units(xml::Element element);
 
+/// Those of guardable_units() that have a guard on the node.
+UnitNames guarded_units(Session& node, xml::Element configuration);
+
+/// What a start of the unit pulls in even if it is skipped: its triggers, the units that stop with
+/// it, and those among `own`.
+UnitNames parts_pulled_in(UnitSurvey& survey, const std::string& name, UnitNames own);
+
 /// The guards for the resources with one of `units`. They also cover what such a unit would start
-/// on a standby: its triggers, the jobs that it triggers, and the mounts of its group.
+/// on a standby: its parts, the jobs that it triggers, and the cluster's mounts.
 Guards plan_guards(UnitSurvey& survey, xml::Element configuration, const UnitNames& units);
 
 /// Those of plan_guards() that the node lacks.

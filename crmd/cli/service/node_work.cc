@@ -6,6 +6,7 @@
 #include "crmd/cli/plan/operations.h"
 #include "crmd/cli/service/group.h"
 #include "lib/base/strings.h"
+#include "lib/cib/group_mounts.h"
 #include "lib/model/voter.h"
 #include "lib/ocf/unit_name.h"
 
@@ -217,6 +218,10 @@ Result<void> NodeWork::plan_guards(Node& node, const Preview& preview, Review& f
     names.insert(name);
     if (!before.contains(name)) newcomers_.insert(name);
   }
+  // A unit that is already guarded may pull in a new mount.
+  if (cib::exclusive_mounts(preview.configuration.root()) !=
+      cib::exclusive_mounts(preview.cib.root().first_child("configuration")))
+    names.merge(nodes::guarded_units(*node.session, preview.configuration.root()));
   auto guards = nodes::missing_guards(*node.session, preview.configuration.root(), names);
   if (!guards) return guards.error();
   node.guards = *std::move(guards);

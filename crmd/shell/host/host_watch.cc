@@ -39,6 +39,10 @@ bool is_left_to_people(const interlock::Ledger& ledger, const std::string& id) {
 HostWatch::HostWatch(Context context)
     : context_(std::move(context)), active_(context_.loop, [this] { review_later(); }) {}
 
+HostWatch::~HostWatch() {
+  replace_markers(context_.marker_folder, model::kPermitPrefix, {});
+}
+
 void HostWatch::note_change() {
   if (context_.controller.synchronized()) read_configuration();
   if (!units_.empty() || !has_lasting_permits_) review_later();
@@ -87,10 +91,11 @@ void HostWatch::mark_maintenance() {
 /// Without quorum, the configuration may be an old one, or the empty one of a new node.
 void HostWatch::permit_unmanaged_units() {
   if (!context_.controller.quorate() || std::exchange(has_lasting_permits_, true)) return;
-  worker_.submit([managed = units_, folder = context_.lasting_folder] {
-    Names units = guarded_units(std::string(model::kAdministratorsUnits));
-    for (const auto& [id, unit] : managed) units.erase(unit);
-    replace_markers(folder, model::kPermitPrefix, std::move(units));
+  Names managed;
+  for (const auto& [id, unit] : units_) managed.insert(unit);
+  worker_.submit([managed, folder = context_.lasting_folder] {
+    replace_markers(folder, model::kPermitPrefix,
+                    needlessly_guarded_units(std::string(model::kAdministratorsUnits), managed));
   });
 }
 

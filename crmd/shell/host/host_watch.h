@@ -30,6 +30,10 @@ class HostWatch {
 
   /// The objects that `context` refers to outlive this.
   explicit HostWatch(Context context);
+  /// Revokes the permits of a maintenance, because the other nodes may end it without this one.
+  ~HostWatch();
+  HostWatch(const HostWatch&) = delete;
+  HostWatch& operator=(const HostWatch&) = delete;
 
   /// Call it at the start and when the CIB has changed. The permits of a maintenance end before it
   /// returns, and so before the probes that follow.

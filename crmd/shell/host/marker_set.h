@@ -11,7 +11,8 @@ namespace systole::crmd {
 void replace_markers(const std::string& folder, std::string_view prefix,
                      std::set<std::string> names);
 
-/// The units that have a guard among the drop-ins below `folder`.
-std::set<std::string> guarded_units(const std::string& folder);
+/// The units that have a guard among the drop-ins below `folder`, which serves none of `managed`.
+std::set<std::string> needlessly_guarded_units(const std::string& folder,
+                                               const std::set<std::string>& managed);
 
 }  // namespace systole::crmd
