@@ -6,6 +6,7 @@
 #include "policy/placement/placer.h"
 #include "policy/placement/working.h"
 #include "policy/status/queries.h"
+#include "policy/status/retry_policy.h"
 
 namespace systole::policy {
 namespace {
@@ -20,6 +21,12 @@ class Attempts {
     std::set<RscId> broken(homeless.begin(), homeless.end());
     movable_ = broken.empty() ? broken : with_idle_supports(status_, placement_, broken);
     for (const FailureBans::Ban& ban : bans_.on_trial()) broken.insert(ban.resource);
+    const auto is_of_retried = [&](const FailureBans::Ban& ban) {
+      const Resource& banned = status_.resource(ban.resource);
+      return is_retried(banned) && !banned.is_fence_device();
+    };
+    if (!broken.empty() || std::ranges::any_of(bans_.list(), is_of_retried))
+      hold_ties(movable_, pins_, placement_);
     if (broken.empty()) return std::move(placement_);
     std::set<RscId> retried = with_idle_supports(status_, placement_, broken);
     cancel_influence(broken, retried);
@@ -66,6 +73,26 @@ class Attempts {
     }
   }
 
+  /// Between equal scores, the number of resources on each node decides, which each attempt
+  /// changes. This places again until no working resource moves for that reason.
+  void hold_ties(const std::set<RscId>& ignored, Pins& pins, Placement& placement) const {
+    for (;;) {
+      const std::size_t count = pins.size();
+      for (const RscId id : leaving(placement, ignored)) {
+        const Resource& resource = status_.resource(id);
+        const NodeId here = resource.active_on.front();
+        const std::optional<NodeId> there = placement.resource(id).node;
+        if (!there || resource.is_fence_device() || clone_of(status_, id)) continue;
+        const TableCell& cell = placement.tables.at(id, here);
+        if (cell.present && placement.node(here).available() &&
+            cell.score == placement.tables.at(id, *there).score)
+          pins.emplace(id, here);
+      }
+      if (pins.size() == count) return;
+      placement = place_with(bans_, pins);
+    }
+  }
+
   /// A broken service comes and goes, and so do its load and its wishes. A working resource
   /// therefore moves only if it would also do so without that service.
   void cancel_influence(const std::set<RscId>& broken, const std::set<RscId>& retried) {
@@ -74,9 +101,11 @@ class Attempts {
     for (const RscId id : retried) {
       if (broken.contains(id) || !clone_of(status_, id)) absent.emplace(id, std::nullopt);
     }
-    Pins pins;
+    Placement reference = place_with(bans_, absent);
+    hold_ties(retried, absent, reference);
+    Pins pins = pins_;
     Placement held = place_with(bans_, pins);
-    hold_to(place_with(bans_, absent), retried, bans_, pins, held);
+    hold_to(reference, retried, bans_, pins, held);
     for (std::size_t i = 0; i < held.resources.size(); ++i) {
       // The moves are needed, as when a dependent must leave its node.
       if (placement_.resources[i].node && !held.resources[i].node &&

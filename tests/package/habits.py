@@ -73,7 +73,7 @@ def without_guard(site: rack.Rack) -> None:
     second.run("systemctl stop app")
     await_status(first, "outside of the cluster", is_shown=False)
     assert "unit-not-guarded:app" in findings(first)
-    expect_exit(second, "systole service guard app && systemctl start app", 0)
+    expect_exit(second, "systole service guard app --yes && systemctl start app", 0)
     expect_running(site, "app", 1)
     assert "unit-not-guarded:app" not in findings(first)
 
