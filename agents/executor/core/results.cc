@@ -76,7 +76,9 @@ AgentResult wanted_or_error(AgentResult result) {
 void end_recurring(Step& step, Action& action, const AgentResult& ended) {
   const AgentResult result = wanted_or_error(ended);
   const bool changed = action.last_code != result.code || action.last_status != result.status;
-  if (changed) action.last_change = step.now.epoch;
+  // A monitor is ordered again when its failure has expired. With the old time, the new failure
+  // would expire at once, and the resource would never be recovered.
+  if (changed || !action.reported) action.last_change = step.now.epoch;
   action.last_code = result.code;
   action.last_status = result.status;
   if (!action.operation.only_changes || !action.reported || changed) {

@@ -40,6 +40,15 @@ TEST_F(Recurring, RunsAtOnceAndAfterEachInterval) {
   EXPECT_THAT(bench_.started(), ElementsAre("web monitor"));
 }
 
+TEST_F(Recurring, ReportsALastingFailureAsNew_WhenTheMonitorIsOrderedAgain) {
+  for (int order = 0; order < 2; ++order) {
+    monitor();
+    bench_.finish(running(), ExitCode::kNotRunning);
+    EXPECT_EQ(bench_.only<Deliver>().result.last_change, bench_.now.epoch);
+    bench_.pass(5s);
+  }
+}
+
 TEST_F(Recurring, TellsTheFirstResultAndThenChanges) {
   const CallId call = monitor();
   bench_.finish(running());
