@@ -21,6 +21,9 @@ class Attempts {
     std::set<RscId> broken(homeless.begin(), homeless.end());
     movable_ = broken.empty() ? broken : with_idle_supports(status_, placement_, broken);
     for (const FailureBans::Ban& ban : bans_.on_trial()) broken.insert(ban.resource);
+    for (const FailureBans::Ban& ban : bans_.list()) {
+      if (has_just_failed_here(ban.resource)) broken.insert(ban.resource);
+    }
     const auto is_of_retried = [&](const FailureBans::Ban& ban) {
       const Resource& banned = status_.resource(ban.resource);
       return is_retried(banned) && !banned.is_fence_device();
@@ -45,6 +48,15 @@ class Attempts {
   Placement place_with(const FailureBans& bans, const Pins& pins) const {
     if (watch_ != nullptr) ++watch_->placements;
     return Placer(status_, watch_).run(bans, pins);
+  }
+
+  /// Whether it runs where it has recently failed. A short failure-timeout may have cleared the
+  /// count.
+  bool has_just_failed_here(RscId id) const {
+    const Resource& resource = status_.resource(id);
+    if (resource.failure_timeout_ms <= 0 || resource.active_on.empty()) return false;
+    const auto time = measured_failure_time(status_, resource, resource.active_on.front());
+    return time && status_.snapshot->now < *time + 2 * kLongestRetryPauseSeconds;
   }
 
   /// The working primitives outside of `ignored` that `placement` interrupts.

@@ -43,9 +43,9 @@ void add_idle_primaries(const Status& status, const Placement& placement, std::s
 }
 
 /// Removes from `movable` what the order names before a working resource that is not movable. A
-/// move would restart that resource.
+/// move would restart that resource, unless it goes down with a broken one anyway.
 void spare_ordered(const Status& status, const model::OrderConstraint& order,
-                   std::set<RscId>& movable) {
+                   const std::set<RscId>& broken, std::set<RscId>& movable) {
   if (order.kind == "Optional" || order.kind == "Serialize") return;
   std::vector<model::Text> names;
   if (order.sets.empty()) names = {order.first, order.then};
@@ -55,8 +55,10 @@ void spare_ordered(const Status& status, const model::OrderConstraint& order,
   for (auto name = names.rbegin(); name != names.rend(); ++name) {
     const bool spares = is_needed;
     for (const RscId named : resolve_reference(status, *name).value_or(Reference()).resources) {
+      const bool is_broken = std::ranges::any_of(
+          broken, [&](RscId id) { return status.resource(id).parent == named; });
       for_each_primitive(status, named, [&](RscId id) {
-        if (spares) movable.erase(id);
+        if (spares && !is_broken) movable.erase(id);
         is_needed = is_needed || (works(status, id) && !movable.contains(id));
       });
     }
@@ -107,7 +109,7 @@ std::set<RscId> with_idle_supports(const Status& status, const Placement& placem
     for_each_primitive(status, service, [&](RscId id) { movable.insert(id); });
   for (const model::Constraint& constraint : status.snapshot->constraints) {
     if (const auto* order = std::get_if<model::OrderConstraint>(&constraint))
-      spare_ordered(status, *order, movable);
+      spare_ordered(status, *order, broken, movable);
   }
   movable.merge(broken);
   return movable;

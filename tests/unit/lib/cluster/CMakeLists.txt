@@ -2,7 +2,7 @@ systole_test(lib_cluster_test
   SOURCES
     cluster_test.cc
     fragments_test.cc
-  DEPS lib_cluster
+  DEPS lib_cluster lib_cluster_statistics
 )
 
 # Replaces the functions of Corosync's libraries, so it is a program of its own.
