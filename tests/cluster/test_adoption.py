@@ -24,7 +24,8 @@ class Adoption(OperatedTest):
         for node in self.lab.nodes:
             node.run("for file in /run/db-*; do [ ! -e $file ] || echo hand >$file; done")
         before = self.copies()
-        for command in ("systole maintenance on base --yes && systole maintenance off base --yes", "crm_resource --refresh -r base"):
+        for command in ("systole maintenance on base --yes && systole maintenance off base --yes",
+                        "crm_resource --refresh -r base"):
             first.run(command)
             self.assertEqual(self.copies(), before, command)
 

@@ -17,7 +17,7 @@ SLOW_RESYNC = "drbdadm disk-options --c-plan-ahead=0 --resync-rate=1M db"
 FILL = "dd if=/dev/urandom of=/var/lib/postgresql/filler bs=1M count=30 conv=fsync"
 
 
-class Postgresql(ServiceTest):
+class Postgresql(ServiceTest):  # pylint: disable=too-many-public-methods  # They are tests and faults.
     """doc/admin/recipes/postgresql.md. The tests depend on each other."""
 
     client: SqlClient

@@ -99,8 +99,8 @@ def pulled_in(site: rack.Rack) -> None:
                        "worker.service": f"[Unit]\nPartOf=pool.target\nRequiresMountsFor=/srv\n{APP}"})
     expect_exit(first, f"{ADD} pool --unit pool.target --unit boss --prefer node1", 0)
     for change in ("--mount tmpfs,/srv,tmpfs", "--remove pool-boss"):
-        expect_exit(first, f"systole stop pool {FORCED} && systemctl stop srv.mount && systole service change pool {change} {FORCED}"
-                           f" && systole start pool {FORCED}", 0)
+        first.run(f"systole stop pool {FORCED} && systemctl stop srv.mount")
+        expect_exit(first, f"systole service change pool {change} {FORCED} && systole start pool {FORCED}", 0)
         expect_exit(second, "systemctl restart pool.target worker && ! mountpoint /srv", 0)
         expect_running(site, "worker", 1)
     second.run("rm -r /etc/systemd/system/srv.mount.d && systemctl daemon-reload")

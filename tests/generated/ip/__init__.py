@@ -33,7 +33,6 @@ class Play:
         self.kernel = Kernel(arrangement.ipv6, verbose)
         self.report = Report(arrangement.features)
         self.added: dict[str, frozenset[Entry]] = {each.name: frozenset() for each in arrangement.resources}
-        self.running: set[str] = set()
         self.sockets: list[socket.socket] = []
         self.build()
         self.state = self.kernel.read()
@@ -81,11 +80,11 @@ class Play:
             print(f"{agent.name} {step} {name} {parameters}: exit {done.returncode}")
         before, self.state = self.state, self.kernel.read()
         held = self.added[resource.name] & before.entries
-        action = judge.Action(step, done.returncode, resource.address, before, self.state, held, resource.name in self.running)
+        action = judge.Action(step, done.returncode, resource.address, before, self.state, held, resource.is_running)
         if step == "stop" or done.returncode == 7:
-            self.running.discard(resource.name)
+            resource.is_running = False
         elif done.returncode == 0:
-            self.running.add(resource.name)
+            resource.is_running = True
         self.added[resource.name] = (action.held | action.added) & self.state.entries
         return action
 

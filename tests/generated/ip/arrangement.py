@@ -37,6 +37,7 @@ class Resource:  # pylint: disable=too-many-instance-attributes  # It is a recor
     by_hand: str = ""  # The arguments of `ip address add`.
     edit: dict[str, str] = dataclasses.field(default_factory=dict)  # A change of the parameters while it runs.
     is_edited: bool = False
+    is_running: bool = False  # According to the exit codes so far.
 
 
 class Arrangement:  # pylint: disable=too-many-instance-attributes  # It is a record.
