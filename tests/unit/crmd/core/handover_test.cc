@@ -57,8 +57,18 @@ TEST_F(StoppedNode, IsForgotten_AnotherControllerKeptRunning) {
   EXPECT_EQ(web_, Ids{3});
 }
 
-TEST_F(StoppedNode, IsForgotten_TheMembershipChangedMeanwhile) {
+TEST_F(StoppedNode, StaysStoppedInANewRing_ItWouldHaveHadToResetThisNode) {
   create(2);
+  stop_both();
+  power_off({2});
+  start_managers({1});
+  EXPECT_EQ(fenced_, Names{});
+  EXPECT_EQ(web_, Ids{1});
+}
+
+TEST_F(StoppedNode, IsForgottenInANewRing_ItCouldFenceWithoutAReset) {
+  create(2);
+  set_attribute(1, "#node-unfenced", "1");
   stop_both();
   power_off({2});
   start_managers({1});

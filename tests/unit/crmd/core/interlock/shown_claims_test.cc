@@ -129,6 +129,10 @@ TEST_F(ChangingCluster, NodeThatOnlyVotes_BlocksNoStart) {
 /// "web" has the retry policy.
 class LastingFault : public ShownClaims {
  protected:
+  LastingFault() {
+    create_in("configuration", "<alerts><alert id='a' path='/bin/true'/></alerts>");
+  }
+
   void report_start(int rc) {
     event::OperationFinished done;
     Operation& start = done.result.operation;
