@@ -20,7 +20,7 @@ ARGUMENTS = {
     "fence add": ("@fence-agents",),
     "fence node": ("@nodes",),
     "fence confirm": ("@nodes",),
-    "service": ("add change show remove",),
+    "service": ("add change guard show remove",),
     "service change": ("@resources",),
     "service show": ("@resources",),
     "service guard": ("@resources",),
