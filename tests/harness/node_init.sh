@@ -69,6 +69,11 @@ mount -t tmpfs tmpfs /tmp
 mkdir -p /tmp/power
 mount --bind "$LAB_POWER" /tmp/power
 mount -t tmpfs -o mode=755 tmpfs /run
+# sbd enables SysRq through this file, which would change the host's setting.
+if [ -e /proc/sys/kernel/sysrq ]; then
+    echo 0 >/run/sysrq
+    mount --bind /run/sysrq /proc/sys/kernel/sysrq
+fi
 mount -t tmpfs tmpfs /dev/shm
 mkdir -p /run/resource-agents /run/lock /run/power
 mount --move /tmp/power /run/power

@@ -16,6 +16,11 @@ mount -t proc proc "$root/proc"
 mount -t sysfs -o ro sysfs "$root/sys"
 mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
 mount -t tmpfs -o mode=755 tmpfs "$root/run"
+# sbd enables SysRq through this file, which would change the host's setting.
+if [ -e /proc/sys/kernel/sysrq ]; then
+    echo 0 >"$root/run/sysrq"
+    mount --bind "$root/run/sysrq" "$root/proc/sys/kernel/sysrq"
+fi
 mount -t tmpfs -o mode=755 tmpfs "$root/dev"
 for device in null zero full random urandom tty; do
     touch "$root/dev/$device"
