@@ -6,6 +6,7 @@ if a fault had no effect. doc/measurements.md describes the method.
 """
 
 import argparse
+import dataclasses
 import os
 import pathlib
 import random
@@ -19,6 +20,7 @@ from tests.bench.days.managers import Keepalived, Pacemaker, Systole
 from tests.bench.days.mirror import outcome as mirror_outcome
 from tests.bench.days.mirror import report as mirror_report
 from tests.bench.days.mirror import runner as mirror_runner
+from tests.bench.days.site import DEVICES, IPMI
 from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.lab import mirror_site
@@ -55,6 +57,18 @@ def check_mirror_arguments(parser: argparse.ArgumentParser, args: argparse.Names
         parser.error(f"{args.stage} is not an installed tree: it has no usr/sbin/pacemakerd")
 
 
+def check_device_argument(parser: argparse.ArgumentParser, args: argparse.Namespace) -> None:
+    """Exits if the fence device does not fit the other options."""
+    if args.device == IPMI:
+        return
+    if args.products != [Systole.name]:
+        parser.error(f"--device {args.device} applies only to the product systole")
+    if any(name in rows.MIRROR for name in args.rows):
+        parser.error(f"--device {args.device} does not apply to the mirror rows")
+    if args.no_fence_device:
+        parser.error(f"--device {args.device} contradicts --no-fence-device")
+
+
 def parse_arguments() -> argparse.Namespace:
     """Parses the command line, and exits if it is wrong."""
     parser = argparse.ArgumentParser("./dev bench days", description=__doc__, epilog=listing(), allow_abbrev=False,
@@ -68,8 +82,9 @@ def parse_arguments() -> argparse.Namespace:
     add("--jobs", type=int, default=2, help="how many sites run at a time (default: 2)")
     add("--stateless", action="store_true", help="add Systole's service with --stateless")
     add("--no-fence-device", action="store_true", help="with --stateless: leave out 'systole fence add'")
+    add("--device", choices=DEVICES, default=IPMI, help="Systole's fence device, except in the mirror rows (default: ipmi)")
     add("--ipmi", choices=["switch", "separate"],
-        help="the network of the IPMI devices (default: separate in the cable and sick rows)")
+        help="the network of the fence devices (default: separate in the cable and sick rows)")
     add("--power-off", type=seconds_range, default=rows.POWER_OFF_SECONDS, metavar="SECONDS",
         help="how long a fenced machine takes to go off (default: 0-8)")
     add("--length", type=lambda text: [seconds_range(each) for each in text.split(",")], default=[None], metavar="SECONDS",
@@ -94,6 +109,7 @@ def parse_arguments() -> argparse.Namespace:
     if Keepalived.name in args.products and any(rows.ROWS[name].layout for name in args.rows):
         parser.error("keepalived has only the ordinary rows")
     check_mirror_arguments(parser, args)
+    check_device_argument(parser, args)
     if args.resume and (not args.results or args.seed is None):
         parser.error("--resume needs --results and --seed")
     if args.report:
@@ -118,7 +134,8 @@ def run(args: argparse.Namespace) -> tuple[list[saved.Result], list[str]]:
                 if each.name in args.products]
     separate_ipmi = args.ipmi == "separate" if args.ipmi else None
     seed = random.randrange(10 ** 6) if args.seed is None else args.seed
-    days = dict.fromkeys(rows.draw(name, seed + number, length, args.power_off, separate_ipmi)
+    days = dict.fromkeys(dataclasses.replace(rows.draw(name, seed + number, length, args.power_off, separate_ipmi),
+                                             device=args.device)
                          for name in args.rows for number in range(args.runs) for length in args.length)
     known = set()
     if args.results:
@@ -138,6 +155,17 @@ def run(args: argparse.Namespace) -> tuple[list[saved.Result], list[str]]:
     return [result for results, _ in parts for result in results], [error for _, errors in parts for error in errors]
 
 
+def print_tables(device: str, results: list[saved.Result]) -> None:
+    """Prints the results with one fence device. Those of the default device have no heading."""
+    if results and device != IPMI:
+        print(f"\nWith the fence device {device}:")
+    others = [result for result in results if not result.day.row.mirrors]
+    ordinary = [result for result in others if not result.day.row.layout]
+    for part in filter(None, (report.table(ordinary), verdicts.comparison(others), verdicts.recoveries(others),
+                              mirror_report.table([result for result in results if result.day.row.mirrors]))):
+        print(f"\n{part}")
+
+
 def main() -> int:
     """Prints the report and returns the exit status."""
     args = parse_arguments()
@@ -145,11 +173,8 @@ def main() -> int:
     if args.results:
         results = saved.load(args.results)
     mirrored = [result for result in results if result.day.row.mirrors]
-    others = [result for result in results if not result.day.row.mirrors]
-    ordinary = [result for result in others if not result.day.row.layout]
-    for part in filter(None, (report.table(ordinary), verdicts.comparison(others), verdicts.recoveries(others),
-                              mirror_report.table(mirrored))):
-        print(f"\n{part}")
+    for device in DEVICES:
+        print_tables(device, [result for result in results if result.day.device == device])
     if errors:
         print("\nSome days were not judged:", *(error.splitlines()[0] for error in errors), sep="\n  ")
         return 2

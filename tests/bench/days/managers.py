@@ -136,7 +136,10 @@ class Systole(Manager):
     def set_up(self, site: Site) -> None:
         first = site.nodes[0]
         first.run(for_all_nodes(site, "systole cluster create", rack.NETWORK))
-        if self.has_fence_device:
+        if self.has_fence_device and site.device:
+            for command in site.device.commands():
+                first.run(command)
+        elif self.has_fence_device:
             # The command finds these values by itself, but waits for several timeouts on the way.
             known = "lanplus=1 cipher=3" if site.layout else ""
             first.run(f"{for_all_nodes(site, 'systole fence add', rack.MANAGEMENT)} {known}"

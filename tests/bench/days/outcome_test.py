@@ -109,6 +109,15 @@ class SickMachines(unittest.TestCase):
             path.write_bytes(path.read_bytes()[:-9])
             self.assertRaisesRegex(labs.LabError, "line 3", results.load, path)
 
+    def test_each_device_keeps_its_own_result(self) -> None:
+        first = sick_day("no-fork", "aaaa")
+        second = dataclasses.replace(first, day=dataclasses.replace(first.day, device="redfish"))
+        with tempfile.TemporaryDirectory() as folder:
+            path = pathlib.Path(folder, "results")
+            results.append(path, first)
+            results.append(path, second)
+            self.assertEqual(results.load(path), [first, second])
+
 
 class FalseHealth(unittest.TestCase):
     """The time in which the status says "healthy" while the client is not served."""

@@ -9,6 +9,7 @@ from tests.bench.days.managers import Keepalived
 from tests.bench.days.outcome import Observations, Outcome
 from tests.bench.days.results import Result
 from tests.bench.days.server import Change
+from tests.bench.days.site import IPMI
 
 FALSELY_HEALTHY = "falsely healthy, s"
 COLUMNS = ("row", "product", "days", "lost, s", "moved, s", "answered, s", "fenced alive", "both off", "two holders, s", "person",
@@ -19,6 +20,7 @@ def line(result: Result) -> str:
     """The values that were drawn, and the outcome."""
     day, outcome = result.day, result.outcome
     length = "" if day.length is None else f" for {day.length:.1f} s"
+    product = result.product if day.device == IPMI else f"{result.product} with {day.device}"
     facts = [f"lost {outcome.lost:.1f} s",
              outcome.moved_after is not None and f"moved after {outcome.moved_after:.2f} s",
              outcome.answered_after is not None and f"answered after {outcome.answered_after:.2f} s",
@@ -29,7 +31,7 @@ def line(result: Result) -> str:
              outcome.both_off and "BOTH OFF",
              outcome.served_by and f"{outcome.served_by} serves",
              outcome.needs_person and f"needs a person: {outcome.needs_person}"]
-    return (f"{result.product} {day.name} seed {day.seed} (service on {day.serving}, fault on {' '.join(day.victims)}{length}, "
+    return (f"{product} {day.name} seed {day.seed} (service on {day.serving}, fault on {' '.join(day.victims)}{length}, "
             f"power-off {day.power_off:.1f} s): {'; '.join(filter(None, facts))}")
 
 

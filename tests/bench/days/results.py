@@ -6,6 +6,7 @@ import pathlib
 
 from tests.bench.days.outcome import Outcome
 from tests.bench.days.rows import ROWS, Day
+from tests.bench.days.site import DEVICES, IPMI
 from tests.harness import lab as labs
 
 VERSION = 1
@@ -29,8 +30,8 @@ def append(path: pathlib.Path, result: Result) -> None:
 def parse(line: bytes) -> Result:
     """Raises ValueError, KeyError or TypeError if the line is not a result."""
     saved = json.loads(line)
-    if saved["version"] != VERSION or saved["day"]["name"] not in ROWS:
-        raise ValueError("unknown version or row")
+    if saved["version"] != VERSION or saved["day"]["name"] not in ROWS or saved["day"].get("device", IPMI) not in DEVICES:
+        raise ValueError("unknown version, row or device")
     day = Day(**{**saved["day"], "victims": tuple(saved["day"]["victims"])})
     return Result(saved["product"], day, Outcome(**saved["outcome"]))
 

@@ -8,6 +8,7 @@ from functools import partial
 from tests.bench.days.faults import Fault, hardware, limits, network, service, storage
 from tests.bench.days.layout import Layout, node_names
 from tests.bench.days.mirror import faults as mirror
+from tests.bench.days.site import IPMI
 from tests.lab import mirror_disks, mirror_network
 from tests.lab.mirror_machines import Machine
 
@@ -200,6 +201,7 @@ class Day:  # pylint: disable=too-many-instance-attributes  # These are the valu
     separate_ipmi: bool
     is_alternative: bool
     serves_on_coordinator: bool  # applies only to a row with a layout
+    device: str = IPMI  # the kind of fence device; it does not depend on the seed
 
     @property
     def row(self) -> Row:
@@ -209,7 +211,8 @@ class Day:  # pylint: disable=too-many-instance-attributes  # These are the valu
     @property
     def label(self) -> str:
         """Names the day's log, and identifies the day among saved results."""
-        return f"{self.name}-{self.seed}" + ("" if self.length is None else f"-{self.length:.1f}s")
+        device = "" if self.device == IPMI else f"{self.device}-"
+        return f"{device}{self.name}-{self.seed}" + ("" if self.length is None else f"-{self.length:.1f}s")
 
     @property
     def description(self) -> str:

@@ -82,8 +82,8 @@ class Batch:  # pylint: disable=too-many-instance-attributes  # It carries the i
             try:
                 with contextlib.ExitStack() as stack:
                     with SET_UPS:
-                        layout = self.days[0].row.layout
-                        site = stack.enter_context(sites.new_site(self.work, self.node_layers, self.hub_layers, layout))
+                        layout, device = self.days[0].row.layout, self.days[0].device
+                        site = stack.enter_context(sites.new_site(self.work, self.node_layers, self.hub_layers, layout, device))
                         self.set_up(site)
                     self.use_site(site)
             except SITE_ERRORS as error:
@@ -124,7 +124,8 @@ def run_days(work: pathlib.Path, packages: Sequence[pathlib.Path], plan: Sequenc
              results_file: pathlib.Path | None = None) -> tuple[list[saved.Result], list[str]]:
     """Gives each product its days. Returns the results, and the errors of the days that could not be judged.
 
-    `work` must have a base root, and the caller must be in a mount namespace of its own."""
+    `work` must have a base root, and the caller must be in a mount namespace of its own. All days of a product must have
+    the same device."""
     (work / LOGS).mkdir(exist_ok=True)
     ours = sites.install(work, Systole.name, "", packages)
     batches = []

@@ -1,4 +1,4 @@
-"""Servers with IPMI devices, and a hub that has the switch and the client."""
+"""Servers with fence devices, and a hub that has the switch and the client."""
 
 import concurrent.futures
 import contextlib
@@ -10,14 +10,18 @@ from collections.abc import Iterator, Sequence
 
 from tests.bench.days import layout as layouts
 from tests.bench.days.server import SERVICE_NETWORK, Change, Server, State
+from tests.devices import registry
+from tests.devices.device import PASSWORD_FILE, Device
+from tests.devices.power import RackPower
 from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.harness import systemd_machine as machines
 from tests.package import founding, ipmi, rack
 
 GATEWAY = f"{SERVICE_NETWORK}.1"
-PACKAGES = f"{rack.SYSTEM_PACKAGES} fence-agents ipmitool iputils-ping nginx openipmi procps"
-PASSWORD_FILE = "/root/password"
+PACKAGES = f"{rack.SYSTEM_PACKAGES} fence-agents ipmitool iputils-ping nginx openipmi procps telnet"
+IPMI = "ipmi"
+DEVICES = (IPMI, *registry.DEVICES)
 STEP_SECONDS = 0.05
 # The limit for the nodes of a site that has one day. They usually need about a tenth of it.
 MOST_PROCESSOR_SECONDS = 60
@@ -39,6 +43,7 @@ class Site(rack.Rack):
         self.hub.run("sysctl net.ipv4.conf.switch.promote_secondaries=1")
         self.servers = [Server(self, node, layout is not None) for node in self.nodes]
         self.power_off_seconds = 0.0
+        self.device: Device | None = None  # None with IPMI
         self.steppers: list[concurrent.futures.Future[None]] = []
 
     def answer(self, words: list[str]) -> str:
@@ -50,8 +55,11 @@ class Site(rack.Rack):
         return "ok off" if server.state is State.OFF else "ok on"
 
     def set_ipmi_power(self, server: Server, has_power: bool) -> None:
-        """A device without power does not answer."""
-        self.hub.run(f"ip address {'add' if has_power else 'delete'} {ipmi.address_of(server.machine)}/24 dev switch")
+        """A device without power does not answer. Only IPMI and Redfish devices depend on their server's power."""
+        if not self.device:
+            self.hub.run(f"ip address {'add' if has_power else 'delete'} {ipmi.address_of(server.machine)}/24 dev switch")
+        elif self.device.shares_power:
+            registry.set_reachable(self, self.device.address(server.machine.number), has_power)
 
     def holders(self) -> tuple[str, ...]:
         """The running nodes whose kernel has the service's address."""
@@ -95,6 +103,17 @@ class Site(rack.Rack):
                 self.changes()
 
 
+class SitePower(RackPower):
+    """Records a suspension as a pause of the server."""
+
+    def _set_frozen(self, node: int, is_frozen: bool) -> None:
+        server = self.site.servers[node - 1]
+        if is_frozen:
+            server.stand_still(State.PAUSED)
+        else:
+            server.resume()
+
+
 def install(work: pathlib.Path, name: str, packages: str, files: Sequence[pathlib.Path] = ()) -> Layers:
     """A root with these packages of Debian and these package files. It is kept in `work`, which must have a base."""
     def fill_system(root: roots.Root) -> None:
@@ -119,7 +138,8 @@ def install(work: pathlib.Path, name: str, packages: str, files: Sequence[pathli
 
 
 @contextlib.contextmanager
-def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers, layout: layouts.Layout | None = None) -> Iterator[Site]:
+def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers, layout: layouts.Layout | None = None,
+             device: str = IPMI) -> Iterator[Site]:
     """Boots the machines. A process can have one site at a time, because the control groups are named after it."""
     with contextlib.ExitStack() as stack:
         folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="site-", dir=work)))
@@ -141,5 +161,8 @@ def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers, layout
         site = Site(stack.enter_context(founding.booted(copies)), layout)
         stack.enter_context(site.running())
         stack.enter_context(site.power_switch(folder / "power/socket"))
-        ipmi.start_devices(site)
+        if device == IPMI:
+            ipmi.start_devices(site)
+        else:
+            site.device = stack.enter_context(registry.started(device, site, SitePower(site)))
         yield site

@@ -27,8 +27,8 @@ def breakdown(site: Site, server: Server) -> Iterator[None]:
 
 @contextlib.contextmanager
 def pulled_plug(site: Site, server: Server) -> Iterator[None]:
-    """The machine and its IPMI device lose power."""
-    with power_off(site, server):
+    """The machine and its IPMI or Redfish device lose power. Any other device keeps answering, but cannot boot the machine."""
+    with (breakdown if site.device else power_off)(site, server):
         site.set_ipmi_power(server, False)
         yield
         site.set_ipmi_power(server, True)
