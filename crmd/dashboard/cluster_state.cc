@@ -11,8 +11,8 @@ SharedState evaluate(xml::Element cib, const facts::Source& source, const ViewOb
   if (!snapshot) return snapshot.error();
   auto state = std::make_shared<ClusterState>(ClusterState{*std::move(snapshot)});
   const policy::Plan plan = policy::plan(state->snapshot);
-  const policy::view::View view =
-      facts::status_view(plan, cib, is_partial, [&] { return failed_fencings; });
+  const policy::view::View view = facts::status_view(
+      plan, cib, is_partial, [&] { return failed_fencings; }, source.corosync_file());
   state->is_partial = is_partial;
   state->is_quorate = view.cluster.quorate;
   state->status_json = policy::render::view_json(view);

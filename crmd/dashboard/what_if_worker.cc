@@ -68,7 +68,7 @@ WhatIfWorker::~WhatIfWorker() {
 void WhatIfWorker::observe(xml::Element cib, const model::Snapshot& snapshot) {
   std::string version =
       base::cat(cib.attribute_or("admin_epoch", ""), ".", cib.attribute_or("epoch", ""));
-  if (fencing_ && version == configuration_version_) return;
+  if (fencing_ && version == configuration_version_ && fencing_->has_faults_of(cib)) return;
   configuration_version_ = std::move(version);
   fencing_ = std::make_shared<const facts::FenceRoutes>(cib, facts::cluster_nodes(snapshot),
                                                         settings_.source.sbd().value_or({}).value);

@@ -7,6 +7,7 @@
 #include "fencing/core/plan.h"
 #include "fencing/core/watchdog.h"
 #include "fencing/shell/cib_reader.h"
+#include "fencing/shell/standing.h"
 #include "lib/base/strings.h"
 #include "lib/cib/properties.h"
 
@@ -69,14 +70,24 @@ Situation single_failure(const std::optional<corosync_conf::Settings>& corosync)
   return {.watchdog_proves = !corosync || quorum_is_exclusive(*corosync, 1)};
 }
 
+Situation failure_now(const std::optional<corosync_conf::Settings>& corosync) {
+  Situation situation = single_failure(corosync);
+  situation.with_faults = true;
+  return situation;
+}
+
 FenceRoutes::FenceRoutes(xml::Element cib, const std::vector<std::string>& nodes,
                          const std::optional<SbdSettings>& sbd)
-    : watchdog_(judge_watchdog(cib, sbd)) {
+    : faults_(fencing::read_faults(cib)), watchdog_(judge_watchdog(cib, sbd)) {
   for (const std::string& node : nodes) fencers_[node] = fencing::read_configuration(cib, node);
   if (fencers_.empty()) return;
   // The fencer ignores a malformed level too.
   for (const fencing::Level& level : fencers_.begin()->second.levels)
     (void)topology_.add(level).ok();
+}
+
+bool FenceRoutes::has_faults_of(xml::Element cib) const {
+  return faults_ == fencing::read_faults(cib);
 }
 
 std::vector<fencing::Level> FenceRoutes::levels(const std::string& target) const {
@@ -91,9 +102,7 @@ FenceRoute FenceRoutes::guards(const fencing::Configuration& fencer,
   FenceRoute devices;
   for (const Device& device : fencer.devices) {
     if (fencing::is_watchdog(device) && !has_watchdog) continue;
-    if (device.host_check() != fencing::HostCheck::kStaticList || device.lists_target(target)) {
-      devices.push_back(&device);
-    }
+    if (fencing::may_guard(device, target)) devices.push_back(&device);
   }
   if (has_watchdog && !fencer.watchdog_configured) devices.push_back(&implicit_watchdog());
   return devices;
@@ -111,6 +120,14 @@ std::string FenceRoutes::refusal(const Device& device, const std::string& target
   }
   if (device.id == situation.broken_device)
     return base::cat("device ", device.id, " does not work");
+  // Only the node that monitors a device knows its faults, so they count for all.
+  for (const fencing::DeviceFault& fault : faults_) {
+    const bool is_for_target = base::equal_ignoring_case(fault.target, target);
+    const bool applies = fault.kind == fencing::DeviceFault::Kind::kNoVote
+                             ? fencers_.size() == 2 && fencers_.contains(target) && !is_for_target
+                             : fault.device == device.id && is_for_target;
+    if (situation.with_faults && applies) return fault.reason;
+  }
   if (!fencing::is_watchdog(device)) return {};
   if (!fencers_.contains(target)) return "a watchdog does not fence remote nodes";
   return situation.watchdog_proves ? ""
@@ -214,6 +231,7 @@ std::string FenceRoutes::obstacle(const std::string& target, const Situation& si
         id == route.end() ? "a fencing level has no device that fences" : refusals[*id]);
     if (reason.empty()) reason = base::cat("no remaining node may use device ", *id, " for it");
   }
+  reasons.erase(std::unique(reasons.begin(), reasons.end()), reasons.end());
   return reasons.empty() ? "no fence device guards it" : base::join(reasons, ", and ");
 }
 

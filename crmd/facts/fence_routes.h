@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "crmd/facts/sbd_settings.h"
+#include "fencing/core/device_fault.h"
 #include "fencing/core/event.h"
 #include "lib/corosync_conf/settings.h"
 #include "lib/model/snapshot.h"
@@ -38,6 +39,8 @@ struct Situation {
   bool watchdog_proves = true;
   /// The target's plug is pulled, so its management controller does not answer either.
   bool power_lost = false;
+  /// The faults that the fencers have reported count too, and not only the configuration.
+  bool with_faults = false;
 };
 
 /// Whether `two_node` is in effect. Corosync turns it off if it contradicts other settings.
@@ -50,10 +53,13 @@ bool quorum_is_exclusive(const corosync_conf::Settings& corosync, std::size_t ab
 /// The situation in which only the target has failed, with these settings if they are known.
 Situation single_failure(const std::optional<corosync_conf::Settings>& corosync);
 
+/// The same with the faults that the fencers know.
+Situation failure_now(const std::optional<corosync_conf::Settings>& corosync);
+
 /// Devices that must all succeed: one device, or one topology level.
 using FenceRoute = std::vector<const fencing::Device*>;
 
-/// Whether and how a node can be fenced, as far as the configuration tells. The fencer's own code
+/// Whether and how a node can be fenced, as far as the CIB tells. The fencer's own code
 /// reads the CIB and chooses the routes. A device without a host list counts as able to fence every
 /// node, because only the device knows better. Devices that are returned point into this object.
 class FenceRoutes {
@@ -65,10 +71,19 @@ class FenceRoutes {
   /// What the fencer of each cluster node reads from the CIB, by node name.
   const std::map<std::string, fencing::Configuration>& fencers() const { return fencers_; }
   Watchdog watchdog() const { return watchdog_; }
-  /// The length of a turn in a split of two nodes; zero if they take none.
+  /// The configured length of a turn in a split of two nodes; zero if they take none.
   base::Milliseconds turn() const {
     return fencers_.size() == 2 ? fencers_.begin()->second.turn : base::Milliseconds();
   }
+  /// The turns as the fencers take them. Slow devices stretch them.
+  fencing::Schedule schedule() const {
+    return fencers_.size() == 2 ? fencers_.begin()->second.schedule() : fencing::Schedule();
+  }
+
+  const std::vector<fencing::DeviceFault>& faults() const { return faults_; }
+  /// Whether a later `cib` still has the same faults.
+  bool has_faults_of(xml::Element cib) const;
+
   std::vector<fencing::Level> levels(const std::string& target) const;
 
   /// Each node that has a working device for `target`, with that device.
@@ -100,6 +115,7 @@ class FenceRoutes {
 
   std::map<std::string, fencing::Configuration> fencers_;
   fencing::Topology topology_;
+  std::vector<fencing::DeviceFault> faults_;
   Watchdog watchdog_ = Watchdog::kOff;
 };
 

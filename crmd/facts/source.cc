@@ -5,8 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "crmd/facts/split_turns.h"
-#include "fencing/shell/standing.h"
+#include "crmd/facts/fencing_status.h"
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 #include "lib/cib/storage_notices.h"
@@ -159,6 +158,12 @@ Result<Fact<corosync_conf::Settings>> Source::corosync() const {
   return Fact<corosync_conf::Settings>{.why_missing = "give --corosync-conf FILE"};
 }
 
+std::optional<corosync_conf::Settings> Source::corosync_file() const {
+  if (!corosync_conf && !is_local()) return std::nullopt;
+  auto read = corosync_conf::read_file(corosync_conf.value_or(corosync_conf::kDefaultPath));
+  return read ? std::optional(*std::move(read)) : std::nullopt;
+}
+
 Result<Fact<SbdSettings>> Source::sbd() const {
   if (sbd_config) return as_fact(read_sbd_file(*sbd_config), true);
   if (is_local()) return as_fact(read_sbd_file(sbd_path()), false);
@@ -238,7 +243,8 @@ Result<xml::Document> read_xml_file(const std::string& path) {
 }
 
 policy::view::View status_view(const policy::Plan& plan, xml::Element cib, bool is_partial,
-                               const std::function<FailedFencings()>& failed_fencings) {
+                               const std::function<FailedFencings()>& failed_fencings,
+                               const std::optional<corosync_conf::Settings>& corosync) {
   std::vector<policy::view::NodeStorage> storage;
   if (const xml::Element status = cib.first_child("status")) {
     for (const xml::Element node : status.children("node_state")) {
@@ -251,10 +257,11 @@ policy::view::View status_view(const policy::Plan& plan, xml::Element cib, bool 
     for (auto& [name, value] : node.attributes) value = text::mask_value(name, value);
   }
   if (failed_fencings && awaits_fencing(view)) add_failed_fencings(failed_fencings(), view);
-  const std::vector<NodeTurn> turns = predict_turns(view, fencing::read_turn(cib));
-  if (!turns.empty() && !is_partial) view.cluster.split_winner = turns.front().node;
-  if (fencing::read_turn(cib).count() > 0) explain_turns(view);
-  if (is_partial) mark_as_partial(view);
+  if (is_partial) {
+    mark_as_partial(view);
+  } else {
+    add_fencing_status(*plan.status, cib, corosync, view);
+  }
   return view;
 }
 

@@ -92,6 +92,9 @@ struct Source {
   /// parameters count as changed, because some of them may be hidden.
   base::Result<model::Snapshot> read_snapshot(xml::Element root, bool is_partial) const;
 
+  /// The settings on disk, which can be read without waiting for a busy Corosync.
+  std::optional<corosync_conf::Settings> corosync_file() const;
+
   /// These two fail only for a file that the user has named.
   base::Result<Fact<corosync_conf::Settings>> corosync() const;
   base::Result<Fact<SbdSettings>> sbd() const;
@@ -119,7 +122,8 @@ using FailedFencings = std::vector<policy::view::FailedFencing>;
 /// The status that `systole status` and the dashboard show, with secrets masked. `plan` was made
 /// for `cib`. `failed_fencings` is called only while a node has to be fenced.
 policy::view::View status_view(const policy::Plan& plan, xml::Element cib, bool is_partial = false,
-                               const std::function<FailedFencings()>& failed_fencings = {});
+                               const std::function<FailedFencings()>& failed_fencings = {},
+                               const std::optional<corosync_conf::Settings>& corosync = {});
 
 /// The resource that a user means by `name`. For the primitive or group inside a clone whose
 /// instances have other names, that is the clone.

@@ -2,65 +2,75 @@
 
 #include <algorithm>
 
-#include "fencing/core/turns.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::facts {
-namespace {
 
-fencing::Standing standing_of(const policy::view::View& view, const policy::view::Node& node,
-                              const policy::view::Node& peer) {
-  if (node.standby || node.shutting_down) return fencing::Standing::kDrained;
-  std::ptrdiff_t lead = 0;
+std::vector<fencing::Contender> contenders_in(const policy::view::View& view) {
+  std::vector<fencing::Contender> nodes;
+  for (const policy::view::Node& node : view.nodes) {
+    if (node.kind != policy::NodeKind::kCluster) continue;
+    nodes.push_back({.name = node.name,
+                     .id = base::parse_integer<std::uint32_t>(node.id).value_or(0),
+                     .is_drained = node.standby || node.shutting_down});
+  }
   for (const policy::view::Resource& resource : view.resources) {
     if (!resource.agent || resource.agent->starts_with("stonith:") ||
         resource.state != policy::view::ResourceState::kRunning) {
       continue;
     }
-    const int weight = resource.role == policy::Role::kPromoted ? 2 : 1;
-    lead += weight * (std::ranges::count(resource.nodes, node.name) -
-                      std::ranges::count(resource.nodes, peer.name));
+    for (const std::string& name : resource.nodes) {
+      const auto node = std::ranges::find(nodes, name, &fencing::Contender::name);
+      if (node != nodes.end()) node->weight += resource.role == policy::Role::kPromoted ? 2 : 1;
+    }
   }
-  return lead >= 0 ? fencing::Standing::kServing : fencing::Standing::kIdle;
+  return nodes;
 }
 
-}  // namespace
-
-std::vector<NodeTurn> predict_turns(const policy::view::View& view,
-                                    std::chrono::milliseconds length) {
-  if (length.count() == 0 || !view.cluster.fencing_enabled || view.cluster.lacks_fence_device) {
-    return {};
-  }
-  std::vector<const policy::view::Node*> nodes;
-  for (const policy::view::Node& node : view.nodes) {
-    if (node.kind != policy::NodeKind::kCluster) continue;
-    if (node.state != policy::view::NodeState::kOnline) return {};
-    nodes.push_back(&node);
-  }
-  if (nodes.size() != 2) return {};
-  std::ranges::sort(nodes, {}, [](const policy::view::Node* node) {
-    return base::parse_integer<std::uint32_t>(node->id).value_or(0);
-  });
+std::vector<NodeTurn> predict_turns(const std::vector<fencing::Contender>& nodes,
+                                    const FenceRoutes& fencing) {
+  const fencing::Schedule schedule = fencing.schedule();
+  if (nodes.size() != 2 || schedule.turn.count() == 0) return {};
   std::vector<NodeTurn> turns;
   for (const std::size_t i : {0U, 1U}) {
-    const int turn = fencing::first_turn(standing_of(view, *nodes[i], *nodes[1 - i]), i == 0);
-    turns.push_back({nodes[i]->name, fencing::turn_begins(turn, length)});
+    const fencing::Contender& own = nodes[i];
+    const fencing::Contender& peer = nodes[1 - i];
+    if (fencing.routes(peer.name, {.watchdog_proves = false, .with_faults = true}).empty())
+      continue;
+    const int turn = fencing::first_turn(fencing::standing_of(nodes, own.name),
+                                         std::pair(own.id, i) < std::pair(peer.id, 1 - i));
+    turns.push_back({own.name, schedule.begins(turn)});
   }
   std::ranges::sort(turns, {}, &NodeTurn::begins);
   return turns;
 }
 
-void explain_turns(policy::view::View& view) {
-  if (std::ranges::count(view.nodes, policy::NodeKind::kCluster, &policy::view::Node::kind) != 2)
-    return;
-  for (policy::view::PlannedAction& action : view.planned_actions) {
-    if (action.kind != policy::view::ActionKind::kFence || !action.reason ||
-        action.reason->find("no longer part of the cluster") == std::string::npos) {
-      continue;
-    }
-    *action.reason +=
-        "; unless it is off, this waits for the fence delay, and is cancelled if it rejoins";
+std::optional<std::string> split_winner(const std::vector<fencing::Contender>& nodes,
+                                        const FenceRoutes& fencing,
+                                        const std::optional<corosync_conf::Settings>& corosync) {
+  if (!corosync || uses_two_node(*corosync)) {
+    const std::vector<NodeTurn> turns = predict_turns(nodes, fencing);
+    return turns.empty() ? std::nullopt : std::optional(turns.front().node);
   }
+  const std::optional<corosync_conf::QuorumDevice>& device = corosync->device;
+  if (nodes.size() != 2 || !device) return std::nullopt;
+  std::vector<fencing::Contender> voters = nodes;
+  for (const fencing::DeviceFault& fault : fencing.faults()) {
+    if (fault.kind != fencing::DeviceFault::Kind::kNoVote) continue;
+    std::erase_if(voters,
+                  [&](const fencing::Contender& node) { return node.name == fault.target; });
+  }
+  if (voters.empty()) return std::nullopt;
+  if (voters.size() == 1 || votes_for_lowest_id(*corosync)) {
+    return std::ranges::min(voters, {}, &fencing::Contender::id).name;
+  }
+  const std::string preferred = fencing::preferred_survivor(nodes);
+  return device->prefers_serving && !preferred.empty() ? std::optional(preferred) : std::nullopt;
+}
+
+bool votes_for_lowest_id(const corosync_conf::Settings& corosync) {
+  return corosync.device && !corosync.device->heuristics &&
+         corosync.device->tie_breaker == corosync_conf::TieBreaker();
 }
 
 }  // namespace systole::crmd::facts

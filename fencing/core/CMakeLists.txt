@@ -21,7 +21,17 @@ systole_core_library(fencing_core
     unfencing.cc
     watchdog.cc
     invariants.cc
-  DEPS lib_base
+    device_fault.cc
+    fenced_boots.cc
+    logins.cc
+    monitors.cc
+    preflight.cc
+    profile.cc
+    scouts.cc
+    trust.cc
+    turn_needs.cc
+    watchdog_race.cc
+  DEPS lib_base lib_model
 )
 
 add_subdirectory(fence_test)

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "fencing/core/fenced_boots.h"
 #include "fencing/core/rejoin.h"
 #include "fencing/core/runs.h"
 #include "fencing/core/split.h"
+#include "fencing/core/trust.h"
 #include "fencing/core/unfencing.h"
 #include "lib/base/strings.h"
 
@@ -66,6 +68,14 @@ void run_here(Context& context, const Operation& operation) {
     return fail_here(
         context, operation, ExecutionStatus::kNoFenceDevice,
         cat("fence device '", step.device, "' is not configured on ", context.state.self.name));
+  }
+  if (const DeviceFault* fault = distrust_of(found->second, operation.entry.target);
+      fault != nullptr && operation.entry.action != Action::kOn) {
+    return fail_here(context, operation, ExecutionStatus::kError, fault->reason);
+  }
+  if (step.may_fail &&
+      context.state.device_watch.guest_found_off == std::pair(operation.entry.id, step.device)) {
+    return fail_here(context, operation, ExecutionStatus::kCancelled, "the guest may be suspended");
   }
   std::optional<Device> definition;
   if (operation.order.configuration) {
@@ -256,7 +266,9 @@ void end_attempt(Context& context, Operation& operation, const ActionResult& res
   context.state.failures.erase(attempted);
   operation.cursor.executor = 0;
   operation.timeouts = 0;
-  if (++operation.cursor.step < operation.plan->routes[operation.cursor.route].steps.size()) {
+  ++operation.cursor.step;
+  if (past_required_steps(operation)) note_fenced_boot(context.state, operation);
+  if (operation.cursor.step < operation.plan->routes[operation.cursor.route].steps.size()) {
     begin_attempt(context, operation);
   } else {
     finish(context, operation.entry.id, {.result = result, .date = date});

@@ -81,6 +81,18 @@ void ask_agent(Context& context, Check& check, const LocalDevice& local, Verdict
                       .delay = milliseconds(0)});
 }
 
+/// A slow device gets more time than the request gives to others.
+void allow_for_profile(const Device& device, Action action, milliseconds usual,
+                       DeviceOffer& offer) {
+  const auto raise = [&](Action each, milliseconds& timeout) {
+    if (const milliseconds needed = power_timeout(device, each, usual); needed > usual)
+      timeout = needed;
+  };
+  raise(device.effective_action(action), offer.timeout);
+  raise(Action::kOff, offer.off_timeout);
+  raise(Action::kOn, offer.on_timeout);
+}
+
 void answer(Context& context, const Check& check) {
   std::vector<QueryRow> rows;
   for (const std::string& id : check.capable) {
@@ -97,7 +109,13 @@ void answer(Context& context, const Check& check) {
     return;
   }
   AnswerMessage message{.operation = std::get<std::string>(check.asker), .offers = {}};
-  for (QueryRow& row : rows) message.offers.push_back(std::move(row.offer));
+  const Operation* operation = find_operation(context.state, message.operation);
+  for (QueryRow& row : rows) {
+    if (operation != nullptr && !is_watchdog(row.device)) {
+      allow_for_profile(row.device, check.action, operation->order.timeout, row.offer);
+    }
+    message.offers.push_back(std::move(row.offer));
+  }
   context.emit(Multicast{std::move(message)});
 }
 

@@ -95,10 +95,24 @@ bool cuts_off(const Device& device) {
          !device.agent.starts_with("fence_heuristics_");
 }
 
+bool has_address(const Device& device) {
+  return !device.parameter("ip").empty() || !device.parameter("ipaddr").empty();
+}
+
+bool reports_power(const Device& device) {
+  const std::string_view word = device.parameter("pcmk_status_action");
+  return device.capabilities.status && device.agent.starts_with("fence_") &&
+         device.agent != "fence_legacy" && (word.empty() || word == "status");
+}
+
+bool may_guard(const Device& device, std::string_view target) {
+  return device.host_check() != HostCheck::kStaticList || device.lists_target(target);
+}
+
 bool reboots_by_off_and_on(const Device& device) {
   const auto has = [&](std::string_view name) { return !device.parameter(name).empty(); };
   const AgentCapabilities& agent = device.capabilities;
-  return (has("ip") || has("ipaddr")) && agent.known && agent.on && !agent.automatic_on &&
+  return has_address(device) && agent.known && agent.on && !agent.automatic_on &&
          !agent.on_on_target && device.effective_action(Action::kReboot) == Action::kReboot &&
          !has("provides") && !has("pcmk_reboot_action") && !has("pcmk_off_action") &&
          !has("pcmk_on_action");
@@ -206,7 +220,9 @@ std::map<std::string, std::string> Device::agent_input(Action action, const Targ
   // A configured value wins: to fence_pve, nodename is the Proxmox host. Only fence_legacy has no
   // other way to learn the target.
   if (parameter("nodename").empty() || agent == "fence_legacy") input["nodename"] = target.name;
-  if (target.nodeid && parameter("nodeid").empty()) input["nodeid"] = cat(*target.nodeid);
+  if (target.nodeid && capabilities.nodeid && parameter("nodeid").empty()) {
+    input["nodeid"] = cat(*target.nodeid);
+  }
   const std::string_view argument = host_argument(*this);
   if (argument == "none" || agent == "fence_legacy") return input;
   const std::string_view fixed = parameter(argument);

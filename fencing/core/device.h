@@ -24,10 +24,12 @@ struct AgentCapabilities {
   bool status = true;
   bool reboot = true;
   bool on = true;
-  bool plug = false;          ///< takes the target in "plug"
-  bool port = false;          ///< takes the target in "port"
-  bool automatic_on = false;  ///< "on" is unfencing, and the cluster does it by itself
-  bool on_on_target = false;  ///< "on" must run on the node that it is for
+  bool plug = false;           ///< takes the target in "plug"
+  bool port = false;           ///< takes the target in "port"
+  bool automatic_on = false;   ///< "on" is unfencing, and the cluster does it by itself
+  bool on_on_target = false;   ///< "on" must run on the node that it is for
+  bool awaits_prompt = false;  ///< it logs in on a terminal, and hangs after a wrong password
+  bool nodeid = true;          ///< it does not complain about the parameter "nodeid"
   bool operator==(const AgentCapabilities&) const = default;
 };
 
@@ -56,6 +58,7 @@ struct Device {
   std::map<std::string, std::string> parameters;
   AgentCapabilities capabilities;
   DeviceSource source = DeviceSource::kCib;
+  std::map<std::string, std::string> profile{};  ///< the meta attributes of profile.h
   bool operator==(const Device&) const = default;
 
   /// The parameter's value, or an empty text.
@@ -110,6 +113,15 @@ inline constexpr std::string_view kWatchdogAgent = "fence_watchdog";
 
 /// False for the agents that only observe: kdump and the heuristics.
 bool cuts_off(const Device& device);
+
+/// Whether the agent reaches the device at an address.
+bool has_address(const Device& device);
+
+/// Whether the action status tells the state of a target. That of a STONITH plugin does not.
+bool reports_power(const Device& device);
+
+/// Whether the device is meant for `target`, as far as its parameters tell.
+bool may_guard(const Device& device, std::string_view target);
 
 /// Whether a reboot is the same as "off" and then "on". That holds for power switches on the
 /// network, unless their actions are redefined. It does not hold for sbd or for storage fencing.

@@ -21,7 +21,19 @@ using RunId = base::Id<struct RunTag, std::uint64_t>;
 
 /// Names a timer of the core; equal keys are the same timer.
 struct TimerKey {
-  enum class Kind { kAnswers, kTotal, kAttempt, kDelay, kSilence, kWatchdog, kPoll, kTurn };
+  enum class Kind {
+    kAnswers,
+    kTotal,
+    kAttempt,
+    kDelay,
+    kSilence,
+    kWatchdog,
+    kPoll,
+    kTurn,
+    kPreflight,
+    kRecheck,
+    kRetry
+  };
   Kind kind = Kind::kTotal;
   std::string operation;
   std::uint64_t number = 0;
@@ -39,6 +51,9 @@ struct Configuration {
   base::WatchdogTimeout watchdog_timeout;
   bool watchdog_configured = false;  ///< the device "watchdog" is a resource, here or elsewhere
   milliseconds turn{0};              ///< see turns.h; zero if the nodes take no turns
+  Schedule needs{};                  ///< see turn_needs.h
+
+  Schedule schedule() const { return make_schedule(turn, needs); }
   bool operator==(const Configuration&) const = default;
 };
 
@@ -111,6 +126,7 @@ struct ExecRequested {
   Action action = Action::kMonitor;
   std::string target;
   milliseconds timeout{60000};
+  bool is_test = false;  ///< the agent must run exactly this action now; see monitors.h
 };
 /// Which devices of this node can do `action` on `target` (all devices for an empty target).
 struct QueryRequested {

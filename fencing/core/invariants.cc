@@ -28,6 +28,7 @@ bool is_delayed(const State& state, RunId id) {
 /// Only a fencing or a client's request may switch a node off.
 bool suits_its_purpose(const Run& run) {
   if (std::holds_alternative<RunForPowerOn>(run.purpose)) return run.action == Action::kOn;
+  if (std::holds_alternative<RunForRace>(run.purpose)) return run.device == kWatchdogDevice;
   return std::holds_alternative<RunForAttempt>(run.purpose) ||
          std::holds_alternative<RunForClient>(run.purpose) || !changes_power(run.action);
 }
@@ -53,6 +54,7 @@ void check_local_work(const State& state) {
     CHECK(is_delayed(state, id));
     CHECK(std::holds_alternative<RunForAttempt>(state.runs.at(id).purpose));
   }
+  for (const auto& [id, preflight] : state.device_watch.preflights) CHECK(is_delayed(state, id));
   for (const auto& [id, check] : state.checks) {
     CHECK(id == check.id && id <= state.last_check);
     // A check that waits for nothing would never be answered.
@@ -93,7 +95,9 @@ bool can_prove_success(const State& state, const Event& event) {
 bool announces_success(const Effects& effects) {
   return std::ranges::any_of(effects, [](const Effect& effect) {
     const auto* sent = std::get_if<Multicast>(&effect);
-    const auto* message = sent != nullptr ? std::get_if<ResultMessage>(&sent->message) : nullptr;
+    if (sent == nullptr) return false;
+    if (const auto* end = std::get_if<GiveUpMessage>(&sent->message)) return end->result.ok();
+    const auto* message = std::get_if<ResultMessage>(&sent->message);
     return message != nullptr && message->result.ok();
   });
 }

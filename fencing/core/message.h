@@ -100,7 +100,7 @@ struct SilenceMessage {
 struct EndMessage {
   NodeNumber target;
   std::string incarnation;
-  std::uint64_t run = 0;    ///< the sender's, that waits for the target's end
+  std::uint64_t run = 0;  ///< the sender's, that waits for the target's end; 0: see fenced_boots.h
   std::uint64_t proof = 0;  ///< set once the time is over: that it comes back shows that nothing
                             ///< has changed meanwhile
   bool operator==(const EndMessage&) const = default;
@@ -116,11 +116,27 @@ struct OfferMessage {
   bool operator==(const OfferMessage&) const = default;
 };
 
+/// Compares what a device says about a node with the node itself; see trust.h.
+struct PowerMessage {
+  enum class Kind : std::uint8_t {
+    kOff,    ///< the device has reported a member as off
+    kAlive,  ///< that member's answer
+    kOn,     ///< a distrusted device has reported its target as on
+  };
+  Kind kind = Kind::kOff;
+  std::string device;
+  NodeNumber target;
+  std::string incarnation{};  ///< of the target
+
+  bool operator==(const PowerMessage&) const = default;
+};
+
 struct SyncMessage;
 
-using Message = std::variant<RequestMessage, AnswerMessage, PlanMessage, ResultMessage,
-                             GiveUpMessage, ConfirmMessage, CleanupMessage, MarkMessage,
-                             SyncMessage, WaitMessage, SilenceMessage, EndMessage, OfferMessage>;
+using Message =
+    std::variant<RequestMessage, AnswerMessage, PlanMessage, ResultMessage, GiveUpMessage,
+                 ConfirmMessage, CleanupMessage, MarkMessage, SyncMessage, WaitMessage,
+                 SilenceMessage, EndMessage, OfferMessage, PowerMessage>;
 
 /// A message with its sender.
 struct Delivery;

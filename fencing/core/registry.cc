@@ -16,6 +16,7 @@ using base::cat;
 /// and with the values that secrets have at this moment.
 void keep_what_the_cib_says(const LocalDevice& known, Device& device) {
   if (!known.from_cib || known.device.agent != device.agent) return;
+  device.profile = known.device.profile;
   const std::string_view provides = known.device.parameter("provides");
   if (!provides.empty()) device.parameters.emplace("provides", provides);
   for (auto& [name, value] : device.parameters) {

@@ -32,20 +32,15 @@ bool has_waiting_run(const State& state, const Operation& operation) {
 
 bool cancel_if_rejoined(Context& context, const Operation& operation) {
   const State& state = context.state;
-  if (!operation.order.lost_contact || operation.owner() != state.self.number ||
+  if (!operation.order.lost_contact ||
       !state.sync.members.contains(target_number(state, operation)) ||
       has_begun_to_cut(state, operation)) {
     return false;
   }
-  // At once, because the message is applied only after the exchange with the target.
-  drop_runs_of(context, operation.entry.id);
-  context.emit(Multicast{GiveUpMessage{
-      .operation = operation.entry.id,
-      .attempt = 0,
-      .result = failure(
-          ExecutionStatus::kCancelled,
-          base::cat("cancelled, because ", operation.entry.target, " has rejoined the cluster")),
-      .date = context.input.wall}});
+  abandon(
+      context, operation,
+      failure(ExecutionStatus::kCancelled, base::cat("cancelled, because ", operation.entry.target,
+                                                     " has rejoined the cluster")));
   return true;
 }
 
@@ -53,6 +48,51 @@ void cancel_waiting_for_rejoined(Context& context) {
   for (const Operation& operation : context.state.operations) {
     if (has_waiting_run(context.state, operation)) cancel_if_rejoined(context, operation);
   }
+}
+
+void abandon(Context& context, const Operation& operation, const ActionResult& result) {
+  const std::string& id = operation.entry.id;
+  const WallTime date = context.input.wall;
+  // At once, because the message may be applied only after an exchange.
+  drop_runs_of(context, id);
+  if (operation.owner() == context.state.self.number) {
+    context.emit(
+        Multicast{GiveUpMessage{.operation = id, .attempt = 0, .result = result, .date = date}});
+  } else {
+    context.emit(Multicast{ResultMessage{
+        .operation = id, .attempt = operation.attempt, .result = result, .date = date}});
+  }
+}
+
+void note_quorum(Context& context, bool quorate) {
+  constexpr milliseconds kLateNodeTime{20000};
+  // Quorum can also flicker while the votes are counted after the loss of a node.
+  constexpr milliseconds kFlicker{500};
+  MemberWatch& watch = context.state.member_watch;
+  const SteadyTime now = context.input.steady;
+  if (quorate == context.state.watchdogs.quorum.quorate) return;
+  if (!quorate) {
+    watch.quorum_lost_at = now;
+  } else if (now - watch.quorum_lost_at.value_or(now) > kFlicker) {
+    watch.late_nodes_due = now + kLateNodeTime;
+  }
+}
+
+milliseconds time_for_late_nodes(const Context& context) {
+  return std::max(context.state.member_watch.late_nodes_due - context.input.steady,
+                  milliseconds(0));
+}
+
+void note_members(Context& context, const std::set<NodeNumber>& joined) {
+  State& state = context.state;
+  MemberWatch& watch = state.member_watch;
+  for (const NodeNumber node : joined) watch.joined_at.erase(node);
+  for (const NodeNumber node : state.sync.members)
+    watch.joined_at.emplace(node, context.input.steady);
+  if (state.sync.members.size() < state.configuration.node_ids.size()) return;
+  // Nobody is late, so the next loss of a node is a new fault.
+  watch.late_nodes_due = {};
+  if (!joined.empty()) watch.quorum_lost_at.reset();
 }
 
 }  // namespace systole::fencing

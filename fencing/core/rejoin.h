@@ -15,4 +15,17 @@ bool cancel_if_rejoined(Context& context, const Operation& operation);
 /// Cancels the operations whose runs still wait on this node. Call it when members have joined.
 void cancel_waiting_for_rejoined(Context& context);
 
+/// Ends the operation with `result` if this node owns it, and otherwise its own attempt.
+void abandon(Context& context, const Operation& operation, const ActionResult& result);
+
+/// Call it before the state takes the new quorum.
+void note_quorum(Context& context, bool quorate);
+
+/// Call it after each change of the members.
+void note_members(Context& context, const std::set<NodeNumber>& joined);
+
+/// The ports of a switch return at different times. This is how much longer a partition that has
+/// regained quorum waits for the absent nodes before it fences them.
+milliseconds time_for_late_nodes(const Context& context);
+
 }  // namespace systole::fencing

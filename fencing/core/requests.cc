@@ -8,6 +8,7 @@
 #include "fencing/core/checks.h"
 #include "fencing/core/rejoin.h"
 #include "fencing/core/runs.h"
+#include "fencing/core/watchdog_race.h"
 #include "lib/base/strings.h"
 
 namespace systole::fencing {
@@ -292,6 +293,7 @@ void on_plan(Context& context, NodeNumber sender, const PlanMessage& message) {
     return;
   }
   operation->entry.state = OperationState::kExecuting;
+  start_watchdog_race(context, *operation);
   begin_attempt(context, *operation);
 }
 
@@ -308,6 +310,9 @@ void on_give_up(Context& context, NodeNumber sender, const GiveUpMessage& messag
   Operation* operation = find_operation(context.state, message.operation);
   if (operation == nullptr || operation->owner() != sender) return;
   if (message.attempt == 0) {
+    // Only a race of the watchdog ends an operation in this way with a success.
+    if (message.result.ok())
+      operation->entry.delegate = node_name(context.state, sender).value_or("");
     finish(context, message.operation, {.result = message.result, .date = message.date});
     return;
   }

@@ -4,9 +4,15 @@
 #include <utility>
 
 #include "fencing/core/checks.h"
+#include "fencing/core/logins.h"
+#include "fencing/core/monitors.h"
+#include "fencing/core/preflight.h"
 #include "fencing/core/requests.h"
+#include "fencing/core/scouts.h"
 #include "fencing/core/split.h"
+#include "fencing/core/trust.h"
 #include "fencing/core/watchdog.h"
+#include "fencing/core/watchdog_race.h"
 #include "lib/base/strings.h"
 
 namespace systole::fencing {
@@ -18,7 +24,7 @@ using base::cat;
 constexpr milliseconds kKillMargin{2000};
 
 TimerKey delay_timer(RunId run) {
-  return {.kind = TimerKey::Kind::kDelay, .operation = {}, .number = run.value()};
+  return run_timer(TimerKey::Kind::kDelay, run);
 }
 
 milliseconds elapsed(const Context& context, const Run& run) {
@@ -32,6 +38,7 @@ void launch(Context& context, Run& run, const Device& device) {
   if (!run.first_start) run.first_start = context.input.steady;
   run.phase = Run::Phase::kRunning;
   ++run.tries;
+  run.account = account_of(device);
   if (is_watchdog(device)) return start_watchdog_run(context, run);
   context.emit(RunAgent{.run = run.id,
                         .device = device.id,
@@ -63,7 +70,7 @@ bool preempt(Context& context, const std::string& device) {
 
 Run* next_queued(State& state, const std::string& device, bool power) {
   for (auto& [id, run] : state.runs) {
-    if (run.device == device && run.phase == Run::Phase::kQueued &&
+    if (run.device == device && run.phase == Run::Phase::kQueued && !run.rests &&
         changes_power(run.action) == power) {
       return &run;
     }
@@ -96,16 +103,31 @@ void pump(Context& context, const std::string& id) {
   }
 }
 
-/// Whether a failed run is tried again: not after a timeout, and not once most of the time is gone.
-bool try_again(const Context& context, const Run& run, const ActionResult& result) {
-  if (result.ok() || result.status != ExecutionStatus::kError) return false;
-  // A status of 1 or 2 is an answer.
-  if (run.action == Action::kStatus) return false;
-  if (!run.may_retry || std::holds_alternative<RunForDelay>(run.purpose)) return false;
+/// The pause before a failed run is tried again. There is no further try after a timeout, once most
+/// of the time is gone, or if it would use up the login budget.
+std::optional<milliseconds> retry_pause(const Context& context, const Run& run,
+                                        const ActionResult& result) {
   const auto found = context.state.devices.find(run.device);
-  if (found == context.state.devices.end()) return false;
-  if (run.tries >= found->second.device.tries_of(run.action)) return false;
-  return elapsed(context, run) * 10 < run.timeout * 7;
+  if (found == context.state.devices.end() || !run.may_retry) return std::nullopt;
+  const Device& device = found->second.device;
+  const bool asks_status = run.action == Action::kStatus;
+  const bool is_monitor = std::holds_alternative<RunForMonitor>(run.purpose);
+  if (result.status != ExecutionStatus::kError || (asks_status && reports_off(result)) ||
+      run.tries >= device.tries_of(is_monitor ? Action::kMonitor : run.action)) {
+    return std::nullopt;
+  }
+  const Profile profile = profile_of(device);
+  const int refusals = failed_logins(context.state, device);
+  // Another user may have had the session.
+  const bool may_be_busy = profile.has_one_session() || (refusals > 0 && changes_power(run.action));
+  const bool is_query =
+      (asks_status && !is_monitor) || std::holds_alternative<RunForDelay>(run.purpose);
+  if (refusals > (may_be_busy ? 1 : 0) || (is_query && !may_be_busy)) {
+    return std::nullopt;
+  }
+  const milliseconds pause = may_be_busy ? profile.busy_pause() : milliseconds(0);
+  if ((elapsed(context, run) + pause) * 10 >= run.timeout * 7) return std::nullopt;
+  return pause;
 }
 
 void note_monitor(Context& context, const Run& run, const ActionResult& result) {
@@ -124,8 +146,15 @@ void skip_delay(Context& context, RunId id) {
                   "' reports that ", found->second.target, " is off"));
   // The recovery need not wait for the seconds that a device takes to switch the node on.
   Run& run = found->second;
-  if (run.action == Action::kReboot &&
-      reboots_by_off_and_on(context.state.devices.at(run.device).device)) {
+  const Device& device = context.state.devices.at(run.device).device;
+  const auto* attempt = std::get_if<RunForAttempt>(&run.purpose);
+  if (attempt != nullptr && profile_of(device).runs_guests) {
+    context.log(base::LogLevel::kWarning, cat(run.target,
+                                              " stays off, because it may only be suspended; "
+                                              "discard any saved state before you start it"));
+    run.action = Action::kOff;
+    context.state.device_watch.guest_found_off = {attempt->operation, run.device};
+  } else if (run.action == Action::kReboot && reboots_by_off_and_on(device)) {
     run.action = Action::kOff;
     run.then_on = true;
   }
@@ -156,9 +185,16 @@ void deliver(Context& context, const Run& run, const ActionResult& result) {
       skip_delay(context, delay->delayed);
     } else {
       on_device_polled(context, delay->delayed, result);
+      on_preflight_answer(context, delay->delayed, result);
     }
   } else if (std::holds_alternative<RunForList>(run.purpose)) {
     list_known(context, run.device, result);
+  } else if (std::holds_alternative<RunForMonitor>(run.purpose)) {
+    monitor_finished(context, run, result);
+  } else if (std::holds_alternative<RunForScout>(run.purpose)) {
+    scout_finished(context, run, result);
+  } else if (const auto* race = std::get_if<RunForRace>(&run.purpose)) {
+    watchdog_race_finished(context, race->operation, result);
   }
 }
 
@@ -179,34 +215,18 @@ void enqueue(Context& context, RunId id) {
   pump(context, device);
   const auto found = context.state.runs.find(id);
   if (found == context.state.runs.end() || found->second.phase != Run::Phase::kQueued) return;
-  const auto* attempt = std::get_if<RunForAttempt>(&found->second.purpose);
-  if (attempt == nullptr) return;
-  context.emit(Multicast{WaitMessage{.operation = attempt->operation,
-                                     .attempt = attempt->attempt,
-                                     .wait = time_before(context, found->second)}});
+  announce_wait(context, found->second, time_before(context, found->second));
 }
 
 void drop_status_run(Context& context, RunId delayed) {
   context.state.split.holds.erase(delayed);
+  context.state.device_watch.preflights.erase(delayed);
   std::erase_if(context.state.runs, [&](const auto& item) {
     const auto* purpose = std::get_if<RunForDelay>(&item.second.purpose);
     if (purpose == nullptr || purpose->delayed != delayed) return false;
     if (item.second.phase == Run::Phase::kRunning) context.emit(KillAgent{.run = item.first});
     return true;
   });
-}
-
-void start_status_run(Context& context, const Run& delayed, milliseconds timeout) {
-  const auto found = context.state.devices.find(delayed.device);
-  if (found == context.state.devices.end() || delayed.action == Action::kOn) return;
-  const Device& device = found->second.device;
-  if (is_watchdog(device) || !device.capabilities.known || !device.capabilities.status) return;
-  start_run(context, {.purpose = RunForDelay{delayed.id},
-                      .device = delayed.device,
-                      .action = Action::kStatus,
-                      .target = delayed.target,
-                      .timeout = timeout,
-                      .definition = delayed.definition});
 }
 
 void erase_runs(Context& context, const std::vector<RunId>& ids) {
@@ -246,6 +266,30 @@ void start_run(Context& context, RunOrder order) {
   start_status_run(context, run, run.timeout);
 }
 
+void start_status_run(Context& context, const Run& delayed, milliseconds timeout) {
+  const auto found = context.state.devices.find(delayed.device);
+  if (found == context.state.devices.end() || delayed.action == Action::kOn) return;
+  const Device& device = found->second.device;
+  if (is_watchdog(device) || !device.capabilities.known || !device.capabilities.status) return;
+  start_run(context, {.purpose = RunForDelay{delayed.id},
+                      .device = delayed.device,
+                      .action = Action::kStatus,
+                      .target = delayed.target,
+                      .timeout = timeout,
+                      .definition = delayed.definition});
+}
+
+TimerKey run_timer(TimerKey::Kind kind, RunId run) {
+  return {.kind = kind, .operation = {}, .number = run.value()};
+}
+
+void announce_wait(Context& context, const Run& run, milliseconds time) {
+  const auto* attempt = std::get_if<RunForAttempt>(&run.purpose);
+  if (attempt == nullptr) return;
+  context.emit(Multicast{
+      WaitMessage{.operation = attempt->operation, .attempt = attempt->attempt, .wait = time}});
+}
+
 void fail_run(Context& context, RunId id, const ActionResult& result) {
   const Run run = context.state.runs.at(id);
   erase_runs(context, {id});
@@ -265,6 +309,13 @@ void run_delay_over(Context& context, RunId run) {
   enqueue(context, run);
 }
 
+void run_rest_over(Context& context, RunId run) {
+  const auto found = context.state.runs.find(run);
+  if (found == context.state.runs.end()) return;
+  found->second.rests = false;
+  pump(context, std::string(found->second.device));
+}
+
 void agent_finished(Context& context, const AgentFinished& event) {
   const auto found = context.state.runs.find(event.run);
   if (found == context.state.runs.end()) return;
@@ -274,24 +325,43 @@ void agent_finished(Context& context, const AgentFinished& event) {
   if (!event.result.ok() && !is_answer) {
     context.log(base::LogLevel::kWarning, event.result.reason);
   }
-  if (try_again(context, run, event.result)) {
+  // A run with an earlier password or address says nothing about the present ones.
+  const auto local = context.state.devices.find(run.device);
+  const bool is_current =
+      local != context.state.devices.end() && run.account == account_of(local->second.device);
+  if (is_current) note_login(context, local->second.device, run, event.result);
+  if (const std::optional<milliseconds> pause = retry_pause(context, run, event.result)) {
     run.phase = Run::Phase::kQueued;
+    run.rests = *pause > milliseconds(0);
+    if (run.rests)
+      context.emit(ArmTimer{.timer = run_timer(TimerKey::Kind::kRetry, run.id), .after = *pause});
     const std::string device = run.device;
     pump(context, device);
     return;
   }
   const Run ended = std::move(run);
   context.state.runs.erase(found);
+  if (is_current && ended.action == Action::kStatus) note_status(context, ended, event.result);
   deliver(context, ended, event.result);
   pump(context, ended.device);
 }
 
 void drop_runs_of(Context& context, const std::string& operation) {
+  drop_runs_if(context, [&](const Run& run) {
+    return std::visit(
+        [&](const auto& purpose) {
+          if constexpr (requires { purpose.operation; }) return purpose.operation == operation;
+          return false;
+        },
+        run.purpose);
+  });
+}
+
+void drop_runs_if(Context& context, const std::function<bool(const Run&)>& is_chosen) {
   std::vector<RunId> ids;
   std::set<std::string> devices;
   for (const auto& [id, run] : context.state.runs) {
-    const auto* attempt = std::get_if<RunForAttempt>(&run.purpose);
-    if (attempt == nullptr || attempt->operation != operation) continue;
+    if (!is_chosen(run)) continue;
     ids.push_back(id);
     devices.insert(run.device);
   }

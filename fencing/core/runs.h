@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -39,6 +40,20 @@ bool reports_off(const ActionResult& result);
 
 /// The delay of a run is over.
 void run_delay_over(Context& context, RunId run);
+
+/// A run that was refused by a busy device may try again.
+void run_rest_over(Context& context, RunId run);
+
+TimerKey run_timer(TimerKey::Kind kind, RunId run);
+
+/// Asks the device of a delayed run whether its target is off already.
+void start_status_run(Context& context, const Run& delayed, milliseconds timeout);
+
+/// Keeps the owner and the clients from giving up while the run of an attempt waits for `time`.
+void announce_wait(Context& context, const Run& run, milliseconds time);
+
+/// Kills the chosen runs, and reports no result for them.
+void drop_runs_if(Context& context, const std::function<bool(const Run&)>& is_chosen);
 
 /// Kills the runs of an operation that ended.
 void drop_runs_of(Context& context, const std::string& operation);

@@ -9,6 +9,7 @@
 /// nodes expire during the outage, and both agents succeed when it ends. A held run therefore keeps
 /// asking its device for the status, and its delay counts only while the device answers. With
 /// kTurnProperty the delay is this node's turn (turns.h); otherwise it is the configured one.
+/// The profile of the device sets the pauses and limits of these polls.
 ///
 /// All of this is local to the executor, and uses only messages that every protocol level has.
 namespace systole::fencing {

@@ -7,16 +7,19 @@
 #include <utility>
 
 #include "fencing/core/event.h"
+#include "fencing/core/profile.h"
 
 namespace systole::fencing {
 
 /// A run that is held back because its target may fence this node too; see split.h.
 struct Hold {
-  milliseconds turn{0};   ///< the length of a turn; zero if the nodes take no turns
+  Schedule schedule{};
+  Profile profile{};
   milliseconds delay{0};  ///< the least time for which the device must have answered
   std::size_t route = 0;
-  bool is_fallback = false;
-  bool has_fallback = false;
+  bool has_fallback = false;   ///< a silent device makes way for the next level
+  bool is_repetition = false;  ///< see preflight.h
+  milliseconds patience{0};    ///< the attempt fails after a silence of this length
   SteadyTime since{};
 
   Action query = Action::kStatus;  ///< of the next poll
@@ -25,6 +28,12 @@ struct Hold {
   std::optional<SteadyTime> answered_at{};
   int failures = 0;                 ///< polls that have failed since the last answer
   std::optional<SteadyTime> due{};  ///< absent while the device is silent
+};
+
+/// The end of a query that has run ahead of its level; see scouts.h.
+struct ScoutReport {
+  SteadyTime at{};
+  ActionResult result{};
 };
 
 /// What this node knows about a split of two nodes. It is neither replicated nor stored.
@@ -36,6 +45,9 @@ struct Split {
   std::map<RunId, Hold> holds;  ///< each of these runs exists, and is in the phase kDelayed
   /// The operation and route that have last used a turn. Their further devices do not wait again.
   std::pair<std::string, std::size_t> started_route;
+  bool peer_has_profiles = true;  ///< an earlier release does not stretch its schedule
+  std::string scouted_operation;
+  std::map<std::string, ScoutReport> scout_reports;  ///< of that operation, by device
 };
 
 }  // namespace systole::fencing

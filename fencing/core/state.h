@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "fencing/core/device_state.h"
 #include "fencing/core/effect.h"
 #include "fencing/core/event.h"
 #include "fencing/core/split_state.h"
@@ -23,6 +24,7 @@ struct LocalDevice {
   bool list_failed = false;  ///< the agent's list does not work; ask for the status instead
   std::vector<std::string> listed;
   std::optional<SteadyTime> listed_at;
+  DeviceHealth health{};
 };
 
 // What a run of an agent is for.
@@ -43,8 +45,20 @@ struct RunForDelay {
 };
 /// Switches a node on after its fencing has been reported.
 struct RunForPowerOn {};
-using RunPurpose =
-    std::variant<RunForAttempt, RunForClient, RunForList, RunForStatus, RunForDelay, RunForPowerOn>;
+/// See monitors.h. Nobody waits for the result if the token is zero.
+struct RunForMonitor {
+  Token token;
+};
+/// See scouts.h.
+struct RunForScout {
+  std::string operation;
+};
+/// See watchdog_race.h.
+struct RunForRace {
+  std::string operation;
+};
+using RunPurpose = std::variant<RunForAttempt, RunForClient, RunForList, RunForStatus, RunForDelay,
+                                RunForPowerOn, RunForMonitor, RunForScout, RunForRace>;
 
 /// An agent's run on this node, from asking for it to its result: delay, queue, tries.
 struct Run {
@@ -60,6 +74,8 @@ struct Run {
   std::optional<Device> definition{};  ///< used instead of the device's current one, if set
   bool may_retry = true;  ///< false in a turn, because a second try could fall into the peer's
   bool then_on = false;   ///< this "off" is the first half of a reboot
+  bool rests = false;     ///< it is queued, and gives a busy device time before its next try
+  std::string account{};  ///< with which its agent was started
 };
 
 /// Finding out which devices of this node can do `action` on `target`.
@@ -156,6 +172,8 @@ struct State {
   std::uint64_t last_check = 0;
   Watchdogs watchdogs;
   Split split;
+  DeviceWatch device_watch;
+  MemberWatch member_watch;
 };
 
 /// All of history with what is running, as clients see it; `target` empty for all.
@@ -170,6 +188,9 @@ NodeNumber node_number(const State& state, const std::string& name);
 /// The name by which the cluster knows the node that a client means: host names are the same in any
 /// case. That of a stranger stays as it is.
 std::string known_spelling(const State& state, const std::string& name);
+
+/// Whether the fencers have agreed on at least this level.
+bool speaks(const State& state, base::ProtocolLevel level);
 
 /// What the handlers of one event share.
 struct Context {

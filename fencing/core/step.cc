@@ -5,7 +5,10 @@
 #include "fencing/core/attempts.h"
 #include "fencing/core/checks.h"
 #include "fencing/core/invariants.h"
+#include "fencing/core/monitors.h"
+#include "fencing/core/preflight.h"
 #include "fencing/core/registry.h"
+#include "fencing/core/rejoin.h"
 #include "fencing/core/requests.h"
 #include "fencing/core/runs.h"
 #include "fencing/core/split.h"
@@ -51,7 +54,10 @@ struct Dispatcher {
   void operator()(const ViewChanged& event) { on_view(context, event); }
   void operator()(const Delivered& event) { on_delivery(context, event.delivery); }
   void operator()(const AgentFinished& event) { agent_finished(context, event); }
-  void operator()(const QuorumChanged& event) { on_quorum(context, event); }
+  void operator()(const QuorumChanged& event) {
+    note_quorum(context, event.quorate);
+    on_quorum(context, event);
+  }
 
   void operator()(const FenceRequested& event) {
     HistoryEntry entry = new_entry(context, event.id, event.target, event.action);
@@ -83,11 +89,15 @@ struct Dispatcher {
                                                cat("'", event.device, "' not found"))});
       return;
     }
+    const milliseconds timeout = found->second.device.timeout_of(event.action, event.timeout);
+    if (event.action == Action::kMonitor && !event.is_test) {
+      return start_monitor(context, found->second, event.token, timeout);
+    }
     start_run(context, {.purpose = RunForClient{.token = event.token},
                         .device = event.device,
                         .action = event.action,
                         .target = event.target,
-                        .timeout = found->second.device.timeout_of(event.action, event.timeout),
+                        .timeout = timeout,
                         .delay = milliseconds(0)});
   }
 
@@ -112,6 +122,12 @@ struct Dispatcher {
         return on_watchdog_due(context, RunId(timer.number));
       case TimerKey::Kind::kPoll:
         return on_poll_due(context, RunId(timer.number));
+      case TimerKey::Kind::kPreflight:
+        return on_preflight_due(context, RunId(timer.number));
+      case TimerKey::Kind::kRecheck:
+        return on_recheck_due(context);
+      case TimerKey::Kind::kRetry:
+        return run_rest_over(context, RunId(timer.number));
       case TimerKey::Kind::kTurn:
         return on_turn_due(context, RunId(timer.number));
     }

@@ -5,12 +5,16 @@
 #include <utility>
 
 #include "fencing/core/attempts.h"
+#include "fencing/core/fenced_boots.h"
 #include "fencing/core/invariants.h"
+#include "fencing/core/logins.h"
 #include "fencing/core/negotiation.h"
 #include "fencing/core/rejoin.h"
 #include "fencing/core/requests.h"
 #include "fencing/core/split.h"
+#include "fencing/core/trust.h"
 #include "fencing/core/watchdog.h"
+#include "fencing/core/watchdog_race.h"
 #include "lib/base/strings.h"
 
 namespace systole::fencing {
@@ -294,6 +298,7 @@ void on_sync(Context& context, NodeNumber sender, const SyncMessage& message) {
            base::equal_ignoring_case(entry.second, message.name);
   });
   context.state.names[sender] = message.name;
+  compare_fenced_boot(context, sender, message.incarnation);
   on_incarnation(context, sender, message.incarnation);
   on_absent_incarnations(context, message.absent);
   if (sync.complete || sync.exchange != message.exchange) return;
@@ -343,6 +348,7 @@ struct Applier {
   void operator()(const SilenceMessage&) {}
   void operator()(const EndMessage&) {}
   void operator()(const OfferMessage&) {}
+  void operator()(const PowerMessage&) {}
 };
 
 }  // namespace
@@ -356,7 +362,11 @@ void on_view(Context& context, const ViewChanged& event) {
   });
   for (const NodeNumber node : sync.left_out) sync.members.erase(node);
   tell_change(context, lost, event);
+  end_fenced_boots(context, event.joined);
   note_split(context);
+  note_members(context, event.joined);
+  if (!event.joined.empty()) allow_next_logins(context.state);
+  end_races_of_members(context);
   if (!lost.empty()) forget_members(context, lost);
   if (sync.component.empty()) sync.component.insert(context.state.self.number);
   // A target may leave again before the exchange ends. That exchange replaces all operations with
@@ -384,6 +394,8 @@ void on_delivery(Context& context, const Delivery& delivery) {
   } else if (const auto* end = std::get_if<EndMessage>(&delivery.message)) {
     // It says itself whether it still counts.
     on_end_order(context, delivery.sender, *end);
+  } else if (const auto* power = std::get_if<PowerMessage>(&delivery.message)) {
+    on_power_message(context, delivery.sender, *power);
   } else if (sync.complete) {
     apply(context, delivery);
   } else {

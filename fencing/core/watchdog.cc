@@ -122,12 +122,6 @@ bool is_on(const Configuration& configuration, milliseconds own_watchdog) {
          configuration.watchdog_timeout.wait(own_watchdog) > milliseconds(0);
 }
 
-/// Without hosts of its own the device is for all.
-bool is_for(const Device& device, const std::string& target) {
-  const bool for_all = device.host_check() != HostCheck::kStaticList;
-  return for_all || device.lists_target(target);
-}
-
 /// To monitor, list and status.
 ActionResult answer(const State& state, const Run& run) {
   if (!is_on(state.configuration, state.self.incarnation.watchdog)) {
@@ -138,7 +132,7 @@ ActionResult answer(const State& state, const Run& run) {
   if (run.action != Action::kList || device == state.devices.end()) return success();
   std::string names;
   for (const auto& [name, id] : state.configuration.node_ids) {
-    if (is_for(device->second.device, name)) names += name + "\n";
+    if (may_guard(device->second.device, name)) names += name + "\n";
   }
   return success(std::move(names));
 }
@@ -174,7 +168,7 @@ bool covers_target(const State& state, const Device& device, const std::string& 
   if (target.empty()) return true;
   const NodeNumber node = node_number(state, target);
   // What resets a remote node when it is lost nobody has told.
-  return node != NodeNumber() && node != state.self.number && is_for(device, target) &&
+  return node != NodeNumber() && node != state.self.number && may_guard(device, target) &&
          reset_time(state, target) > milliseconds(0);
 }
 
@@ -196,7 +190,9 @@ void start_watchdog_run(Context& context, const Run& run) {
   if (!fences || !possible) {
     context.emit(ArmTimer{.timer = timer_of(run.id), .after = milliseconds(0)});
   } else {
-    if (is_there(state, target)) send_end_order(context, run.id, wait, 0);
+    if (is_there(state, target) && !std::holds_alternative<RunForRace>(run.purpose)) {
+      send_end_order(context, run.id, wait, 0);
+    }
     follow(context, run, wait);
   }
   context.state.watchdogs.waits[run.id] = std::move(wait);
@@ -224,8 +220,10 @@ void on_watchdog_due(Context& context, RunId id) {
 void on_end_order(Context& context, NodeNumber sender, const EndMessage& message) {
   const State& state = context.state;
   if (message.target == state.self.number && message.incarnation == state.self.incarnation.id) {
-    context.emit(ResetNode{cat("this node is to be fenced by its watchdog, says ",
-                               node_name(state, sender).value_or(cat("node ", sender.value())))});
+    context.emit(
+        ResetNode{cat(message.run == 0 ? "this node was fenced and has not booted since, says "
+                                       : "this node is to be fenced by its watchdog, says ",
+                      node_name(state, sender).value_or(cat("node ", sender.value())))});
   }
   if (sender != state.self.number || message.proof == 0) return;
   const RunId run(message.run);

@@ -15,11 +15,12 @@ systole_library(fencing_shell
     lone_cluster.cc
     metadata.cc
     permission.cc
+    publisher.cc
     replies.cc
     request_reader.cc
     service_network.cc
     stonith_service.cc
-  DEPS fencing_configuration fencing_fence_test fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib lib_netlink
+  DEPS fencing_configuration fencing_fence_test fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib lib_netlink lib_text lib_corosync_conf
 )
 systole_executable(pacemaker_fenced OUTPUT pacemaker-fenced
   SOURCES main.cc

@@ -10,6 +10,7 @@
 #include "lib/ocf/answer.h"
 #include "lib/ocf/environment.h"
 #include "lib/ocf/metadata_source.h"
+#include "lib/text/fence_error.h"
 #include "lib/xml/clean_text.h"
 
 namespace systole::fencing {
@@ -17,7 +18,7 @@ namespace {
 
 using base::cat;
 
-constexpr std::size_t kReasonMax = 400;
+constexpr std::size_t kReasonMax = 600;
 /// Between SIGTERM and SIGKILL; the cluster waits meanwhile.
 constexpr milliseconds kKillGrace{200};
 /// Agents of the older plugin interface are driven by this one.
@@ -34,14 +35,6 @@ std::vector<std::string> agent_environment() {
   }
   // Under this name the agents of fence-agents turn off their own short timeouts (disable_timeout).
   return ocf::environment_with({{"PCMK_service", "pacemaker-fenced"}}, inherited);
-}
-
-/// The last line that says something.
-std::string last_line(const std::string& text) {
-  std::string_view rest = base::trim(text);
-  const std::size_t newline = rest.rfind('\n');
-  if (newline != std::string_view::npos) rest.remove_prefix(newline + 1);
-  return std::string(base::trim(rest).substr(0, kReasonMax));
 }
 
 /// A host list is parsed, so it is complete or an error: a host that is cut out cannot be fenced.
@@ -68,6 +61,11 @@ AgentCapabilities read_capabilities(const ocf::Metadata& metadata) {
   read.on_on_target = on != nullptr && on->on_target;
   read.plug = metadata.parameter("plug") != nullptr;
   read.port = metadata.parameter("port") != nullptr;
+  read.awaits_prompt = metadata.parameter("command_prompt") != nullptr;
+  // The agents' library logs a warning for each unknown parameter. Other agents may use it without
+  // declaring it.
+  read.nodeid =
+      metadata.parameter("nodeid") != nullptr || metadata.parameter("power_timeout") == nullptr;
   return read;
 }
 
@@ -95,7 +93,9 @@ ActionResult judge_outcome(const RunAgent& order, const process::Outcome& outcom
   }
   if (outcome.code == 0 && order.action == Action::kList) return host_list_result(what, outcome);
   if (outcome.code == 0) return success(out);
-  const std::string said = last_line(ocf::printable_output({}, outcome.err.text()));
+  const std::string said =
+      xml::clean_text(text::fence_error(ocf::printable_output({}, outcome.err.text()), order.input)
+                          .substr(0, kReasonMax));
   ActionResult failed =
       failure(ExecutionStatus::kError, said.empty() ? cat(what, " ended with code ", outcome.code)
                                                     : cat(what, " failed: ", said));
@@ -115,12 +115,11 @@ std::string AgentRunner::program(const std::string& agent) const {
   return cat(folders_.agents, "/", is_plugin(agent) ? kPluginDriver : agent.c_str());
 }
 
-base::Result<std::string> AgentRunner::input_lines(const RunAgent& order) const {
+base::Result<std::string> AgentRunner::input_lines(RunAgent& order) const {
   static_assert(kSecretPlaceholder == ocf::kSecretPlaceholder);
   std::string lines;
-  for (const auto& [name, given] : order.input) {
-    std::string value = given;
-    if (given == kSecretPlaceholder) {
+  for (auto& [name, value] : order.input) {
+    if (value == kSecretPlaceholder) {
       auto secret = ocf::read_secret(folders_.secrets, order.device, name);
       if (!secret) return secret.error();
       value = std::move(*secret);
@@ -133,7 +132,7 @@ base::Result<std::string> AgentRunner::input_lines(const RunAgent& order) const 
   return lines;
 }
 
-void AgentRunner::run(const RunAgent& order) {
+void AgentRunner::run(RunAgent order) {
   auto input = input_lines(order);
   if (!input) return fail(order, ExecutionStatus::kNoSecrets, input.error().message);
   const process::Command command{

@@ -32,7 +32,7 @@ class AgentRunner {
 
   /// Runs an agent, with the values that its secret parameters have now. Where one is missing the
   /// run fails (kNoSecrets) and names it.
-  void run(const RunAgent& order);
+  void run(RunAgent order);
   void kill(RunId run);
 
   /// Reads the agent's metadata unless it is known; `described` is called from the loop, also when
@@ -44,7 +44,8 @@ class AgentRunner {
 
  private:
   void ended(const RunAgent& order, const process::Outcome& outcome);
-  base::Result<std::string> input_lines(const RunAgent& order) const;
+  /// Also puts the secrets into `order`, so that they can be masked in an error.
+  base::Result<std::string> input_lines(RunAgent& order) const;
   void fail(const RunAgent& order, ExecutionStatus status, const std::string& reason);
   std::string program(const std::string& agent) const;
 

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "fencing/core/profile.h"
+#include "fencing/core/turn_needs.h"
 #include "fencing/shell/node_rule.h"
 #include "fencing/shell/standing.h"
 #include "lib/base/pattern.h"
@@ -55,6 +57,7 @@ class Reader {
   const std::string& local_;
   Values here_;  ///< attributes of the local node, for rules
   Configuration result_;
+  std::vector<Device> all_devices_;  ///< also those that this node may not use
 };
 
 Element Reader::template_of(Element primitive) const {
@@ -185,7 +188,7 @@ void Reader::read_device(Element primitive, const std::vector<std::string>& ids)
   const auto own = [&](std::string_view name) {
     return primitive.attribute_or(name, base ? base.attribute_or(name, "") : std::string_view());
   };
-  if (own("class") != "stonith" || !allowed_here(names_of(primitive, ids))) return;
+  if (own("class") != "stonith" || is_stopped(primitive)) return;
   Device device;
   device.id = primitive.id();
   device.agent = own("type");
@@ -200,7 +203,12 @@ void Reader::read_device(Element primitive, const std::vector<std::string>& ids)
     device.parameters.emplace("provides", provides->second);
   }
   if (!device.agent.starts_with("fence_")) device.agent_namespace = "heartbeat";
-  result_.devices.push_back(std::move(device));
+  for (const std::string_view name : kProfileSettings) {
+    if (const auto set = meta.find(name); set != meta.end())
+      device.profile.emplace(name, set->second);
+  }
+  if (allowed_here(names_of(primitive, ids))) result_.devices.push_back(device);
+  all_devices_.push_back(std::move(device));
 }
 
 /// `ids` are the resource's own and those of what it is part of, any of which may be constrained.
@@ -209,7 +217,7 @@ void Reader::read_devices(Element parent, const std::vector<std::string>& ids, b
     std::vector<std::string> own = ids;
     own.emplace_back(child.id());
     if (child.is("primitive")) {
-      if (!stopped && !is_stopped(child)) read_device(child, own);
+      if (!stopped) read_device(child, own);
     } else if (child.is("group") || child.is("clone") || child.is("master")) {
       read_devices(child, own, stopped || is_stopped(child));
     }
@@ -245,6 +253,7 @@ Configuration Reader::read() {
   if (const Element resources = section("resources")) read_devices(resources, {}, false);
   read_levels();
   result_.turn = read_turn(cib_);
+  if (result_.node_ids.size() == 2) result_.needs = turn_needs(result_, all_devices_);
   result_.watchdog_timeout =
       base::parse_watchdog_timeout(cib::property_text(cib_, "stonith-watchdog-timeout"));
   // One of a template says no type of its own.

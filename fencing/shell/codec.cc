@@ -1,5 +1,8 @@
 #include "fencing/shell/codec.h"
 
+#include <algorithm>
+#include <array>
+
 #include <utility>
 
 #include "fencing/core/invariants.h"
@@ -18,6 +21,7 @@ using xml::Element;
 constexpr int kFormat = 1;
 constexpr std::size_t kOutputMax = 2048;
 constexpr std::string_view kRoot = "fencer";
+constexpr std::array<std::string_view, 3> kPowerKinds = {"reported-off", "alive", "reported-on"};
 
 // Writing. Attributes are short because a synchronisation can carry hundreds of entries.
 
@@ -207,6 +211,12 @@ struct Writer {
     root.set_attribute("incarnation", message.incarnation);
     root.set_attribute("run", cat(message.run));
     root.set_attribute("proof", cat(message.proof));
+  }
+  void operator()(const PowerMessage& message) {
+    root.set_attribute("kind", kPowerKinds.at(static_cast<std::size_t>(message.kind)));
+    root.set_attribute("device", message.device);
+    root.set_attribute("target", message.target.value());
+    root.set_attribute("incarnation", message.incarnation);
   }
   void operator()(const OfferMessage& message) {
     root.set_attribute("kind", "offer");
@@ -406,6 +416,17 @@ base::Result<Message> read_sync(Element root) {
   return Message(std::move(message));
 }
 
+base::Result<Message> read_power(Element root, std::string_view kind) {
+  const auto* found = std::ranges::find(kPowerKinds, kind);
+  if (found == kPowerKinds.end()) {
+    return Error{Errc::kProtocol, cat("a fencer's message of unknown kind '", kind, "'")};
+  }
+  return Message(PowerMessage{.kind = static_cast<PowerMessage::Kind>(found - kPowerKinds.begin()),
+                              .device = text(root, "device"),
+                              .target = node(root, "target"),
+                              .incarnation = text(root, "incarnation")});
+}
+
 base::Result<Message> read_message(Element root) {
   const std::string_view kind = root.attribute_or("kind", "");
   const std::string id = text(root, "operation");
@@ -452,7 +473,7 @@ base::Result<Message> read_message(Element root) {
                               .run = number<std::uint64_t>(root, "run"),
                               .proof = number<std::uint64_t>(root, "proof")});
   }
-  return Error{Errc::kProtocol, cat("a fencer's message of unknown kind '", kind, "'")};
+  return read_power(root, kind);
 }
 
 }  // namespace

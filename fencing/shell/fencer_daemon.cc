@@ -141,6 +141,9 @@ base::Result<void> FencerDaemon::start() {
                           "); the configuration known so far stays in force");
               }});
   watcher_->start();
+  publisher_ = std::make_unique<Publisher>(loop_, cluster_, state_, options_.run, [this] {
+    return watcher_->cib() != nullptr ? watcher_->cib()->root() : xml::Element();
+  });
   return {};
 }
 
@@ -149,6 +152,7 @@ void FencerDaemon::feed(Event event) {
       .steady = steady_now(), .wall = wall_now(), .random = random_(), .event = std::move(event)};
   Effects effects = step(state_, input);
   for (Effect& effect : effects) apply(effect);
+  if (publisher_) publisher_->update_soon();
 }
 
 void FencerDaemon::on_client(Event event) {
@@ -253,6 +257,7 @@ void FencerDaemon::serve_when_ready() {
 }
 
 void FencerDaemon::on_cib(const xml::Document& cib, xml::Element patch) {
+  publisher_->update_soon();
   const bool concerned = concerns_configuration(patch);
   if (concerned) {
     from_cib_ = read_configuration(cib.root(), state_.self.name);

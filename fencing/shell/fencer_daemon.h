@@ -11,6 +11,7 @@
 #include "fencing/shell/agent_runner.h"
 #include "fencing/shell/fence_test_service.h"
 #include "fencing/shell/hang_detector.h"
+#include "fencing/shell/publisher.h"
 #include "fencing/shell/stonith_service.h"
 #include "lib/client/cib_watcher.h"
 #include "lib/cluster/cluster.h"
@@ -94,6 +95,7 @@ class FencerDaemon {
   FenceTestService tests_;
   HangDetector hangs_;
   std::unique_ptr<client::CibWatcher> watcher_;
+  std::unique_ptr<Publisher> publisher_;
   std::unique_ptr<cluster::Group> group_;
   daemon::Timer restart_;      ///< runs while this fencer stays out
   daemon::Timer sbd_overdue_;  ///< runs while sbd does not follow the CIB

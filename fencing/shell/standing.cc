@@ -98,16 +98,35 @@ std::chrono::milliseconds read_turn(xml::Element cib) {
   return std::clamp(turn.value_or({}), std::chrono::milliseconds(0), kLongest);
 }
 
-Standing read_standing(xml::Element cib, std::string_view node) {
+std::vector<Contender> read_contenders(xml::Element cib) {
   const xml::Element status = child_of(cib, "status");
-  int lead = 0;
+  std::vector<Contender> nodes;
   for (const auto& [id, entry] : cluster_node_entries(cib)) {
     const xml::Element state = status ? status.first_child("node_state", entry.id()) : status;
-    const bool is_own = base::equal_ignoring_case(entry.attribute_or("uname", ""), node);
-    if (is_own && is_drained(cib, entry, state)) return Standing::kDrained;
-    lead += is_own ? weight_of_node(state) : -weight_of_node(state);
+    nodes.push_back({.name = std::string(entry.attribute_or("uname", "")),
+                     .id = id,
+                     .weight = weight_of_node(state),
+                     .is_drained = is_drained(cib, entry, state)});
   }
-  return lead >= 0 ? Standing::kServing : Standing::kIdle;
+  return nodes;
+}
+
+std::vector<DeviceFault> read_faults(xml::Element cib, std::string_view node) {
+  std::vector<DeviceFault> faults;
+  for (const xml::Element state : children_of(child_of(cib, "status"), "node_state")) {
+    const bool is_wanted = node.empty()
+                               ? state.attribute("crmd") != "offline"
+                               : base::equal_ignoring_case(state.attribute_or("uname", ""), node);
+    if (!is_wanted) continue;
+    cib::Values values =
+        values_of(cib, child_of(state, "transient_attributes"), "instance_attributes");
+    std::ranges::move(parse_faults_value(values[kFaultsAttribute]), std::back_inserter(faults));
+  }
+  return faults;
+}
+
+Standing read_standing(xml::Element cib, std::string_view node) {
+  return standing_of(read_contenders(cib), node);
 }
 
 std::vector<ServiceAddress> read_service_addresses(xml::Element cib) {

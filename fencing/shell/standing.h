@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "fencing/core/device_fault.h"
 #include "fencing/core/turns.h"
 #include "lib/xml/element.h"
 
@@ -13,6 +14,12 @@ namespace systole::fencing {
 
 /// The length of a turn; zero if the nodes take no turns.
 std::chrono::milliseconds read_turn(xml::Element cib);
+
+/// The cluster nodes, by their ids.
+std::vector<Contender> read_contenders(xml::Element cib);
+
+/// What the fencer of `node` has published, or those of all online nodes if `node` is empty.
+std::vector<DeviceFault> read_faults(xml::Element cib, std::string_view node = {});
 
 /// Never kNoNetwork, which only the node itself can tell.
 Standing read_standing(xml::Element cib, std::string_view node);

@@ -17,7 +17,8 @@ bool expected_votes_allow_split(const Quorum& quorum, const std::vector<Configur
     const std::uint64_t smallest_quorum = quorum.auto_tie_breaker ? 1 : 2;
     return !quorum.wait_for_all || total - present >= smallest_quorum;
   }
-  return quorum.expected_votes < total && 2 * present <= total;
+  // Until Corosync has seen all votes, it may expect one less and still demand the same quorum.
+  return quorum.expected_votes / 2 < total / 2 && 2 * present <= total;
 }
 
 }  // namespace systole::cluster

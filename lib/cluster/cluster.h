@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -147,6 +148,9 @@ class Cluster {
   virtual std::vector<ConfiguredNode> nodes() const = 0;
   /// The newest state that on_quorum told.
   virtual const Quorum& quorum() const = 0;
+  /// Asks whether a quorum device votes for this node. Corosync announces no change of that while
+  /// the quorum holds. Nothing if Corosync is busy.
+  virtual std::optional<bool> has_device_vote() const { return std::nullopt; }
 
   /// Begins with the callbacks. Called once.
   virtual Result<void> start(Handlers handlers) = 0;

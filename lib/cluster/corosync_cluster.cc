@@ -59,6 +59,7 @@ class CorosyncCluster : public Cluster {
   const std::string& name() const override { return name_; }
   std::vector<ConfiguredNode> nodes() const override { return nodes_; }
   const Quorum& quorum() const override { return quorum_; }
+  std::optional<bool> has_device_vote() const override;
   Result<void> start(Handlers handlers) override;
   Result<std::unique_ptr<Group>> join(std::string_view name, Group::Handlers handlers) override;
 
@@ -287,6 +288,15 @@ Result<CorosyncSettings> CorosyncCluster::read_settings_once() const {
                           .device_votes = has_device ? info.qdevice_votes : 0,
                           .device_sync_timeout = device_sync_timeout,
                           .flags = info.flags};
+}
+
+std::optional<bool> CorosyncCluster::has_device_vote() const {
+  constexpr unsigned kVoting =
+      VOTEQUORUM_INFO_QDEVICE_REGISTERED | VOTEQUORUM_INFO_QDEVICE_CAST_VOTE;
+  votequorum_info info = {};
+  if (!votes_handle_ || votequorum_getinfo(*votes_handle_, local_.value(), &info) != CS_OK)
+    return std::nullopt;
+  return (info.flags & kVoting) == kVoting;
 }
 
 // cmap has no transactions, so a reload during a read could pair one node's id with another's name.

@@ -4,6 +4,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
+#include "lib/corosync_conf/serving_heuristic.h"
 
 namespace systole::corosync_conf {
 namespace {
@@ -121,6 +122,8 @@ std::optional<QuorumDevice> read_device(KeyReader& in, std::uint32_t node_votes)
   device.timeout = in.time("quorum.device.timeout", device.timeout);
   device.sync_timeout = in.time("quorum.device.sync_timeout", device.sync_timeout);
   device.heuristics = in.text("quorum.device.heuristics.mode", "off") != "off";
+  device.prefers_serving = device.heuristics && in.text(base::cat("quorum.device.heuristics.",
+                                                                  kServingKey)) == kServingCommand;
   return device;
 }
 

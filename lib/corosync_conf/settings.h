@@ -38,7 +38,8 @@ struct QuorumDevice {
   TieBreaker tie_breaker;
   base::Milliseconds timeout{10000};
   base::Milliseconds sync_timeout{30000};
-  bool heuristics = false;  ///< commands on the nodes take part in choosing the partition
+  bool heuristics = false;       ///< commands on the nodes take part in choosing the partition
+  bool prefers_serving = false;  ///< one of them is that of serving_heuristic.h
 
   bool operator==(const QuorumDevice&) const = default;
 };

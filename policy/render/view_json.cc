@@ -119,6 +119,7 @@ Json json_object(const view::Node& node) {
           {"shutdown_requested", json_value(node.shutdown_requested)},
           {"unclean_reason", json_value(node.unclean_reason)},
           {"can_be_fenced", node.can_be_fenced},
+          {"fence_obstacle", json_value(node.fence_obstacle)},
           {"host", json_value(node.host)},
           {"attributes", attributes},
           {"conflict_files", node.conflict_files},

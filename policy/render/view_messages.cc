@@ -149,6 +149,10 @@ std::string node_message(const view::Node& node, ProblemKind kind) {
       return low_disk_message(node.name, node.low_disk.value_or(model::LowDisk()));
     case ProblemKind::kNodeImpaired:
       return base::cat("Node ", node.name, " is impaired: ", base::join(node.impairments, "; "));
+    case ProblemKind::kNodeNotFenceable:
+      return base::cat("Node ", node.name,
+                       " could not be fenced if it failed: ", node.fence_obstacle.value_or(""),
+                       " (see systole check; after a repair, run systole fence-test)");
     case ProblemKind::kStrayUnit:
       return base::cat("Node ", node.name, " runs ", base::join(node.stray_units, ", "),
                        " outside of the cluster (on that node, run systemctl stop ",

@@ -172,6 +172,8 @@ std::string_view name_of(view::ProblemKind kind) {
       return "no_real_server";
     case view::ProblemKind::kLeftoverClaim:
       return "leftover_claim";
+    case view::ProblemKind::kNodeNotFenceable:
+      return "node_not_fenceable";
     case view::ProblemKind::kStrayUnit:
       return "stray_unit";
     case view::ProblemKind::kAwaitsRepair:

@@ -53,7 +53,8 @@ std::string version_text(const view::Cluster& cluster, const cli::Terminal& term
 std::string split_text(const view::Cluster& cluster) {
   if (!cluster.split_winner) return {};
   return base::cat("If the nodes lose contact, ", base::printable(*cluster.split_winner),
-                   " wins unless its service network is down.\n");
+                   cluster.takes_turns ? " wins unless its service network is down.\n"
+                                       : " wins if it reaches the quorum device.\n");
 }
 
 std::string problems_text(const view::View& view, const cli::Terminal& terminal) {

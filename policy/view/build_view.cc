@@ -188,6 +188,16 @@ void add_failed_fencings(const std::vector<FailedFencing>& failures, View& view)
   if (!view.failed_fencings.empty()) judge(view);
 }
 
+void add_fence_obstacles(const std::map<std::string, std::string>& obstacles, View& view) {
+  for (Node& node : view.nodes) {
+    const auto found = obstacles.find(node.name);
+    if (found == obstacles.end()) continue;
+    node.can_be_fenced = false;
+    node.fence_obstacle = found->second;
+  }
+  if (!obstacles.empty()) judge(view);
+}
+
 void mark_as_partial(View& view) {
   view.partial = true;
   view.planned_actions.clear();

@@ -28,6 +28,9 @@ bool awaits_fencing(const View& view);
 /// them.
 void add_failed_fencings(const std::vector<FailedFencing>& failures, View& view);
 
+/// Marks nodes, by name, that no device could fence, and adds their problems.
+void add_fence_obstacles(const std::map<std::string, std::string>& obstacles, View& view);
+
 /// For a view of a CIB of which access control hides a part: withdraws the plan, and everything
 /// that was concluded from the absence of an element.
 void mark_as_partial(View& view);

@@ -25,6 +25,7 @@ void add_node_problems(const View& view, std::size_t index, std::vector<Problem>
   if (node.state == NodeState::kOffline && node.should_be_online) add(ProblemKind::kNodeOffline);
   if (node.state == NodeState::kOnline) {
     if (node.shutting_down) add(ProblemKind::kNodeShuttingDown, node.shutdown_requested);
+    if (node.fence_obstacle) add(ProblemKind::kNodeNotFenceable);
     if (node.standby) add(ProblemKind::kNodeStandby);
     if (node.maintenance) add(ProblemKind::kNodeMaintenance);
   }

@@ -53,9 +53,10 @@ struct Cluster {
   /// The names of the online cluster nodes by their version of Systole, which is empty for a
   /// release before 0.3. The map is empty if no node announces a version.
   std::map<std::string, std::vector<std::string>> versions;
-  /// Which of two online nodes would fence the other if they lost contact. Absent unless the nodes
-  /// take turns.
+  /// Which of two online nodes would fence the other if they lost contact. Absent unless turns or a
+  /// quorum device decide that.
   std::optional<std::string> split_winner;
+  bool takes_turns = false;
   std::optional<Drill> last_drill;
 };
 
@@ -79,9 +80,11 @@ struct Node {
   bool shutting_down = false;
   std::optional<Time> shutdown_requested;
   std::optional<std::string> unclean_reason;
-  /// Whether the cluster may order its fencing now: fencing is enabled, a device is configured, and
-  /// the quorum rules allow it. This does not prove that the device works.
+  /// Whether the cluster may order its fencing now: fencing is enabled, a device is configured,
+  /// the quorum rules allow it, and there is no obstacle.
   bool can_be_fenced = false;
+  /// Why none of the configured devices could fence it.
+  std::optional<std::string> fence_obstacle;
   /// The node that runs the container of a guest or bundle node, or the connection of a remote one.
   std::optional<std::string> host;
   /// Without the built-in attributes and the fail counts.
@@ -323,6 +326,7 @@ enum class ProblemKind : std::uint8_t {
   kLeftoverClaim,
   kStrayUnit,
   kAwaitsRepair,
+  kNodeNotFenceable,
 };
 
 /// One reason why the cluster is not healthy.

@@ -38,7 +38,7 @@ Phase delay_phase(const Facts& facts, const std::string& target, const fencing::
   const Milliseconds turn = facts.fencing.turn();
   if (turn > kNoTime && (!facts.corosync || facts.corosync->two_node)) {
     const Milliseconds wait =
-        fencing::turn_begins(fencing::first_turn(fencing::Standing::kIdle, true), turn);
+        facts.fencing.schedule().begins(fencing::first_turn(fencing::Standing::kIdle, true));
     return {"fence-delay", wait, wait,
             cat(fencing::kTurnProperty, " (a hung node; none if it is off)")};
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "crmd/cli/check/fixes.h"
+#include "crmd/facts/fencing_status.h"
+#include "fencing/core/profile.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/strings.h"
 
@@ -13,18 +15,7 @@ std::vector<FenceRoute> fence_routes(const Facts& facts, const std::string& targ
 }
 
 std::vector<std::string> fence_targets(const Facts& facts) {
-  std::vector<std::string> targets;
-  if (facts.fencing.fencers().empty()) return targets;
-  for (const auto& fencer : facts.fencing.fencers()) {
-    // Nobody could fence the only cluster node, and nobody would take over its resources.
-    if (facts.fencing.fencers().size() > 1) targets.push_back(fencer.first);
-  }
-  for (const policy::Node& node : facts.status.nodes) {
-    if (node.kind == policy::NodeKind::kRemote) targets.emplace_back(node.name);
-    // A voter is fenced only if it has run the cluster manager.
-    if (node.only_votes && (node.pending || !node.online)) std::erase(targets, node.name);
-  }
-  return targets;
+  return facts::fence_targets(facts.status);
 }
 
 base::WatchdogTimeout watchdog_property(const Facts& facts) {
@@ -64,7 +55,8 @@ fencing::Action fence_action(const Facts& facts, const fencing::Device& device) 
 
 Milliseconds fence_timeout(const Facts& facts, const fencing::Device& device) {
   const auto property = base::parse_duration(facts.status.options.fencing_timeout);
-  return device.timeout_of(fence_action(facts, device), property.value_or(Milliseconds(60000)));
+  return fencing::power_timeout(device, fence_action(facts, device),
+                                property.value_or(Milliseconds(60000)));
 }
 
 bool is_sbd_device(const fencing::Device& device) {

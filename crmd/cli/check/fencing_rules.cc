@@ -4,6 +4,7 @@
 #include "crmd/cli/check/fixes.h"
 #include "crmd/cli/check/rules.h"
 #include "crmd/facts/fence_agents.h"
+#include "crmd/facts/split_turns.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -180,6 +181,37 @@ Findings find_nodes_without_fencing(const Facts& facts) {
     findings.push_back(std::move(finding));
   }
   return findings;
+}
+
+Findings find_fencing_faults(const Facts& facts) {
+  Findings findings;
+  if (!facts.status.options.fencing_enabled) return findings;
+  const facts::Situation now = facts::failure_now(facts.corosync);
+  for (const std::string& target : fence_targets(facts)) {
+    if (fence_routes(facts, target).empty() || !facts.fencing.routes(target, now).empty()) continue;
+    findings.push_back(
+        {.subject = target,
+         .problem =
+             cat(target, " cannot be fenced now: ", facts.fencing.obstacle(target, now), "."),
+         .consequence = cat("If ", target, " fails, its resources start nowhere else until ",
+                            "somebody runs 'systole fence confirm ", target, "'."),
+         .fix = "Repair the cause. If a password, an address or the host of a guest has changed, "
+                "repeat 'systole fence add'. Then test the devices.",
+         .commands = {"systole fence-test"}});
+  }
+  return findings;
+}
+
+Findings find_vote_for_lowest_id(const Facts& facts) {
+  if (!facts.corosync || facts.corosync->nodes.size() != 2 ||
+      !facts::votes_for_lowest_id(*facts.corosync))
+    return {};
+  return {{.subject = "",
+           .problem = "In a split, the quorum device votes for the node with the lowest id.",
+           .consequence = "If the other node is serving, it is fenced, and its services restart.",
+           .fix = "Let the quorum device vote for the serving node.",
+           .commands = {cat("systole cluster tune --tolerate ",
+                            cib_duration(facts.corosync->token + facts.corosync->consensus))}}};
 }
 
 Findings find_fence_race(const Facts& facts) {

@@ -10,6 +10,7 @@ namespace {
 constexpr Rule kRules[] = {
     {"fencing-disabled", Severity::kError, find_disabled_fencing, false},
     {"node-without-fencing", Severity::kError, find_nodes_without_fencing, true},
+    {"fencing-broken", Severity::kError, find_fencing_faults, true},
     {"ping-counts-as-fencing", Severity::kError, find_pings_that_fence, true},
     {"fence-timeout-short", Severity::kError, find_short_fence_timeouts, true},
     {"watchdog-unusable", Severity::kError, find_unusable_watchdog, false},
@@ -31,6 +32,7 @@ constexpr Rule kRules[] = {
     {"file-differs", Severity::kWarning, find_differing_files, true},
     {"fence-race", Severity::kWarning, find_fence_race, true},
     {"fence-delay-short", Severity::kWarning, find_short_fence_delay, true},
+    {"vote-ignores-service", Severity::kWarning, find_vote_for_lowest_id, false},
     {"quorum-ignored", Severity::kWarning, find_ignored_quorum, false},
     {"interlock-not-enforced", Severity::kWarning, find_unenforced_interlock, false},
     {"fence-shares-power", Severity::kWarning, find_fencing_that_shares_power, true},

@@ -68,6 +68,8 @@ Findings find_qdevice_with_odd_nodes(const Facts& facts);
 Findings find_disabled_fencing(const Facts& facts);
 Findings find_nodes_without_fencing(const Facts& facts);
 Findings find_fence_race(const Facts& facts);
+Findings find_fencing_faults(const Facts& facts);
+Findings find_vote_for_lowest_id(const Facts& facts);
 Findings find_short_fence_delay(const Facts& facts);
 Findings find_short_fence_timeouts(const Facts& facts);
 // fence_level_rules.cc

@@ -7,6 +7,7 @@
 #include "crmd/cli/nodes/timeouts.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
+#include "lib/corosync_conf/serving_heuristic.h"
 
 namespace systole::crmd::cluster_command {
 namespace {
@@ -147,10 +148,17 @@ base::Result<nodes::ConfSection> make_conf(const NewCluster& cluster) {
     net.set("host", host);
     net.set("algorithm", "ffsplit");
     net.set("tls", "required");
+    prefer_serving_node(conf);
   }
   if (auto adapted = nodes::adapt_to_nodelist(conf, {}); !adapted) return adapted.error();
   if (auto set = nodes::set_timeouts(conf, cluster.tolerance); !set) return set.error();
   return conf;
+}
+
+void prefer_serving_node(nodes::ConfSection& conf) {
+  nodes::ConfSection& heuristics = conf.section("quorum").section("device").section("heuristics");
+  heuristics.set("mode", "sync");
+  heuristics.set(corosync_conf::kServingKey, corosync_conf::kServingCommand);
 }
 
 }  // namespace systole::crmd::cluster_command

@@ -30,4 +30,7 @@ struct NewCluster {
 
 base::Result<nodes::ConfSection> make_conf(const NewCluster& cluster);
 
+/// Lets the quorum device, which `conf` must have, vote for the serving node in a split.
+void prefer_serving_node(nodes::ConfSection& conf);
+
 }  // namespace systole::crmd::cluster_command

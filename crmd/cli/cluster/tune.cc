@@ -2,12 +2,14 @@
 
 #include "crmd/cli/apply/application.h"
 #include "crmd/cli/cluster/actions.h"
+#include "crmd/cli/cluster/new_conf.h"
 #include "crmd/cli/cluster/quorum_device.h"
 #include "crmd/cli/fence/race.h"
 #include "crmd/cli/nodes/sbd.h"
 #include "crmd/cli/nodes/timeouts.h"
 #include "crmd/cli/plan/editing.h"
 #include "crmd/facts/fence_routes.h"
+#include "crmd/facts/split_turns.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
 #include "lib/text/time_text.h"
@@ -30,6 +32,7 @@ class Tuning {
   /// Changes nothing.
   base::Result<void> check() {
     if (auto set = nodes::set_timeouts(conf_, tolerance_); !set) return set;
+    if (facts::votes_for_lowest_id(cluster_.settings())) prefer_serving_node(conf_);
     auto wanted = cluster_.settings_of(conf_);
     const auto seen = wanted ? cluster_.require_online() : wanted.error();
     auto all = seen ? cluster_.sessions() : seen.error();
@@ -138,6 +141,9 @@ class Tuning {
     if (wanted_.device != cluster_.settings().device) {
       warnings.push_back(base::cat("The quorum device gets timeout: ", timeouts_.device.count(),
                                    " and sync_timeout: ", timeouts_.device_sync.count(), "."));
+    }
+    if (facts::votes_for_lowest_id(cluster_.settings())) {
+      warnings.emplace_back("In a split, the quorum device will vote for the serving node.");
     }
     if (tolerance_ < before) {
       warnings.emplace_back(

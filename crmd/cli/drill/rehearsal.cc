@@ -5,6 +5,7 @@
 
 #include "crmd/cli/drill/planning.h"
 #include "crmd/cli/fence/node_fencer.h"
+#include "crmd/cli/fence/profiles.h"
 #include "crmd/cli/plan/editing.h"
 #include "crmd/cli/verbs/subject.h"
 #include "lib/base/strings.h"
@@ -226,7 +227,11 @@ Result<void> Rehearsal::fence(const std::string& node, const Witness& witness) {
   record_.power_off = std::max(record_.power_off, took);
   note_step(
       cat("Fenced ", node, " in ", text::duration_text(took), ", and no other node went down"));
-  if (done = change(lift_fence_bans); !done) return done;
+  done = change([&](xml::Element root) {
+    fence_command::store_power_off_time(root, facts::cluster_nodes(*cib->snapshot), node, took);
+    return lift_fence_bans(root);
+  });
+  if (!done) return done;
   say_(cat("Waiting for ", node, ". If its device only switches it off, switch it on."));
   done = await(timeout_, [&](const Scene& scene) -> Result<void> {
     return scene.is_online(node) ? Result<void>()

@@ -5,6 +5,7 @@
 
 #include "crmd/cli/apply/application.h"
 #include "crmd/cli/fence/actions.h"
+#include "crmd/cli/fence/profiles.h"
 #include "crmd/cli/fence/race.h"
 #include "crmd/facts/fence_routes.h"
 #include "lib/base/strings.h"
@@ -42,13 +43,17 @@ base::Result<int> set_delay(cli::Call& call) {
   const base::Result<base::Milliseconds> delay =
       arguments.size() == 2 ? read_delay(arguments[1]) : cautious;
   if (!delay) return delay.error();
+  std::vector<std::string> stretched;
   const auto edit = [&](xml::Element configuration) -> base::Result<void> {
     set_race_delay(configuration, *delay);
+    stretched =
+        warnings_about_turns({configuration.parent(), facts::cluster_nodes(*cib->snapshot), {}});
     return {};
   };
   const auto review = [&](plan_command::Preview& preview,
                           apply_command::Review&) -> base::Result<void> {
-    std::ranges::copy(warnings_about_delay(*delay, token), std::back_inserter(preview.warnings));
+    std::ranges::copy(stretched.empty() ? warnings_about_delay(*delay, token) : stretched,
+                      std::back_inserter(preview.warnings));
     return {};
   };
   return application->complete({.request = {.edit = edit}, .review = review});

@@ -3,21 +3,24 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
+#include <thread>
 
 #include "crmd/cli/fence/actions.h"
-#include "crmd/cli/fence/agent_error.h"
 #include "crmd/cli/fence/ipmi.h"
+#include "crmd/cli/fence/profiles.h"
 #include "crmd/cli/fence/race.h"
 #include "crmd/cli/fence/request.h"
 #include "crmd/cli/nodes/running_cluster.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/node_names.h"
+#include "fencing/core/profile.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
 #include "lib/client/password_prompt.h"
 #include "lib/ocf/answer.h"
 #include "lib/ocf/metadata_source.h"
 #include "lib/process/file.h"
+#include "lib/text/fence_error.h"
 #include "lib/text/time_text.h"
 
 namespace systole::crmd::fence_command {
@@ -93,23 +96,41 @@ Result<base::Milliseconds> ask_status(nodes::Session& executor, const DevicePlan
   auto input = device.agent_input(asks ? fencing::Action::kStatus : fencing::Action::kMonitor,
                                   {target, std::nullopt});
   if (!asks && action != "monitor") input["action"] = action;
+  // The agent's own limits of 3 to 5 s are off when the fencer runs it. They stay on here, but
+  // longer, because the agent says more about a silent device than a timeout would.
+  for (const char* limit : {"shell_timeout", "login_timeout"}) {
+    if (metadata.parameter(limit) != nullptr) input.try_emplace(limit, "20");
+  }
   for (const auto& [name, value] : input) job.input += cat(name, "=", value, "\n");
   const auto began = std::chrono::steady_clock::now();
   const auto result = executor.attempt(job);
   const auto duration = std::chrono::steady_clock::now() - began;
   if (!result) return result.error();
   if (result->code == 0) return std::chrono::ceil<base::Milliseconds>(duration);
-  std::string said = agent_error(ocf::printable_output(result->out, result->err), plan.parameters);
+  std::string said =
+      text::fence_error(ocf::printable_output(result->out, result->err), device.parameters);
   if (said.empty()) said = cat("exit status ", result->code);
   if (asks && result->code == 2) said = cat("it reports that the node is off: ", said);
   if (action == "off") said += "; check that ping_targets answer";
   if (plan.agent == "fence_kdump") said += "; check that the node was booted with crashkernel=";
-  // These two messages of the agents' library name no cause.
-  if (said.ends_with("plug is not available") || said.ends_with("Connection timed out")) {
-    said += "; check the address, the user and the password";
+  // Several agents hide that they have refused a certificate.
+  if (said.ends_with("password") && metadata.parameter("ssl_insecure") != nullptr &&
+      !plan.parameters.contains("ssl_insecure")) {
+    said += "; a self-signed certificate needs ssl_insecure=1";
   }
   return {Errc::kNoDevice,
           cat(executor.name(), " cannot use ", plan.agent, " for ", target, " (", said, ")")};
+}
+
+/// The cluster's monitor may have the only session of the device.
+Result<base::Milliseconds> ask_when_free(nodes::Session& executor, const DevicePlan& plan,
+                                         const std::string& target, const ocf::Metadata& metadata) {
+  auto duration = ask_status(executor, plan, target, metadata);
+  const fencing::Profile profile = fencing::profile_of(
+      {.id = plan.id, .agent = plan.agent, .parameters = {}, .capabilities = {}});
+  if (duration || !profile.has_one_session()) return duration;
+  std::this_thread::sleep_for(profile.busy_pause());
+  return ask_status(executor, plan, target, metadata);
 }
 
 /// What the devices answer before they are configured.
@@ -132,7 +153,8 @@ void try_device(nodes::RunningCluster& cluster, DevicePlan& device, const ocf::M
     const auto ask = [&](const plan_command::Parameters& parameters) {
       DevicePlan tried = device;
       tried.parameters = parameters;
-      return executor ? ask_status(**executor, tried, target, metadata) : executor.error();
+      if (!executor) return Result<base::Milliseconds>(executor.error());
+      return ask_when_free(**executor, tried, target, metadata);
     };
     // All targets of a device share its parameters, so only the first one chooses them.
     const auto duration = target == device.targets.front()
@@ -160,15 +182,6 @@ Result<Trial> try_devices(const Addition& addition, std::vector<DevicePlan>& dev
   return trial;
 }
 
-/// A reboot takes five or more requests, which must fit into the timeout of a minute or get more.
-void allow_for(base::Milliseconds answer_time, DevicePlan& device) {
-  const auto needed = std::chrono::ceil<std::chrono::minutes>(8 * answer_time);
-  if (needed <= std::chrono::minutes(1)) return;
-  for (const char* name : {"pcmk_reboot_timeout", "pcmk_off_timeout"}) {
-    device.parameters.try_emplace(name, base::cib_duration(needed));
-  }
-}
-
 /// fence_kdump fails after its `timeout` unless the node has crashed. That must happen only once,
 /// and before the fencer gives up on the agent. Returns that time.
 Result<base::Milliseconds> allow_for_kdump(DevicePlan& device) {
@@ -192,8 +205,7 @@ Result<base::Milliseconds> allow_for_kdump(DevicePlan& device) {
 }
 
 /// Sets the timeouts that the devices need. Returns warnings about those that slow a failover.
-Result<std::vector<std::string>> set_timeouts(std::vector<DevicePlan>& devices,
-                                              const Trial& trial) {
+Result<std::vector<std::string>> set_timeouts(std::vector<DevicePlan>& devices) {
   std::vector<std::string> warnings;
   for (DevicePlan& device : devices) {
     const facts::FenceMethod method = facts::fence_method(device.agent);
@@ -202,16 +214,16 @@ Result<std::vector<std::string>> set_timeouts(std::vector<DevicePlan>& devices,
       if (!wait) return wait.error();
       warnings = {cat("Unless the node has crashed, each fencing first waits ",
                       text::duration_text(*wait), " for kdump; timeout= changes that.")};
-    } else {
-      allow_for(trial.slowest, device);
     }
   }
   return warnings;
 }
 
-void warn_of_pulled_plug(xml::Element configuration, const std::vector<std::string>& members,
-                         const corosync_conf::Settings& cluster, Remarks& remarks) {
+void warn_of_limits(xml::Element configuration, const std::vector<std::string>& members,
+                    const corosync_conf::Settings& cluster, Remarks& remarks) {
   const facts::FenceRoutes routes(configuration.parent(), members, {});
+  if (has_race(cluster))
+    std::ranges::copy(warnings_about_turns(routes), std::back_inserter(remarks.warnings));
   std::vector<std::string> exposed = members;
   std::erase_if(exposed, [&](const std::string& node) {
     return !routes.needs_own_power(node, facts::single_failure(cluster));
@@ -268,16 +280,21 @@ Result<apply_command::Change> add_power_device(const Addition& addition, const s
   if (auto added = add_secrets(addition.call, *metadata, *devices); !added) return added.error();
   const auto trial = source.is_local() ? try_devices(addition, *devices, *metadata) : Trial();
   if (!trial) return trial.error();
-  const auto waits = set_timeouts(*devices, *trial);
+  const auto waits = set_timeouts(*devices);
   if (!waits) return waits.error();
   const corosync_conf::Settings cluster = settings_of(source, *cib->snapshot);
   const Arrangement arrangement{facts::cluster_nodes(*cib->snapshot), addition.relation};
   const auto remarks = std::make_shared<Remarks>();
-  const auto edit = [=, plans = *devices, agent_data = *metadata,
-                     delay = *chosen](xml::Element configuration) -> Result<void> {
+  const auto edit = [=, plans = *devices, agent_data = *metadata, delay = *chosen,
+                     answer_time = trial->is_measured() ? trial->slowest : base::Milliseconds()](
+                        xml::Element configuration) -> Result<void> {
     auto added = arrangement.add_devices(configuration, plans, agent_data);
     if (!added) return added.error();
     *remarks = *std::move(added);
+    for (const DevicePlan& plan : plans) {
+      const std::string id = find_same_device(configuration, plan, agent_data).value_or(plan.id);
+      store_answer_time(configuration, arrangement.cluster_nodes, id, answer_time);
+    }
     enable_fencing(configuration);
     if (delay > base::Milliseconds() && has_race(cluster)) {
       set_race_delay(configuration, delay);
@@ -285,7 +302,7 @@ Result<apply_command::Change> add_power_device(const Addition& addition, const s
                         std::back_inserter(remarks->warnings));
     }
     prevent_race(configuration, cluster);
-    warn_of_pulled_plug(configuration, arrangement.cluster_nodes, cluster, *remarks);
+    warn_of_limits(configuration, arrangement.cluster_nodes, cluster, *remarks);
     return {};
   };
   if (trial->is_measured()) {

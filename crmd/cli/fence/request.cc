@@ -4,6 +4,7 @@
 
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
+#include "lib/text/fence_error.h"
 
 namespace systole::crmd::fence_command {
 namespace {
@@ -28,7 +29,7 @@ bool has_any(const plan_command::Parameters& parameters, std::string_view names)
 base::Result<void> check_parameter(const std::string& name, const ocf::Metadata& metadata,
                                    const std::vector<std::string>& nodes) {
   const ocf::ParameterMetadata* described = metadata.parameter(name);
-  if (holds_secret(name) || (described != nullptr && described->secret)) {
+  if (text::is_fence_secret(name) || (described != nullptr && described->secret)) {
     return wrong_word(base::cat("other users can see ", name,
                                 " on a command line. Leave it out to ",
                                 "be asked for a password, or use --password-file or --secret"));
@@ -80,16 +81,6 @@ base::Result<std::vector<DevicePlan>> plan_devices(const std::string& agent,
     devices.back().parameters[own] = value;
   }
   return devices;
-}
-
-bool holds_secret(std::string_view parameter) {
-  const std::string name = base::to_lower(parameter);
-  // Only the end counts: password_script and token_file are paths.
-  constexpr std::string_view kEndings =
-      "password passwd passphrase pass pwd secret token community apikey api_key access_key "
-      "secret_key private_key authkey hexadecimal_kg";
-  return std::ranges::any_of(base::split(kEndings, " "),
-                             [&](std::string_view ending) { return name.ends_with(ending); });
 }
 
 std::string password_parameter(const ocf::Metadata& metadata) {

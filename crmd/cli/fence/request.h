@@ -16,10 +16,6 @@ base::Result<std::vector<DevicePlan>> plan_devices(const std::string& agent,
                                                    const std::vector<std::string>& words,
                                                    const std::vector<std::string>& nodes);
 
-/// Whether a parameter of a fence agent is certain to hold a secret. text::is_secret_name() also
-/// takes names that only look like it, such as auth_url.
-bool holds_secret(std::string_view parameter);
-
 /// The name under which the agent takes a password; empty if it takes none.
 std::string password_parameter(const ocf::Metadata& metadata);
 

@@ -123,6 +123,13 @@ class SbdSetup {
       preview.warnings.push_back(base::cat(disk, " is formatted for sbd."));
     }
     if (restarted_.empty()) return;
+    if (disks_.empty()) {
+      preview.warnings.push_back(
+          base::cat("A node without quorum resets itself. A restart of the network switch that "
+                    "takes more than about ",
+                    timeouts_.watchdog.count(),
+                    " s can therefore reset every node, and so can a pause of the machines."));
+    }
     preview.warnings.push_back(base::cat("sbd starts with a watchdog timeout of ",
                                          timeouts_.watchdog.count(),
                                          " s. For that, one node after the other is restarted, and "

@@ -33,15 +33,9 @@ constexpr std::string_view kHelp =
 base::Result<policy::view::View> read_status(const facts::Source& source) {
   const auto cib = source.read_cib();
   if (!cib) return cib.error();
-  auto view =
-      facts::status_view(policy::plan(*cib->snapshot), cib->document.root(), cib->is_partial,
-                         [&] { return facts::read_failed_fencings(source); });
-  if (view.cluster.split_winner) {
-    // A quorum device or a tie breaker decides instead of the turns.
-    const auto corosync = source.corosync().value_or({}).value;
-    if (corosync && !corosync->two_node) view.cluster.split_winner.reset();
-  }
-  return view;
+  return facts::status_view(
+      policy::plan(*cib->snapshot), cib->document.root(), cib->is_partial,
+      [&] { return facts::read_failed_fencings(source); }, source.corosync_file());
 }
 
 /// It outlasts a restart of the cluster, because that is when people watch.

@@ -47,7 +47,8 @@ function nodeFacts(name) {
   const attributes = Object.entries(node.attributes);
   return [pairs([["State", badge(nodeLook(node))], ["Reason", node.unclean_reason], ["ID", node.id],
     ["Kind", `${node.kind} node${status.cluster.dc === name ? ", DC" : ""}`], ["Host", node.host],
-    ["Can be fenced", node.can_be_fenced ? "yes" : "no"], ["Disk error", node.disk_error],
+    ["Can be fenced", node.can_be_fenced ? "yes" : "no"], ["Cannot be fenced because", node.fence_obstacle],
+    ["Disk error", node.disk_error],
     ["Overridden configurations", node.conflict_files.join(", ")]]),
   trouble((each) => each.node === name),
   attributes.length > 0 && section("Attributes", table(["Name", "Value"], attributes.map(([key, value]) => [key, el("code", value)]))),

@@ -114,7 +114,9 @@ function showFacts({ cluster, nodes, resources, problems }) {
   const running = wanted.filter((each) => each === "running");
   const devices = new Set(resources.filter((each) => each.agent?.startsWith("stonith:")).map((each) => each.configured_id));
   const noDevice = problems.some((each) => each.kind === "no_fence_device");
-  const fencing = noDevice ? state(false, "No device") : state(cluster.fencing_enabled, cluster.fencing_enabled ? "Enabled" : "Disabled", "warn");
+  const incomplete = problems.some((each) => each.kind === "node_not_fenceable");
+  const fencing = noDevice || incomplete ? state(false, noDevice ? "No device" : "Incomplete")
+    : state(cluster.fencing_enabled, cluster.fencing_enabled ? "Enabled" : "Disabled", "warn");
   fill(byId("facts"),
     fact("Nodes online", ratio(machines.filter((node) => node.state === "online").length, machines.length),
       [meter(machines.map((node) => nodeLook(node).tone)), cluster.version_message && el("span.detail", cluster.version_message)]),

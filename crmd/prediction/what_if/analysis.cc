@@ -5,6 +5,7 @@
 #include <thread>
 #include <utility>
 
+#include "crmd/facts/split_turns.h"
 #include "crmd/prediction/outages.h"
 #include "crmd/prediction/what_if/failures.h"
 #include "crmd/prediction/what_if/lean_snapshot.h"
@@ -188,9 +189,11 @@ base::Result<Report> analyze(const model::Snapshot& snapshot, const facts::Fence
       return {Errc::kNotFound, base::cat("there is no resource '", id, "' to ignore")};
     }
   }
-  const std::vector<Member> members = members_of(status);
+  std::vector<Member> members = members_of(status);
+  const std::string preferred = fencing::preferred_survivor(facts::contenders_in(settled.after));
   NodeNames online;
-  for (const Member& member : members) {
+  for (Member& member : members) {
+    member.should_survive = member.name == preferred;
     if (member.online) online.push_back(member.name);
   }
   if (online.empty()) return {Errc::kInvalidArgument, "no cluster node is online in this CIB"};

@@ -62,6 +62,8 @@ base::Result<Quorum> Quorum::create(const std::optional<Settings>& settings,
     quorum.voters_[member.name] = {node != nullptr && node->id != 0 ? node->id : own_id,
                                    node != nullptr ? node->votes : 1};
     quorum.online_.push_back(member.name);
+    if (member.should_survive && rules.device && rules.device->prefers_serving)
+      quorum.preferred_ = member.name;
   }
   const std::uint32_t present =
       quorum.votes_of(quorum.online_) + (rules.device ? rules.device->votes : 0);
@@ -104,7 +106,8 @@ bool Quorum::breaks_tie(const TieBreaker& rule, const NodeNames& side,
   return std::ranges::count(side, chosen) != 0;
 }
 
-/// Both algorithms choose the largest partition, and then ask the tie breaker.
+/// Both algorithms choose the largest partition, then compare the heuristics, and then ask the tie
+/// breaker.
 bool Quorum::gets_device_vote(const NodeNames& side, const std::vector<NodeNames>& sides) const {
   const bool needs_half = settings_.device->algorithm == "ffsplit";
   if (needs_half && 2 * side.size() < settings_.nodes.size()) return false;
@@ -113,6 +116,7 @@ bool Quorum::gets_device_vote(const NodeNames& side, const std::vector<NodeNames
     if (other.size() > side.size()) return false;
     if (other.size() == side.size()) tied.insert(tied.end(), other.begin(), other.end());
   }
+  if (std::ranges::count(tied, preferred_) > 0) return std::ranges::count(side, preferred_) > 0;
   return tied.size() <= side.size() || breaks_tie(settings_.device->tie_breaker, side, tied);
 }
 

@@ -16,7 +16,8 @@ namespace systole::crmd::what_if {
 struct Member {
   std::string name;
   std::string id;
-  bool online = false;  ///< it is in Corosync's membership
+  bool online = false;          ///< it is in Corosync's membership
+  bool should_survive = false;  ///< it is the fencing::preferred_survivor()
 };
 
 /// Which partitions have quorum, by the rules of votequorum(5) and corosync-qdevice(8).
@@ -63,6 +64,7 @@ class Quorum {
   corosync_conf::Settings settings_;
   std::map<std::string, Voter> voters_;
   NodeNames online_;
+  std::string preferred_;  ///< the node whose heuristic passes
   bool quorate_ = false;
   bool lowered_ = false;  ///< an administrator has lowered the expected votes at run time
 };

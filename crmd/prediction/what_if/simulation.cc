@@ -129,7 +129,8 @@ class Simulation {
             .watchdog_proves = side.quorate && baseline_.quorum.is_exclusive(side.nodes),
             // That is the usual reason why a node and its management controller fail together.
             .power_lost = device != nullptr &&
-                          facts::fence_method(device->agent) == facts::FenceMethod::kOnBoard};
+                          facts::fence_method(device->agent) == facts::FenceMethod::kOnBoard,
+            .with_faults = true};
   }
 
   /// Whether `side` counts `node` as fenced although it keeps running.
@@ -308,7 +309,8 @@ class Simulation {
       Shot& shot = shots[static_cast<std::size_t>(target - sides.begin())];
       if (shot.possible && shot.earliest <= delay.least + priority) continue;
       shot = {true, delay.least + priority, delay.most + priority};
-      for (const auto& turn : facts::predict_turns(baseline_.view, baseline_.fencing.turn())) {
+      for (const auto& turn :
+           facts::predict_turns(facts::contenders_in(baseline_.view), baseline_.fencing)) {
         if (contains(shooter.nodes, turn.node)) shot = {true, turn.begins, turn.begins};
       }
     }

@@ -25,13 +25,6 @@ std::string risky_parameter(const Device& device) {
   return device.parameter("pcmk_host_argument") == "action" ? "pcmk_host_argument" : "";
 }
 
-/// The status of a STONITH plugin is that of the device, not of a node.
-bool reports_power(const Device& device) {
-  const std::string_view word = device.parameter("pcmk_status_action");
-  return device.capabilities.status && device.agent.starts_with("fence_") &&
-         device.agent != "fence_legacy" && (word.empty() || word == "status");
-}
-
 Action power_question(const Device& device) {
   return reports_power(device) ? Action::kStatus : Action::kMonitor;
 }
@@ -106,7 +99,8 @@ void Prober::start_next(const World& world, const std::string& device, Effects& 
                                 .device = safe ? device : "",
                                 .action = job.action,
                                 .target = job.action == Action::kStatus ? job.target : "",
-                                .timeout = job.timeout}});
+                                .timeout = job.timeout,
+                                .is_test = true}});
 }
 
 std::optional<Path> Prober::judge(const World& world, Job& job, const ExecReply& reply,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "fencing/core/profile.h"
 #include "fencing/core/turns.h"
 #include "fencing/shell/cib_reader.h"
 #include "lib/cib/properties.h"
@@ -29,14 +30,12 @@ Milliseconds time_to_fence(xml::Element cib, const fencing::Configuration& fence
   const bool takes_turns = fencer.turn > Milliseconds();
   // The later turns belong to nodes that could not take a service over.
   const int last_turn = fencing::first_turn(fencing::Standing::kIdle, true);
-  Milliseconds total = takes_turns ? fencing::turn_begins(last_turn, fencer.turn)
+  Milliseconds total = takes_turns ? fencer.schedule().begins(last_turn)
                                    : duration_property(cib, "priority-fencing-delay");
   for (const fencing::Device& device : fencer.devices) {
-    if (device.host_check() == fencing::HostCheck::kStaticList && !device.lists_target(target)) {
-      continue;
-    }
-    total += std::max(device.timeout_of(fencing::Action::kReboot, timeout),
-                      device.timeout_of(fencing::Action::kOff, timeout));
+    if (!fencing::may_guard(device, target)) continue;
+    total += std::max(fencing::power_timeout(device, fencing::Action::kReboot, timeout),
+                      fencing::power_timeout(device, fencing::Action::kOff, timeout));
     if (!takes_turns) total += std::max(device.delay_base(target), device.delay_max());
   }
   // The watchdog's wait begins when the quorum is decided, which the timeout has to cover.

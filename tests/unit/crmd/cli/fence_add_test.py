@@ -70,6 +70,52 @@ class FenceAdd(unittest.TestCase):
         """Which of RULES `systole check` reports."""
         return {finding["id"] for finding in json.loads(self.systole("check --output-as=json").stdout)["findings"]} & RULES
 
+    def bring_up(self, faults=""):
+        """Makes both nodes members. The fencer of `a` has published these faults."""
+        tree = ET.parse(self.file)
+        tree.getroot().attrib.update({"have-quorum": "1", "dc-uuid": "1"})
+        tree.find("status").clear()
+        tree.write(self.file)
+        for number, name, value in ((1, "a", faults), (2, "b", "")):
+            self.insert("status", f'''<node_state id="{number}" uname="{name}" in_ccm="true" crmd="online" join="member"
+                expected="member"><transient_attributes id="t{name}"><instance_attributes id="i{name}">
+                <nvpair id="f{name}" name="#systole-fence-faults-1" value="{value}"/>
+                </instance_attributes></transient_attributes></node_state>''')
+
+    def fencing_status(self):
+        """The winner of a split, and the nodes that cannot be fenced."""
+        status = json.loads(self.systole("status --output-as=json").stdout)
+        unfenceable = [node["name"] for node in status["nodes"] if not node["can_be_fenced"]]
+        self.assertEqual([each["node"] for each in status["problems"] if each["kind"] == "node_not_fenceable"], unfenceable)
+        return status["cluster"]["split_winner"], unfenceable
+
+    def test_the_status_reports_a_node_without_a_device(self):
+        """IPMI without a fallback is no problem of the status."""
+        self.add("ipmilan a=198.51.100.11")
+        self.bring_up()
+        self.assertEqual(self.fencing_status(), (None, ["b"]))
+        self.add("ipmilan b=198.51.100.12")
+        self.assertEqual(self.fencing_status(), ("a", []))
+
+    def test_all_commands_know_a_distrusted_device(self):
+        """A fallback makes up for it."""
+        self.add(IPMI)
+        device = ET.parse(self.file).find(".//rsc_location[@node='b']").get("rsc")
+        self.bring_up(f"wrong {device} b it calls b off")
+        self.assertEqual(self.fencing_status(), ("b", ["b"]))
+        self.assertIn("b cannot be fenced now: it calls b off", self.systole("check").stdout)
+        self.assertIn("and b is first", self.systole("what-if --output-as=json").stdout)
+        self.add(f"{SWITCH} --fallback")
+        self.assertEqual(self.fencing_status(), ("a", []))
+
+    def test_a_slow_device_stretches_the_turns(self):
+        """The settings of a profile are checked."""
+        self.add(IPMI)
+        device = ET.parse(self.file).find(".//primitive[@class='stonith']").get("id")
+        self.assertIn("takes a duration", self.systole(f"set {device} fence-power-off-time=slow --yes").stdout)
+        self.assertEqual(self.systole(f"set {device} fence-power-off-time=30s --yes").returncode, 0)
+        self.assertIn("Each turn of a split lasts 47", self.systole("fence delay 5s --yes").stdout)
+
     def test_rewiring_needs_force(self):
         """Other parameters change freely."""
         self.add(SWITCH, f"{SWITCH} power_wait=3")

@@ -1,12 +1,12 @@
 #include <gmock/gmock.h>
 
 #include "crmd/cli/cluster/new_conf.h"
-#include "crmd/cli/fence/agent_error.h"
 #include "crmd/cli/fence/ipmi.h"
 #include "crmd/cli/fence/request.h"
 #include "crmd/cli/nodes/protocol.h"
 #include "crmd/cli/nodes/timeouts.h"
 #include "lib/corosync_conf/parse.h"
+#include "lib/text/fence_error.h"
 
 namespace systole::crmd {
 namespace {
@@ -75,15 +75,18 @@ TEST(FenceRequest, TakesAValueAsTheAddressOrThePlug_AndNoPassword) {
 }
 
 TEST(FenceAgentError, KeepsTheCauses_WithoutNoiseOrSecrets) {
-  using fence_command::agent_error;
-  EXPECT_EQ(agent_error("2026-01-31 12:00:00,123 ERROR: Failed: You have to set login name\n\n"
+  using text::fence_error;
+  EXPECT_EQ(fence_error("2026-01-31 12:00:00,123 ERROR: Failed: You have to set login name\n\n"
                         "2026-01-31 12:00:00,124 ERROR: Failed: You have to set login name\n"
                         "tool -A md5 -P s3cr3t ERROR: refused\n"
                         "2026-01-31 12:00:00,125 ERROR: Please use '-h' for usage\n",
                         {{"password", "s3cr3t"}, {"auth", "md5"}}),
             "Failed: You have to set login name; tool -A md5 -P **** ERROR: refused");
-  EXPECT_EQ(agent_error("Traceback (most recent call last):\n  File x\nOSError: no route\n", {}),
+  EXPECT_EQ(fence_error("Traceback (most recent call last):\n  File x\nOSError: no route\n", {}),
             "OSError: no route");
+  EXPECT_EQ(fence_error("WARNING:root:Parse error: Ignoring unknown option 'nodeid=1'\n",
+                        {{"username", "a"}}),
+            "check the address, the user and the password");
 }
 
 TEST(IpmiProtocols, NameTheCipher_OnlyIfThatMakesASlowDeviceQuick) {

@@ -15,6 +15,8 @@ systole_test(fencing_core_test
     unfencing_test.cc
     watchdog_test.cc
     invariants_test.cc
+    profile_test.cc
+    real_devices_test.cc
   DEPS fencing_core
 )
 systole_long_test(fencing_chaos fencing_core_test Chaos.* 900)

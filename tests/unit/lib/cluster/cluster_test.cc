@@ -22,6 +22,11 @@ TEST(ExpectedVotes, AllowNoSplit_WhenTheyCoverAllVotes) {
   EXPECT_FALSE(allows_split({.members = {}, .expected_votes = 3, .device_votes = 1}, 1, 2));
 }
 
+TEST(ExpectedVotes, AllowNoSplit_WhenALoneNodeHasNotSeenAllVotesYet) {
+  EXPECT_FALSE(allows_split({.members = {}, .expected_votes = 2, .device_votes = 1}, 1, 2));
+  EXPECT_TRUE(allows_split({.members = {}, .expected_votes = 1, .device_votes = 1}, 1, 2));
+}
+
 TEST(ExpectedVotes, AllowASplit_WhenLoweredForAMinority) {
   EXPECT_TRUE(allows_split({.members = {}, .expected_votes = 1}, 1, 3));
   EXPECT_TRUE(allows_split({.members = {}, .expected_votes = 1}, 1, 2));

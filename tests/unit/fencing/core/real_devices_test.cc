@@ -1,0 +1,328 @@
+#include <gmock/gmock.h>
+
+#include "fencing/core/trust.h"
+#include "fencing/core/turn_needs.h"
+#include "fencing/core/watchdog.h"
+#include "lib/base/strings.h"
+#include "tests/unit/fencing/core/fake_cluster.h"
+
+namespace systole::fencing::test {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::SizeIs;
+
+AgentBehaviour says_off() {
+  return {.result = {ExecutionStatus::kError, 2, "off", ""}};
+}
+AgentBehaviour says(const std::string& error) {
+  return {.result = failure(ExecutionStatus::kError, error)};
+}
+AgentBehaviour says_nothing() {
+  return {.duration = 1h};
+}
+
+Device network_device(const std::string& agent, const std::string& hosts = "n2") {
+  Device device = make_device(agent, hosts);
+  device.agent = "fence_" + agent;
+  device.parameters.insert({{"ip", "198.51.100.7"}, {"username", "fence"}, {"password", "old"}});
+  return device;
+}
+
+/// Nodes whose devices are tried in the given order. Two of them take turns.
+class DeviceLab {
+ public:
+  explicit DeviceLab(const std::vector<Device>& devices, unsigned nodes = 2,
+                     milliseconds watchdog = 0s)
+      : configuration(make_configuration(nodes, devices)) {
+    configuration.watchdog_timeout.twice = watchdog > 0s;
+    configure_watchdog(configuration, watchdog);
+    for (const Device& device : configuration.devices) {
+      Level& level = configuration.levels.emplace_back();
+      level.target = {.kind = LevelTarget::Kind::kPattern, .name = ".*", .value = {}};
+      level.index = static_cast<int>(configuration.levels.size());
+      level.devices = {device.id};
+    }
+    configuration.turn = 15s;
+    configuration.needs = turn_needs(configuration, devices);
+    cluster.client = "pacemaker-controld.1";
+    for (unsigned node = 1; node <= nodes; ++node) {
+      cluster.start(node, configuration);
+      cluster.state(node).self.incarnation = {.id = name_of(node), .watchdog = watchdog};
+      all_.insert(node);
+    }
+    heal();
+    cluster.behave = [this](unsigned node, const RunAgent& run) {
+      if (changes_power(run.action))
+        shots.push_back(base::cat(name_of(node), " ", run.device, " ", to_string(run.action)));
+      return answer(run);
+    };
+  }
+
+  void pass(milliseconds time) {
+    const auto is_over = std::make_shared<bool>(false);
+    for (const unsigned node : all_) {
+      if (cluster.up(node)) cluster.later(node, time, [is_over] { *is_over = true; });
+    }
+    while (!*is_over && cluster.step_once()) {
+    }
+  }
+
+  void split(const std::vector<std::set<unsigned>>& sides) {
+    cluster.partition(sides);
+    for (const std::set<unsigned>& side : sides) {
+      QuorumChanged quorum{2 * side.size() >= all_.size(), all_.size() == 2, {}};
+      for (const unsigned node : side) quorum.members.insert(NodeNumber(node));
+      for (const unsigned node : side) {
+        if (cluster.up(node)) cluster.post(node, quorum);
+      }
+    }
+    pass(0s);
+  }
+
+  void heal() { split({all_}); }
+
+  ActionResult monitor(unsigned node = 1) {
+    cluster.give(
+        node,
+        ExecRequested{.token = Token(99), .device = configuration.devices[0].id, .target = {}});
+    pass(1s);
+    return cluster.exec_replies.empty() ? ActionResult() : cluster.exec_replies.back().result;
+  }
+
+  void fence_from(unsigned node, Standing standing = Standing::kServing) {
+    cluster.give(node, StandingRead{standing});
+    cluster.fence(node, node == 2 ? "n1" : "n2", Action::kReboot, {.lost_contact = true});
+  }
+
+  /// The result of the last fencing that has ended after this time.
+  ActionResult result_after(milliseconds time) {
+    pass(time);
+    return cluster.replies.empty() ? ActionResult() : cluster.replies.back().entry.result;
+  }
+
+  FakeCluster cluster{1};
+  Configuration configuration;
+  std::function<AgentBehaviour(const RunAgent&)> answer = [](const RunAgent&) {
+    return AgentBehaviour();
+  };
+  std::vector<std::string> shots;
+
+ private:
+  std::set<unsigned> all_;
+};
+
+AgentBehaviour status_is_off(const RunAgent& run) {
+  return run.action == Action::kStatus ? says_off() : AgentBehaviour();
+}
+
+TEST(Trust, NoNodeUsesTheDevice_ItHasCalledAMemberOff) {
+  DeviceLab lab({network_device("virsh")}, 3);
+  lab.answer = status_is_off;
+  lab.monitor(3);
+  EXPECT_THAT(lab.monitor(3).reason, HasSubstr("as off while it was running"));
+  lab.split({{1, 3}, {2}});
+  lab.fence_from(1);
+  EXPECT_THAT(lab.result_after(100s).reason, HasSubstr("as off while it was running"));
+  EXPECT_THAT(lab.shots, IsEmpty());
+  lab.answer = [](const RunAgent&) { return AgentBehaviour(); };
+  lab.pass(31s);
+  EXPECT_THAT(known_faults(lab.cluster.state(1)), IsEmpty());
+}
+
+TEST(Trust, Holds_TheNodeHasLostPowerButIsNotMissedYet) {
+  DeviceLab lab({network_device("redfish")});
+  lab.answer = status_is_off;
+  lab.cluster.hanging = {2};
+  EXPECT_TRUE(lab.monitor().ok());
+  lab.cluster.crash(2);
+  lab.split({{1}});
+  lab.fence_from(1);
+  EXPECT_TRUE(lab.result_after(1s).ok());
+  EXPECT_THAT(lab.shots, ElementsAre("n1 redfish off", "n1 redfish on"));
+}
+
+TEST(Monitor, PassesWithoutAFault_OnlyTheActionStatusIsBroken) {
+  DeviceLab lab({network_device("home_made")});
+  lab.answer = [](const RunAgent& run) {
+    return run.action == Action::kStatus ? says("what?") : AgentBehaviour();
+  };
+  EXPECT_TRUE(lab.monitor().ok());
+  EXPECT_TRUE(lab.monitor().ok());
+  EXPECT_THAT(known_faults(lab.cluster.state(1)), IsEmpty());
+}
+
+TEST(Monitor, RecordsAFault_TheDeviceDoesNotKnowTheTarget) {
+  DeviceLab lab({network_device("virsh")});
+  lab.answer = [](const RunAgent& run) {
+    return run.action == Action::kStatus ? says("plug is not available") : AgentBehaviour();
+  };
+  lab.monitor();
+  EXPECT_EQ(faults_value(known_faults(lab.cluster.state(1))),
+            "failing virsh n2 plug is not available");
+}
+
+TEST(SuspendedGuest, StaysOff_AndResetsItselfIfSomebodyResumesIt) {
+  for (const unsigned nodes : {2U, 3U}) {
+    DeviceLab lab({network_device("vmware_rest")}, nodes);
+    lab.answer = status_is_off;
+    int ends = 0;
+    lab.cluster.on_power_off = [&](unsigned) { ++ends; };
+    lab.split({nodes == 2 ? std::set{1U} : std::set{1U, 3U}, {2}});
+    lab.fence_from(1);
+    EXPECT_TRUE(lab.result_after(60s).ok());
+    EXPECT_THAT(lab.shots, ElementsAre("n1 vmware_rest off"));
+    ends = 0;
+    lab.heal();
+    lab.pass(1s);
+    EXPECT_GT(ends, 0);
+  }
+}
+
+TEST(FencedBoot, IsLeftAlone_TheNodeHasBootedOrOnlyLostItsStorage) {
+  for (const bool has_booted : {true, false}) {
+    DeviceLab lab({network_device(has_booted ? "redfish" : "brocade")});
+    lab.cluster.on_power_off = [](unsigned) {};
+    lab.split({{1}, {2}});
+    lab.fence_from(1);
+    EXPECT_TRUE(lab.result_after(60s).ok());
+    if (has_booted) lab.cluster.state(2).self.incarnation.id = "next";
+    lab.cluster.on_power_off = [](unsigned) { ADD_FAILURE(); };
+    lab.heal();
+    lab.pass(1s);
+  }
+}
+
+TEST(Logins, StayWithinTheBudget_ThePasswordHasChanged) {
+  for (const bool is_fencing : {false, true}) {
+    DeviceLab lab({network_device("vmware_rest", "n1 n2")});
+    std::vector<milliseconds> failed;
+    lab.answer = [&](const RunAgent& run) {
+      if (run.input.at("password") == "new") return AgentBehaviour();
+      failed.push_back(lab.cluster.now);
+      return says("Unable to connect/login to fencing device");
+    };
+    if (is_fencing) lab.split({{1}, {2}});
+    for (int i = 0; i < 600; ++i) {
+      if (is_fencing && lab.cluster.state(1).operations.empty()) lab.fence_from(1);
+      lab.monitor(is_fencing ? 1 : 1 + i % 2);
+    }
+    ASSERT_GT(failed.size(), 4U);
+    for (std::size_t i = 4; i < failed.size(); ++i) EXPECT_GT(failed[i] - failed[i - 4], 180s);
+    lab.heal();
+    lab.monitor();
+    lab.configuration.devices[0].parameters["password"] = "new";
+    lab.cluster.give(1, ConfigurationChanged{lab.configuration});
+    EXPECT_TRUE(lab.monitor().ok());
+  }
+}
+
+TEST(OneSession, TheServingNodeFencesInItsFirstTurn) {
+  for (const unsigned serving : {1U, 2U}) {
+    DeviceLab lab({network_device("apc", "n1 n2")});
+    milliseconds busy_until{};
+    lab.answer = [&](const RunAgent&) {
+      if (lab.cluster.now < busy_until) return says("Unable to connect/login to fencing device");
+      busy_until = lab.cluster.now + 4s;
+      return AgentBehaviour{.duration = 4s};
+    };
+    lab.split({{1}, {2}});
+    lab.fence_from(3 - serving, Standing::kIdle);
+    lab.fence_from(serving);
+    EXPECT_TRUE(
+        lab.result_after(lab.configuration.schedule().begins(static_cast<int>(serving)) - 1s).ok());
+    EXPECT_THAT(lab.shots, ElementsAre(name_of(serving) + " apc reboot"));
+    EXPECT_THAT(lab.cluster.runs, SizeIs(4));
+  }
+}
+
+TEST(Levels, KeepTheOrderOfTheTurns_AfterAnyWaitForKdump) {
+  for (int wait = 5; wait < 60; wait += 5) {
+    Device kdump = network_device("kdump", "n1 n2");
+    kdump.parameters.insert({{"timeout", base::cat(wait)}, {"pcmk_reboot_retries", "1"}});
+    DeviceLab lab({kdump, network_device("redfish", "n1 n2")});
+    lab.answer = [&](const RunAgent& run) {
+      return run.device == "kdump" ? AgentBehaviour{wait * 1s, says("no dump").result}
+                                   : AgentBehaviour();
+    };
+    lab.split({{1}, {2}});
+    lab.fence_from(1);
+    lab.fence_from(2, Standing::kDrained);
+    lab.pass(300s);
+    EXPECT_TRUE(lab.cluster.up(1) && !lab.cluster.up(2)) << wait;
+  }
+}
+
+TEST(Levels, TheLastOneActsInTheFirstTurn_TwoOthersAreSilent) {
+  DeviceLab lab({network_device("redfish"), network_device("ipmilan"), network_device("apc_snmp")});
+  lab.answer = [](const RunAgent& run) {
+    return run.device == "apc_snmp" ? AgentBehaviour() : says_nothing();
+  };
+  lab.monitor();
+  lab.split({{1}, {2}});
+  lab.fence_from(1);
+  EXPECT_TRUE(lab.result_after(17s).ok());
+  EXPECT_THAT(lab.shots, ElementsAre("n1 apc_snmp reboot"));
+}
+
+TEST(Levels, ASlowDeviceGetsItsTimeout_TheFallbackHasFailedToo) {
+  DeviceLab lab({network_device("ipmilan"), network_device("apc_snmp")}, 3);
+  lab.answer = [](const RunAgent& run) {
+    return run.device == "ipmilan" ? AgentBehaviour{25s} : says("no route");
+  };
+  lab.split({{1, 3}, {2}});
+  lab.fence_from(1);
+  EXPECT_EQ(lab.result_after(17s).reason, "no route");
+  lab.fence_from(1);
+  EXPECT_TRUE(lab.result_after(26s).ok());
+}
+
+TEST(WatchdogRace, EndsTheFencing_TheDeviceHangs) {
+  DeviceLab lab({network_device("ipmilan")}, 3, 10s);
+  lab.answer = [](const RunAgent&) { return says_nothing(); };
+  lab.split({{1, 3}, {2}});
+  lab.fence_from(1);
+  EXPECT_FALSE(lab.result_after(19s).ok());
+  ASSERT_TRUE(lab.result_after(2s).ok());
+  EXPECT_EQ(lab.cluster.replies[0].entry.delegate, "n1");
+  EXPECT_EQ(lab.cluster.state(3).history, lab.cluster.state(1).history);
+}
+
+TEST(WatchdogRace, ProvesNothing_TheTargetRejoinsOrQuorumIsLost) {
+  using Sides = std::vector<std::set<unsigned>>;
+  for (const Sides& sides : {Sides{{1, 2, 3}}, Sides{{1}, {2, 3}}}) {
+    DeviceLab lab({network_device("ipmilan")}, 3, 10s);
+    lab.answer = [](const RunAgent&) { return says_nothing(); };
+    lab.split({{1, 3}, {2}});
+    lab.fence_from(1);
+    lab.pass(15s);
+    lab.split(sides);
+    EXPECT_FALSE(lab.result_after(300s).ok());
+    EXPECT_TRUE(lab.cluster.up(2));
+  }
+}
+
+TEST(LateNodes, AreFencedOnlyIfTheyStayAway_QuorumHasJustReturned) {
+  for (const unsigned executor : {1U, 3U}) {
+    for (const bool returns : {true, false}) {
+      DeviceLab lab({network_device("ipmilan")}, 3);
+      lab.monitor(executor);
+      lab.split({{1}, {2}, {3}});
+      lab.pass(10s);
+      lab.split({{1, 3}, {2}});
+      lab.fence_from(1);
+      lab.pass(15s);
+      if (returns) lab.heal();
+      EXPECT_EQ(lab.result_after(10s).status,
+                returns ? ExecutionStatus::kCancelled : ExecutionStatus::kDone);
+      EXPECT_EQ(lab.cluster.up(2), returns);
+    }
+  }
+}
+
+}  // namespace
+
+}  // namespace systole::fencing::test
