@@ -74,6 +74,7 @@ long_simulation() { # 6,000 simulated clusters, with every quorum mode
     done
     say "splits of two nodes and slow fence devices"
     $simulate --seeds 500 --splits
+    $simulate --seeds 500 --devices
     say "one constant fault"
     $simulate --seeds 500 --constant-fault
     say "remote nodes"

@@ -4,6 +4,8 @@
 # Corosync, libqb and GnuTLS.
 systole_library(simulation_shell_parts
   SOURCES
+    ${CMAKE_SOURCE_DIR}/crmd/facts/fence_routes.cc
+    ${CMAKE_SOURCE_DIR}/crmd/facts/split_turns.cc
     ${CMAKE_SOURCE_DIR}/crmd/shell/adapters/group_views.cc
     ${CMAKE_SOURCE_DIR}/crmd/shell/adapters/plan_calculation.cc
     ${CMAKE_SOURCE_DIR}/crmd/shell/history/event_maker.cc
@@ -65,6 +67,8 @@ systole_library(simulation
     hostile_planner.cc
     blueprint_services.cc
     constant_fault.cc
+    device_rack.cc
+    device_trial.cc
     cluster.cc
     system_calls.cc
   DEPS simulation_shell_parts agents_executor_core lib_cib_model lib_history policy_core

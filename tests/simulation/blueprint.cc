@@ -181,6 +181,10 @@ Blueprint draw_blueprint(const Options& options, Random& random, Random& extra) 
   add_dimensions(options, extra, out);
   if (options.constant_fault || (options.hostile && extra.chance(30)))
     add_service_traits(extra, out);
+  if (options.devices) {
+    out.devices = Blueprint::Devices::kNone;
+    out.rack = draw_rack(extra);
+  }
   out.configuration = configuration_xml(out, random);
   return out;
 }

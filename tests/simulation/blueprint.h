@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "lib/base/peer_protocol.h"
+#include "tests/simulation/device_rack.h"
 #include "tests/simulation/options.h"
 #include "tests/simulation/random.h"
 
@@ -95,6 +96,7 @@ struct Blueprint {
   QuorumMode quorum = QuorumMode::kMajority;
   Protocol protocol = Protocol::kCurrent;
   Devices devices = Devices::kShared;
+  DeviceRack rack;  ///< instead of `devices`
   bool watchdogs = false;
   bool retries = false;      ///< see Options
   bool takes_turns = false;  ///< two-node-fencing-delay is set

@@ -120,7 +120,7 @@ std::string resources_xml(const Blueprint& blueprint, Random& random) {
     out += device_xml(blueprint, kFirstSupply, random);
     out += device_xml(blueprint, kSecondSupply, random);
   }
-  return cat("<resources>", out, "</resources>");
+  return cat("<resources>", out, rack_resources_xml(blueprint.rack), "</resources>");
 }
 
 std::string constraints_xml(const Blueprint& blueprint) {
@@ -133,7 +133,7 @@ std::string constraints_xml(const Blueprint& blueprint) {
   for (const Blueprint::Resource& resource : blueprint.resources) {
     if (resource.initial) out += own_constraints_xml(blueprint, resource);
   }
-  return cat("<constraints>", out, "</constraints>");
+  return cat("<constraints>", out, rack_constraints_xml(blueprint.rack), "</constraints>");
 }
 
 std::string properties_xml(const Blueprint& blueprint, Random& random) {
@@ -167,6 +167,8 @@ std::string defaults_xml(const Blueprint& blueprint, Random& random) {
 }
 
 std::string topology_xml(const Blueprint& blueprint) {
+  if (!blueprint.rack.empty())
+    return in_section("fencing-topology", rack_levels_xml(blueprint.rack));
   if (blueprint.devices != Blueprint::Devices::kTopology) return {};
   const auto level = [](int index, std::string_view devices) {
     return cat("<fencing-level id=\"level", index, "\" target-pattern=\".*\" index=\"", index,

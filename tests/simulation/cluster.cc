@@ -6,6 +6,7 @@
 #include "lib/base/cross_check.h"
 #include "tests/simulation/administrator.h"
 #include "tests/simulation/constant_fault.h"
+#include "tests/simulation/device_trial.h"
 #include "tests/simulation/fencing_checks.h"
 #include "tests/simulation/group_checks.h"
 #include "tests/simulation/guest.h"
@@ -33,6 +34,7 @@ class Cluster : private Surroundings {
         administrator_(at_),
         saboteur_(at_, administrator_),
         splits_(at_, administrator_),
+        devices_(at_, administrator_),
         hostile_(at_),
         checks_(at_),
         fencing_checks_(at_),
@@ -57,6 +59,11 @@ class Cluster : private Surroundings {
                        std::function<bool()> runs, std::function<void(bool)> done) override {
     if (options_.splits) return splits_.run_fence_agent(from, order, runs, done);
     saboteur_.run_fence_agent(order, std::move(runs), std::move(done));
+  }
+  bool run_rack_agent(const fencing::RunAgent& order, const std::function<bool()>& runs,
+                      const DeviceTrial::Done& done) override {
+    if (options_.devices) devices_.run_agent(order, runs, done);
+    return options_.devices;
   }
   bool has_power(const std::string& host) override { return at_.host(host).powered(); }
   void plan_requested(Machine& from, crmd::PlanId plan) override;
@@ -90,6 +97,7 @@ class Cluster : private Surroundings {
   Administrator administrator_;
   Saboteur saboteur_;
   SplitTrial splits_;
+  DeviceTrial devices_;
   HostilePlanner hostile_;
   GroupChecks checks_;
   FencingChecks fencing_checks_;
@@ -225,6 +233,7 @@ void Cluster::report() {
 }
 
 void Cluster::cause_faults() {
+  if (options_.devices) return devices_.run([this] { return heal(); });
   if (options_.splits) return splits_.run([this] { return heal(); });
   if (options_.constant_fault) {
     if (heal()) ConstantFault(at_).run();
@@ -259,6 +268,8 @@ Verdict Cluster::run() {
 Verdict simulate(const Options& options) {
   base::cross_checking = !options.hostile && !options.constant_fault;
   Options chosen = options;
+  // Earlier releases know no profiles.
+  if (options.devices) chosen.protocol = Protocol::kCurrent;
   if (options.splits) {
     chosen.nodes = 2;
     chosen.quorum = QuorumMode::kTwoNode;

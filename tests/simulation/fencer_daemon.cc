@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "fencing/core/step.h"
+#include "fencing/core/trust.h"
 #include "fencing/core/watchdog.h"
 #include "fencing/shell/cib_reader.h"
 #include "fencing/shell/codec.h"
@@ -108,6 +109,16 @@ void FencerDaemon::fence(const std::string& target, fencing::Action action,
                                                : "client",
                                  .client_id = "1"});
   });
+}
+
+void FencerDaemon::monitor(const std::string& device) {
+  process_.later(100us, [this, device, token = fencing::Token(++serial_)] {
+    feed(fencing::ExecRequested{.token = token, .device = device, .target = {}, .timeout = 40s});
+  });
+}
+
+std::vector<fencing::DeviceFault> FencerDaemon::faults() const {
+  return fencing::known_faults(state_);
 }
 
 void FencerDaemon::confirm(const std::string& target) {
@@ -224,6 +235,7 @@ void FencerDaemon::run_agent(const fencing::RunAgent& order) {
   world_.after(order.timeout, [finish] {
     finish(fencing::failure(fencing::ExecutionStatus::kTimeout, "the agent timed out"));
   });
+  if (machine_.site().surroundings.run_rack_agent(order, runs, finish)) return;
   machine_.site().surroundings.run_fence_agent(
       machine_, order, runs, [this, order, finish](bool succeeded) {
         if (succeeded && order.action == fencing::Action::kStatus &&

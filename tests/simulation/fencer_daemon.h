@@ -39,6 +39,10 @@ class FencerDaemon {
   /// `answer` may be empty. It is never called if this process ends first.
   void fence(const std::string& target, fencing::Action action, const fencing::FenceOrder& order,
              Answer answer);
+  /// What the executor does for the monitor of a device.
+  void monitor(const std::string& device);
+  std::vector<fencing::DeviceFault> faults() const;
+
   /// What `stonith_admin --confirm` does.
   void confirm(const std::string& target);
 

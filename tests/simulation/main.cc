@@ -40,6 +40,7 @@ Each seed draws its own cluster. These options fix parts of it:
   --protocol 1|mixed|current
   --quorum majority|two-node|two-node-no-wait|device|tie-breaker|last-man-standing|weighted|lowered-votes
   --splits             two nodes that only lose contact, with slow and unreachable fence devices
+  --devices            the same with levels of devices that are slow, silent, limited or wrong
   --constant-fault     one resource keeps failing, and the healthy ones must be left alone
   --retry, --no-retry  with or without failure-policy=retry (default: every third seed, unless --basic)
   --basic              draw none of the following dimensions
@@ -73,7 +74,8 @@ bool parse_flag(std::string_view word, Arguments& out) {
     out.options.liveness = word == "--liveness";
   } else if (word == "--no-history") {
     out.options.history = false;
-  } else if (word == "--splits") {
+  } else if (word == "--splits" || word == "--devices") {
+    out.options.devices = word == "--devices";
     out.options.splits = true;
   } else if (word == "--constant-fault") {
     out.options.constant_fault = true;

@@ -40,6 +40,7 @@ struct Options {
   bool basic = false;                            ///< no dimension is drawn
   Dimensions with{};                             ///< the run has these, even if it is basic
   bool splits = false;          ///< two nodes, and no faults but those of SplitTrial
+  bool devices = false;         ///< with `splits`, but the faults are those of DeviceTrial
   bool retries = false;         ///< all resources have failure-policy=retry, and nobody cleans up
   bool constant_fault = false;  ///< with `retries`, and no fault but that of ConstantFault
 };

@@ -61,6 +61,10 @@ TEST(Simulation, OneOfTwoNodesSurvives_TheyLoseContact) {
   EXPECT_GT(run_seeds({.seed = 6500, .splits = true}, 3).fencings, 0U);
 }
 
+TEST(Simulation, TheNamedNodeWins_DevicesAreSlowSilentLimitedOrWrong) {
+  EXPECT_GT(run_seeds({.seed = 6600, .splits = true, .devices = true}, 3).fencings, 0U);
+}
+
 TEST(Simulation, KeepsItsPromises_LargerClustersInEveryQuorumMode) {
   run_seeds({.seed = 7000, .nodes = 4, .quorum = QuorumMode::kTieBreaker}, 1);
   run_seeds({.seed = 7100, .nodes = 4, .quorum = QuorumMode::kLastManStanding}, 1);

@@ -50,27 +50,27 @@ void SplitTrial::send(const Request& request) {
   }
   if (!request.cuts_power) return request.done(true);
   world_.after(world_.between(0s, kSlowestPowerOff), [this, request] {
-    cut_power(at_.host(request.target));
+    fenced_.insert(request.target);
+    cut_power_in_split(at_, at_.host(request.target));
     request.done(true);
   });
 }
 
-void SplitTrial::cut_power(Host& victim) {
-  world_.trace("a device cuts the power of ", victim.name());
-  victim.crash(world_.between(2s, 15s));
+void cut_power_in_split(Installation& at, Host& victim) {
+  at.world.trace("a device cuts the power of ", victim.name());
+  victim.crash(at.world.between(2s, 15s));
   victim.services().note_fenced();
   victim.services().note_power_cut();
-  fenced_.insert(victim.name());
-  if (std::ranges::none_of(at_.hosts, &Host::powered)) {
-    world_.violate("the two nodes have switched each other off");
+  if (std::ranges::none_of(at.hosts, &Host::powered)) {
+    at.world.violate("the two nodes have switched each other off");
   }
 }
 
-void SplitTrial::separate() {
-  world_.trace("network splits 01");
-  world_.count(Fault::kPartition);
-  const NodeNumber late = at_.any_machine().number();
-  at_.network.isolate(late, late, world_.between(0s, 1s));
+void separate_two_nodes(Installation& at) {
+  at.world.trace("network splits 01");
+  at.world.count(Fault::kPartition);
+  const NodeNumber late = at.any_machine().number();
+  at.network.isolate(late, late, at.world.between(0s, 1s));
 }
 
 void SplitTrial::expect_fenced(const Machine& loser, std::string_view because) {
@@ -95,7 +95,7 @@ bool SplitTrial::runs_more(Machine& machine, Machine& other) const {
 
 void SplitTrial::restart_switch() {
   unreachable_ = {"node1", "node2"};
-  separate();
+  separate_two_nodes(at_);
   at_.run_for(world_.between(1s, 100s));
   unreachable_.clear();
   // The devices answer before Corosync has merged the nodes.
@@ -109,14 +109,14 @@ void SplitTrial::split_for_long() {
   Machine& first = *at_.machines.front();
   Machine& second = *at_.machines.back();
   const Machine& loser = runs_more(second, first) ? first : second;
-  separate();
+  separate_two_nodes(at_);
   expect_fenced(loser, "it runs no more than its peer");
 }
 
 void SplitTrial::pull_cable() {
   Machine& victim = at_.any_machine();
   victim.fencer().set_service_network(false);
-  separate();
+  separate_two_nodes(at_);
   expect_fenced(victim, "it has lost its service network");
   victim.fencer().set_service_network(true);
 }
@@ -126,7 +126,7 @@ void SplitTrial::split_during_drain() {
   administrator_.put_in_standby(victim);
   const Microseconds lead = world_.between(0s, world_.chance(50) ? 10ms : 3s);
   at_.run_for(lead);
-  separate();
+  separate_two_nodes(at_);
   // Right after the request, the nodes may disagree about it.
   if (lead < 500ms) return at_.run_for(kLongSplit);
   expect_fenced(victim, "it is drained");
@@ -138,7 +138,7 @@ void SplitTrial::split_with_late_devices() {
     unreachable_.insert(host->name());
     world_.after(world_.between(0s, 40s), [this, host] { unreachable_.erase(host->name()); });
   }
-  separate();
+  separate_two_nodes(at_);
   at_.run_for(world_.between(1s, 120s));
   at_.network.heal();
   at_.run_for(40s);

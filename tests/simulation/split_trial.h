@@ -36,8 +36,6 @@ class SplitTrial {
   };
 
   void send(const Request& request);
-  void cut_power(Host& victim);
-  void separate();
   void expect_fenced(const Machine& loser, std::string_view because);
   bool runs_more(Machine& machine, Machine& other) const;
 
@@ -53,5 +51,11 @@ class SplitTrial {
   std::set<std::string> unreachable_;  ///< nodes whose devices do not answer
   std::set<std::string> fenced_;       ///< in the current split
 };
+
+/// The nodes notice it up to a second apart.
+void separate_two_nodes(Installation& at);
+
+/// It is a violation if the other node is off too.
+void cut_power_in_split(Installation& at, Host& victim);
 
 }  // namespace systole::simulation

@@ -21,6 +21,9 @@ class Surroundings {
   virtual base::ProtocolRange protocol() = 0;
   /// The machine behind a connection resource.
   virtual RemoteMachine& remote(const std::string& name) = 0;
+  /// Like run_fence_agent(), for a device of Blueprint::rack. False if there is no rack.
+  virtual bool run_rack_agent(const fencing::RunAgent& order, const std::function<bool()>& runs,
+                              const std::function<void(const fencing::ActionResult&)>& done) = 0;
   /// A fence agent runs. It acts only while `runs` returns true, and ends by calling `done`.
   virtual void run_fence_agent(const Machine& from, const fencing::RunAgent& order,
                                std::function<bool()> runs,
