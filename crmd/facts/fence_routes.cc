@@ -108,6 +108,20 @@ FenceRoute FenceRoutes::guards(const fencing::Configuration& fencer,
   return devices;
 }
 
+/// The reported fault that keeps `executor` from using the device; empty if there is none.
+std::string FenceRoutes::fault_of(const std::string& executor, const Device& device,
+                                  const std::string& target, const Situation& situation) const {
+  using Kind = fencing::DeviceFault::Kind;
+  const auto fault = std::ranges::find_if(faults_, [&](const fencing::DeviceFault& each) {
+    const bool is_own = base::equal_ignoring_case(each.reporter, executor);
+    if (each.kind == Kind::kNoVote)
+      return is_own && fencers_.size() == 2 && fencers_.contains(target);
+    return each.device == device.id && base::equal_ignoring_case(each.target, target) &&
+           (is_own || each.kind != Kind::kFailing);
+  });
+  return situation.with_faults && fault != faults_.end() ? fault->reason : "";
+}
+
 /// Why a device that is meant for `target` does not fence it; empty if it does.
 std::string FenceRoutes::refusal(const Device& device, const std::string& target,
                                  const Situation& situation) const {
@@ -120,14 +134,6 @@ std::string FenceRoutes::refusal(const Device& device, const std::string& target
   }
   if (device.id == situation.broken_device)
     return base::cat("device ", device.id, " does not work");
-  // Only the node that monitors a device knows its faults, so they count for all.
-  for (const fencing::DeviceFault& fault : faults_) {
-    const bool is_for_target = base::equal_ignoring_case(fault.target, target);
-    const bool applies = fault.kind == fencing::DeviceFault::Kind::kNoVote
-                             ? fencers_.size() == 2 && fencers_.contains(target) && !is_for_target
-                             : fault.device == device.id && is_for_target;
-    if (situation.with_faults && applies) return fault.reason;
-  }
   if (!fencing::is_watchdog(device)) return {};
   if (!fencers_.contains(target)) return "a watchdog does not fence remote nodes";
   return situation.watchdog_proves ? ""
@@ -143,7 +149,10 @@ std::vector<std::pair<std::string, const Device*>> FenceRoutes::offers(
                                 : std::ranges::count(*situation.executors, node) > 0;
     if (!takes_part) continue;
     for (const Device* device : guards(fencer, target)) {
-      if (refusal(*device, target, situation).empty()) found.emplace_back(node, device);
+      if (refusal(*device, target, situation).empty() &&
+          fault_of(node, *device, target, situation).empty()) {
+        found.emplace_back(node, device);
+      }
     }
   }
   return found;
@@ -218,7 +227,9 @@ std::string FenceRoutes::obstacle(const std::string& target, const Situation& si
   std::map<std::string, std::string> refusals;
   for (const auto& [node, fencer] : fencers_) {
     for (const Device* device : guards(fencer, target)) {
-      refusals[device->id] = refusal(*device, target, situation);
+      std::string& reason = refusals[device->id];
+      if (reason.empty()) reason = refusal(*device, target, situation);
+      if (reason.empty() && node != target) reason = fault_of(node, *device, target, situation);
     }
   }
   std::set<std::string> offered;

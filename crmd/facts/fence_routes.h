@@ -110,6 +110,8 @@ class FenceRoutes {
   std::vector<FenceRoute> planned_routes(const std::string& target,
                                          const Situation& situation) const;
   FenceRoute guards(const fencing::Configuration& fencer, const std::string& target) const;
+  std::string fault_of(const std::string& executor, const fencing::Device& device,
+                       const std::string& target, const Situation& situation) const;
   std::string refusal(const fencing::Device& device, const std::string& target,
                       const Situation& situation) const;
 

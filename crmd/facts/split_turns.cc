@@ -69,7 +69,9 @@ std::optional<std::string> split_winner(const std::vector<fencing::Contender>& n
 }
 
 bool votes_for_lowest_id(const corosync_conf::Settings& corosync) {
-  return corosync.device && !corosync.device->heuristics &&
+  // With lms, a heuristic would count for more than the size of a partition.
+  return corosync.device && corosync.device->algorithm == "ffsplit" &&
+         !corosync.device->heuristics &&
          corosync.device->tie_breaker == corosync_conf::TieBreaker();
 }
 

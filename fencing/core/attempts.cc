@@ -69,8 +69,7 @@ void run_here(Context& context, const Operation& operation) {
         context, operation, ExecutionStatus::kNoFenceDevice,
         cat("fence device '", step.device, "' is not configured on ", context.state.self.name));
   }
-  if (const DeviceFault* fault = distrust_of(found->second, operation.entry.target);
-      fault != nullptr && operation.entry.action != Action::kOn) {
+  if (const DeviceFault* fault = distrust_of_route(context.state, operation)) {
     return fail_here(context, operation, ExecutionStatus::kError, fault->reason);
   }
   if (step.may_fail &&

@@ -8,7 +8,8 @@
 namespace systole::fencing {
 namespace {
 
-constexpr std::array<std::string_view, 3> kFaultKindNames = {"failing", "wrong", "no-vote"};
+constexpr std::array<std::string_view, 4> kFaultKindNames = {"failing", "unusable", "wrong",
+                                                             "no-vote"};
 
 }  // namespace
 

@@ -15,14 +15,16 @@ inline constexpr std::string_view kFaultsAttribute = "#systole-fence-faults-1";
 
 struct DeviceFault {
   enum class Kind : std::uint8_t {
-    kFailing,  ///< the device does not tell the state of the target
-    kWrong,    ///< it has reported the target as off while that was running
-    kNoVote,   ///< the quorum device gives `target` no vote, so that node could not go on alone
+    kFailing,   ///< the reporter gets no answer from the device; other nodes may
+    kUnusable,  ///< the device answers, but not about the target, or the watchdog does not count
+    kWrong,     ///< it has reported the target as off while that was running
+    kNoVote,    ///< the quorum device gives `target` no vote, so that node could not go on alone
   };
   Kind kind = Kind::kFailing;
   std::string device{};
   std::string target{};
-  std::string reason{};  ///< a clause for people
+  std::string reason{};    ///< a clause for people
+  std::string reporter{};  ///< set by read_faults() for all nodes
 
   bool operator==(const DeviceFault&) const = default;
 };

@@ -17,8 +17,10 @@ struct DeviceHealth {
   /// Some agents list the action status although it never works.
   enum class Status : std::uint8_t { kUntried, kSuspect, kBroken, kWorks };
   Status status = Status::kUntried;
+  std::size_t monitors_without_status = 0;
   std::map<std::string, DeviceFault> faults;  ///< by target; see trust.h
   std::size_t monitors = 0;                   ///< chooses the target of the next one
+  std::optional<SteadyTime> monitored_at{};
   ActionResult last_monitor = success();
 };
 

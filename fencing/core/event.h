@@ -32,7 +32,8 @@ struct TimerKey {
     kTurn,
     kPreflight,
     kRecheck,
-    kRetry
+    kRetry,
+    kSurvey
   };
   Kind kind = Kind::kTotal;
   std::string operation;

@@ -29,6 +29,7 @@ bool is_delayed(const State& state, RunId id) {
 bool suits_its_purpose(const Run& run) {
   if (std::holds_alternative<RunForPowerOn>(run.purpose)) return run.action == Action::kOn;
   if (std::holds_alternative<RunForRace>(run.purpose)) return run.device == kWatchdogDevice;
+  if (std::holds_alternative<RunForLostRace>(run.purpose)) return run.phase == Run::Phase::kRunning;
   return std::holds_alternative<RunForAttempt>(run.purpose) ||
          std::holds_alternative<RunForClient>(run.purpose) || !changes_power(run.action);
 }

@@ -5,6 +5,7 @@
 #include "fencing/core/profile.h"
 #include "fencing/core/runs.h"
 #include "lib/base/strings.h"
+#include "lib/model/fence_method.h"
 
 namespace systole::fencing {
 namespace {
@@ -65,17 +66,21 @@ int failed_logins(const State& state, const Device& device) {
   return counts ? found->second.count : 0;
 }
 
+int monitor_login_share(const State& state, const Device& device) {
+  const bool is_on_board = model::fence_method(device.agent) == model::FenceMethod::kOnBoard;
+  const int users = static_cast<int>(state.configuration.node_ids.size()) - (is_on_board ? 1 : 0);
+  return std::max((profile_of(device).login_budget - 1) / std::max(users, 2), 1);
+}
+
 milliseconds monitor_login_wait(const Context& context, const Device& device) {
   const int count = failed_logins(context.state, device);
   if (count == 0) return milliseconds(0);
   // A fencing gets the next login.
   if (!context.state.operations.empty()) return kLoginPeriod;
-  const Profile profile = profile_of(device);
-  const int nodes = std::max(static_cast<int>(context.state.configuration.node_ids.size()), 1);
-  const int share = std::max((profile.login_budget - 1) / nodes, 1);
   // The first failure may have been retried at once.
   const int spent = count == 2 ? 2 : 1;
-  return rest_of_pause(context, device, spent * kLoginPeriod / share);
+  return rest_of_pause(context, device,
+                       spent * kLoginPeriod / monitor_login_share(context.state, device));
 }
 
 milliseconds fencing_login_wait(const Context& context, const Device& device) {
@@ -85,6 +90,8 @@ milliseconds fencing_login_wait(const Context& context, const Device& device) {
   // Two early retries, and then as many as fit into the rest of the budget.
   const int spare = profile.login_budget - 3;
   if (spare < 1) return rest_of_pause(context, device, kLoginPeriod);
+  // A pause after a single hiccup could cost the node its turn.
+  if (count == 1 && !profile.has_one_session()) return milliseconds(0);
   if (count == 1) return rest_of_pause(context, device, profile.busy_pause());
   return rest_of_pause(context, device, count == 2 ? kSecondLoginPause : kLoginPeriod / spare);
 }

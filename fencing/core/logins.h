@@ -22,6 +22,9 @@ void note_login(Context& context, const Device& device, const Run& run, const Ac
 /// The number of failed logins in a row. Always zero for a device without a login budget.
 int failed_logins(const State& state, const Device& device);
 
+/// How many logins the monitors of one node may fail in the period of the budget.
+int monitor_login_share(const State& state, const Device& device);
+
 /// How long a monitor or a fencing must wait before it logs in.
 milliseconds monitor_login_wait(const Context& context, const Device& device);
 milliseconds fencing_login_wait(const Context& context, const Device& device);

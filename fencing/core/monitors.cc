@@ -12,6 +12,8 @@ namespace systole::fencing {
 namespace {
 
 constexpr milliseconds kRecheckInterval{30000};
+/// Longer than the usual interval of a monitor.
+constexpr milliseconds kMonitorGap{90000};
 
 bool is_needed_for_fencing(const Context& context, const Device& device) {
   const State& state = context.state;
@@ -70,7 +72,8 @@ bool try_plain_monitor(Context& context, LocalDevice& local, const Run& run,
   if (is_untried && may_be_refused_login(result))
     local.health.status = DeviceHealth::Status::kSuspect;
   Run& plain = add_run(
-      context, {.purpose = run.purpose, .device = run.device, .target = {}, .timeout = left});
+      context,
+      {.purpose = run.purpose, .device = run.device, .target = run.target, .timeout = left});
   plain.may_retry = false;
   run_delay_over(context, plain.id);
   return true;
@@ -84,14 +87,9 @@ void settle_suspicion(DeviceHealth& health, bool monitor_works) {
   });
 }
 
-void recheck(Context& context, LocalDevice& local) {
-  const Device& device = local.device;
-  auto& faults = local.health.faults;
-  std::erase_if(faults, [&](const auto& item) {
-    return !can_be_compared(context.state, device, item.first);
-  });
-  if (faults.empty()) return;
-  plan_recheck(context);
+/// A query that nobody has asked for, and that gives way to all others.
+void ask_if_idle(Context& context, const Device& device, const std::string& target,
+                 bool is_recheck) {
   const bool is_in_use = std::ranges::any_of(context.state.runs, [&](const auto& item) {
     return item.second.device == device.id || item.second.account == account_of(device);
   });
@@ -99,24 +97,54 @@ void recheck(Context& context, LocalDevice& local) {
       monitor_login_wait(context, device) > milliseconds(0)) {
     return;
   }
-  const auto chosen = static_cast<std::ptrdiff_t>(context.input.random % faults.size());
   const milliseconds limit = std::max(kRecheckInterval, profile_of(device).silence_limit());
-  start_run(context, {.purpose = RunForMonitor{},
+  start_run(context, {.purpose = RunForMonitor{.token = {}, .is_recheck = is_recheck},
                       .device = device.id,
                       .action = Action::kStatus,
-                      .target = std::next(faults.begin(), chosen)->first,
+                      .target = target,
                       .timeout = device.timeout_of(Action::kStatus, limit)});
+}
+
+bool is_monitored_here(const Context& context, const LocalDevice& local) {
+  return local.health.monitored_at > context.input.steady - kMonitorGap;
+}
+
+void recheck(Context& context, LocalDevice& local) {
+  const State& state = context.state;
+  auto& faults = local.health.faults;
+  std::erase_if(faults, [&](const auto& item) {
+    // A node often cannot reach its own device, and does not need to.
+    const bool is_own_path =
+        item.first == state.self.name && item.second.kind == DeviceFault::Kind::kFailing;
+    return is_own_path || !can_be_compared(state, local.device, item.first);
+  });
+  if (faults.empty()) return;
+  plan_recheck(context);
+  // Rechecks between the monitors would leave the peer too little time with the only session.
+  if (profile_of(local.device).has_one_session()) {
+    if (is_monitored_here(context, local)) return;
+    local.health.monitored_at = context.input.steady;
+  }
+  const auto chosen = static_cast<std::ptrdiff_t>(context.input.random % faults.size());
+  ask_if_idle(context, local.device, std::next(faults.begin(), chosen)->first, true);
 }
 
 }  // namespace
 
 void start_monitor(Context& context, LocalDevice& local, Token token, milliseconds timeout) {
   const Device& device = local.device;
+  local.health.monitored_at = context.input.steady;
   if (is_needed_for_fencing(context, device)) {
     return answer_monitor(context, token, device.id, local.health.last_monitor);
   }
   if (monitor_login_wait(context, device) > milliseconds(0)) {
     return answer_monitor(context, token, device.id, postponed_login(context.state, device));
+  }
+  // The action status may only have had a bad moment.
+  constexpr std::size_t kMonitorsBetweenTries = 10;
+  if (local.health.status == DeviceHealth::Status::kBroken &&
+      local.health.monitors_without_status++ % kMonitorsBetweenTries == 0) {
+    local.health.status = DeviceHealth::Status::kUntried;
   }
   const std::vector<std::string> targets = monitored_targets(context.state, local);
   start_run(context,
@@ -130,7 +158,7 @@ void start_monitor(Context& context, LocalDevice& local, Token token, millisecon
 void monitor_finished(Context& context, const Run& run, const ActionResult& result) {
   const Token token = std::get<RunForMonitor>(run.purpose).token;
   const auto found = context.state.devices.find(run.device);
-  if (found == context.state.devices.end() || token == Token()) {
+  if (found == context.state.devices.end() || std::get<RunForMonitor>(run.purpose).is_recheck) {
     return answer_monitor(context, token, run.device, result);
   }
   LocalDevice& local = found->second;
@@ -138,8 +166,13 @@ void monitor_finished(Context& context, const Run& run, const ActionResult& resu
   const bool is_off = asked_status && reports_off(result);
   if (asked_status && !is_off && try_plain_monitor(context, local, run, result)) return;
   settle_suspicion(local.health, result.ok());
+  const auto fault = local.health.faults.find(run.target);
+  if (result.ok() && fault != local.health.faults.end() &&
+      fault->second.kind == DeviceFault::Kind::kFailing) {
+    fault->second.kind = DeviceFault::Kind::kUnusable;
+  }
   local.health.last_monitor = is_off ? judge_off(context.state, local, run.target) : result;
-  local.verified = local.health.last_monitor.ok();
+  if (token != Token()) local.verified = local.health.last_monitor.ok();
   answer_monitor(context, token, run.device, local.health.last_monitor);
 }
 
@@ -164,6 +197,17 @@ void plan_recheck(Context& context) {
 void on_recheck_due(Context& context) {
   context.state.device_watch.is_recheck_armed = false;
   for (auto& [id, local] : context.state.devices) recheck(context, local);
+}
+
+void survey_devices(Context& context) {
+  const State& state = context.state;
+  if (state.configuration.node_ids.size() != 2) return;
+  for (const auto& [id, local] : state.devices) {
+    if (is_monitored_here(context, local)) continue;
+    for (const std::string& target : monitored_targets(state, local)) {
+      if (target != state.self.name) ask_if_idle(context, local.device, target, false);
+    }
+  }
 }
 
 }  // namespace systole::fencing

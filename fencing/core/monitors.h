@@ -24,4 +24,9 @@ void interrupt_monitors(Context& context, const std::string& device);
 void plan_recheck(Context& context);
 void on_recheck_due(Context& context);
 
+/// Of two nodes, only one monitors a shared device, but each must be able to use it. This asks the
+/// devices that this node does not monitor for the state of its peer. The shell calls for it now
+/// and then.
+void survey_devices(Context& context);
+
 }  // namespace systole::fencing

@@ -311,8 +311,10 @@ void on_give_up(Context& context, NodeNumber sender, const GiveUpMessage& messag
   if (operation == nullptr || operation->owner() != sender) return;
   if (message.attempt == 0) {
     // Only a race of the watchdog ends an operation in this way with a success.
-    if (message.result.ok())
+    if (message.result.ok()) {
       operation->entry.delegate = node_name(context.state, sender).value_or("");
+      complete_reboot(context, *operation);
+    }
     finish(context, message.operation, {.result = message.result, .date = message.date});
     return;
   }

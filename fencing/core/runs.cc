@@ -118,8 +118,14 @@ std::optional<milliseconds> retry_pause(const Context& context, const Run& run,
   }
   const Profile profile = profile_of(device);
   const int refusals = failed_logins(context.state, device);
+  // One hiccup must not fail a monitor. Until the status has worked, the agent's own monitor is
+  // the second try.
+  const bool may_spend_login =
+      changes_power(run.action) ||
+      (is_monitor && monitor_login_share(context.state, device) > 1 &&
+       (!asks_status || found->second.health.status == DeviceHealth::Status::kWorks));
   // Another user may have had the session.
-  const bool may_be_busy = profile.has_one_session() || (refusals > 0 && changes_power(run.action));
+  const bool may_be_busy = profile.has_one_session() || (refusals > 0 && may_spend_login);
   const bool is_query =
       (asks_status && !is_monitor) || std::holds_alternative<RunForDelay>(run.purpose);
   if (refusals > (may_be_busy ? 1 : 0) || (is_query && !may_be_busy)) {

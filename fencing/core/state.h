@@ -48,17 +48,21 @@ struct RunForPowerOn {};
 /// See monitors.h. Nobody waits for the result if the token is zero.
 struct RunForMonitor {
   Token token;
+  bool is_recheck = false;
 };
 /// See scouts.h.
 struct RunForScout {
   std::string operation;
 };
+/// It was under way when the watchdog ended its operation; see watchdog_race.h.
+struct RunForLostRace {};
 /// See watchdog_race.h.
 struct RunForRace {
   std::string operation;
 };
-using RunPurpose = std::variant<RunForAttempt, RunForClient, RunForList, RunForStatus, RunForDelay,
-                                RunForPowerOn, RunForMonitor, RunForScout, RunForRace>;
+using RunPurpose =
+    std::variant<RunForAttempt, RunForClient, RunForList, RunForStatus, RunForDelay, RunForPowerOn,
+                 RunForMonitor, RunForScout, RunForRace, RunForLostRace>;
 
 /// An agent's run on this node, from asking for it to its result: delay, queue, tries.
 struct Run {

@@ -126,6 +126,8 @@ struct Dispatcher {
         return on_preflight_due(context, RunId(timer.number));
       case TimerKey::Kind::kRecheck:
         return on_recheck_due(context);
+      case TimerKey::Kind::kSurvey:
+        return survey_devices(context);
       case TimerKey::Kind::kRetry:
         return run_rest_over(context, RunId(timer.number));
       case TimerKey::Kind::kTurn:

@@ -128,6 +128,16 @@ const DeviceFault* distrust_of(const LocalDevice& local, const std::string& targ
   return is_wrong ? &found->second : nullptr;
 }
 
+const DeviceFault* distrust_of_route(const State& state, const Operation& operation) {
+  if (!operation.plan || operation.step().action == Action::kOn) return nullptr;
+  for (const Step& step : operation.plan->routes[operation.cursor.route].steps) {
+    const auto local = state.devices.find(step.device);
+    if (local == state.devices.end()) continue;
+    if (const DeviceFault* fault = distrust_of(local->second, operation.entry.target)) return fault;
+  }
+  return nullptr;
+}
+
 std::vector<DeviceFault> known_faults(const State& state) {
   std::vector<DeviceFault> faults;
   for (const auto& [id, local] : state.devices) {
@@ -135,7 +145,7 @@ std::vector<DeviceFault> known_faults(const State& state) {
   }
   if (state.configuration.watchdog_timeout == base::WatchdogTimeout()) return faults;
   if (std::string reason = own_watchdog_fault(state); !reason.empty()) {
-    faults.push_back({DeviceFault::Kind::kFailing, std::string(kWatchdogDevice), state.self.name,
+    faults.push_back({DeviceFault::Kind::kUnusable, std::string(kWatchdogDevice), state.self.name,
                       std::move(reason)});
   }
   return faults;

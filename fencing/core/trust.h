@@ -24,6 +24,10 @@ void on_power_message(Context& context, NodeNumber sender, const PowerMessage& m
 /// Why the device must not fence `target`; null if it may.
 const DeviceFault* distrust_of(const LocalDevice& local, const std::string& target);
 
+/// The same for all devices of the operation's current route. A level that cannot succeed must not
+/// begin, because its first outlet could stop the node without anybody taking over.
+const DeviceFault* distrust_of_route(const State& state, const Operation& operation);
+
 /// The faults of this node's devices and of its own watchdog.
 std::vector<DeviceFault> known_faults(const State& state);
 

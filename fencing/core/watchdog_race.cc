@@ -39,10 +39,44 @@ void watchdog_race_finished(Context& context, const std::string& operation,
       .operation = operation, .attempt = 0, .result = result, .date = context.input.wall}});
 }
 
+void complete_reboot(Context& context, const Operation& operation) {
+  State& state = context.state;
+  if (!operation.plan || operation.executor() != state.self.number ||
+      operation.step().device == kWatchdogDevice ||
+      state.sync.members.contains(target_number(state, operation))) {
+    return;
+  }
+  bool has_begun = operation.cursor.step > 0;
+  bool owes_on = false;
+  for (auto& [id, run] : state.runs) {
+    const auto* attempt = std::get_if<RunForAttempt>(&run.purpose);
+    if (attempt == nullptr || attempt->operation != operation.entry.id ||
+        run.phase != Run::Phase::kRunning || !switches_power(state.devices.at(run.device).device)) {
+      continue;
+    }
+    run.purpose = RunForLostRace{};
+    run.may_retry = false;
+    has_begun = true;
+    owes_on = run.then_on;
+  }
+  for (const Step& step : operation.plan->routes[operation.cursor.route].steps) {
+    const auto local = state.devices.find(step.device);
+    if (!has_begun || !(step.may_fail || owes_on) || local == state.devices.end()) continue;
+    if (!switches_power(local->second.device) || profile_of(local->second.device).runs_guests)
+      continue;
+    start_run(context, {.purpose = RunForPowerOn{},
+                        .device = step.device,
+                        .action = Action::kOn,
+                        .target = operation.entry.target,
+                        .timeout = step.timeout});
+  }
+}
+
 void end_races_of_members(Context& context) {
   const State& state = context.state;
   drop_runs_if(context, [&](const Run& run) {
-    return std::holds_alternative<RunForRace>(run.purpose) &&
+    return (std::holds_alternative<RunForRace>(run.purpose) ||
+            std::holds_alternative<RunForLostRace>(run.purpose)) &&
            state.sync.members.contains(node_number(state, run.target));
   });
 }

@@ -16,6 +16,10 @@ void start_watchdog_race(Context& context, const Operation& operation);
 void watchdog_race_finished(Context& context, const std::string& operation,
                             const ActionResult& result);
 
+/// Call it before the watchdog's proof ends the operation. A reboot that this node has begun goes
+/// on until the target rejoins, so that the target does not stay off.
+void complete_reboot(Context& context, const Operation& operation);
+
 /// Call it when members have joined.
 void end_races_of_members(Context& context);
 

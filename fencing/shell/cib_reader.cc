@@ -203,6 +203,10 @@ void Reader::read_device(Element primitive, const std::vector<std::string>& ids)
     device.parameters.emplace("provides", provides->second);
   }
   if (!device.agent.starts_with("fence_")) device.agent_namespace = "heartbeat";
+  for (Element owner = primitive.parent(); !owner.is("resources"); owner = owner.parent()) {
+    merge(owner, "meta_attributes", meta);
+  }
+  if (const Element defaults = section("rsc_defaults")) merge(defaults, "meta_attributes", meta);
   for (const std::string_view name : kProfileSettings) {
     if (const auto set = meta.find(name); set != meta.end())
       device.profile.emplace(name, set->second);

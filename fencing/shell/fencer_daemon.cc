@@ -141,6 +141,7 @@ base::Result<void> FencerDaemon::start() {
                           "); the configuration known so far stays in force");
               }});
   watcher_->start();
+  plan_survey();
   publisher_ = std::make_unique<Publisher>(loop_, cluster_, state_, options_.run, [this] {
     return watcher_->cib() != nullptr ? watcher_->cib()->root() : xml::Element();
   });
@@ -268,6 +269,16 @@ void FencerDaemon::on_cib(const xml::Document& cib, xml::Element patch) {
   if (concerned || version != state_.read_version.version) {
     feed(VersionRead{version, cib::fence_devices_digest(cib.root())});
   }
+}
+
+/// At random times, so that the nodes do not keep meeting at a device with one session.
+void FencerDaemon::plan_survey() {
+  constexpr milliseconds kShortest = std::chrono::minutes(4);
+  constexpr std::uint64_t kSpreadMs = 60000;
+  survey_ = loop_.call_after(kShortest + milliseconds(random_() % kSpreadMs), [this] {
+    feed(TimerFired{{.kind = TimerKey::Kind::kSurvey, .operation = {}}});
+    plan_survey();
+  });
 }
 
 void FencerDaemon::watch_for_hangs() {

@@ -62,6 +62,7 @@ class FencerDaemon {
   void configure(Configuration configuration);
   void watch_sbd(bool follows);
   void watch_for_hangs();
+  void plan_survey();
   void describe_agents();
   void read_service_network();
   void serve_when_ready();
@@ -100,6 +101,7 @@ class FencerDaemon {
   daemon::Timer restart_;      ///< runs while this fencer stays out
   daemon::Timer sbd_overdue_;  ///< runs while sbd does not follow the CIB
   daemon::Timer hang_tick_;
+  daemon::Timer survey_;
   bool serving_ = false;
 };
 

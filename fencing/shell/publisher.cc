@@ -33,8 +33,11 @@ Publisher::~Publisher() {
 }
 
 void Publisher::update_soon() {
-  if (!std::exchange(is_due_, true))
-    soon_ = loop_.call_after(kCollectingTime, [this] { update(); });
+  // People look at the status right after a fence test.
+  const std::size_t faults = known_faults(state_).size();
+  const bool is_urgent = std::exchange(fault_count_, faults) != faults;
+  if (std::exchange(is_due_, true) && !is_urgent) return;
+  soon_ = loop_.call_after(is_urgent ? milliseconds(0) : kCollectingTime, [this] { update(); });
 }
 
 void Publisher::update() {

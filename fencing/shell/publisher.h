@@ -42,6 +42,7 @@ class Publisher {
   daemon::Timer soon_;
   daemon::Timer later_;
   daemon::Timer pause_;
+  std::size_t fault_count_ = 0;
   bool is_due_ = false;
   bool is_writing_ = false;
   bool has_vote_ = true;

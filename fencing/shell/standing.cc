@@ -120,7 +120,10 @@ std::vector<DeviceFault> read_faults(xml::Element cib, std::string_view node) {
     if (!is_wanted) continue;
     cib::Values values =
         values_of(cib, child_of(state, "transient_attributes"), "instance_attributes");
-    std::ranges::move(parse_faults_value(values[kFaultsAttribute]), std::back_inserter(faults));
+    for (DeviceFault& fault : parse_faults_value(values[kFaultsAttribute])) {
+      if (node.empty()) fault.reporter = state.attribute_or("uname", "");
+      faults.push_back(std::move(fault));
+    }
   }
   return faults;
 }

@@ -268,8 +268,12 @@ Verdict Cluster::run() {
 Verdict simulate(const Options& options) {
   base::cross_checking = !options.hostile && !options.constant_fault;
   Options chosen = options;
-  // Earlier releases know no profiles.
-  if (options.devices) chosen.protocol = Protocol::kCurrent;
+  if (options.devices) {
+    // Earlier releases know no profiles.
+    chosen.protocol = Protocol::kCurrent;
+    // That check assumes that a fencing takes less than a minute.
+    chosen.liveness = false;
+  }
   if (options.splits) {
     chosen.nodes = 2;
     chosen.quorum = QuorumMode::kTwoNode;

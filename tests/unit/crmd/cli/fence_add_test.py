@@ -101,6 +101,9 @@ class FenceAdd(unittest.TestCase):
         """A fallback makes up for it."""
         self.add(IPMI)
         device = ET.parse(self.file).find(".//rsc_location[@node='b']").get("rsc")
+        own = ET.parse(self.file).find(".//rsc_location[@node='a'][@score='-INFINITY']").get("rsc")
+        self.bring_up(f"failing {own} a no route to its own device")
+        self.assertEqual(self.fencing_status(), ("a", []))
         self.bring_up(f"wrong {device} b it calls b off")
         self.assertEqual(self.fencing_status(), ("b", ["b"]))
         self.assertIn("b cannot be fenced now: it calls b off", self.systole("check").stdout)
@@ -115,6 +118,8 @@ class FenceAdd(unittest.TestCase):
         self.assertIn("takes a duration", self.systole(f"set {device} fence-power-off-time=slow --yes").stdout)
         self.assertEqual(self.systole(f"set {device} fence-power-off-time=30s --yes").returncode, 0)
         self.assertIn("Each turn of a split lasts 47", self.systole("fence delay 5s --yes").stdout)
+        self.assertEqual(self.systole("set defaults fence-power-off-time=36s --yes").returncode, 0)
+        self.assertIn("Each turn of a split lasts 56", self.systole("fence delay 6s --yes").stdout)
 
     def test_rewiring_needs_force(self):
         """Other parameters change freely."""

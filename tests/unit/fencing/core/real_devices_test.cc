@@ -155,6 +155,51 @@ TEST(Monitor, PassesWithoutAFault_OnlyTheActionStatusIsBroken) {
   EXPECT_THAT(known_faults(lab.cluster.state(1)), IsEmpty());
 }
 
+TEST(Monitor, AsksForTheStatusAgain_ItHasFailedOnce) {
+  DeviceLab lab({network_device("virsh")});
+  lab.answer = [&](const RunAgent& run) {
+    return lab.cluster.runs.size() == 1 ? says("busy") : status_is_off(run);
+  };
+  lab.monitor();
+  lab.monitor();
+  EXPECT_THAT(faults_value(known_faults(lab.cluster.state(1))), HasSubstr("wrong virsh n2"));
+}
+
+TEST(Monitor, Passes_OneLoginFails) {
+  DeviceLab lab({network_device("vmware_rest")});
+  lab.answer = [&](const RunAgent&) {
+    return lab.cluster.runs.size() == 2 ? says("Unable to login") : AgentBehaviour();
+  };
+  lab.monitor();
+  lab.monitor();
+  lab.pass(10s);
+  ASSERT_THAT(lab.cluster.exec_replies, SizeIs(2));
+  EXPECT_TRUE(lab.cluster.exec_replies[1].result.ok());
+}
+
+TEST(Trust, NoOutletIsSwitched_TheSecondOfTheLevelIsDistrusted) {
+  DeviceLab lab({network_device("apc_snmp"), network_device("eaton_snmp")});
+  lab.configuration.levels.pop_back();
+  lab.configuration.levels[0].devices = {"eaton_snmp", "apc_snmp"};
+  lab.cluster.give(1, ConfigurationChanged{lab.configuration});
+  lab.answer = [](const RunAgent& run) {
+    return run.device == "apc_snmp" ? status_is_off(run) : AgentBehaviour();
+  };
+  lab.monitor();
+  lab.split({{1}, {2}});
+  lab.fence_from(1);
+  EXPECT_THAT(lab.result_after(100s).reason, HasSubstr("as off while it was running"));
+  EXPECT_THAT(lab.shots, IsEmpty());
+}
+
+TEST(Survey, FindsThatThisNodeCannotReachASharedDevice) {
+  DeviceLab lab({network_device("pve", "n1 n2")});
+  lab.answer = [](const RunAgent&) { return says("No route to host"); };
+  lab.cluster.give(2, TimerFired{{.kind = TimerKey::Kind::kSurvey, .operation = {}}});
+  lab.pass(1s);
+  EXPECT_EQ(faults_value(known_faults(lab.cluster.state(2))), "failing pve n1 No route to host");
+}
+
 TEST(Monitor, RecordsAFault_TheDeviceDoesNotKnowTheTarget) {
   DeviceLab lab({network_device("virsh")});
   lab.answer = [](const RunAgent& run) {
@@ -162,7 +207,7 @@ TEST(Monitor, RecordsAFault_TheDeviceDoesNotKnowTheTarget) {
   };
   lab.monitor();
   EXPECT_EQ(faults_value(known_faults(lab.cluster.state(1))),
-            "failing virsh n2 plug is not available");
+            "unusable virsh n2 plug is not available");
 }
 
 TEST(SuspendedGuest, StaysOff_AndResetsItselfIfSomebodyResumesIt) {
@@ -205,6 +250,8 @@ TEST(Logins, StayWithinTheBudget_ThePasswordHasChanged) {
       failed.push_back(lab.cluster.now);
       return says("Unable to connect/login to fencing device");
     };
+    // The fencer cannot count a login whose monitor it interrupts, so the first one comes earlier.
+    lab.monitor();
     if (is_fencing) lab.split({{1}, {2}});
     for (int i = 0; i < 600; ++i) {
       if (is_fencing && lab.cluster.state(1).operations.empty()) lab.fence_from(1);
@@ -218,6 +265,16 @@ TEST(Logins, StayWithinTheBudget_ThePasswordHasChanged) {
     lab.cluster.give(1, ConfigurationChanged{lab.configuration});
     EXPECT_TRUE(lab.monitor().ok());
   }
+}
+
+TEST(Logins, TheNodeKeepsItsTurn_OnePollFails) {
+  DeviceLab lab({network_device("vmware_rest")});
+  lab.answer = [&](const RunAgent&) {
+    return lab.cluster.runs.size() == 2 ? says("Unable to login") : AgentBehaviour();
+  };
+  lab.split({{1}, {2}});
+  lab.fence_from(1);
+  EXPECT_TRUE(lab.result_after(8s).ok());
 }
 
 TEST(OneSession, TheServingNodeFencesInItsFirstTurn) {
@@ -237,6 +294,17 @@ TEST(OneSession, TheServingNodeFencesInItsFirstTurn) {
     EXPECT_THAT(lab.shots, ElementsAre(name_of(serving) + " apc reboot"));
     EXPECT_THAT(lab.cluster.runs, SizeIs(4));
   }
+}
+
+TEST(OneSession, IsSeldomAsked_ItHasAFault) {
+  DeviceLab lab({network_device("apc")});
+  lab.answer = status_is_off;
+  for (int i = 0; i < 3; ++i) {
+    lab.monitor();
+    lab.pass(59s);
+  }
+  EXPECT_EQ(std::ranges::count(lab.cluster.runs, "n1 apc status n2"), 3);
+  EXPECT_LE(std::ranges::count(lab.cluster.runs, "n2 apc status n2"), 2);
 }
 
 TEST(Levels, KeepTheOrderOfTheTurns_AfterAnyWaitForKdump) {
@@ -289,6 +357,17 @@ TEST(WatchdogRace, EndsTheFencing_TheDeviceHangs) {
   ASSERT_TRUE(lab.result_after(2s).ok());
   EXPECT_EQ(lab.cluster.replies[0].entry.delegate, "n1");
   EXPECT_EQ(lab.cluster.state(3).history, lab.cluster.state(1).history);
+}
+
+TEST(WatchdogRace, LetsARebootGoOn_UntilTheTargetRejoins) {
+  DeviceLab lab({network_device("ipmilan")}, 3, 10s);
+  lab.answer = [](const RunAgent&) { return AgentBehaviour{30s}; };
+  lab.split({{1, 3}, {2}});
+  lab.fence_from(1);
+  EXPECT_TRUE(lab.result_after(21s).ok());
+  EXPECT_THAT(lab.cluster.state(1).runs, SizeIs(1));
+  lab.heal();
+  EXPECT_THAT(lab.cluster.state(1).runs, IsEmpty());
 }
 
 TEST(WatchdogRace, ProvesNothing_TheTargetRejoinsOrQuorumIsLost) {
