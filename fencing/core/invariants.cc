@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "fencing/core/attempts.h"
+#include "fencing/core/runs.h"
 #include "lib/base/check.h"
 
 namespace systole::fencing {
@@ -88,7 +89,9 @@ void check_invariants(const State& state) {
 }
 
 bool can_prove_success(const State& state, const Event& event) {
-  if (const auto* finished = std::get_if<AgentFinished>(&event)) return finished->result.ok();
+  if (const auto* finished = std::get_if<AgentFinished>(&event)) {
+    return finished->result.ok() || states_off(finished->result);
+  }
   // A watchdog has no agent: a timer or a message ends its wait.
   return !state.watchdogs.waits.empty();
 }

@@ -18,7 +18,8 @@ void start_with_preflight(Context& context, const Operation& operation, RunOrder
   const Device& device = state.devices.at(order.device).device;
   if (order.action == Action::kOn || !cuts_off(device)) return start_run(context, std::move(order));
   if (is_by_controller(operation.entry) && fencing_login_wait(context, device) > milliseconds(0)) {
-    return fail_run(context, add_run(context, std::move(order)).id, postponed_login(state, device));
+    return end_unstarted_run(context, add_run(context, std::move(order)).id,
+                             postponed_login(state, device));
   }
   const Profile profile = profile_of(device);
   const bool can_ask = device.capabilities.known && switches_power(device) && reports_power(device);
@@ -52,7 +53,7 @@ void on_preflight_answer(Context& context, RunId id, const ActionResult& result)
   const Device& device = state.devices.at(state.runs.at(id).device).device;
   // The first error does not prevent the fencing, because only the action status may be broken.
   if (is_silent || (!result.ok() && failed_logins(state, device) > 1))
-    return fail_run(context, id, result);
+    return end_unstarted_run(context, id, result);
   if (std::exchange(found->second.needs_answer, false)) on_preflight_due(context, id);
 }
 

@@ -14,6 +14,7 @@
 #include "fencing/core/watchdog.h"
 #include "fencing/core/watchdog_race.h"
 #include "lib/base/strings.h"
+#include "lib/model/fence_method.h"
 
 namespace systole::fencing {
 namespace {
@@ -143,8 +144,8 @@ void note_monitor(Context& context, const Run& run, const ActionResult& result) 
 }
 
 /// A node that is off cannot fence us, so there is no race to decide. The device is still asked to
-/// fence it, because only that result counts.
-void skip_delay(Context& context, RunId id) {
+/// fence it, unless that would only repeat the query whose answer is `status`.
+void skip_delay(Context& context, RunId id, const ActionResult& status) {
   const auto found = context.state.runs.find(id);
   if (found == context.state.runs.end() || found->second.phase != Run::Phase::kDelayed) return;
   context.log(base::LogLevel::kNotice,
@@ -163,6 +164,11 @@ void skip_delay(Context& context, RunId id) {
   } else if (run.action == Action::kReboot && reboots_by_off_and_on(device)) {
     run.action = Action::kOff;
     run.then_on = true;
+    // The library's "off" begins with the same query, and succeeds at once after this answer.
+    if (states_off(status) && reports_power(device) &&
+        model::fence_method(device.agent) == model::FenceMethod::kOnBoard) {
+      return end_unstarted_run(context, id, success());
+    }
   }
   context.emit(CancelTimer{delay_timer(id)});
   run_delay_over(context, id);
@@ -188,7 +194,7 @@ void deliver(Context& context, const Run& run, const ActionResult& result) {
     status_known(context, status->check, run.device, result);
   } else if (const auto* delay = std::get_if<RunForDelay>(&run.purpose)) {
     if (run.action == Action::kStatus && reports_off(result)) {
-      skip_delay(context, delay->delayed);
+      skip_delay(context, delay->delayed, result);
     } else {
       on_device_polled(context, delay->delayed, result);
       on_preflight_answer(context, delay->delayed, result);
@@ -296,7 +302,7 @@ void announce_wait(Context& context, const Run& run, milliseconds time) {
       WaitMessage{.operation = attempt->operation, .attempt = attempt->attempt, .wait = time}});
 }
 
-void fail_run(Context& context, RunId id, const ActionResult& result) {
+void end_unstarted_run(Context& context, RunId id, const ActionResult& result) {
   const Run run = context.state.runs.at(id);
   erase_runs(context, {id});
   deliver(context, run, result);
@@ -305,6 +311,10 @@ void fail_run(Context& context, RunId id, const ActionResult& result) {
 bool reports_off(const ActionResult& result) {
   constexpr int kStatusOff = 2;  // Of the fence agents' API.
   return result.status == ExecutionStatus::kError && result.rc == kStatusOff;
+}
+
+bool states_off(const ActionResult& result) {
+  return reports_off(result) && base::trim(result.output) == "Status: OFF";
 }
 
 void run_delay_over(Context& context, RunId run) {

@@ -30,13 +30,17 @@ void start_run(Context& context, RunOrder order);
 Run& add_run(Context& context, RunOrder order);
 
 /// Ends a run that has not started, and reports `result` for it.
-void fail_run(Context& context, RunId id, const ActionResult& result);
+void end_unstarted_run(Context& context, RunId id, const ActionResult& result);
 
 /// The shell's result of a run.
 void agent_finished(Context& context, const AgentFinished& event);
 
 /// Whether this result of the action status says that the target is off.
 bool reports_off(const ActionResult& result);
+
+/// Whether it also says so in the words of the agents' library. The exit status alone can mean that
+/// the agent's arguments were wrong.
+bool states_off(const ActionResult& result);
 
 /// The delay of a run is over.
 void run_delay_over(Context& context, RunId run);

@@ -123,7 +123,7 @@ void poll_after(Context& context, const Run& run, const Hold& hold, milliseconds
   const Device& device = context.state.devices.at(run.device).device;
   const milliseconds login = fencing_login_wait(context, device);
   if (login > milliseconds(0) && (hold.has_fallback || login > patience_left(context, hold))) {
-    return fail_run(context, run.id, postponed_login(context.state, device));
+    return end_unstarted_run(context, run.id, postponed_login(context.state, device));
   }
   const milliseconds wait = std::max(pause, login);
   if (wait == milliseconds(0)) return on_poll_due(context, run.id);
@@ -175,7 +175,7 @@ void hold_run(Context& context, const Operation& operation, RunOrder order) {
     on_device_answered(context, run, hold, report->at);
     keep_polling(context, run, hold);
   } else if (report && report->at >= oldest && hold.has_fallback && !reports_off(report->result)) {
-    fail_run(context, run.id, report->result);
+    end_unstarted_run(context, run.id, report->result);
   } else {
     poll_after(context, run, hold, milliseconds(0));
   }
@@ -230,7 +230,7 @@ void on_device_polled(Context& context, RunId held, const ActionResult& result) 
   } else if (on_device_silent(context, run, hold)) {
     poll_after(context, run, hold, hold.profile.poll_pause());
   } else {
-    fail_run(context, held, result);
+    end_unstarted_run(context, held, result);
   }
 }
 

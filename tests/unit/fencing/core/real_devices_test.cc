@@ -145,6 +145,19 @@ TEST(Trust, Holds_TheNodeHasLostPowerButIsNotMissedYet) {
   EXPECT_THAT(lab.shots, ElementsAre("n1 redfish off", "n1 redfish on"));
 }
 
+TEST(Trust, TheStatusIsTheProof_AManagementControllerSaysOffInWords) {
+  DeviceLab lab({network_device("ipmilan")});
+  lab.answer = [](const RunAgent& run) {
+    AgentBehaviour behaviour = status_is_off(run);
+    behaviour.result.output = "Status: OFF\n";
+    return behaviour;
+  };
+  lab.split({{1}, {2}});
+  lab.fence_from(1);
+  EXPECT_TRUE(lab.result_after(1s).ok());
+  EXPECT_THAT(lab.shots, ElementsAre("n1 ipmilan on"));
+}
+
 TEST(Monitor, PassesWithoutAFault_OnlyTheActionStatusIsBroken) {
   DeviceLab lab({network_device("home_made")});
   lab.answer = [](const RunAgent& run) {
