@@ -70,9 +70,9 @@ class StatusTest(OperatedTest):
         majority.run("crm_resource --resource fencing --meta --set-parameter target-role --parameter-value Stopped")
         self.settle()
         minority.link(False)
-        status = self.expect(minority, 2, {"no_quorum", "node_unclean", "resource_down"})
+        status = self.expect(minority, 2, {"no_quorum", "node_unclean", "resource_down", "node_not_fenceable"})
         self.assertEqual([node["state"] for node in status["nodes"]], ["unclean", "unclean", "online"])
-        status = self.expect(majority, 2, {"node_unclean", "resource_down", "fencing_failed"})
+        status = self.expect(majority, 2, {"node_unclean", "resource_down", "fencing_failed", "node_not_fenceable"})
         for words in (["status"], ["status", "--at", "now"], ["explain", "service"]):
             self.assertRegex(majority.run("systole", *words, check=False).stdout,
                              "Fencing of node3 failed: .+ systole fence confirm node3")
@@ -82,7 +82,7 @@ class StatusTest(OperatedTest):
         self.until(lambda: "fencing_failed" in json.dumps(dashboard.get("/api/v1/status")), "the dashboard shows the failure")
         minority.kill()
         majority.run("stonith_admin --confirm node3")
-        self.expect(majority, 1, {"node_offline"})
+        self.expect(majority, 1, {"node_offline", "node_not_fenceable"})
 
     def test_unreachable(self):
         """A node on which the cluster does not run reports an error, and not a health."""

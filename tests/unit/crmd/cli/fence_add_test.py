@@ -25,7 +25,7 @@ RULES = {"ping-counts-as-fencing", "kdump-misplaced", "fence-shares-power", "nod
 FAILED, REFUSED = 1, 3
 
 
-class FenceAdd(unittest.TestCase):
+class OnFile(unittest.TestCase):
     """Each test begins with two nodes and no device."""
 
     def setUp(self):
@@ -69,6 +69,10 @@ class FenceAdd(unittest.TestCase):
     def findings(self):
         """Which of RULES `systole check` reports."""
         return {finding["id"] for finding in json.loads(self.systole("check --output-as=json").stdout)["findings"]} & RULES
+
+
+class FencingStatus(OnFile):
+    """What the commands say about devices with faults and profiles."""
 
     def bring_up(self, faults=""):
         """Makes both nodes members. The fencer of `a` has published these faults."""
@@ -120,6 +124,10 @@ class FenceAdd(unittest.TestCase):
         self.assertIn("Each turn of a split lasts 47", self.systole("fence delay 5s --yes").stdout)
         self.assertEqual(self.systole("set defaults fence-power-off-time=36s --yes").returncode, 0)
         self.assertIn("Each turn of a split lasts 56", self.systole("fence delay 6s --yes").stdout)
+
+
+class FenceAdd(OnFile):
+    """The devices and levels that the command makes."""
 
     def test_rewiring_needs_force(self):
         """Other parameters change freely."""

@@ -86,7 +86,7 @@ struct Example {
   /// Replaces two_node and the fence devices with a quorum device and diskless sbd.
   void use_watchdog(std::string_view property, Milliseconds watchdog) {
     corosync.two_node = false;
-    corosync.device.emplace().votes = 1;
+    corosync.device = {.model = {}, .host = {}, .votes = 1, .tie_breaker = {}, .heuristics = true};
     devices.clear();
     properties = cat("have-watchdog=true stonith-watchdog-timeout=", property);
     sbd.emplace().watchdog_timeout = watchdog;

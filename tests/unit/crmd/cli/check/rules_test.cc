@@ -62,7 +62,9 @@ TEST_F(Rules, FenceRace_UnlessADelayDecides) {
   EXPECT_EQ(with(""), "");
   properties = "";
   corosync.two_node = false;
-  corosync.device.emplace().votes = 1;
+  corosync.device = {.model = "net", .host = {}, .votes = 1, .tie_breaker = {}};
+  EXPECT_EQ(with(""), "vote-ignores-service");
+  corosync.device = {.model = "net", .host = {}, .votes = 1, .tie_breaker = {}, .heuristics = true};
   EXPECT_EQ(with(""), "");
 }
 
