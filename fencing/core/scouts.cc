@@ -51,15 +51,16 @@ void scout_finished(Context& context, const Run& run, const ActionResult& result
   context.state.split.scout_reports[run.device] = {.at = context.input.steady, .result = result};
 }
 
-bool adopt_scout(State& state, const Run& held) {
+std::optional<SteadyTime> adopt_scout(Context& context, const Run& held) {
+  State& state = context.state;
   const auto scout = std::ranges::find_if(state.runs, [&](const auto& item) {
     const Run& run = item.second;
     return run.device == held.device && run.target == held.target &&
            std::holds_alternative<RunForScout>(run.purpose);
   });
-  if (scout == state.runs.end()) return false;
+  if (scout == state.runs.end()) return std::nullopt;
   scout->second.purpose = RunForDelay{held.id};
-  return true;
+  return scout->second.first_start.value_or(context.input.steady);
 }
 
 std::optional<ScoutReport> take_scout_report(State& state, const std::string& device) {

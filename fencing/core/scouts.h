@@ -15,8 +15,9 @@ void send_scouts(Context& context, const Operation& operation);
 
 void scout_finished(Context& context, const Run& run, const ActionResult& result);
 
-/// Makes a scout that is still under way the first poll of `held`. False if there is none.
-bool adopt_scout(State& state, const Run& held);
+/// Makes a scout that is still under way the first poll of `held`. Returns when it began, or
+/// nothing if there is none.
+std::optional<SteadyTime> adopt_scout(Context& context, const Run& held);
 
 /// What the scout of the device has found.
 std::optional<ScoutReport> take_scout_report(State& state, const std::string& device);

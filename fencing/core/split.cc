@@ -167,7 +167,10 @@ void hold_run(Context& context, const Operation& operation, RunOrder order) {
   announce_hold(context, run, milliseconds(0));
   interrupt_monitors(context, run.device);
   if (hold.schedule.turn > milliseconds(0)) send_scouts(context, operation);
-  if (adopt_scout(state, run)) return;
+  if (const std::optional<SteadyTime> began = adopt_scout(context, run)) {
+    if (hold.has_fallback) hold.since = *began;
+    return;
+  }
   const std::optional<ScoutReport> report = take_scout_report(state, run.device);
   // An older answer does not show that the network still works.
   const SteadyTime oldest = context.input.steady - hold.schedule.lead;

@@ -349,6 +349,16 @@ TEST(Levels, TheLastOneActsInTheFirstTurn_TwoOthersAreSilent) {
   EXPECT_THAT(lab.shots, ElementsAre("n1 apc_snmp reboot"));
 }
 
+TEST(Levels, TheLimitOfALaterDevice_CountsFromTheSplit) {
+  DeviceLab lab({network_device("ipmilan"), network_device("redfish"), network_device("apc_snmp")});
+  lab.answer = [](const RunAgent& run) {
+    return run.device == "apc_snmp" ? AgentBehaviour() : says_nothing();
+  };
+  lab.split({{1}, {2}});
+  lab.fence_from(1);
+  EXPECT_TRUE(lab.result_after(17s).ok());
+}
+
 TEST(Levels, ASlowDeviceGetsItsTimeout_TheFallbackHasFailedToo) {
   DeviceLab lab({network_device("ipmilan"), network_device("apc_snmp")}, 3);
   lab.answer = [](const RunAgent& run) {
