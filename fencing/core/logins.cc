@@ -107,4 +107,10 @@ void allow_next_logins(State& state) {
   for (auto& [account, failed] : state.device_watch.logins) failed.last.reset();
 }
 
+void forgive_busy_refusal(State& state, const Device& device) {
+  if (profile_of(device).has_one_session() && failed_logins(state, device) == 1) {
+    state.device_watch.logins.erase(account_of(device));
+  }
+}
+
 }  // namespace systole::fencing

@@ -32,6 +32,10 @@ milliseconds fencing_login_wait(const Context& context, const Device& device);
 /// The result for somebody who cannot wait so long. REQUIRES: failed_logins() > 0.
 ActionResult postponed_login(const State& state, const Device& device);
 
+/// Forgets a single refusal by a device with one session. The peer's monitor is the likely cause,
+/// and a fencing needs its own retry.
+void forgive_busy_refusal(State& state, const Device& device);
+
 /// Lets each account be tried again at once, because the network may have been the cause.
 void allow_next_logins(State& state);
 

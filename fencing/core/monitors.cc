@@ -182,6 +182,7 @@ void interrupt_monitors(Context& context, const std::string& device) {
   };
   for (const auto& [id, run] : context.state.runs) {
     if (!is_monitor(run)) continue;
+    forgive_busy_refusal(context.state, context.state.devices.at(device).device);
     answer_monitor(context, std::get<RunForMonitor>(run.purpose).token, device,
                    context.state.devices.at(device).health.last_monitor);
   }

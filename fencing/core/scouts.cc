@@ -34,11 +34,11 @@ void send_scouts(Context& context, const Operation& operation) {
     const LocalDevice* local = first_cutting_device(context.state, routes[i]);
     if (local == nullptr || distrust_of(*local, operation.entry.target) != nullptr) continue;
     const Device& device = local->device;
-    if (is_watchdog(device) || !device.capabilities.status || !asked.insert(device.id).second ||
-        fencing_login_wait(context, device) > milliseconds(0)) {
+    if (is_watchdog(device) || !device.capabilities.status || !asked.insert(device.id).second) {
       continue;
     }
     interrupt_monitors(context, device.id);
+    if (fencing_login_wait(context, device) > milliseconds(0)) continue;
     start_run(context, {.purpose = RunForScout{id},
                         .device = device.id,
                         .action = Action::kStatus,

@@ -309,6 +309,18 @@ TEST(OneSession, TheServingNodeFencesInItsFirstTurn) {
   }
 }
 
+TEST(OneSession, IsUsed_ItsMonitorWasRefusedJustBeforeTheSplit) {
+  DeviceLab lab({network_device("apc"), network_device("ipmilan")});
+  lab.answer = [&](const RunAgent&) {
+    return lab.cluster.runs.size() == 1 ? says("Unable to login") : AgentBehaviour();
+  };
+  lab.monitor();
+  lab.split({{1}, {2}});
+  lab.fence_from(1);
+  lab.pass(30s);
+  EXPECT_THAT(lab.shots, ElementsAre("n1 apc reboot"));
+}
+
 TEST(OneSession, IsSeldomAsked_ItHasAFault) {
   DeviceLab lab({network_device("apc")});
   lab.answer = status_is_off;
