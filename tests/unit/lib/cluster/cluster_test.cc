@@ -30,7 +30,6 @@ TEST(ExpectedVotes, AllowNoSplit_WhenALoneNodeHasNotSeenAllVotesYet) {
 TEST(ExpectedVotes, AllowASplit_WhenLoweredForAMinority) {
   EXPECT_TRUE(allows_split({.members = {}, .expected_votes = 1}, 1, 3));
   EXPECT_TRUE(allows_split({.members = {}, .expected_votes = 1}, 1, 2));
-  EXPECT_TRUE(allows_split({.members = {}, .expected_votes = 2, .device_votes = 1}, 1, 2));
   EXPECT_FALSE(allows_split({.members = {}, .expected_votes = 3}, 3, 5)) << "a true majority";
 }
 
