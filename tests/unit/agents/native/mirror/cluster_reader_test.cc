@@ -48,7 +48,8 @@ TEST(MirrorFacts, GiveEachDeviceItsTimeout) {
   EXPECT_EQ(facts_of({}).fencing, Fencing::kStopsNode);
   const ClusterFacts more =
       facts_of({.resources = R"(<primitive id="s" class="stonith" type="fence_scsi"/>)"});
-  EXPECT_EQ(more.fencing_time, Seconds(158));
+  // With a second device, the first turn begins after 16 s instead of 7.5 s.
+  EXPECT_EQ(more.fencing_time, Seconds(166));
   EXPECT_EQ(more.fencing, Fencing::kLeavesNodeRunning);
   EXPECT_EQ(facts_of({.property = R"(name="stonith-enabled" value="no")"}).fencing,
             Fencing::kDisabled);
