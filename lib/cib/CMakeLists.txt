@@ -15,6 +15,7 @@ systole_library(lib_cib
     excerpt.cc
     fence_devices.cc
     group_mounts.cc
+    services.cc
     merge.cc
     operations.cc
     patch_writer.cc
