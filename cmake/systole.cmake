@@ -90,6 +90,9 @@ pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 find_package(GTest REQUIRED)
 find_package(Threads REQUIRED)
 
+# The folders of crmd/ that make up the program systole.
+set(SYSTOLE_COMMAND_FOLDERS "backups|change|cli|fences|machines|mirrors|services")
+
 include(cmake/precompiled_headers.cmake)
 
 # Everything that `cmake --install` copies, without the tests.
@@ -125,7 +128,7 @@ endfunction()
 # Optimizes a target less if its speed does not matter.
 function(systole_optimize name)
   # These spend their time in other libraries or wait for other processes. With -O1 they compile in two thirds of the time.
-  set(idle_in_release "^(agents/tester|crmd/(cli|supervisor|tools)|fencing/(shell|tools)|lib/(client|import))(/|$)")
+  set(idle_in_release "^(agents/tester|crmd/(${SYSTOLE_COMMAND_FOLDERS}|supervisor|tools)|fencing/(shell|tools)|lib/(client|import))(/|$)")
   # The tests spend their time in these. With -O0, the others compile in half the time.
   set(busy_in_tests "^(lib/(base|cib|cib_model|model|xml)|policy)(/|$)")
   file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})

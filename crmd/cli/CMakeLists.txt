@@ -23,5 +23,4 @@ function(systole_command_program name)
   systole_executable(${name} SOURCES ${CMAKE_CURRENT_BINARY_DIR}/main.cc DEPS ${libraries} ${ARGN})
 endfunction()
 
-add_subdirectory(nodes)
 systole_command_program(systole OUTPUT systole INSTALL sbin)

@@ -33,6 +33,15 @@ class Call;
 
 inline constexpr std::size_t kAnyNumber = static_cast<std::size_t>(-1);
 
+/// What the first argument of a command chooses, as in `systole service add`.
+struct CommandAction {
+  std::string_view name;
+  std::string_view summary;              ///< one line, beginning with a verb
+  std::string_view usage{};              ///< the arguments after the name
+  std::vector<CommandOption> options{};  ///< those of the command that its help shows
+  std::string_view help{};               ///< with an example
+};
+
 struct Command {
   std::string_view name;
   std::string_view summary;  ///< one line, beginning with a verb
@@ -48,6 +57,9 @@ struct Command {
   base::Result<int> (*run)(Call& call) = nullptr;
   /// Instead of `run`: a program of helper_path() that gets all arguments, also --help.
   std::string_view helper{};
+  /// Each has its own help. `run` still chooses between them.
+  std::vector<CommandAction> actions{};
+  std::string_view group{};  ///< its heading in the list of commands
 };
 
 /// One run of a command: its command line and its output.

@@ -17,6 +17,10 @@ CORE_LIBRARIES = ["lib/base", "lib/model", "lib/cib", "lib/xml", "lib/history/ev
 CORE_PARTS = [f"crmd/core/{part}" for part in
               ("wire", "interlock", "replication", "membership", "attributes", "operations", "transition")]
 
+# What the commands share, lowest first.
+COMMAND_PARTS = ["crmd/change", "crmd/machines", "crmd/mirrors", "crmd/fences", "crmd/services", "crmd/backups"]
+BELOW_COMMANDS = ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core", "agents/native"]
+
 # Folder -> folders whose headers it may include (itself always). The longest matching prefix holds.
 LAYERS = {
     "lib/base": [],
@@ -53,8 +57,9 @@ LAYERS = {
     "crmd/prediction": ["lib", "policy", "crmd/tools/input"],
     "crmd/facts": ["lib", "policy", "fencing/core", "fencing/shell/cib_reader.h", "fencing/shell/standing.h"],
     "crmd/prediction/what_if": ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core"],
-    # One row for all commands. The dashboard and the command line may not use each other.
-    "crmd/cli": ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core", "agents/native", "agents/tester"],
+    **{part: BELOW_COMMANDS + COMMAND_PARTS[:place] for place, part in enumerate(COMMAND_PARTS)},
+    # The row of each command's folder. No command may use another, or the dashboard.
+    "crmd/cli": [*BELOW_COMMANDS, *COMMAND_PARTS, "agents/tester"],
     "crmd/recorder": ["lib", "policy"],
     "crmd/dashboard": ["lib", "policy", "crmd/facts", "crmd/prediction"],
     "agents/command": ["lib", "agents/native/common"],
@@ -135,6 +140,8 @@ def check_includes(path, text, found):
         target = match.group(1)
         if "/" not in target:
             found(number, f'"{target}": include by the path from the root')
+        elif layer == "crmd/cli" and within(target, layer) and target.split("/")[2] != path.split("/")[2]:
+            found(number, f"a command may not use {target}: move what they share to one of {', '.join(COMMAND_PARTS)}")
         elif not within(target, layer) and not any(within(target, allowed) for allowed in LAYERS[layer]):
             allowed = ", ".join(LAYERS[layer]) or "nothing else"
             found(number, f"{layer} may not use {target}: it may use {allowed}")

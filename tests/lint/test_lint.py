@@ -260,6 +260,11 @@ class StructureRules(unittest.TestCase):
         self.assertTrue(self.messages(lint.check_includes, "crmd/cli/dashboard/a.cc", '#include "crmd/dashboard/b.h"'))
         self.assertTrue(self.messages(lint.check_includes, "crmd/dashboard/a.cc", '#include "crmd/cli/explain/b.h"'))
 
+    def test_no_command_includes_another(self):
+        self.assertTrue(self.messages(lint.check_includes, "crmd/cli/backup/a.cc", '#include "crmd/cli/cluster/b.h"'))
+        self.assertTrue(self.messages(lint.check_includes, "crmd/services/a.cc", '#include "crmd/cli/cluster/b.h"'))
+        self.assertFalse(self.messages(lint.check_includes, "crmd/cli/backup/a.cc", '#include "crmd/cli/backup/b.h"'))
+
     def test_new_command_needs_no_row_but_must_use_the_facts(self):
         example = (lint.ROOT / "tests/unit/crmd/cli/example/node_list/node_list.cc").read_text(encoding="utf-8")
         self.assertEqual(self.messages(lint.check_includes, "crmd/cli/node_list/node_list.cc", example), [])

@@ -1,4 +1,5 @@
 systole_library(crmd_cli_alert
-  SOURCES alert.cc
-  DEPS crmd_cli_apply crmd_cli_nodes
+  SOURCES
+    alert.cc
+  DEPS crmd_change crmd_machines
 )

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/nodes/running_cluster.h"
-#include "crmd/cli/plan/editing.h"
+#include "crmd/change/application.h"
+#include "crmd/change/editing.h"
 #include "crmd/facts/setting_names.h"
+#include "crmd/machines/running_cluster.h"
 #include "lib/base/strings.h"
 #include "lib/cli/table.h"
 #include "lib/text/masking.h"
@@ -18,7 +18,7 @@ namespace {
 using base::cat;
 using base::Errc;
 using base::Result;
-using plan_command::Parameters;
+using change::Parameters;
 
 constexpr std::string_view kAlertHelp =
     "Actions:\n"
@@ -115,18 +115,16 @@ Result<void> put_recipient(xml::Element configuration, const Recipient& recipien
   xml::Element alert = find_alert(configuration, *recipient.channel);
   if (!alert) {
     if (!configuration.first_child("alerts")) configuration.append("alerts");
-    alert =
-        plan_command::append_with_id(configuration.first_child("alerts"), "alert", "alert-" + name);
+    alert = change::append_with_id(configuration.first_child("alerts"), "alert", "alert-" + name);
     alert.set_attribute("path", recipient.channel->agent);
     if (name == "mail")
-      plan_command::set_value(alert, plan_command::kInstance, "email_resource_events", "failures");
+      change::set_value(alert, change::kInstance, "email_resource_events", "failures");
   }
   xml::Element entry = find_recipient(configuration, recipient);
-  if (!entry)
-    entry = plan_command::append_with_id(alert, "recipient", cat(alert.id(), "-recipient"));
+  if (!entry) entry = change::append_with_id(alert, "recipient", cat(alert.id(), "-recipient"));
   entry.set_attribute("value", recipient.address);
   for (const auto& [key, value] : recipient.settings) {
-    plan_command::set_value(entry, plan_command::kInstance, key, value);
+    change::set_value(entry, change::kInstance, key, value);
   }
   return {};
 }
@@ -142,7 +140,7 @@ Result<void> erase_recipient(xml::Element configuration, const Recipient& recipi
 
 /// Runs the agent as the cluster would. The shell reads the settings from its input, so that no
 /// command line has a secret.
-Result<void> send_test(nodes::Session& node, const Channel& channel, xml::Element entry) {
+Result<void> send_test(machines::Machine& node, const Channel& channel, xml::Element entry) {
   const history::Time now = history::current_time();
   Parameters variables = {
       {"CRM_alert_kind", "configuration"},
@@ -154,13 +152,13 @@ Result<void> send_test(nodes::Session& node, const Channel& channel, xml::Elemen
       {"CRM_alert_timestamp_epoch", cat(now.time_since_epoch().count() / 1000)}};
   for (const std::string_view name : base::split(channel.settings, " ")) {
     for (const xml::Element owner : {entry, entry.parent()}) {
-      if (const auto value = plan_command::value_of(owner, plan_command::kInstance, name))
+      if (const auto value = change::value_of(owner, change::kInstance, name))
         variables.emplace(name, *value);
     }
   }
-  nodes::Job job{{"runuser", "-u", "hacluster", "--", "sh", "-c",
-                  R"(while IFS= read -r line; do export "$line"; done; exec "$0")",
-                  std::string(channel.agent)}};
+  machines::Job job{{"runuser", "-u", "hacluster", "--", "sh", "-c",
+                     R"(while IFS= read -r line; do export "$line"; done; exec "$0")",
+                     std::string(channel.agent)}};
   for (const auto& [name, value] : variables) job.input += cat(name, "=", value, "\n");
   const auto result = node.attempt(job);
   if (!result) return result.error();
@@ -169,22 +167,22 @@ Result<void> send_test(nodes::Session& node, const Channel& channel, xml::Elemen
                          " has failed: ", text::mask_text(base::trim(result->err + result->out)))};
 }
 
-Result<void> send_tests(cli::Call& call, apply_command::Application& application,
+Result<void> send_tests(cli::Call& call, change::Application& application,
                         const Recipient& recipient, xml::Element configuration) {
   const xml::Element entry = find_recipient(configuration, recipient);
   if (!entry)
     return {Errc::kNotFound, cat(recipient.address, " is no recipient; see systole alert list")};
-  auto cluster = nodes::RunningCluster::open(call);
+  auto cluster = machines::RunningCluster::open(call);
   const auto all = cluster ? cluster->sessions() : cluster.error();
   if (!all) return all.error();
-  for (nodes::Session* node : *all) {
+  for (machines::Machine* node : *all) {
     const auto found = node->attempt(
         {{"sh", "-c", R"(command -v "$0")", std::string(recipient.channel->program)}});
     if (!found) return found.error();
     if (found->code != 0)
       return {Errc::kNoSuchFile, cat(node->name(), " needs ", recipient.channel->package)};
   }
-  for (nodes::Session* node : *all) {
+  for (machines::Machine* node : *all) {
     if (auto sent = send_test(*node, *recipient.channel, entry); !sent) return sent;
     application.say(
         cat(node->name(), " has sent a test to ", recipient.address, ". Check that it arrives."));
@@ -197,7 +195,7 @@ Result<int> list_recipients(cli::Call& call) {
   const auto cib = source ? source->read_cib() : source.error();
   if (!cib) return cib.error();
   std::vector<cli::Row> rows = {{"KIND", "RECIPIENT"}};
-  for (const xml::Element each : plan_command::elements_in(cib->document.root())) {
+  for (const xml::Element each : change::elements_in(cib->document.root())) {
     const bool is_alone = each.is("alert") && !each.first_child("recipient");
     if (!each.is("recipient") && !is_alone) continue;
     const std::string_view path = (is_alone ? each : each.parent()).attribute_or("path", "");
@@ -218,7 +216,7 @@ Result<int> run_alert(cli::Call& call) {
     return {Errc::kUsage, "name an action: add, test, remove or list; 'list' prints only text"};
   }
   const auto recipient = read_recipient(words);
-  auto application = recipient ? apply_command::Application::open(call) : recipient.error();
+  auto application = recipient ? change::Application::open(call) : recipient.error();
   if (!application) return application.error();
   const facts::Source& source = application->source();
   if (action == "remove") {
@@ -227,7 +225,7 @@ Result<int> run_alert(cli::Call& call) {
                                   }}});
   }
   if (action == "test") {
-    if (!source.is_local() || call.has(apply_command::kDryRun)) {
+    if (!source.is_local() || call.has(change::kDryRun)) {
       return {Errc::kUsage, "'test' works only on a node, and has no --dry-run"};
     }
     const auto cib = source.read_cib();
@@ -236,11 +234,11 @@ Result<int> run_alert(cli::Call& call) {
                           : cib.error();
     return sent ? Result<int>(0) : sent.error();
   }
-  const auto prepare = [&](const plan_command::Preview& preview) -> Result<void> {
+  const auto prepare = [&](const change::Preview& preview) -> Result<void> {
     if (!source.is_local()) return {};
     const auto sent = send_tests(call, *application, *recipient, preview.configuration.root());
     if (sent) return {};
-    if (!call.has(apply_command::kForce)) {
+    if (!call.has(change::kForce)) {
       return {sent.error().code,
               cat(sent.error().message, "\nNothing was changed. To go on anyway, add --force.")};
     }
@@ -259,7 +257,7 @@ cli::Command command() {
           .summary = "send mail or SNMP traps when something fails",
           .usage = "ACTION [ARGUMENT...]",
           .max_arguments = cli::kAnyNumber,
-          .options = apply_command::with_verb_options({nodes::kSshUser}),
+          .options = change::with_verb_options({machines::kSshUser}),
           .help = kAlertHelp,
           .run = run_alert};
 }

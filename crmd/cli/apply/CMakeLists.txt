@@ -1,4 +1,5 @@
 systole_library(crmd_cli_apply
-  SOURCES application.cc apply.cc commit.cc outcome.cc progress.cc
-  DEPS crmd_cli_plan
+  SOURCES
+    apply.cc
+  DEPS crmd_services
 )

@@ -1,4 +1,4 @@
-#include "crmd/cli/apply/application.h"
+#include "crmd/change/application.h"
 #include "lib/cli/command.h"
 
 namespace systole::crmd::apply_command {
@@ -23,12 +23,12 @@ constexpr std::string_view kApplyHelp =
     "applied but the cluster did not settle in time.";
 
 base::Result<int> run(cli::Call& call) {
-  auto invocation = plan_command::read_invocation(call);
+  auto invocation = change::read_invocation(call);
   if (!invocation) return invocation.error();
-  if (invocation->change.file == "-" && !call.has(kYes)) {
+  if (invocation->change.file == "-" && !call.has(change::kYes)) {
     return {base::Errc::kUsage, "cannot ask while the file is on standard input; use --yes"};
   }
-  auto application = Application::open(call, std::move(invocation->source));
+  auto application = change::Application::open(call, std::move(invocation->source));
   if (!application) return application.error();
   return application->complete({.request = std::move(invocation->change)});
 }
@@ -40,7 +40,7 @@ cli::Command command() {
           .summary = "change the configuration, if it still does what the plan shows",
           .usage = "[FILE]",
           .max_arguments = cli::kAnyNumber,
-          .options = plan_command::with_change_options(with_apply_options({})),
+          .options = change::with_change_options(change::with_apply_options({})),
           .help = kApplyHelp,
           .run = run};
 }

@@ -1,4 +1,4 @@
-#include "crmd/cli/backup/collect.h"
+#include "crmd/backups/collect.h"
 
 namespace systole::crmd::backup_command {
 namespace {
@@ -24,13 +24,13 @@ base::Result<int> run_backup(cli::Call& call) {
     return {base::Errc::kUsage,
             "CIB_file, CIB_shadow or CIB_port is set, but this command reads real machines"};
   }
-  auto cluster = source ? nodes::RunningCluster::open(call) : source.error();
+  auto cluster = source ? machines::RunningCluster::open(call) : source.error();
   if (!cluster) return cluster.error();
-  nodes::Steps steps(call);
-  if (auto made = backup::make_backup(*cluster, call.arguments().front(), steps); !made)
+  machines::Runner runner(call);
+  if (auto made = backups::make_backup(*cluster, call.arguments().front(), runner); !made)
     return made.error();
-  steps.note_change();
-  return steps.finish();
+  runner.note_change();
+  return runner.finish();
 }
 
 }  // namespace
@@ -40,7 +40,7 @@ cli::Command command() {
           .summary = "save the configuration, the keys and the settings in one file",
           .usage = "FILE",
           .max_arguments = 1,
-          .options = {nodes::kSshUser},
+          .options = {machines::kSshUser},
           .help = kBackupHelp,
           .run = run_backup};
 }

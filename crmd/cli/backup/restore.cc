@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/backup/archive.h"
-#include "crmd/cli/cluster/new_node.h"
-#include "crmd/cli/nodes/managed_units.h"
-#include "crmd/cli/nodes/unit_guards.h"
-#include "crmd/cli/plan/editing.h"
-#include "crmd/cli/plan/recorded_values.h"
-#include "crmd/cli/verbs/temporary.h"
+#include "crmd/backups/archive.h"
+#include "crmd/change/application.h"
+#include "crmd/change/editing.h"
+#include "crmd/change/recorded_values.h"
+#include "crmd/change/temporary.h"
+#include "crmd/machines/managed_units.h"
+#include "crmd/machines/new_node.h"
+#include "crmd/machines/unit_guards.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
 #include "lib/process/file.h"
@@ -20,7 +20,7 @@ namespace {
 using base::cat;
 using base::Errc;
 using base::Result;
-using cluster_command::Machine;
+using machines::NewNode;
 
 constexpr std::string_view kRestoreHelp =
     "Brings back the cluster of a file from 'systole backup'. Run it on one of the nodes. New\n"
@@ -40,22 +40,22 @@ constexpr std::size_t kPathsShown = 8;
 /// One run of the command.
 class Restoration {
  public:
-  Restoration(cli::Call& call, nodes::Steps& steps, backup::Backup backup, xml::Document cib)
+  Restoration(cli::Call& call, machines::Runner& runner, backups::Backup backup, xml::Document cib)
       : call_(call),
-        steps_(steps),
+        runner_(runner),
         connector_(call),
         backup_(std::move(backup)),
         cib_(std::move(cib)) {}
 
   /// Changes nothing.
   Result<void> check() {
-    conf_ = nodes::content_of(backup_.nodes.front().files, nodes::kConfPath);
+    conf_ = services::content_of(backup_.nodes.front().files, machines::kConfPath);
     auto settings = corosync_conf::parse(conf_);
     if (!settings || settings->nodes.size() != backup_.nodes.size()) {
       return {Errc::kDigestMismatch, "the archive has no corosync.conf for its nodes"};
     }
     settings_ = *std::move(settings);
-    if (std::ranges::none_of(settings_.nodes, nodes::is_this_machine)) {
+    if (std::ranges::none_of(settings_.nodes, machines::is_this_machine)) {
       return {Errc::kNotFound, cat("this machine is not a node of the backup; run the command on ",
                                    backup_.nodes.front().name, ", with its old name and address")};
     }
@@ -69,41 +69,41 @@ class Restoration {
               "the running nodes have a newer corosync.conf; bring the others back with systole "
               "cluster add or start"};
     }
-    const auto more = cluster_command::check_machines(machines_);
+    const auto more = machines::check_machines(machines_);
     if (!more) return more.error();
     objections_.insert(objections_.end(), more->begin(), more->end());
     return {};
   }
 
   bool is_running() const {
-    return std::ranges::count(machines_, Machine::State::kRunning, &Machine::state) ==
+    return std::ranges::count(machines_, NewNode::State::kRunning, &NewNode::state) ==
            std::ssize(machines_);
   }
 
   /// For machines that are not running. Returns an exit code if the command ends here.
   Result<std::optional<int>> start_cluster() {
-    for (const std::string& sentence : describe()) steps_.say(sentence);
-    if (!objections_.empty() && !call_.has(apply_command::kForce))
-      return std::optional(steps_.refuse(objections_));
-    if (call_.has(apply_command::kDryRun)) return std::optional(steps_.finish() + 2);
+    for (const std::string& sentence : describe()) runner_.say(sentence);
+    if (!objections_.empty() && !call_.has(change::kForce))
+      return std::optional(runner_.refuse(objections_));
+    if (call_.has(change::kDryRun)) return std::optional(runner_.finish() + 2);
     Result<void> done;
-    if (!call_.has(apply_command::kYes))
-      done = apply_command::confirm("Write these files, and start the cluster?");
+    if (!call_.has(change::kYes))
+      done = change::confirm("Write these files, and start the cluster?");
     if (done) done = write_files();
-    std::vector<nodes::Session*> all(machines_.size());
-    std::ranges::transform(machines_, all.begin(), &Machine::session);
-    if (done) done = nodes::start_nodes(all, settings_, steps_);
+    std::vector<machines::Machine*> all(machines_.size());
+    std::ranges::transform(machines_, all.begin(), &NewNode::session);
+    if (done) done = machines::start_nodes(all, settings_, runner_);
     if (!done) return done.error();
     objections_.clear();
     return std::optional<int>();
   }
 
-  Result<int> apply(apply_command::Application& application) {
+  Result<int> apply(change::Application& application) {
     const process::UniqueFd file(::memfd_create("configuration", MFD_CLOEXEC));
     xml::Document wanted = cib_.clone();
     const xml::Element configuration = wanted.root().first_child("configuration");
-    verbs::remove_all_temporary(configuration);
-    plan_command::remove_recorded_values(configuration);
+    change::remove_all_temporary(configuration);
+    change::remove_recorded_values(configuration);
     for (const std::string_view name :
          {"cib-last-written", "remote-tls-port", "remote-clear-port"}) {
       wanted.root().remove_attribute(name);
@@ -111,11 +111,11 @@ class Restoration {
     if (!file || !process::write_all(file.get(), wanted.indented())) {
       return process::system_error("write the configuration", errno);
     }
-    nodes::UnitNames returning;
-    const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
+    machines::UnitNames returning;
+    const auto review = [&](change::Preview& preview, change::Review& found) {
       found.object(objections_);
-      returning = nodes::managed_units(configuration);
-      for (const std::string& unit : nodes::managed_units(preview.cib.root()))
+      returning = machines::managed_units(configuration);
+      for (const std::string& unit : machines::managed_units(preview.cib.root()))
         returning.erase(unit);
       for (const std::string& unit : returning) {
         preview.warnings.push_back(cat(unit, " is stopped and disabled on all nodes first."));
@@ -123,14 +123,14 @@ class Restoration {
       found.has_work =
           std::ranges::any_of(pending_, [](const auto& files) { return !files.empty(); });
       if (found.has_work) std::ranges::copy(describe(), std::back_inserter(preview.warnings));
-      apply_command::object_to_unordered_stops(preview, "first use systole stop", found);
+      change::object_to_unordered_stops(preview, "first use systole stop", found);
       return Result<void>();
     };
-    const auto prepare = [&](const plan_command::Preview&) {
-      steps_.note_change();
+    const auto prepare = [&](const change::Preview&) {
+      runner_.note_change();
       Result<void> done = write_files();
-      for (const Machine& machine : machines_) {
-        if (done) done = nodes::disable_units(*machine.session, returning, steps_);
+      for (const NewNode& machine : machines_) {
+        if (done) done = machines::disable_units(*machine.session, returning, runner_);
       }
       return done ? restore_ports() : done;
     };
@@ -141,41 +141,41 @@ class Restoration {
 
  private:
   /// A running node with the backup's key belongs to its cluster, whatever has changed since.
-  Result<Machine::State> find_state(nodes::Session& node, const backup::SavedNode& saved) {
-    const auto key = node.read(nodes::kKeyPath);
-    const auto conf = key ? node.read(nodes::kConfPath) : key;
-    const auto runs = conf ? nodes::is_active(node, "pacemaker") : conf.error();
+  Result<NewNode::State> find_state(machines::Machine& node, const backups::SavedNode& saved) {
+    const auto key = node.read(machines::kKeyPath);
+    const auto conf = key ? node.read(machines::kConfPath) : key;
+    const auto runs = conf ? machines::is_active(node, "pacemaker") : conf.error();
     if (!runs) return runs.error();
-    if (*runs && *key == nodes::content_of(saved.files, nodes::kKeyPath)) {
+    if (*runs && *key == services::content_of(saved.files, machines::kKeyPath)) {
       has_other_conf_ = has_other_conf_ || *conf != conf_;
-      return Machine::State::kRunning;
+      return NewNode::State::kRunning;
     }
-    return cluster_command::inspect(node, conf_, settings_);
+    return machines::inspect(node, conf_, settings_);
   }
 
-  Result<void> check_node(const corosync_conf::Node& node, const backup::SavedNode& saved) {
-    steps_.say(cat("Checking ", node.name, "."));
+  Result<void> check_node(const corosync_conf::Node& node, const backups::SavedNode& saved) {
+    runner_.say(cat("Checking ", node.name, "."));
     auto session = connector_.connect(node);
     const auto state = session ? find_state(**session, saved) : session.error();
-    auto files = state ? nodes::files_to_write(**session, saved.files) : state.error();
+    auto files = state ? services::files_to_write(**session, saved.files) : state.error();
     if (!files) return files.error();
     // The disk of a mirror may have been replaced since the backup.
-    std::erase_if(*files, [&](const nodes::StoredFile& file) {
-      return *state == Machine::State::kRunning && file.info.path.starts_with("/etc/drbd.d/") &&
+    std::erase_if(*files, [&](const services::StoredFile& file) {
+      return *state == NewNode::State::kRunning && file.info.path.starts_with("/etc/drbd.d/") &&
              file.info.path.ends_with(".res") && (*session)->read(file.info.path).value_or({});
     });
     machines_.push_back({node, session->get(), *state});
     sessions_.push_back(*std::move(session));
     pending_.push_back(*std::move(files));
-    return *state == Machine::State::kRunning ? Result<void>()
+    return *state == NewNode::State::kRunning ? Result<void>()
                                               : check_packages(*sessions_.back(), saved);
   }
 
-  Result<void> check_packages(nodes::Session& node, const backup::SavedNode& saved) {
+  Result<void> check_packages(machines::Machine& node, const backups::SavedNode& saved) {
     std::vector<ocf::AgentName> agents;
     if (saved.runs_sbd) agents.push_back({"systemd", "", "sbd"});
-    for (const xml::Element element : plan_command::elements_in(cib_.root())) {
-      const ocf::AgentName agent = plan_command::agent_of(element);
+    for (const xml::Element element : change::elements_in(cib_.root())) {
+      const ocf::AgentName agent = change::agent_of(element);
       const bool is_program = !agent.type.empty() && !agent.standard.empty() &&
                               agent.type != "remote" &&
                               (agent.standard != "stonith" || agent.type.starts_with("fence_"));
@@ -183,13 +183,13 @@ class Restoration {
         agents.push_back(agent);
     }
     for (const ocf::AgentName& agent : agents) {
-      const nodes::UnitNames units = nodes::units_of_agent(agent);
+      const machines::UnitNames units = machines::units_of_agent(agent);
       const std::string path = ocf::agent_path(agent).value_or(
           units.empty() ? "" : "/etc/systemd/system/" + *units.begin());
-      if (!nodes::content_of(saved.files, path).empty()) continue;
+      if (!services::content_of(saved.files, path).empty()) continue;
       const auto report = node.check_agent({agent, "restore"});
       if (!report) return report.error();
-      if (report->state != nodes::AgentReport::State::kMissing) continue;
+      if (report->state != machines::AgentReport::State::kMissing) continue;
       objections_.push_back(cat("on ", node.name(), ", ", report->reason));
     }
     return {};
@@ -199,11 +199,11 @@ class Restoration {
     std::vector<std::string> sentences = {cat("The backup is from ", backup_.time, ".")};
     for (std::size_t i = 0; i < machines_.size(); ++i) {
       std::vector<std::string> paths;
-      for (const nodes::StoredFile& file : pending_[i]) {
-        if (file.info.kind != nodes::FileInfo::Kind::kFolder) paths.push_back(file.info.path);
+      for (const services::StoredFile& file : pending_[i]) {
+        if (file.info.kind != machines::FileInfo::Kind::kFolder) paths.push_back(file.info.path);
       }
-      if (machines_[i].state == Machine::State::kUnused)
-        paths.insert(paths.begin(), nodes::kConfPath);
+      if (machines_[i].state == NewNode::State::kUnused)
+        paths.insert(paths.begin(), machines::kConfPath);
       const std::size_t more = paths.size() - std::min(paths.size(), kPathsShown);
       paths.resize(paths.size() - more);
       if (paths.empty()) continue;
@@ -214,24 +214,26 @@ class Restoration {
   }
 
   /// corosync.conf comes last, because it tells a later run that the machine is complete.
-  Result<void> write_node(const Machine& machine, const backup::SavedNode& saved,
-                          const nodes::StoredFiles& files) {
-    nodes::Session& node = *machine.session;
-    if (machine.state == Machine::State::kRunning) return nodes::write_files(node, files, steps_);
-    steps_.change(cat("Preparing ", node.name(), "."));
+  Result<void> write_node(const NewNode& machine, const backups::SavedNode& saved,
+                          const services::StoredFiles& files) {
+    machines::Machine& node = *machine.session;
+    if (machine.state == NewNode::State::kRunning)
+      return services::write_files(node, files, runner_);
+    runner_.change(cat("Preparing ", node.name(), "."));
     Result<void> done;
-    if (machine.state == Machine::State::kUnused) done = cluster_command::clear_machine(node);
-    if (done) done = nodes::write_files(node, files, steps_);
-    if (done) done = nodes::disable_units(node, nodes::managed_units(cib_.root()), steps_);
-    if (done) done = nodes::complete_guards(node, cib_.root().first_child("configuration"), steps_);
+    if (machine.state == NewNode::State::kUnused) done = machines::clear_machine(node);
+    if (done) done = services::write_files(node, files, runner_);
+    if (done) done = machines::disable_units(node, machines::managed_units(cib_.root()), runner_);
+    if (done)
+      done = machines::complete_guards(node, cib_.root().first_child("configuration"), runner_);
     if (done && saved.runs_sbd) done = node.execute({{"systemctl", "enable", "sbd"}});
-    return done ? cluster_command::install_cluster_files(node, "", conf_, settings_) : done;
+    return done ? machines::install_cluster_files(node, "", conf_, settings_) : done;
   }
 
   Result<void> write_files() {
     for (std::size_t i = 0; i < machines_.size(); ++i) {
       if (auto done = write_node(machines_[i], backup_.nodes[i], pending_[i]); !done) return done;
-      machines_[i].state = Machine::State::kRunning;
+      machines_[i].state = NewNode::State::kRunning;
       pending_[i].clear();
     }
     return {};
@@ -251,30 +253,30 @@ class Restoration {
   }
 
   cli::Call& call_;
-  nodes::Steps& steps_;
-  nodes::Connector connector_;
-  backup::Backup backup_;
+  machines::Runner& runner_;
+  machines::Connector connector_;
+  backups::Backup backup_;
   xml::Document cib_;
   std::string conf_;
   corosync_conf::Settings settings_;
   // These three are in the order of the backup's nodes.
-  std::vector<std::unique_ptr<nodes::Session>> sessions_;
-  std::vector<Machine> machines_;
-  std::vector<nodes::StoredFiles> pending_;
+  std::vector<std::unique_ptr<machines::Machine>> sessions_;
+  std::vector<NewNode> machines_;
+  std::vector<services::StoredFiles> pending_;
   std::vector<std::string> objections_;
   bool has_other_conf_ = false;
 };
 
-Result<int> restore(cli::Call& call, nodes::Steps& steps) {
+Result<int> restore(cli::Call& call, machines::Runner& runner) {
   if (call.arguments().empty()) return {Errc::kUsage, "name the file of the backup"};
-  auto application = apply_command::Application::open(call);
+  auto application = change::Application::open(call);
   if (application && !application->source().is_local()) {
     return {Errc::kUsage, "this command changes real machines; run it on a node"};
   }
-  auto saved = application ? backup::read_archive(call.arguments().front()) : application.error();
+  auto saved = application ? backups::read_archive(call.arguments().front()) : application.error();
   auto cib = saved ? xml::Document::parse(saved->cib) : saved.error();
   if (!cib) return cib.error();
-  Restoration restoration(call, steps, *std::move(saved), *std::move(cib));
+  Restoration restoration(call, runner, *std::move(saved), *std::move(cib));
   if (auto checked = restoration.check(); !checked) return checked.error();
   if (!restoration.is_running()) {
     const auto ended = restoration.start_cluster();
@@ -285,9 +287,9 @@ Result<int> restore(cli::Call& call, nodes::Steps& steps) {
 }
 
 Result<int> run_restore(cli::Call& call) {
-  nodes::Steps steps(call);
-  const auto code = restore(call, steps);
-  return code ? code : steps.explain(code.error());
+  machines::Runner runner(call);
+  const auto code = restore(call, runner);
+  return code ? code : runner.explain(code.error());
 }
 
 }  // namespace
@@ -297,7 +299,7 @@ cli::Command command() {
           .summary = "bring a cluster back from a backup, also on new machines",
           .usage = "FILE",
           .max_arguments = 1,
-          .options = apply_command::with_verb_options({nodes::kSshUser}),
+          .options = change::with_verb_options({machines::kSshUser}),
           .help = kRestoreHelp,
           .run = run_restore};
 }

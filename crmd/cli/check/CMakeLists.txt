@@ -21,7 +21,7 @@ systole_library(crmd_cli_check_rules
     unit_rules.cc
     suggestions.cc
     takeover_rules.cc
-  DEPS crmd_cli_nodes crmd_facts lib_ocf
+  DEPS crmd_facts crmd_services lib_ocf
 )
 
 systole_library(crmd_cli_check

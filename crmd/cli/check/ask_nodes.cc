@@ -3,22 +3,22 @@
 #include <algorithm>
 #include <future>
 
-#include "crmd/cli/nodes/conf_rollout.h"
-#include "crmd/cli/nodes/running_cluster.h"
-#include "crmd/cli/nodes/unit_guards.h"
-#include "crmd/cli/nodes/watched_paths.h"
+#include "crmd/machines/conf_rollout.h"
+#include "crmd/machines/running_cluster.h"
+#include "crmd/machines/unit_guards.h"
+#include "crmd/machines/watched_paths.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/unit_name.h"
 
 namespace systole::crmd::check_command {
 namespace {
 
-using Paths = std::map<std::string, nodes::Depth>;
+using Paths = std::map<std::string, machines::Depth>;
 
-base::Result<void> ask_agents(nodes::Session& node, const NodeQuestions& questions,
+base::Result<void> ask_agents(machines::Machine& node, const NodeQuestions& questions,
                               NodeAnswers& answers) {
-  using State = nodes::AgentReport::State;
-  for (const nodes::AgentRequest& request : questions.agents) {
+  using State = machines::AgentReport::State;
+  for (const machines::AgentRequest& request : questions.agents) {
     auto report = node.check_agent(request);
     if (!report) return report.error();
     const bool is_excused =
@@ -26,39 +26,40 @@ base::Result<void> ask_agents(nodes::Session& node, const NodeQuestions& questio
         (report->state == State::kInvalid && questions.cloned.contains(request.resource));
     const bool was_validated = request.agent.standard == "ocf" && report->state != State::kMissing;
     if (is_excused && was_validated) report->state = State::kReady;
-    if (!report->program.empty()) answers.asked.try_emplace(report->program, nodes::Depth::kItself);
+    if (!report->program.empty())
+      answers.asked.try_emplace(report->program, machines::Depth::kItself);
     answers.agents.emplace(request.resource, *std::move(report));
   }
   return {};
 }
 
-nodes::UnitNames unguarded_parts(nodes::UnitSurvey& survey, const std::string& name,
-                                 const nodes::UnitNames& mounts) {
-  nodes::UnitNames parts = nodes::parts_pulled_in(survey, name, mounts);
+machines::UnitNames unguarded_parts(machines::UnitSurvey& survey, const std::string& name,
+                                    const machines::UnitNames& mounts) {
+  machines::UnitNames parts = machines::parts_pulled_in(survey, name, mounts);
   parts.insert(name);
   std::erase_if(parts, [&](const std::string& part) {
-    const nodes::Unit& unit = survey.show(part);
-    return unit.value("LoadState") != "loaded" || nodes::has_guard(unit);
+    const machines::Unit& unit = survey.show(part);
+    return unit.value("LoadState") != "loaded" || machines::has_guard(unit);
   });
   return parts;
 }
 
-base::Result<void> ask_units(nodes::Session& node, const NodeQuestions& questions,
+base::Result<void> ask_units(machines::Machine& node, const NodeQuestions& questions,
                              NodeAnswers& answers) {
-  const auto is_unit = [](const nodes::AgentRequest& request) {
+  const auto is_unit = [](const machines::AgentRequest& request) {
     return request.agent.standard == "systemd" || request.agent.standard == "service";
   };
-  nodes::UnitNames managed;
-  nodes::UnitNames mounts;
-  for (const nodes::AgentRequest& request : questions.agents) {
+  machines::UnitNames managed;
+  machines::UnitNames mounts;
+  for (const machines::AgentRequest& request : questions.agents) {
     if (is_unit(request)) managed.insert(ocf::unit_name(request.agent.type));
     const auto directory = request.parameters.find("directory");
     if (base::to_lower(request.agent.type) == "filesystem" &&
         directory != request.parameters.end() && !questions.cloned.contains(request.resource))
       mounts.insert(ocf::mount_unit(directory->second));
   }
-  nodes::UnitSurvey survey(node, std::move(managed));
-  for (const nodes::AgentRequest& request : questions.agents) {
+  machines::UnitSurvey survey(node, std::move(managed));
+  for (const machines::AgentRequest& request : questions.agents) {
     // A clone is meant to run on several nodes.
     const bool is_cloned = questions.cloned.contains(request.resource);
     const auto origin = survey.find_boot_mount(request);
@@ -78,7 +79,7 @@ base::Result<void> ask_units(nodes::Session& node, const NodeQuestions& question
 
 base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::Node& machine,
                                    const NodeQuestions& questions) {
-  const auto node = nodes::Connector(call, nodes::Prompts::kNever).connect(machine);
+  const auto node = machines::Connector(call, machines::Prompts::kNever).connect(machine);
   if (!node) return node.error();
   NodeAnswers answers{.asked = questions.paths};
   if (auto asked = ask_agents(**node, questions, answers); !asked) return asked.error();
@@ -86,17 +87,17 @@ base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::N
   for (const auto& [path, depth] : answers.asked) {
     const auto files = (*node)->list(path, depth);
     if (!files) return files.error();
-    for (const nodes::FileInfo& file : *files) {
+    for (const machines::FileInfo& file : *files) {
       // A folder that a parameter names holds the service's data, and need not exist before it
       // starts.
-      if (depth == nodes::Depth::kTree || !file.digest.empty())
+      if (depth == machines::Depth::kTree || !file.digest.empty())
         answers.files.emplace(file.path, file);
     }
   }
   // A remote node has no links, and no Corosync.
   if (machine.links.empty()) return answers;
-  const auto conf = (*node)->read(nodes::kConfPath);
-  const auto refusal = conf ? nodes::conf_refusal(**node, conf->value_or("")) : conf;
+  const auto conf = (*node)->read(machines::kConfPath);
+  const auto refusal = conf ? machines::conf_refusal(**node, conf->value_or("")) : conf;
   if (!refusal) return refusal.error();
   answers.conf_refusal = *refusal;
   return answers;
@@ -104,15 +105,15 @@ base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::N
 
 /// What all nodes that run Corosync must have alike.
 Paths cluster_paths(const cli::Call& call, const Facts& facts, std::vector<std::string>& gaps) {
-  Paths paths = {{nodes::kConfPath, nodes::Depth::kItself},
-                 {nodes::kKeyPath, nodes::Depth::kItself}};
-  if (facts.sbd) paths.emplace(facts::sbd_path(), nodes::Depth::kItself);
-  auto cluster = nodes::RunningCluster::open(call);
+  Paths paths = {{machines::kConfPath, machines::Depth::kItself},
+                 {machines::kKeyPath, machines::Depth::kItself}};
+  if (facts.sbd) paths.emplace(facts::sbd_path(), machines::Depth::kItself);
+  auto cluster = machines::RunningCluster::open(call);
   const auto own = cluster ? cluster->own_session() : cluster.error();
-  const auto watched = own ? nodes::read_watched_paths(**own) : own.error();
+  const auto watched = own ? machines::read_watched_paths(**own) : own.error();
   if (!watched)
     gaps.push_back(base::cat("The paths of systole sync: ", watched.error().message, "."));
-  for (const std::string& path : watched.value_or({})) paths[path] = nodes::Depth::kTree;
+  for (const std::string& path : watched.value_or({})) paths[path] = machines::Depth::kTree;
   return paths;
 }
 

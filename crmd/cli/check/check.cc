@@ -2,8 +2,8 @@
 #include "crmd/cli/check/report.h"
 #include "crmd/cli/check/suggestions.h"
 #include "crmd/cli/check/switch_check.h"
-#include "crmd/cli/nodes/connector.h"
 #include "crmd/facts/source.h"
+#include "crmd/machines/connector.h"
 #include "lib/base/strings.h"
 #include "lib/cli/command.h"
 #include "policy/view/last_drill.h"
@@ -91,7 +91,7 @@ cli::Command command() {
   return {.name = "check",
           .summary = "find risks in the configuration, and estimate the failover time",
           .options = {facts::kLive, facts::kFile, facts::kCorosyncConf, facts::kSbdConfig,
-                      kDatabase, kIgnore, kSwitch, kNoSsh, nodes::kSshUser},
+                      kDatabase, kIgnore, kSwitch, kNoSsh, machines::kSshUser},
           .help = kCheckHelp,
           .run = run};
 }

@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "crmd/cli/check/rules.h"
-#include "crmd/cli/nodes/timeouts.h"
+#include "crmd/machines/timeouts.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
 
@@ -12,13 +12,13 @@ namespace {
 std::string retune_command(const corosync_conf::Settings& corosync) {
   return base::cat(
       "systole cluster tune --tolerate ",
-      base::cib_duration(std::min(nodes::tolerance_of(corosync), nodes::kMostTolerance)));
+      base::cib_duration(std::min(machines::tolerance_of(corosync), machines::kMostTolerance)));
 }
 
 }  // namespace
 
 Findings find_short_consensus(const Facts& facts) {
-  if (!facts.corosync || !nodes::has_short_consensus(*facts.corosync)) return {};
+  if (!facts.corosync || !machines::has_short_consensus(*facts.corosync)) return {};
   const corosync_conf::Settings& corosync = *facts.corosync;
   return {{.subject = "",
            .problem = base::cat("Corosync's consensus timeout of ", corosync.consensus.count(),

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "crmd/cli/nodes/agent_check.h"
-#include "crmd/cli/nodes/files.h"
-#include "crmd/cli/nodes/unit_survey.h"
+#include "crmd/machines/agent_check.h"
+#include "crmd/machines/files.h"
+#include "crmd/machines/unit_survey.h"
 
 /// Whether each node could take over: what it is asked, and what it has answered.
 namespace systole::crmd::check_command {
@@ -16,25 +16,25 @@ namespace systole::crmd::check_command {
 struct Facts;
 
 struct NodeQuestions {
-  std::vector<nodes::AgentRequest> agents{};
+  std::vector<machines::AgentRequest> agents{};
   /// These resources lie on a file system that the cluster mounts, or need what it tells a clone.
   /// A failed validation says nothing about the node then.
   std::set<std::string> only_installed{};
   std::set<std::string> cloned{};
-  std::map<std::string, nodes::Depth> paths{};
+  std::map<std::string, machines::Depth> paths{};
 };
 
 /// By node name. A node is asked about the resources that no location constraint keeps from it.
 std::map<std::string, NodeQuestions> standby_questions(const Facts& facts);
 
 struct NodeAnswers {
-  std::map<std::string, nodes::AgentReport> agents{};  ///< by resource
-  std::map<std::string, nodes::Depth> asked{};
-  std::map<std::string, nodes::FileInfo> files{};       ///< by path
+  std::map<std::string, machines::AgentReport> agents{};  ///< by resource
+  std::map<std::string, machines::Depth> asked{};
+  std::map<std::string, machines::FileInfo> files{};    ///< by path
   std::optional<std::string> conf_refusal{};            ///< why Corosync refuses its corosync.conf
-  std::map<std::string, nodes::UnitReport> units{};     ///< by resource
+  std::map<std::string, machines::UnitReport> units{};  ///< by resource
   std::map<std::string, std::string> boot_mounts{};     ///< what else mounts it, by resource
-  std::map<std::string, nodes::UnitNames> unguarded{};  ///< by resource
+  std::map<std::string, machines::UnitNames> unguarded{};  ///< by resource
 };
 
 }  // namespace systole::crmd::check_command

@@ -11,7 +11,7 @@ namespace systole::crmd::check_command {
 namespace {
 
 using base::cat;
-using AgentState = nodes::AgentReport::State;
+using AgentState = machines::AgentReport::State;
 
 /// Files in these folders, or with these endings, are written while a service runs.
 constexpr std::string_view kVolatileFolders = "/run /var /tmp /dev /proc /sys";
@@ -57,7 +57,7 @@ bool follows_mount(const Facts& facts, const policy::Resource& resource) {
 }
 
 /// The values that the agent uses, with the defaults of its metadata.
-std::vector<std::string> values_of(const nodes::AgentRequest& request,
+std::vector<std::string> values_of(const machines::AgentRequest& request,
                                    const ocf::Metadata* metadata) {
   std::vector<std::string> values;
   for (const auto& [name, value] : request.parameters) values.push_back(value);
@@ -71,7 +71,7 @@ std::vector<std::string> values_of(const nodes::AgentRequest& request,
 
 /// Agents such as PAF and DRBD refuse to validate without what a real operation gets.
 void add_operation_environment(const Facts& facts, policy::RscId id, policy::NodeId node,
-                               nodes::AgentRequest& request) {
+                               machines::AgentRequest& request) {
   if (request.agent.standard != "ocf") return;
   const auto add = [&](std::string_view name, const auto& value) {
     request.parameters.emplace("CRM_meta_" + crmd::facts::with_underscores(name), cat(value));
@@ -96,7 +96,7 @@ void add_operation_environment(const Facts& facts, policy::RscId id, policy::Nod
 void add_question(const Facts& facts, policy::RscId id, policy::NodeId node,
                   const std::vector<std::string>& mounted, NodeQuestions& questions) {
   const policy::Resource& resource = facts.status.resource(id);
-  nodes::AgentRequest request{agent_name(resource), std::string(resource.base_id)};
+  machines::AgentRequest request{agent_name(resource), std::string(resource.base_id)};
   for (const model::NameValue& pair : policy::parameters_on(facts.status, id, node)) {
     request.parameters.emplace(pair.name, pair.value);
   }
@@ -111,7 +111,7 @@ void add_question(const Facts& facts, policy::RscId id, policy::NodeId node,
     } else if (path.starts_with('/') &&
                std::ranges::none_of(base::split(kVolatileFolders, " "), contains) &&
                std::ranges::none_of(base::split(kVolatileEndings, " "), ends)) {
-      questions.paths.try_emplace(path, nodes::Depth::kItself);
+      questions.paths.try_emplace(path, machines::Depth::kItself);
     }
   }
   if (request.agent.standard != "ocf" && request.agent.standard != "stonith") {
@@ -121,7 +121,7 @@ void add_question(const Facts& facts, policy::RscId id, policy::NodeId node,
     for (const std::string& path :
          {"/etc/" + name, cat("/etc/", name, ".conf"), "/etc/default/" + name,
           cat("/etc/systemd/system/", unit, ".d")}) {
-      if (!name.empty()) questions.paths[path] = nodes::Depth::kTree;
+      if (!name.empty()) questions.paths[path] = machines::Depth::kTree;
     }
   }
   add_operation_environment(facts, id, node, request);
@@ -165,13 +165,13 @@ Findings find_agents(const Facts& facts, const std::vector<AgentState>& states,
 
 bool was_asked_for(const NodeAnswers& answers, const std::string& path) {
   return std::ranges::any_of(answers.asked, [&](const auto& question) {
-    return question.second == nodes::Depth::kTree ? is_below(path, question.first)
-                                                  : path == question.first;
+    return question.second == machines::Depth::kTree ? is_below(path, question.first)
+                                                     : path == question.first;
   });
 }
 
 /// How `other` differs from a file that `node` has; empty if it does not, or was not asked.
-std::string sentence_on(const std::string& node, const nodes::FileInfo& file,
+std::string sentence_on(const std::string& node, const machines::FileInfo& file,
                         const std::string& name, const NodeAnswers& other) {
   const auto found = other.files.find(file.path);
   if (found == other.files.end()) {
@@ -181,7 +181,7 @@ std::string sentence_on(const std::string& node, const nodes::FileInfo& file,
     const bool is_missing = was_asked_for(other, file.path) && !lacks_folder;
     return is_missing ? cat(file.path, " exists on ", node, ", but not on ", name, ".") : "";
   }
-  std::string difference = nodes::difference_of(file, found->second);
+  std::string difference = machines::difference_of(file, found->second);
   if (difference.empty() && file.digest != found->second.digest)
     difference = "the content behind the link";
   return difference.empty() ? ""

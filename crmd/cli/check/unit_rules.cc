@@ -23,20 +23,20 @@ void merge_finding(Finding finding, Findings& findings) {
 }
 
 Finding starter_finding(const std::string& resource, const std::string& node,
-                        const std::string& unit, const nodes::Starter& starter) {
+                        const std::string& unit, const machines::Starter& starter) {
   using base::cat;
   using base::shell_quote;
   Finding finding{
       .subject = resource,
       .problem = cat("On ", node, ", ", starter.unit, " can start ", unit, " without the cluster."),
       .consequence = "The service can run on two nodes at once.",
-      .fix = cat("On every node, ", nodes::advice_on_dependent(starter.unit), ".")};
-  if (starter.kind == nodes::Starter::Kind::kDependent) return finding;
+      .fix = cat("On every node, ", machines::advice_on_dependent(starter.unit), ".")};
+  if (starter.kind == machines::Starter::Kind::kDependent) return finding;
   finding.fix = cat("Disable ", starter.unit, " on every node.");
   const std::string other = shell_quote(starter.unit);
-  if (starter.kind == nodes::Starter::Kind::kTrigger) {
+  if (starter.kind == machines::Starter::Kind::kTrigger) {
     finding.fix += " Let it start and stop with the service.";
-    const nodes::TriggerDropIn file = nodes::trigger_drop_in(unit, starter.unit);
+    const machines::TriggerDropIn file = machines::trigger_drop_in(unit, starter.unit);
     std::string print = "printf '%s\\n'";
     for (const std::string_view line : base::split(file.content, "\n")) {
       print += " " + shell_quote(line);
@@ -73,7 +73,7 @@ Findings find_other_starters(const Facts& facts) {
   Findings findings;
   for (const auto& [node, answers] : facts.standby) {
     for (const auto& [resource, report] : answers.units) {
-      for (const nodes::Starter& starter : report.starters) {
+      for (const machines::Starter& starter : report.starters) {
         merge_finding(starter_finding(resource, node, report.unit.id(), starter), findings);
       }
     }
@@ -111,7 +111,7 @@ Findings find_boot_mounts(const Facts& facts) {
            .problem = base::cat("On ", node, ", ", origin, " mounts the device or directory of ",
                                 resource, " without the cluster."),
            .consequence = "A file system that two nodes mount at once can be destroyed.",
-           .fix = base::cat("On every node, ", nodes::advice_on_boot_mount(origin), ".")},
+           .fix = base::cat("On every node, ", machines::advice_on_boot_mount(origin), ".")},
           findings);
     }
   }

@@ -1,8 +1,8 @@
 #include <algorithm>
 
-#include "crmd/cli/fence/manual.h"
-#include "crmd/cli/nodes/steps.h"
 #include "crmd/facts/source.h"
+#include "crmd/fences/questions.h"
+#include "crmd/machines/runner.h"
 #include "lib/base/strings.h"
 #include "lib/cli/command.h"
 #include "lib/cli/json.h"
@@ -80,11 +80,11 @@ base::Result<int> release(cli::Call& call, const std::string& resource, const st
     if (!claim) return claim.error();
     if (claim->pinned) question.insert(0, "An operation in progress may still start it there.\n");
   }
-  if (auto agreed = fence_command::ask_unless_yes(call, question); !agreed) return agreed.error();
+  if (auto agreed = fences::ask_unless_yes(call, question); !agreed) return agreed.error();
   if (auto done = client::release_claim(resource, node); !done) return done.error();
-  nodes::Steps steps(call);
-  steps.change(cat("Released the claim of ", node, " on ", resource, "."));
-  return steps.finish();
+  machines::Runner runner(call);
+  runner.change(cat("Released the claim of ", node, " on ", resource, "."));
+  return runner.finish();
 }
 
 base::Result<void> require_local_cluster(const cli::Call& call) {

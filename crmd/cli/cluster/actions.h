@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "crmd/cli/nodes/steps.h"
+#include "crmd/machines/runner.h"
 #include "lib/cli/command.h"
 
 /// The actions of `systole cluster`. Each returns the exit code.
@@ -25,7 +25,7 @@ inline constexpr cli::CommandOption kConfirm{
 struct Invocation {
   cli::Call& call;
   std::vector<std::string> words;  ///< the arguments after the action
-  nodes::Steps& steps;
+  machines::Runner& runner;
 };
 
 base::Result<int> create(const Invocation& invocation);

@@ -1,11 +1,11 @@
 #include <algorithm>
 #include <array>
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/apply/working_directory.h"
+#include "crmd/change/application.h"
+#include "crmd/change/working_directory.h"
 #include "crmd/cli/cluster/actions.h"
-#include "crmd/cli/nodes/connector.h"
-#include "crmd/cli/nodes/server.h"
+#include "crmd/machines/connector.h"
+#include "crmd/machines/server.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {
@@ -66,8 +66,8 @@ constexpr std::array kActionRows = {
 };
 
 std::vector<cli::CommandOption> cluster_options() {
-  std::vector<cli::CommandOption> options = apply_command::with_verb_options(
-      {kTolerate, kName, kQdevice, kAll, kRolling, kConfirm, nodes::kSshUser});
+  std::vector<cli::CommandOption> options = change::with_verb_options(
+      {kTolerate, kName, kQdevice, kAll, kRolling, kConfirm, machines::kSshUser});
   std::erase_if(options, [](const cli::CommandOption& option) {
     return option.name == facts::kFile.name || option.name == facts::kLive.name ||
            option.name == "no-wait";
@@ -78,7 +78,7 @@ std::vector<cli::CommandOption> cluster_options() {
 base::Result<int> run_action(cli::Call& call) {
   const std::vector<std::string>& arguments = call.arguments();
   const std::string action = arguments.empty() ? "" : arguments.front();
-  if (action == "serve") return nodes::serve();
+  if (action == "serve") return machines::serve();
   const auto* row = std::ranges::find(kActionRows, action, &ActionRow::name);
   if (row == kActionRows.end()) {
     return {base::Errc::kUsage,
@@ -97,10 +97,10 @@ base::Result<int> run_action(cli::Call& call) {
     return {base::Errc::kUsage,
             "CIB_file, CIB_shadow or CIB_port is set, but this command changes real machines"};
   }
-  apply_command::leave_working_directory();
-  nodes::Steps steps(call);
-  const auto code = row->run({call, {arguments.begin() + 1, arguments.end()}, steps});
-  return code ? code : steps.explain(code.error());
+  change::leave_working_directory();
+  machines::Runner runner(call);
+  const auto code = row->run({call, {arguments.begin() + 1, arguments.end()}, runner});
+  return code ? code : runner.explain(code.error());
 }
 
 }  // namespace

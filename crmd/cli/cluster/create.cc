@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "crmd/cli/apply/application.h"
+#include "crmd/change/application.h"
 #include "crmd/cli/cluster/actions.h"
 #include "crmd/cli/cluster/new_conf.h"
-#include "crmd/cli/cluster/new_node.h"
 #include "crmd/cli/cluster/quorum_device.h"
-#include "crmd/cli/nodes/timeouts.h"
 #include "crmd/facts/fence_agents.h"
+#include "crmd/machines/new_node.h"
+#include "crmd/machines/timeouts.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
 #include "lib/process/file.h"
@@ -28,7 +28,7 @@ constexpr std::chrono::seconds kToleranceOfGuests{10};
 class Creation {
  public:
   Creation(const Invocation& invocation, std::string text, corosync_conf::Settings settings)
-      : steps_(invocation.steps),
+      : runner_(invocation.runner),
         connector_(invocation.call),
         text_(std::move(text)),
         settings_(std::move(settings)) {}
@@ -36,54 +36,55 @@ class Creation {
   /// Changes nothing, and returns the objections.
   base::Result<std::vector<std::string>> check() {
     for (const corosync_conf::Node& node : settings_.nodes) {
-      steps_.say(base::cat("Checking ", node.name, "."));
+      runner_.say(base::cat("Checking ", node.name, "."));
       auto session = connector_.connect(node);
-      const auto state = session ? inspect(**session, text_, settings_) : session.error();
+      const auto state = session ? machines::inspect(**session, text_, settings_) : session.error();
       if (!state) return state.error();
       machines_.push_back({node, session->get(), *state});
       sessions_.push_back(*std::move(session));
     }
     // A machine from an earlier run has the key and the certificate for the others.
-    std::ranges::stable_sort(machines_, std::greater(), &Machine::state);
-    if (settings_.device && machines_.front().state == Machine::State::kUnused) {
-      steps_.say(base::cat("Checking the quorum device ", settings_.device->host, "."));
+    std::ranges::stable_sort(machines_, std::greater(), &machines::NewNode::state);
+    if (settings_.device && machines_.front().state == machines::NewNode::State::kUnused) {
+      runner_.say(base::cat("Checking the quorum device ", settings_.device->host, "."));
       auto qnetd = connect_to_qnetd(connector_, settings_.device->host);
       if (!qnetd) return qnetd.error();
       qnetd_ = *std::move(qnetd);
     }
-    return check_machines(machines_);
+    return machines::check_machines(machines_);
   }
 
   base::Result<void> carry_out() {
     const auto key = choose_key();
     if (!key) return key.error();
-    std::vector<nodes::Session*> all;
-    for (const Machine& machine : machines_) {
+    std::vector<machines::Machine*> all;
+    for (const machines::NewNode& machine : machines_) {
       all.push_back(machine.session);
-      base::Result<void> done = machine.state == Machine::State::kUnused ? prepare(*machine.session)
-                                                                         : base::Result<void>();
-      if (done && machine.state != Machine::State::kRunning) {
-        done = install_cluster_files(*machine.session, *key, text_, settings_);
+      base::Result<void> done = machine.state == machines::NewNode::State::kUnused
+                                    ? prepare(*machine.session)
+                                    : base::Result<void>();
+      if (done && machine.state != machines::NewNode::State::kRunning) {
+        done = machines::install_cluster_files(*machine.session, *key, text_, settings_);
       }
       if (!done) return done;
     }
-    base::Result<void> done = nodes::start_nodes(all, settings_, steps_);
-    for (nodes::Session* node : all) {
+    base::Result<void> done = machines::start_nodes(all, settings_, runner_);
+    for (machines::Machine* node : all) {
       if (done && settings_.device) done = await_quorum_device(*node);
     }
     return done;
   }
 
   bool has_virtual_machine() const {
-    return std::ranges::any_of(machines_, [](const Machine& machine) {
+    return std::ranges::any_of(machines_, [](const machines::NewNode& machine) {
       return machine.session->run({{"systemd-detect-virt", "--vm", "--quiet"}}).ok();
     });
   }
 
  private:
   base::Result<std::string> choose_key() {
-    if (machines_.front().state != Machine::State::kUnused) {
-      const auto key = machines_.front().session->read(nodes::kKeyPath);
+    if (machines_.front().state != machines::NewNode::State::kUnused) {
+      const auto key = machines_.front().session->read(machines::kKeyPath);
       if (!key) return key.error();
       if (key->has_value()) return key->value_or("");
     }
@@ -94,36 +95,36 @@ class Creation {
     return key;
   }
 
-  base::Result<void> prepare(nodes::Session& node) {
-    steps_.change(base::cat("Writing the key and corosync.conf on ", node.name(), "."));
-    if (auto cleared = clear_machine(node); !cleared || !settings_.device) return cleared;
-    nodes::Session& first = *machines_.front().session;
+  base::Result<void> prepare(machines::Machine& node) {
+    runner_.change(base::cat("Writing the key and corosync.conf on ", node.name(), "."));
+    if (auto cleared = machines::clear_machine(node); !cleared || !settings_.device) return cleared;
+    machines::Machine& first = *machines_.front().session;
     return &node == &first ? issue_certificate(*qnetd_, node, settings_.cluster_name)
                            : copy_certificate(first, node);
   }
 
-  nodes::Steps& steps_;
-  nodes::Connector connector_;
+  machines::Runner& runner_;
+  machines::Connector connector_;
   std::string text_;
   corosync_conf::Settings settings_;
-  std::vector<std::unique_ptr<nodes::Session>> sessions_;
-  std::unique_ptr<nodes::Session> qnetd_;
-  std::vector<Machine> machines_;
+  std::vector<std::unique_ptr<machines::Machine>> sessions_;
+  std::unique_ptr<machines::Machine> qnetd_;
+  std::vector<machines::NewNode> machines_;
 };
 
 }  // namespace
 
 base::Result<int> create(const Invocation& invocation) {
   cli::Call& call = invocation.call;
-  const auto tolerance = call.duration(kTolerate, nodes::kUsualTolerance, nodes::kLeastTolerance,
-                                       nodes::kMostTolerance);
+  const auto tolerance = call.duration(kTolerate, machines::kUsualTolerance,
+                                       machines::kLeastTolerance, machines::kMostTolerance);
   if (!tolerance) return tolerance.error();
   if (call.value(kQdevice) == "") return {base::Errc::kUsage, "the host of --qdevice is empty"};
   const auto conf = make_conf({call.value(kName).value_or(""), invocation.words,
                                call.value(kQdevice).value_or(""), *tolerance});
   const auto settings = conf ? corosync_conf::parse(conf->text()) : conf.error();
   if (!settings) return settings.error();
-  if (call.has(apply_command::kDryRun)) {
+  if (call.has(change::kDryRun)) {
     if (call.wants_json()) return {base::Errc::kUsage, "--dry-run prints a file, and has no JSON"};
     call.print(conf->text());
     return 0;
@@ -131,21 +132,21 @@ base::Result<int> create(const Invocation& invocation) {
   Creation creation(invocation, conf->text(), *settings);
   const auto objections = creation.check();
   if (!objections) return objections.error();
-  nodes::Steps& steps = invocation.steps;
-  if (!objections->empty() && !call.has(apply_command::kForce)) return steps.refuse(*objections);
+  machines::Runner& runner = invocation.runner;
+  if (!objections->empty() && !call.has(change::kForce)) return runner.refuse(*objections);
   if (auto done = creation.carry_out(); !done) return done.error();
-  steps.say(base::cat("The cluster ", settings->cluster_name, " is running."));
-  steps.say(base::cat("A node that is silent for ", text::duration_text(*tolerance),
-                      " counts as lost, even if it has only paused; see --tolerate."));
+  runner.say(base::cat("The cluster ", settings->cluster_name, " is running."));
+  runner.say(base::cat("A node that is silent for ", text::duration_text(*tolerance),
+                       " counts as lost, even if it has only paused; see --tolerate."));
   if (*tolerance < kToleranceOfGuests && creation.has_virtual_machine()) {
-    steps.say(
+    runner.say(
         base::cat("A snapshot or a migration can pause a virtual machine for longer. To "
                   "allow for that, run: systole cluster tune --tolerate ",
                   kToleranceOfGuests.count(), "s"));
   }
-  steps.say("Services start only when the cluster can fence; see systole fence --help.");
-  steps.say(base::cat(facts::kFencingChoices, "."));
-  return steps.finish();
+  runner.say("Services start only when the cluster can fence; see systole fence --help.");
+  runner.say(base::cat(facts::kFencingChoices, "."));
+  return runner.finish();
 }
 
 }  // namespace systole::crmd::cluster_command

@@ -1,10 +1,10 @@
 // systole cluster destroy.
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/backup/collect.h"
+#include "crmd/backups/collect.h"
+#include "crmd/change/application.h"
 #include "crmd/cli/cluster/actions.h"
-#include "crmd/cli/cluster/new_node.h"
-#include "crmd/cli/fence/manual.h"
+#include "crmd/fences/questions.h"
+#include "crmd/machines/new_node.h"
 #include "lib/base/strings.h"
 #include "lib/text/time_text.h"
 
@@ -12,10 +12,10 @@ namespace systole::crmd::cluster_command {
 namespace {
 
 /// The cluster stops none of them, and afterwards nothing would keep a second copy from starting.
-std::vector<std::string> unmanaged_services(const std::vector<nodes::Session*>& all) {
+std::vector<std::string> unmanaged_services(const std::vector<machines::Machine*>& all) {
   std::vector<std::string> sentences;
-  for (nodes::Session* node : all) {
-    const auto seen = nodes::observe(*node);
+  for (machines::Machine* node : all) {
+    const auto seen = machines::observe(*node);
     if (!seen) continue;
     for (const policy::view::Resource& each : seen->view.resources) {
       if (each.kind != model::ResourceKind::kPrimitive || each.nodes.empty() ||
@@ -35,16 +35,16 @@ base::Result<int> destroy(const Invocation& invocation) {
   if (!invocation.words.empty()) {
     return {base::Errc::kUsage, "'destroy' takes no node; to take one out, use 'remove'"};
   }
-  nodes::Steps& steps = invocation.steps;
-  auto cluster = nodes::RunningCluster::open(invocation.call);
+  machines::Runner& runner = invocation.runner;
+  auto cluster = machines::RunningCluster::open(invocation.call);
   const auto all = cluster ? cluster->sessions() : cluster.error();
   if (!all) return all.error();
   if (const auto objections = unmanaged_services(*all);
-      !objections.empty() && !invocation.call.has(apply_command::kForce)) {
-    return steps.refuse(objections);
+      !objections.empty() && !invocation.call.has(change::kForce)) {
+    return runner.refuse(objections);
   }
   const corosync_conf::Settings& settings = cluster->settings();
-  base::Result<void> done = fence_command::ask_unless_yes(
+  base::Result<void> done = fences::ask_unless_yes(
       invocation.call,
       base::cat("This stops all services, and takes the cluster ", settings.cluster_name,
                 " off its ", all->size(), " nodes. Destroy it?"));
@@ -53,18 +53,18 @@ base::Result<int> destroy(const Invocation& invocation) {
   std::erase(time, ':');
   const std::string path =
       base::cat("/var/backups/systole-", time.substr(0, time.find('.')), ".tar.gz");
-  if (done) done = backup::make_backup(*cluster, path, steps);
-  if (done) done = nodes::stop_nodes(*all, steps);
+  if (done) done = backups::make_backup(*cluster, path, runner);
+  if (done) done = machines::stop_nodes(*all, runner);
   // This machine comes last, so that the command can be repeated.
-  for (nodes::Session* node : *all) {
-    if (done) done = retire(*node, settings, steps);
+  for (machines::Machine* node : *all) {
+    if (done) done = machines::retire(*node, settings, runner);
   }
   if (!done) return done.error();
-  steps.say(
+  runner.say(
       "The cluster is gone. The data of its services are untouched, and their units stay "
       "disabled.");
-  steps.say(base::cat("To bring it back, run: systole restore ", path));
-  return steps.finish();
+  runner.say(base::cat("To bring it back, run: systole restore ", path));
+  return runner.finish();
 }
 
 }  // namespace systole::crmd::cluster_command

@@ -2,17 +2,17 @@
 
 #include <algorithm>
 
-#include "crmd/cli/apply/application.h"
+#include "crmd/change/application.h"
 #include "crmd/cli/cluster/actions.h"
-#include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/machines/running_cluster.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {
 namespace {
 
-using Sessions = std::vector<nodes::Session*>;
+using Sessions = std::vector<machines::Machine*>;
 
-base::Result<Sessions> chosen_nodes(nodes::RunningCluster& cluster, const Invocation& invocation,
+base::Result<Sessions> chosen_nodes(machines::RunningCluster& cluster, const Invocation& invocation,
                                     bool all) {
   if (all != invocation.words.empty()) {
     return {base::Errc::kUsage, "name the nodes, or give --all"};
@@ -27,18 +27,18 @@ base::Result<Sessions> chosen_nodes(nodes::RunningCluster& cluster, const Invoca
   return chosen;
 }
 
-base::Result<std::vector<std::string>> objections_to_stop(const nodes::RunningCluster& cluster,
+base::Result<std::vector<std::string>> objections_to_stop(const machines::RunningCluster& cluster,
                                                           const Sessions& chosen) {
   std::vector<std::string> names;
-  for (const nodes::Session* node : chosen) names.push_back(node->name());
-  for (nodes::Session* node : chosen) {
-    const auto runs = nodes::is_active(*node, "pacemaker");
+  for (const machines::Machine* node : chosen) names.push_back(node->name());
+  for (machines::Machine* node : chosen) {
+    const auto runs = machines::is_active(*node, "pacemaker");
     if (!runs) return runs.error();
     if (!*runs) continue;
-    const auto seen = nodes::observe(*node);
+    const auto seen = machines::observe(*node);
     if (!seen) return seen.error();
-    apply_command::Review found{cluster.objections_to_stop(*seen, names)};
-    found.object(nodes::RunningCluster::objections_to_leave(*seen, names));
+    change::Review found{cluster.objections_to_stop(*seen, names)};
+    found.object(machines::RunningCluster::objections_to_leave(*seen, names));
     return found.objections;
   }
   return std::vector<std::string>();
@@ -47,34 +47,35 @@ base::Result<std::vector<std::string>> objections_to_stop(const nodes::RunningCl
 }  // namespace
 
 base::Result<int> start(const Invocation& invocation) {
-  auto cluster = nodes::RunningCluster::open(invocation.call);
+  auto cluster = machines::RunningCluster::open(invocation.call);
   const auto chosen =
       cluster ? chosen_nodes(*cluster, invocation, invocation.call.has(kAll)) : cluster.error();
   if (!chosen) return chosen.error();
-  const auto started = cluster->start(*chosen, invocation.steps);
-  const auto seen = started ? nodes::observe(*chosen->front()) : started.error();
+  const auto started = cluster->start(*chosen, invocation.runner);
+  const auto seen = started ? machines::observe(*chosen->front()) : started.error();
   if (!seen) return seen.error();
-  invocation.steps.say(seen->view.cluster.quorate
-                           ? "The nodes are online."
-                           : "The nodes are online, but need more nodes for quorum. To go on "
-                             "without the others, run: systole cluster unblock");
-  return invocation.steps.finish();
+  invocation.runner.say(seen->view.cluster.quorate
+                            ? "The nodes are online."
+                            : "The nodes are online, but need more nodes for quorum. To go on "
+                              "without the others, run: systole cluster unblock");
+  return invocation.runner.finish();
 }
 
 base::Result<int> stop(const Invocation& invocation) {
   const cli::Call& call = invocation.call;
-  auto cluster = nodes::RunningCluster::open(call);
+  auto cluster = machines::RunningCluster::open(call);
   const auto chosen =
       cluster ? chosen_nodes(*cluster, invocation, call.has(kAll)) : cluster.error();
   if (!chosen) return chosen.error();
-  if (!call.has(kAll) && !call.has(apply_command::kForce)) {
+  if (!call.has(kAll) && !call.has(change::kForce)) {
     const auto objections = objections_to_stop(*cluster, *chosen);
     if (!objections) return objections.error();
-    if (!objections->empty()) return invocation.steps.refuse(*objections);
+    if (!objections->empty()) return invocation.runner.refuse(*objections);
   }
-  if (auto stopped = nodes::stop_nodes(*chosen, invocation.steps); !stopped) return stopped.error();
-  invocation.steps.say("The nodes are stopped. They start again at boot.");
-  return invocation.steps.finish();
+  if (auto stopped = machines::stop_nodes(*chosen, invocation.runner); !stopped)
+    return stopped.error();
+  invocation.runner.say("The nodes are stopped. They start again at boot.");
+  return invocation.runner.finish();
 }
 
 base::Result<int> restart(const Invocation& invocation) {
@@ -82,25 +83,25 @@ base::Result<int> restart(const Invocation& invocation) {
     return {base::Errc::kUsage,
             "give --rolling, or use 'stop --all' and 'start --all' to restart all nodes at once"};
   }
-  auto cluster = nodes::RunningCluster::open(invocation.call);
+  auto cluster = machines::RunningCluster::open(invocation.call);
   const auto chosen =
       cluster ? chosen_nodes(*cluster, invocation, invocation.words.empty()) : cluster.error();
   if (!chosen) return chosen.error();
   // An interrupted run may have left a node stopped.
-  auto started = cluster->start(*chosen, invocation.steps);
+  auto started = cluster->start(*chosen, invocation.runner);
   if (!started) return started.error();
   for (auto node = chosen->begin(); node != chosen->end(); ++node) {
-    const auto seen = nodes::observe(**node);
+    const auto seen = machines::observe(**node);
     if (!seen) return seen.error();
     // A service may have failed on a node that was restarted before.
     const auto objections = cluster->objections_to_restart(*seen, {node, chosen->end()});
-    if (!objections.empty() && !invocation.call.has(apply_command::kForce)) {
-      return invocation.steps.refuse(objections);
+    if (!objections.empty() && !invocation.call.has(change::kForce)) {
+      return invocation.runner.refuse(objections);
     }
-    if (auto done = cluster->restart(**node, invocation.steps); !done) return done.error();
+    if (auto done = cluster->restart(**node, invocation.runner); !done) return done.error();
   }
-  invocation.steps.say("The nodes have been restarted.");
-  return invocation.steps.finish();
+  invocation.runner.say("The nodes have been restarted.");
+  return invocation.runner.finish();
 }
 
 }  // namespace systole::crmd::cluster_command

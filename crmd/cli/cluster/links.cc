@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "crmd/cli/apply/application.h"
+#include "crmd/change/application.h"
 #include "crmd/cli/cluster/actions.h"
 #include "crmd/cli/cluster/new_conf.h"
-#include "crmd/cli/cluster/new_node.h"
-#include "crmd/cli/nodes/retry.h"
-#include "crmd/cli/nodes/timeouts.h"
+#include "crmd/machines/new_node.h"
+#include "crmd/machines/retry.h"
+#include "crmd/machines/timeouts.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {
@@ -20,7 +20,7 @@ std::string address_key(std::uint32_t link) {
 }
 
 /// The new address of each node, in the order of the nodelist.
-base::Result<std::vector<std::string>> read_addresses(const nodes::RunningCluster& cluster,
+base::Result<std::vector<std::string>> read_addresses(const machines::RunningCluster& cluster,
                                                       const std::vector<std::string>& words) {
   const std::vector<corosync_conf::Node>& all = cluster.settings().nodes;
   std::vector<std::string> addresses(all.size());
@@ -62,8 +62,9 @@ base::Result<std::uint32_t> choose_link(const std::vector<corosync_conf::Node>& 
 }
 
 /// Whether each node reaches all others over this link.
-base::Result<void> expect_connected(const std::vector<nodes::Session*>& all, std::uint32_t link) {
-  for (nodes::Session* node : all) {
+base::Result<void> expect_connected(const std::vector<machines::Machine*>& all,
+                                    std::uint32_t link) {
+  for (machines::Machine* node : all) {
     const auto shown = node->run({{"corosync-cfgtool", "-n"}});
     if (!shown) return shown.error();
     const auto is_up = [&](std::string_view line) {
@@ -80,68 +81,68 @@ base::Result<void> expect_connected(const std::vector<nodes::Session*>& all, std
 
 /// With a spare link, knet must give a broken one up before the token is lost. A file that leaves
 /// this to Corosync's defaults stays so.
-base::Result<void> adapt_link_timeouts(nodes::ConfSection& conf,
-                                       const nodes::RunningCluster& cluster) {
-  const auto is_pinned = [](const nodes::ConfSection* link) {
+base::Result<void> adapt_link_timeouts(machines::ConfSection& conf,
+                                       const machines::RunningCluster& cluster) {
+  const auto is_pinned = [](const machines::ConfSection* link) {
     return !link->value("knet_ping_timeout").empty();
   };
-  nodes::ConfSection before = cluster.conf();
+  machines::ConfSection before = cluster.conf();
   if (std::ranges::none_of(before.section("totem").sections("interface"), is_pinned)) return {};
-  return nodes::set_link_timeouts(conf, cluster.settings());
+  return machines::set_link_timeouts(conf, cluster.settings());
 }
 
 /// Writes `conf` on all nodes. Returns an exit code if the command ends without that.
 base::Result<std::optional<int>> publish_links(const Invocation& invocation,
-                                               nodes::RunningCluster& cluster,
-                                               nodes::ConfSection conf,
-                                               const std::vector<nodes::Session*>& all,
+                                               machines::RunningCluster& cluster,
+                                               machines::ConfSection conf,
+                                               const std::vector<machines::Machine*>& all,
                                                std::vector<std::string> objections) {
   const auto adapted = adapt_link_timeouts(conf, cluster);
   const auto differing = adapted ? cluster.objections_to_publish(conf, all) : adapted.error();
   if (!differing) return differing.error();
-  if (invocation.call.has(apply_command::kDryRun)) {
+  if (invocation.call.has(change::kDryRun)) {
     if (invocation.call.wants_json())
       return {base::Errc::kUsage, "--dry-run prints a file, and has no JSON"};
     invocation.call.print(conf.text());
     return std::optional(0);
   }
   objections.insert(objections.end(), differing->begin(), differing->end());
-  if (!objections.empty() && !invocation.call.has(apply_command::kForce)) {
-    return std::optional(invocation.steps.refuse(objections));
+  if (!objections.empty() && !invocation.call.has(change::kForce)) {
+    return std::optional(invocation.runner.refuse(objections));
   }
-  if (auto done = cluster.publish(conf, all, invocation.steps); !done) return done.error();
+  if (auto done = cluster.publish(conf, all, invocation.runner); !done) return done.error();
   return std::optional<int>();
 }
 
-base::Result<int> add_link(const Invocation& invocation, nodes::RunningCluster& cluster,
-                           const std::vector<nodes::Session*>& all) {
+base::Result<int> add_link(const Invocation& invocation, machines::RunningCluster& cluster,
+                           const std::vector<machines::Machine*>& all) {
   const std::vector<corosync_conf::Node> members = cluster.settings().nodes;
   const auto addresses = read_addresses(cluster, invocation.words);
   const auto link = addresses ? choose_link(members, *addresses) : addresses.error();
   if (!link) return link.error();
-  nodes::ConfSection conf = cluster.conf();
-  const std::vector<nodes::ConfSection*> sections = conf.section("nodelist").sections("node");
-  std::vector<Machine> machines(members.size());
+  machines::ConfSection conf = cluster.conf();
+  const std::vector<machines::ConfSection*> sections = conf.section("nodelist").sections("node");
+  std::vector<machines::NewNode> machines(members.size());
   for (std::size_t i = 0; i < members.size(); ++i) {
     sections.at(i)->set(address_key(*link), (*addresses)[i]);
     machines[i] = {{members[i].id, members[i].name, 1, {{*link, (*addresses)[i]}}},
                    cluster.session(members[i].name).value_or(nullptr)};
   }
   if (!members.front().links.contains(*link)) {
-    if (auto open = check_ports(machines); !open) return open.error();
+    if (auto open = machines::check_ports(machines); !open) return open.error();
   }
   const auto ended = publish_links(invocation, cluster, std::move(conf), all, {});
   if (!ended || ended->has_value())
     return ended ? base::Result<int>(ended->value_or(0)) : ended.error();
   const auto works =
-      nodes::retry(std::chrono::seconds(30), [&] { return expect_connected(all, *link); });
+      machines::retry(std::chrono::seconds(30), [&] { return expect_connected(all, *link); });
   if (!works) return works.error();
-  invocation.steps.say(base::cat("Link ", *link, " connects all nodes."));
-  return invocation.steps.finish();
+  invocation.runner.say(base::cat("Link ", *link, " connects all nodes."));
+  return invocation.runner.finish();
 }
 
-base::Result<int> remove_link(const Invocation& invocation, nodes::RunningCluster& cluster,
-                              const std::vector<nodes::Session*>& all) {
+base::Result<int> remove_link(const Invocation& invocation, machines::RunningCluster& cluster,
+                              const std::vector<machines::Machine*>& all) {
   const auto link =
       base::parse_integer<std::uint32_t>(invocation.words.size() == 2 ? invocation.words[1] : "");
   if (!link || *link >= kLinkNumbers) {
@@ -157,11 +158,11 @@ base::Result<int> remove_link(const Invocation& invocation, nodes::RunningCluste
           remaining, [&](const auto& each) { return expect_connected(all, each.first).ok(); })) {
     objections.emplace_back("no other link connects all nodes, so the cluster would split");
   }
-  nodes::ConfSection conf = cluster.conf();
-  for (nodes::ConfSection* node : conf.section("nodelist").sections("node"))
+  machines::ConfSection conf = cluster.conf();
+  for (machines::ConfSection* node : conf.section("nodelist").sections("node"))
     node->erase(address_key(*link));
-  nodes::ConfSection& totem = conf.section("totem");
-  for (const nodes::ConfSection* section : totem.sections("interface")) {
+  machines::ConfSection& totem = conf.section("totem");
+  for (const machines::ConfSection* section : totem.sections("interface")) {
     if (section->value("linknumber") != base::cat(*link) &&
         section->value("ringnumber") != base::cat(*link))
       continue;
@@ -172,8 +173,8 @@ base::Result<int> remove_link(const Invocation& invocation, nodes::RunningCluste
       publish_links(invocation, cluster, std::move(conf), all, std::move(objections));
   if (!ended || ended->has_value())
     return ended ? base::Result<int>(ended->value_or(0)) : ended.error();
-  invocation.steps.say(base::cat("The cluster does not use link ", *link, "."));
-  return invocation.steps.finish();
+  invocation.runner.say(base::cat("The cluster does not use link ", *link, "."));
+  return invocation.runner.finish();
 }
 
 }  // namespace
@@ -183,7 +184,7 @@ base::Result<int> link(const Invocation& invocation) {
   if (action != "add" && action != "remove") {
     return {base::Errc::kUsage, "say 'link add NAME=ADDRESS...' or 'link remove NUMBER'"};
   }
-  auto cluster = nodes::RunningCluster::open(invocation.call);
+  auto cluster = machines::RunningCluster::open(invocation.call);
   if (cluster && cluster->settings().transport != "knet") {
     return {base::Errc::kUnsupported,
             "only the transport knet has several links; see corosync.conf(5)"};

@@ -2,22 +2,22 @@
 
 #include <algorithm>
 
-#include "crmd/cli/apply/application.h"
+#include "crmd/change/application.h"
+#include "crmd/change/editing.h"
+#include "crmd/change/operations.h"
 #include "crmd/cli/cluster/actions.h"
 #include "crmd/cli/cluster/new_conf.h"
-#include "crmd/cli/cluster/new_node.h"
 #include "crmd/cli/cluster/quorum_device.h"
-#include "crmd/cli/fence/devices.h"
-#include "crmd/cli/fence/race.h"
-#include "crmd/cli/nodes/cluster_files.h"
-#include "crmd/cli/nodes/managed_units.h"
-#include "crmd/cli/nodes/sbd.h"
-#include "crmd/cli/nodes/timeouts.h"
-#include "crmd/cli/nodes/unit_guards.h"
-#include "crmd/cli/plan/editing.h"
-#include "crmd/cli/plan/operations.h"
 #include "crmd/facts/fence_routes.h"
+#include "crmd/fences/devices.h"
+#include "crmd/fences/race.h"
+#include "crmd/machines/managed_units.h"
+#include "crmd/machines/new_node.h"
+#include "crmd/machines/sbd.h"
+#include "crmd/machines/timeouts.h"
+#include "crmd/machines/unit_guards.h"
 #include "crmd/prediction/new_outages.h"
+#include "crmd/services/cluster_files.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {
@@ -26,19 +26,19 @@ namespace {
 using base::cat;
 using base::Errc;
 using base::Result;
-using nodes::RunningCluster;
-using nodes::Session;
+using machines::Machine;
+using machines::RunningCluster;
 
 /// A corosync.conf, and what it says.
 struct Revision {
-  nodes::ConfSection conf;
+  machines::ConfSection conf;
   corosync_conf::Settings settings;
 };
 
 /// `conf` with the changes that its new nodelist requires.
-Result<Revision> revise(const RunningCluster& cluster, nodes::ConfSection conf) {
+Result<Revision> revise(const RunningCluster& cluster, machines::ConfSection conf) {
   if (conf.text() != cluster.conf().text()) {
-    const auto set = nodes::adapt_to_nodelist(conf, cluster.settings());
+    const auto set = machines::adapt_to_nodelist(conf, cluster.settings());
     if (!set) return set.error();
   }
   auto settings = cluster.settings_of(conf);
@@ -47,7 +47,7 @@ Result<Revision> revise(const RunningCluster& cluster, nodes::ConfSection conf) 
 }
 
 Result<Revision> with_node(const RunningCluster& cluster, const corosync_conf::Node& node) {
-  nodes::ConfSection conf = cluster.conf();
+  machines::ConfSection conf = cluster.conf();
   const corosync_conf::Node* known = cluster.find(node.name);
   const auto same_address = [](const auto& a, const auto& b) { return a.second == b.second; };
   if (known == nullptr) {
@@ -58,8 +58,8 @@ Result<Revision> with_node(const RunningCluster& cluster, const corosync_conf::N
   return revise(cluster, std::move(conf));
 }
 
-Result<void> copy_sbd(Session& from, Session& to) {
-  const auto sbd = nodes::read_enabled_sbd(from);
+Result<void> copy_sbd(Machine& from, Machine& to) {
+  const auto sbd = machines::read_enabled_sbd(from);
   if (!sbd || !sbd->has_value()) return sbd ? Result<void>() : sbd.error();
   const auto text = from.read(facts::sbd_path());
   const auto written = text ? to.update({facts::sbd_path()}, text->value_or("")) : text.error();
@@ -68,14 +68,14 @@ Result<void> copy_sbd(Session& from, Session& to) {
 }
 
 /// The new node has got the sbd disks of the others, so their fence device can fence it too.
-Result<void> extend_sbd_host_lists(Session& member, const nodes::Observation& seen,
-                                   const std::string& name, nodes::Steps& steps) {
+Result<void> extend_sbd_host_lists(Machine& member, const machines::Observation& seen,
+                                   const std::string& name, machines::Runner& runner) {
   const xml::Element configuration = seen.cib.document.root().first_child("configuration");
-  for (const xml::Element device : plan_command::elements_in(configuration)) {
+  for (const xml::Element device : change::elements_in(configuration)) {
     if (!device.is("primitive") || device.attribute("type") != "fence_sbd") continue;
-    const auto list = plan_command::value_of(device, plan_command::kInstance, "pcmk_host_list");
+    const auto list = change::value_of(device, change::kInstance, "pcmk_host_list");
     if (!list || std::ranges::count(base::split(*list, " ,;\t"), name) > 0) continue;
-    steps.change(cat("Adding ", name, " to the fence device ", device.id(), "."));
+    runner.change(cat("Adding ", name, " to the fence device ", device.id(), "."));
     const auto done = member.run(
         {{"crm_resource", cat("--resource=", device.id()), "--set-parameter=pcmk_host_list",
           cat("--parameter-value=", *list, " ", name)}});
@@ -85,7 +85,7 @@ Result<void> extend_sbd_host_lists(Session& member, const nodes::Observation& se
 }
 
 /// Why the quorum device or sbd would not fit the larger cluster, as clauses.
-Result<std::vector<std::string>> objections_to_growth(Session& member,
+Result<std::vector<std::string>> objections_to_growth(Machine& member,
                                                       const corosync_conf::Settings& before,
                                                       const corosync_conf::Settings& after) {
   std::vector<std::string> objections;
@@ -93,12 +93,12 @@ Result<std::vector<std::string>> objections_to_growth(Session& member,
   if (after.device && after.device->algorithm == "ffsplit" && after.nodes.size() % 2 != 0) {
     objections.emplace_back("the quorum device (ffsplit) helps only with an even number of nodes");
   }
-  const auto enabled = nodes::read_enabled_sbd(member);
+  const auto enabled = machines::read_enabled_sbd(member);
   if (!enabled) return enabled.error();
   const std::optional<facts::SbdSettings>& sbd = *enabled;
   // With token_coefficient, each node makes Corosync's timeouts longer.
-  const base::Milliseconds silence = nodes::tolerance_of(after);
-  if (sbd && sbd->devices.empty() && silence > nodes::tolerance_of(before) &&
+  const base::Milliseconds silence = machines::tolerance_of(after);
+  if (sbd && sbd->devices.empty() && silence > machines::tolerance_of(before) &&
       silence >= sbd->watchdog_timeout) {
     objections.push_back(cat("Corosync would need ", silence.count(),
                              " ms to form a membership, which exceeds sbd's watchdog timeout ",
@@ -107,61 +107,62 @@ Result<std::vector<std::string>> objections_to_growth(Session& member,
   return objections;
 }
 
-Result<void> check_sbd_installed(Session& member, Session& newcomer) {
-  const auto sbd = nodes::read_enabled_sbd(member);
+Result<void> check_sbd_installed(Machine& member, Machine& newcomer) {
+  const auto sbd = machines::read_enabled_sbd(member);
   if (!sbd) return sbd.error();
   const auto report = newcomer.check_agent({{"systemd", "", "sbd"}, "sbd"});
   if (!report) return report.error();
-  if (!sbd->has_value() || report->state == nodes::AgentReport::State::kReady) return {};
+  if (!sbd->has_value() || report->state == machines::AgentReport::State::kReady) return {};
   return {Errc::kNoSuchFile,
           cat(newcomer.name(), " needs the package sbd, as the other nodes have")};
 }
 
 /// corosync.conf is left out, and so is a file that names the member.
-Result<void> copy_cluster_files(Session& member, Session& newcomer, nodes::Steps& steps) {
-  const auto cib = nodes::read_own_cib(member);
-  auto files = cib ? nodes::read_cluster_files(member, cib->root().first_child("configuration"))
+Result<void> copy_cluster_files(Machine& member, Machine& newcomer, machines::Runner& runner) {
+  const auto cib = machines::read_own_cib(member);
+  auto files = cib ? services::read_cluster_files(member, cib->root().first_child("configuration"))
                    : cib.error();
   if (!files) return files.error();
-  std::erase_if(*files, [&](const nodes::StoredFile& file) {
+  std::erase_if(*files, [&](const services::StoredFile& file) {
     if (cat("\n", file.content).find("\nPCMK_node_name=") == std::string::npos) return false;
-    steps.say(cat(file.info.path, " is not copied, because it names ", member.name(), "."));
+    runner.say(cat(file.info.path, " is not copied, because it names ", member.name(), "."));
     return true;
   });
-  const auto differing = nodes::files_to_write(newcomer, *files);
-  auto done = differing ? nodes::write_files(newcomer, *differing, steps) : differing.error();
+  const auto differing = services::files_to_write(newcomer, *files);
+  auto done = differing ? services::write_files(newcomer, *differing, runner) : differing.error();
   if (done)
-    done = nodes::complete_guards(newcomer, cib->root().first_child("configuration"), steps);
-  return done ? nodes::disable_units(newcomer, nodes::managed_units(cib->root()), steps) : done;
-}
-
-Result<void> equip(Session& member, const Machine& newcomer, const Revision& revision,
-                   nodes::Steps& steps) {
-  if (newcomer.state == Machine::State::kRunning) return {};
-  Session& session = *newcomer.session;
-  const auto key = member.read(nodes::kKeyPath);
-  if (!key) return key.error();
-  steps.change(cat("Writing the key and corosync.conf on ", session.name(), "."));
-  Result<void> done;
-  if (newcomer.state == Machine::State::kUnused) done = clear_machine(session);
-  if (done && revision.settings.device) done = copy_certificate(member, session);
-  if (done) done = copy_sbd(member, session);
-  if (done) done = copy_cluster_files(member, session, steps);
-  return done ? install_cluster_files(session, key->value_or(""), revision.conf.text(),
-                                      revision.settings)
+    done = machines::complete_guards(newcomer, cib->root().first_child("configuration"), runner);
+  return done ? machines::disable_units(newcomer, machines::managed_units(cib->root()), runner)
               : done;
 }
 
-Result<void> advise_on_fencing(Session& member, const std::string& name, nodes::Steps& steps) {
-  const auto seen = nodes::observe(member);
+Result<void> equip(Machine& member, const machines::NewNode& newcomer, const Revision& revision,
+                   machines::Runner& runner) {
+  if (newcomer.state == machines::NewNode::State::kRunning) return {};
+  Machine& session = *newcomer.session;
+  const auto key = member.read(machines::kKeyPath);
+  if (!key) return key.error();
+  runner.change(cat("Writing the key and corosync.conf on ", session.name(), "."));
+  Result<void> done;
+  if (newcomer.state == machines::NewNode::State::kUnused) done = machines::clear_machine(session);
+  if (done && revision.settings.device) done = copy_certificate(member, session);
+  if (done) done = copy_sbd(member, session);
+  if (done) done = copy_cluster_files(member, session, runner);
+  return done ? machines::install_cluster_files(session, key->value_or(""), revision.conf.text(),
+                                                revision.settings)
+              : done;
+}
+
+Result<void> advise_on_fencing(Machine& member, const std::string& name, machines::Runner& runner) {
+  const auto seen = machines::observe(member);
   if (!seen) return seen.error();
   const facts::FenceRoutes fencing(seen->cib.document.root(),
                                    facts::cluster_nodes(*seen->cib.snapshot), {});
   if (seen->view.cluster.fencing_enabled && fencing.routes(name).empty()) {
-    steps.say(cat("The cluster cannot fence ", name, " yet. Next, run: systole fence add AGENT ",
-                  name, "=ADDRESS"));
+    runner.say(cat("The cluster cannot fence ", name, " yet. Next, run: systole fence add AGENT ",
+                   name, "=ADDRESS"));
   }
-  steps.say("To see whether it can run the services, run: systole check");
+  runner.say("To see whether it can run the services, run: systole check");
   return {};
 }
 
@@ -170,7 +171,7 @@ class Removal {
  public:
   Removal(const Invocation& invocation, RunningCluster& cluster, Revision revision,
           std::string name)
-      : steps_(invocation.steps),
+      : runner_(invocation.runner),
         cluster_(cluster),
         revision_(std::move(revision)),
         name_(std::move(name)) {}
@@ -210,18 +211,16 @@ class Removal {
   }
 
   /// The node gives up its services, and the delay is in place before the others are only two.
-  apply_command::Change drain(const facts::Source& source) {
+  change::Change drain(const facts::Source& source) {
     const auto edit = [this](xml::Element configuration) -> Result<void> {
       if (cluster_.find(name_) != nullptr) {
-        fence_command::adapt_race_delay(
-            configuration, revision_.settings,
-            std::min(cluster_.settings().token, revision_.settings.token));
-        fence_command::prevent_race(configuration, revision_.settings);
+        fences::adapt_race_delay(configuration, revision_.settings,
+                                 std::min(cluster_.settings().token, revision_.settings.token));
+        fences::prevent_race(configuration, revision_.settings);
       }
-      return has_entry_ ? plan_command::put_in_standby(configuration, name_) : Result<void>();
+      return has_entry_ ? change::put_in_standby(configuration, name_) : Result<void>();
     };
-    const auto review = [this, &source](plan_command::Preview& preview,
-                                        apply_command::Review& found) {
+    const auto review = [this, &source](change::Preview& preview, change::Review& found) {
       found.has_work = has_entry_ || cluster_.find(name_) != nullptr;
       preview.warnings.push_back(found.has_work ? description()
                                                 : cat("There is no node ", name_, "."));
@@ -230,14 +229,14 @@ class Removal {
       if (loses_watchdog_) {
         found.objections.emplace_back("the watchdog cannot fence in a cluster of two nodes");
       }
-      return apply_command::object_to_outages(preview, source, found);
+      return change::object_to_outages(preview, source, found);
     };
     return {.request = {.edit = edit}, .review = review, .must_settle = true};
   }
 
   /// The cluster would start elsewhere what has failed to stop, once it has forgotten the node.
   Result<void> expect_drained() const {
-    const auto seen = nodes::observe(*others_.back());
+    const auto seen = machines::observe(*others_.back());
     if (!seen) return seen.error();
     const std::vector<std::string> clauses = prediction::staying_on(seen->view, name_);
     if (clauses.empty()) return {};
@@ -247,12 +246,13 @@ class Removal {
 
   Result<void> take_out() {
     if (target_ != nullptr) {
-      if (auto retired = retire(*target_, cluster_.settings(), steps_); !retired) return retired;
+      if (auto retired = machines::retire(*target_, cluster_.settings(), runner_); !retired)
+        return retired;
     }
-    if (auto done = cluster_.publish(revision_.conf, others_, steps_); !done || !has_entry_) {
+    if (auto done = cluster_.publish(revision_.conf, others_, runner_); !done || !has_entry_) {
       return done;
     }
-    steps_.change(cat("Removing ", name_, " from the configuration."));
+    runner_.change(cat("Removing ", name_, " from the configuration."));
     const auto forgotten = others_.back()->run({{"crm_node", "--force", "--remove", name_}});
     return forgotten ? Result<void>() : forgotten.error();
   }
@@ -263,23 +263,23 @@ class Removal {
         target_ != nullptr ? " is then stopped and removed, with its fence devices and constraints."
                            : cat(" cannot be reached. It is removed with its fence devices and "
                                  "constraints; delete ",
-                                 nodes::kConfPath, " there before it starts again.");
+                                 machines::kConfPath, " there before it starts again.");
     return name_ + fate;
   }
 
-  nodes::Steps& steps_;
+  machines::Runner& runner_;
   RunningCluster& cluster_;
   Revision revision_;
   std::string name_;
-  std::vector<Session*> others_;
+  std::vector<Machine*> others_;
   std::vector<std::string> objections_;
-  Session* target_ = nullptr;  ///< null if it is off
+  Machine* target_ = nullptr;  ///< null if it is off
   bool has_entry_ = false;
   bool loses_watchdog_ = false;
 };
 
 Result<void> forget_references(xml::Element configuration, const std::string& name) {
-  fence_command::remove_target(configuration, name);
+  fences::remove_target(configuration, name);
   const auto locations = configuration.first_child("constraints").children("rsc_location");
   for (xml::Element location : std::vector<xml::Element>(locations.begin(), locations.end())) {
     if (base::equal_ignoring_case(location.attribute_or("node", ""), name)) location.remove();
@@ -296,29 +296,31 @@ Result<int> add(const Invocation& invocation) {
   auto cluster = node ? RunningCluster::open(invocation.call) : node.error();
   const auto revision = cluster ? with_node(*cluster, *node) : cluster.error();
   if (!revision) return revision.error();
-  if (invocation.call.has(apply_command::kDryRun)) {
+  if (invocation.call.has(change::kDryRun)) {
     if (invocation.call.wants_json())
       return {Errc::kUsage, "--dry-run prints a file, and has no JSON"};
     invocation.call.print(revision->conf.text());
     return 0;
   }
-  nodes::Steps& steps = invocation.steps;
-  steps.say(cat("Checking the cluster and ", node->name, "."));
+  machines::Runner& runner = invocation.runner;
+  runner.say(cat("Checking the cluster and ", node->name, "."));
   const auto seen = cluster->require_online(node->name);
   const auto members = seen ? cluster->sessions(node->name) : seen.error();
   if (members && members->empty()) return {Errc::kUsage, "run this on another node of the cluster"};
   const auto session = members ? cluster->connector().connect(*node) : members.error();
-  const auto state =
-      session ? inspect(**session, revision->conf.text(), revision->settings) : session.error();
+  const auto state = session
+                         ? machines::inspect(**session, revision->conf.text(), revision->settings)
+                         : session.error();
   if (!state) return state.error();
-  std::vector<Machine> machines;
+  std::vector<machines::NewNode> machines;
   for (const corosync_conf::Node& each : revision->settings.nodes) {
-    const auto member = std::ranges::find(*members, each.name, &Session::name);
-    machines.push_back(member != members->end() ? Machine{each, *member, Machine::State::kRunning}
-                                                : Machine{each, session->get(), *state});
+    const auto member = std::ranges::find(*members, each.name, &Machine::name);
+    machines.push_back(member != members->end()
+                           ? machines::NewNode{each, *member, machines::NewNode::State::kRunning}
+                           : machines::NewNode{each, session->get(), *state});
   }
   const auto installed = check_sbd_installed(*members->back(), **session);
-  auto objections = installed ? check_machines(machines) : installed.error();
+  auto objections = installed ? machines::check_machines(machines) : installed.error();
   const auto differing =
       objections ? cluster->objections_to_publish(revision->conf, *members) : objections.error();
   if (!differing) return differing.error();
@@ -327,36 +329,37 @@ Result<int> add(const Invocation& invocation) {
       objections_to_growth(*members->back(), cluster->settings(), revision->settings);
   if (!unfit) return unfit.error();
   objections->insert(objections->end(), unfit->begin(), unfit->end());
-  if (!objections->empty() && !invocation.call.has(apply_command::kForce)) {
-    return steps.refuse(*objections);
+  if (!objections->empty() && !invocation.call.has(change::kForce)) {
+    return runner.refuse(*objections);
   }
   if (revision->settings.token != cluster->settings().token) {
-    steps.say(cat("With this node, Corosync's token timeout is ", revision->settings.token.count(),
-                  " ms and its consensus timeout ", revision->settings.consensus.count(), " ms."));
+    runner.say(cat("With this node, Corosync's token timeout is ", revision->settings.token.count(),
+                   " ms and its consensus timeout ", revision->settings.consensus.count(), " ms."));
   }
-  Result<void> done = equip(*members->back(), {*node, session->get(), *state}, *revision, steps);
-  if (done) done = cluster->publish(revision->conf, *members, steps);
-  if (done) done = extend_sbd_host_lists(*members->back(), *seen, node->name, steps);
-  if (done) done = nodes::start_nodes({members->back(), session->get()}, revision->settings, steps);
+  Result<void> done = equip(*members->back(), {*node, session->get(), *state}, *revision, runner);
+  if (done) done = cluster->publish(revision->conf, *members, runner);
+  if (done) done = extend_sbd_host_lists(*members->back(), *seen, node->name, runner);
+  if (done)
+    done = machines::start_nodes({members->back(), session->get()}, revision->settings, runner);
   if (!done) return done.error();
-  steps.say(cat(node->name, " is online."));
-  if (done = advise_on_fencing(*members->back(), node->name, steps); !done) return done.error();
-  return steps.finish();
+  runner.say(cat(node->name, " is online."));
+  if (done = advise_on_fencing(*members->back(), node->name, runner); !done) return done.error();
+  return runner.finish();
 }
 
 Result<int> remove(const Invocation& invocation) {
   if (invocation.words.size() != 1 || !is_plain_name(invocation.words.front())) {
     return {Errc::kUsage, "name one node"};
   }
-  auto application = apply_command::Application::open(invocation.call);
+  auto application = change::Application::open(invocation.call);
   auto cluster = application ? RunningCluster::open(invocation.call) : application.error();
   if (!cluster) return cluster.error();
   const corosync_conf::Node* node = cluster->find(invocation.words.front());
   const std::string name = node != nullptr ? node->name : invocation.words.front();
-  if (node != nullptr && nodes::is_this_machine(*node)) {
+  if (node != nullptr && machines::is_this_machine(*node)) {
     return {Errc::kUsage, cat("this machine is ", name, "; run the command on a node that stays")};
   }
-  nodes::ConfSection conf = cluster->conf();
+  machines::ConfSection conf = cluster->conf();
   if (node != nullptr) erase_node(conf, *node);
   auto revision = revise(*cluster, std::move(conf));
   if (!revision) return revision.error();
@@ -365,9 +368,9 @@ Result<int> remove(const Invocation& invocation) {
   const auto drained = application->run(removal.drain(application->source()));
   if (!drained) return drained.error();
   if (!*drained) return application->finish();
-  if (!invocation.call.has(apply_command::kDryRun)) {
+  if (!invocation.call.has(change::kDryRun)) {
     Result<void> done;
-    if (!invocation.call.has(apply_command::kForce)) done = removal.expect_drained();
+    if (!invocation.call.has(change::kForce)) done = removal.expect_drained();
     if (done) done = removal.take_out();
     if (!done) return done.error();
   }

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
-#include "crmd/cli/nodes/network.h"
-#include "crmd/cli/nodes/timeouts.h"
+#include "crmd/machines/network.h"
+#include "crmd/machines/timeouts.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
 #include "lib/corosync_conf/serving_heuristic.h"
@@ -34,7 +34,7 @@ base::Result<void> check_beside(const corosync_conf::Node& node, const corosync_
   }
   auto own = node.links.begin();
   for (const auto& [link, address] : other.links) {
-    if (nodes::canonical_address(address) && is_ipv6(address) != is_ipv6(own->second)) {
+    if (machines::canonical_address(address) && is_ipv6(address) != is_ipv6(own->second)) {
       return usage(base::cat("a link cannot mix IPv4 and IPv6: ", address, " and ", own->second));
     }
     for (const auto& [any, used] : node.links) {
@@ -62,7 +62,7 @@ base::Result<corosync_conf::Node> parse_node(const std::string& word) {
     return usage(base::cat("'", word, "' is not NAME=ADDRESS, such as node1=192.0.2.11"));
   }
   for (const std::string_view text : base::split(addresses, ",")) {
-    const auto address = nodes::canonical_address(std::string(text));
+    const auto address = machines::canonical_address(std::string(text));
     if (!address) return usage(base::cat("'", text, "' is not an IP address"));
     const auto is_same = [&](const auto& link) { return link.second == *address; };
     if (address->starts_with("127.") || address == "::1" || address == "0.0.0.0" ||
@@ -76,7 +76,7 @@ base::Result<corosync_conf::Node> parse_node(const std::string& word) {
   return node;
 }
 
-base::Result<void> append_node(nodes::ConfSection& conf, const corosync_conf::Node& node) {
+base::Result<void> append_node(machines::ConfSection& conf, const corosync_conf::Node& node) {
   std::vector<corosync_conf::Node> others;
   if (!conf.section("nodelist").sections("node").empty()) {
     auto settings = corosync_conf::parse(conf.text());
@@ -88,7 +88,7 @@ base::Result<void> append_node(nodes::ConfSection& conf, const corosync_conf::No
     if (auto fits = check_beside(node, other); !fits) return fits;
     id = std::max(id, other.id + 1);
   }
-  nodes::ConfSection& section = conf.section("nodelist").append_section("node");
+  machines::ConfSection& section = conf.section("nodelist").append_section("node");
   section.set("name", node.name);
   section.set("nodeid", base::cat(id));
   auto address = node.links.begin();
@@ -100,9 +100,9 @@ base::Result<void> append_node(nodes::ConfSection& conf, const corosync_conf::No
   return {};
 }
 
-void erase_node(nodes::ConfSection& conf, const corosync_conf::Node& node) {
-  nodes::ConfSection& list = conf.section("nodelist");
-  for (const nodes::ConfSection* section : list.sections("node")) {
+void erase_node(machines::ConfSection& conf, const corosync_conf::Node& node) {
+  machines::ConfSection& list = conf.section("nodelist");
+  for (const machines::ConfSection* section : list.sections("node")) {
     const auto has_address = [&](const auto& link) {
       return section->value(base::cat("ring", link.first, "_addr")) == link.second;
     };
@@ -113,13 +113,13 @@ void erase_node(nodes::ConfSection& conf, const corosync_conf::Node& node) {
   conf.section("quorum").erase("expected_votes");
 }
 
-base::Result<nodes::ConfSection> make_conf(const NewCluster& cluster) {
+base::Result<machines::ConfSection> make_conf(const NewCluster& cluster) {
   if (cluster.nodes.empty()) return usage("name the nodes, such as node1=192.0.2.11");
   const std::string first =
       cluster.nodes.front().substr(0, cluster.nodes.front().find_first_of(".="));
   const std::string name = cluster.name.empty() ? "cluster-" + first : cluster.name;
-  nodes::ConfSection conf;
-  nodes::ConfSection& totem = conf.section("totem");
+  machines::ConfSection conf;
+  machines::ConfSection& totem = conf.section("totem");
   totem.set("version", "2");
   totem.set("cluster_name", name);
   totem.set("crypto_cipher", "aes256");
@@ -135,28 +135,29 @@ base::Result<nodes::ConfSection> make_conf(const NewCluster& cluster) {
   }
   if (!is_plain_name(name)) return usage(base::cat("'", name, "' cannot be the name of a cluster"));
   if (const std::string& host = cluster.quorum_device; !host.empty()) {
-    if (!is_plain_name(host) && !nodes::canonical_address(host)) {
+    if (!is_plain_name(host) && !machines::canonical_address(host)) {
       return usage(base::cat("'", host, "' is not a host name or an address"));
     }
     if (cluster.nodes.size() % 2 != 0) {
       return usage("a quorum device helps only with an even number of nodes");
     }
-    nodes::ConfSection& device = conf.section("quorum").section("device");
+    machines::ConfSection& device = conf.section("quorum").section("device");
     device.set("model", "net");
     device.set("votes", "1");
-    nodes::ConfSection& net = device.section("net");
+    machines::ConfSection& net = device.section("net");
     net.set("host", host);
     net.set("algorithm", "ffsplit");
     net.set("tls", "required");
     prefer_serving_node(conf);
   }
-  if (auto adapted = nodes::adapt_to_nodelist(conf, {}); !adapted) return adapted.error();
-  if (auto set = nodes::set_timeouts(conf, cluster.tolerance); !set) return set.error();
+  if (auto adapted = machines::adapt_to_nodelist(conf, {}); !adapted) return adapted.error();
+  if (auto set = machines::set_timeouts(conf, cluster.tolerance); !set) return set.error();
   return conf;
 }
 
-void prefer_serving_node(nodes::ConfSection& conf) {
-  nodes::ConfSection& heuristics = conf.section("quorum").section("device").section("heuristics");
+void prefer_serving_node(machines::ConfSection& conf) {
+  machines::ConfSection& heuristics =
+      conf.section("quorum").section("device").section("heuristics");
   heuristics.set("mode", "sync");
   heuristics.set(corosync_conf::kServingKey, corosync_conf::kServingCommand);
 }

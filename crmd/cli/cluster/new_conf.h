@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "crmd/cli/nodes/conf_file.h"
+#include "crmd/machines/conf_file.h"
 #include "lib/corosync_conf/settings.h"
 
 /// From the words of a command line to the text of a corosync.conf.
@@ -17,9 +17,9 @@ base::Result<corosync_conf::Node> parse_node(const std::string& word);
 
 /// Appends a node with the id after the highest. Errors: kUsage if its name or an address is in
 /// use, or if its links do not match those of the other nodes.
-base::Result<void> append_node(nodes::ConfSection& conf, const corosync_conf::Node& node);
+base::Result<void> append_node(machines::ConfSection& conf, const corosync_conf::Node& node);
 
-void erase_node(nodes::ConfSection& conf, const corosync_conf::Node& node);
+void erase_node(machines::ConfSection& conf, const corosync_conf::Node& node);
 
 struct NewCluster {
   std::string name;                ///< empty for the default
@@ -28,9 +28,9 @@ struct NewCluster {
   base::Milliseconds tolerance{};
 };
 
-base::Result<nodes::ConfSection> make_conf(const NewCluster& cluster);
+base::Result<machines::ConfSection> make_conf(const NewCluster& cluster);
 
 /// Lets the quorum device, which `conf` must have, vote for the serving node in a split.
-void prefer_serving_node(nodes::ConfSection& conf);
+void prefer_serving_node(machines::ConfSection& conf);
 
 }  // namespace systole::crmd::cluster_command

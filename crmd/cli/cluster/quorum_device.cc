@@ -2,7 +2,7 @@
 
 #include <thread>
 
-#include "crmd/cli/cluster/new_node.h"
+#include "crmd/machines/new_node.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {
@@ -25,10 +25,10 @@ constexpr const char* kQnetdScript =
     R"sh(systemctl enable --now corosync-qnetd; answer "$db/cluster-$name.crt")sh";
 
 /// Writes `content` beside the database and gives it to the tool.
-base::Result<void> import_file(nodes::Session& node, const std::string& option,
+base::Result<void> import_file(machines::Machine& node, const std::string& option,
                                const std::string& name, const std::string& content) {
   const std::string path = base::cat(kNodeDatabase, "/", name);
-  auto written = node.write({kNodeDatabase, nodes::FileInfo::Kind::kFolder, 0700}, "");
+  auto written = node.write({kNodeDatabase, machines::FileInfo::Kind::kFolder, 0700}, "");
   if (written) written = node.write({path}, content);
   const auto imported = written ? node.run({{kNodeCertutil, option, "-c", path}}) : written.error();
   return imported ? base::Result<void>() : imported.error();
@@ -36,14 +36,14 @@ base::Result<void> import_file(nodes::Session& node, const std::string& option,
 
 }  // namespace
 
-base::Result<std::unique_ptr<nodes::Session>> connect_to_qnetd(nodes::Connector& connector,
-                                                               const std::string& host) {
+base::Result<std::unique_ptr<machines::Machine>> connect_to_qnetd(machines::Connector& connector,
+                                                                  const std::string& host) {
   auto session = connector.connect_to_script(host, kQnetdScript);
   if (!session || !(*session)->greeting().empty()) return session;
   return {base::Errc::kProtocol, host + ": the certificate of corosync-qnetd is empty"};
 }
 
-base::Result<void> issue_certificate(nodes::Session& qnetd, nodes::Session& node,
+base::Result<void> issue_certificate(machines::Machine& qnetd, machines::Machine& node,
                                      const std::string& cluster_name) {
   base::Result<void> done = node.set_aside(kNodeDatabase);
   if (done) done = import_file(node, "-i", "qnetd-cacert.crt", qnetd.greeting().front());
@@ -56,11 +56,11 @@ base::Result<void> issue_certificate(nodes::Session& qnetd, nodes::Session& node
   return import_file(node, "-M", "cluster.crt", answer->empty() ? "" : answer->front());
 }
 
-base::Result<void> copy_certificate(nodes::Session& from, nodes::Session& to) {
-  return copy_files(from, to, kNodeDatabase, nodes::Depth::kTree);
+base::Result<void> copy_certificate(machines::Machine& from, machines::Machine& to) {
+  return machines::copy_files(from, to, kNodeDatabase, machines::Depth::kTree);
 }
 
-base::Result<void> await_quorum_device(nodes::Session& node) {
+base::Result<void> await_quorum_device(machines::Machine& node) {
   for (int look = 0; look < kConnectionLooks; ++look) {
     const auto status = node.attempt({{"corosync-qdevice-tool", "-s"}});
     if (!status) return status.error();

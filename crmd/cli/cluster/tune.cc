@@ -1,15 +1,15 @@
 #include <algorithm>
 
-#include "crmd/cli/apply/application.h"
+#include "crmd/change/application.h"
+#include "crmd/change/editing.h"
 #include "crmd/cli/cluster/actions.h"
 #include "crmd/cli/cluster/new_conf.h"
 #include "crmd/cli/cluster/quorum_device.h"
-#include "crmd/cli/fence/race.h"
-#include "crmd/cli/nodes/sbd.h"
-#include "crmd/cli/nodes/timeouts.h"
-#include "crmd/cli/plan/editing.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/split_turns.h"
+#include "crmd/fences/race.h"
+#include "crmd/machines/sbd.h"
+#include "crmd/machines/timeouts.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
 #include "lib/text/time_text.h"
@@ -21,22 +21,22 @@ namespace {
 /// after it: the cluster waits for the watchdog, and the watchdog for Corosync.
 class Tuning {
  public:
-  Tuning(nodes::RunningCluster& cluster, nodes::Steps& steps, base::Milliseconds tolerance)
+  Tuning(machines::RunningCluster& cluster, machines::Runner& runner, base::Milliseconds tolerance)
       : cluster_(cluster),
-        steps_(steps),
+        runner_(runner),
         tolerance_(tolerance),
-        timeouts_(nodes::derive_timeouts(tolerance, cluster.settings())),
+        timeouts_(machines::derive_timeouts(tolerance, cluster.settings())),
         old_token_(cluster.settings().token),
         conf_(cluster.conf()) {}
 
   /// Changes nothing.
   base::Result<void> check() {
-    if (auto set = nodes::set_timeouts(conf_, tolerance_); !set) return set;
+    if (auto set = machines::set_timeouts(conf_, tolerance_); !set) return set;
     if (facts::votes_for_lowest_id(cluster_.settings())) prefer_serving_node(conf_);
     auto wanted = cluster_.settings_of(conf_);
     const auto seen = wanted ? cluster_.require_online() : wanted.error();
     auto all = seen ? cluster_.sessions() : seen.error();
-    const auto sbd = all ? nodes::read_enabled_sbd(*all->back()) : all.error();
+    const auto sbd = all ? machines::read_enabled_sbd(*all->back()) : all.error();
     if (!sbd) return sbd.error();
     wanted_ = *std::move(wanted);
     all_ = *std::move(all);
@@ -51,7 +51,7 @@ class Tuning {
     fences_by_watchdog_ = fencing.watchdog() == facts::Watchdog::kWorks;
     // This machine is changed last, so its value is the old one until all is done.
     raises_watchdog_ = timeouts_.watchdog > settings->watchdog_timeout;
-    auto lacking = nodes::nodes_lacking(all_, watchdog_setting());
+    auto lacking = machines::nodes_lacking(all_, watchdog_setting());
     if (!lacking) return lacking.error();
     restarted_ = *std::move(lacking);
     const std::vector<std::string> more = cluster_.objections_to_restart(*seen, restarted_);
@@ -59,18 +59,17 @@ class Tuning {
     return {};
   }
 
-  apply_command::Change first_change() {
+  change::Change first_change() {
     const auto edit = [this](xml::Element configuration) -> base::Result<void> {
-      if (wanted_.token > old_token_)
-        fence_command::adapt_race_delay(configuration, wanted_, old_token_);
+      if (wanted_.token > old_token_) fences::adapt_race_delay(configuration, wanted_, old_token_);
       return raises_watchdog_ ? set_reset_time(configuration) : base::Result<void>();
     };
-    const auto review = [this](plan_command::Preview& preview, apply_command::Review& found) {
+    const auto review = [this](change::Preview& preview, change::Review& found) {
       found.objections = objections_;
       found.interrupts = !restarted_.empty();
       found.has_work = found.interrupts || !objections_.empty() ||
                        conf_.text() != cluster_.conf().text() ||
-                       tolerance_ != nodes::tolerance_of(cluster_.settings());
+                       tolerance_ != machines::tolerance_of(cluster_.settings());
       if (found.has_work) describe(preview.warnings);
       return base::Result<void>();
     };
@@ -79,21 +78,21 @@ class Tuning {
 
   base::Result<void> change_nodes() {
     const auto roll_out = [this] {
-      return nodes::roll_out_sbd(cluster_, restarted_, watchdog_setting(), steps_);
+      return machines::roll_out_sbd(cluster_, restarted_, watchdog_setting(), runner_);
     };
     base::Result<void> done = raises_watchdog_ ? roll_out() : base::Result<void>();
     const bool changes_device = wanted_.device != cluster_.settings().device;
-    if (done) done = cluster_.publish(conf_, all_, steps_);
-    for (nodes::Session* node : all_) {
+    if (done) done = cluster_.publish(conf_, all_, runner_);
+    for (machines::Machine* node : all_) {
       if (done && changes_device) done = restart_quorum_device(*node);
     }
     return done && !raises_watchdog_ ? roll_out() : done;
   }
 
-  apply_command::Change last_change() const {
+  change::Change last_change() const {
     return {.request = {.edit = [this](xml::Element configuration) {
               if (wanted_.token < old_token_)
-                fence_command::adapt_race_delay(configuration, wanted_, old_token_);
+                fences::adapt_race_delay(configuration, wanted_, old_token_);
               return set_reset_time(configuration);
             }}};
   }
@@ -101,12 +100,12 @@ class Tuning {
  private:
   base::Result<void> set_reset_time(xml::Element configuration) const {
     if (!fences_by_watchdog_) return {};
-    plan_command::set_property(configuration, "stonith-watchdog-timeout",
-                               base::cib_duration(timeouts_.reset));
+    change::set_property(configuration, "stonith-watchdog-timeout",
+                         base::cib_duration(timeouts_.reset));
     return {};
   }
 
-  nodes::Assignments watchdog_setting() const {
+  machines::Assignments watchdog_setting() const {
     return {{"SBD_WATCHDOG_TIMEOUT", base::cat(timeouts_.watchdog.count())}};
   }
 
@@ -125,14 +124,14 @@ class Tuning {
   }
 
   /// It reads its timeouts only when it starts. All nodes are online, so quorum holds without it.
-  base::Result<void> restart_quorum_device(nodes::Session& node) {
-    steps_.change(base::cat("Restarting corosync-qdevice on ", node.name(), "."));
+  base::Result<void> restart_quorum_device(machines::Machine& node) {
+    runner_.change(base::cat("Restarting corosync-qdevice on ", node.name(), "."));
     const auto done = node.run({{"systemctl", "restart", "corosync-qdevice"}});
     return done ? await_quorum_device(node) : done.error();
   }
 
   void describe(std::vector<std::string>& warnings) const {
-    const base::Milliseconds before = nodes::tolerance_of(cluster_.settings());
+    const base::Milliseconds before = machines::tolerance_of(cluster_.settings());
     warnings.push_back(base::cat(
         "A node will count as lost after ", text::duration_text(tolerance_), " of silence",
         before == tolerance_ ? "" : " instead of " + text::duration_text(before),
@@ -156,15 +155,15 @@ class Tuning {
                                  "services move."));
   }
 
-  nodes::RunningCluster& cluster_;
-  nodes::Steps& steps_;
+  machines::RunningCluster& cluster_;
+  machines::Runner& runner_;
   base::Milliseconds tolerance_;
-  nodes::Timeouts timeouts_;
+  machines::Timeouts timeouts_;
   base::Milliseconds old_token_;
-  nodes::ConfSection conf_;
+  machines::ConfSection conf_;
   corosync_conf::Settings wanted_;
-  std::vector<nodes::Session*> all_;
-  std::vector<nodes::Session*> restarted_;  ///< for a new watchdog timeout
+  std::vector<machines::Machine*> all_;
+  std::vector<machines::Machine*> restarted_;  ///< for a new watchdog timeout
   std::vector<std::string> objections_;
   bool fences_by_watchdog_ = false;
   bool raises_watchdog_ = false;
@@ -178,16 +177,16 @@ base::Result<int> tune(const Invocation& invocation) {
     return {base::Errc::kUsage, "give --tolerate DURATION, and no node"};
   }
   const auto tolerance =
-      call.duration(kTolerate, {}, nodes::kLeastTolerance, nodes::kMostTolerance);
-  auto application = tolerance ? apply_command::Application::open(call) : tolerance.error();
-  auto cluster = application ? nodes::RunningCluster::open(call) : application.error();
+      call.duration(kTolerate, {}, machines::kLeastTolerance, machines::kMostTolerance);
+  auto application = tolerance ? change::Application::open(call) : tolerance.error();
+  auto cluster = application ? machines::RunningCluster::open(call) : application.error();
   if (!cluster) return cluster.error();
-  Tuning tuning(*cluster, invocation.steps, *tolerance);
+  Tuning tuning(*cluster, invocation.runner, *tolerance);
   if (auto checked = tuning.check(); !checked) return checked.error();
   const auto begun = application->run(tuning.first_change());
   if (!begun) return begun.error();
   if (!*begun) return application->finish();
-  if (!call.has(apply_command::kDryRun)) {
+  if (!call.has(change::kDryRun)) {
     if (auto changed = tuning.change_nodes(); !changed) return changed.error();
   }
   return application->complete(tuning.last_change());

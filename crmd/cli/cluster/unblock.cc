@@ -1,14 +1,14 @@
 // systole cluster unblock. Decision 0048 explains why it is safe.
 
-#include "crmd/cli/apply/application.h"
+#include "crmd/change/application.h"
 #include "crmd/cli/cluster/actions.h"
 #include "crmd/cli/cluster/votes.h"
-#include "crmd/cli/fence/manual.h"
-#include "crmd/cli/fence/node_fencer.h"
-#include "crmd/cli/nodes/retry.h"
-#include "crmd/cli/nodes/running_cluster.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/node_names.h"
+#include "crmd/fences/node_fencer.h"
+#include "crmd/fences/questions.h"
+#include "crmd/machines/retry.h"
+#include "crmd/machines/running_cluster.h"
 #include "lib/base/strings.h"
 #include "policy/status/node_named.h"
 
@@ -25,10 +25,10 @@ constexpr std::chrono::seconds kFencingPause{30};
 /// One run of `cluster unblock`.
 class Unblocking {
  public:
-  Unblocking(const Invocation& invocation, nodes::Session& own,
+  Unblocking(const Invocation& invocation, machines::Machine& own,
              const corosync_conf::Settings& settings, const policy::Status& status, Votes votes)
       : call_(invocation.call),
-        steps_(invocation.steps),
+        runner_(invocation.runner),
         own_(own),
         settings_(settings),
         status_(status),
@@ -49,25 +49,25 @@ class Unblocking {
               "stop Corosync on the other nodes and run this command again"};
     }
     const std::string names = base::join(absent, ", ");
-    if (risks_second_partition() && !call_.has(apply_command::kForce)) {
-      return steps_.refuse({base::cat(
+    if (risks_second_partition() && !call_.has(change::kForce)) {
+      return runner_.refuse({base::cat(
           "the services could run twice if you switch on ", names,
           " before the network works: without fencing by power, only quorum protects them")});
     }
-    mirror_command::LoneCopies mirrors(call_);
+    mirrors::LoneCopies mirrors(call_);
     base::Result<void> done =
-        fence_command::ask_with_mirrors(call_, question(names), absent, mirrors, steps_);
+        fences::ask_with_mirrors(call_, question(names), absent, mirrors, runner_);
     for (const std::string& name : absent) {
       if (done) done = ensure_off(name);
     }
     if (done) done = gain_quorum();
-    if (done) done = fence_command::start_mirrors(call_, absent, mirrors, steps_);
+    if (done) done = fences::start_mirrors(call_, absent, mirrors, runner_);
     if (!done) return done.error();
-    steps_.say(base::cat("The cluster goes on without ", names, "; see systole status."));
-    steps_.say(
+    runner_.say(base::cat("The cluster goes on without ", names, "; see systole status."));
+    runner_.say(
         "Switch an absent node on only when it can reach this one. It then rejoins, and its vote "
         "counts again.");
-    return steps_.finish();
+    return runner_.finish();
   }
 
   /// An error means that another attempt may succeed.
@@ -78,19 +78,19 @@ class Unblocking {
     base::Result<void> done =
         ensure_off(absent.front(), status_.options.fence_with_off ? "off" : "reboot");
     if (done) done = gain_quorum();
-    return done ? steps_.finish() : base::Result<int>(done.error());
+    return done ? runner_.finish() : base::Result<int>(done.error());
   }
 
  private:
   base::Result<int> start_waiting_mirrors() {
-    mirror_command::LoneCopies mirrors(call_);
-    base::Result<void> done = fence_command::ask_with_mirrors(call_, "", {}, mirrors, steps_);
-    if (done) done = mirrors.start(steps_);
+    mirrors::LoneCopies mirrors(call_);
+    base::Result<void> done = fences::ask_with_mirrors(call_, "", {}, mirrors, runner_);
+    if (done) done = mirrors.start(runner_);
     if (!done) return done.error();
     if (mirrors.copies().empty()) {
-      steps_.say("The cluster has quorum and waits for no absent node; see systole status.");
+      runner_.say("The cluster has quorum and waits for no absent node; see systole status.");
     }
-    return steps_.finish();
+    return runner_.finish();
   }
 
   /// The peer cannot come to the same conclusion, so the two never fence each other in turn. Of
@@ -101,9 +101,9 @@ class Unblocking {
         std::ranges::any_of(status_.nodes, &policy::Node::maintenance)) {
       return false;
     }
-    mirror_command::LoneCopies mirrors(call_);
+    mirrors::LoneCopies mirrors(call_);
     mirrors.survey({peer});
-    mirrors.explain(steps_);
+    mirrors.explain(runner_);
     std::size_t complete = mirrors.complete_copies();
     if (complete == 0) return false;
     for (const policy::Resource& resource : status_.resources) {
@@ -129,7 +129,7 @@ class Unblocking {
           node.id != 0 || !id
               ? node.id
               : base::parse_integer<std::uint32_t>(status_.node(*id).id).value_or(0);
-      if (votes_.members.contains(number) || nodes::is_this_machine(node)) continue;
+      if (votes_.members.contains(number) || machines::is_this_machine(node)) continue;
       if (!votes_.quorate || is_unclean(node.name)) names.push_back(node.name);
     }
     return names;
@@ -150,7 +150,7 @@ class Unblocking {
   }
 
   base::Result<void> suspend_device() {
-    steps_.change(
+    runner_.change(
         "Taking the vote from the quorum device. When all nodes are back, restore it with: "
         "corosync-cfgtool -R && systole cluster start --all");
     // The daemon would fail until systemd refuses to start it. It need not be run by systemd.
@@ -161,25 +161,25 @@ class Unblocking {
   }
 
   std::string question(const std::string& names) const {
-    if (call_.has(kConfirm)) return fence_command::power_question(names);
+    if (call_.has(kConfirm)) return fences::power_question(names);
     return base::cat("If only the network has failed, the services may be running on ", names,
                      ".\nSwitch off ", names, ", and run the services here?");
   }
 
   base::Result<void> ensure_off(const std::string& name, const std::string& action = "off") {
     if (call_.has(kConfirm)) {
-      steps_.change(base::cat("Recording that ", name, " is off."));
-      return fence_command::confirm_off(name);
+      runner_.change(base::cat("Recording that ", name, " is off."));
+      return fences::confirm_off(name);
     }
-    if (!is_unclean(name) && fence_command::was_confirmed_off(name, kConfirmationLasts)) {
-      steps_.say(base::cat(name, " has just been confirmed to be off."));
+    if (!is_unclean(name) && fences::was_confirmed_off(name, kConfirmationLasts)) {
+      runner_.say(base::cat(name, " has just been confirmed to be off."));
       return {};
     }
-    steps_.change(base::cat(action == "off" ? "Switching off " : "Resetting ", name, "."));
+    runner_.change(base::cat(action == "off" ? "Switching off " : "Resetting ", name, "."));
     // After a reboot behind a broken network, the absent nodes could gain quorum of their own.
-    const auto fenced = fence_command::fence_now(
-        name, action, status_.options,
-        votes_.quorate ? fence_command::Delays::kKept : fence_command::Delays::kSkipped);
+    const auto fenced =
+        fences::fence_now(name, action, status_.options,
+                          votes_.quorate ? fences::Delays::kKept : fences::Delays::kSkipped);
     if (fenced) return {};
     return {fenced.error().code,
             base::cat(fenced.error().message, "\nRepair the fence device. Or power off all absent ",
@@ -199,18 +199,18 @@ class Unblocking {
       if (auto suspended = suspend_device(); !suspended) return suspended;
     }
     if (now->present < now->needed) {
-      steps_.change(base::cat("Lowering the expected votes to ", now->present, "."));
+      runner_.change(base::cat("Lowering the expected votes to ", now->present, "."));
       const auto done = own_.run({{"corosync-quorumtool", "-e", base::cat(now->present)}});
       if (!done) return done.error();
     }
     if (settings_.wait_for_all || now->present >= now->needed) {
-      steps_.change("Ending Corosync's wait for all nodes.");
+      runner_.change("Ending Corosync's wait for all nodes.");
       const auto done =
           own_.run({{"corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1"}});
       if (!done) return done.error();
     }
-    return nodes::retry(kQuorumTimeout, [this]() -> base::Result<void> {
-      const auto seen = nodes::observe(own_);
+    return machines::retry(kQuorumTimeout, [this]() -> base::Result<void> {
+      const auto seen = machines::observe(own_);
       if (!seen) return seen.error();
       if (seen->view.cluster.quorate) return {};
       return {base::Errc::kNoQuorum, "there is still no quorum; see corosync-quorumtool -s"};
@@ -218,8 +218,8 @@ class Unblocking {
   }
 
   const cli::Call& call_;
-  nodes::Steps& steps_;
-  nodes::Session& own_;
+  machines::Runner& runner_;
+  machines::Machine& own_;
   const corosync_conf::Settings& settings_;
   const policy::Status& status_;
   Votes votes_;  ///< when the command began
@@ -228,7 +228,7 @@ class Unblocking {
 base::Result<int> run_unblocking(const Invocation& invocation,
                                  base::Result<int> (Unblocking::*work)()) {
   const auto cib = facts::Source().read_cib();
-  auto cluster = cib ? nodes::RunningCluster::open(invocation.call) : cib.error();
+  auto cluster = cib ? machines::RunningCluster::open(invocation.call) : cib.error();
   const auto own = cluster ? cluster->own_session() : cluster.error();
   const auto votes = own ? read_votes(**own) : own.error();
   // A node that was deleted from corosync.conf without a reload must be fenced too.

@@ -23,7 +23,7 @@ base::Result<Votes> parse_votes(std::string_view text) {
           base::cat("corosync-quorumtool reports no votes: ", base::trim(text))};
 }
 
-base::Result<Votes> read_votes(nodes::Session& node) {
+base::Result<Votes> read_votes(machines::Machine& node) {
   // The exit status is not 0 without quorum. With -i the tool needs no name server.
   const auto status = node.attempt({{"corosync-quorumtool", "-s", "-i"}});
   if (!status) return status.error();

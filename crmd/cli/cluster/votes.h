@@ -4,7 +4,7 @@
 #include <set>
 #include <string_view>
 
-#include "crmd/cli/nodes/session.h"
+#include "crmd/machines/machine.h"
 
 namespace systole::crmd::cluster_command {
 
@@ -19,6 +19,6 @@ struct Votes {
 /// Reads the output of `corosync-quorumtool -s`. Errors: kProtocol if a value is missing.
 base::Result<Votes> parse_votes(std::string_view text);
 
-base::Result<Votes> read_votes(nodes::Session& node);
+base::Result<Votes> read_votes(machines::Machine& node);
 
 }  // namespace systole::crmd::cluster_command

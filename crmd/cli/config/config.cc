@@ -5,11 +5,11 @@
 #include <cstdlib>
 #include <limits>
 
-#include "crmd/cli/apply/application.h"
+#include "crmd/change/application.h"
+#include "crmd/change/recorded_values.h"
 #include "crmd/cli/config/masking_filter.h"
-#include "crmd/cli/nodes/foreground.h"
-#include "crmd/cli/plan/recorded_values.h"
-#include "crmd/cli/service/edit_review.h"
+#include "crmd/machines/foreground.h"
+#include "crmd/services/edit_review.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
@@ -20,10 +20,10 @@
 namespace systole::crmd::config_command {
 namespace {
 
-using apply_command::Application;
 using base::cat;
 using base::Errc;
 using base::Result;
+using change::Application;
 
 constexpr cli::CommandOption kSyntax{
     "syntax", 's', "SYNTAX",
@@ -59,10 +59,10 @@ Result<Export> export_configuration(const facts::Source& source, bool in_crmsh) 
   if (!cib) return cib.error();
   const xml::Element configuration = cib->document.root().first_child("configuration");
   if (!configuration) return {Errc::kPermission, "the CIB has no configuration that you may read"};
-  plan_command::remove_recorded_values(configuration);
+  change::remove_recorded_values(configuration);
   Export result{xml::Document::copy_of(configuration), ""};
   text::mask_xml(cib->document.root());
-  const auto text = in_crmsh ? plan_command::show_with_crmsh(cib->document)
+  const auto text = in_crmsh ? change::show_with_crmsh(cib->document)
                              : xml::Document::copy_of(configuration).indented();
   if (!text) return text.error();
   result.text = *text;
@@ -78,7 +78,7 @@ Result<void> run_editor(const std::string& path) {
   const std::string usual = process::find_program("editor").empty() ? "vi" : "editor";
   const std::string editor = variable_or("VISUAL", variable_or("EDITOR", usual));
   // The variable may contain options.
-  const auto code = nodes::run_in_foreground({"/bin/sh", "-c", editor + " \"$1\"", "sh", path});
+  const auto code = machines::run_in_foreground({"/bin/sh", "-c", editor + " \"$1\"", "sh", path});
   if (!code) return code.error();
   if (*code == 0) return {};
   return {Errc::kCancelled, cat("nothing was changed, because ", editor, " exited with ", *code)};
@@ -88,25 +88,22 @@ Result<int> apply_edited(cli::Call& call, Application& application, const Export
                          const std::string& path) {
   const auto text = process::read_file(path);
   if (!text) return text.error();
-  service_command::EditReview nodes(call, application.source(),
-                                    service_command::Reach::kWherePossible);
-  const auto review = [&](plan_command::Preview& preview,
-                          apply_command::Review& found) -> Result<void> {
+  services::EditReview nodes(call, application.source(), services::Reach::kWherePossible);
+  const auto review = [&](change::Preview& preview, change::Review& found) -> Result<void> {
     const auto present = xml::Document::copy_of(preview.cib.root().first_child("configuration"));
-    plan_command::remove_recorded_values(present.root());
-    if (!preview.changes.empty() && !plan_command::same_but_for_maintained_properties(
-                                        present.root(), before.configuration.root())) {
+    change::remove_recorded_values(present.root());
+    if (!preview.changes.empty() &&
+        !change::same_but_for_maintained_properties(present.root(), before.configuration.root())) {
       found.objections.emplace_back(
           "somebody changed the configuration while you were editing, and your text would take "
           "that back");
     }
-    apply_command::object_to_unordered_stops(preview, "first use systole stop", found);
+    change::object_to_unordered_stops(preview, "first use systole stop", found);
     return nodes.review(preview, found);
   };
-  return application.complete(
-      {.request = {.file = *text == before.text ? "" : path},
-       .review = review,
-       .prepare = [&](const plan_command::Preview&) { return nodes.prepare(); }});
+  return application.complete({.request = {.file = *text == before.text ? "" : path},
+                               .review = review,
+                               .prepare = [&](const change::Preview&) { return nodes.prepare(); }});
 }
 
 Result<int> edit(cli::Call& call, bool in_crmsh) {
@@ -124,7 +121,7 @@ Result<int> edit(cli::Call& call, bool in_crmsh) {
   }
   const Result<void> edited = run_editor(path);
   auto code = edited ? apply_edited(call, *application, *before, path) : edited.error();
-  using apply_command::Verdict;
+  using change::Verdict;
   const Verdict verdict = application->verdict();
   const bool is_unused = !code || verdict == Verdict::kRefused || verdict == Verdict::kPlanned;
   if (!is_unused || process::read_file(path).value_or("") == before->text) {
@@ -170,7 +167,7 @@ cli::Command command() {
           .summary = "show or edit the whole configuration",
           .usage = "show|edit|mask",
           .max_arguments = 1,
-          .options = apply_command::with_verb_options({kSyntax, nodes::kSshUser}),
+          .options = change::with_verb_options({kSyntax, machines::kSshUser}),
           .help = kConfigHelp,
           .run = run};
 }

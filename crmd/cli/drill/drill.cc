@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <thread>
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/apply/working_directory.h"
+#include "crmd/change/application.h"
+#include "crmd/change/working_directory.h"
 #include "crmd/cli/drill/guard.h"
 #include "crmd/cli/drill/planning.h"
 #include "crmd/cli/drill/rehearsal.h"
-#include "crmd/cli/fence/manual.h"
-#include "crmd/cli/fence/race.h"
-#include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/fences/questions.h"
+#include "crmd/fences/race.h"
+#include "crmd/machines/running_cluster.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
@@ -25,9 +25,9 @@ constexpr cli::CommandOption kFence{"fence", 0, "",
                                     "Also drain, fence and await each node in turn"};
 constexpr cli::CommandOption kLast{"last", 0, "",
                                    "Show the last drill, and wait for it if it is\nstill running"};
-constexpr auto kOnlyPlan = apply_command::kDryRun.with_help("Only show the plan");
-constexpr auto kStepTimeout = apply_command::kTimeout.with_help(
-    "How long each step may take, such as a boot\n(default: 30min)");
+constexpr auto kOnlyPlan = change::kDryRun.with_help("Only show the plan");
+constexpr auto kStepTimeout =
+    change::kTimeout.with_help("How long each step may take, such as a boot\n(default: 30min)");
 
 constexpr int kRefused = 3;
 constexpr int kSurprised = 4;
@@ -91,8 +91,8 @@ int report_drill(cli::Call& call, const facts::Source& source, const Scene& scen
   const auto corosync = source.corosync().value_or({}).value;
   std::optional<base::Milliseconds> delay;
   if (record.result == model::kDrillPassed && record.power_off.count() > 0 && corosync &&
-      fence_command::has_race(*corosync)) {
-    delay = fence_command::delay_for_power_off(record.power_off, corosync->token);
+      fences::has_race(*corosync)) {
+    delay = fences::delay_for_power_off(record.power_off, corosync->token);
   }
   call.print(call.wants_json()
                  ? cli::json_text(
@@ -143,7 +143,7 @@ std::vector<std::string> objections_to_state(const Scene& scene) {
 /// Runs the steps, with a guard on each node.
 class Driver {
  public:
-  Driver(cli::Call& call, nodes::RunningCluster& cluster, const facts::Source& source,
+  Driver(cli::Call& call, machines::RunningCluster& cluster, const facts::Source& source,
          GuardOrder order, const DrillPlan& plan)
       : call_(call),
         cluster_(cluster),
@@ -214,11 +214,11 @@ class Driver {
   }
 
   cli::Call& call_;
-  nodes::RunningCluster& cluster_;
+  machines::RunningCluster& cluster_;
   GuardOrder order_;
   const DrillPlan& plan_;
   Rehearsal rehearsal_;
-  std::map<std::string, std::unique_ptr<nodes::Session>> guards_;
+  std::map<std::string, std::unique_ptr<machines::Machine>> guards_;
 };
 
 /// After a surprise, the services may still be on their way back.
@@ -240,12 +240,12 @@ base::Result<int> report_end(cli::Call& call, const facts::Source& source) {
 base::Result<int> rehearse(cli::Call& call, const facts::Source& source, const Scene& scene) {
   const auto timeout = call.duration(kStepTimeout, std::chrono::minutes(30),
                                      std::chrono::seconds(10), std::chrono::days(1));
-  auto cluster = timeout ? nodes::RunningCluster::open(call) : timeout.error();
+  auto cluster = timeout ? machines::RunningCluster::open(call) : timeout.error();
   if (!cluster) return cluster.error();
   if (const auto objections = objections_to_state(scene); !objections.empty())
     return refuse_drill(call, objections);
   const std::string own =
-      std::ranges::find_if(cluster->settings().nodes, nodes::is_this_machine)->name;
+      std::ranges::find_if(cluster->settings().nodes, machines::is_this_machine)->name;
   auto plan = plan_moves(source, scene.view, call.arguments());
   if (!plan) return plan.error();
   if (call.has(kFence)) {
@@ -262,8 +262,7 @@ base::Result<int> rehearse(cli::Call& call, const facts::Source& source, const S
     if (call.has(kFence)) call.print(kMiswiringRisk);
   }
   if (call.has(kOnlyPlan)) return report_plan(call, "planned", plan->lines, 0);
-  if (auto agreed =
-          fence_command::ask_unless_yes(call, "This interrupts services. Begin the drill?");
+  if (auto agreed = fences::ask_unless_yes(call, "This interrupts services. Begin the drill?");
       !agreed) {
     return agreed.error();
   }
@@ -285,7 +284,7 @@ base::Result<int> run_drill(cli::Call& call) {
     return {base::Errc::kUsage,
             "CIB_file, CIB_shadow or CIB_port is set, but this command changes real machines"};
   }
-  apply_command::leave_working_directory();
+  change::leave_working_directory();
   if (!call.arguments().empty() && call.arguments().front() == kGuardWord)
     return run_guard(*source, call.arguments());
   auto scene = read_scene(*source);
@@ -303,7 +302,7 @@ cli::Command command() {
           .summary = "rehearse failovers and fencing on the real cluster",
           .usage = "[SERVICE...]",
           .max_arguments = cli::kAnyNumber,
-          .options = {kFence, kLast, apply_command::kYes, kOnlyPlan, kStepTimeout, nodes::kSshUser},
+          .options = {kFence, kLast, change::kYes, kOnlyPlan, kStepTimeout, machines::kSshUser},
           .help = kDrillHelp,
           .run = run_drill};
 }

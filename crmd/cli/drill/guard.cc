@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "crmd/cli/drill/rehearsal.h"
-#include "crmd/cli/nodes/protocol.h"
+#include "crmd/machines/protocol.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
 
@@ -79,8 +79,8 @@ bool keep_watch(const facts::Source& source, const GuardOrder& order, const Scen
 
 /// Answers each line until the driver or the child has gone.
 void answer_driver(int child) {
-  const std::string answer =
-      nodes::encode(nodes::answer_of(nodes::Message{std::string(nodes::kProtocolName), "", ""}));
+  const std::string answer = machines::encode(
+      machines::answer_of(machines::Message{std::string(machines::kProtocolName), "", ""}));
   std::array<pollfd, 2> ends = {{{STDIN_FILENO, POLLIN, 0}, {child, POLLIN, 0}}};
   for (char byte = '\n'; byte != '\n' || process::write_all(STDOUT_FILENO, answer);) {
     if (::poll(ends.data(), ends.size(), -1) < 0 || ends[1].revents != 0 ||

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "crmd/cli/plan/editing.h"
-#include "crmd/cli/plan/operations.h"
-#include "crmd/cli/verbs/subject.h"
+#include "crmd/change/editing.h"
+#include "crmd/change/operations.h"
+#include "crmd/change/subject.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
@@ -17,18 +17,18 @@ namespace {
 /// They cut a node off its disks and leave it running, so it would not come back by itself.
 constexpr std::string_view kAgentsWithoutReset = "fence_scsi fence_mpath";
 
-std::string interruption_text(const plan_command::Preview& preview) {
+std::string interruption_text(const change::Preview& preview) {
   if (!preview.interrupts()) return "No service is interrupted.";
   const auto length = predicted_interruption(preview);
   return length ? base::cat("Each interruption takes about ", text::duration_text(*length), ".")
                 : "Each interruption lasts for a stop and a start.";
 }
 
-base::Result<std::vector<verbs::Subject>> find_services(const policy::view::View& view,
-                                                        const std::vector<std::string>& names) {
-  std::vector<verbs::Subject> services;
+base::Result<std::vector<change::Subject>> find_services(const policy::view::View& view,
+                                                         const std::vector<std::string>& names) {
+  std::vector<change::Subject> services;
   for (const std::string& name : names) {
-    auto subject = verbs::find_subject(view, name);
+    auto subject = change::find_subject(view, name);
     if (!subject) return subject.error();
     services.push_back(*std::move(subject));
   }
@@ -37,32 +37,31 @@ base::Result<std::vector<verbs::Subject>> find_services(const policy::view::View
         resource.agent.value_or("").starts_with("stonith:")) {
       continue;
     }
-    if (auto subject = verbs::find_subject(view, resource.configured_id))
+    if (auto subject = change::find_subject(view, resource.configured_id))
       services.push_back(*std::move(subject));
   }
-  std::erase_if(services, [&](const verbs::Subject& each) {
+  std::erase_if(services, [&](const change::Subject& each) {
     return (each.is_multiple && !each.is_promotable) ||
-           verbs::nodes_of(view, each.top, each.is_promotable).size() != 1;
+           change::nodes_of(view, each.top, each.is_promotable).size() != 1;
   });
   return services;
 }
 
 /// `planned` has the actions of earlier moves. Services that move together are rehearsed once.
-base::Result<void> plan_move(const facts::Source& source, const verbs::Subject& service,
+base::Result<void> plan_move(const facts::Source& source, const change::Subject& service,
                              const std::string& node, std::set<std::vector<std::string>>& planned,
                              DrillPlan& plan) {
-  const verbs::TemporaryLocation location = verbs::steer_towards(source, service, node);
+  const change::TemporaryLocation location = change::steer_towards(source, service, node);
   const auto preview =
-      plan_command::make_preview({verbs::set_temporary({}, service.top, location), source});
+      change::make_preview({change::set_temporary({}, service.top, location), source});
   if (!preview) return preview.error();
-  apply_command::Review found;
-  if (auto judged = apply_command::object_to_outages(*preview, source, found); !judged)
-    return judged;
+  change::Review found;
+  if (auto judged = change::object_to_outages(*preview, source, found); !judged) return judged;
   if (preview->refusal || !found.objections.empty() ||
-      !verbs::has_arrived(preview->prediction.after, service, location)) {
+      !change::has_arrived(preview->prediction.after, service, location)) {
     plan.lines.push_back(
         base::cat(node, " cannot take ", service.top, " (see systole explain ", service.top, ")."));
-  } else if (planned.insert(plan_command::action_list(preview->prediction)).second) {
+  } else if (planned.insert(change::action_list(preview->prediction)).second) {
     plan.moves.push_back({service.top, node});
     plan.lines.push_back(
         base::cat("Move ", service.top, " to ", node, " and back. ", interruption_text(*preview)));
@@ -86,11 +85,10 @@ base::Result<void> plan_fencing(const facts::Source& source, const facts::FenceR
   const auto drain = [&](xml::Element configuration) {
     return drain_temporarily(configuration, node, {});
   };
-  const auto preview = plan_command::make_preview({{.edit = drain}, source});
+  const auto preview = change::make_preview({{.edit = drain}, source});
   if (!preview) return preview.error();
-  apply_command::Review found{prediction::staying_on(preview->prediction.after, node)};
-  if (auto judged = apply_command::object_to_outages(*preview, source, found); !judged)
-    return judged;
+  change::Review found{prediction::staying_on(preview->prediction.after, node)};
+  if (auto judged = change::object_to_outages(*preview, source, found); !judged) return judged;
   for (const std::string& clause : found.objections) {
     plan.objections.push_back(base::cat("without ", node, ", ", clause));
   }
@@ -102,9 +100,9 @@ base::Result<void> plan_fencing(const facts::Source& source, const facts::FenceR
 
 }  // namespace
 
-std::optional<base::Milliseconds> predicted_interruption(const plan_command::Preview& preview) {
+std::optional<base::Milliseconds> predicted_interruption(const change::Preview& preview) {
   std::optional<base::Milliseconds> longest;
-  for (const std::optional<plan_command::Downtime>& downtime : preview.downtimes) {
+  for (const std::optional<change::Downtime>& downtime : preview.downtimes) {
     if (downtime) longest = std::max(longest.value_or(downtime->length), downtime->length);
   }
   return longest;
@@ -112,15 +110,15 @@ std::optional<base::Milliseconds> predicted_interruption(const plan_command::Pre
 
 base::Result<void> drain_temporarily(xml::Element configuration, const std::string& node,
                                      base::Milliseconds timeout) {
-  const auto entry = plan_command::node_entry(configuration, node);
+  const auto entry = change::node_entry(configuration, node);
   if (!entry) return entry.error();
   const std::string id = base::cat(model::kTemporaryPrefix, "standby");
-  xml::Element set = plan_command::append_with_id(*entry, plan_command::kInstance, id);
+  xml::Element set = change::append_with_id(*entry, change::kInstance, id);
   set.set_attribute("score", "INFINITY");
-  xml::Element rule = plan_command::append_with_id(set, "rule", id + "-rule");
+  xml::Element rule = change::append_with_id(set, "rule", id + "-rule");
   rule.set_attribute("score", "0");
-  verbs::append_expiry(rule, timeout);
-  xml::Element pair = plan_command::append_with_id(set, "nvpair", id + "-value");
+  change::append_expiry(rule, timeout);
+  xml::Element pair = change::append_with_id(set, "nvpair", id + "-value");
   pair.set_attribute("name", "standby");
   pair.set_attribute("value", "on");
   return {};
@@ -132,11 +130,11 @@ base::Result<DrillPlan> plan_moves(const facts::Source& source, const policy::vi
   const auto chosen = all ? find_services(view, services) : all;
   if (!chosen) return chosen.error();
   DrillPlan plan;
-  for (const verbs::Subject& service : *all) {
-    plan.homes[service.top] = verbs::nodes_of(view, service.top, service.is_promotable).front();
+  for (const change::Subject& service : *all) {
+    plan.homes[service.top] = change::nodes_of(view, service.top, service.is_promotable).front();
   }
   std::set<std::vector<std::string>> planned;
-  for (const verbs::Subject& service : *chosen) {
+  for (const change::Subject& service : *chosen) {
     for (const policy::view::Node& node : view.nodes) {
       if (node.state != policy::view::NodeState::kOnline ||
           node.kind == policy::NodeKind::kBundle || node.name == plan.homes[service.top]) {

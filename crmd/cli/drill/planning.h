@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
+#include "crmd/change/preview.h"
 #include "crmd/cli/drill/record.h"
-#include "crmd/cli/plan/preview.h"
 
 namespace systole::crmd::drill_command {
 
@@ -31,7 +31,7 @@ base::Result<void> plan_fencings(const facts::Source& source, const std::string&
                                  DrillPlan& plan);
 
 /// The longest interruption of a plan; nothing if the history has no durations for it.
-std::optional<base::Milliseconds> predicted_interruption(const plan_command::Preview& preview);
+std::optional<base::Milliseconds> predicted_interruption(const change::Preview& preview);
 
 /// Puts a node in standby until its temporary attributes are removed or have expired.
 base::Result<void> drain_temporarily(xml::Element configuration, const std::string& node,

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "crmd/cli/plan/editing.h"
+#include "crmd/change/editing.h"
 #include "lib/base/strings.h"
 #include "policy/view/build_view.h"
 
@@ -28,7 +28,7 @@ std::optional<Record> find_record(xml::Element configuration) {
   const xml::Element section =
       configuration ? configuration.first_child("crm_config") : configuration;
   const xml::Element set =
-      section ? section.first_child(plan_command::kProperties, model::kDrillSet) : section;
+      section ? section.first_child(change::kProperties, model::kDrillSet) : section;
   if (!set) return std::nullopt;
   Record record;
   for (const xml::Element pair : set.children("nvpair")) {
@@ -48,10 +48,9 @@ std::optional<Record> find_record(xml::Element configuration) {
 
 void write_record(xml::Element configuration, const Record& record) {
   const xml::Element section = configuration.first_child("crm_config");
-  xml::Element set = section.first_child(plan_command::kProperties, model::kDrillSet);
+  xml::Element set = section.first_child(change::kProperties, model::kDrillSet);
   if (!set)
-    set = plan_command::append_with_id(section, plan_command::kProperties,
-                                       std::string(model::kDrillSet));
+    set = change::append_with_id(section, change::kProperties, std::string(model::kDrillSet));
   set.remove_children();
   const auto add = [&](std::string_view name, std::string_view value) {
     if (value.empty()) return;
@@ -89,7 +88,7 @@ base::Result<Scene> read_scene(const facts::Source& source) {
   return Scene{
       facts::status_view(policy::plan(*cib->snapshot), root, cib->is_partial),
       find_record(configuration).value_or(Record()),
-      configuration && std::ranges::any_of(plan_command::elements_in(configuration), is_temporary)};
+      configuration && std::ranges::any_of(change::elements_in(configuration), is_temporary)};
 }
 
 }  // namespace systole::crmd::drill_command

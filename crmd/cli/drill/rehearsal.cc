@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <thread>
 
+#include "crmd/change/editing.h"
+#include "crmd/change/subject.h"
 #include "crmd/cli/drill/planning.h"
-#include "crmd/cli/fence/node_fencer.h"
-#include "crmd/cli/fence/profiles.h"
-#include "crmd/cli/plan/editing.h"
-#include "crmd/cli/verbs/subject.h"
+#include "crmd/fences/node_fencer.h"
+#include "crmd/fences/profiles.h"
 #include "lib/base/strings.h"
 #include "lib/text/time_text.h"
 #include "policy/render/view_messages.h"
@@ -37,10 +37,10 @@ Result<void> ban_fence_devices(xml::Element configuration, const std::string& no
     const auto is_device = [](xml::Element each) {
       return each.is("primitive") && each.attribute("class") == "stonith";
     };
-    if (std::ranges::none_of(plan_command::elements_in(resource), is_device)) continue;
+    if (std::ranges::none_of(change::elements_in(resource), is_device)) continue;
     xml::Element ban =
-        plan_command::append_with_id(configuration.first_child("constraints"), "rsc_location",
-                                     cat(model::kTemporaryPrefix, kFenceBanInfix, resource.id()));
+        change::append_with_id(configuration.first_child("constraints"), "rsc_location",
+                               cat(model::kTemporaryPrefix, kFenceBanInfix, resource.id()));
     ban.set_attribute("rsc", resource.id());
     ban.set_attribute("node", node);
     ban.set_attribute("score", "-INFINITY");
@@ -49,8 +49,7 @@ Result<void> ban_fence_devices(xml::Element configuration, const std::string& no
 }
 
 std::vector<xml::Element> find_fence_bans(xml::Element configuration) {
-  std::vector<xml::Element> bans =
-      plan_command::elements_in(configuration.first_child("constraints"));
+  std::vector<xml::Element> bans = change::elements_in(configuration.first_child("constraints"));
   std::erase_if(bans, [](xml::Element each) {
     return !each.id().starts_with(cat(model::kTemporaryPrefix, kFenceBanInfix));
   });
@@ -63,13 +62,13 @@ Result<void> lift_fence_bans(xml::Element configuration) {
 }
 
 Result<void> remove_all(xml::Element configuration) {
-  verbs::remove_all_temporary(configuration);
+  change::remove_all_temporary(configuration);
   return {};
 }
 
 Result<void> remove_all_but_fence_bans(xml::Element configuration) {
   const xml::Document before = xml::Document::copy_of(configuration);
-  verbs::remove_all_temporary(configuration);
+  change::remove_all_temporary(configuration);
   for (const xml::Element ban : find_fence_bans(before.root()))
     configuration.first_child("constraints").append_copy(ban);
   return {};
@@ -95,17 +94,16 @@ std::string wrong_victim_text(const std::string& target, const std::string& vict
              ". Correct the devices with systole fence add, and switch ", victim, " on");
 }
 
-Result<std::pair<plan_command::Preview, apply_command::Commit>> Rehearsal::commit(
-    const Edit& edit) const {
+Result<std::pair<change::Preview, change::Commit>> Rehearsal::commit(const Edit& edit) const {
   for (int attempt = 1;; ++attempt) {
-    auto preview = plan_command::make_preview({{.edit = edit}, source_});
+    auto preview = change::make_preview({{.edit = edit}, source_});
     if (preview && preview->refusal) return {Errc::kUnsafe, preview->refusal.value_or("")};
     const auto cluster = preview ? facts::connect(source_.cib) : preview.error();
     if (!cluster) return cluster.error();
     auto done =
         preview->changes.empty()
-            ? apply_command::Commit{preview->cib.clone(), {}}
-            : apply_command::commit(**cluster, *preview, [this] { return source_.read_options(); });
+            ? change::Commit{preview->cib.clone(), {}}
+            : change::commit(**cluster, *preview, [this] { return source_.read_options(); });
     if (done) return std::pair(*std::move(preview), *std::move(done));
     if (done.error().code != Errc::kOldData || attempt == kCommitAttempts) return done.error();
   }
@@ -124,11 +122,11 @@ Result<void> Rehearsal::change(const Edit& edit, const std::string& title) {
   const auto& [preview, done] = *committed;
   const Clock::time_point start = Clock::now();
   base::Milliseconds took{};
-  const apply_command::Settling settling = apply_command::wait_until_settled(
+  const change::Settling settling = change::wait_until_settled(
       source_.cib, done, timeout_, [this] { return source_.read_options(); },
-      [&](const apply_command::Operation&) { took = since(start); });
+      [&](const change::Operation&) { took = since(start); });
   if (!settling.final_state) return {Errc::kTimeout, "the cluster did not settle in time"};
-  const auto failure = std::ranges::find_if(settling.operations, &apply_command::Operation::failed);
+  const auto failure = std::ranges::find_if(settling.operations, &change::Operation::failed);
   if (failure != settling.operations.end()) return {Errc::kUnsafe, "the " + failure->text()};
   if (title.empty()) return {};
   const auto predicted = predicted_interruption(preview);
@@ -170,14 +168,14 @@ Result<void> Rehearsal::begin() {
 }
 
 Result<void> Rehearsal::move(const std::string& service, const std::string& node) {
-  const auto view = verbs::read_view(source_);
-  const auto subject = view ? verbs::find_subject(*view, service) : view.error();
+  const auto view = change::read_view(source_);
+  const auto subject = view ? change::find_subject(*view, service) : view.error();
   if (!subject) return subject.error();
-  if (verbs::has_arrived(*view, *subject, {.node = node, .promoted_role = subject->is_promotable}))
+  if (change::has_arrived(*view, *subject, {.node = node, .promoted_role = subject->is_promotable}))
     return {};
-  const verbs::TemporaryLocation location = verbs::steer_towards(source_, *subject, node);
+  const change::TemporaryLocation location = change::steer_towards(source_, *subject, node);
   say_(cat("Moving ", service, " to ", node, "."));
-  Result<void> done = change(verbs::set_temporary(timeout_, service, location).edit,
+  Result<void> done = change(change::set_temporary(timeout_, service, location).edit,
                              cat("Moved ", service, " to ", node));
   if (!done) return done;
   std::this_thread::sleep_for(kObservation);
@@ -185,7 +183,7 @@ Result<void> Rehearsal::move(const std::string& service, const std::string& node
   done = await(std::min<base::Milliseconds>(timeout_, std::chrono::minutes(1)),
                [&](const Scene& scene) -> Result<void> {
                  if (auto calm = expect_no_failure(scene.view); !calm) return calm;
-                 if (verbs::has_arrived(scene.view, *subject, location)) return {};
+                 if (change::has_arrived(scene.view, *subject, location)) return {};
                  return {Errc::kTimeout, cat(service, " did not move to ", node)};
                });
   if (done) done = change(remove_all);
@@ -218,8 +216,7 @@ Result<void> Rehearsal::fence(const std::string& node, const Witness& witness) {
   const policy::Plan plan = policy::plan(*cib->snapshot);
   say_(cat("Fencing ", node, "."));
   const Clock::time_point start = Clock::now();
-  done = fence_command::fence_now(node, "reboot", plan.status->options,
-                                  fence_command::Delays::kSkipped);
+  done = fences::fence_now(node, "reboot", plan.status->options, fences::Delays::kSkipped);
   const base::Milliseconds took = since(start);
   if (done) done = verify_fencing(node, witness);
   if (!done) return done;
@@ -228,7 +225,7 @@ Result<void> Rehearsal::fence(const std::string& node, const Witness& witness) {
   note_step(
       cat("Fenced ", node, " in ", text::duration_text(took), ", and no other node went down"));
   done = change([&](xml::Element root) {
-    fence_command::store_power_off_time(root, facts::cluster_nodes(*cib->snapshot), node, took);
+    fences::store_power_off_time(root, facts::cluster_nodes(*cib->snapshot), node, took);
     return lift_fence_bans(root);
   });
   if (!done) return done;

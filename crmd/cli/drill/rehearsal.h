@@ -3,7 +3,7 @@
 #include <functional>
 #include <string>
 
-#include "crmd/cli/apply/progress.h"
+#include "crmd/change/progress.h"
 #include "crmd/cli/drill/record.h"
 
 namespace systole::crmd::drill_command {
@@ -45,8 +45,7 @@ class Rehearsal {
  private:
   using Edit = std::function<base::Result<void>(xml::Element)>;
 
-  base::Result<std::pair<plan_command::Preview, apply_command::Commit>> commit(
-      const Edit& edit) const;
+  base::Result<std::pair<change::Preview, change::Commit>> commit(const Edit& edit) const;
   /// Commits the edit together with the record, and waits for the cluster. With a `title`, it adds
   /// a step with the time that the change took.
   base::Result<void> change(const Edit& edit, const std::string& title = "");

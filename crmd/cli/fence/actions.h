@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "crmd/cli/apply/application.h"
+#include "crmd/change/application.h"
 #include "crmd/cli/fence/arrangement.h"
-#include "crmd/cli/nodes/steps.h"
+#include "crmd/machines/runner.h"
 #include "lib/ocf/metadata.h"
 
 /// The two kinds of `systole fence add`.
@@ -26,20 +26,18 @@ inline constexpr cli::CommandOption kDelay{"delay", 0, "DURATION",
 
 struct Addition {
   cli::Call& call;
-  apply_command::Application& application;
-  nodes::Steps& steps;
+  change::Application& application;
+  machines::Runner& runner;
   std::vector<std::string> words;  ///< the arguments after the agent
-  Relation relation = Relation::kUnstated;
+  fences::Relation relation = fences::Relation::kUnstated;
 };
 
 // These return the change, which may refer to `addition`. They change nothing themselves.
-base::Result<apply_command::Change> add_power_device(const Addition& addition,
-                                                     const std::string& agent);
-base::Result<apply_command::Change> add_sbd(const Addition& addition);
+base::Result<change::Change> add_power_device(const Addition& addition, const std::string& agent);
+base::Result<change::Change> add_sbd(const Addition& addition);
 
 /// Adds the remarks to the plan that the user sees.
-inline void report(const Remarks& remarks, plan_command::Preview& preview,
-                   apply_command::Review& review) {
+inline void report(const Remarks& remarks, change::Preview& preview, change::Review& review) {
   preview.warnings.insert(preview.warnings.end(), remarks.warnings.begin(), remarks.warnings.end());
   review.object(remarks.objections);
 }

@@ -11,8 +11,9 @@ constexpr std::string_view kRelationAdvice =
     " (add --second-supply if the node has two power supplies, or --fallback if either device "
     "can fence it)";
 
-base::Result<void> extend_levels(xml::Element configuration, NodeLevels levels,
-                                 const LevelDevice& device, Relation relation, Remarks& remarks) {
+base::Result<void> extend_levels(xml::Element configuration, fences::NodeLevels levels,
+                                 const fences::LevelDevice& device, fences::Relation relation,
+                                 Remarks& remarks) {
   const auto added = levels.add(device, relation);
   const auto changed = added ? levels.write(configuration) : added.error();
   if (!changed) return changed.error();
@@ -20,14 +21,14 @@ base::Result<void> extend_levels(xml::Element configuration, NodeLevels levels,
   return {};
 }
 
-base::Result<void> drop_unsupported_targets(const facts::FenceRoutes& routes, DevicePlan& device,
-                                            Remarks& remarks) {
+base::Result<void> drop_unsupported_targets(const facts::FenceRoutes& routes,
+                                            fences::DevicePlan& device, Remarks& remarks) {
   const facts::FenceMethod method = facts::fence_method(device.agent);
   const std::string_view needed =
       method == facts::FenceMethod::kPing ? "a device that cuts its power" : "another fence device";
   const std::vector<std::string> wanted = std::exchange(device.targets, {});
   for (const std::string& node : wanted) {
-    if (NodeLevels(routes, node).supports(method)) {
+    if (fences::NodeLevels(routes, node).supports(method)) {
       device.targets.push_back(node);
     } else {
       remarks.warnings.push_back(base::cat(node, " is left out, because it lacks ", needed, "."));
@@ -41,39 +42,42 @@ base::Result<void> drop_unsupported_targets(const facts::FenceRoutes& routes, De
 }  // namespace
 
 base::Result<Remarks> Arrangement::add_devices(xml::Element configuration,
-                                               std::vector<DevicePlan> devices,
+                                               std::vector<fences::DevicePlan> devices,
                                                const ocf::Metadata& metadata) const {
   const facts::FenceRoutes before(configuration.parent(), cluster_nodes, {});
   Remarks remarks;
-  for (DevicePlan& device : devices) {
+  for (fences::DevicePlan& device : devices) {
     if (auto kept = drop_unsupported_targets(before, device, remarks); !kept) return kept.error();
-    if (auto same = find_same_device(configuration, device, metadata)) {
+    if (auto same = fences::find_same_device(configuration, device, metadata)) {
       device.id = *std::move(same);
-    } else if (relation != Relation::kUnstated) {
-      device.id = unused_device_id(configuration, device.id);
-    } else if (const auto change = rewiring(configuration, device, metadata); !change.empty()) {
+    } else if (relation != fences::Relation::kUnstated) {
+      device.id = fences::unused_device_id(configuration, device.id);
+    } else if (const auto change = fences::rewiring(configuration, device, metadata);
+               !change.empty()) {
       remarks.objections.push_back(
           base::cat(device.id, " would be rewired: ", change, kRelationAdvice));
     }
-    if (auto put = put_device(configuration, device, metadata); !put) return put.error();
-    const LevelDevice added{device.id, facts::fence_method(device.agent)};
+    if (auto put = fences::put_device(configuration, device, metadata); !put) return put.error();
+    const fences::LevelDevice added{device.id, facts::fence_method(device.agent)};
     for (const std::string& node : device.targets) {
-      const NodeLevels levels(before, node);
+      const fences::NodeLevels levels(before, node);
       const std::string partner = levels.possible_partner(added);
-      if (relation == Relation::kUnstated && !partner.empty()) {
+      if (relation == fences::Relation::kUnstated && !partner.empty()) {
         remarks.objections.push_back(base::cat(node, " already has ", partner, kRelationAdvice));
       }
       const auto extended = extend_levels(configuration, levels, added, relation, remarks);
       if (!extended) return extended.error();
     }
   }
-  if (auto sound = check_devices(configuration, devices, metadata); !sound) return sound.error();
+  if (auto sound = fences::check_devices(configuration, devices, metadata); !sound)
+    return sound.error();
   return remarks;
 }
 
 base::Result<Remarks> Arrangement::add_watchdog(xml::Element configuration) const {
   const facts::FenceRoutes before(configuration.parent(), cluster_nodes, {});
-  const LevelDevice watchdog{std::string(fencing::kWatchdogDevice), facts::FenceMethod::kWatchdog};
+  const fences::LevelDevice watchdog{std::string(fencing::kWatchdogDevice),
+                                     facts::FenceMethod::kWatchdog};
   Remarks remarks;
   for (const std::string& node : cluster_nodes) {
     const auto extended = extend_levels(configuration, {before, node}, watchdog, relation, remarks);

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "crmd/cli/fence/devices.h"
-#include "crmd/cli/fence/levels.h"
+#include "crmd/fences/devices.h"
+#include "crmd/fences/levels.h"
 
 namespace systole::crmd::fence_command {
 
@@ -17,11 +17,12 @@ struct Remarks {
 /// Fits new devices in among those that a configuration has.
 struct Arrangement {
   std::vector<std::string> cluster_nodes;
-  Relation relation = Relation::kUnstated;
+  fences::Relation relation = fences::Relation::kUnstated;
 
   /// Adds the devices, which have one agent, and the levels that they need. A ping or kdump is
   /// limited to the nodes that have a real device.
-  base::Result<Remarks> add_devices(xml::Element configuration, std::vector<DevicePlan> devices,
+  base::Result<Remarks> add_devices(xml::Element configuration,
+                                    std::vector<fences::DevicePlan> devices,
                                     const ocf::Metadata& metadata) const;
 
   /// Makes the watchdog the last resort of every cluster node.

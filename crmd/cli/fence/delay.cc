@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <iterator>
 
-#include "crmd/cli/apply/application.h"
+#include "crmd/change/application.h"
 #include "crmd/cli/fence/actions.h"
-#include "crmd/cli/fence/profiles.h"
-#include "crmd/cli/fence/race.h"
 #include "crmd/facts/fence_routes.h"
+#include "crmd/fences/profiles.h"
+#include "crmd/fences/race.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::fence_command {
@@ -29,7 +29,7 @@ base::Result<int> set_delay(cli::Call& call) {
     if (call.has(option))
       return {base::Errc::kUsage, base::cat("'delay' does not take --", option.name)};
   }
-  auto application = apply_command::Application::open(call);
+  auto application = change::Application::open(call);
   if (!application) return application.error();
   const auto cib = application->source().read_cib();
   if (!cib) return cib.error();
@@ -39,20 +39,19 @@ base::Result<int> set_delay(cli::Call& call) {
   const auto corosync = application->source().corosync().value_or({}).value;
   const base::Milliseconds token = corosync.value_or(corosync_conf::Settings()).token;
   const facts::FenceRoutes routes(cib->document.root(), facts::cluster_nodes(*cib->snapshot), {});
-  const base::Milliseconds cautious = std::max(cautious_delay(token), routes.turn());
+  const base::Milliseconds cautious = std::max(fences::cautious_delay(token), routes.turn());
   const base::Result<base::Milliseconds> delay =
       arguments.size() == 2 ? read_delay(arguments[1]) : cautious;
   if (!delay) return delay.error();
   std::vector<std::string> stretched;
   const auto edit = [&](xml::Element configuration) -> base::Result<void> {
-    set_race_delay(configuration, *delay);
-    stretched =
-        warnings_about_turns({configuration.parent(), facts::cluster_nodes(*cib->snapshot), {}});
+    fences::set_race_delay(configuration, *delay);
+    stretched = fences::warnings_about_turns(
+        {configuration.parent(), facts::cluster_nodes(*cib->snapshot), {}});
     return {};
   };
-  const auto review = [&](plan_command::Preview& preview,
-                          apply_command::Review&) -> base::Result<void> {
-    std::ranges::copy(stretched.empty() ? warnings_about_delay(*delay, token) : stretched,
+  const auto review = [&](change::Preview& preview, change::Review&) -> base::Result<void> {
+    std::ranges::copy(stretched.empty() ? fences::warnings_about_delay(*delay, token) : stretched,
                       std::back_inserter(preview.warnings));
     return {};
   };

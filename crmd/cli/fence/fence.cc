@@ -1,10 +1,10 @@
 #include "crmd/cli/fence/actions.h"
 #include "crmd/cli/fence/delay.h"
 #include "crmd/cli/fence/manual.h"
-#include "crmd/cli/fence_test/ask_fencer.h"
-#include "crmd/cli/fence_test/result_text.h"
-#include "crmd/cli/nodes/connector.h"
 #include "crmd/facts/fence_routes.h"
+#include "crmd/fences/ask_fencer.h"
+#include "crmd/fences/result_text.h"
+#include "crmd/machines/connector.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::fence_command {
@@ -50,13 +50,13 @@ constexpr std::string_view kFenceHelp =
     "The options, the exit status and the JSON are those of 'systole apply'. The exit status is\n"
     "also 4 if the test finds a device that does not work.";
 
-base::Result<void> test_fencing(cli::Call& call, apply_command::Application& application) {
+base::Result<void> test_fencing(cli::Call& call, change::Application& application) {
   const auto cib = application.source().read_cib();
   if (!cib) return cib.error();
-  const auto test = fence_test_command::ask_fencer(facts::cluster_nodes(*cib->snapshot),
-                                                   std::chrono::seconds(20));
+  const auto test =
+      fences::ask_fencer(facts::cluster_nodes(*cib->snapshot), std::chrono::seconds(20));
   if (!test) return {test.error().code, "the device is configured, but " + test.error().message};
-  if (call.wants_text()) call.print("\n" + fence_test_command::result_text(*test, call.terminal()));
+  if (call.wants_text()) call.print("\n" + fences::result_text(*test, call.terminal()));
   for (const model::FenceTestTarget& target : test->targets) {
     for (const model::FencePath& path : target.paths) {
       if (path.works() || path.result == model::FencePath::Result::kSkipped) continue;
@@ -67,7 +67,7 @@ base::Result<void> test_fencing(cli::Call& call, apply_command::Application& app
   return {};
 }
 
-base::Result<Relation> read_relation(const cli::Call& call, const std::string& agent) {
+base::Result<fences::Relation> read_relation(const cli::Call& call, const std::string& agent) {
   using facts::FenceMethod;
   const FenceMethod method = facts::fence_method(agent);
   if (method == FenceMethod::kWatchdog) {
@@ -76,12 +76,13 @@ base::Result<Relation> read_relation(const cli::Call& call, const std::string& a
   if (call.has(kSecondSupply)) {
     if (call.has(kFallback))
       return {base::Errc::kUsage, "give either --second-supply or --fallback"};
-    if (method == FenceMethod::kExternalPower) return Relation::kSecondSupply;
+    if (method == FenceMethod::kExternalPower) return fences::Relation::kSecondSupply;
     return {base::Errc::kUsage,
             base::cat("--second-supply is for power switches, not for ", agent)};
   }
-  if (!call.has(kFallback)) return Relation::kUnstated;
-  if (method != FenceMethod::kPing && method != FenceMethod::kKdump) return Relation::kFallback;
+  if (!call.has(kFallback)) return fences::Relation::kUnstated;
+  if (method != FenceMethod::kPing && method != FenceMethod::kKdump)
+    return fences::Relation::kFallback;
   return {base::Errc::kUsage,
           base::cat(agent, " cannot stop a running node, so it cannot be a fallback")};
 }
@@ -99,26 +100,25 @@ base::Result<int> run_fence(cli::Call& call) {
   if (arguments.size() < 2 || arguments[0] != "add") {
     return {base::Errc::kUsage, "say 'add AGENT', 'delay', 'node NODE' or 'confirm NODE'"};
   }
-  auto application = apply_command::Application::open(call);
+  auto application = change::Application::open(call);
   if (!application) return application.error();
-  nodes::Steps steps(call);
+  machines::Runner runner(call);
   const std::string agent = (arguments[1].starts_with("fence_") ? "" : "fence_") + arguments[1];
   const auto relation = read_relation(call, agent);
   if (!relation) return relation.error();
   const Addition addition{
-      call, *application, steps, {arguments.begin() + 2, arguments.end()}, *relation};
+      call, *application, runner, {arguments.begin() + 2, arguments.end()}, *relation};
   auto change = agent == "fence_sbd" ? add_sbd(addition) : add_power_device(addition, agent);
-  if (!change) return steps.explain(change.error());
-  change->prepare = [&steps, own = change->prepare](const plan_command::Preview& preview) {
+  if (!change) return runner.explain(change.error());
+  change->prepare = [&runner, own = change->prepare](const change::Preview& preview) {
     auto prepared = own ? own(preview) : base::Result<void>();
-    if (prepared && !preview.changes.empty()) steps.change("Changing the configuration.");
+    if (prepared && !preview.changes.empty()) runner.change("Changing the configuration.");
     return prepared;
   };
   const auto done = application->run(*change);
-  if (!done) return steps.explain(done.error());
-  const bool has_waited = application->verdict() != apply_command::Verdict::kCommitted;
-  if (*done && has_waited && application->source().is_local() &&
-      !call.has(apply_command::kDryRun)) {
+  if (!done) return runner.explain(done.error());
+  const bool has_waited = application->verdict() != change::Verdict::kCommitted;
+  if (*done && has_waited && application->source().is_local() && !call.has(change::kDryRun)) {
     if (auto tested = test_fencing(call, *application); !tested) return tested.error();
   }
   return application->finish();
@@ -131,8 +131,8 @@ cli::Command command() {
           .summary = "add a fence device, fence a node, or confirm that it is off",
           .usage = "add AGENT [NODE=VALUE]... [PARAMETER=VALUE]... | ACTION ...",
           .max_arguments = cli::kAnyNumber,
-          .options = apply_command::with_verb_options(
-              {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay, nodes::kSshUser}),
+          .options = change::with_verb_options(
+              {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay, machines::kSshUser}),
           .help = kFenceHelp,
           .run = run_fence};
 }

@@ -10,14 +10,14 @@ constexpr const char* kFallbackCipher = "3";
 
 }  // namespace
 
-base::Result<base::Milliseconds> IpmiProtocols::choose(plan_command::Parameters& parameters,
+base::Result<base::Milliseconds> IpmiProtocols::choose(change::Parameters& parameters,
                                                        const ocf::Metadata& metadata,
                                                        const Ask& ask) {
   if (metadata.parameter("lanplus") == nullptr) return ask(parameters);
-  const plan_command::Parameters given = parameters;
+  const change::Parameters given = parameters;
   // Today's devices have turned off the old protocol, which is the agent's default.
   const bool chose_lanplus = parameters.try_emplace("lanplus", "1").second;
-  plan_command::Parameters with_cipher = parameters;
+  change::Parameters with_cipher = parameters;
   const bool may_choose_cipher = metadata.parameter("cipher") != nullptr &&
                                  parameters.at("lanplus") == "1" &&
                                  with_cipher.try_emplace("cipher", kFallbackCipher).second;

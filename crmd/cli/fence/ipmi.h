@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "crmd/cli/fence/devices.h"
+#include "crmd/fences/devices.h"
 
 namespace systole::crmd::fence_command {
 
@@ -10,11 +10,11 @@ namespace systole::crmd::fence_command {
 class IpmiProtocols {
  public:
   /// Asks a device for its status with these parameters, and returns how long that took.
-  using Ask = std::function<base::Result<base::Milliseconds>(const plan_command::Parameters&)>;
+  using Ask = std::function<base::Result<base::Milliseconds>(const change::Parameters&)>;
 
   /// Adds what the agent has and the user did not give. Returns the answer time with the result,
   /// or the error of the preferred protocol.
-  base::Result<base::Milliseconds> choose(plan_command::Parameters& parameters,
+  base::Result<base::Milliseconds> choose(change::Parameters& parameters,
                                           const ocf::Metadata& metadata, const Ask& ask);
 
  private:

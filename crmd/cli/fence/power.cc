@@ -7,12 +7,12 @@
 
 #include "crmd/cli/fence/actions.h"
 #include "crmd/cli/fence/ipmi.h"
-#include "crmd/cli/fence/profiles.h"
-#include "crmd/cli/fence/race.h"
 #include "crmd/cli/fence/request.h"
-#include "crmd/cli/nodes/running_cluster.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/node_names.h"
+#include "crmd/fences/profiles.h"
+#include "crmd/fences/race.h"
+#include "crmd/machines/running_cluster.h"
 #include "fencing/core/profile.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
@@ -46,7 +46,7 @@ Result<std::string> read_secret(const std::optional<std::string>& file, const st
 }
 
 Result<void> add_secrets(const cli::Call& call, const ocf::Metadata& metadata,
-                         std::vector<DevicePlan>& devices) {
+                         std::vector<fences::DevicePlan>& devices) {
   std::map<std::string, std::optional<std::string>> files;
   for (const std::string& word : call.values(kSecret)) {
     const std::size_t equals = word.find('=');
@@ -61,18 +61,18 @@ Result<void> add_secrets(const cli::Call& call, const ocf::Metadata& metadata,
     if (metadata.parameter(name) == nullptr) {
       return {Errc::kUsage, cat(metadata.name, " has no parameter ", name)};
     }
-    if (file == "-" && !call.has(apply_command::kYes) && !call.has(apply_command::kDryRun)) {
+    if (file == "-" && !call.has(change::kYes) && !call.has(change::kDryRun)) {
       return {Errc::kUsage, "cannot ask while a secret is on standard input; use --yes"};
     }
     const auto secret = read_secret(file, cat(name, " of the fence device"));
     if (!secret) return secret.error();
-    for (DevicePlan& device : devices) device.parameters[name] = *secret;
+    for (fences::DevicePlan& device : devices) device.parameters[name] = *secret;
   }
   return {};
 }
 
 /// The action that shows whether a device works, and fences nobody.
-std::string_view trial_action(const DevicePlan& plan, const ocf::Metadata& metadata) {
+std::string_view trial_action(const fences::DevicePlan& plan, const ocf::Metadata& metadata) {
   // Its monitor sends no ping, and an address that does not answer would prevent all fencing.
   if (facts::fence_method(plan.agent) == facts::FenceMethod::kPing) return "off";
   if (metadata.action("status") == nullptr) return "monitor";
@@ -82,7 +82,7 @@ std::string_view trial_action(const DevicePlan& plan, const ocf::Metadata& metad
 }
 
 /// Runs the agent as the fencer of `executor` would. Returns how long it took.
-Result<base::Milliseconds> ask_status(nodes::Session& executor, const DevicePlan& plan,
+Result<base::Milliseconds> ask_status(machines::Machine& executor, const fences::DevicePlan& plan,
                                       const std::string& target, const ocf::Metadata& metadata) {
   const fencing::Device device{.id = plan.id,
                                .agent = plan.agent,
@@ -90,7 +90,7 @@ Result<base::Milliseconds> ask_status(nodes::Session& executor, const DevicePlan
                                .capabilities = {.known = true,
                                                 .plug = metadata.parameter("plug") != nullptr,
                                                 .port = metadata.parameter("port") != nullptr}};
-  nodes::Job job{.argv = {cat(ocf::AgentRoots().fence, "/", plan.agent)}};
+  machines::Job job{.argv = {cat(ocf::AgentRoots().fence, "/", plan.agent)}};
   const std::string_view action = trial_action(plan, metadata);
   const bool asks = action == "status";
   auto input = device.agent_input(asks ? fencing::Action::kStatus : fencing::Action::kMonitor,
@@ -123,8 +123,9 @@ Result<base::Milliseconds> ask_status(nodes::Session& executor, const DevicePlan
 }
 
 /// The cluster's monitor may have the only session of the device.
-Result<base::Milliseconds> ask_when_free(nodes::Session& executor, const DevicePlan& plan,
-                                         const std::string& target, const ocf::Metadata& metadata) {
+Result<base::Milliseconds> ask_when_free(machines::Machine& executor,
+                                         const fences::DevicePlan& plan, const std::string& target,
+                                         const ocf::Metadata& metadata) {
   auto duration = ask_status(executor, plan, target, metadata);
   const fencing::Profile profile = fencing::profile_of(
       {.id = plan.id, .agent = plan.agent, .parameters = {}, .capabilities = {}});
@@ -142,16 +143,16 @@ struct Trial {
   bool is_measured() const { return slowest > base::Milliseconds() && failures.empty(); }
 };
 
-void try_device(nodes::RunningCluster& cluster, DevicePlan& device, const ocf::Metadata& metadata,
-                const policy::view::View& view, Trial& trial) {
+void try_device(machines::RunningCluster& cluster, fences::DevicePlan& device,
+                const ocf::Metadata& metadata, const policy::view::View& view, Trial& trial) {
   for (const std::string& target : device.targets) {
     const auto other = std::ranges::find_if(view.nodes, [&](const policy::view::Node& node) {
       return node.name != target && node.kind == policy::NodeKind::kCluster &&
              node.state == policy::view::NodeState::kOnline;
     });
     const auto executor = cluster.session(other == view.nodes.end() ? target : other->name);
-    const auto ask = [&](const plan_command::Parameters& parameters) {
-      DevicePlan tried = device;
+    const auto ask = [&](const change::Parameters& parameters) {
+      fences::DevicePlan tried = device;
       tried.parameters = parameters;
       if (!executor) return Result<base::Milliseconds>(executor.error());
       return ask_when_free(**executor, tried, target, metadata);
@@ -168,15 +169,15 @@ void try_device(nodes::RunningCluster& cluster, DevicePlan& device, const ocf::M
   }
 }
 
-Result<Trial> try_devices(const Addition& addition, std::vector<DevicePlan>& devices,
+Result<Trial> try_devices(const Addition& addition, std::vector<fences::DevicePlan>& devices,
                           const ocf::Metadata& metadata) {
-  auto cluster = nodes::RunningCluster::open(addition.call);
+  auto cluster = machines::RunningCluster::open(addition.call);
   const auto own = cluster ? cluster->own_session() : cluster.error();
-  const auto seen = own ? nodes::observe(**own) : own.error();
+  const auto seen = own ? machines::observe(**own) : own.error();
   if (!seen) return seen.error();
   Trial trial;
-  for (DevicePlan& device : devices) {
-    addition.steps.say(cat("Asking the device about ", base::join(device.targets, ", "), "."));
+  for (fences::DevicePlan& device : devices) {
+    addition.runner.say(cat("Asking the device about ", base::join(device.targets, ", "), "."));
     try_device(*cluster, device, metadata, seen->view, trial);
   }
   return trial;
@@ -184,7 +185,7 @@ Result<Trial> try_devices(const Addition& addition, std::vector<DevicePlan>& dev
 
 /// fence_kdump fails after its `timeout` unless the node has crashed. That must happen only once,
 /// and before the fencer gives up on the agent. Returns that time.
-Result<base::Milliseconds> allow_for_kdump(DevicePlan& device) {
+Result<base::Milliseconds> allow_for_kdump(fences::DevicePlan& device) {
   constexpr base::Milliseconds kAgentDefault = std::chrono::seconds(60);
   constexpr base::Milliseconds kMargin = std::chrono::seconds(10);
   const auto given = device.parameters.find("timeout");
@@ -205,9 +206,9 @@ Result<base::Milliseconds> allow_for_kdump(DevicePlan& device) {
 }
 
 /// Sets the timeouts that the devices need. Returns warnings about those that slow a failover.
-Result<std::vector<std::string>> set_timeouts(std::vector<DevicePlan>& devices) {
+Result<std::vector<std::string>> set_timeouts(std::vector<fences::DevicePlan>& devices) {
   std::vector<std::string> warnings;
-  for (DevicePlan& device : devices) {
+  for (fences::DevicePlan& device : devices) {
     const facts::FenceMethod method = facts::fence_method(device.agent);
     if (method == facts::FenceMethod::kKdump) {
       const auto wait = allow_for_kdump(device);
@@ -222,8 +223,8 @@ Result<std::vector<std::string>> set_timeouts(std::vector<DevicePlan>& devices) 
 void warn_of_limits(xml::Element configuration, const std::vector<std::string>& members,
                     const corosync_conf::Settings& cluster, Remarks& remarks) {
   const facts::FenceRoutes routes(configuration.parent(), members, {});
-  if (has_race(cluster))
-    std::ranges::copy(warnings_about_turns(routes), std::back_inserter(remarks.warnings));
+  if (fences::has_race(cluster))
+    std::ranges::copy(fences::warnings_about_turns(routes), std::back_inserter(remarks.warnings));
   std::vector<std::string> exposed = members;
   std::erase_if(exposed, [&](const std::string& node) {
     return !routes.needs_own_power(node, facts::single_failure(cluster));
@@ -262,7 +263,7 @@ Result<ocf::Metadata> read_fence_metadata(const std::string& agent) {
   return text ? ocf::parse_metadata(*text) : text.error();
 }
 
-Result<apply_command::Change> add_power_device(const Addition& addition, const std::string& agent) {
+Result<change::Change> add_power_device(const Addition& addition, const std::string& agent) {
   const facts::Source& source = addition.application.source();
   const auto chosen =
       addition.call.duration(kDelay, {}, base::Milliseconds(1), std::chrono::hours(1));
@@ -291,30 +292,32 @@ Result<apply_command::Change> add_power_device(const Addition& addition, const s
     auto added = arrangement.add_devices(configuration, plans, agent_data);
     if (!added) return added.error();
     *remarks = *std::move(added);
-    for (const DevicePlan& plan : plans) {
-      const std::string id = find_same_device(configuration, plan, agent_data).value_or(plan.id);
-      store_answer_time(configuration, arrangement.cluster_nodes, id, answer_time);
+    for (const fences::DevicePlan& plan : plans) {
+      const std::string id =
+          fences::find_same_device(configuration, plan, agent_data).value_or(plan.id);
+      fences::store_answer_time(configuration, arrangement.cluster_nodes, id, answer_time);
     }
-    enable_fencing(configuration);
-    if (delay > base::Milliseconds() && has_race(cluster)) {
-      set_race_delay(configuration, delay);
-      std::ranges::copy(warnings_about_delay(delay, cluster.token),
+    fences::enable_fencing(configuration);
+    if (delay > base::Milliseconds() && fences::has_race(cluster)) {
+      fences::set_race_delay(configuration, delay);
+      std::ranges::copy(fences::warnings_about_delay(delay, cluster.token),
                         std::back_inserter(remarks->warnings));
     }
-    prevent_race(configuration, cluster);
+    fences::prevent_race(configuration, cluster);
     warn_of_limits(configuration, arrangement.cluster_nodes, cluster, *remarks);
     return {};
   };
   if (trial->is_measured()) {
-    addition.steps.say(cat("The device answers within ", text::duration_text(trial->slowest), "."));
+    addition.runner.say(
+        cat("The device answers within ", text::duration_text(trial->slowest), "."));
   }
   const auto review = [remarks, of_trial = Remarks{*waits, trial->failures}](
-                          plan_command::Preview& preview, apply_command::Review& found) {
+                          change::Preview& preview, change::Review& found) {
     report(*remarks, preview, found);
     report(of_trial, preview, found);
     return Result<void>();
   };
-  return apply_command::Change{.request = {.edit = edit}, .review = review};
+  return change::Change{.request = {.edit = edit}, .review = review};
 }
 
 }  // namespace systole::crmd::fence_command

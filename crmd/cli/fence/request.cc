@@ -21,7 +21,7 @@ std::string first_known(const ocf::Metadata& metadata, std::string_view names) {
   return "";
 }
 
-bool has_any(const plan_command::Parameters& parameters, std::string_view names) {
+bool has_any(const change::Parameters& parameters, std::string_view names) {
   return std::ranges::any_of(base::split(names, " "),
                              [&](std::string_view name) { return parameters.contains(name); });
 }
@@ -44,12 +44,12 @@ base::Result<void> check_parameter(const std::string& name, const ocf::Metadata&
 
 }  // namespace
 
-base::Result<std::vector<DevicePlan>> plan_devices(const std::string& agent,
-                                                   const ocf::Metadata& metadata,
-                                                   const std::vector<std::string>& words,
-                                                   const std::vector<std::string>& nodes) {
-  plan_command::Parameters common;
-  plan_command::Parameters by_node;
+base::Result<std::vector<fences::DevicePlan>> plan_devices(const std::string& agent,
+                                                           const ocf::Metadata& metadata,
+                                                           const std::vector<std::string>& words,
+                                                           const std::vector<std::string>& nodes) {
+  change::Parameters common;
+  change::Parameters by_node;
   for (const std::string& word : words) {
     const std::size_t equals = word.find('=');
     // The word itself is not repeated, because it may be a misplaced password.
@@ -70,12 +70,13 @@ base::Result<std::vector<DevicePlan>> plan_devices(const std::string& agent,
   const std::string kind = agent.substr(agent.find('_') + 1);
   const std::string address =
       has_any(common, "ip ipaddr") ? "" : first_known(metadata, "ip ipaddr");
-  if (by_node.empty()) return std::vector<DevicePlan>{{"fence-" + kind, agent, nodes, common}};
+  if (by_node.empty())
+    return std::vector<fences::DevicePlan>{{"fence-" + kind, agent, nodes, common}};
   const std::string own = address.empty() ? first_known(metadata, "plug port nodename") : address;
   if (own.empty() || common.contains(own)) {
     return wrong_word(base::cat(agent, " takes no value for each node; leave the nodes out"));
   }
-  std::vector<DevicePlan> devices;
+  std::vector<fences::DevicePlan> devices;
   for (const auto& [node, value] : by_node) {
     devices.push_back({base::cat("fence-", node, "-", kind), agent, {node}, common, true});
     devices.back().parameters[own] = value;
@@ -87,7 +88,7 @@ std::string password_parameter(const ocf::Metadata& metadata) {
   return first_known(metadata, "password passwd");
 }
 
-bool needs_password(const DevicePlan& device, const ocf::Metadata& metadata) {
+bool needs_password(const fences::DevicePlan& device, const ocf::Metadata& metadata) {
   return !password_parameter(metadata).empty() && has_any(device.parameters, "username login") &&
          !has_any(device.parameters, "password passwd password_script passwd_script identity_file");
 }

@@ -3,10 +3,10 @@
 #include <set>
 
 #include "crmd/cli/fence/actions.h"
-#include "crmd/cli/fence/devices.h"
-#include "crmd/cli/fence/race.h"
-#include "crmd/cli/nodes/sbd.h"
-#include "crmd/cli/nodes/timeouts.h"
+#include "crmd/fences/devices.h"
+#include "crmd/fences/race.h"
+#include "crmd/machines/sbd.h"
+#include "crmd/machines/timeouts.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -22,14 +22,14 @@ constexpr int kBlank = 2;
 /// One run of `fence add sbd`.
 class SbdSetup {
  public:
-  SbdSetup(nodes::RunningCluster cluster, nodes::Steps& steps, Relation relation)
+  SbdSetup(machines::RunningCluster cluster, machines::Runner& runner, fences::Relation relation)
       : cluster_(std::move(cluster)),
-        steps_(steps),
+        runner_(runner),
         relation_(relation),
-        timeouts_(
-            nodes::derive_timeouts(nodes::tolerance_of(cluster_.settings()), cluster_.settings())) {
+        timeouts_(machines::derive_timeouts(machines::tolerance_of(cluster_.settings()),
+                                            cluster_.settings())) {
     // The quorum device keeps its timeouts, which may differ from the derived ones.
-    timeouts_.watchdog = nodes::watchdog_needed(cluster_.settings());
+    timeouts_.watchdog = machines::watchdog_needed(cluster_.settings());
     timeouts_.reset = 2 * timeouts_.watchdog;
   }
 
@@ -46,7 +46,8 @@ class SbdSetup {
       (is_watchdog ? watchdog_ : disks_.emplace_back()) = path;
     }
     if (disks_.size() > kMostDisks) return {base::Errc::kUsage, "sbd takes at most three disks"};
-    if (disks_.empty() && (cluster_.settings().nodes.size() < 2 || has_race(cluster_.settings()))) {
+    if (disks_.empty() &&
+        (cluster_.settings().nodes.size() < 2 || fences::has_race(cluster_.settings()))) {
       return {base::Errc::kUnsafe,
               base::cat(
                   "without a disk, sbd needs three nodes or a quorum device; name a shared disk. ",
@@ -62,14 +63,14 @@ class SbdSetup {
     if (!all) return all.error();
     all_ = *std::move(all);
     if (auto kept = keep_present_settings(); !kept) return kept;
-    for (nodes::Session* node : all_) {
+    for (machines::Machine* node : all_) {
       if (auto usable = check_node(*node); !usable) return usable;
     }
     for (const std::string& disk : disks_) {
       if (auto usable = check_disk(disk); !usable) return usable;
     }
     auto metadata = disks_.empty() ? ocf::Metadata() : read_fence_metadata("fence_sbd");
-    auto lacking = metadata ? nodes::nodes_lacking(all_, settings()) : metadata.error();
+    auto lacking = metadata ? machines::nodes_lacking(all_, settings()) : metadata.error();
     if (!lacking) return lacking.error();
     metadata_ = *std::move(metadata);
     restarted_ = *std::move(lacking);
@@ -81,7 +82,7 @@ class SbdSetup {
   }
 
   base::Result<void> edit(xml::Element configuration) {
-    enable_fencing(configuration);
+    fences::enable_fencing(configuration);
     Arrangement arrangement{{}, relation_};
     for (const corosync_conf::Node& node : cluster_.settings().nodes) {
       arrangement.cluster_nodes.push_back(node.name);
@@ -91,30 +92,29 @@ class SbdSetup {
       const base::WatchdogTimeout present =
           base::parse_watchdog_timeout(cib::property_text(configuration.parent(), kProperty));
       if (present.wait(timeouts_.watchdog) < timeouts_.reset) {
-        plan_command::set_property(configuration, kProperty, base::cib_duration(timeouts_.reset));
+        change::set_property(configuration, kProperty, base::cib_duration(timeouts_.reset));
       }
       return note(arrangement.add_watchdog(configuration));
     }
     // sbd(8) recommends twice msgwait.
     const std::chrono::seconds limit = std::max(2 * timeouts_.reset, std::chrono::seconds(60));
-    DevicePlan device{"fence-sbd", "fence_sbd", {}, {{"devices", base::join(disks_, ",")}}};
+    fences::DevicePlan device{"fence-sbd", "fence_sbd", {}, {{"devices", base::join(disks_, ",")}}};
     device.parameters["power_timeout"] = base::cat(limit.count());
     for (const char* name : {"pcmk_reboot_timeout", "pcmk_off_timeout"}) {
       device.parameters[name] = base::cib_duration(limit);
     }
     device.targets = arrangement.cluster_nodes;
     // A cluster has one sbd, so other disks never make a second device. check() objects to them.
-    if (const auto present = plan_command::find_resource(configuration, device.id)) {
-      plan_command::set_value(*present, plan_command::kInstance, "devices",
-                              device.parameters["devices"]);
+    if (const auto present = change::find_resource(configuration, device.id)) {
+      change::set_value(*present, change::kInstance, "devices", device.parameters["devices"]);
     }
     if (auto added = note(arrangement.add_devices(configuration, {device}, metadata_)); !added)
       return added;
-    prevent_race(configuration, cluster_.settings());
+    fences::prevent_race(configuration, cluster_.settings());
     return {};
   }
 
-  void review(plan_command::Preview& preview, apply_command::Review& found) const {
+  void review(change::Preview& preview, change::Review& found) const {
     found.objections = objections_;
     report(remarks_, preview, found);
     found.interrupts = !restarted_.empty();
@@ -138,7 +138,7 @@ class SbdSetup {
 
   base::Result<void> prepare() {
     for (const std::string& disk : blank_disks_) {
-      steps_.change(base::cat("Formatting ", disk, "."));
+      runner_.change(base::cat("Formatting ", disk, "."));
       const auto made =
           all_.back()->run({{"sbd", "-d", disk, "-1", base::cat(timeouts_.watchdog.count()), "-4",
                              base::cat(timeouts_.reset.count()), "create"}});
@@ -147,7 +147,7 @@ class SbdSetup {
     for (const std::string& disk : disks_) {
       if (auto shared = expect_shared(disk); !shared) return shared;
     }
-    return nodes::roll_out_sbd(cluster_, restarted_, settings(), steps_);
+    return machines::roll_out_sbd(cluster_, restarted_, settings(), runner_);
   }
 
  private:
@@ -162,7 +162,7 @@ class SbdSetup {
   base::Result<void> keep_present_settings() {
     std::set<std::string> watchdogs;
     std::set<std::string> dropped;
-    for (nodes::Session* node : all_) {
+    for (machines::Machine* node : all_) {
       const auto text = node->read(facts::sbd_path());
       if (!text) return text.error();
       const auto present = facts::parse_sbd_settings(text->value_or(""));
@@ -187,17 +187,17 @@ class SbdSetup {
     return {};
   }
 
-  nodes::Assignments settings() const {
+  machines::Assignments settings() const {
     return {{"SBD_DEVICE", base::join(disks_, ";")},
             {"SBD_PACEMAKER", "yes"},
             {"SBD_WATCHDOG_DEV", watchdog_},
             {"SBD_WATCHDOG_TIMEOUT", base::cat(timeouts_.watchdog.count())}};
   }
 
-  base::Result<void> check_node(nodes::Session& node) {
+  base::Result<void> check_node(machines::Machine& node) {
     const auto unit = node.check_agent({{"systemd", "", "sbd"}, "sbd"});
     if (!unit) return unit.error();
-    if (unit->state != nodes::AgentReport::State::kReady) {
+    if (unit->state != machines::AgentReport::State::kReady) {
       return {base::Errc::kNoSuchFile, base::cat(node.name(), " needs the package sbd")};
     }
     if (const std::string& host = node.greeting()[2]; host != node.name() && !disks_.empty()) {
@@ -227,7 +227,7 @@ class SbdSetup {
           std::max(timeouts_.reset, std::chrono::ceil<std::chrono::seconds>(header->msgwait));
       return expect_shared(disk);
     }
-    for (nodes::Session* node : all_) {
+    for (machines::Machine* node : all_) {
       const auto probe = node->attempt({{"blkid", "--probe", disk}});
       const auto start =
           probe ? node->attempt({{"cmp", "--bytes=1048576", disk, "/dev/zero"}}) : probe;
@@ -246,7 +246,7 @@ class SbdSetup {
   base::Result<void> expect_shared(const std::string& disk) {
     const auto own = all_.back()->run({{"sbd", "-d", disk, "dump"}});
     if (!own) return own.error();
-    for (nodes::Session* node : all_) {
+    for (machines::Machine* node : all_) {
       if (node->run({{"sbd", "-d", disk, "dump"}}).value_or("") == *own) continue;
       return {base::Errc::kInvalidArgument,
               base::cat(disk, " is not the same disk on ", node->name(), " and ",
@@ -255,23 +255,23 @@ class SbdSetup {
     return {};
   }
 
-  nodes::RunningCluster cluster_;
-  nodes::Steps& steps_;
-  Relation relation_;
-  nodes::Timeouts timeouts_;
+  machines::RunningCluster cluster_;
+  machines::Runner& runner_;
+  fences::Relation relation_;
+  machines::Timeouts timeouts_;
   std::string watchdog_;  ///< empty until it is given, or read from the nodes
   std::vector<std::string> disks_;
   std::vector<std::string> blank_disks_;
   ocf::Metadata metadata_;
-  std::vector<nodes::Session*> all_;
-  std::vector<nodes::Session*> restarted_;
+  std::vector<machines::Machine*> all_;
+  std::vector<machines::Machine*> restarted_;
   std::vector<std::string> objections_;
   Remarks remarks_;  ///< of the last edit
 };
 
 }  // namespace
 
-base::Result<apply_command::Change> add_sbd(const Addition& addition) {
+base::Result<change::Change> add_sbd(const Addition& addition) {
   if (!addition.application.source().is_local()) {
     return {base::Errc::kUsage, "sbd can be set up only on a node of the running cluster"};
   }
@@ -279,22 +279,22 @@ base::Result<apply_command::Change> add_sbd(const Addition& addition) {
     if (addition.call.has(option))
       return {base::Errc::kUsage, base::cat("sbd does not take --", option.name)};
   }
-  auto cluster = nodes::RunningCluster::open(addition.call);
+  auto cluster = machines::RunningCluster::open(addition.call);
   if (!cluster) return cluster.error();
   const auto setup =
-      std::make_shared<SbdSetup>(*std::move(cluster), addition.steps, addition.relation);
+      std::make_shared<SbdSetup>(*std::move(cluster), addition.runner, addition.relation);
   base::Result<void> usable = setup->read_words(addition.words);
   if (usable) usable = setup->check();
   if (!usable) return usable.error();
-  return apply_command::Change{
+  return change::Change{
       .request = {.edit =
                       [setup](xml::Element configuration) { return setup->edit(configuration); }},
       .review =
-          [setup](plan_command::Preview& preview, apply_command::Review& found) {
+          [setup](change::Preview& preview, change::Review& found) {
             setup->review(preview, found);
             return base::Result<void>();
           },
-      .prepare = [setup](const plan_command::Preview&) { return setup->prepare(); }};
+      .prepare = [setup](const change::Preview&) { return setup->prepare(); }};
 }
 
 }  // namespace systole::crmd::fence_command

@@ -1,9 +1,9 @@
 #include <algorithm>
 
-#include "crmd/cli/fence_test/ask_fencer.h"
-#include "crmd/cli/fence_test/result_text.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/source.h"
+#include "crmd/fences/ask_fencer.h"
+#include "crmd/fences/result_text.h"
 #include "lib/base/strings.h"
 #include "lib/cli/command.h"
 
@@ -86,13 +86,14 @@ base::Result<model::FenceTest> run_test(cli::Call& call) {
     call.output().error("Warning: fencing is disabled, so the cluster does not use these devices.");
   }
   if (!source->is_local()) return list_paths(*input, *targets);
-  return ask_fencer(*targets, std::chrono::ceil<seconds>(*timeout));
+  return fences::ask_fencer(*targets, std::chrono::ceil<seconds>(*timeout));
 }
 
 base::Result<int> run(cli::Call& call) {
   const auto test = run_test(call);
   if (!test) return test.error();
-  call.print(call.wants_json() ? result_json(*test) : result_text(*test, call.terminal()));
+  call.print(call.wants_json() ? fences::result_json(*test)
+                               : fences::result_text(*test, call.terminal()));
   Verdict worst = Verdict::kWorking;
   for (const model::FenceTestTarget& target : test->targets)
     worst = std::max(worst, target.verdict);

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/nodes/running_cluster.h"
+#include "crmd/change/application.h"
+#include "crmd/machines/running_cluster.h"
 
 /// The actions of `systole mirror`. Each returns the exit code.
 namespace systole::crmd::mirror_command {
@@ -15,9 +15,9 @@ struct Invocation {
   std::vector<std::string> words;  ///< the arguments after the name
   xml::Element configuration;      ///< when the command began
   cli::Call& call;
-  apply_command::Application& application;
-  nodes::RunningCluster& cluster;
-  nodes::Steps& steps;
+  change::Application& application;
+  machines::RunningCluster& cluster;
+  machines::Runner& runner;
 };
 
 /// `name` is empty for all mirrors.

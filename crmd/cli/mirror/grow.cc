@@ -3,17 +3,17 @@
 #include <algorithm>
 
 #include "crmd/cli/mirror/actions.h"
-#include "crmd/cli/mirror/configured.h"
-#include "crmd/cli/mirror/disk.h"
-#include "crmd/cli/mirror/ends.h"
-#include "crmd/cli/mirror/resource_file.h"
-#include "crmd/cli/nodes/retry.h"
+#include "crmd/machines/retry.h"
+#include "crmd/mirrors/configured.h"
+#include "crmd/mirrors/disk.h"
+#include "crmd/mirrors/ends.h"
+#include "crmd/mirrors/resource_file.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::mirror_command {
 namespace {
 
-base::Result<nodes::Job> file_system_job(nodes::Session& primary, const std::string& device) {
+base::Result<machines::Job> file_system_job(machines::Machine& primary, const std::string& device) {
   const auto found = primary.attempt({{"findmnt", "--noheadings", "--first-only", "--output",
                                        "FSTYPE,TARGET", "--source", device}});
   if (!found) return found.error();
@@ -22,26 +22,27 @@ base::Result<nodes::Job> file_system_job(nodes::Session& primary, const std::str
     return {base::Errc::kBusy, "the mirror is not mounted; start its service first"};
   }
   constexpr std::chrono::hours kResizeTimeout{6};
-  if (words[0] == "ext4") return nodes::Job{{"resize2fs", device}, "", kResizeTimeout};
+  if (words[0] == "ext4") return machines::Job{{"resize2fs", device}, "", kResizeTimeout};
   if (words[0] == "xfs")
-    return nodes::Job{{"xfs_growfs", std::string(words[1])}, "", kResizeTimeout};
+    return machines::Job{{"xfs_growfs", std::string(words[1])}, "", kResizeTimeout};
   return {base::Errc::kUnsupported, base::cat("cannot grow a file system of type ", words[0])};
 }
 
 /// Returns when the device has its new size. The peer's answer can come after drbdadm has ended.
-base::Result<void> grow_device(const std::array<End, 2>& ends, const std::string& name) {
-  nodes::Session& primary = *ends[0].node;
-  base::Result<void> done = drbdadm(primary, name, {"resize"});
+base::Result<void> grow_device(const std::array<mirrors::End, 2>& ends, const std::string& name) {
+  machines::Machine& primary = *ends[0].node;
+  base::Result<void> done = mirrors::drbdadm(primary, name, {"resize"});
   if (!done) return done;
-  done = nodes::retry(std::chrono::minutes(1), [&]() -> base::Result<void> {
-    const auto state = read_drbd_state(primary, name);
+  done = machines::retry(std::chrono::minutes(1), [&]() -> base::Result<void> {
+    const auto state = mirrors::read_drbd_state(primary, name);
     if (!state) return state.error();
     if (state->size_kib > ends[0].state.size_kib) return {};
     return {base::Errc::kIo, "DRBD has not enlarged the mirror; see dmesg on both nodes"};
   });
   // Each node notes where its metadata are now, for the case that its disk grows while it is off.
-  for (const End& end : ends) {
-    if (done) done = end.node->execute({{"drbdsetup", "check-resize", device_in(end.text)}});
+  for (const mirrors::End& end : ends) {
+    if (done)
+      done = end.node->execute({{"drbdsetup", "check-resize", mirrors::device_in(end.text)}});
   }
   return done;
 }
@@ -50,37 +51,39 @@ base::Result<void> grow_device(const std::array<End, 2>& ends, const std::string
 
 base::Result<int> grow(const Invocation& invocation) {
   const std::string& name = invocation.name;
-  const auto mirror = find_mirror(invocation.configuration, name);
-  const auto ends = mirror ? open_ends(invocation.cluster, name) : mirror.error();
+  const auto mirror = mirrors::find_mirror(invocation.configuration, name);
+  const auto ends = mirror ? mirrors::open_ends(invocation.cluster, name) : mirror.error();
   if (!ends) return ends.error();
-  const End& primary = ends->front();
-  const auto job = file_system_job(*primary.node, device_in(primary.text));
+  const mirrors::End& primary = ends->front();
+  const auto job = file_system_job(*primary.node, mirrors::device_in(primary.text));
   if (!job) return job.error();
-  std::vector<Disk> disks;
-  for (const End& end : *ends) {
-    auto disk = inspect_disk(*end.node, disk_in(end.text, end.node->name()));
+  std::vector<mirrors::Disk> disks;
+  for (const mirrors::End& end : *ends) {
+    auto disk = mirrors::inspect_disk(*end.node, mirrors::disk_in(end.text, end.node->name()));
     if (!disk) return disk.error();
     disks.push_back(*std::move(disk));
   }
-  const Disk& smaller = *std::ranges::min_element(disks, {}, &Disk::size);
+  const mirrors::Disk& smaller = *std::ranges::min_element(disks, {}, &mirrors::Disk::size);
   const std::uint64_t size = primary.state.size_kib << 10U;
-  const bool has_room = require_room(smaller, size + (1U << 20U)).ok();
-  if (auto current = require_current(primary, name); has_room && !current) return current.error();
-  const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
+  const bool has_room = mirrors::require_room(smaller, size + (1U << 20U)).ok();
+  if (auto current = mirrors::require_current(primary, name); has_room && !current)
+    return current.error();
+  const auto review = [&](change::Preview& preview, change::Review& found) {
     found.has_work = true;
     preview.warnings.push_back(
-        has_room
-            ? base::cat("The mirror grows from ", size_text(size), " to ", size_text(smaller.size),
-                        ". It cannot fail over until the new part has been copied.")
-            : base::cat("The mirror already fills ", smaller.title, " (", size_text(smaller.size),
-                        "); for more space, enlarge both disks."));
+        has_room ? base::cat("The mirror grows from ", mirrors::size_text(size), " to ",
+                             mirrors::size_text(smaller.size),
+                             ". It cannot fail over until the new part has been copied.")
+                 : base::cat("The mirror already fills ", smaller.title, " (",
+                             mirrors::size_text(smaller.size),
+                             "); for more space, enlarge both disks."));
     return base::Result<void>();
   };
-  const auto prepare = [&](const plan_command::Preview&) {
-    if (has_room) invocation.steps.change("Enlarging the mirror.");
+  const auto prepare = [&](const change::Preview&) {
+    if (has_room) invocation.runner.change("Enlarging the mirror.");
     auto done = has_room ? grow_device(*ends, name) : base::Result<void>();
     if (!done) return done;
-    invocation.steps.change("Making the file system as large as the mirror.");
+    invocation.runner.change("Making the file system as large as the mirror.");
     return primary.node->execute(*job);
   };
   return invocation.application.complete({.review = review, .prepare = prepare});

@@ -56,17 +56,17 @@ constexpr std::array kActionRows = {
     ActionRow{"convert", convert},
 };
 
-base::Result<int> change_machines(cli::Call& call, const ActionRow& row, nodes::Steps& steps) {
+base::Result<int> change_machines(cli::Call& call, const ActionRow& row, machines::Runner& runner) {
   const std::vector<std::string>& words = call.arguments();
   if (words.size() < row.least_words || words.size() > row.most_words || !xml::is_name(words[1])) {
     return {base::Errc::kUsage, base::cat("say '", row.name, " ", row.usage, "'")};
   }
-  auto application = apply_command::Application::open(call);
+  auto application = change::Application::open(call);
   if (application && !application->source().is_local()) {
     return {base::Errc::kUsage, "this command changes real machines; run it on a node"};
   }
   const auto cib = application ? application->source().read_cib() : application.error();
-  auto cluster = cib ? nodes::RunningCluster::open(call) : cib.error();
+  auto cluster = cib ? machines::RunningCluster::open(call) : cib.error();
   if (!cluster) return cluster.error();
   return row.run({.name = words[1],
                   .words = {words.begin() + 2, words.end()},
@@ -74,7 +74,7 @@ base::Result<int> change_machines(cli::Call& call, const ActionRow& row, nodes::
                   .call = call,
                   .application = *application,
                   .cluster = *cluster,
-                  .steps = steps});
+                  .runner = runner});
 }
 
 base::Result<int> run_mirror(cli::Call& call) {
@@ -89,9 +89,9 @@ base::Result<int> run_mirror(cli::Call& call) {
     return {base::Errc::kUsage,
             "name an action: status, verify, grow, replace, discard or convert"};
   }
-  nodes::Steps steps(call);
-  const auto code = change_machines(call, *row, steps);
-  return code ? code : steps.explain(code.error());
+  machines::Runner runner(call);
+  const auto code = change_machines(call, *row, runner);
+  return code ? code : runner.explain(code.error());
 }
 
 }  // namespace
@@ -101,7 +101,7 @@ cli::Command command() {
           .summary = "show, verify, grow or repair the mirror of a service",
           .usage = "ACTION [SERVICE [NODE [DISK]]]",
           .max_arguments = 4,
-          .options = apply_command::with_verb_options({nodes::kSshUser}),
+          .options = change::with_verb_options({machines::kSshUser}),
           .help = kMirrorHelp,
           .run = run_mirror};
 }

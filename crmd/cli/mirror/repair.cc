@@ -1,14 +1,14 @@
 // systole mirror replace and discard.
 
+#include "crmd/change/editing.h"
+#include "crmd/change/temporary.h"
 #include "crmd/cli/mirror/actions.h"
-#include "crmd/cli/mirror/configured.h"
-#include "crmd/cli/mirror/disk.h"
-#include "crmd/cli/mirror/drbd.h"
-#include "crmd/cli/mirror/resource_file.h"
-#include "crmd/cli/nodes/retry.h"
-#include "crmd/cli/nodes/running_cluster.h"
-#include "crmd/cli/plan/editing.h"
-#include "crmd/cli/verbs/temporary.h"
+#include "crmd/machines/retry.h"
+#include "crmd/machines/running_cluster.h"
+#include "crmd/mirrors/configured.h"
+#include "crmd/mirrors/disk.h"
+#include "crmd/mirrors/drbd.h"
+#include "crmd/mirrors/resource_file.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::mirror_command {
@@ -17,19 +17,21 @@ namespace {
 /// One run of the command. The target is the node whose copy is given up.
 class Repair {
  public:
-  Repair(std::string name, nodes::Session& target, nodes::Steps& steps)
-      : name_(std::move(name)), target_(target), steps_(steps) {}
+  Repair(std::string name, machines::Machine& target, machines::Runner& runner)
+      : name_(std::move(name)), target_(target), runner_(runner) {}
 
-  base::Result<void> survey(nodes::RunningCluster& cluster) {
-    if (auto installed = require_drbd(target_); !installed) return installed;
+  base::Result<void> survey(machines::RunningCluster& cluster) {
+    if (auto installed = mirrors::require_drbd(target_); !installed) return installed;
     for (const corosync_conf::Node& node : cluster.settings().nodes) {
       const auto other = node.name == target_.name() ? nullptr : cluster.session(node.name);
       if (!other) return other.error();
       if (*other == nullptr) continue;
-      const auto file = (*other)->read(resource_path(name_));
+      const auto file = (*other)->read(mirrors::resource_path(name_));
       if (!file) return file.error();
       const std::string text = file->value_or("");
-      if (disk_in(text, node.name).empty() || disk_in(text, target_.name()).empty()) continue;
+      if (mirrors::disk_in(text, node.name).empty() ||
+          mirrors::disk_in(text, target_.name()).empty())
+        continue;
       keeper_ = *other;
       text_ = text;
     }
@@ -37,8 +39,8 @@ class Repair {
       return {base::Errc::kNotFound,
               base::cat("no other node has a mirror '", name_, "' with ", target_.name())};
     }
-    const auto own = read_drbd_state(target_, name_);
-    const auto kept = own ? read_drbd_state(*keeper_, name_) : own;
+    const auto own = mirrors::read_drbd_state(target_, name_);
+    const auto kept = own ? mirrors::read_drbd_state(*keeper_, name_) : own;
     if (!kept) return kept.error();
     state_ = *own;
     keeper_state_ = *kept;
@@ -54,33 +56,36 @@ class Repair {
 
   base::Result<void> check_replacement(const std::string& path) {
     if (auto usable = check_source(); !usable) return usable;
-    const std::string old = disk_in(text_, target_.name());
-    auto disk = inspect_disk(target_, path.empty() ? old : path);
+    const std::string old = mirrors::disk_in(text_, target_.name());
+    auto disk = mirrors::inspect_disk(target_, path.empty() ? old : path);
     if (!disk && path.empty()) {
       return {disk.error().code,
               base::cat(disk.error().message, "; add the name of the new disk to the command")};
     }
-    const auto model = disk ? inspect_disk(*keeper_, disk_in(text_, keeper_->name())) : disk;
+    const auto model =
+        disk ? mirrors::inspect_disk(*keeper_, mirrors::disk_in(text_, keeper_->name())) : disk;
     if (!model) return model.error();
     disk_ = *std::move(disk);
     if (!model->has_drbd_metadata()) {
       return {base::Errc::kUnsafe, base::cat(model->title, " has no copy of the mirror either")};
     }
     // An interrupted run has written the file and the metadata, and the resync may have begun.
-    has_metadata_ = disk_.has_drbd_metadata() && disk_.obstacle.empty() &&
-                    inspect_disk(target_, old).value_or({}).kernel_name == disk_.kernel_name;
+    has_metadata_ =
+        disk_.has_drbd_metadata() && disk_.obstacle.empty() &&
+        mirrors::inspect_disk(target_, old).value_or({}).kernel_name == disk_.kernel_name;
     if (has_metadata_) return {};
     if (state_.role == "Primary") {
       return {base::Errc::kBusy, base::cat("the service runs on ", target_.name(),
                                            "; first run: systole move ", name_)};
     }
-    const std::string sectors =
-        keeper_->run({{"lsblk", "--bytes", "--noheadings", "--output", "SIZE", device_in(text_)}})
-            .value_or("");
+    const std::string sectors = keeper_
+                                    ->run({{"lsblk", "--bytes", "--noheadings", "--output", "SIZE",
+                                            mirrors::device_in(text_)}})
+                                    .value_or("");
     const auto size = base::parse_integer<std::uint64_t>(base::trim(sectors));
-    auto blank = require_blank(disk_);
+    auto blank = mirrors::require_blank(disk_);
     if (!blank || disk_.size >= model->size) return blank;
-    return require_room(disk_, size.value_or(model->size));
+    return mirrors::require_room(disk_, size.value_or(model->size));
   }
 
   std::string replacement_text() const {
@@ -89,26 +94,26 @@ class Repair {
   }
 
   base::Result<void> replace() {
-    const RepairHold own(target_, name_);
-    const RepairHold other(*keeper_, name_);
+    const mirrors::RepairHold own(target_, name_);
+    const mirrors::RepairHold other(*keeper_, name_);
     base::Result<void> done;
     if (!has_metadata_) {
-      steps_.change(base::cat("Writing DRBD's metadata to ", disk_.title, "."));
+      runner_.change(base::cat("Writing DRBD's metadata to ", disk_.title, "."));
       if (!state_.disk.empty() && state_.disk != "Diskless") {
-        done = drbdadm(target_, name_, {"detach"});
+        done = mirrors::drbdadm(target_, name_, {"detach"});
       }
-      const std::string text = with_disk(text_, target_.name(), disk_.path);
-      if (done) done = write_resource_file(*keeper_, name_, text);
-      if (done) done = write_resource_file(target_, name_, text);
-      const auto disk = done ? inspect_disk(target_, disk_.path) : done.error();
-      done = disk ? require_blank(*disk) : disk.error();
-      if (done) done = drbdadm(target_, name_, {"create-md", "--force"});
+      const std::string text = mirrors::with_disk(text_, target_.name(), disk_.path);
+      if (done) done = mirrors::write_resource_file(*keeper_, name_, text);
+      if (done) done = mirrors::write_resource_file(target_, name_, text);
+      const auto disk = done ? mirrors::inspect_disk(target_, disk_.path) : done.error();
+      done = disk ? mirrors::require_blank(*disk) : disk.error();
+      if (done) done = mirrors::drbdadm(target_, name_, {"create-md", "--force"});
     }
     if (!done) return done;
-    steps_.change("Connecting the disks.");
-    done = bring_up(*keeper_, name_);
-    if (done) done = bring_up(target_, name_);
-    return done ? await_connection(target_, name_) : done;
+    runner_.change("Connecting the disks.");
+    done = mirrors::bring_up(*keeper_, name_);
+    if (done) done = mirrors::bring_up(target_, name_);
+    return done ? mirrors::await_connection(target_, name_) : done;
   }
 
   base::Result<void> check_split(bool has_split_brain) const {
@@ -139,18 +144,19 @@ class Repair {
 
   /// The target must have been demoted.
   base::Result<void> discard() {
-    steps_.change(base::cat("Discarding the changes of ", target_.name(), "."));
-    const RepairHold own(target_, name_);
-    const RepairHold other(*keeper_, name_);
+    runner_.change(base::cat("Discarding the changes of ", target_.name(), "."));
+    const mirrors::RepairHold own(target_, name_);
+    const mirrors::RepairHold other(*keeper_, name_);
     // Without a primary, a new connection would not begin a resync.
-    if (has_differences() && read_drbd_state(*keeper_, name_).value_or({}).role != "Primary") {
-      return drbdadm(target_, name_, {"invalidate"});
+    if (has_differences() &&
+        mirrors::read_drbd_state(*keeper_, name_).value_or({}).role != "Primary") {
+      return mirrors::drbdadm(target_, name_, {"invalidate"});
     }
     // This fails if DRBD has already given up the connection. The next step reports any real fault.
-    static_cast<void>(drbdadm(target_, name_, {"disconnect"}));
-    base::Result<void> done = drbdadm(target_, name_, {"connect", "--discard-my-data"});
-    if (done) done = bring_up(*keeper_, name_);
-    return done ? await_connection(target_, name_) : done;
+    static_cast<void>(mirrors::drbdadm(target_, name_, {"disconnect"}));
+    base::Result<void> done = mirrors::drbdadm(target_, name_, {"connect", "--discard-my-data"});
+    if (done) done = mirrors::bring_up(*keeper_, name_);
+    return done ? mirrors::await_connection(target_, name_) : done;
   }
 
   /// A start without a disk has failed, and the cluster would wait before it tries again.
@@ -162,8 +168,7 @@ class Repair {
 
   /// Both sides of a split brain may have banned the other.
   void lift_ban_on_keeper(xml::Element configuration, const std::string& clone) const {
-    for (xml::Element element :
-         plan_command::elements_in(configuration.first_child("constraints"))) {
+    for (xml::Element element : change::elements_in(configuration.first_child("constraints"))) {
       if (!element.is("expression") || element.attribute("value") != target_.name()) continue;
       xml::Element ban = element.parent().parent();
       if (ban.id().starts_with(model::kDrbdBanPrefix) && ban.attribute("rsc") == clone) {
@@ -179,28 +184,28 @@ class Repair {
   bool has_differences() const { return state_.is_in_sync() && keeper_state_.out_of_sync_kib > 0; }
 
   std::string name_;
-  nodes::Session& target_;
-  nodes::Steps& steps_;
-  nodes::Session* keeper_ = nullptr;
+  machines::Machine& target_;
+  machines::Runner& runner_;
+  machines::Machine* keeper_ = nullptr;
   std::string text_;
-  DrbdState state_;
-  DrbdState keeper_state_;
-  Disk disk_;
+  mirrors::DrbdState state_;
+  mirrors::DrbdState keeper_state_;
+  mirrors::Disk disk_;
   bool has_metadata_ = false;
 };
 
 constexpr std::string_view kCatchingUp =
     "The copy is catching up; systole status shows how far it is.";
 
-base::Result<int> run_replace(apply_command::Application& application, Repair& repair,
+base::Result<int> run_replace(change::Application& application, Repair& repair,
                               const std::string& clone, const std::string& disk) {
   if (auto checked = repair.check_replacement(disk); !checked) return checked.error();
-  const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
+  const auto review = [&](change::Preview& preview, change::Review& found) {
     found.has_work = true;
     preview.warnings.push_back(repair.replacement_text());
     return base::Result<void>();
   };
-  const auto prepare = [&](const plan_command::Preview&) {
+  const auto prepare = [&](const change::Preview&) {
     base::Result<void> done = repair.replace();
     if (done) done = repair.forget_failures(clone);
     if (done) application.say(kCatchingUp);
@@ -209,38 +214,38 @@ base::Result<int> run_replace(apply_command::Application& application, Repair& r
   return application.complete({.review = review, .prepare = prepare});
 }
 
-base::Result<int> run_discard(apply_command::Application& application, Repair& repair,
+base::Result<int> run_discard(change::Application& application, Repair& repair,
                               const std::string& clone) {
   if (clone.empty()) return {base::Errc::kNotFound, "no service of the cluster uses this mirror"};
   const auto ban =
-      verbs::set_temporary(application.timeout(), clone,
-                           {{.node = repair.target(), .is_ban = true, .promoted_role = true}});
+      change::set_temporary(application.timeout(), clone,
+                            {{.node = repair.target(), .is_ban = true, .promoted_role = true}});
   const auto edit = [&](xml::Element configuration) {
     repair.lift_ban_on_keeper(configuration, clone);
     return ban.edit(configuration);
   };
-  const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
+  const auto review = [&](change::Preview& preview, change::Review& found) {
     preview.is_temporary = true;
     // A loss of data needs the same consent as an interruption.
     found.interrupts = true;
     preview.warnings.push_back(repair.loss_text());
     return base::Result<void>();
   };
-  verbs::Guardian guardian;
-  const auto guard = [&](const plan_command::Preview& preview) {
+  change::Guardian guardian;
+  const auto guard = [&](const change::Preview& preview) {
     return guardian.start(application, preview, clone);
   };
   const auto moved = application.run(
       {.request = {.edit = edit}, .review = review, .prepare = guard, .must_settle = true});
   if (!moved) return moved.error();
-  if (!*moved && application.verdict() != apply_command::Verdict::kDiffers) {
+  if (!*moved && application.verdict() != change::Verdict::kDiffers) {
     return application.finish();
   }
   if (auto done = repair.discard(); !done) return done.error();
   application.say(kCatchingUp);
   // LINBIT's agent withdraws the target's promotion score only at its next monitor.
   const auto forgotten = repair.forget_failures(clone);
-  auto code = forgotten ? application.complete({.request = verbs::set_temporary({}, clone, {})})
+  auto code = forgotten ? application.complete({.request = change::set_temporary({}, clone, {})})
                         : forgotten.error();
   if (code) guardian.dismiss();
   return code;
@@ -248,21 +253,21 @@ base::Result<int> run_discard(apply_command::Application& application, Repair& r
 
 /// The id of the promotable clone; empty if the service has been removed.
 std::string clone_of(const Invocation& invocation) {
-  const auto mirror = find_mirror(invocation.configuration, invocation.name);
+  const auto mirror = mirrors::find_mirror(invocation.configuration, invocation.name);
   return mirror ? mirror->clone() : "";
 }
 
 base::Result<Repair> survey_repair(const Invocation& invocation) {
   const auto target = invocation.cluster.session(invocation.words[0]);
   if (!target) return target.error();
-  Repair repair(invocation.name, **target, invocation.steps);
+  Repair repair(invocation.name, **target, invocation.runner);
   if (auto surveyed = repair.survey(invocation.cluster); !surveyed) return surveyed.error();
   return repair;
 }
 
 bool reports_split_brain(const Invocation& invocation) {
   const auto own = invocation.cluster.own_session();
-  const auto seen = own ? nodes::observe(**own) : own.error();
+  const auto seen = own ? machines::observe(**own) : own.error();
   return seen && std::ranges::any_of(seen->view.mirror_copies, [&](const auto& copy) {
            return copy.mirror == invocation.name && copy.report && copy.report->has_split_brain;
          });

@@ -6,7 +6,7 @@
 #include <span>
 
 #include "crmd/cli/mirror/actions.h"
-#include "crmd/cli/mirror/configured.h"
+#include "crmd/mirrors/configured.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cli/table.h"
@@ -32,13 +32,13 @@ bool is_about_copy(const Problem& problem) {
 }
 
 /// Keeps the copies of these mirrors, their problems, and those of their clones.
-void keep_only(const std::vector<ConfiguredMirror>& mirrors, View& view) {
+void keep_only(const std::vector<mirrors::ConfiguredMirror>& mirrors, View& view) {
   const auto is_wanted = [&](const MirrorCopy& copy) {
-    return std::ranges::count(mirrors, copy.mirror, &ConfiguredMirror::name) > 0;
+    return std::ranges::count(mirrors, copy.mirror, &mirrors::ConfiguredMirror::name) > 0;
   };
   std::erase_if(view.problems, [&](const Problem& problem) {
     if (is_about_copy(problem)) return !is_wanted(view.mirror_copies[problem.subject]);
-    return std::ranges::none_of(mirrors, [&](const ConfiguredMirror& mirror) {
+    return std::ranges::none_of(mirrors, [&](const mirrors::ConfiguredMirror& mirror) {
       return problem.resource == mirror.clone() || problem.resource == mirror.primitive.id() ||
              (!problem.resource && std::ranges::count(mirror.nodes, problem.node.value_or("")) > 0);
     });
@@ -84,9 +84,9 @@ base::Result<int> show_status(cli::Call& call, const std::string& name) {
   const auto cib = source ? source->read_cib() : source.error();
   if (!cib) return cib.error();
   const xml::Element configuration = cib->document.root().first_child("configuration");
-  std::vector<ConfiguredMirror> mirrors = find_mirrors(configuration);
+  std::vector<mirrors::ConfiguredMirror> mirrors = mirrors::find_mirrors(configuration);
   if (!name.empty()) {
-    const auto named = find_mirror(configuration, name);
+    const auto named = mirrors::find_mirror(configuration, name);
     if (!named) return named.error();
     mirrors = {*named};
   }

@@ -3,18 +3,19 @@
 #include <thread>
 
 #include "crmd/cli/mirror/actions.h"
-#include "crmd/cli/mirror/configured.h"
-#include "crmd/cli/mirror/ends.h"
+#include "crmd/mirrors/configured.h"
+#include "crmd/mirrors/ends.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::mirror_command {
 namespace {
 
-base::Result<DrbdState> await_verify(const Invocation& invocation, nodes::Session& node) {
+base::Result<mirrors::DrbdState> await_verify(const Invocation& invocation,
+                                              machines::Machine& node) {
   const auto deadline = std::chrono::steady_clock::now() + invocation.application.timeout();
   for (;; std::this_thread::sleep_for(std::chrono::seconds(2))) {
-    auto state = read_drbd_state(node, invocation.name);
-    if (!state || !state->is_verifying() || invocation.call.has(apply_command::kNoWait) ||
+    auto state = mirrors::read_drbd_state(node, invocation.name);
+    if (!state || !state->is_verifying() || invocation.call.has(change::kNoWait) ||
         std::chrono::steady_clock::now() > deadline) {
       return state;
     }
@@ -25,25 +26,25 @@ base::Result<DrbdState> await_verify(const Invocation& invocation, nodes::Sessio
 
 base::Result<int> verify(const Invocation& invocation) {
   const std::string& name = invocation.name;
-  apply_command::Application& application = invocation.application;
-  const auto mirror = find_mirror(invocation.configuration, name);
+  change::Application& application = invocation.application;
+  const auto mirror = mirrors::find_mirror(invocation.configuration, name);
   if (mirror && !mirror->is_native) {
     return {base::Errc::kUnsupported,
             base::cat(name, " uses LINBIT's agent; first run: systole mirror convert ", name)};
   }
-  const auto ends = mirror ? open_ends(invocation.cluster, name) : mirror.error();
+  const auto ends = mirror ? mirrors::open_ends(invocation.cluster, name) : mirror.error();
   if (!ends) return ends.error();
-  const End& source = ends->front();
-  if (auto current = require_current(source, name); !current) return current.error();
-  const auto review = [](plan_command::Preview& preview, apply_command::Review& found) {
+  const mirrors::End& source = ends->front();
+  if (auto current = mirrors::require_current(source, name); !current) return current.error();
+  const auto review = [](change::Preview& preview, change::Review& found) {
     found.has_work = true;
     preview.warnings.emplace_back("Both disks are read completely, while the service runs.");
     return base::Result<void>();
   };
-  const auto prepare = [&](const plan_command::Preview&) {
+  const auto prepare = [&](const change::Preview&) {
     application.say("Comparing the copies. If you interrupt this command, the comparison goes on.");
     if (source.state.is_verifying()) return base::Result<void>();
-    return drbdadm(*source.node, name, {"--", "--start=0", "verify"});
+    return mirrors::drbdadm(*source.node, name, {"--", "--start=0", "verify"});
   };
   const auto begun = application.run({.review = review, .prepare = prepare});
   if (!begun) return begun.error();

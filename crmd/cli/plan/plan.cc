@@ -1,5 +1,5 @@
-#include "crmd/cli/plan/options.h"
-#include "crmd/cli/plan/preview_output.h"
+#include "crmd/change/options.h"
+#include "crmd/change/preview_output.h"
 #include "lib/cli/command.h"
 
 namespace systole::crmd::plan_command {
@@ -24,12 +24,12 @@ constexpr std::string_view kPlanHelp =
     "Exit status: 0 no change, 2 changes, 3 changes that interrupt a service, 1 error.";
 
 base::Result<int> run(cli::Call& call) {
-  const auto invocation = read_invocation(call);
+  const auto invocation = change::read_invocation(call);
   if (!invocation) return invocation.error();
-  const auto preview = make_preview(*invocation);
+  const auto preview = change::make_preview(*invocation);
   if (!preview) return preview.error();
-  call.print(call.wants_json() ? cli::json_text(preview_json(*preview))
-                               : preview_text(*preview, call.terminal()));
+  call.print(call.wants_json() ? cli::json_text(change::preview_json(*preview))
+                               : change::preview_text(*preview, call.terminal()));
   if (preview->changes.empty()) return 0;
   return preview->interrupts() ? 3 : 2;
 }
@@ -41,7 +41,8 @@ cli::Command command() {
           .summary = "show what a change of the configuration would do",
           .usage = "[FILE]",
           .max_arguments = cli::kAnyNumber,
-          .options = with_change_options({facts::kLive, facts::kFile, facts::kPipe, facts::kDate}),
+          .options =
+              change::with_change_options({facts::kLive, facts::kFile, facts::kPipe, facts::kDate}),
           .help = kPlanHelp,
           .run = run};
 }

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/service/members.h"
-#include "crmd/cli/service/relations.h"
+#include "crmd/change/application.h"
+#include "crmd/services/members.h"
+#include "crmd/services/relations.h"
 
 /// The options and the actions of `systole service`. Each action returns the exit code.
 namespace systole::crmd::service_command {
@@ -48,14 +48,14 @@ inline constexpr cli::CommandOption kIndependentOf{
     "independent-of", 0, "SERVICE",
     "change: end --with, --apart-from and\n--after for that service"};
 
-ServiceOptions read_service_options(const cli::Call& call);
-Relations read_relations(const cli::Call& call);
+services::ServiceOptions read_service_options(const cli::Call& call);
+services::Relations read_relations(const cli::Call& call);
 
-base::Result<int> add_service(cli::Call& call, apply_command::Application& application,
+base::Result<int> add_service(cli::Call& call, change::Application& application,
                               const std::string& name);
-base::Result<int> change_service(cli::Call& call, apply_command::Application& application,
+base::Result<int> change_service(cli::Call& call, change::Application& application,
                                  const std::string& name);
-base::Result<int> guard_service(cli::Call& call, apply_command::Application& application,
+base::Result<int> guard_service(cli::Call& call, change::Application& application,
                                 const std::string& name);
 /// Removes the guards of the units that have ceased to be resources since the configuration
 /// `before`. It may fail, because each controller also lifts them.

@@ -1,14 +1,14 @@
 // systole service add.
 
-#include "crmd/cli/mirror/configured.h"
-#include "crmd/cli/mirror/resource_file.h"
-#include "crmd/cli/mirror/setup.h"
 #include "crmd/cli/service/actions.h"
-#include "crmd/cli/service/balancer.h"
-#include "crmd/cli/service/companions.h"
-#include "crmd/cli/service/group.h"
-#include "crmd/cli/service/node_work.h"
 #include "crmd/facts/fence_agents.h"
+#include "crmd/mirrors/configured.h"
+#include "crmd/mirrors/resource_file.h"
+#include "crmd/mirrors/setup.h"
+#include "crmd/services/balancer.h"
+#include "crmd/services/companions.h"
+#include "crmd/services/group.h"
+#include "crmd/services/node_work.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::service_command {
@@ -22,40 +22,41 @@ class Addition {
         source_(source),
         name_(std::move(name)),
         options_(read_service_options(call)),
-        steps_(call),
-        work_(call, steps_) {}
+        runner_(call),
+        work_(call, runner_) {}
 
   /// Changes nothing.
   base::Result<void> survey() {
     const auto cib = source_.read_cib();
     if (!cib) return cib.error();
     const xml::Element configuration = cib->document.root().first_child("configuration");
-    base::Result<void> done = check_service_name(name_);
+    base::Result<void> done = services::check_service_name(name_);
     if (done) done = survey_mirror(configuration);
     if (done) done = survey_directors();
-    auto members = done ? plan_members(name_, options_) : done.error();
+    auto members = done ? services::plan_members(name_, options_) : done.error();
     if (!members) return members.error();
     members_ = *std::move(members);
-    if (done = read_metadata(members_); !done || !source_.is_local()) return done;
+    if (done = services::read_metadata(members_); !done || !source_.is_local()) return done;
     return work_.survey(configuration, members_);
   }
 
-  apply_command::Change change() {
+  change::Change change() {
     const auto edit = [this](xml::Element configuration) {
-      const auto put = put_service(configuration, name_, members_);
-      return put ? put_relations(configuration, name_, read_relations(call_)) : put;
+      const auto put = services::put_service(configuration, name_, members_);
+      return put ? services::put_relations(configuration, name_, read_relations(call_)) : put;
     };
     return {.request = {.edit = edit},
-            .review = [this](plan_command::Preview& preview,
-                             apply_command::Review& found) { return review(preview, found); },
-            .prepare = [this](const plan_command::Preview& preview) { return prepare(preview); }};
+            .review = [this](change::Preview& preview,
+                             change::Review& found) { return review(preview, found); },
+            .prepare = [this](const change::Preview& preview) { return prepare(preview); }};
   }
 
   std::vector<std::string> last_words() const {
-    return options_.balancer ? advice_for_real_servers(*options_.balancer, options_.addresses)
-                             : std::vector<std::string>();
+    return options_.balancer
+               ? services::advice_for_real_servers(*options_.balancer, options_.addresses)
+               : std::vector<std::string>();
   }
-  base::Error explain(const base::Error& error) const { return steps_.explain(error); }
+  base::Error explain(const base::Error& error) const { return runner_.explain(error); }
 
  private:
   base::Result<void> survey_mirror(xml::Element configuration) {
@@ -63,7 +64,7 @@ class Addition {
     if (given.empty() && !call_.has(kFrom) && !call_.has(kOn)) return {};
     if (given.size() != 1)
       return {base::Errc::kUsage, "give one --mirror; --from and --on need it"};
-    auto request = mirror_command::parse_mirror(name_, given.front());
+    auto request = mirrors::parse_mirror(name_, given.front());
     if (request && (options_.stateless || !source_.is_local())) {
       return {base::Errc::kUsage, "--mirror works only on a node, and not with --stateless"};
     }
@@ -73,27 +74,29 @@ class Addition {
     const std::string named = call_.value(kOn).value_or("");
     const std::vector<std::string_view> names = base::split(named, ",");
     request->nodes.assign(names.begin(), names.end());
-    auto setup = mirror_command::survey_mirror(**cluster, *std::move(request),
-                                               plan_command::has_id(configuration, name_));
+    auto setup = mirrors::survey_mirror(**cluster, *std::move(request),
+                                        change::has_id(configuration, name_));
     if (!setup) return setup.error();
-    const auto existing = mirror_command::find_mirror(configuration, name_);
+    const auto existing = mirrors::find_mirror(configuration, name_);
     const bool is_native =
-        !existing || existing->is_native || !plan_command::has_id(configuration, name_);
+        !existing || existing->is_native || !change::has_id(configuration, name_);
     options_.mirror =
-        MirroredMount{mirror_command::device_in(setup->text), setup->request.directory,
-                      setup->request.type, setup->request.nodes, is_native};
+        services::MirroredMount{mirrors::device_in(setup->text), setup->request.directory,
+                                setup->request.type, setup->request.nodes, is_native};
     mirror_ = *std::move(setup);
     return {};
   }
 
   base::Result<void> survey_directors() {
     if (!call_.has(kBalance) && !call_.has(kTo) && !call_.has(kMethod)) return {};
-    auto balancer = parse_balancer(call_.values(kBalance), base::join(call_.values(kTo), ","),
-                                   call_.value(kMethod).value_or("dr"));
+    auto balancer =
+        services::parse_balancer(call_.values(kBalance), base::join(call_.values(kTo), ","),
+                                 call_.value(kMethod).value_or("dr"));
     if (!balancer) return balancer.error();
     if (source_.is_local()) {
       const auto cluster = work_.cluster();
-      if (auto done = cluster ? complete_balancer(**cluster, *balancer) : cluster.error(); !done) {
+      if (auto done = cluster ? services::complete_balancer(**cluster, *balancer) : cluster.error();
+          !done) {
         return done;
       }
     }
@@ -101,12 +104,12 @@ class Addition {
     return {};
   }
 
-  base::Result<void> review(plan_command::Preview& preview, apply_command::Review& found) {
+  base::Result<void> review(change::Preview& preview, change::Review& found) {
     if (preview.changes.empty()) {
       // An earlier run may have been forced while a node could not be reached.
       return source_.is_local() ? work_.review(members_, preview, found) : base::Result<void>();
     }
-    if (mirror_) mirror_command::review_mirror(*mirror_, preview, found);
+    if (mirror_) mirrors::review_mirror(*mirror_, preview, found);
     if (options_.balancer && options_.balancer->sync_interface.empty()) {
       preview.warnings.emplace_back(
           "Open connections will break in a failover, because the directors have no common "
@@ -123,7 +126,7 @@ class Addition {
       found.advice = base::cat(
           facts::kFencingChoices,
           ".\nFor a service without shared data, add --stateless; it then needs no device.");
-    } else if (auto done = apply_command::object_to_outages(preview, source_, found); !done) {
+    } else if (auto done = change::object_to_outages(preview, source_, found); !done) {
       return done;
     }
     if (source_.is_local()) return work_.review(members_, preview, found);
@@ -131,37 +134,37 @@ class Addition {
     return {};
   }
 
-  base::Result<void> prepare(const plan_command::Preview& preview) {
+  base::Result<void> prepare(const change::Preview& preview) {
     base::Result<void> done = work_.take_over_units();
     if (done && mirror_) {
       const auto cluster = work_.cluster();
-      done = cluster ? mirror_command::build_mirror(*mirror_, drbd_id(name_),
-                                                    (*cluster)->connector(), steps_)
+      done = cluster ? mirrors::build_mirror(*mirror_, services::drbd_id(name_),
+                                             (*cluster)->connector(), runner_)
                      : cluster.error();
     }
-    if (done && !preview.changes.empty()) steps_.change("Changing the configuration.");
+    if (done && !preview.changes.empty()) runner_.change("Changing the configuration.");
     return done;
   }
 
   cli::Call& call_;
   const facts::Source& source_;
   std::string name_;
-  ServiceOptions options_;
-  nodes::Steps steps_;
-  NodeWork work_;
-  std::vector<Member> members_;
-  std::optional<mirror_command::MirrorSetup> mirror_;
+  services::ServiceOptions options_;
+  machines::Runner runner_;
+  services::NodeWork work_;
+  std::vector<services::Member> members_;
+  std::optional<mirrors::MirrorSetup> mirror_;
 };
 
 }  // namespace
 
-base::Result<int> add_service(cli::Call& call, apply_command::Application& application,
+base::Result<int> add_service(cli::Call& call, change::Application& application,
                               const std::string& name) {
   Addition addition(call, application.source(), name);
   const auto surveyed = addition.survey();
   const auto done = surveyed ? application.run(addition.change()) : surveyed.error();
   if (!done) return addition.explain(done.error());
-  if (application.verdict() != apply_command::Verdict::kRefused) {
+  if (application.verdict() != change::Verdict::kRefused) {
     for (const std::string& line : addition.last_words()) application.say(line);
   }
   return application.finish();

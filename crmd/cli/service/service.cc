@@ -1,17 +1,17 @@
 #include <algorithm>
 #include <array>
 
-#include "crmd/cli/nodes/connector.h"
 #include "crmd/cli/service/actions.h"
-#include "crmd/cli/service/companions.h"
+#include "crmd/machines/connector.h"
+#include "crmd/services/companions.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::service_command {
 namespace {
 
-using apply_command::Application;
-using apply_command::Review;
-using plan_command::Preview;
+using change::Application;
+using change::Preview;
+using change::Review;
 
 constexpr std::string_view kServiceHelp =
     "'add' makes a group whose members run on one node. They start in this order: mounts,\n"
@@ -86,7 +86,7 @@ base::Result<int> remove_service(cli::Call& call, Application& application,
                                  const std::string& name) {
   const auto cib = application.source().read_cib();
   if (!cib) return cib.error();
-  const auto find = [&](xml::Element root) { return plan_command::find_resource(root, name); };
+  const auto find = [&](xml::Element root) { return change::find_resource(root, name); };
   const auto present = find(cib->document.root().first_child("configuration"));
   if (present && !present->parent().is("resources")) {
     return {base::Errc::kUsage, base::cat(name, " is a part of ", present->parent().id(),
@@ -94,16 +94,16 @@ base::Result<int> remove_service(cli::Call& call, Application& application,
   }
   // Once they are deleted, the members would no longer stop in their order.
   const auto stop = [&](xml::Element configuration) {
-    if (const auto resource = find(configuration)) plan_command::disable_resource(*resource);
-    for (const xml::Element clone : find_companions(configuration, name)) {
-      plan_command::disable_resource(clone);
+    if (const auto resource = find(configuration)) change::disable_resource(*resource);
+    for (const xml::Element clone : services::find_companions(configuration, name)) {
+      change::disable_resource(clone);
     }
     return base::Result<void>();
   };
   const auto review = [&](Preview& preview, Review& found) {
     preview.warnings.push_back(present ? base::cat(name, " is then deleted, with its constraints.")
                                        : base::cat("There is no resource ", name, "."));
-    if (plan_command::has_id(preview.configuration.root(), drbd_id(name))) {
+    if (change::has_id(preview.configuration.root(), services::drbd_id(name))) {
       preview.warnings.emplace_back(
           "The mirror keeps its data. The same 'service add' brings them back.");
     }
@@ -111,13 +111,13 @@ base::Result<int> remove_service(cli::Call& call, Application& application,
       if (resource.id != name || resource.nodes.empty()) continue;
       found.objections.push_back(base::cat(name, " would keep running, outside of the cluster"));
     }
-    return apply_command::object_to_outages(preview, application.source(), found);
+    return change::object_to_outages(preview, application.source(), found);
   };
   const auto erase = [&](xml::Element configuration) {
     if (const auto resource = find(configuration))
-      plan_command::remove_resource(configuration, *resource);
-    for (const xml::Element clone : find_companions(configuration, name)) {
-      plan_command::remove_resource(configuration, clone);
+      change::remove_resource(configuration, *resource);
+    for (const xml::Element clone : services::find_companions(configuration, name)) {
+      change::remove_resource(configuration, clone);
     }
     return base::Result<void>();
   };
@@ -156,12 +156,12 @@ base::Result<int> run_service(cli::Call& call) {
 
 }  // namespace
 
-ServiceOptions read_service_options(const cli::Call& call) {
+services::ServiceOptions read_service_options(const cli::Call& call) {
   return {call.values(kMount),  call.values(kAddress), call.values(kAgent), call.values(kUnit),
           call.has(kStateless), call.values(kCheck),   call.values(kNeeds), call.values(kExport)};
 }
 
-Relations read_relations(const cli::Call& call) {
+services::Relations read_relations(const cli::Call& call) {
   return {call.value(kPrefer), call.values(kWith), call.values(kApartFrom), call.values(kAfter),
           call.values(kIndependentOf)};
 }
@@ -169,12 +169,12 @@ Relations read_relations(const cli::Call& call) {
 cli::Command command() {
   std::vector<cli::CommandOption> options(kOptionRows.size());
   std::ranges::transform(kOptionRows, options.begin(), &OptionRow::option);
-  options.push_back(nodes::kSshUser);
+  options.push_back(machines::kSshUser);
   return {.name = "service",
           .summary = "add, change, show or remove a service with its addresses and disks",
           .usage = "add|change|guard|show|remove NAME",
           .max_arguments = 2,
-          .options = apply_command::with_verb_options(std::move(options)),
+          .options = change::with_verb_options(std::move(options)),
           .help = kServiceHelp,
           .run = run_service};
 }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crmd/cli/service/actions.h"
-#include "crmd/cli/service/companions.h"
+#include "crmd/services/companions.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cli/table.h"
@@ -29,7 +29,7 @@ std::string pairs_text(xml::Element owner, std::string_view set_tag) {
 
 std::string timeouts_text(xml::Element primitive) {
   std::vector<std::string> words;
-  for (const xml::Element operation : plan_command::elements_in(primitive)) {
+  for (const xml::Element operation : change::elements_in(primitive)) {
     const std::string_view name = operation.attribute_or("name", "");
     if (!operation.is("op") || name != "monitor") continue;
     words.push_back(base::cat("every ", operation.attribute_or("interval", "")));
@@ -38,11 +38,11 @@ std::string timeouts_text(xml::Element primitive) {
 }
 
 void add_member_rows(xml::Element resource, std::vector<cli::Row>& rows) {
-  for (const xml::Element element : plan_command::elements_in(resource)) {
+  for (const xml::Element element : change::elements_in(resource)) {
     if (!element.is("primitive")) continue;
-    const ocf::AgentName agent = plan_command::agent_of(element);
-    const std::string settings = base::cat(pairs_text(element, plan_command::kInstance), " ",
-                                           pairs_text(element, plan_command::kMeta));
+    const ocf::AgentName agent = change::agent_of(element);
+    const std::string settings =
+        base::cat(pairs_text(element, change::kInstance), " ", pairs_text(element, change::kMeta));
     rows.push_back({element.id(),
                     agent.type.empty() ? std::string(element.attribute_or("template", ""))
                                        : ocf::to_string(agent),
@@ -63,13 +63,13 @@ std::string state_text(const policy::view::View& view, std::string_view id) {
 std::string service_text(xml::Element configuration, xml::Element resource,
                          const policy::view::View& view, const cli::Terminal& terminal) {
   std::vector<cli::Row> rows = {{"MEMBER", "AGENT", "MONITOR", "SETTINGS"}};
-  std::vector<std::string> clauses = describe_relations(configuration, resource);
-  for (const xml::Element clone : find_companions(configuration, std::string(resource.id()))) {
+  std::vector<std::string> clauses = services::describe_relations(configuration, resource);
+  for (const xml::Element clone :
+       services::find_companions(configuration, std::string(resource.id()))) {
     add_member_rows(clone, rows);
   }
   add_member_rows(resource, rows);
-  const std::string meta =
-      resource.is("primitive") ? "" : pairs_text(resource, plan_command::kMeta);
+  const std::string meta = resource.is("primitive") ? "" : pairs_text(resource, change::kMeta);
   if (!meta.empty()) clauses.push_back("has " + meta);
   std::string out =
       base::printable(base::cat(resource.id(), " ", state_text(view, resource.id()), "."));
@@ -83,7 +83,8 @@ std::vector<xml::Element> all_services(xml::Element configuration) {
   if (!section) return {};
   std::vector<xml::Element> services(section.children().begin(), section.children().end());
   for (const xml::Element each : section.children("group")) {
-    for (const xml::Element clone : find_companions(configuration, std::string(each.id()))) {
+    for (const xml::Element clone :
+         services::find_companions(configuration, std::string(each.id()))) {
       std::erase(services, clone);
     }
   }
@@ -105,7 +106,7 @@ base::Result<int> show_services(cli::Call& call, const std::string& name) {
     return {base::Errc::kPermission, "the CIB has no configuration that you may read"};
   std::vector<xml::Element> services = all_services(configuration);
   if (!name.empty()) {
-    const auto named = plan_command::find_resource(configuration, name);
+    const auto named = change::find_resource(configuration, name);
     if (!named) return named.error();
     services = {*named};
   }

@@ -1,5 +1,8 @@
 # systole set and systole unset.
 systole_library(crmd_cli_settings
-  SOURCES resource_settings.cc settings.cc values.cc
-  DEPS crmd_cli_apply crmd_cli_service
+  SOURCES
+    resource_settings.cc
+    settings.cc
+    values.cc
+  DEPS crmd_services
 )

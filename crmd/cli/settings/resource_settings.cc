@@ -9,15 +9,15 @@
 namespace systole::crmd::settings {
 namespace {
 
-using plan_command::kInstance;
-using plan_command::kMeta;
+using change::kInstance;
+using change::kMeta;
 
 bool contains(const facts::Names& names, std::string_view name) {
   return std::ranges::count(names, name) > 0;
 }
 
 std::vector<xml::Element> primitives_in(xml::Element resource) {
-  std::vector<xml::Element> found = plan_command::elements_in(resource);
+  std::vector<xml::Element> found = change::elements_in(resource);
   std::erase_if(found, [](xml::Element element) { return !element.is("primitive"); });
   return found;
 }
@@ -33,7 +33,7 @@ xml::Element append_operation(xml::Element primitive, const std::string& name) {
   xml::Element operations = primitive.first_child("operations");
   if (!operations) operations = primitive.append("operations");
   xml::Element operation =
-      plan_command::append_with_id(operations, "op", base::cat(primitive.id(), "-", name));
+      change::append_with_id(operations, "op", base::cat(primitive.id(), "-", name));
   operation.set_attribute("name", name);
   operation.set_attribute("interval", name == "monitor" ? "10s" : "0s");
   return operation;
@@ -44,7 +44,7 @@ base::Result<void> assign_operation(xml::Element primitive, const Assignment& wa
   const std::size_t dot = wanted.name.rfind('.');
   const std::string name = wanted.name.substr(0, dot);
   const std::string attribute = wanted.name.substr(dot + 1);
-  std::vector<xml::Element> operations = plan_command::elements_in(primitive);
+  std::vector<xml::Element> operations = change::elements_in(primitive);
   std::erase_if(operations, [&](xml::Element each) {
     return !each.is("op") || each.attribute("name") != name;
   });
@@ -71,8 +71,8 @@ base::Result<void> assign_operation(xml::Element primitive, const Assignment& wa
   }
   if (operations.empty() && wanted.value) operations.push_back(append_operation(primitive, name));
   for (xml::Element operation : operations) {
-    plan_command::remove_value(operation, kMeta, attribute);
-    plan_command::remove_value(operation, kInstance, attribute);
+    change::remove_value(operation, kMeta, attribute);
+    change::remove_value(operation, kInstance, attribute);
     if (wanted.value) {
       operation.set_attribute(attribute, *value);
     } else {
@@ -86,21 +86,21 @@ base::Result<void> assign_operation(xml::Element primitive, const Assignment& wa
 void follow_address(xml::Element primitive, std::string_view old, std::string_view address) {
   if (old.empty() || !primitive.parent().is("group")) return;
   for (const xml::Element check : primitive.parent().children("primitive")) {
-    if (plan_command::agent_of(check) != ocf::AgentName{"ocf", "systole", "url"}) continue;
-    if (plan_command::value_of(check, kInstance, "address") == old) {
-      plan_command::set_value(check, kInstance, "address", address);
+    if (change::agent_of(check) != ocf::AgentName{"ocf", "systole", "url"}) continue;
+    if (change::value_of(check, kInstance, "address") == old) {
+      change::set_value(check, kInstance, "address", address);
     }
-    std::string url(plan_command::value_of(check, kInstance, "url").value_or(""));
+    std::string url(change::value_of(check, kInstance, "url").value_or(""));
     const std::size_t at = url.find(old);
     if (at == std::string::npos || base::is_digit(url[at + old.size()])) continue;
-    plan_command::set_value(check, kInstance, "url", url.replace(at, old.size(), address));
+    change::set_value(check, kInstance, "url", url.replace(at, old.size(), address));
   }
 }
 
 }  // namespace
 
 const ocf::Metadata& ResourceSettings::metadata_of(xml::Element primitive) {
-  const ocf::AgentName agent = plan_command::agent_of(primitive);
+  const ocf::AgentName agent = change::agent_of(primitive);
   const auto [entry, is_new] = metadata_.try_emplace(ocf::to_string(agent));
   if (is_new) {
     const auto text = ocf::read_metadata_text(agent, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"});
@@ -144,7 +144,7 @@ base::Result<void> ResourceSettings::assign_parameter(const std::vector<xml::Ele
                                           "; name one of ", ids_text(owners))};
   }
   const xml::Element primitive = owners.front();
-  const std::string old(plan_command::value_of(primitive, kInstance, wanted.name).value_or(""));
+  const std::string old(change::value_of(primitive, kInstance, wanted.name).value_or(""));
   if (old == ocf::kSecretPlaceholder && !wanted.is_forced) {
     return {base::Errc::kUsage,
             base::cat("the nodes keep ", wanted.name,
@@ -159,7 +159,7 @@ base::Result<void> ResourceSettings::assign_parameter(const std::vector<xml::Ele
 
 base::Result<void> ResourceSettings::assign_to(xml::Element resource, const Assignment& wanted) {
   const bool is_meta = contains(facts::resource_meta_names(), wanted.name) ||
-                       plan_command::value_of(resource, kMeta, wanted.name).has_value();
+                       change::value_of(resource, kMeta, wanted.name).has_value();
   std::vector<xml::Element> owners;
   bool is_operation = false;
   for (const xml::Element primitive : primitives_in(resource)) {
@@ -167,7 +167,7 @@ base::Result<void> ResourceSettings::assign_to(xml::Element resource, const Assi
       is_operation = true;
       if (auto done = assign_operation(primitive, wanted); !done) return done;
     }
-    const bool is_set = plan_command::value_of(primitive, kInstance, wanted.name).has_value();
+    const bool is_set = change::value_of(primitive, kInstance, wanted.name).has_value();
     const bool is_parameter =
         contains(parameters_of(primitive), wanted.name) || (is_set && (!is_meta || !wanted.value));
     if (is_parameter && (primitive == resource || !is_meta)) owners.push_back(primitive);

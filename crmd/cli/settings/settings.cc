@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "crmd/cli/plan/operations.h"
-#include "crmd/cli/service/edit_review.h"
+#include "crmd/change/operations.h"
 #include "crmd/cli/settings/resource_settings.h"
+#include "crmd/services/edit_review.h"
 #include "lib/base/strings.h"
 #include "lib/model/properties.h"
 
@@ -54,7 +54,7 @@ facts::Names property_names() {
 base::Result<void> assign_property(xml::Element configuration, const Assignment& wanted) {
   const xml::Element section = configuration.first_child("crm_config");
   const auto is_set = [&](std::string_view name) {
-    return plan_command::value_of(section, plan_command::kProperties, name).has_value();
+    return change::value_of(section, change::kProperties, name).has_value();
   };
   const model::Property* property = model::find_property(wanted.name);
   if (property == nullptr && wanted.name != "check-ignore" && !is_set(wanted.name) &&
@@ -67,7 +67,7 @@ base::Result<void> assign_property(xml::Element configuration, const Assignment&
   if (names.empty()) names.emplace_back(wanted.name);
   for (const std::string_view name : names) {
     const Assignment spelled{std::string(name), wanted.value, wanted.is_forced};
-    if (auto done = assign(section, plan_command::kProperties, spelled); !done) return done;
+    if (auto done = assign(section, change::kProperties, spelled); !done) return done;
   }
   return {};
 }
@@ -81,18 +81,18 @@ facts::Names default_names() {
 base::Result<void> assign_default(xml::Element configuration, const Assignment& wanted) {
   const std::string_view tag = wanted.name == "timeout" ? "op_defaults" : "rsc_defaults";
   xml::Element section = configuration.first_child(tag);
-  const bool is_set = section && plan_command::value_of(section, plan_command::kMeta, wanted.name);
+  const bool is_set = section && change::value_of(section, change::kMeta, wanted.name);
   if (std::ranges::count(default_names(), wanted.name) == 0 && !is_set && !wanted.is_forced) {
     return unknown_name("a resource", wanted, default_names());
   }
   if (!section && !wanted.value) return {};
   if (!section) section = configuration.append(tag);
-  return assign(section, plan_command::kMeta, wanted);
+  return assign(section, change::kMeta, wanted);
 }
 
 base::Error unknown_target(xml::Element configuration, const std::string& target) {
   facts::Names known = {"cluster", "defaults"};
-  for (const xml::Element element : plan_command::elements_in(configuration)) {
+  for (const xml::Element element : change::elements_in(configuration)) {
     if (element.is("node")) known.emplace_back(element.attribute_or("uname", ""));
     if (element.is("primitive") || element.is("group") || element.is("clone"))
       known.emplace_back(element.id());
@@ -110,12 +110,11 @@ base::Result<void> assign_any(xml::Element configuration, const std::string& tar
   }
   if (target == "cluster") return assign_property(configuration, wanted);
   if (target == "defaults") return assign_default(configuration, wanted);
-  if (const auto resource = plan_command::find_resource(configuration, target)) {
+  if (const auto resource = change::find_resource(configuration, target)) {
     return resources.assign_to(*resource, wanted);
   }
-  const auto node = plan_command::node_entry(configuration, target);
-  return node ? assign(*node, plan_command::kInstance, wanted)
-              : unknown_target(configuration, target);
+  const auto node = change::node_entry(configuration, target);
+  return node ? assign(*node, change::kInstance, wanted) : unknown_target(configuration, target);
 }
 
 base::Result<int> list_names(cli::Call& call, const std::string& target) {
@@ -126,8 +125,8 @@ base::Result<int> list_names(cli::Call& call, const std::string& target) {
     if (!cib) return cib.error();
     const xml::Element configuration = cib->document.root().first_child("configuration");
     if (!configuration) return {base::Errc::kPermission, "you may not read the configuration"};
-    const auto resource = plan_command::find_resource(configuration, target);
-    if (!resource && !plan_command::has_node(configuration, target))
+    const auto resource = change::find_resource(configuration, target);
+    if (!resource && !change::has_node(configuration, target))
       return unknown_target(configuration, target);
     if (!resource) return {base::Errc::kUsage, "a node takes any attribute; give NAME=VALUE"};
     names = ResourceSettings().names_for(*resource);
@@ -138,7 +137,7 @@ base::Result<int> list_names(cli::Call& call, const std::string& target) {
 }
 
 base::Result<int> apply_assignments(cli::Call& call, const std::vector<Assignment>& assignments) {
-  auto application = apply_command::Application::open(call);
+  auto application = change::Application::open(call);
   if (!application) return application.error();
   ResourceSettings resources;
   const auto edit = [&](xml::Element configuration) -> base::Result<void> {
@@ -148,9 +147,8 @@ base::Result<int> apply_assignments(cli::Call& call, const std::vector<Assignmen
     }
     return {};
   };
-  service_command::EditReview nodes(call, application->source(),
-                                    service_command::Reach::kWherePossible);
-  const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
+  services::EditReview nodes(call, application->source(), services::Reach::kWherePossible);
+  const auto review = [&](change::Preview& preview, change::Review& found) {
     if (std::ranges::count(assignments, "stonith-enabled", &Assignment::name) > 0 &&
         !preview.prediction.after.cluster.fencing_enabled) {
       preview.warnings.emplace_back(
@@ -161,7 +159,7 @@ base::Result<int> apply_assignments(cli::Call& call, const std::vector<Assignmen
     return nodes.review(preview, found);
   };
   return application->complete(
-      {.request = {.edit = edit}, .review = review, .prepare = [&](const plan_command::Preview&) {
+      {.request = {.edit = edit}, .review = review, .prepare = [&](const change::Preview&) {
          return nodes.prepare();
        }});
 }
@@ -174,7 +172,7 @@ base::Result<std::vector<Assignment>> read_assignments(const cli::Call& call, bo
     if (word.empty() || equals == 0 || (equals != std::string::npos) != has_values) break;
     assignments.push_back({word.substr(0, equals),
                            has_values ? std::optional(word.substr(equals + 1)) : std::nullopt,
-                           call.has(apply_command::kForce)});
+                           call.has(change::kForce)});
   }
   if (!assignments.empty() && assignments.size() + 1 == call.arguments().size()) return assignments;
   return {base::Errc::kUsage,
@@ -204,7 +202,7 @@ cli::Command command() {
           .summary = "change a parameter, a timeout or a cluster property",
           .usage = "TARGET [NAME=VALUE]...",
           .max_arguments = cli::kAnyNumber,
-          .options = apply_command::with_verb_options({nodes::kSshUser}),
+          .options = change::with_verb_options({machines::kSshUser}),
           .help = settings::kSetHelp,
           .run = settings::run_set};
 }
@@ -218,7 +216,7 @@ cli::Command command() {
           .summary = "return a setting to its default",
           .usage = "TARGET NAME...",
           .max_arguments = cli::kAnyNumber,
-          .options = apply_command::with_verb_options({nodes::kSshUser}),
+          .options = change::with_verb_options({machines::kSshUser}),
           .help = settings::kUnsetHelp,
           .run = settings::run_unset};
 }

@@ -39,9 +39,9 @@ std::vector<std::string> choices_for(std::string_view set_tag, std::string_view 
   std::string_view text;
   const auto* row =
       std::ranges::find_if(kMetaChoices, [&](const auto& each) { return each.first == name; });
-  if (set_tag == plan_command::kMeta && row != kMetaChoices.end()) text = row->second;
+  if (set_tag == change::kMeta && row != kMetaChoices.end()) text = row->second;
   const model::Property* property = model::find_property(name);
-  if (set_tag == plan_command::kProperties && property != nullptr) text = property->choices;
+  if (set_tag == change::kProperties && property != nullptr) text = property->choices;
   const std::vector<std::string_view> words = base::split(text, " ");
   return {words.begin(), words.end()};
 }
@@ -77,17 +77,17 @@ base::Result<std::string> duration_value(const Assignment& wanted) {
 
 base::Result<void> assign(xml::Element owner, std::string_view set_tag, const Assignment& wanted) {
   if (!wanted.value) {
-    plan_command::remove_value(owner, set_tag, wanted.name);
+    change::remove_value(owner, set_tag, wanted.name);
     return {};
   }
-  plan_command::set_value(owner, set_tag, wanted.name, *wanted.value);
+  change::set_value(owner, set_tag, wanted.name, *wanted.value);
   if (wanted.is_forced) return {};
   if (auto known = check_choice(choices_for(set_tag, wanted.name), wanted); !known) return known;
   const cib::ValueSpec* spec = cib::pair_spec(owner.first_child(set_tag), wanted.name);
   if (spec == nullptr) return {};
   const auto value = typed_value(spec->type, wanted);
   if (!value) return value.error();
-  plan_command::set_value(owner, set_tag, wanted.name, *value);
+  change::set_value(owner, set_tag, wanted.name, *value);
   return {};
 }
 

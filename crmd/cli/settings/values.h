@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "crmd/cli/plan/editing.h"
+#include "crmd/change/editing.h"
 #include "crmd/facts/setting_names.h"
 
 /// One NAME=VALUE of `systole set`, and the checks of its name and value. All errors are kUsage.

@@ -1,4 +1,5 @@
 systole_library(crmd_cli_sync
-  SOURCES sync.cc
-  DEPS crmd_cli_apply crmd_cli_nodes
+  SOURCES
+    sync.cc
+  DEPS crmd_services
 )

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/nodes/cluster_files.h"
-#include "crmd/cli/nodes/running_cluster.h"
-#include "crmd/cli/nodes/watched_paths.h"
+#include "crmd/change/application.h"
+#include "crmd/machines/running_cluster.h"
+#include "crmd/machines/watched_paths.h"
+#include "crmd/services/cluster_files.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/process/child.h"
@@ -21,16 +21,16 @@ namespace {
 using base::cat;
 using base::Errc;
 using base::Result;
-using nodes::FileInfo;
-using nodes::lies_in;
-using nodes::Session;
+using machines::FileInfo;
+using machines::lies_in;
+using machines::Machine;
 using Kind = FileInfo::Kind;
 
 constexpr cli::CommandOption kForget{"forget", 0, "",
                                      "Stop watching these paths, and copy nothing"};
 constexpr cli::CommandOption kDelete{"delete", 0, "",
                                      "Also remove the files that only other nodes have"};
-constexpr auto kOnlyShow = apply_command::kDryRun.with_help("Only show the differences");
+constexpr auto kOnlyShow = change::kDryRun.with_help("Only show the differences");
 
 constexpr std::string_view kSyncHelp =
     "Copies files and folders from this node to all others, with their owner and mode. It shows\n"
@@ -52,7 +52,7 @@ constexpr std::string_view kOwnPaths =
     "/var/lib/pacemaker /var/lib/corosync /var/lib/systole";
 
 struct Copy {
-  Session* node;
+  Machine* node;
   FileInfo file;
 };
 
@@ -94,21 +94,21 @@ bool is_public(const std::string& path) {
 /// One run of the command.
 class Synchronization {
  public:
-  Synchronization(cli::Call& call, nodes::Steps& steps) : call_(call), steps_(steps) {}
+  Synchronization(cli::Call& call, machines::Runner& runner) : call_(call), runner_(runner) {}
 
   /// Shows how the node differs, and notes what has to be copied.
-  Result<void> compare(Session& node, const std::string& path, const std::vector<FileInfo>& own) {
+  Result<void> compare(Machine& node, const std::string& path, const std::vector<FileInfo>& own) {
     const auto parents = compare_folder(node, std::filesystem::path(path).parent_path());
-    auto theirs = parents ? node.list(path, nodes::Depth::kTree) : parents.error();
+    auto theirs = parents ? node.list(path, machines::Depth::kTree) : parents.error();
     if (!theirs) return theirs.error();
     for (const FileInfo& file : own) {
       if (file.kind == Kind::kOther) continue;
       const auto other = std::ranges::find(*theirs, file.path, &FileInfo::path);
       const bool exists = other != theirs->end();
-      const std::string difference = exists ? nodes::difference_of(file, *other) : "";
+      const std::string difference = exists ? machines::difference_of(file, *other) : "";
       if (exists && difference.empty()) continue;
-      steps_.say(exists ? cat(node.name(), ": ", file.path, " differs in ", difference, ".")
-                        : cat(node.name(), ": ", file.path, " is missing."));
+      runner_.say(exists ? cat(node.name(), ": ", file.path, " differs in ", difference, ".")
+                         : cat(node.name(), ": ", file.path, " is missing."));
       copies_.push_back({&node, file});
       if (exists && file.kind == Kind::kFile && other->kind == Kind::kFile &&
           file.digest != other->digest && (other->mode & S_IROTH) != 0 && is_public(file.path)) {
@@ -118,8 +118,8 @@ class Synchronization {
     for (const FileInfo& other : *theirs) {
       if (std::ranges::count(own, other.path, &FileInfo::path) > 0) continue;
       const bool deletes = call_.has(kDelete);
-      steps_.say(cat(node.name(), ": ", other.path, " exists only there, and ",
-                     deletes ? "will be removed." : "stays; see --delete."));
+      runner_.say(cat(node.name(), ": ", other.path, " exists only there, and ",
+                      deletes ? "will be removed." : "stays; see --delete."));
       const auto contains = [&](const Copy& each) {
         return each.node == &node && lies_in(other.path, each.file.path);
       };
@@ -132,49 +132,49 @@ class Synchronization {
 
   Result<void> copy() {
     for (const auto& [node, file] : removals_) {
-      steps_.change(cat("Removing ", file.path, " on ", node->name(), "."));
+      runner_.change(cat("Removing ", file.path, " on ", node->name(), "."));
       if (auto moved = node->move_aside(file.path); !moved) return moved;
     }
     for (const auto& [node, file] : copies_) {
       const auto content = file.kind == Kind::kFile
-                               ? process::read_file(file.path, nodes::kLargestFile)
+                               ? process::read_file(file.path, machines::kLargestFile)
                                : std::string();
       if (!content) return content.error();
-      steps_.change(cat("Writing ", file.path, " on ", node->name(), "."));
+      runner_.change(cat("Writing ", file.path, " on ", node->name(), "."));
       if (auto written = node->write(file, *content); !written) return written;
     }
     if (has_copies()) {
-      const Session& any = *(copies_.empty() ? removals_ : copies_).front().node;
-      steps_.say(cat("Each node keeps what was replaced in ", any.backup_folder(), "."));
+      const Machine& any = *(copies_.empty() ? removals_ : copies_).front().node;
+      runner_.say(cat("Each node keeps what was replaced in ", any.backup_folder(), "."));
     }
     return {};
   }
 
  private:
   /// A file may be protected only by a folder above it, so the node must have that folder too.
-  Result<void> compare_folder(Session& node, const std::filesystem::path& path) {
+  Result<void> compare_folder(Machine& node, const std::filesystem::path& path) {
     const auto is_noted = [&](const Copy& each) {
       return each.node == &node && each.file.path == path.native();
     };
     if (!path.has_relative_path() || std::ranges::any_of(copies_, is_noted)) return {};
     const auto above = compare_folder(node, path.parent_path());
-    const auto own = above ? nodes::list_files(path, nodes::Depth::kItself) : above.error();
-    const auto theirs = own ? node.list(path, nodes::Depth::kItself) : own.error();
+    const auto own = above ? machines::list_files(path, machines::Depth::kItself) : above.error();
+    const auto theirs = own ? node.list(path, machines::Depth::kItself) : own.error();
     if (!theirs) return theirs.error();
     if (own->empty()) return {};
     const FileInfo& folder = own->front();
     const bool is_more_open = !theirs->empty() && theirs->front().kind == Kind::kFolder &&
                               (theirs->front().mode & ~folder.mode & (S_IXGRP | S_IXOTH)) != 0;
     if (!theirs->empty() && !is_more_open) return {};
-    steps_.say(cat(node.name(), ": ", folder.path,
-                   is_more_open ? " differs in " + nodes::difference_of(folder, theirs->front())
-                                : " is missing",
-                   "."));
+    runner_.say(cat(node.name(), ": ", folder.path,
+                    is_more_open ? " differs in " + machines::difference_of(folder, theirs->front())
+                                 : " is missing",
+                    "."));
     copies_.push_back({&node, folder});
     return {};
   }
 
-  void show_changed_lines(Session& node, const std::string& path) {
+  void show_changed_lines(Machine& node, const std::string& path) {
     const auto theirs = node.read(path);
     if (!theirs || !call_.wants_text()) return;
     const auto outcome =
@@ -193,19 +193,19 @@ class Synchronization {
   }
 
   cli::Call& call_;
-  nodes::Steps& steps_;
+  machines::Runner& runner_;
   std::vector<Copy> copies_;
   std::vector<Copy> removals_;
 };
 
-Result<nodes::WatchedPaths> named_paths(const cli::Call& call) {
-  nodes::WatchedPaths paths;
+Result<machines::WatchedPaths> named_paths(const cli::Call& call) {
+  machines::WatchedPaths paths;
   for (const std::string& word : call.arguments()) {
     const auto real = real_paths(word);
     if (!real) return real.error();
     paths.insert(real->begin(), real->end());
   }
-  if (call.has(apply_command::kForce) || call.has(kForget)) return paths;
+  if (call.has(change::kForce) || call.has(kForget)) return paths;
   for (const std::string& path : paths) {
     if (auto shareable = check_shareable(path); !shareable) return shareable.error();
   }
@@ -213,11 +213,11 @@ Result<nodes::WatchedPaths> named_paths(const cli::Call& call) {
 }
 
 /// The directory is empty on the standby, so a copy from there would replace or delete live data.
-Result<void> check_outside_data(Session& node, const nodes::WatchedPaths& paths) {
+Result<void> check_outside_data(Machine& node, const machines::WatchedPaths& paths) {
   // A cluster that has never started has no CIB, and no data.
-  const auto cib = nodes::read_own_cib(node);
+  const auto cib = machines::read_own_cib(node);
   if (!cib) return {};
-  for (const std::string& directory : nodes::data_directories(cib->root())) {
+  for (const std::string& directory : services::data_directories(cib->root())) {
     for (const std::string& path : paths) {
       if (!lies_in(path, directory) && !lies_in(directory, path)) continue;
       return {Errc::kUnsafe,
@@ -227,20 +227,20 @@ Result<void> check_outside_data(Session& node, const nodes::WatchedPaths& paths)
   return {};
 }
 
-Result<void> compare_all(Synchronization& work, const std::vector<Session*>& all,
-                         const nodes::WatchedPaths& paths) {
+Result<void> compare_all(Synchronization& work, const std::vector<Machine*>& all,
+                         const machines::WatchedPaths& paths) {
   if (auto safe = check_outside_data(*all.back(), paths); !safe) return safe;
   for (const std::string& path : paths) {
     const auto contains = [&](const std::string& other) {
       return other != path && lies_in(path, other);
     };
-    const auto own = nodes::list_files(path, nodes::Depth::kTree);
+    const auto own = machines::list_files(path, machines::Depth::kTree);
     if (!own) return own.error();
     if (own->empty())
       return {Errc::kNoSuchFile,
               cat(path, " does not exist on this node; if it is watched, see --forget")};
     if (std::ranges::any_of(paths, contains)) continue;
-    for (Session* node : all) {
+    for (Machine* node : all) {
       if (auto done = node == all.back() ? Result<void>() : work.compare(*node, path, *own); !done)
         return done;
     }
@@ -248,60 +248,60 @@ Result<void> compare_all(Synchronization& work, const std::vector<Session*>& all
   return {};
 }
 
-Result<int> synchronize(cli::Call& call, nodes::Steps& steps) {
+Result<int> synchronize(cli::Call& call, machines::Runner& runner) {
   auto paths = named_paths(call);
-  auto cluster = paths ? nodes::RunningCluster::open(call) : paths.error();
+  auto cluster = paths ? machines::RunningCluster::open(call) : paths.error();
   const auto all = cluster ? cluster->sessions() : cluster.error();
-  auto watched = all ? nodes::read_watched_paths(*all->back()) : all.error();
+  auto watched = all ? machines::read_watched_paths(*all->back()) : all.error();
   if (!watched) return watched.error();
   if (paths->empty() && (call.has(kForget) || watched->empty()))
     return {Errc::kUsage, "name a path"};
-  Synchronization work(call, steps);
+  Synchronization work(call, runner);
   if (call.has(kForget)) {
     std::erase_if(*watched, [&](const std::string& path) { return paths->contains(path); });
   } else {
     if (auto done = compare_all(work, *all, paths->empty() ? *watched : *paths); !done)
       return done.error();
     watched->merge(*paths);
-    if (!work.has_copies()) steps.say("There is nothing to copy.");
+    if (!work.has_copies()) runner.say("There is nothing to copy.");
   }
-  if (call.has(kOnlyShow)) return steps.finish() + (work.has_copies() ? 2 : 0);
-  if (work.has_copies() && !call.has(apply_command::kYes)) {
-    if (auto answer = apply_command::confirm(call.has(kDelete) ? "Copy and remove these files?"
-                                                               : "Copy these files?");
+  if (call.has(kOnlyShow)) return runner.finish() + (work.has_copies() ? 2 : 0);
+  if (work.has_copies() && !call.has(change::kYes)) {
+    if (auto answer = change::confirm(call.has(kDelete) ? "Copy and remove these files?"
+                                                        : "Copy these files?");
         !answer)
       return answer.error();
   }
   if (auto copied = work.copy(); !copied) return copied.error();
-  for (Session* node : *all) {
-    if (auto written = nodes::write_watched_paths(*node, *watched); !written)
+  for (Machine* node : *all) {
+    if (auto written = machines::write_watched_paths(*node, *watched); !written)
       return written.error();
   }
-  return steps.finish();
+  return runner.finish();
 }
 
 Result<int> run_sync(cli::Call& call) {
   if (::geteuid() != 0)
     return {Errc::kPermission, "only root may read and replace files on other nodes; use sudo"};
-  if (!call.wants_text() && !call.has(apply_command::kYes) && !call.has(kOnlyShow)) {
+  if (!call.wants_text() && !call.has(change::kYes) && !call.has(kOnlyShow)) {
     return {Errc::kUsage, "cannot ask without text output; use --yes"};
   }
-  nodes::Steps steps(call);
-  const auto code = synchronize(call, steps);
-  return code ? code : steps.explain(code.error());
+  machines::Runner runner(call);
+  const auto code = synchronize(call, runner);
+  return code ? code : runner.explain(code.error());
 }
 
 }  // namespace
 
 cli::Command command() {
-  return {.name = "sync",
-          .summary = "copy files to all nodes, and let 'systole check' watch them",
-          .usage = "[PATH...]",
-          .max_arguments = cli::kAnyNumber,
-          .options = {apply_command::kYes, kOnlyShow, kDelete, kForget, apply_command::kForce,
-                      nodes::kSshUser},
-          .help = kSyncHelp,
-          .run = run_sync};
+  return {
+      .name = "sync",
+      .summary = "copy files to all nodes, and let 'systole check' watch them",
+      .usage = "[PATH...]",
+      .max_arguments = cli::kAnyNumber,
+      .options = {change::kYes, kOnlyShow, kDelete, kForget, change::kForce, machines::kSshUser},
+      .help = kSyncHelp,
+      .run = run_sync};
 }
 
 }  // namespace systole::crmd::sync_command

@@ -4,9 +4,9 @@
 #include <filesystem>
 #include <set>
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/plan/editing.h"
-#include "crmd/cli/plan/operations.h"
+#include "crmd/change/application.h"
+#include "crmd/change/editing.h"
+#include "crmd/change/operations.h"
 #include "lib/base/strings.h"
 #include "lib/process/child.h"
 #include "lib/process/find_program.h"
@@ -17,7 +17,7 @@ namespace {
 using base::cat;
 using base::Errc;
 using base::Result;
-using plan_command::Preview;
+using change::Preview;
 
 constexpr std::string_view kCleanupHelp =
     "Forgets the failures of RESOURCE, or of all resources, on NODE or on all nodes. The cluster\n"
@@ -67,7 +67,7 @@ Result<void> preview_cleanup(Preview& preview, const Scope& scope, const facts::
   for (const xml::Element state : cleaned.root().first_child("status").children("node_state")) {
     const std::string node(state.attribute_or("uname", state.id()));
     if (!scope.node.empty() && !base::equal_ignoring_case(scope.node, node)) continue;
-    std::vector<xml::Element> failures = plan_command::elements_in(state);
+    std::vector<xml::Element> failures = change::elements_in(state);
     std::erase_if(failures, [&](xml::Element element) {
       return failed_resource(element).empty() || !scope.has_resource(failed_resource(element));
     });
@@ -77,7 +77,7 @@ Result<void> preview_cleanup(Preview& preview, const Scope& scope, const facts::
     }
   }
   for (const std::string& name : names) {
-    preview.changes.push_back({plan_command::ObjectChange::Kind::kRemoved, "failures", name});
+    preview.changes.push_back({change::ObjectChange::Kind::kRemoved, "failures", name});
   }
   const auto snapshot = cib_model::read_snapshot(cleaned.root(), source.read_options());
   if (!snapshot) return snapshot.error();
@@ -110,29 +110,29 @@ Result<void> run_crm_resource(cli::Call& call) {
 }
 
 Result<int> run_cleanup(cli::Call& call) {
-  auto application = apply_command::Application::open(call);
+  auto application = change::Application::open(call);
   if (!application) return application.error();
   const facts::Source& source = application->source();
-  if (!source.is_local() && !call.has(apply_command::kDryRun)) {
+  if (!source.is_local() && !call.has(change::kDryRun)) {
     return {Errc::kUsage,
             "a cleanup works only on a node of the cluster; elsewhere, add --dry-run"};
   }
   const std::vector<std::string>& arguments = call.arguments();
-  const auto review = [&](Preview& preview, apply_command::Review& found) -> Result<void> {
+  const auto review = [&](Preview& preview, change::Review& found) -> Result<void> {
     const xml::Element configuration = preview.configuration.root();
     Scope scope{{}, arguments.size() > 1 ? arguments[1] : ""};
-    if (arguments.size() > 1 && !plan_command::has_node(configuration, scope.node)) {
+    if (arguments.size() > 1 && !change::has_node(configuration, scope.node)) {
       return {Errc::kNotFound, cat("the configuration has no node '", scope.node, "'")};
     }
     if (!arguments.empty()) {
-      const auto resource = plan_command::find_resource(configuration, arguments[0]);
+      const auto resource = change::find_resource(configuration, arguments[0]);
       if (!resource) return resource.error();
-      for (const xml::Element member : plan_command::elements_in(*resource)) {
+      for (const xml::Element member : change::elements_in(*resource)) {
         if (!member.id().empty()) scope.resources.emplace(member.id());
       }
     }
     if (auto made = preview_cleanup(preview, scope, source); !made) return made;
-    return apply_command::object_to_outages(preview, source, found);
+    return change::object_to_outages(preview, source, found);
   };
   return application->complete(
       {.review = review, .perform = [&] { return run_crm_resource(call); }});
@@ -145,7 +145,7 @@ cli::Command command() {
           .summary = "forget the failures of resources, so that the cluster tries them again",
           .usage = "[RESOURCE [NODE]]",
           .max_arguments = 2,
-          .options = apply_command::with_verb_options(),
+          .options = change::with_verb_options(),
           .help = kCleanupHelp,
           .run = run_cleanup};
 }

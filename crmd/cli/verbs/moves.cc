@@ -2,20 +2,20 @@
 
 #include <algorithm>
 
-#include "crmd/cli/plan/editing.h"
+#include "crmd/change/editing.h"
+#include "crmd/change/subject.h"
 #include "crmd/cli/verbs/running.h"
-#include "crmd/cli/verbs/subject.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::verbs {
 namespace {
 
-using apply_command::Application;
-using apply_command::Review;
 using base::cat;
 using base::Errc;
 using base::Result;
-using plan_command::Preview;
+using change::Application;
+using change::Preview;
+using change::Review;
 using policy::view::View;
 
 constexpr std::string_view kMoveHelp =
@@ -42,7 +42,7 @@ constexpr std::string_view kRestartHelp =
 Result<Application> open_on_cluster(cli::Call& call) {
   if (call.arguments().empty()) return {Errc::kUsage, "name a resource"};
   auto application = Application::open(call);
-  if (application && !application->source().is_cluster() && !call.has(apply_command::kDryRun)) {
+  if (application && !application->source().is_cluster() && !call.has(change::kDryRun)) {
     return {Errc::kUsage, "this needs a running cluster; for a file, add --dry-run"};
   }
   return application;
@@ -51,12 +51,12 @@ Result<Application> open_on_cluster(cli::Call& call) {
 /// Sets the constraints one after the other, and removes the last. True if the cluster did as
 /// predicted.
 Result<bool> steer(Application& application, const std::string& resource,
-                   const std::vector<TemporaryLocation>& locations,
+                   const std::vector<change::TemporaryLocation>& locations,
                    const std::function<Result<void>(Preview&, Review&)>& review) {
-  Guardian guardian;
+  change::Guardian guardian;
   for (std::size_t step = 0; step < locations.size(); ++step) {
     const auto done = application.run(
-        {.request = set_temporary(application.timeout(), resource, locations[step]),
+        {.request = change::set_temporary(application.timeout(), resource, locations[step]),
          .review = review,
          .prepare =
              [&](const Preview& preview) { return guardian.start(application, preview, resource); },
@@ -64,23 +64,23 @@ Result<bool> steer(Application& application, const std::string& resource,
     if (!done) return done.error();
     if (!*done) break;
   }
-  using apply_command::Verdict;
+  using change::Verdict;
   const Verdict verdict = application.verdict();
   // Without a settled cluster, the guardian removes the constraint later.
   if (verdict == Verdict::kSettled || verdict == Verdict::kDiffers) {
     application.say("Removing the temporary constraint.");
-    const auto removed =
-        application.run({.request = set_temporary(application.timeout(), resource, std::nullopt),
-                         .must_settle = true});
+    const auto removed = application.run(
+        {.request = change::set_temporary(application.timeout(), resource, std::nullopt),
+         .must_settle = true});
     if (!removed) return removed.error();
     guardian.dismiss();
   }
   return verdict == Verdict::kSettled;
 }
 
-Result<TemporaryLocation> choose_destination(const facts::Source& source, const View& view,
-                                             const Subject& subject,
-                                             const std::vector<std::string>& arguments) {
+Result<change::TemporaryLocation> choose_destination(const facts::Source& source, const View& view,
+                                                     const change::Subject& subject,
+                                                     const std::vector<std::string>& arguments) {
   if (subject.is_multiple && !subject.is_promotable) {
     return {Errc::kInvalidArgument,
             cat(subject.top,
@@ -88,13 +88,14 @@ Result<TemporaryLocation> choose_destination(const facts::Source& source, const 
                 "use systole drain")};
   }
   if (arguments.size() == 1) {
-    const std::vector<std::string> nodes = nodes_of(view, subject.top, subject.is_promotable);
+    const std::vector<std::string> nodes =
+        change::nodes_of(view, subject.top, subject.is_promotable);
     if (nodes.size() != 1) return {Errc::kUsage, cat("name the node for ", subject.top)};
-    return TemporaryLocation{nodes.front(), true, subject.is_promotable};
+    return change::TemporaryLocation{nodes.front(), true, subject.is_promotable};
   }
   for (const policy::view::Node& node : view.nodes) {
     if (base::equal_ignoring_case(node.name, arguments[1])) {
-      return steer_towards(source, subject, node.name);
+      return change::steer_towards(source, subject, node.name);
     }
   }
   return {Errc::kNotFound, cat("the configuration has no node '", arguments[1], "'")};
@@ -105,56 +106,56 @@ bool steers_promotion(const Preview& preview, const std::string& resource) {
   const xml::Element constraints =
       preview.cib.root().first_child("configuration").first_child("constraints");
   return constraints &&
-         std::ranges::any_of(plan_command::elements_in(constraints), [&](xml::Element element) {
+         std::ranges::any_of(change::elements_in(constraints), [&](xml::Element element) {
            const xml::Element location = element.is("rule") ? element.parent() : element;
            const std::string_view role = element.attribute_or("role", "");
            return location.is("rsc_location") && location.attribute("rsc") == resource &&
-                  !location.id().starts_with(kTemporaryPrefix) &&
+                  !location.id().starts_with(change::kTemporaryPrefix) &&
                   (role == "Promoted" || role == "Master");
          });
 }
 
 Result<void> review_move(Preview& preview, Review& review, const facts::Source& source,
-                         const Subject& subject, const TemporaryLocation& wanted) {
+                         const change::Subject& subject, const change::TemporaryLocation& wanted) {
   preview.is_temporary = true;
   preview.warnings.emplace_back("The constraint is removed when the move is complete.");
   const std::string advice = cat(" (see systole explain ", subject.top, ")");
-  if (!has_arrived(preview.prediction.after, subject, wanted)) {
+  if (!change::has_arrived(preview.prediction.after, subject, wanted)) {
     review.objections.push_back(cat(
         subject.top, wanted.is_ban ? " would not move to another node than " : " cannot run on ",
         wanted.node, advice));
   } else if (!wanted.promoted_role || steers_promotion(preview, subject.top)) {
     // The agent changes the promotion scores, so without a constraint the role is expected to stay.
-    const auto afterwards = predict_removal(preview, source);
+    const auto afterwards = change::predict_removal(preview, source);
     if (!afterwards) return afterwards.error();
-    if (!has_arrived(afterwards->after, subject, wanted)) {
+    if (!change::has_arrived(afterwards->after, subject, wanted)) {
       review.objections.push_back(cat(subject.top,
                                       " would move back, because a constraint or the load "
                                       "outweighs its resource-stickiness",
                                       advice));
     }
   }
-  return apply_command::object_to_outages(preview, source, review);
+  return change::object_to_outages(preview, source, review);
 }
 
 Result<int> run_move(cli::Call& call) {
   auto application = open_on_cluster(call);
   if (!application) return application.error();
   const facts::Source& source = application->source();
-  const auto view = read_view(source);
-  const auto subject = view ? find_subject(*view, call.arguments().front()) : view.error();
+  const auto view = change::read_view(source);
+  const auto subject = view ? change::find_subject(*view, call.arguments().front()) : view.error();
   if (!subject) return subject.error();
   const auto wanted = choose_destination(source, *view, *subject, call.arguments());
   if (!wanted) return wanted.error();
-  if (has_arrived(*view, *subject, *wanted)) {
-    return application->complete({.request = set_temporary({}, subject->top, {})});
+  if (change::has_arrived(*view, *subject, *wanted)) {
+    return application->complete({.request = change::set_temporary({}, subject->top, {})});
   }
   const auto steered = steer(*application, subject->top, {*wanted}, [&](Preview& plan, Review& it) {
     return review_move(plan, it, source, *subject, *wanted);
   });
   if (!steered) return steered.error();
-  if (const auto now = read_view(source);
-      *steered && now && !has_arrived(*now, *subject, *wanted)) {
+  if (const auto now = change::read_view(source);
+      *steered && now && !change::has_arrived(*now, *subject, *wanted)) {
     application->add_difference(cat(subject->top, " has not stayed where it was moved"));
   }
   return application->finish();
@@ -164,14 +165,14 @@ Result<int> run_restart(cli::Call& call) {
   auto application = open_on_cluster(call);
   if (!application) return application.error();
   const facts::Source& source = application->source();
-  const auto view = read_view(source);
-  const auto subject = view ? find_subject(*view, call.arguments().front()) : view.error();
+  const auto view = change::read_view(source);
+  const auto subject = view ? change::find_subject(*view, call.arguments().front()) : view.error();
   if (!subject) return subject.error();
   // A constraint cannot name a resource inside a clone.
   const std::string& id = subject->is_multiple ? subject->top : subject->id;
-  std::vector<TemporaryLocation> steps = {{.is_ban = true}};
+  std::vector<change::TemporaryLocation> steps = {{.is_ban = true}};
   if (!subject->is_multiple) steps.push_back({.node = subject->nodes.front()});
-  if (const auto promoted = nodes_of(*view, subject->top, true); promoted.size() == 1) {
+  if (const auto promoted = change::nodes_of(*view, subject->top, true); promoted.size() == 1) {
     steps.push_back({.node = promoted.front(), .promoted_role = true});
   }
   const auto review = [&](Preview& preview, Review& found) -> Result<void> {
@@ -180,12 +181,12 @@ Result<int> run_restart(cli::Call& call) {
     if (preview.prediction.steps.empty()) {
       found.objections.push_back(cat("the cluster would not stop ", id));
     }
-    const auto afterwards = predict_removal(preview, source);
+    const auto afterwards = change::predict_removal(preview, source);
     if (!afterwards) return afterwards.error();
-    plan_command::add_restart_downtimes(preview, source);
+    change::add_restart_downtimes(preview, source);
     // The outages of the first step are the purpose of the command.
     preview.prediction.outages = afterwards->outages;
-    return apply_command::object_to_outages(*afterwards, preview, source, found);
+    return change::object_to_outages(*afterwards, preview, source, found);
   };
   const auto steered = steer(*application, id, steps, review);
   if (!steered) return steered.error();
@@ -201,7 +202,7 @@ cli::Command command() {
           .summary = "move a resource to another node, and leave no constraint behind",
           .usage = "RESOURCE [NODE]",
           .max_arguments = 2,
-          .options = apply_command::with_verb_options(),
+          .options = change::with_verb_options(),
           .help = verbs::kMoveHelp,
           .run = verbs::run_move};
 }
@@ -213,7 +214,7 @@ cli::Command command() {
           .summary = "stop a resource and start it again",
           .usage = "RESOURCE",
           .max_arguments = 1,
-          .options = apply_command::with_verb_options(),
+          .options = change::with_verb_options(),
           .help = verbs::kRestartHelp,
           .run = verbs::run_restart};
 }

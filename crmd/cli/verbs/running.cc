@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "crmd/cli/apply/progress.h"
+#include "crmd/change/progress.h"
 #include "lib/base/strings.h"
 #include "policy/view/build_view.h"
 
@@ -34,13 +34,13 @@ std::string not_running_text(const policy::view::View& view, const std::string& 
 
 }  // namespace
 
-base::Result<int> finish_if_running(const cli::Call& call, apply_command::Application& application,
+base::Result<int> finish_if_running(const cli::Call& call, change::Application& application,
                                     const std::vector<std::string>& ids) {
-  using enum apply_command::Verdict;
+  using enum change::Verdict;
   const auto verdict = application.verdict();
   const facts::Source& source = application.source();
   const bool has_ended = verdict == kUnchanged || verdict == kSettled || verdict == kDiffers;
-  if (!has_ended || !source.is_cluster() || call.has(apply_command::kNoWait)) {
+  if (!has_ended || !source.is_cluster() || call.has(change::kNoWait)) {
     return application.finish();
   }
   const auto cib = source.read_cib();
@@ -49,10 +49,10 @@ base::Result<int> finish_if_running(const cli::Call& call, apply_command::Applic
   const auto runs = [&](const std::string& id) { return is_serving(view, id); };
   if (verdict == kUnchanged && !std::ranges::all_of(ids, runs)) {
     // The cluster may be starting them already.
-    apply_command::Settling settling = apply_command::wait_until_settled(
+    change::Settling settling = change::wait_until_settled(
         source.cib, {cib->document.clone(), {}}, application.timeout(),
         [&] { return source.read_options(); },
-        [&](const apply_command::Operation& each) { application.say("  " + each.text()); });
+        [&](const change::Operation& each) { application.say("  " + each.text()); });
     if (settling.final_state) view = *std::move(settling.final_state);
   }
   for (const std::string& id : ids) {

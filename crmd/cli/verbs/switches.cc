@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "crmd/cli/apply/application.h"
-#include "crmd/cli/plan/editing.h"
-#include "crmd/cli/plan/operations.h"
+#include "crmd/change/application.h"
+#include "crmd/change/editing.h"
+#include "crmd/change/operations.h"
+#include "crmd/change/temporary.h"
 #include "crmd/cli/verbs/running.h"
-#include "crmd/cli/verbs/temporary.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
 #include "policy/render/view_messages.h"
@@ -14,15 +14,15 @@
 namespace systole::crmd::verbs {
 namespace {
 
-using apply_command::Application;
-using apply_command::Review;
 using base::cat;
 using base::Errc;
 using base::Result;
-using plan_command::is_disabled;
-using plan_command::kInstance;
-using plan_command::kMeta;
-using plan_command::Preview;
+using change::Application;
+using change::is_disabled;
+using change::kInstance;
+using change::kMeta;
+using change::Preview;
+using change::Review;
 
 /// Changes the configuration for one argument of the command.
 using Switch = std::function<Result<void>(xml::Element configuration, const std::string& name)>;
@@ -48,7 +48,7 @@ Result<int> apply_switch(cli::Call& call, const std::vector<std::string>& names,
     for (const std::string& name : names) {
       if (scrutinize) scrutinize(preview, name, found);
     }
-    return apply_command::object_to_outages(preview, application->source(), found);
+    return change::object_to_outages(preview, application->source(), found);
   };
   const auto done = application->run({.request = {.edit = edit_all}, .review = review});
   if (!done) return done.error();
@@ -57,28 +57,27 @@ Result<int> apply_switch(cli::Call& call, const std::vector<std::string>& names,
 }
 
 Result<void> disable(xml::Element configuration, const std::string& id) {
-  const auto resource = plan_command::find_resource(configuration, id);
+  const auto resource = change::find_resource(configuration, id);
   if (!resource) return resource.error();
-  plan_command::disable_resource(*resource);
+  change::disable_resource(*resource);
   return {};
 }
 
 Result<void> enable(xml::Element configuration, const std::string& id) {
-  const auto resource = plan_command::find_resource(configuration, id);
+  const auto resource = change::find_resource(configuration, id);
   if (!resource) return resource.error();
   // A restart that was cut off by a power failure has left its ban.
-  for (const xml::Element member : plan_command::elements_in(*resource)) {
-    remove_temporary(configuration, member.id());
+  for (const xml::Element member : change::elements_in(*resource)) {
+    change::remove_temporary(configuration, member.id());
   }
-  std::vector<xml::Element> disabled = plan_command::elements_in(*resource);
+  std::vector<xml::Element> disabled = change::elements_in(*resource);
   std::erase_if(disabled, [](xml::Element element) { return !is_disabled(element); });
-  for (const xml::Element member : disabled)
-    plan_command::remove_value(member, kMeta, "target-role");
+  for (const xml::Element member : disabled) change::remove_value(member, kMeta, "target-role");
   bool inherits = is_disabled(configuration.first_child("rsc_defaults"));
   for (xml::Element above = resource->parent(); above; above = above.parent()) {
     inherits = inherits || is_disabled(above);
   }
-  if (inherits) plan_command::set_value(*resource, kMeta, "target-role", "Started");
+  if (inherits) change::set_value(*resource, kMeta, "target-role", "Started");
   return {};
 }
 
@@ -112,11 +111,11 @@ void object_if_busy(const Preview& preview, const std::string& node, Review& rev
 
 Result<void> clear_node_value(xml::Element configuration, const std::string& node,
                               std::string_view name) {
-  if (!plan_command::has_node(configuration, node)) {
+  if (!change::has_node(configuration, node)) {
     return {Errc::kNotFound, cat("the configuration has no node '", node, "'")};
   }
-  if (const xml::Element entry = plan_command::find_node(configuration, node)) {
-    plan_command::remove_value(entry, kInstance, name);
+  if (const xml::Element entry = change::find_node(configuration, node)) {
+    change::remove_value(entry, kInstance, name);
   }
   return {};
 }
@@ -141,11 +140,11 @@ Result<int> run_resume(cli::Call& call) {
 /// An empty name stands for the whole cluster.
 Result<void> set_maintenance(xml::Element configuration, const std::string& name, bool on) {
   xml::Element owner = configuration.first_child("crm_config");
-  std::string_view set_tag = plan_command::kProperties;
-  const auto resource = plan_command::find_resource(configuration, name);
-  if (plan_command::has_node(configuration, name)) {
+  std::string_view set_tag = change::kProperties;
+  const auto resource = change::find_resource(configuration, name);
+  if (change::has_node(configuration, name)) {
     if (!on) return clear_node_value(configuration, name, "maintenance");
-    const auto entry = plan_command::node_entry(configuration, name);
+    const auto entry = change::node_entry(configuration, name);
     if (!entry) return entry.error();
     owner = *entry;
     set_tag = kInstance;
@@ -156,12 +155,12 @@ Result<void> set_maintenance(xml::Element configuration, const std::string& name
     return {Errc::kNotFound, cat("the configuration has no node or resource '", name, "'")};
   }
   const std::string_view attribute = name.empty() ? "maintenance-mode" : "maintenance";
-  const auto value = plan_command::value_of(owner, set_tag, attribute);
+  const auto value = change::value_of(owner, set_tag, attribute);
   if (base::parse_bool(value.value_or("")).value_or(false) == on) return {};
   if (on) {
-    plan_command::set_value(owner, set_tag, attribute, "true");
+    change::set_value(owner, set_tag, attribute, "true");
   } else {
-    plan_command::remove_value(owner, set_tag, attribute);
+    change::remove_value(owner, set_tag, attribute);
   }
   return {};
 }
@@ -169,9 +168,9 @@ Result<void> set_maintenance(xml::Element configuration, const std::string& name
 /// Whether `service add` has given this service a mirror. Left alone, the cluster would restart
 /// DRBD below the service, and undo what the administrator does.
 bool has_mirror(xml::Element configuration, const std::string& service) {
-  const auto primitive = plan_command::find_resource(configuration, service + "-drbd");
+  const auto primitive = change::find_resource(configuration, service + "-drbd");
   return primitive && primitive->parent().id() == service + "-mirror" &&
-         !plan_command::has_node(configuration, service);
+         !change::has_node(configuration, service);
 }
 
 Result<int> run_maintenance(cli::Call& call) {
@@ -206,7 +205,7 @@ cli::Command switch_command(std::string_view name, std::string_view summary, std
           .summary = summary,
           .usage = usage,
           .max_arguments = cli::kAnyNumber,
-          .options = apply_command::with_verb_options(),
+          .options = change::with_verb_options(),
           .help = help,
           .run = run};
 }
@@ -252,7 +251,7 @@ cli::Command command() {
       "\n"
       "The options, the exit status and the JSON are those of 'systole apply'.",
       [](cli::Call& call) {
-        return verbs::apply_switch(call, call.arguments(), plan_command::put_in_standby,
+        return verbs::apply_switch(call, call.arguments(), change::put_in_standby,
                                    verbs::object_if_busy);
       });
 }

@@ -1,4 +1,4 @@
-#include "crmd/cli/apply/application.h"
+#include "crmd/change/application.h"
 #include "lib/base/strings.h"
 #include "lib/text/time_text.h"
 
@@ -44,7 +44,7 @@ Result<std::string> last_change(const cli::Call& call, const facts::Source& sour
 
 /// Says whose change it is, and objects if that command has also changed files on the nodes.
 void review_origin(const facts::Source& source, const std::string& version,
-                   plan_command::Preview& preview, apply_command::Review& found) {
+                   change::Preview& preview, change::Review& found) {
   std::string origin;
   for (const history::Event& event : read_changes(source).value_or({})) {
     const auto* change = event.as<history::ConfigurationChange>();
@@ -60,7 +60,7 @@ void review_origin(const facts::Source& source, const std::string& version,
 }
 
 Result<int> run_undo(cli::Call& call) {
-  auto application = apply_command::Application::open(call);
+  auto application = change::Application::open(call);
   if (!application) return application.error();
   const facts::Source& source = application->source();
   if (call.arguments() == std::vector<std::string>{""}) return {Errc::kUsage, "VERSION is empty"};
@@ -69,7 +69,7 @@ Result<int> run_undo(cli::Call& call) {
   }
   const auto version = call.arguments().empty() ? last_change(call, source) : call.arguments()[0];
   if (!version) return version.error();
-  const auto review = [&](plan_command::Preview& preview, apply_command::Review& found) {
+  const auto review = [&](change::Preview& preview, change::Review& found) {
     if (version->empty()) {
       preview.warnings.emplace_back(
           "The last change was an undo. To go further back, give a version from 'systole history "
@@ -77,8 +77,8 @@ Result<int> run_undo(cli::Call& call) {
     } else {
       review_origin(source, *version, preview, found);
     }
-    apply_command::object_to_unordered_stops(preview, "use systole service remove", found);
-    return apply_command::object_to_outages(preview, source, found);
+    change::object_to_unordered_stops(preview, "use systole service remove", found);
+    return change::object_to_outages(preview, source, found);
   };
   return application->complete({.request = {.revert = *version}, .review = review});
 }
@@ -90,7 +90,7 @@ cli::Command command() {
           .summary = "take back a change of the configuration",
           .usage = "[VERSION]",
           .max_arguments = 1,
-          .options = apply_command::with_verb_options(),
+          .options = change::with_verb_options(),
           .help = kUndoHelp,
           .run = run_undo};
 }

@@ -2,8 +2,8 @@
 
 #include "crmd/cli/cluster/new_conf.h"
 #include "crmd/cli/cluster/votes.h"
-#include "crmd/cli/nodes/timeouts.h"
 #include "crmd/facts/node_names.h"
+#include "crmd/machines/timeouts.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
 
@@ -14,46 +14,46 @@ using namespace std::chrono_literals;
 
 constexpr const char* kOwnDevice = "device {\nmodel: net\nvotes: 1\nsync_timeout: 40000\n}";
 
-nodes::ConfSection pair_with(std::string_view totem, std::string_view quorum = "") {
-  return *nodes::ConfSection::read(base::cat("totem {\n", totem, "\n}\nquorum {\n", quorum,
-                                             "\n}\nnodelist {\n",
-                                             "node {\nring0_addr: 192.0.2.1\nnodeid: 1\n}\n",
-                                             "node {\nring0_addr: 192.0.2.2\nnodeid: 2\n}\n}\n"));
+machines::ConfSection pair_with(std::string_view totem, std::string_view quorum = "") {
+  return *machines::ConfSection::read(
+      base::cat("totem {\n", totem, "\n}\nquorum {\n", quorum, "\n}\nnodelist {\n",
+                "node {\nring0_addr: 192.0.2.1\nnodeid: 1\n}\n",
+                "node {\nring0_addr: 192.0.2.2\nnodeid: 2\n}\n}\n"));
 }
 
-corosync_conf::Settings parsed(const nodes::ConfSection& conf) {
+corosync_conf::Settings parsed(const machines::ConfSection& conf) {
   return *corosync_conf::parse(conf.text());
 }
 
-nodes::ConfSection with_third_node(nodes::ConfSection conf) {
+machines::ConfSection with_third_node(machines::ConfSection conf) {
   const corosync_conf::Settings before = parsed(conf);
   EXPECT_TRUE(append_node(conf, *parse_node("c=192.0.2.3")).ok());
-  EXPECT_TRUE(nodes::adapt_to_nodelist(conf, before).ok());
+  EXPECT_TRUE(machines::adapt_to_nodelist(conf, before).ok());
   return conf;
 }
 
 TEST(ThirdNode, ChangesOnlyTheNodelist_WhenTheTimeoutsFit) {
   for (const char* totem : {"", "token: 5000\nconsensus: 6000"}) {
-    const nodes::ConfSection pair = pair_with(totem, kOwnDevice);
-    nodes::ConfSection conf = with_third_node(pair);
+    const machines::ConfSection pair = pair_with(totem, kOwnDevice);
+    machines::ConfSection conf = with_third_node(pair);
     erase_node(conf, parsed(conf).nodes.back());
     EXPECT_EQ(conf.text(), pair.text());
   }
 }
 
 TEST(ThirdNode, DividesTheToleranceAgain_AndLeavesTheDevice) {
-  const nodes::ConfSection pair = pair_with("token: 2000\nconsensus: 1000", kOwnDevice);
+  const machines::ConfSection pair = pair_with("token: 2000\nconsensus: 1000", kOwnDevice);
   const corosync_conf::Settings three = parsed(with_third_node(pair));
-  EXPECT_EQ(nodes::tolerance_of(three), 3s);
+  EXPECT_EQ(machines::tolerance_of(three), 3s);
   EXPECT_GE(5 * three.consensus, 6 * three.token);
   EXPECT_EQ(three.device, parsed(pair).device);
 }
 
 TEST(Tune, RespectsJoinAndPongCount_AndLeavesTheQuorum) {
   for (const char* totem : {"join: 750", "interface {\nlinknumber: 0\nknet_pong_count: 7\n}"}) {
-    nodes::ConfSection conf = pair_with(totem);
-    EXPECT_FALSE(nodes::set_timeouts(conf, 2s).ok());
-    ASSERT_TRUE(nodes::set_timeouts(conf, 3s).ok());
+    machines::ConfSection conf = pair_with(totem);
+    EXPECT_FALSE(machines::set_timeouts(conf, 2s).ok());
+    ASSERT_TRUE(machines::set_timeouts(conf, 3s).ok());
     EXPECT_EQ(parsed(conf).consensus, 1500ms);
     EXPECT_EQ(parsed(conf).token, 1500ms);
     EXPECT_FALSE(parsed(conf).two_node);
@@ -61,8 +61,8 @@ TEST(Tune, RespectsJoinAndPongCount_AndLeavesTheQuorum) {
 }
 
 TEST(WatchdogNeeded, OutlastsTheRealSyncTimeoutAndTolerance) {
-  EXPECT_EQ(nodes::watchdog_needed(parsed(pair_with("", kOwnDevice))), 45s);
-  EXPECT_EQ(nodes::watchdog_needed(parsed(pair_with("token: 30000", kOwnDevice))), 68s);
+  EXPECT_EQ(machines::watchdog_needed(parsed(pair_with("", kOwnDevice))), 45s);
+  EXPECT_EQ(machines::watchdog_needed(parsed(pair_with("token: 30000", kOwnDevice))), 68s);
 }
 
 TEST(NodeNames, ComeFromTheCib_ByIdOrByTheIdOfTheAddress) {

@@ -1,12 +1,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "crmd/cli/mirror/configured.h"
-#include "crmd/cli/mirror/lone_copy.h"
-#include "crmd/cli/mirror/resource_file.h"
+#include "crmd/mirrors/configured.h"
+#include "crmd/mirrors/lone_copy.h"
+#include "crmd/mirrors/resource_file.h"
 #include "lib/base/strings.h"
 
-namespace systole::crmd::mirror_command {
+namespace systole::crmd::mirrors {
 namespace {
 
 using testing::HasSubstr;
@@ -70,4 +70,4 @@ TEST(LoneCopy, IsJudgedByDrbdsFlags) {
 }
 
 }  // namespace
-}  // namespace systole::crmd::mirror_command
+}  // namespace systole::crmd::mirrors

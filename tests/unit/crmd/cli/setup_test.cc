@@ -3,8 +3,8 @@
 #include "crmd/cli/cluster/new_conf.h"
 #include "crmd/cli/fence/ipmi.h"
 #include "crmd/cli/fence/request.h"
-#include "crmd/cli/nodes/protocol.h"
-#include "crmd/cli/nodes/timeouts.h"
+#include "crmd/machines/protocol.h"
+#include "crmd/machines/timeouts.h"
 #include "lib/corosync_conf/parse.h"
 #include "lib/text/fence_error.h"
 
@@ -20,13 +20,13 @@ TEST(NewCluster, HasTimeoutsWithinCorosyncsLimits) {
     const auto two =
         corosync_conf::parse(cluster_command::make_conf({"", words, "", tolerance})->text());
     EXPECT_TRUE(two->two_node);
-    EXPECT_EQ(nodes::tolerance_of(*two), tolerance);
-    EXPECT_GT(two->consensus, 2 * nodes::derive_timeouts(tolerance, *two).ping_interval);
+    EXPECT_EQ(machines::tolerance_of(*two), tolerance);
+    EXPECT_GT(two->consensus, 2 * machines::derive_timeouts(tolerance, *two).ping_interval);
     words.emplace_back("c=192.0.2.3");
     const auto three =
         corosync_conf::parse(cluster_command::make_conf({"", words, "", tolerance})->text());
     EXPECT_FALSE(three->two_node);
-    EXPECT_EQ(nodes::tolerance_of(*three), tolerance);
+    EXPECT_EQ(machines::tolerance_of(*three), tolerance);
     EXPECT_GE(5 * three->consensus, 6 * three->token);
   }
 }
@@ -48,18 +48,18 @@ TEST(ConfSection, KeepsTheLinesThatItDoesNotEdit) {
   const std::string before =
       "nodelist {\nnode {\nring0_addr: a\n}\n}\n# mine\r\ntotem {\r\n\ttoken: 5\r\n";
   const std::string after = "\t# why\r\n}\r\n";
-  auto conf = nodes::ConfSection::read(before + after);
+  auto conf = machines::ConfSection::read(before + after);
   conf->section("totem").set("consensus", "7");
   EXPECT_EQ(conf->text(), before + "\tconsensus: 7\n" + after);
-  EXPECT_FALSE(nodes::ConfSection::read("}\n").ok());
+  EXPECT_FALSE(machines::ConfSection::read("}\n").ok());
 }
 
 TEST(NodeProtocol, CarriesAnyBytes) {
-  const nodes::Message message = {"ok", "", "a", "ab", "abc", std::string("\0\n\x1e\xff -", 6)};
-  const std::string line = nodes::encode(message);
+  const machines::Message message = {"ok", "", "a", "ab", "abc", std::string("\0\n\x1e\xff -", 6)};
+  const std::string line = machines::encode(message);
   EXPECT_THAT(line, ::testing::StartsWith("\036b2s= - YQ== YWI= YWJj "));
-  EXPECT_EQ(*nodes::decode(line.substr(1, line.size() - 2)), message);
-  EXPECT_FALSE(nodes::decode("b2s= Y!==").ok());
+  EXPECT_EQ(*machines::decode(line.substr(1, line.size() - 2)), message);
+  EXPECT_FALSE(machines::decode("b2s= Y!==").ok());
 }
 
 TEST(FenceRequest, TakesAValueAsTheAddressOrThePlug_AndNoPassword) {
@@ -90,7 +90,7 @@ TEST(FenceAgentError, KeepsTheCauses_WithoutNoiseOrSecrets) {
 }
 
 TEST(IpmiProtocols, NameTheCipher_OnlyIfThatMakesASlowDeviceQuick) {
-  using plan_command::Parameters;
+  using change::Parameters;
   const ocf::Metadata metadata{.parameters = {{"lanplus"}, {"cipher"}}};
   const auto chosen = [&](Parameters parameters, const std::map<Parameters, int>& seconds) {
     const auto ask = [&](const Parameters& tried) -> base::Result<base::Milliseconds> {

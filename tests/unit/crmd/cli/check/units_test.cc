@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
-#include "crmd/cli/nodes/unit_survey.h"
+#include "crmd/machines/unit_survey.h"
 
-namespace systole::crmd::nodes {
+namespace systole::crmd::machines {
 namespace {
 
 using namespace std::chrono_literals;
@@ -62,4 +62,4 @@ TEST(UnitSurvey, FindsADisabledSocket_IfItOutlivesItsService) {
 }
 
 }  // namespace
-}  // namespace systole::crmd::nodes
+}  // namespace systole::crmd::machines

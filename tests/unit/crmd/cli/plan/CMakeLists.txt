@@ -1,6 +1,6 @@
 systole_test(crmd_cli_plan_test
   SOURCES commit_test.cc downtime_test.cc outcome_test.cc undo_test.cc
-  DEPS crmd_cli_apply
+  DEPS crmd_change
 )
 
 # The script runs with Debian's Python, which has the jsonschema module.

@@ -1,4 +1,4 @@
-#include "crmd/cli/apply/commit.h"
+#include "crmd/change/commit.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,7 +6,7 @@
 #include "lib/cib/document.h"
 #include "lib/xml/xpath.h"
 
-namespace systole::crmd::apply_command {
+namespace systole::crmd::change {
 namespace {
 
 using ::testing::HasSubstr;
@@ -68,16 +68,15 @@ class CommitTest : public ::testing::Test {
       "<primitive id='web' class='ocf' provider='heartbeat' type='Dummy'/>";
 
   base::Result<Commit> add_web() {
-    plan_command::Preview preview{
-        .cib = cluster.document.xml().clone(),
-        .configuration = xml::Document::copy_of(cluster.document.root().first_child())};
+    Preview preview{.cib = cluster.document.xml().clone(),
+                    .configuration = xml::Document::copy_of(cluster.document.root().first_child())};
     preview.configuration.root()
         .first_child("resources")
         .append_copy(xml::Document::parse(kWeb).value().root());
     preview.read_options = kNow;
     preview.prediction =
-        plan_command::predict_with(preview.cib.root(), preview.configuration.root(), kNow).value();
-    EXPECT_THAT(plan_command::action_list(preview.prediction, {"other"}),
+        predict_with(preview.cib.root(), preview.configuration.root(), kNow).value();
+    EXPECT_THAT(action_list(preview.prediction, {"other"}),
                 ::testing::ElementsAre("Start web on n1"));
     return commit(cluster, preview, [] { return kNow; });
   }
@@ -160,4 +159,4 @@ TEST_F(CommitTest, Succeeds_WhenAnUnrelatedStartHasEndedMeanwhile) {
 }
 
 }  // namespace
-}  // namespace systole::crmd::apply_command
+}  // namespace systole::crmd::change

@@ -1,8 +1,8 @@
-#include "crmd/cli/plan/downtime.h"
+#include "crmd/change/downtime.h"
 
 #include <gtest/gtest.h>
 
-namespace systole::crmd::plan_command {
+namespace systole::crmd::change {
 namespace {
 
 using history::Milliseconds;
@@ -70,4 +70,4 @@ TEST(Downtime, IsALowerBoundOrAbsent_WhenDurationsAreMissing) {
 }
 
 }  // namespace
-}  // namespace systole::crmd::plan_command
+}  // namespace systole::crmd::change

@@ -1,8 +1,8 @@
-#include "crmd/cli/apply/outcome.h"
+#include "crmd/change/outcome.h"
 
 #include <gtest/gtest.h>
 
-namespace systole::crmd::apply_command {
+namespace systole::crmd::change {
 namespace {
 
 namespace view = policy::view;
@@ -32,4 +32,4 @@ TEST(Outcome, AfterAGuessedPromotionANewResourceMayStartOnAnyNode) {
 }
 
 }  // namespace
-}  // namespace systole::crmd::apply_command
+}  // namespace systole::crmd::change

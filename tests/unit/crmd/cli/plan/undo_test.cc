@@ -1,10 +1,10 @@
-#include "crmd/cli/plan/undo.h"
+#include "crmd/change/undo.h"
 
 #include <gtest/gtest.h>
 
 #include "lib/base/strings.h"
 
-namespace systole::crmd::plan_command {
+namespace systole::crmd::change {
 namespace {
 
 xml::Document wrapped(std::string_view content) {
@@ -70,4 +70,4 @@ TEST(Undo, RemovesACreatedSecret_ThatTheHistoryHasMasked) {
 }
 
 }  // namespace
-}  // namespace systole::crmd::plan_command
+}  // namespace systole::crmd::change

@@ -1,0 +1,13 @@
+# Fence devices in the configuration, and requests to the fencer.
+systole_library(crmd_fences
+  SOURCES
+    ask_fencer.cc
+    devices.cc
+    levels.cc
+    node_fencer.cc
+    profiles.cc
+    questions.cc
+    race.cc
+    result_text.cc
+  DEPS crmd_mirrors lib_ipc
+)

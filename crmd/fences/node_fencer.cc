@@ -1,0 +1,71 @@
+#include "crmd/fences/node_fencer.h"
+
+#include <algorithm>
+#include <thread>
+
+#include "lib/base/duration.h"
+#include "lib/base/strings.h"
+#include "lib/client/fencer_connection.h"
+#include "lib/model/execution.h"
+#include "lib/text/masking.h"
+
+namespace systole::crmd::fences {
+namespace {
+
+/// Just after a boot, the fencer answers before it has read its devices from the CIB.
+constexpr std::chrono::seconds kFencerReadsCib{3};
+
+base::Result<xml::Document> call_fencer(const client::FencerCall& call,
+                                        const xml::Document& input) {
+  const auto fencer = client::FencerConnection::open("systole");
+  auto reply = fencer ? (*fencer)->call(call, &input) : fencer.error();
+  if (reply) return reply;
+  return {reply.error().code, base::cat("the fencer did not answer: ", reply.error().message)};
+}
+
+base::Result<void> request_fencing(const client::FenceRequest& request, int options) {
+  const auto reply = call_fencer(
+      {.op = "st_fence", .options = options, .timeout = request.timeout, .delay = request.delay},
+      client::fence_input(request));
+  if (!reply) return reply.error();
+  const client::FencerResult result = client::read_fencer_result(reply->root());
+  if (result.ok()) return {};
+  const std::string reason =
+      result.reason.empty() ? "see systole fence-test" : text::mask_text(result.reason);
+  const bool lacks_device =
+      model::execution_status(result.status) == model::ExecutionStatus::kNoFenceDevice;
+  return {lacks_device ? base::Errc::kNoDevice : base::Errc::kInternal,
+          base::cat(request.target, " was not fenced: ", reason)};
+}
+
+}  // namespace
+
+base::Result<void> fence_now(const std::string& node, const std::string& action,
+                             const policy::ClusterOptions& options, Delays delays) {
+  client::FenceRequest request{.target = node, .action = action};
+  if (const auto timeout = base::parse_duration(options.fencing_timeout)) {
+    request.timeout = std::chrono::ceil<std::chrono::seconds>(*timeout);
+  }
+  if (delays == Delays::kSkipped) request.delay = std::chrono::seconds(-1);
+  base::Result<void> fenced = request_fencing(request, 0);
+  if (fenced || fenced.error().code != base::Errc::kNoDevice) return fenced;
+  std::this_thread::sleep_for(kFencerReadsCib);
+  return request_fencing(request, 0);
+}
+
+base::Result<void> confirm_off(const std::string& node) {
+  return request_fencing({.target = node, .action = "off"}, client::fencer_wire::kManualAck);
+}
+
+bool was_confirmed_off(const std::string& node, std::chrono::seconds period) {
+  const auto reply = call_fencer({.op = "st_fence_history"}, client::history_input(node));
+  if (!reply) return false;
+  const std::int64_t now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
+  return std::ranges::any_of(client::read_fence_history(reply->root()),
+                             [&](const client::FenceEvent& event) {
+                               return event.delegate == client::kHumanDelegate &&
+                                      event.date <= now && now - event.date < period.count();
+                             });
+}
+
+}  // namespace systole::crmd::fences

@@ -1,0 +1,28 @@
+# Work on the machines of a cluster: connections, steps and their runner.
+systole_library(crmd_machines
+  SOURCES
+    agent_check.cc
+    calling_user.cc
+    conf_file.cc
+    conf_rollout.cc
+    connector.cc
+    files.cc
+    foreground.cc
+    machine.cc
+    managed_units.cc
+    network.cc
+    new_node.cc
+    protocol.cc
+    runner.cc
+    running_cluster.cc
+    sbd.cc
+    server.cc
+    session.cc
+    step.cc
+    timeouts.cc
+    unit.cc
+    unit_guards.cc
+    unit_survey.cc
+    watched_paths.cc
+  DEPS crmd_facts crmd_prediction lib_ocf lib_process_child
+)

@@ -1,0 +1,125 @@
+#include "crmd/machines/connector.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <climits>
+#include <filesystem>
+
+#include "crmd/machines/calling_user.h"
+#include "crmd/machines/network.h"
+#include "crmd/machines/session.h"
+#include "lib/base/shell_quote.h"
+#include "lib/base/strings.h"
+#include "lib/client/password_prompt.h"
+#include "lib/text/time_text.h"
+
+namespace systole::crmd::machines {
+namespace {
+
+using base::cat;
+using base::Errc;
+using base::Result;
+
+/// Runs its arguments as root. sudo reads the password from the connection, so that the node needs
+/// no terminal.
+std::string as_root_script() {
+  return cat(R"sh(PATH=$PATH:/usr/sbin; exec 2>&1; [ "$(id -u)" = 0 ] && exec "$@"; )sh",
+             "exec sudo -S -p ", kSudoPrompt, R"sh( "$@")sh");
+}
+
+std::string host_for_ssh(const corosync_conf::Node& node) {
+  if (node.links.empty()) return node.name;
+  const std::vector<std::string> named = resolve(node.name);
+  for (const auto& [link, address] : node.links) {
+    if (std::ranges::count(named, address) > 0) return node.name;
+  }
+  return node.links.begin()->second;
+}
+
+}  // namespace
+
+bool is_this_machine(const corosync_conf::Node& node) {
+  const std::string& host = node.links.empty() ? node.name : node.links.begin()->second;
+  std::array<char, HOST_NAME_MAX + 1> own{};
+  ::gethostname(own.data(), own.size() - 1);
+  return base::equal_ignoring_case(host, own.data()) || is_own_address(host);
+}
+
+Connector::Connector(const cli::Call& call, Prompts prompts)
+    : user_(call.value(kSshUser)),
+      prompts_(prompts),
+      backup_folder_(cat(kStateFolder, "/replaced/",
+                         text::utc_text(std::chrono::floor<base::Milliseconds>(
+                             std::chrono::system_clock::now())))) {}
+
+Result<std::unique_ptr<Machine>> Connector::open(const std::string& name, const std::string& host,
+                                                 const std::vector<std::string>& server) {
+  std::vector<std::string> argv = {"sh", "-c", as_root_script(), "sh"};
+  argv.insert(argv.end(), server.begin(), server.end());
+  if (host.empty()) return start(name, std::move(argv));
+  for (std::string& word : argv) word = base::shell_quote(word);
+  const auto over_ssh = [&](std::vector<std::string> words, Prompts prompts) {
+    words.insert(words.end(), {"ssh", "-T", "-oConnectTimeout=10", "-oServerAliveInterval=10"});
+    if (prompts == Prompts::kNever) words.emplace_back("-oBatchMode=yes");
+    if (user_) words.insert(words.end(), {"-l", *user_});
+    words.insert(words.end(), {"--", host, base::join(argv, " ")});
+    return start(name, std::move(words));
+  };
+  const std::vector<std::string> caller = as_calling_user();
+  if (caller.empty()) return over_ssh({}, prompts_);
+  auto session = over_ssh(caller, Prompts::kNever);
+  if (session || session.error().message.find("connect to host") != std::string::npos) {
+    return session;
+  }
+  if (auto as_root = over_ssh({}, Prompts::kNever)) return as_root;
+  if (prompts_ == Prompts::kNever || session.error().code == Errc::kPermission) return session;
+  return over_ssh(caller, prompts_);
+}
+
+Result<std::unique_ptr<Machine>> Connector::start(const std::string& name,
+                                                  std::vector<std::string> argv) {
+  auto session = Session::start(name, std::move(argv), backup_folder_);
+  if (!session) return session.error();
+  bool reuses = password_.has_value();
+  bool has_asked = false;
+  const auto password = [&]() -> Result<std::string> {
+    if (std::exchange(reuses, false)) return password_.value_or("");
+    if (std::exchange(has_asked, true)) return {Errc::kPermission, "sudo refused the password"};
+    if (prompts_ == Prompts::kNever || ::isatty(STDIN_FILENO) == 0) {
+      return {Errc::kPermission, "sudo needs a password, but there is no terminal to ask for it"};
+    }
+    return password_.emplace(client::ask_password(cat("Password for sudo on ", name, ": ")));
+  };
+  // A person may need a while to answer ssh's questions.
+  const auto patience = std::chrono::seconds(prompts_ == Prompts::kNever ? 20 : 600);
+  if (auto greeted = (*session)->greet(patience, password); !greeted) return greeted.error();
+  return std::unique_ptr<Machine>(*std::move(session));
+}
+
+Result<std::unique_ptr<Machine>> Connector::connect(const corosync_conf::Node& node) {
+  return connect(node, {"cluster", "serve"});
+}
+
+Result<std::unique_ptr<Machine>> Connector::connect(const corosync_conf::Node& node,
+                                                    std::vector<std::string> arguments) {
+  const bool is_local = is_this_machine(node);
+  std::error_code error;
+  const std::string program =
+      is_local ? std::filesystem::read_symlink("/proc/self/exe", error).string() : "systole";
+  arguments.insert(arguments.begin(), program);
+  auto session = open(node.name, is_local ? "" : host_for_ssh(node), arguments);
+  if (!session) return session;
+  const Message& greeting = (*session)->greeting();
+  if (greeting.size() >= 3 && greeting[0] == kProtocolName) return session;
+  return {Errc::kVersion,
+          cat(node.name, ": its Systole uses another protocol; run the command on that node")};
+}
+
+Result<std::unique_ptr<Machine>> Connector::connect_to_script(const std::string& host,
+                                                              const std::string& script) {
+  return open(host, is_own_address(host) ? "" : host, {"sh", "-c", script});
+}
+
+}  // namespace systole::crmd::machines

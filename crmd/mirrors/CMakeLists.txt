@@ -1,0 +1,14 @@
+# The disks and the DRBD resources of mirrors.
+systole_library(crmd_mirrors
+  SOURCES
+    configured.cc
+    directory.cc
+    disk.cc
+    drbd.cc
+    ends.cc
+    lone_copy.cc
+    resource_file.cc
+    setup.cc
+    setup_steps.cc
+  DEPS agents_native_mirror_control crmd_change crmd_machines
+)

@@ -1,0 +1,44 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "crmd/machines/machine.h"
+
+/// Looks at the disks that are to hold a mirror. Nothing here writes to a disk.
+namespace systole::crmd::mirrors {
+
+struct Signature {
+  std::string type;  ///< "ext4", "gpt" or "drbd"
+  std::string uuid;
+};
+
+struct Disk {
+  std::string title;  ///< "/dev/sdb on node1"
+  std::string path;   ///< a name that survives a reboot, if the disk has one
+  std::string kernel_name{};
+  std::uint64_t size = 0;
+  std::string obstacle{};  ///< such as "is mounted on /srv"; empty if it is free
+  bool is_held_by_drbd = false;
+  std::vector<Signature> signatures{};
+
+  bool has_drbd_metadata() const;
+};
+
+/// Errors: kNoSuchFile if the node has no such block device.
+base::Result<Disk> inspect_disk(machines::Machine& node, const std::string& path);
+
+/// kUnsafe, with the disk's name, if it is in use or has any signature.
+base::Result<void> require_blank(const Disk& disk);
+
+/// The same, but it accepts DRBD's metadata and the file system with this UUID.
+base::Result<void> require_blank_or_own(Disk disk, const std::string& uuid);
+
+/// kNoSpace, with the disk's name, unless it holds this many bytes beside DRBD's metadata.
+base::Result<void> require_room(const Disk& disk, std::uint64_t bytes);
+
+/// "512 MiB"
+std::string size_text(std::uint64_t bytes);
+
+}  // namespace systole::crmd::mirrors

@@ -1,0 +1,75 @@
+#pragma once
+
+#include <array>
+#include <string>
+#include <vector>
+
+#include "crmd/change/application.h"
+#include "crmd/machines/running_cluster.h"
+#include "crmd/mirrors/directory.h"
+#include "crmd/mirrors/disk.h"
+
+/// Makes the mirror of `systole service add --mirror`.
+///
+/// The work has one point of no return: the rename of the original directory on the source node.
+/// Before it, every run starts from the beginning, and formats the mirror again. After it, no run
+/// does. A note on the source node tells an unfinished mirror from one that is in use.
+namespace systole::crmd::mirrors {
+
+struct MirrorRequest {
+  std::string name;
+  std::string disk;
+  std::string directory;
+  std::string type{};                ///< empty: that of an existing mirror, or ext4
+  std::string from{};                ///< the node that has the data; may be empty
+  std::vector<std::string> nodes{};  ///< empty in a cluster of two
+};
+
+/// Reads DISK,DIRECTORY[,TYPE]. Errors: kUsage.
+base::Result<MirrorRequest> parse_mirror(const std::string& name, const std::string& text);
+
+struct MirrorSide {
+  machines::Machine* node = nullptr;
+  std::string address{};
+  Disk disk{};
+  Directory directory{};
+};
+
+/// What a survey has found. Its sessions belong to the cluster that was surveyed.
+struct MirrorSetup {
+  enum class Stage : std::uint8_t {
+    kEmpty,   ///< new, or interrupted before the point of no return
+    kFilled,  ///< it has the data
+    kInUse,   ///< the cluster has its service
+  };
+
+  MirrorRequest request;  ///< with its type and nodes
+  Stage stage = Stage::kEmpty;
+  std::array<MirrorSide, 2> sides{};         ///< the source first
+  std::string text{};                        ///< of the resource file
+  std::string uuid{};                        ///< of the file system of an unfinished mirror
+  std::string original{};                    ///< the new name of the source's directory
+  std::vector<std::string> outward_links{};  ///< in the source's directory
+};
+
+/// Checks the nodes, the disks and the data, and changes nothing. --force overrides none of its
+/// errors.
+base::Result<MirrorSetup> survey_mirror(machines::RunningCluster& cluster, MirrorRequest request,
+                                        bool is_in_use);
+
+/// Tells what build_mirror() will do.
+void review_mirror(const MirrorSetup& setup, change::Preview& preview, change::Review& found);
+
+/// Leaves both ends connected and unpromoted. They have promotion scores for the resource
+/// `primitive`. The units that use the directory must have been stopped.
+base::Result<void> build_mirror(const MirrorSetup& setup, const std::string& primitive,
+                                machines::Connector& connector, machines::Runner& runner);
+
+/// The note's path. Its lines are kNoteHeading, the UUID and the name of the original.
+std::string note_path(std::string_view name);
+inline constexpr std::string_view kNoteHeading = "systole-unfinished-mirror 1";
+
+/// The command that makes this file system; empty for an unknown type.
+std::vector<std::string> mkfs_command(std::string_view type, const std::string& uuid);
+
+}  // namespace systole::crmd::mirrors
