@@ -166,6 +166,9 @@ struct Resource {
   /// Set for a top-level resource and its running members, which are then down.
   std::optional<Obstacle> obstacle;
   std::optional<InstanceCounts> instances;  ///< of a clone or bundle
+  /// Its position in View::services. Absent for fence devices, and for top-level resources that
+  /// are implicit or removed.
+  std::optional<std::size_t> service;
 
   bool should_run() const { return !stop_reason; }
 };
@@ -345,6 +348,17 @@ struct Problem {
   std::size_t subject = 0;
 };
 
+/// A top-level resource with its companions; see lib/model/service.h.
+struct Service {
+  std::string name;
+  ResourceIndex main = 0;  ///< its state and its nodes are those of the service
+  std::vector<ResourceIndex> companions{};
+  std::vector<std::string> addresses{};  ///< without a prefix length
+  std::optional<std::string> mirror{};   ///< a MirrorCopy::mirror
+  std::vector<std::size_t> problems{};   ///< positions in View::problems, the most severe first
+  Health health = Health::kHealthy;
+};
+
 struct View {
   Time time;                         ///< for which rules and failure timeouts were evaluated
   Health health = Health::kHealthy;  ///< the highest severity of the problems
@@ -354,6 +368,7 @@ struct View {
   /// In configuration order, each followed by its members. Implicit and removed top-level
   /// resources come last; removed ones are listed only while they are active.
   std::vector<Resource> resources;
+  std::vector<Service> services;  ///< in configuration order
   std::vector<Failure> failures;
   std::vector<FailCount> fail_counts;
   std::vector<PendingOperation> pending_operations;
