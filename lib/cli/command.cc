@@ -13,6 +13,7 @@
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cli/error_codes.h"
+#include "lib/cli/help.h"
 #include "lib/cli/table.h"
 #include "lib/cli/tool.h"
 #include "lib/text/time_text.h"
@@ -80,11 +81,50 @@ int run_helper(const Command& command, int argc, char** argv) {
 }
 
 std::string overview(std::span<const Command> commands) {
+  std::string out = cat("Usage:\n  systole ", kSystole.usage_tail, "\n\n", kSystole.summary, "\n");
+  std::string_view previous;
+  for (const Command& command : commands) {
+    const std::string_view heading = command.group.empty() ? "Commands" : command.group;
+    if (heading != previous) out += cat("\n", heading, ":\n");
+    previous = heading;
+    out += table_text({Row{command.name, command.summary}}, {}, {.indent = 2, .least_width = 12});
+  }
+  return out + "\n'systole COMMAND --help' tells more about a command.\n";
+}
+
+/// The list of the command's actions, if it has any, and its own help.
+std::string explanation(const Command& command) {
+  if (command.actions.empty()) return std::string(command.help);
   std::vector<Row> rows;
-  for (const Command& command : commands) rows.push_back({command.name, command.summary});
-  return cat("Usage:\n  systole ", kSystole.usage_tail, "\n\n", kSystole.summary, "\n\nCommands:\n",
-             table_text(rows, {}, {.indent = 2, .least_width = 12}),
-             "\n'systole COMMAND --help' tells more about a command.\n");
+  rows.reserve(command.actions.size());
+  for (const CommandAction& action : command.actions) rows.push_back({action.name, action.summary});
+  return cat("Actions:\n", table_text(rows, {}, {.indent = 2}), "\n'systole ", command.name,
+             " ACTION --help' explains an action, with its options and an example.",
+             command.help.empty() ? "" : "\n\n", command.help);
+}
+
+/// The help that `line` asks for. `program` describes the whole command.
+std::string requested_help(const Command& command, Program program, const CommandLine& line) {
+  const std::string section = line.help.value_or("");
+  const std::string word = line.arguments.empty() ? "" : line.arguments.front();
+  const auto action = std::ranges::find(command.actions, word, &CommandAction::name);
+  if (action == command.actions.end()) {
+    const std::string text = explanation(command);
+    program.epilogue = text;
+    return command_help_text(program, section);
+  }
+  const std::string name = cat(program.name, " ", action->name);
+  const std::string summary = cat(name, " - ", action->summary);
+  const std::vector<Option> own = option_table(command, action->options);
+  std::vector<OptionGroup> groups(program.groups.begin(), program.groups.end());
+  groups.back().options = own;
+  return command_help_text({.name = name,
+                            .summary = summary,
+                            .groups = groups,
+                            .usage_tail = action->usage,
+                            .epilogue = action->help,
+                            .formats = program.formats},
+                           section);
 }
 
 }  // namespace
@@ -155,7 +195,6 @@ int run_command(const Command& command, int argc, char** argv) {
                   .summary = summary,
                   .groups = std::span(groups).last(source.empty() ? 1 : 2),
                   .usage_tail = command.usage,
-                  .epilogue = command.help,
                   .formats = command.formats,
                   .usage_code = static_cast<ExitCode>(error_code(command.name, Errc::kUsage)),
                   .output_code = bad_output_code(command.name)};
@@ -167,6 +206,11 @@ int run_command(const Command& command, int argc, char** argv) {
   };
   std::vector<char*> words = {name.data()};
   words.insert(words.end(), argv + std::min(argc, 1), argv + argc);
+  if (const auto line = parse_command_line(program, {words.begin(), words.end()});
+      line && line->help) {
+    Output::to_stream(stdout).raw(requested_help(command, program, *line));
+    return 0;
+  }
   return run_tool(program, body, static_cast<int>(words.size()), words.data());
 }
 

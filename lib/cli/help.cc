@@ -128,31 +128,59 @@ bool is_shown(const Program& program, const Section& section, std::string_view w
   });
 }
 
-std::string grouped_help(const Program& program, std::string_view wanted) {
-  const std::vector<Section> sections = all_sections(program);
-  // All sections share one column, whichever of them are shown.
+std::string section_text(const Section& section, std::size_t column) {
+  std::string out = section.title + "\n";
+  for (const Row& row : section.rows) {
+    std::string line = "  " + row.left;
+    line.resize(column, ' ');
+    for (const char c : row.help) {
+      line += c;
+      if (c == '\n') line.append(column, ' ');
+    }
+    out += base::cat(line.substr(0, line.find_last_not_of(' ') + 1), "\n");
+  }
+  return out + "\n";
+}
+
+std::string heading_text(const Program& program) {
+  return base::cat("Usage:\n  ", program.name, " [OPTION…]", program.usage_tail.empty() ? "" : " ",
+                   program.usage_tail, "\n\n", program.summary, "\n\n");
+}
+
+std::vector<Section> command_sections(const Program& program, bool wants_all) {
+  std::vector<Section> sections = {{"Options:", {}}};
+  for (const OptionGroup& group : program.groups) {
+    if (group.name.empty()) {
+      add_rows(sections.front(), group.options);
+    } else if (wants_all) {
+      sections.push_back({std::string(group.title), {}});
+      add_rows(sections.back(), group.options);
+    }
+  }
+  if (wants_all && !program.formats.empty()) sections.push_back(output_section(program));
+  sections.push_back(help_section(program));
+  sections.back().title = "Common Options:";
+  add_rows(sections.back(), kCommonOptions);
+  return sections;
+}
+
+std::size_t widest_option(const std::vector<Section>& sections) {
   std::size_t widest = 0;
   for (const Section& section : sections) {
     for (const Row& row : section.rows) widest = std::max(widest, row.left.size());
   }
-  const std::size_t column = widest + 7;
+  return widest;
+}
 
-  std::string out = base::cat("Usage:\n  ", program.name, " [OPTION…]");
-  if (!program.usage_tail.empty()) out += base::cat(" ", program.usage_tail);
-  out += base::cat("\n\n", program.summary, "\n\n");
+std::string grouped_help(const Program& program, std::string_view wanted) {
+  const std::vector<Section> sections = all_sections(program);
+  // All sections share one column, whichever of them are shown.
+  const std::size_t column = widest_option(sections) + 7;
+
+  std::string out = heading_text(program);
   for (const Section& section : sections) {
     if (!is_shown(program, section, wanted) || section.rows.empty()) continue;
-    out += section.title + "\n";
-    for (const Row& row : section.rows) {
-      std::string line = "  " + row.left;
-      line.resize(column, ' ');
-      for (const char c : row.help) {
-        line += c;
-        if (c == '\n') line.append(column, ' ');
-      }
-      out += base::cat(line.substr(0, line.find_last_not_of(' ') + 1), "\n");
-    }
-    out += "\n";
+    out += section_text(section, column);
   }
   if (!program.epilogue.empty()) out += base::cat(program.epilogue, "\n");
   return out;
@@ -200,6 +228,19 @@ std::span<const Option> common_options() {
 
 std::string help_text(const Program& program, std::string_view section) {
   return program.style == Style::kFlat ? flat_help(program) : grouped_help(program, section);
+}
+
+std::string command_help_text(const Program& program, std::string_view section) {
+  if (!section.empty() && section != "all") return grouped_help(program, section);
+  std::string out = heading_text(program);
+  if (!program.epilogue.empty()) out += base::cat(program.epilogue, "\n\n");
+  const std::vector<Section> sections = command_sections(program, section == "all");
+  const std::size_t column = widest_option(sections) + 4;
+  for (const Section& each : sections) {
+    if (!each.rows.empty()) out += section_text(each, column);
+  }
+  out.pop_back();
+  return out;
 }
 
 std::string version_text() {

@@ -12,6 +12,10 @@ namespace systole::cli {
 /// one group.
 std::string help_text(const Program& program, std::string_view section);
 
+/// The same in the order of `systole COMMAND --help`: the epilogue, the program's own options, and
+/// then those that every program has.
+std::string command_help_text(const Program& program, std::string_view section);
+
 /// The options that every program has: --version and --verbose; and those of its output.
 std::span<const Option> common_options();
 std::span<const Option> output_options();

@@ -7,16 +7,15 @@ import completion
 from help_text import Option, Page
 
 # What each argument of a command or an action can be: words, and the lists of SHARED. "..." repeats the last argument.
+# The actions of a command come from its help, so their place is empty here.
 ARGUMENTS = {
     "explain": ("@resources", "@nodes"),
-    "history": ("incidents events changes availability",),
     "cluster": ("create add remove link tune start stop restart unblock destroy",),
     "cluster remove": ("@nodes",),
     "cluster link": ("add remove",),
     "cluster start": ("@nodes", "..."),
     "cluster stop": ("@nodes", "..."),
     "cluster restart": ("@nodes", "..."),
-    "fence": ("add delay node confirm",),
     "fence add": ("@fence-agents",),
     "fence node": ("@nodes",),
     "fence confirm": ("@nodes",),
@@ -27,8 +26,8 @@ ARGUMENTS = {
     "service remove": ("@resources",),
     "set": ("@resources @nodes cluster defaults",),
     "unset": ("@resources @nodes cluster defaults",),
-    "mirror": ("status verify grow replace discard convert", "@resources", "@nodes", "@files"),
-    "alert": ("add test remove list", "mail snmp"),
+    "mirror": ("", "@resources", "@nodes", "@files"),
+    "alert": ("", "mail snmp"),
     "config": ("show edit mask",),
     "sync": ("@files", "..."),
     "backup": ("@files",),
@@ -40,16 +39,14 @@ ARGUMENTS = {
     "stop": ("@resources", "..."),
     "restart": ("@resources",),
     "cleanup": ("@resources", "@nodes"),
-    "maintenance": ("on off", "@resources @nodes", "..."),
+    "maintenance": ("", "@resources @nodes", "..."),
     "plan": ("@files",),
     "apply": ("@files",),
     "fence-test": ("@nodes",),
     "drill": ("@resources", "..."),
-    "claims": ("release", "@resources", "@nodes"),
-    "agent": ("new test rules",),
+    "claims": ("", "@resources", "@nodes"),
     "agent test": ("@files",),
-    "lvs": ("list drain restore",),
-    "import": ("haresources ldirectord keepalived lvs.cf", "@files", "..."),
+    "import": ("", "@files", "..."),
 }
 BY_ARGUMENT = ((r"FILE|DEST|DIR", "@files"), (r"NODE", "@nodes"), (r"RSC|RESOURCE|SERVICE|MEMBER", "@resources"))
 
@@ -92,7 +89,7 @@ _systole_offers() {
         [ "$value" = none ] || eval "_systole_offer $value"
         return
     fi
-    case $command/$current in
+    case $command/$first:$current in
 %OPTIONS%
     *)
         case $command/$first/$count in
@@ -152,10 +149,12 @@ def values_of(option: Option) -> str:
 
 def argument_cases(pages: dict[str, Page]) -> list[str]:
     """The cases for COMMAND/FIRST ARGUMENT/NUMBER OF ARGUMENTS. Ends the program if ARGUMENTS has a word that the help lacks."""
-    cases = []
+    cases = [f"        {command}//0) _systole_offer {' '.join(page.actions)} ;;" for command, page in pages.items() if page.actions]
     for name, arguments in ARGUMENTS.items():
         command, _, action = name.partition(" ")
         for number, words in enumerate(arguments):
+            if not words:
+                continue
             unknown = [word for word in words.split() if word[0].isalpha() and word not in repr(pages[command])]
             if unknown:
                 sys.exit(f"the help of systole {command} does not have {unknown}")
@@ -164,17 +163,22 @@ def argument_cases(pages: dict[str, Page]) -> list[str]:
     return cases
 
 
+def option_case(pattern: str, page: Page) -> str:
+    """The case that offers the options of a command or an action. `pattern` matches COMMAND/FIRST ARGUMENT."""
+    names = [name + "=" * takes_value(option) for option in page.options() for name in option.names if name.startswith("--")]
+    return f"    {pattern}:-*) _systole_offer {' '.join(dict.fromkeys(names))} ;;"
+
+
 def shared_function(pages: dict[str, Page]) -> str:
     """The text of SHARED for these commands."""
     values: dict[str, list[str]] = {}
     options = []
     for command, page in pages.items():
-        names = []
+        options += [option_case(f"{command}/{name}", action) for name, action in page.actions.items()]
+        options.append(option_case(f"{command}/*", page))
         for option in page.options():
-            names += [name + "=" * takes_value(option) for name in option.names if name.startswith("--")]
             if takes_value(option):
                 values.setdefault(values_of(option), []).extend(f"{command}/{name}" for name in option.names)
-        options.append(f"    {command}/-*) _systole_offer {' '.join(dict.fromkeys(names))} ;;")
     parts = {"COMMANDS": [" ".join(pages)], "OPTIONS": options, "ARGUMENTS": argument_cases(pages),
              "VALUES": [f"        {' | '.join(names)}) value='{value}' ;;" for value, names in values.items()]}
     return re.sub(r"%([A-Z]+)%", lambda found: "\n".join(parts[found.group(1)]), SHARED)

@@ -34,7 +34,10 @@ def help_of(program, *words):
     code, text = run(program, *words, "--help-all")
     if code != 0:  # Programs of the older form have one help only.
         text = output_of(program, *words, "--help")
-    return help_text.parse(" ".join((program.name, *words)), text)
+    page = help_text.parse(" ".join((program.name, *words)), text)
+    if listed := re.search(rf"^Actions:\n((?:  .*\n)+)\n'{page.name} ACTION --help'", text, re.M):
+        page.actions = {name: help_of(program, *words, name) for name in re.findall(r"^  (\S+)", listed.group(1), re.M)}
+    return page
 
 
 def commands_of(program):

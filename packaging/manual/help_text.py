@@ -40,6 +40,7 @@ class Page:
     synopsis: list = dataclasses.field(default_factory=list)
     description: list = dataclasses.field(default_factory=list)  # paragraphs
     sections: list = dataclasses.field(default_factory=list)
+    actions: dict = dataclasses.field(default_factory=dict)  # the Page of each action of a command, by name
 
     def options(self):
         return [option for section in self.sections for option in section.options]

@@ -5,6 +5,7 @@ import textwrap
 import xml.etree.ElementTree as ElementTree
 
 import topics
+from help_text import Page
 
 SAMPLE_WIDTH = 100
 
@@ -98,7 +99,7 @@ def option_lines(option):
 
 
 # Groups of options that every tool has come last.
-LAST = {"Output Options": 1, "Application Options": 2, "Help Options": 3}
+LAST = {"Output Options": 1, "Application Options": 2, "Help Options": 3, "Common Options": 3}
 
 EXIT_STATUS = "Exit status: "
 ELSEWHERE = (EXIT_STATUS, "Report bugs to")
@@ -106,7 +107,7 @@ ELSEWHERE = (EXIT_STATUS, "Report bugs to")
 
 def exit_status(page, apply_page=None):
     """A command without codes of its own has those of `apply_page`, and its help says so."""
-    paragraphs = [each for section in page.sections for each in section.paragraphs]
+    paragraphs = page.description + [each for section in page.sections for each in section.paragraphs]
     for each in paragraphs:
         if each[0].startswith(EXIT_STATUS):
             return [".SH EXIT STATUS", prose(each[0][len(EXIT_STATUS):]), *(prose(line) for line in each[1:])]
@@ -131,7 +132,8 @@ def sections(page):
     if with_options:
         lines.append(".SH OPTIONS")
     for section in with_options:
-        lines.append(f".SS {escape(section.title)}")
+        if section.title != "Options" or not page.name.startswith("systole"):
+            lines.append(f".SS {escape(section.title)}")
         for option in section.options:
             if not re.fullmatch(r"--help-(?!all).*", option.spelling):
                 lines += option_lines(option)
@@ -150,6 +152,23 @@ def sections(page):
             lines.append(".SH EXAMPLES")
             for each in section.paragraphs:
                 lines += paragraph(each) if not each[0].startswith(ELSEWHERE) else []
+    return lines
+
+
+def action_lines(action: Page, command: Page) -> list[str]:
+    """The subsection for one action. It only names the options that the command's page explains in the same words."""
+    lines = [f".SS {escape(action.synopsis[0])}", prose(f"{action.summary[:1].upper()}{action.summary[1:]}.")]
+    for each in action.description:
+        lines += paragraph(each)
+    for section in action.sections:
+        if section.title in LAST:
+            continue
+        shared = [option.names[-1] for option in section.options if option in command.options()]
+        lines += paragraph([f"{section.title}: {', '.join(shared)}".rstrip()])
+        for option in section.options:
+            lines += option_lines(option) if option not in command.options() else []
+        for each in section.paragraphs:
+            lines += paragraph(each)
     return lines
 
 
@@ -173,7 +192,11 @@ def tool(page, release, apply_page=None):
     if page.description:
         lines.append(".SH DESCRIPTION")
         for each in page.description:
-            lines += paragraph(each)
+            lines += paragraph(each) if not each[0].startswith(EXIT_STATUS) else []
+    if page.actions:
+        lines.append(".SH ACTIONS")
+    for action in page.actions.values():
+        lines += action_lines(action, page)
     lines += sections(page)
     lines += definitions("ENVIRONMENT", [(name, topics.ENVIRONMENT[name]) for name in environment])
     lines += definitions("FILES", list(topics.FILES.get(base, {}).items()))

@@ -31,6 +31,9 @@ LINES = {
     "drain al>be>": "drain alpha beta",
     "service change sh>--pref>b>": "service change shop --prefer=beta",
     "service add sh>": "service add sh",
+    "fence con>a>--f>": "fence confirm alpha --force",
+    "fence add --fa>": "fence add --fallback",
+    "mirror rep>sh>": "mirror replace shop",
     "status --wat>": "status --watch",
     "status --tls>": "status --tls",
     "status --output-as j>": "status --output-as json",
@@ -74,6 +77,17 @@ class Completion(unittest.TestCase):
                 typed = [setup, 'systole() { echo "$*" >>words; }', *("systole " + line.replace(">", "\t") for line in LINES)]
                 self.type_into(shell, "\n".join([*typed, "exit\n"]), folder)
                 self.assertEqual((folder / "words").read_text().splitlines(), list(LINES.values()))
+
+    def test_the_man_pages_have_the_help_of_each_action(self):
+        """No word of an action's explanation, examples and options is lost."""
+        self.assertIn("add", self.pages["fence"].actions)
+        for command, page in self.pages.items():
+            roff = man_page.tool(page, ("2027-01-01", "1"), self.pages["apply"])[1]
+            words = set(re.findall(r"\w+", re.sub(r"\\f.", "", roff).lower()))
+            for action in page.actions:
+                with self.subTest(command, action=action):
+                    text = generate.output_of(self.program, command, action, "--help").partition("Common Options:")[0]
+                    self.assertLessEqual(set(re.findall(r"\w+", text.lower())) - {"usage"}, words)
 
     def test_the_man_pages_have_the_code_of_a_wrong_command_line(self):
         """It is 1 for the commands that apply a change, and 64 for the others."""

@@ -12,24 +12,48 @@ namespace {
 using base::Errc;
 
 constexpr std::string_view kHelp =
-    "'new' writes a working shell agent to the file NAME. 'rules' lists what 'test' checks.\n"
+    "Exit status: 0 passed, 1 failed, 64 incorrect usage, 74 a file cannot be written, 75 the\n"
+    "test was interrupted, 105 the agent does not exist, 107 the service is already running,\n"
+    "108 the new agent's file already exists.";
+
+constexpr std::string_view kAgentNewHelp =
+    "Writes the agent to the file NAME. Change the parts that are marked EDIT, and then run\n"
+    "'systole agent test'.\n"
     "\n"
-    "'test' runs an OCF agent as the cluster's executor does, but without a cluster. AGENT is a\n"
-    "path or a name. The test starts, stops and kills the real service on this machine, so give\n"
-    "it test data. It refuses to touch a service that is already running, and it stops the\n"
-    "service at the end. -V shows the agent's output for every step.\n"
+    "Example:\n"
+    "  Write an agent:\n"
+    "    systole agent new myapp";
+
+constexpr std::string_view kAgentTestHelp =
+    "Runs the agent as the cluster's executor does. AGENT is a path or a name. The test\n"
+    "starts, stops and kills the real service on this machine, so give it test data. It\n"
+    "refuses to touch a service that is already running, and it stops the service at the end.\n"
+    "-V shows the agent's output for every step.\n"
     "\n"
     "Examples:\n"
-    "  Write an agent and test it:\n"
-    "    systole agent new myapp\n"
+    "  Test your own agent:\n"
     "    systole agent test ./myapp\n"
     "  Test an installed agent and write a report for a CI system:\n"
-    "    systole agent test ocf:heartbeat:Dummy --output-as=junit --output-to=report.xml\n"
+    "    systole agent test ocf:heartbeat:Dummy --output-as=junit --output-to=report.xml";
+
+constexpr std::string_view kAgentRulesHelp =
+    "Shows the name and the requirement of each rule, and whether a test may skip it.\n"
     "\n"
-    "Exit status: 0 passed, 1 failed, 64 incorrect usage, 74 a file cannot be written, 75 the "
-    "test\n"
-    "was interrupted, 105 the agent does not exist, 107 the service is already running, 108 the\n"
-    "new agent's file already exists.";
+    "Example:\n"
+    "  List the rules:\n"
+    "    systole agent rules";
+
+std::vector<cli::CommandAction> agent_actions() {
+  return {
+      {"new", "write a working shell agent", "NAME", {kPromotable}, kAgentNewHelp},
+      {"test",
+       "test an OCF agent without a cluster",
+       "AGENT [NAME=VALUE]...",
+       {kResource, kAs, kMeta, kEnv, kTimeout, kSettle, kSkip, kHang, kStrict, kForce},
+       kAgentTestHelp},
+      {"rules", "list what 'test' checks", "", {}, kAgentRulesHelp},
+  };
+}
 
 base::Result<int> run_new(cli::Call& call) {
   if (call.arguments().size() != 2) return {Errc::kUsage, "'new' needs exactly one name"};
@@ -112,7 +136,8 @@ cli::Command command() {
           .options = {kOptions.begin(), kOptions.end()},
           .help = kHelp,
           .formats = "text (default), json, junit",
-          .run = run};
+          .run = run,
+          .actions = agent_actions()};
 }
 
 }  // namespace systole::crmd::agent_command

@@ -21,26 +21,59 @@ using base::Result;
 using change::Parameters;
 
 constexpr std::string_view kAlertHelp =
-    "Actions:\n"
-    "  add mail|snmp RECIPIENT [NAME=VALUE]...   send a test from each node, and add the "
-    "recipient\n"
-    "  test mail|snmp RECIPIENT                  send the test again\n"
-    "  remove mail|snmp RECIPIENT                stop sending\n"
-    "  list                                      show all recipients\n"
-    "\n"
-    "The recipient learns of failed operations, of nodes that leave, join or are fenced, of\n"
+    "A recipient learns of failed operations, of nodes that leave, join or are fenced, of\n"
     "lost links, and of the problems of mirrors.\n"
-    "Mail needs the command sendmail on each node, and SNMP the package snmp.\n"
-    "The settings of mail are email_sender, email_cluster and email_resource_events=failures|all.\n"
-    "Those of SNMP include trap_community, trap_version and trap_options.\n"
+    "\n"
+    "The exit status and the JSON are those of 'systole apply'.";
+
+constexpr std::string_view kAlertAddHelp =
+    "Mail needs the command sendmail on each node, and SNMP needs the package snmp. If the\n"
+    "recipient already has these settings, nothing is changed and no test is sent.\n"
+    "\n"
+    "The settings of mail are email_sender, email_cluster and\n"
+    "email_resource_events=failures|all. Those of SNMP include trap_community, trap_version\n"
+    "and trap_options.\n"
     "\n"
     "Examples:\n"
     "  Mail the administrator:\n"
     "    systole alert add mail admin@example.com\n"
     "  Send traps:\n"
-    "    systole alert add snmp 192.0.2.9 trap_community=sesame\n"
+    "    systole alert add snmp 192.0.2.9 trap_community=sesame";
+
+constexpr std::string_view kAlertTestHelp =
+    "Each node sends a test message to a recipient that you have added. Check that all of\n"
+    "them arrive.\n"
     "\n"
-    "The options, the exit status and the JSON are those of 'systole apply'.";
+    "Example:\n"
+    "  Test the mail after a change of the mail server:\n"
+    "    systole alert test mail admin@example.com";
+
+constexpr std::string_view kAlertRemoveHelp =
+    "Removes the recipient and its settings. If there is no such recipient, nothing changes.\n"
+    "\n"
+    "Example:\n"
+    "  Stop sending traps:\n"
+    "    systole alert remove snmp 192.0.2.9";
+
+constexpr std::string_view kAlertListHelp =
+    "The list includes the alerts that other tools have configured. It is printed only as\n"
+    "text.\n"
+    "\n"
+    "Example:\n"
+    "  See who is notified:\n"
+    "    systole alert list";
+
+std::vector<cli::CommandAction> alert_actions() {
+  return {
+      {"add", "send a test from each node, and add the recipient",
+       "mail|snmp RECIPIENT [NAME=VALUE]...", change::with_verb_options({machines::kSshUser}),
+       kAlertAddHelp},
+      {"test", "send the test again", "mail|snmp RECIPIENT", {machines::kSshUser}, kAlertTestHelp},
+      {"remove", "stop sending to a recipient", "mail|snmp RECIPIENT", change::with_verb_options(),
+       kAlertRemoveHelp},
+      {"list", "show all recipients", "", {facts::kFile, facts::kLive}, kAlertListHelp},
+  };
+}
 
 struct Channel {
   std::string_view name;  ///< also the id of its alert
@@ -259,7 +292,8 @@ cli::Command command() {
           .max_arguments = cli::kAnyNumber,
           .options = change::with_verb_options({machines::kSshUser}),
           .help = kAlertHelp,
-          .run = run_alert};
+          .run = run_alert,
+          .actions = alert_actions()};
 }
 
 }  // namespace systole::crmd::alert_command

@@ -18,6 +18,14 @@ using base::Errc;
 constexpr cli::CommandOption kJson{"json", 0, {}, "List the claims as --output-as=json does"};
 constexpr cli::CommandOption kYes{"yes", 'y', {}, "Release without asking"};
 
+constexpr std::string_view kReleaseHelp =
+    "Release a claim only after you have checked that the service is stopped on NODE.\n"
+    "Otherwise it can run twice.\n"
+    "\n"
+    "Example:\n"
+    "  Let another node start db:\n"
+    "    systole claims release db node2";
+
 std::string notes_of(const client::Claim& claim) {
   std::vector<std::string> notes;
   if (claim.pinned) notes.emplace_back("operation in progress");
@@ -126,7 +134,9 @@ cli::Command command() {
               "The interlock does not start a service while another node has a claim on it.\n"
               "Release a claim only after you have checked that the service is stopped there.\n\n"
               "Exit status: 0 success, 1 not confirmed. Errors have codes from 64 up.",
-          .run = run};
+          .run = run,
+          .actions = {
+              {"release", "release the claim of a node", "RESOURCE NODE", {kYes}, kReleaseHelp}}};
 }
 
 }  // namespace systole::crmd::claims_command

@@ -3,6 +3,7 @@ systole_library(crmd_cli_fence
     arrangement.cc
     delay.cc
     fence.cc
+    help.cc
     ipmi.cc
     manual.cc
     power.cc

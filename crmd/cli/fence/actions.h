@@ -8,7 +8,7 @@
 #include "crmd/machines/runner.h"
 #include "lib/ocf/metadata.h"
 
-/// The two kinds of `systole fence add`.
+/// The actions of `systole fence`.
 namespace systole::crmd::fence_command {
 
 inline constexpr cli::CommandOption kSecondSupply{
@@ -23,6 +23,9 @@ inline constexpr cli::CommandOption kSecret{
     "Ask for another secret, such as a token, or read\nit from a file"};
 inline constexpr cli::CommandOption kDelay{"delay", 0, "DURATION",
                                            "On two nodes: the same as 'systole fence delay'"};
+
+/// The help and the options of each action.
+std::vector<cli::CommandAction> fence_actions();
 
 struct Addition {
   cli::Call& call;

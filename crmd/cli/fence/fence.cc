@@ -14,41 +14,11 @@ cli::Command command();
 namespace {
 
 constexpr std::string_view kFenceHelp =
-    "Actions:\n"
-    "  add AGENT ...   add a fence device, and test it\n"
-    "  delay [TIME]    let two nodes take turns of this length to fence (default: 15s)\n"
-    "  node NODE       fence a node now\n"
-    "  confirm NODE    tell the cluster that you have switched a node off\n"
+    "Before a node takes over a service, the cluster fences the node that has failed, so that\n"
+    "the service cannot run twice. Begin with 'systole fence add --help'.\n"
     "\n"
-    "'node' and 'confirm' ask unless you give --yes. Their exit status: 0 done, 1 error, 3 "
-    "refused.\n"
-    "The rest of this text is about 'add'.\n"
-    "\n"
-    "AGENT is a fence agent, with or without 'fence_'. NODE=VALUE gives a node a device of its\n"
-    "own: VALUE is the device's address, or the node's plug if ip= is given. Without such words,\n"
-    "one device fences all nodes. The other words are parameters of the agent.\n"
-    "\n"
-    "The command asks for the password, tries the devices, and runs 'systole fence-test' in the\n"
-    "end. On two nodes it sets the delay, which must be longer than a machine needs to go off.\n"
-    "\n"
-    "Further devices form fencing levels. kdump goes first, a ping before each power device, and\n"
-    "the watchdog last. Changing the address or plug of an existing device needs --force.\n"
-    "\n"
-    "Examples:\n"
-    "  An IPMI device for each node:\n"
-    "    systole fence add ipmilan node1=198.51.100.11 node2=198.51.100.12 username=admin\n"
-    "  One power switch with a plug for each node:\n"
-    "    systole fence add apc_snmp ip=198.51.100.5 node1=1 node2=2\n"
-    "  The switch of their second power supplies:\n"
-    "    systole fence add apc_snmp ip=198.51.100.6 node1=1 node2=2 --second-supply\n"
-    "  Virtual machines, through their hypervisor:\n"
-    "    systole fence add virsh ip=198.51.100.7 node1=vm1 node2=vm2 username=root\n"
-    "  sbd with a shared disk, and with the watchdog alone (two nodes need a quorum device):\n"
-    "    systole fence add sbd /dev/disk/by-id/DISK\n"
-    "    systole fence add sbd watchdog=/dev/watchdog0\n"
-    "\n"
-    "The options, the exit status and the JSON are those of 'systole apply'. The exit status is\n"
-    "also 4 if the test finds a device that does not work.";
+    "The exit status and the JSON are those of 'systole apply'. The help of an action says\n"
+    "where they differ.";
 
 base::Result<void> test_fencing(cli::Call& call, change::Application& application) {
   const auto cib = application.source().read_cib();
@@ -134,7 +104,8 @@ cli::Command command() {
           .options = change::with_verb_options(
               {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay, machines::kSshUser}),
           .help = kFenceHelp,
-          .run = run_fence};
+          .run = run_fence,
+          .actions = fence_actions()};
 }
 
 }  // namespace systole::crmd::fence_command

@@ -33,12 +33,6 @@ constexpr cli::CommandOption kCursor{"cursor", 0, "CURSOR",
                                      "answer, whose next_cursor was CURSOR"};
 
 constexpr std::string_view kHistoryHelp =
-    "Views:\n"
-    "  incidents     failures and moves, one line each, with their downtime (the default)\n"
-    "  events        every recorded event\n"
-    "  changes       who changed the configuration, with the diff\n"
-    "  availability  the downtime of each resource\n"
-    "\n"
     "Times are shown in local time. Every node has the history of the whole cluster.\n"
     "\n"
     "Examples:\n"
@@ -53,6 +47,59 @@ constexpr std::string_view kHistoryHelp =
     "\n"
     "Exit status: 0 success, 64 incorrect usage, 65 the database is damaged or too new, 77\n"
     "permission denied, 102 the recorder cannot be reached, 105 there is no history.";
+
+constexpr std::string_view kHistoryIncidentsHelp =
+    "An incident is a failure or a change, together with all that the cluster did about it.\n"
+    "\n"
+    "Example:\n"
+    "  Show every step of what happened to one resource:\n"
+    "    systole history incidents --detailed --resource web";
+
+constexpr std::string_view kHistoryEventsHelp =
+    "Events include changes of the membership, decisions, operations and fencings.\n"
+    "\n"
+    "Example:\n"
+    "  Watch one node:\n"
+    "    systole history events --node node2 --follow";
+
+constexpr std::string_view kHistoryChangesHelp =
+    "Each change has a version, which 'systole apply --revert' takes.\n"
+    "\n"
+    "Example:\n"
+    "  Show the changes of this week:\n"
+    "    systole history changes --since 7d";
+
+constexpr std::string_view kHistoryAvailabilityHelp =
+    "Adds up the outages of each resource in the period.\n"
+    "\n"
+    "Example:\n"
+    "  Report on the last 30 days:\n"
+    "    systole history availability --since 30d";
+
+std::vector<cli::CommandAction> history_actions() {
+  return {
+      {"incidents",
+       "list failures and moves, with their downtime (the default)",
+       "",
+       {kSince, kUntil, kResource, kNode, kFollow, kDetailed, kLimit, kCursor, facts::kDatabase},
+       kHistoryIncidentsHelp},
+      {"events",
+       "list every recorded event",
+       "",
+       {kSince, kUntil, kResource, kNode, kFollow, kLimit, kCursor, facts::kDatabase},
+       kHistoryEventsHelp},
+      {"changes",
+       "show who changed the configuration, with the diff",
+       "",
+       {kSince, kUntil, kResource, kNode, kFollow, kLimit, kCursor, facts::kDatabase},
+       kHistoryChangesHelp},
+      {"availability",
+       "show the downtime of each resource",
+       "",
+       {kSince, kUntil, kResource, kNode, facts::kDatabase},
+       kHistoryAvailabilityHelp},
+  };
+}
 
 base::Result<std::optional<history::Time>> time_option(const cli::Call& call,
                                                        const cli::CommandOption& option,
@@ -138,7 +185,8 @@ cli::Command command() {
           .options = {kSince, kUntil, kResource, kNode, kFollow, kDetailed, kLimit, kCursor,
                       facts::kDatabase},
           .help = kHistoryHelp,
-          .run = run};
+          .run = run,
+          .actions = history_actions()};
 }
 
 }  // namespace systole::crmd::history_command

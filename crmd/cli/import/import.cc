@@ -39,25 +39,65 @@ constexpr cli::CommandOption kKeepScripts{"keep-scripts", 0, "",
                                           "and ldirectord too (haresources only)"};
 
 constexpr std::string_view kImportHelp =
-    "Formats:\n"
-    "  haresources  Heartbeat's haresources, and its ha.cf unless that is in the same folder\n"
-    "  ldirectord   one or more ldirectord.cf\n"
-    "  keepalived   the keepalived.conf of each node, in the order of the --node options\n"
-    "  lvs.cf       Piranha's lvs.cf; --node names the primary and then the backup\n"
+    "The command never changes a cluster. 'systole plan DIR/cib.xml' shows what the result\n"
+    "would do. --node, --address and --resolve may be repeated. The schema of the JSON is\n"
+    "/usr/share/systole/schemas/import-1.schema.json.\n"
     "\n"
-    "The command never changes a cluster. --node, --address and --resolve may be repeated.\n"
+    "Exit status: 0 success, 64 incorrect usage, 65 the source is refused, 66 a FILE cannot\n"
+    "be read, 73 the output exists or cannot be written.";
+
+constexpr std::string_view kImportHaresourcesHelp =
+    "Give Heartbeat's haresources, and its ha.cf unless that is in the same folder.\n"
     "\n"
-    "Examples:\n"
-    "  Convert a Heartbeat cluster, and see what the result would do:\n"
-    "    systole import haresources /etc/ha.d/haresources --output-dir new\n"
-    "    systole plan new/cib.xml\n"
-    "  Convert two keepalived nodes:\n"
-    "    systole import keepalived lb1.conf lb2.conf -N lb1=192.0.2.11 -N lb2=192.0.2.12 -o new\n"
-    "  Print JSON (its schema is /usr/share/systole/schemas/import-1.schema.json):\n"
-    "    systole import lvs.cf /etc/sysconfig/ha/lvs.cf --output-as=json\n"
+    "Example:\n"
+    "  Write the new configuration into a folder:\n"
+    "    systole import haresources /etc/ha.d/haresources --output-dir new";
+
+constexpr std::string_view kImportLdirectordHelp =
+    "Give one or more ldirectord.cf.\n"
     "\n"
-    "Exit status: 0 success, 64 incorrect usage, 65 the source is refused, 66 a FILE cannot be\n"
-    "read, 73 the output exists or cannot be written.";
+    "Example:\n"
+    "  Convert a director, and add its floating address:\n"
+    "    systole import ldirectord /etc/ha.d/ldirectord.cf --address 192.0.2.100/24 -o new";
+
+constexpr std::string_view kImportKeepalivedHelp =
+    "Give the keepalived.conf of each node, in the order of the --node options.\n"
+    "\n"
+    "Example:\n"
+    "  Convert two nodes:\n"
+    "    systole import keepalived lb1.conf lb2.conf -N lb1=192.0.2.11 -N lb2=192.0.2.12 -o new";
+
+constexpr std::string_view kImportLvsCfHelp =
+    "Give Piranha's lvs.cf. --node names the primary and then the backup.\n"
+    "\n"
+    "Example:\n"
+    "  Only print the report, as JSON:\n"
+    "    systole import lvs.cf /etc/sysconfig/ha/lvs.cf --output-as=json";
+
+std::vector<cli::CommandAction> import_actions() {
+  return {
+      {"haresources",
+       "convert a Heartbeat cluster",
+       "FILE...",
+       {kOutputDir, kForce, kLenient, kNode, kResolve, kRoot, kClusterName, kKeepScripts},
+       kImportHaresourcesHelp},
+      {"ldirectord",
+       "convert the virtual services of ldirectord",
+       "FILE...",
+       {kOutputDir, kForce, kLenient, kNode, kResolve, kRoot, kClusterName, kAddress},
+       kImportLdirectordHelp},
+      {"keepalived",
+       "convert a group of keepalived nodes",
+       "FILE...",
+       {kOutputDir, kForce, kLenient, kNode, kResolve, kRoot, kClusterName},
+       kImportKeepalivedHelp},
+      {"lvs.cf",
+       "convert a Piranha cluster",
+       "FILE",
+       {kOutputDir, kForce, kLenient, kNode, kResolve, kRoot, kClusterName},
+       kImportLvsCfHelp},
+  };
+}
 
 importer::Options read_options(const cli::Call& call) {
   importer::Options options{.lenient = call.has(kLenient),
@@ -164,7 +204,8 @@ cli::Command command() {
           .options = {kOutputDir, kForce, kLenient, kNode, kAddress, kResolve, kRoot, kClusterName,
                       kKeepScripts},
           .help = kImportHelp,
-          .run = run};
+          .run = run,
+          .actions = import_actions()};
 }
 
 }  // namespace systole::crmd::import_command

@@ -28,25 +28,54 @@ constexpr cli::CommandOption kTimeoutOption{
     "How long to wait (default: 60s, or 1h with --wait; 0: do not wait)"};
 
 constexpr std::string_view kHelp =
-    "Commands:\n"
-    "  list              Show the real servers as this node's director sees them (default)\n"
-    "  drain SERVER      Send no new connections to a server; existing ones continue\n"
-    "  restore SERVER    Undo a drain\n"
-    "\n"
     "SERVER is ADDRESS:PORT, or ADDRESS for all its ports. A drain is stored in the CIB, so it\n"
     "applies to every director and survives takeovers and restarts.\n"
-    "\n"
-    "Examples:\n"
-    "  Take a server out for maintenance, and bring it back:\n"
-    "    systole lvs drain 192.0.2.11 --wait\n"
-    "    systole lvs restore 192.0.2.11\n"
-    "  Validate the parameters in a file:\n"
-    "    systole lvs list -x cib.xml\n"
     "\n"
     "Exit status: 0 success, 1 a resource could not be listed, 2 a resource has an invalid\n"
     "parameter, 64 incorrect usage, 102 the cluster cannot be reached, 105 no such server or\n"
     "resource, 124 the change is saved but the wait timed out. A file that does not hold a valid\n"
     "CIB gives 78 or 105.";
+
+constexpr std::string_view kLvsListHelp =
+    "Shows the real servers as this node's director sees them.\n"
+    "\n"
+    "Example:\n"
+    "  Validate the parameters in a file:\n"
+    "    systole lvs list -x cib.xml";
+
+constexpr std::string_view kLvsDrainHelp =
+    "SERVER is ADDRESS:PORT, or ADDRESS for all its ports. Existing connections continue.\n"
+    "\n"
+    "Example:\n"
+    "  Take a server out for maintenance:\n"
+    "    systole lvs drain 192.0.2.11 --wait";
+
+constexpr std::string_view kLvsRestoreHelp =
+    "SERVER is ADDRESS:PORT, or ADDRESS for all its ports.\n"
+    "\n"
+    "Example:\n"
+    "  Bring a server back:\n"
+    "    systole lvs restore 192.0.2.11";
+
+std::vector<cli::CommandAction> lvs_actions() {
+  return {
+      {"list",
+       "show the real servers (the default)",
+       "",
+       {kResourceOption, kFileOption},
+       kLvsListHelp},
+      {"drain",
+       "send no new connections to a server",
+       "SERVER",
+       {kResourceOption, kFileOption, kWaitOption, kTimeoutOption},
+       kLvsDrainHelp},
+      {"restore",
+       "undo a drain",
+       "SERVER",
+       {kResourceOption, kFileOption, kTimeoutOption},
+       kLvsRestoreHelp},
+  };
+}
 
 constexpr base::Milliseconds kAnswerTimeout{10000};
 constexpr base::Milliseconds kPollInterval{200};
@@ -300,7 +329,8 @@ cli::Command command() {
           .max_arguments = 2,
           .options = {kResourceOption, kFileOption, kWaitOption, kTimeoutOption},
           .help = kHelp,
-          .run = run};
+          .run = run,
+          .actions = lvs_actions()};
 }
 
 }  // namespace systole::crmd::lvs_command

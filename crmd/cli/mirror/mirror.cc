@@ -11,34 +11,82 @@ namespace systole::crmd::mirror_command {
 namespace {
 
 constexpr std::string_view kMirrorHelp =
-    "Actions:\n"
-    "  status [SERVICE]              show the copies, their free space and their problems\n"
-    "  verify SERVICE                compare the two copies, and repair nothing\n"
-    "  grow SERVICE                  use the new space after you have enlarged both disks\n"
-    "  replace SERVICE NODE [DISK]   give NODE a new copy, on a blank disk\n"
-    "  discard SERVICE NODE          drop what only the copy on NODE has\n"
-    "  convert SERVICE               give a mirror of release 0.4 the present agent\n"
-    "\n"
     "'systole service add --mirror' makes a mirror. To start one without its other node, run\n"
     "'systole cluster unblock'.\n"
     "\n"
-    "Use 'replace' after you have changed a disk, or rebuilt a node and run 'systole cluster "
-    "add'.\n"
-    "Give DISK unless the disk itself is the same. The command never erases a disk.\n"
+    "The exit status and the JSON are those of 'systole apply'. 'status' and 'verify' differ;\n"
+    "see their help.";
+
+constexpr std::string_view kMirrorStatusHelp =
+    "The exit status and the JSON are those of 'systole status', with only the mirrors'\n"
+    "problems.\n"
     "\n"
-    "'discard' ends a split brain, or repairs the differences that 'verify' has found. It first\n"
-    "moves the service to the other node. What clients have written only to NODE is lost, so copy\n"
-    "it before, if you need it. The service runs while a copy catches up.\n"
+    "Example:\n"
+    "  Show the mirror of one service:\n"
+    "    systole mirror status db";
+
+constexpr std::string_view kMirrorVerifyHelp =
+    "The exit status is 4 if the copies differ. 'systole mirror discard' repairs them.\n"
     "\n"
-    "'convert' restarts the service once, and copies no data.\n"
+    "Example:\n"
+    "  Compare the copies from a script:\n"
+    "    systole mirror verify db --yes";
+
+constexpr std::string_view kMirrorGrowHelp =
+    "Enlarge the disk on both nodes first. The command then grows the mirror and its file\n"
+    "system.\n"
+    "\n"
+    "Example:\n"
+    "  Use the new space:\n"
+    "    systole mirror grow db";
+
+constexpr std::string_view kMirrorReplaceHelp =
+    "Use it after you have changed a disk, or rebuilt a node and run 'systole cluster add'.\n"
+    "Give DISK unless the disk itself is the same. The command never erases a disk. The\n"
+    "service runs while the copy catches up.\n"
     "\n"
     "Example:\n"
     "  Use a new disk in node2:\n"
-    "    systole mirror replace db node2 /dev/sdc\n"
+    "    systole mirror replace db node2 /dev/sdc";
+
+constexpr std::string_view kMirrorDiscardHelp =
+    "Ends a split brain, or repairs the differences that 'verify' has found. It first moves\n"
+    "the service to the other node. What clients have written only to NODE is lost, so copy\n"
+    "it before, if you need it. The service runs while the copy catches up.\n"
     "\n"
-    "The options, the exit status and the JSON are those of 'systole apply'.\n"
-    "'verify' exits with 4 if the copies differ. 'status' has the exit status and the JSON of\n"
-    "'systole status', with only the mirrors' problems.";
+    "Example:\n"
+    "  Keep the data of node1, and overwrite that of node2:\n"
+    "    systole mirror discard db node2";
+
+constexpr std::string_view kMirrorConvertHelp =
+    "Restarts the service once, and copies no data.\n"
+    "\n"
+    "Example:\n"
+    "  See what the conversion would do:\n"
+    "    systole mirror convert db --dry-run";
+
+std::vector<cli::CommandAction> mirror_actions() {
+  auto options = change::with_verb_options({machines::kSshUser});
+  std::erase_if(options,
+                [](const cli::CommandOption& each) { return each.name == facts::kFile.name; });
+  return {
+      {"status",
+       "show the copies, their free space and their problems",
+       "[SERVICE]",
+       {facts::kFile, facts::kLive},
+       kMirrorStatusHelp},
+      {"verify", "compare the two copies, and repair nothing", "SERVICE", options,
+       kMirrorVerifyHelp},
+      {"grow", "use the new space after you have enlarged both disks", "SERVICE", options,
+       kMirrorGrowHelp},
+      {"replace", "give a node a new copy, on a blank disk", "SERVICE NODE [DISK]", options,
+       kMirrorReplaceHelp},
+      {"discard", "drop the data that only one node's copy has", "SERVICE NODE", options,
+       kMirrorDiscardHelp},
+      {"convert", "give a mirror of release 0.4 the present agent", "SERVICE", options,
+       kMirrorConvertHelp},
+  };
+}
 
 struct ActionRow {
   std::string_view name;
@@ -103,7 +151,8 @@ cli::Command command() {
           .max_arguments = 4,
           .options = change::with_verb_options({machines::kSshUser}),
           .help = kMirrorHelp,
-          .run = run_mirror};
+          .run = run_mirror,
+          .actions = mirror_actions()};
 }
 
 }  // namespace systole::crmd::mirror_command

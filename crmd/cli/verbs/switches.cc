@@ -270,7 +270,7 @@ cli::Command command() {
 
 namespace systole::crmd::maintenance_command {
 cli::Command command() {
-  return verbs::switch_command(
+  cli::Command result = verbs::switch_command(
       "maintenance", "stop or resume the management of resources", "on|off [NODE|RESOURCE]...",
       "In maintenance, resources keep running, but the cluster neither monitors nor recovers\n"
       "them. Without a name, the command applies to the whole cluster.\n"
@@ -280,5 +280,21 @@ cli::Command command() {
       "\n"
       "The options, the exit status and the JSON are those of 'systole apply'.",
       verbs::run_maintenance);
+  result.actions = {
+      {"on", "stop monitoring and recovering resources", "[NODE|RESOURCE]...", result.options,
+       "The resources keep running, and you may stop, start or move them by hand. Without a\n"
+       "name, the command applies to the whole cluster.\n"
+       "\n"
+       "Example:\n"
+       "  Work on a database by hand:\n"
+       "    systole maintenance on db"},
+      {"off", "manage the resources again", "[NODE|RESOURCE]...", result.options,
+       "The cluster probes the resources on all nodes, and goes on from what it finds. Without a\n"
+       "name, the command applies to the whole cluster.\n"
+       "\n"
+       "Example:\n"
+       "  Give the database back to the cluster:\n"
+       "    systole maintenance off db"}};
+  return result;
 }
 }  // namespace systole::crmd::maintenance_command

@@ -121,6 +121,55 @@ class Released(unittest.TestCase):
                 self.assertEqual(expected - interface(line), set())
 
 
+def options_in(text: str) -> set[str]:
+    """The long and short options that a help lists."""
+    return {name for names in re.findall(r"^  (?:(-.), )?(--[\w-]+)", text, re.M) for name in names if name}
+
+
+def actions() -> Iterator[tuple[str, str]]:
+    """Each command with each action that its help lists."""
+    for command in re.findall(r"^  ([a-z][\w-]*) {2,}\S", run("--help").stdout, re.M):
+        for rows in re.findall(r"^Actions:\n((?:  .*\n)+)", run(f"{command} --help").stdout, re.M):
+            yield from ((command, action) for action in re.findall(r"^  (\S+)", rows, re.M))
+
+
+class Help(unittest.TestCase):
+    """The help of the program, of its commands and of their actions."""
+
+    def test_commands_have_headings(self) -> None:
+        """The headings of commands.txt appear once each, above their commands."""
+        rows = (RELEASED.parents[4] / "crmd/cli/commands.txt").read_text(encoding="utf-8")
+        expected = re.findall(r"^([A-Z].*:)\n(\w+)", rows, re.M)
+        self.assertGreater(len(expected), 1)
+        self.assertEqual(re.findall(r"\n\n(.*:)\n  (\w+)", run("--help").stdout), expected)
+
+    def test_each_action_has_an_example_with_its_own_options(self) -> None:
+        """The command also accepts each option that the help of an action lists."""
+        found = list(actions())
+        self.assertIn(("fence", "add"), found)
+        for command, action in found:
+            with self.subTest(command, action=action):
+                text = run(f"{command} {action} --help-all").stdout
+                self.assertIn(f"\nsystole {command} {action} - ", text)
+                self.assertLessEqual(options_in(text), options_in(run(f"{command} --help-all").stdout))
+                examples = re.findall(rf"^ +(?:.*\| )?systole {command} {action}\b([^|\n]*)",
+                                      text.partition("\nExample")[2].replace("\\\n", " "), re.M)
+                self.assertTrue(examples, "the help has no example")
+                used = {word.partition("=")[0] for line in examples for word in shlex.split(line) if re.match(r"--?\w", word)}
+                self.assertLessEqual(used, options_in(text))
+
+    def test_an_action_shows_only_its_options(self) -> None:
+        """Options and arguments may come before --help, and the value of an option is no action."""
+        text = run("fence node --help").stdout
+        self.assertEqual(options_in(text) & {"--yes", "--dry-run", "--fallback"}, {"--yes"})
+        self.assertEqual(run("fence --ssh-user add node n1 -h").stdout, text)
+        self.assertEqual(run("fence frobnicate --help").stdout, run("fence --help").stdout)
+
+    def test_the_explanation_comes_first(self) -> None:
+        """The options that every command has come last."""
+        self.assertRegex(run("drill --help").stdout, r"(?s)Moves each service.*\nOptions:\n  --fence.*--help-all.*--version")
+
+
 class Frame(unittest.TestCase):
     """What the frame does for every command."""
 

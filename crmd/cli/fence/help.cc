@@ -1,0 +1,83 @@
+#include "crmd/cli/fence/actions.h"
+#include "crmd/machines/connector.h"
+
+namespace systole::crmd::fence_command {
+namespace {
+
+constexpr std::string_view kFenceAddHelp =
+    "AGENT is a fence agent, with or without 'fence_'. NODE=VALUE gives a node a device of\n"
+    "its own: VALUE is the device's address, or the node's plug if ip= is given. Without such\n"
+    "words, one device fences all nodes. The other words are parameters of the agent.\n"
+    "\n"
+    "The command asks for the password, tries the devices, and runs 'systole fence test' in\n"
+    "the end. On two nodes it sets the delay, which must be longer than a machine needs to go\n"
+    "off.\n"
+    "\n"
+    "Further devices form fencing levels. kdump goes first, a ping before each power device,\n"
+    "and the watchdog last. Changing the address or plug of an existing device needs --force.\n"
+    "\n"
+    "Examples:\n"
+    "  An IPMI device for each node:\n"
+    "    systole fence add ipmilan node1=198.51.100.11 node2=198.51.100.12 username=admin\n"
+    "  One power switch with a plug for each node:\n"
+    "    systole fence add apc_snmp ip=198.51.100.5 node1=1 node2=2\n"
+    "  The switch of their second power supplies:\n"
+    "    systole fence add apc_snmp ip=198.51.100.6 node1=1 node2=2 --second-supply\n"
+    "  Virtual machines, through their hypervisor:\n"
+    "    systole fence add virsh ip=198.51.100.7 node1=vm1 node2=vm2 username=root\n"
+    "  sbd with a shared disk, and with the watchdog alone (two nodes need a quorum device):\n"
+    "    systole fence add sbd /dev/disk/by-id/DISK\n"
+    "    systole fence add sbd watchdog=/dev/watchdog0\n"
+    "\n"
+    "The exit status and the JSON are those of 'systole apply'. The exit status is also 4 if\n"
+    "the test finds a device that does not work.";
+
+constexpr std::string_view kFenceDelayHelp =
+    "When two nodes lose contact, each tries to fence the other. They take turns of this\n"
+    "length, so that one survives. It must be longer than a machine needs to go off (default:\n"
+    "15s).\n"
+    "\n"
+    "Example:\n"
+    "  Allow for a slow device:\n"
+    "    systole fence delay 30s";
+
+constexpr std::string_view kFenceNodeHelp =
+    "Resets the node or switches it off, without stopping its services. The command asks\n"
+    "unless you give --yes.\n"
+    "\n"
+    "Example:\n"
+    "  Fence a node that hangs:\n"
+    "    systole fence node node2\n"
+    "\n"
+    "Exit status: 0 done, 1 error, 3 refused.";
+
+constexpr std::string_view kFenceConfirmHelp =
+    "The cluster then starts the node's services elsewhere. If the node still runs, they run\n"
+    "twice and can corrupt their data. The command asks unless you give --yes.\n"
+    "\n"
+    "Example:\n"
+    "  Go on after you have pulled the plug of node2:\n"
+    "    systole fence confirm node2\n"
+    "\n"
+    "Exit status: 0 done, 1 error, 3 refused.";
+
+}  // namespace
+
+std::vector<cli::CommandAction> fence_actions() {
+  return {
+      {"add", "add a fence device, and test it", "AGENT [NODE=VALUE]... [PARAMETER=VALUE]...",
+       change::with_verb_options(
+           {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay, machines::kSshUser}),
+       kFenceAddHelp},
+      {"delay", "let two nodes take turns to fence", "[DURATION]", change::with_verb_options(),
+       kFenceDelayHelp},
+      {"node", "fence a node now", "NODE", {change::kYes}, kFenceNodeHelp},
+      {"confirm",
+       "tell the cluster that you have switched a node off",
+       "NODE",
+       {change::kYes, change::kForce},
+       kFenceConfirmHelp},
+  };
+}
+
+}  // namespace systole::crmd::fence_command
