@@ -5,13 +5,17 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include <fcntl.h>
+#include <unistd.h>
 #include "crmd/change/deferred_signals.h"
+#include "crmd/machines/site.h"
 #include "lib/base/md5.h"
 #include "lib/base/release.h"
 #include "lib/base/strings.h"
 #include "lib/process/child.h"
 #include "lib/process/file.h"
 #include "lib/process/find_program.h"
+#include "lib/process/unique_fd.h"
 #include "lib/xml/document.h"
 
 namespace systole::crmd::backups {
@@ -36,13 +40,19 @@ base::Error damaged(std::string_view why) {
   return {Errc::kDigestMismatch, cat("the archive is damaged, or is no backup of Systole: ", why)};
 }
 
-Result<std::string> run_tar(std::vector<std::string> arguments, std::string input) {
-  arguments.insert(arguments.begin(), {process::find_program("tar"), "--gzip", "--file=-"});
-  const auto outcome =
-      process::run({.argv = std::move(arguments),
-                    .environment = {"PATH=/usr/bin:/bin"},
-                    .input = std::move(input)},
-                   {.timeout = std::chrono::minutes(10), .head_bytes = kLargestArchive});
+/// What tar works on: a file that it opens itself, or else its standard streams.
+struct TarInput {
+  std::string path = "-";
+  std::string bytes{};
+};
+
+Result<std::string> run_tar(std::vector<std::string> arguments, const TarInput& input,
+                            std::size_t most_output = machines::kLargestFile) {
+  arguments.insert(arguments.begin(), {process::find_program("tar"), "--gzip", "--force-local",
+                                       "--file=" + input.path});
+  const auto outcome = process::run(
+      {.argv = std::move(arguments), .environment = {"PATH=/usr/bin:/bin"}, .input = input.bytes},
+      {.timeout = std::chrono::minutes(10), .head_bytes = most_output});
   if (!outcome) return outcome.error();
   if (outcome->end == process::End::kExited && outcome->code == 0) return outcome->out.complete();
   const std::vector<std::string_view> lines = base::split(outcome->err.head, "\n");
@@ -93,7 +103,7 @@ Result<std::string> pack_in(const std::filesystem::path& folder, const Members& 
   }
   return run_tar({"--create", cat("--directory=", folder.native()), "--owner=0", "--group=0",
                   "--null", "--files-from=-"},
-                 std::move(names));
+                 {.bytes = std::move(names)}, kLargestArchive);
 }
 
 /// The members contain keys, so they pass only through memory.
@@ -188,8 +198,52 @@ Result<Backup> unpack_members(xml::Element manifest, Unpacker& members) {
   return backup;
 }
 
-Result<Backup> unpack(const std::string& bytes) {
-  const auto text = run_tar({"--extract", "--to-stdout", "--occurrence=1", kManifest}, bytes);
+/// The size of all members, from their headers. A small archive can have a huge member.
+Result<std::size_t> unpacked_size(const TarInput& archive) {
+  const auto rows = run_tar({"--list", "--verbose", "--numeric-owner", "--absolute-names"}, archive,
+                            process::kParsedOutputMax * 4);
+  if (!rows) return damaged(rows.error().message);
+  std::size_t sum = 0;
+  for (const std::string_view row : base::split(*rows, "\n")) {
+    const std::vector<std::string_view> words = base::split(row, " ");
+    const std::size_t size =
+        words.size() < 3 ? 0 : base::parse_integer<std::size_t>(words[2]).value_or(0);
+    sum += size;
+    if (size > machines::kLargestFile || sum > kLargestArchive)
+      return damaged(cat(words.back(), " is too large"));
+  }
+  return sum;
+}
+
+std::size_t declared_size(xml::Element entry) {
+  std::size_t sum = base::parse_integer<std::uint32_t>(entry.attribute_or("size", "")).value_or(0);
+  for (const xml::Element child : entry.children()) sum += declared_size(child);
+  return sum;
+}
+
+/// Only a pipe is read into memory, because tar has to go through the archive several times.
+Result<TarInput> open_archive(const std::string& path) {
+  const process::UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  char first = 0;
+  if (!file || ::read(file.get(), &first, 1) < 0)
+    return process::system_error("read " + path, errno);
+  if (first != '\x1f')
+    return {Errc::kDigestMismatch, cat(path, ": ", damaged("it is not in gzip format").message)};
+  std::error_code error;
+  const std::filesystem::path real = std::filesystem::canonical(path, error);
+  if (std::filesystem::is_regular_file(real, error)) {
+    if (std::filesystem::file_size(real, error) <= kLargestArchive) return TarInput{real};
+    return {Errc::kTooLarge, cat(path, " is too large to be a backup of Systole")};
+  }
+  auto rest = process::read_all(file.get(), path, kLargestArchive);
+  if (!rest) return rest.error();
+  return TarInput{.bytes = first + *std::move(rest)};
+}
+
+Result<Backup> unpack(const TarInput& archive) {
+  const auto size = unpacked_size(archive);
+  if (!size) return size.error();
+  const auto text = run_tar({"--extract", "--to-stdout", "--occurrence=1", kManifest}, archive);
   const auto manifest = text ? xml::Document::parse(*text) : text.error();
   if (!manifest) return damaged(manifest.error().message);
   const xml::Element root = manifest->root();
@@ -200,9 +254,12 @@ Result<Backup> unpack(const std::string& bytes) {
             cat("the archive has version ", version, " and needs Systole ",
                 root.attribute_or("release", ""), "; this is ", base::release_version())};
   }
-  const auto names = run_tar({"--list", "--absolute-names", "--quoting-style=literal"}, bytes);
+  // A small excess is unpacked, so that the error can name the member.
+  if (*size > text->size() + declared_size(root) + process::kParsedOutputMax)
+    return damaged("it has more data than its list of files says");
+  const auto names = run_tar({"--list", "--absolute-names", "--quoting-style=literal"}, archive);
   const auto contents =
-      names ? run_tar({"--extract", "--absolute-names", "--to-stdout"}, bytes) : names;
+      names ? run_tar({"--extract", "--absolute-names", "--to-stdout"}, archive, *size) : names;
   if (!contents) return damaged(contents.error().message);
   Unpacker members(*names, *contents);
   if (const auto first = members.take(kManifest, text->size()); !first) return first.error();
@@ -215,20 +272,20 @@ Result<void> write_archive(const Backup& backup, const std::string& path) {
   const auto bytes = pack(members_of(backup));
   if (!bytes) return bytes.error();
   // A backup that cannot be read must not replace one that can.
-  if (const auto again = unpack(*bytes); !again) {
+  if (const auto again = unpack({.bytes = *bytes}); !again) {
     return {again.error().code, cat("the backup could not be restored: ", again.error().message)};
   }
   std::error_code error;
   if (std::filesystem::exists(path, error) && !std::filesystem::is_regular_file(path, error)) {
     return {Errc::kExists, cat(path, " is not a regular file")};
   }
-  return process::replace_file(path, *bytes, {.mode = 0600, .sync = true});
+  return machines::Site::current().save_private_file(path, *bytes);
 }
 
 Result<Backup> read_archive(const std::string& path) {
-  const auto bytes = process::read_file(path, kLargestArchive);
-  if (!bytes) return bytes.error();
-  auto backup = unpack(*bytes);
+  const auto archive = open_archive(path);
+  if (!archive) return archive.error();
+  auto backup = unpack(*archive);
   if (backup) return backup;
   return {backup.error().code, cat(path, ": ", backup.error().message)};
 }

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "crmd/facts/daemons.h"
 #include "crmd/facts/fencing_status.h"
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
@@ -154,7 +155,7 @@ Result<model::Snapshot> Source::read_snapshot(xml::Element root, bool is_partial
 
 Result<Fact<corosync_conf::Settings>> Source::corosync() const {
   if (corosync_conf) return as_fact(corosync_conf::read_file(*corosync_conf), true);
-  if (is_local()) return as_fact(corosync_conf::read_running(), false);
+  if (is_local()) return as_fact(Daemons::current().running_corosync(), false);
   return Fact<corosync_conf::Settings>{.why_missing = "give --corosync-conf FILE"};
 }
 
@@ -173,7 +174,7 @@ Result<Fact<SbdSettings>> Source::sbd() const {
 Result<std::unique_ptr<history::Source>> Source::open_history() const {
   if (database) return history::open_file(*database);
   if (const auto here = require_node("the history"); !here) return here.error();
-  return history::open_source();
+  return Daemons::current().open_history();
 }
 
 Result<Source> source_at(const std::string& at, Source source) {
@@ -216,7 +217,7 @@ Result<Source> choose_source(const cli::Call& call) {
 }
 
 Result<std::unique_ptr<client::CibClient>> connect(const client::CibSource& cib) {
-  auto opened = client::open_cib(cib);
+  auto opened = Daemons::current().open_cib(cib);
   if (opened || !cib.file.empty()) return opened;
   base::Error error = opened.error();
   // Pacemaker's tools have no code for a refused connection, so the client gives the generic one.

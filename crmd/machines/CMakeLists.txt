@@ -6,6 +6,7 @@ systole_library(crmd_machines
     conf_file.cc
     conf_rollout.cc
     connector.cc
+    corosync_key.cc
     files.cc
     foreground.cc
     machine.cc
@@ -18,6 +19,8 @@ systole_library(crmd_machines
     sbd.cc
     server.cc
     session.cc
+    site.cc
+    ssh_routes.cc
     step.cc
     timeouts.cc
     unit.cc

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <memory>
+#include "crmd/machines/corosync_key.h"
 #include "crmd/machines/retry.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
@@ -17,12 +19,22 @@ using base::Result;
 constexpr std::string_view kLogToStderr =
     "\nlogging {\nto_syslog: no\nto_logfile: no\nto_stderr: yes\ntimestamp: off\n}\n";
 
-struct ReplacedConf {
-  Machine* node;
-  std::string text;
-};
+/// Whether the output of corosync-cmapctl has exactly the links of `wanted`.
+bool has_links(const std::vector<std::string_view>& lines, const corosync_conf::Settings& wanted) {
+  std::vector<std::string> loaded;
+  for (const std::string_view line : lines) {
+    const std::size_t key = line.find(".ring");
+    if (key < line.find(' ')) loaded.emplace_back(line.substr(key));
+  }
+  std::vector<std::string> expected;
+  for (const corosync_conf::Node& node : wanted.nodes) {
+    for (const auto& [link, address] : node.links)
+      expected.push_back(cat(".ring", link, "_addr (str) = ", address));
+  }
+  return std::ranges::is_permutation(loaded, expected);
+}
 
-/// Whether Corosync on `node` runs with the timeouts and the nodes of `wanted`.
+/// Whether Corosync on `node` runs with the timeouts, nodes and links of `wanted`.
 Result<void> expect_loaded(Machine& node, const corosync_conf::Settings& wanted) {
   const auto keys = node.run({{"corosync-cmapctl", "runtime.config.totem.", "nodelist.node."}});
   if (!keys) return keys.error();
@@ -32,7 +44,8 @@ Result<void> expect_loaded(Machine& node, const corosync_conf::Settings& wanted)
     return std::ranges::count(lines, cat("runtime.config.totem.", key, " (u32) = ", value.count()));
   };
   if (has("token", wanted.token) > 0 && has("consensus", wanted.consensus) > 0 &&
-      std::ranges::count_if(lines, is_node) == std::ssize(wanted.nodes)) {
+      std::ranges::count_if(lines, is_node) == std::ssize(wanted.nodes) &&
+      has_links(lines, wanted)) {
     return {};
   }
   return {Errc::kInternal, cat(node.name(),
@@ -40,47 +53,53 @@ Result<void> expect_loaded(Machine& node, const corosync_conf::Settings& wanted)
                                "there: journalctl -u corosync")};
 }
 
-Result<void> write_and_reload(const std::string& text, const std::vector<Machine*>& nodes,
-                              Runner& runner, std::vector<ReplacedConf>& replaced) {
+Result<void> reload_conf(const std::vector<Machine*>& nodes,
+                         const corosync_conf::Settings& wanted) {
+  Result<void> done = nodes.back()->execute({{"corosync-cfgtool", "-R"}});
+  for (Machine* node : nodes) {
+    if (done) done = retry(std::chrono::seconds(10), [&] { return expect_loaded(*node, wanted); });
+  }
+  return done;
+}
+
+/// A reload of files that differ could split the cluster.
+Result<void> reload_restored_conf(const std::vector<Machine*>& nodes) {
+  if (auto same = expect_same_conf(nodes); !same) return same;
+  if (nodes.back()->execute({{"corosync-cfgtool", "-R"}})) return {};
+  return {Errc::kInternal,
+          "the previous corosync.conf is restored, but Corosync does not reload that either. First "
+          "fix the cause; see journalctl -u corosync."};
+}
+
+Result<Steps> plan_rollout(const std::string& text, const std::vector<Machine*>& nodes) {
   const auto wanted = corosync_conf::parse(text);
   if (!wanted) return wanted.error();
+  const auto has_reloaded = std::make_shared<bool>(false);
+  Steps steps = {closing_take_back(
+      [=] { return *has_reloaded ? reload_restored_conf(nodes) : Result<void>(); })};
   bool is_loaded = true;
   for (Machine* node : nodes) {
     const auto present = node->read(kConfPath);
     if (!present) return present.error();
     is_loaded = is_loaded && *present == text && expect_loaded(*node, *wanted);
-    if (*present == text) continue;
-    runner.change(cat("Writing corosync.conf on ", node->name(), "."));
-    if (auto written = node->write({kConfPath}, text); !written) return written;
-    if (present->has_value()) replaced.push_back({node, present->value_or("")});
+    steps.push_back(
+        write_step(cat("Writing corosync.conf on ", node->name(), "."), *node, {kConfPath}, text));
   }
-  if (is_loaded) return {};
-  runner.change("Reloading Corosync on all nodes.");
-  if (auto done = nodes.back()->run({{"corosync-cfgtool", "-R"}}); !done) return done.error();
-  for (Machine* node : nodes) {
-    auto loaded = retry(std::chrono::seconds(10), [&] { return expect_loaded(*node, *wanted); });
-    if (!loaded) return loaded;
-  }
-  return {};
-}
-
-/// Returns the outcome, as lines to append to an error.
-std::string restore_confs(const std::vector<ReplacedConf>& replaced, Machine& reloader,
-                          Runner& runner) {
-  std::string failures;
-  for (const auto& [node, text] : replaced) {
-    runner.change(cat("Restoring corosync.conf on ", node->name(), "."));
-    if (auto written = node->write({kConfPath}, text); !written) {
-      failures += cat("\nThe previous corosync.conf could not be restored from ",
-                      node->backup_folder(), " on ", written.error().message);
-    }
-  }
-  if (!failures.empty()) return failures;
-  // Some nodes may have loaded the new file.
-  if (reloader.run({{"corosync-cfgtool", "-R"}}))
-    return "\nThe previous corosync.conf is restored.";
-  return "\nThe previous corosync.conf is restored, but Corosync does not reload that either. "
-         "First fix the cause; see journalctl -u corosync.";
+  if (is_loaded) return Steps();
+  // A reload also reads the key, which may then differ between the nodes.
+  const auto is_rekeying = has_unloaded_key(*nodes.back());
+  if (!is_rekeying) return is_rekeying.error();
+  if (*is_rekeying)
+    return {Errc::kBusy,
+            "a change of Corosync's key is incomplete; first run: systole cluster rekey"};
+  const auto reload = [=] {
+    *has_reloaded = true;
+    return reload_conf(nodes, *wanted);
+  };
+  steps.push_back({.description = "Reloading Corosync on all nodes.",
+                   .run = reload,
+                   .take_back = nothing_to_take_back});
+  return steps;
 }
 
 }  // namespace
@@ -109,12 +128,22 @@ Result<void> test_new_conf(Machine& node, const std::string& text) {
           cat(node.name(), ": Corosync refuses the new corosync.conf: ", refusal->value_or(""))};
 }
 
-Result<void> roll_out_conf(const std::string& text, const std::vector<Machine*>& nodes,
-                           Runner& runner) {
-  std::vector<ReplacedConf> replaced;
-  Result<void> done = write_and_reload(text, nodes, runner, replaced);
-  if (done || replaced.empty()) return done;
-  return {done.error().code, done.error().message + restore_confs(replaced, *nodes.back(), runner)};
+Result<void> expect_same_conf(const std::vector<Machine*>& nodes) {
+  for (std::size_t i = 1; i < nodes.size(); ++i) {
+    const auto first = nodes.front()->read(kConfPath);
+    const auto other = first ? nodes[i]->read(kConfPath) : first;
+    if (!other) return other.error();
+    if (*other == *first) continue;
+    return {Errc::kUnsafe,
+            cat("Corosync cannot be reloaded, because corosync.conf differs between ",
+                nodes.front()->name(), " and ", nodes[i]->name(), "; see systole sync --dry-run ",
+                kConfPath)};
+  }
+  return {};
+}
+
+Step conf_rollout(const std::string& text, const std::vector<Machine*>& nodes) {
+  return {.plan = [=] { return plan_rollout(text, nodes); }};
 }
 
 }  // namespace systole::crmd::machines

@@ -19,9 +19,11 @@ base::Result<std::optional<std::string>> conf_refusal(Machine& node, const std::
 /// The same for a file that a command is about to write, as the error kInvalidArgument.
 base::Result<void> test_new_conf(Machine& node, const std::string& text);
 
-/// Writes `text` on `nodes` in their order, and has Corosync load it unless it has. After a failure
-/// it restores and reloads the previous files; the error says where that has failed too.
-base::Result<void> roll_out_conf(const std::string& text, const std::vector<Machine*>& nodes,
-                                 Runner& runner);
+/// kUnsafe unless these nodes have the same corosync.conf, as a reload requires.
+base::Result<void> expect_same_conf(const std::vector<Machine*>& nodes);
+
+/// Writes `text` on `nodes` in their order, and has Corosync load it unless it has. Taking that
+/// back restores and reloads the previous files.
+Step conf_rollout(const std::string& text, const std::vector<Machine*>& nodes);
 
 }  // namespace systole::crmd::machines

@@ -27,8 +27,8 @@ class Connector {
  public:
   explicit Connector(const cli::Call& call, Prompts prompts = Prompts::kAllowed);
 
-  /// ssh gets the node's name if that resolves to one of its addresses, and otherwise its first
-  /// address. Errors: kNotConnected, kPermission, and kVersion for another protocol.
+  /// Tries each of ssh_routes(). Errors: kNotConnected, kPermission, and kVersion for another
+  /// protocol.
   base::Result<std::unique_ptr<Machine>> connect(const corosync_conf::Node& node);
   /// The same with other arguments for `systole`, which must make it greet as the server does.
   base::Result<std::unique_ptr<Machine>> connect(const corosync_conf::Node& node,
@@ -38,8 +38,13 @@ class Connector {
                                                            const std::string& script);
 
  private:
-  base::Result<std::unique_ptr<Machine>> open(const std::string& name, const std::string& host,
+  friend class Site;
+
+  base::Result<std::unique_ptr<Machine>> open(const corosync_conf::Node& node,
                                               const std::vector<std::string>& server);
+  /// `arguments` are those of ssh, with the destination and the command.
+  base::Result<std::unique_ptr<Machine>> log_in(const std::string& name,
+                                                const std::vector<std::string>& arguments);
 
   base::Result<std::unique_ptr<Machine>> start(const std::string& name,
                                                std::vector<std::string> argv);

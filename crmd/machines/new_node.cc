@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <set>
-#include <thread>
 
 #include "crmd/machines/conf_rollout.h"
 #include "crmd/machines/network.h"
 #include "crmd/machines/sbd.h"
+#include "crmd/machines/site.h"
 #include "crmd/machines/unit_guards.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
@@ -111,7 +111,7 @@ Result<void> check_reachable(const std::vector<NewNode>& machines, const NewNode
                                       *silent->begin(), ". Open UDP port ", kFirstPort,
                                       " in its firewall, and the next for each more link")};
     }
-    std::this_thread::sleep_for(round * base::Milliseconds(20));
+    Site::current().sleep(round * base::Milliseconds(20));
   }
 }
 
@@ -130,6 +130,16 @@ Result<void> disable_unconfigured_sbd(Machine& session) {
   if (!settings || !settings->devices.empty()) return {};
   const auto disabled = session.run({{"systemctl", "disable", "sbd"}});
   return disabled ? Result<void>() : disabled.error();
+}
+
+Result<void> clear_machine(Machine& session) {
+  // Disabled units keep a reboot from making a new state before corosync.conf is replaced.
+  const auto stopped = session.run({{"systemctl", "disable", "--now", "pacemaker", "corosync"}});
+  if (!stopped) return stopped.error();
+  Result<void> done = disable_unconfigured_sbd(session);
+  if (done) done = session.set_aside(std::string(client::kCibDirectory));
+  if (done) done = session.set_aside("/var/lib/pacemaker/history");
+  return done ? session.set_aside("/run/crm", "systole-*") : done;
 }
 
 }  // namespace
@@ -185,29 +195,28 @@ Result<std::vector<std::string>> check_machines(const std::vector<NewNode>& mach
   return compare_machines(machines);
 }
 
-Result<void> clear_machine(Machine& session) {
-  // Disabled units keep a reboot from making a new state before corosync.conf is replaced.
-  const auto stopped = session.run({{"systemctl", "disable", "--now", "pacemaker", "corosync"}});
-  if (!stopped) return stopped.error();
-  Result<void> done = disable_unconfigured_sbd(session);
-  if (done) done = session.set_aside(std::string(client::kCibDirectory));
-  if (done) done = session.set_aside("/var/lib/pacemaker/history");
-  return done ? session.set_aside("/run/crm", "systole-*") : done;
+Step clear_step(std::string description, const NewNode& machine) {
+  return {.description = std::move(description), .run = [machine] {
+            return machine.state == NewNode::State::kUnused ? clear_machine(*machine.session)
+                                                            : Result<void>();
+          }};
 }
 
-Result<void> retire(Machine& node, const corosync_conf::Settings& settings, Runner& runner) {
-  if (auto stopped = stop_nodes({&node}, runner); !stopped) return stopped;
-  runner.change(
-      cat("Moving the cluster's files on ", node.name(), " to ", node.backup_folder(), "."));
-  for (const std::string unit : {"sbd", "corosync-qdevice"}) {
-    if (unit != "sbd" && !settings.device) continue;
-    // The unit need not be installed.
-    if (auto done = node.attempt({{"systemctl", "disable", unit}}); !done) return done.error();
-  }
-  Result<void> done = remove_guards(node, {}, runner);
-  if (done) done = clear_machine(node);
-  if (done) done = node.set_aside("/etc/corosync", "authkey");
-  return done ? node.set_aside("/etc/corosync", "corosync.conf") : done;
+Steps retire(Machine& node, const corosync_conf::Settings& settings, Runner& runner) {
+  const auto disable = [&node, has_device = settings.device.has_value()]() -> Result<void> {
+    // The units need not be installed.
+    auto done = node.attempt({{"systemctl", "disable", "sbd"}});
+    if (done && has_device) done = node.attempt({{"systemctl", "disable", "corosync-qdevice"}});
+    return done ? Result<void>() : done.error();
+  };
+  return {stop_nodes({&node}),
+          {.description = cat("Moving the cluster's files on ", node.name(), " to ",
+                              node.backup_folder(), "."),
+           .run = disable},
+          passive_step([&] { return remove_guards(node, {}, runner); }),
+          {.run = [&] { return clear_machine(node); }},
+          {.run = [&] { return node.set_aside("/etc/corosync", "authkey"); }},
+          {.run = [&] { return node.set_aside("/etc/corosync", "corosync.conf"); }}};
 }
 
 Result<void> copy_files(Machine& from, Machine& to, const std::string& path, Depth depth) {
@@ -222,19 +231,16 @@ Result<void> copy_files(Machine& from, Machine& to, const std::string& path, Dep
   return {};
 }
 
-Result<void> install_cluster_files(Machine& session, const std::string& key,
-                                   const std::string& text,
-                                   const corosync_conf::Settings& settings) {
-  if (!key.empty()) {
-    const auto written = session.update({.path = kKeyPath, .mode = 0400}, key);
-    if (!written) return written.error();
-  }
-  if (auto valid = test_new_conf(session, text); !valid) return valid;
-  if (auto written = session.update({kConfPath}, text); !written) return written.error();
+Steps install_cluster_files(Machine& session, const std::string& key, const std::string& text,
+                            const corosync_conf::Settings& settings) {
+  Steps steps;
+  if (!key.empty()) steps.push_back(write_step("", session, {.path = kKeyPath, .mode = 0400}, key));
+  steps.push_back(passive_step([&session, text] { return test_new_conf(session, text); }));
+  steps.push_back(write_step("", session, {kConfPath}, text));
   Job enable{units_of(settings)};
   enable.argv.insert(enable.argv.begin(), {"systemctl", "enable"});
-  const auto enabled = session.run(enable);
-  return enabled ? Result<void>() : enabled.error();
+  steps.push_back(job_step("", session, enable));
+  return steps;
 }
 
 }  // namespace systole::crmd::machines

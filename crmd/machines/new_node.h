@@ -32,19 +32,19 @@ base::Result<void> check_ports(const std::vector<NewNode>& machines);
 /// --force may override, as clauses: wrong host names, different releases, and wrong clocks.
 base::Result<std::vector<std::string>> check_machines(const std::vector<NewNode>& machines);
 
-/// Stops the example cluster of an unused machine, and sets its state aside.
-base::Result<void> clear_machine(Machine& session);
+/// The first step on a machine that does not run yet. If it is unused, this stops its example
+/// cluster and sets the state of that aside. It is a point of no return.
+Step clear_step(std::string description, const NewNode& machine);
 
 /// Stops a node for good. Its files stay in its backup folder.
-base::Result<void> retire(Machine& node, const corosync_conf::Settings& settings, Runner& runner);
+Steps retire(Machine& node, const corosync_conf::Settings& settings, Runner& runner);
 
 /// Copies a file or a folder with its owner and mode, if `from` has it.
 base::Result<void> copy_files(Machine& from, Machine& to, const std::string& path, Depth depth);
 
 /// Writes the key unless it is empty, tests and writes corosync.conf, and enables the cluster
 /// services at boot.
-base::Result<void> install_cluster_files(Machine& session, const std::string& key,
-                                         const std::string& text,
-                                         const corosync_conf::Settings& settings);
+Steps install_cluster_files(Machine& session, const std::string& key, const std::string& text,
+                            const corosync_conf::Settings& settings);
 
 }  // namespace systole::crmd::machines

@@ -2,8 +2,8 @@
 
 #include <chrono>
 #include <functional>
-#include <thread>
 
+#include "crmd/machines/site.h"
 #include "lib/base/duration.h"
 #include "lib/base/result.h"
 
@@ -14,12 +14,13 @@ namespace systole::crmd::machines {
 inline base::Result<void> retry(base::Milliseconds timeout,
                                 const std::function<base::Result<void>()>& attempt) {
   constexpr base::Milliseconds kBetweenLooks{100};
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  Site& site = Site::current();
+  const auto deadline = site.now() + timeout;
   for (;;) {
     base::Result<void> result = attempt();
     if (result || result.error().code == base::Errc::kNotConnected) return result;
-    if (std::chrono::steady_clock::now() > deadline) return result;
-    std::this_thread::sleep_for(kBetweenLooks);
+    if (site.now() > deadline) return result;
+    site.sleep(kBetweenLooks);
   }
 }
 

@@ -56,6 +56,11 @@ base::Result<void> Runner::run(const Steps& steps) {
 
 base::Result<void> Runner::run_before_commit(const Steps& steps) {
   for (const Step& step : steps) {
+    if (step.plan) {
+      const auto more = step.plan();
+      if (auto done = more ? run_before_commit(*more) : take_back(more.error()); !done) return done;
+      continue;
+    }
     const base::Result<bool> is_done = step.is_done ? step.is_done() : false;
     if (!is_done) return take_back(is_done.error());
     if (*is_done) continue;
@@ -65,7 +70,7 @@ base::Result<void> Runner::run_before_commit(const Steps& steps) {
     } else {
       note_change();
     }
-    say(step.description);
+    if (!step.description.empty()) say(step.description);
     if (const auto done = step.run(); !done) return take_back(done.error());
   }
   return {};
@@ -79,8 +84,10 @@ base::Error Runner::take_back(base::Error error) {
     const auto done = steps.back().take_back();
     if (done) continue;
     has_lasting_change_ = true;
-    error.message += base::cat("\nThe step \"", steps.back().description,
-                               "\" could not be taken back: ", done.error().message);
+    const std::string& description = steps.back().description;
+    error.message +=
+        base::cat(description.empty() ? "\nA step" : base::cat("\nThe step \"", description, "\""),
+                  " could not be taken back: ", done.error().message);
   }
   has_taken_back_ = true;
   has_changed = has_lasting_change_ ? 1 : 0;
@@ -130,6 +137,16 @@ int Runner::refuse(const std::vector<std::string>& objections) {
                        state_sentence(), " To go on anyway, add --force."));
   sentences_.insert(sentences_.end(), objections.begin(), objections.end());
   return report("refused", 3);
+}
+
+int Runner::show_conf(const std::string& text) {
+  call_.print(call_.wants_json() ? cli::json_text({{"version", 1},
+                                                   {"result", "planned"},
+                                                   {"changed", false},
+                                                   {"steps", sentences_},
+                                                   {"corosync_conf", text}})
+                                 : text);
+  return 0;
 }
 
 }  // namespace systole::crmd::machines

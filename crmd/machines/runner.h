@@ -43,6 +43,9 @@ class Runner {
   int finish();
   int refuse(const std::vector<std::string>& objections);
 
+  /// Ends a dry run, whose result is a corosync.conf.
+  int show_conf(const std::string& text);
+
  private:
   int report(std::string_view result, int code);
 

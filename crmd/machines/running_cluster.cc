@@ -9,7 +9,7 @@
 #include "lib/base/strings.h"
 #include "lib/client/cib_file.h"
 #include "lib/corosync_conf/parse.h"
-#include "lib/process/file.h"
+
 #include "policy/view/build_view.h"
 
 namespace systole::crmd::machines {
@@ -30,18 +30,6 @@ std::string names_of(const std::vector<Machine*>& nodes) {
   return base::join(names, ", ");
 }
 
-/// Those of `nodes` on which the unit is in the state `active`.
-Result<std::vector<Machine*>> nodes_with(const std::vector<Machine*>& nodes,
-                                         const std::string& unit, bool active) {
-  std::vector<Machine*> found;
-  for (Machine* node : nodes) {
-    const auto state = is_active(*node, unit);
-    if (!state) return state.error();
-    if (*state == active) found.push_back(node);
-  }
-  return found;
-}
-
 Result<void> expect_online(const std::vector<Machine*>& nodes) {
   const auto seen = observe(*nodes.front());
   if (!seen) return seen.error();
@@ -55,6 +43,41 @@ Result<void> expect_online(const std::vector<Machine*>& nodes) {
                 ". Check the UDP ports from 5405 up, and run there: journalctl -u corosync")};
   }
   return {};
+}
+
+std::vector<std::string> units_to_start(const corosync_conf::Settings& settings) {
+  std::vector<std::string> units = {"corosync", "pacemaker"};
+  // After `cluster unblock` the device may have no vote, and its daemon would exit.
+  if (settings.device && settings.device->votes > 0) units.emplace_back("corosync-qdevice");
+  return units;
+}
+
+Result<void> start_cluster_units(const std::vector<Machine*>& nodes,
+                                 const corosync_conf::Settings& settings) {
+  Job start{units_to_start(settings), "", kServicesTimeout};
+  start.argv.insert(start.argv.begin(), {"systemctl", "start"});
+  if (auto started = run_on_all(nodes, start); !started) return started;
+  return retry(kJoinTimeout + settings.token + settings.consensus,
+               [&] { return expect_online(nodes); });
+}
+
+/// Corosync stays until the resources of all these nodes have stopped, so that they keep quorum.
+Result<void> stop_cluster_units(const std::vector<Machine*>& nodes) {
+  const auto done = run_on_all(nodes, {{"systemctl", "stop", "pacemaker"}, "", kServicesTimeout});
+  return done ? run_on_all(nodes, {{"systemctl", "stop", "corosync"}, "", kServicesTimeout}) : done;
+}
+
+/// If all units run, `start` only waits for the nodes.
+Result<Steps> plan_start(const std::vector<Machine*>& nodes,
+                         const corosync_conf::Settings& settings,
+                         const std::function<Result<void>()>& start) {
+  auto stopped = nodes_with(nodes, "pacemaker", false);
+  if (stopped && stopped->empty())
+    stopped = nodes_with(nodes, units_to_start(settings).back(), false);
+  if (!stopped) return stopped.error();
+  if (stopped->empty()) return Steps{passive_step(start)};
+  return Steps{
+      {.description = cat("Starting the cluster on ", names_of(*stopped), "."), .run = start}};
 }
 
 }  // namespace
@@ -89,34 +112,34 @@ Result<bool> is_active(Machine& node, const std::string& unit) {
   return base::trim(*state) != "inactive" && base::trim(*state) != "failed";
 }
 
-Result<void> start_nodes(const std::vector<Machine*>& nodes,
-                         const corosync_conf::Settings& settings, Runner& runner) {
-  const auto stopped = nodes_with(nodes, "pacemaker", false);
-  if (!stopped) return stopped.error();
-  if (!stopped->empty()) runner.change(cat("Starting the cluster on ", names_of(*stopped), "."));
-  Job start{{"systemctl", "start", "corosync", "pacemaker"}, "", kServicesTimeout};
-  // After `cluster unblock` the device may have no vote, and its daemon would exit.
-  if (settings.device && settings.device->votes > 0) start.argv.emplace_back("corosync-qdevice");
-  if (auto started = run_on_all(nodes, start); !started) return started;
-  return retry(kJoinTimeout + settings.token + settings.consensus,
-               [&] { return expect_online(nodes); });
+Result<std::vector<Machine*>> nodes_with(const std::vector<Machine*>& nodes,
+                                         const std::string& unit, bool active) {
+  std::vector<Machine*> found;
+  for (Machine* node : nodes) {
+    const auto state = is_active(*node, unit);
+    if (!state) return state.error();
+    if (*state == active) found.push_back(node);
+  }
+  return found;
 }
 
-Result<void> stop_nodes(const std::vector<Machine*>& nodes, Runner& runner) {
-  const auto running = nodes_with(nodes, "corosync", true);
-  if (!running) return running.error();
-  if (running->empty()) return {};
-  runner.change(cat("Stopping the cluster on ", names_of(*running), "."));
-  // Corosync stays until the resources of all these nodes have stopped, so that they keep quorum.
-  for (const std::string unit : {"pacemaker", "corosync"}) {
-    auto stopped = run_on_all(*running, {{"systemctl", "stop", unit}, "", kServicesTimeout});
-    if (!stopped) return stopped;
-  }
-  return {};
+Step start_nodes(const std::vector<Machine*>& nodes, const corosync_conf::Settings& settings) {
+  const auto start = [=] { return start_cluster_units(nodes, settings); };
+  return {.plan = [=] { return plan_start(nodes, settings, start); }};
+}
+
+Step stop_nodes(const std::vector<Machine*>& nodes) {
+  return {.plan = [=]() -> Result<Steps> {
+    const auto running = nodes_with(nodes, "corosync", true);
+    if (!running) return running.error();
+    if (running->empty()) return Steps();
+    return Steps{{.description = cat("Stopping the cluster on ", names_of(*running), "."),
+                  .run = [=] { return stop_cluster_units(*running); }}};
+  }};
 }
 
 Result<RunningCluster> RunningCluster::open(const cli::Call& call, Prompts prompts) {
-  const auto text = process::read_file(kConfPath);
+  const auto text = Site::current().read_conf();
   if (!text) return {text.error().code, cat(text.error().message, "; run this on a cluster node")};
   auto settings = corosync_conf::parse(*text);
   auto conf = settings ? ConfSection::read(*text) : settings.error();
@@ -285,30 +308,44 @@ Machine* RunningCluster::running_beside(const std::vector<Machine*>& nodes) {
   return nullptr;
 }
 
-Result<void> RunningCluster::start(const std::vector<Machine*>& nodes, Runner& runner) {
+Result<void> RunningCluster::start_and_join(const std::vector<Machine*>& nodes) {
   // A node that has just started is alone for a moment, and counts itself as online.
   std::vector<Machine*> all = nodes;
   if (Machine* member = running_beside(nodes)) all.insert(all.begin(), member);
-  if (auto started = start_nodes(all, settings_, runner); !started) return started;
+  if (auto started = start_cluster_units(all, settings_); !started) return started;
   std::swap(all.front(), all.back());
   return retry(kJoinTimeout, [&] { return expect_online(all); });
 }
 
-Result<void> RunningCluster::restart(Machine& node, Runner& runner) {
-  if (auto stopped = stop_nodes({&node}, runner); !stopped) return stopped;
-  if (auto started = start({&node}, runner); !started) return started;
-  const auto settled = node.run({{"crm_resource", "--wait"}, "", kServicesTimeout});
-  return settled ? Result<void>() : settled.error();
+Step RunningCluster::start(const std::vector<Machine*>& nodes) {
+  const auto join = [this, nodes] { return start_and_join(nodes); };
+  return {.plan = [this, nodes, join] { return plan_start(nodes, settings_, join); }};
 }
 
-Result<void> RunningCluster::publish(const ConfSection& conf, const std::vector<Machine*>& nodes,
-                                     Runner& runner) {
-  auto wanted = settings_of(conf);
-  if (!wanted) return wanted.error();
-  if (auto done = roll_out_conf(conf.text(), nodes, runner); !done) return done;
-  conf_ = conf;
-  settings_ = *std::move(wanted);
-  return {};
+Steps RunningCluster::restart(Machine& node, Steps preparation) {
+  const auto join = [this, &node] { return start_and_join({&node}); };
+  const auto leave = [&node] { return stop_cluster_units({&node}); };
+  Steps steps = {closing_take_back(join)};
+  append(steps, std::move(preparation));
+  steps.push_back({.description = cat("Stopping the cluster on ", node.name(), "."),
+                   .run = leave,
+                   .take_back = nothing_to_take_back});
+  steps.push_back({.description = cat("Starting the cluster on ", node.name(), "."),
+                   .run = join,
+                   .take_back = leave});
+  steps.push_back(job_step("", node, {{"crm_resource", "--wait"}, "", kServicesTimeout}));
+  return steps;
+}
+
+Steps RunningCluster::publish(const ConfSection& conf, const std::vector<Machine*>& nodes) {
+  const auto adopt = [this, conf]() -> Result<void> {
+    auto wanted = settings_of(conf);
+    if (!wanted) return wanted.error();
+    conf_ = conf;
+    settings_ = *std::move(wanted);
+    return {};
+  };
+  return {conf_rollout(conf.text(), nodes), passive_step(adopt)};
 }
 
 }  // namespace systole::crmd::machines

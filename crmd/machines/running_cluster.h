@@ -33,14 +33,18 @@ base::Result<Observation> observe(Machine& node);
 /// Whether systemd has this unit running on the node.
 base::Result<bool> is_active(Machine& node, const std::string& unit);
 
+/// Those of `nodes` on which is_active() returns `active`.
+base::Result<std::vector<Machine*>> nodes_with(const std::vector<Machine*>& nodes,
+                                               const std::string& unit, bool active);
+
 /// Starts the cluster services where they do not run, and waits until these nodes are online.
-base::Result<void> start_nodes(const std::vector<Machine*>& nodes,
-                               const corosync_conf::Settings& settings, Runner& runner);
+Step start_nodes(const std::vector<Machine*>& nodes, const corosync_conf::Settings& settings);
 
 /// Stops the cluster services where they run, which first move or stop their resources.
-base::Result<void> stop_nodes(const std::vector<Machine*>& nodes, Runner& runner);
+Step stop_nodes(const std::vector<Machine*>& nodes);
 
-/// The cluster that this machine's corosync.conf describes. Nodes are connected on demand.
+/// The cluster that this machine's corosync.conf describes. Nodes are connected on demand. It must
+/// outlive the steps that it returns.
 class RunningCluster {
  public:
   static base::Result<RunningCluster> open(const cli::Call& call,
@@ -81,18 +85,19 @@ class RunningCluster {
       const ConfSection& wanted, const std::vector<Machine*>& nodes) const;
 
   /// As start_nodes(), but it also waits until a node that was running sees them.
-  base::Result<void> start(const std::vector<Machine*>& nodes, Runner& runner);
-  /// Stops and starts a node, and waits until the cluster has settled.
-  base::Result<void> restart(Machine& node, Runner& runner);
+  Step start(const std::vector<Machine*>& nodes);
+  /// Runs `preparation`, stops and starts a node, and waits until the cluster has settled. If the
+  /// node does not come back, the preparation is taken back, and the node is started without it.
+  Steps restart(Machine& node, Steps preparation = {});
 
-  /// See roll_out_conf(). Call objections_to_publish() before the first change to any machine.
-  base::Result<void> publish(const ConfSection& conf, const std::vector<Machine*>& nodes,
-                             Runner& runner);
+  /// See conf_rollout(). Call objections_to_publish() before the first change to any machine.
+  Steps publish(const ConfSection& conf, const std::vector<Machine*>& nodes);
 
  private:
   RunningCluster(const cli::Call& call, Prompts prompts) : connector_(call, prompts) {}
 
   base::Result<void> learn_names();
+  base::Result<void> start_and_join(const std::vector<Machine*>& nodes);
 
   /// A node other than these on which the cluster runs; null if none can be reached.
   Machine* running_beside(const std::vector<Machine*>& nodes);

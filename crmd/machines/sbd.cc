@@ -26,6 +26,19 @@ base::Result<bool> runs_with(Machine& node, const Assignments& assignments) {
          seconds(*started) >= seconds(*written);
 }
 
+base::Result<Steps> plan_sbd_settings(Machine& node, const Assignments& assignments) {
+  const auto text = node.read(facts::sbd_path());
+  const auto enabled = text ? node.attempt({{"systemctl", "is-enabled", "sbd"}}) : text.error();
+  if (!enabled) return enabled.error();
+  Steps steps = {write_step(base::cat("Setting up sbd on ", node.name(), "."), node,
+                            {facts::sbd_path()},
+                            with_assignments(text->value_or(""), assignments))};
+  const Job enable{{"systemctl", "enable", "sbd"}};
+  steps.push_back(job_step("", node, enable,
+                           enabled->code == 0 ? enable : Job{{"systemctl", "disable", "sbd"}}));
+  return steps;
+}
+
 }  // namespace
 
 std::string with_assignments(std::string_view text, const Assignments& assignments) {
@@ -72,19 +85,14 @@ base::Result<std::vector<Machine*>> nodes_lacking(const std::vector<Machine*>& n
   return lacking;
 }
 
-base::Result<void> roll_out_sbd(RunningCluster& cluster, const std::vector<Machine*>& nodes,
-                                const Assignments& assignments, Runner& runner) {
+Steps roll_out_sbd(RunningCluster& cluster, const std::vector<Machine*>& nodes,
+                   const Assignments& assignments) {
+  Steps steps;
   for (Machine* node : nodes) {
-    runner.change(base::cat("Setting up sbd on ", node->name(), "."));
-    const auto text = node->read(facts::sbd_path());
-    const auto written =
-        text ? node->update({facts::sbd_path()}, with_assignments(text->value_or(""), assignments))
-             : text.error();
-    const auto enabled = written ? node->run({{"systemctl", "enable", "sbd"}}) : written.error();
-    if (!enabled) return enabled.error();
-    if (auto restarted = cluster.restart(*node, runner); !restarted) return restarted;
+    const Step settings{.plan = [=] { return plan_sbd_settings(*node, assignments); }};
+    append(steps, cluster.restart(*node, {settings}));
   }
-  return {};
+  return steps;
 }
 
 }  // namespace systole::crmd::machines

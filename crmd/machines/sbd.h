@@ -25,7 +25,7 @@ base::Result<std::vector<Machine*>> nodes_lacking(const std::vector<Machine*>& n
                                                   const Assignments& assignments);
 
 /// Writes the settings, enables sbd and restarts the cluster, on one of `nodes` after the other.
-base::Result<void> roll_out_sbd(RunningCluster& cluster, const std::vector<Machine*>& nodes,
-                                const Assignments& assignments, Runner& runner);
+Steps roll_out_sbd(RunningCluster& cluster, const std::vector<Machine*>& nodes,
+                   const Assignments& assignments);
 
 }  // namespace systole::crmd::machines

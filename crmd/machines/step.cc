@@ -57,6 +57,17 @@ void append(Steps& steps, Steps more) {
   std::ranges::move(more, std::back_inserter(steps));
 }
 
+Step passive_step(std::function<base::Result<void>()> work) {
+  return {.is_done = [work = std::move(work)]() -> base::Result<bool> {
+    if (const auto done = work(); !done) return done.error();
+    return true;
+  }};
+}
+
+Step closing_take_back(std::function<base::Result<void>()> work) {
+  return {.run = [] { return base::Result<void>(); }, .take_back = std::move(work)};
+}
+
 Step write_step(std::string description, Machine& machine, FileInfo file, std::string content,
                 Job reload) {
   const auto work = std::make_shared<FileReplacement>(machine, std::move(file), std::move(content),

@@ -11,7 +11,8 @@ namespace systole::crmd::machines {
 /// One piece of work on machines. A command plans a list of steps, and gives it to the Runner.
 struct Step {
   /// A sentence that is printed before the work: "Disabling nginx.service on node1."
-  std::string description;
+  /// It is empty for a step that continues the work of the one before.
+  std::string description{};
   /// Whether the work is unnecessary. A step without this test always runs.
   std::function<base::Result<bool>()> is_done{};
   std::function<base::Result<void>()> run{};
@@ -19,6 +20,9 @@ struct Step {
   /// with partial work. A step without it is a point of no return: once it has begun, the steps
   /// before it stay too, and the same command must be able to finish the job.
   std::function<base::Result<void>()> take_back{};
+  /// Instead of all the above: returns steps that can be planned only when the earlier ones have
+  /// run.
+  std::function<base::Result<std::vector<Step>>()> plan{};
 };
 using Steps = std::vector<Step>;
 
@@ -28,6 +32,12 @@ inline base::Result<void> nothing_to_take_back() {
 }
 
 void append(Steps& steps, Steps more);
+
+/// Changes nothing itself: it checks or waits, or calls a function that runs steps of its own.
+Step passive_step(std::function<base::Result<void>()> work);
+
+/// Runs `work` only after the steps that follow it have been taken back.
+Step closing_take_back(std::function<base::Result<void>()> work);
 
 // The machine must outlive the steps that these return.
 

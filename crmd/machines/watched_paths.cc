@@ -27,11 +27,10 @@ base::Result<WatchedPaths> read_watched_paths(Machine& node) {
                                           " does not begin with '", kPathsHeading, "'")};
 }
 
-base::Result<void> write_watched_paths(Machine& node, const WatchedPaths& paths) {
+Step write_watched_paths(Machine& node, const WatchedPaths& paths) {
   std::string text = base::cat(kPathsHeading, "\n");
   for (const std::string& path : paths) text += path + "\n";
-  const auto written = node.update({.path = watched_paths_file(), .mode = 0600}, text);
-  return written ? base::Result<void>() : written.error();
+  return write_step("", node, {.path = watched_paths_file(), .mode = 0600}, text);
 }
 
 }  // namespace systole::crmd::machines

@@ -3,7 +3,7 @@
 #include <set>
 #include <string>
 
-#include "crmd/machines/machine.h"
+#include "crmd/machines/step.h"
 
 /// The paths that `systole sync` has copied, and that `systole check` therefore compares. Each node
 /// has them in a file: the line "systole-sync-paths 1", and then one path on each line.
@@ -17,6 +17,6 @@ std::optional<WatchedPaths> parse_watched_paths(std::string_view text);
 
 /// Errors: kVersion for a file of a later release.
 base::Result<WatchedPaths> read_watched_paths(Machine& node);
-base::Result<void> write_watched_paths(Machine& node, const WatchedPaths& paths);
+Step write_watched_paths(Machine& node, const WatchedPaths& paths);
 
 }  // namespace systole::crmd::machines

@@ -7,6 +7,7 @@ systole_library(crmd_mirrors
     drbd.cc
     ends.cc
     lone_copy.cc
+    readdress.cc
     resource_file.cc
     setup.cc
     setup_steps.cc

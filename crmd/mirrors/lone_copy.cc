@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <thread>
 #include "crmd/change/application.h"
 #include "crmd/machines/retry.h"
 #include "crmd/mirrors/configured.h"
@@ -171,9 +172,15 @@ base::Result<void> LoneCopies::start(machines::Runner& runner) {
   base::Result<void> result;
   for (const LoneCopy& copy : copies_) {
     if (is_declined_ || !gets_consent(copy)) continue;
-    runner.change(base::cat("Starting ", copy.mirror, " from the copy on ", copy.node, "."));
-    const auto node = session(copy.node);
-    if (auto done = node ? give_consent(**node, copy) : node.error(); !done) result = done;
+    const auto consent = [&]() -> base::Result<void> {
+      const auto node = session(copy.node);
+      return node ? give_consent(**node, copy) : node.error();
+    };
+    // One mirror's failure must not keep the others from starting.
+    const auto done = runner.run(
+        {{.description = base::cat("Starting ", copy.mirror, " from the copy on ", copy.node, "."),
+          .run = consent}});
+    if (!done) result = done;
   }
   return result;
 }

@@ -44,6 +44,14 @@ std::string_view find_disk(std::string_view text, std::string_view host) {
   return {};
 }
 
+std::string_view find_address(std::string_view text, std::string_view address) {
+  for (const std::string_view word : words_of(text)) {
+    if (word.starts_with(base::cat(address, ":"))) return word.substr(0, address.size());
+    if (word.starts_with(base::cat("[", address, "]:"))) return word.substr(1, address.size());
+  }
+  return {};
+}
+
 std::string end_text(const MirrorEnd& end, int port) {
   const bool is_ipv6 = end.address.find(':') != std::string::npos;
   return base::cat("    on ", end.host, " {\n        disk \"", end.disk, "\";\n        address ",
@@ -154,6 +162,17 @@ std::string with_disk(std::string text, std::string_view host, std::string_view 
   CHECK(!old.empty());
   text.replace(static_cast<std::size_t>(old.data() - text.data()), old.size(), disk);
   return text;
+}
+
+std::string with_address(std::string text, std::string_view from, std::string_view to) {
+  const std::string_view old = find_address(text, from);
+  if (!old.empty())
+    text.replace(static_cast<std::size_t>(old.data() - text.data()), old.size(), to);
+  return text;
+}
+
+bool has_address(std::string_view text, std::string_view address) {
+  return !find_address(text, address).empty();
 }
 
 int free_minor(std::string_view used) {

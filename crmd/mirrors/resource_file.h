@@ -45,6 +45,10 @@ std::string disk_in(std::string_view text, std::string_view host);
 /// REQUIRES: disk_in() is not empty.
 std::string with_disk(std::string text, std::string_view host, std::string_view disk);
 
+/// Replaces the IP address `from` of an end with `to`, of the same family. The port stays.
+std::string with_address(std::string text, std::string_view from, std::string_view to);
+bool has_address(std::string_view text, std::string_view address);
+
 /// `used` is the output of `drbdadm dump` and `ss` on both nodes.
 int free_minor(std::string_view used);
 int free_port(std::string_view used);

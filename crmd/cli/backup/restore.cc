@@ -7,9 +7,11 @@
 #include "crmd/change/editing.h"
 #include "crmd/change/recorded_values.h"
 #include "crmd/change/temporary.h"
+#include "crmd/machines/corosync_key.h"
 #include "crmd/machines/managed_units.h"
 #include "crmd/machines/new_node.h"
 #include "crmd/machines/unit_guards.h"
+#include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
 #include "lib/process/file.h"
@@ -63,6 +65,7 @@ class Restoration {
       settings_.nodes[i].name = backup_.nodes[i].name;
       if (auto checked = check_node(settings_.nodes[i], backup_.nodes[i]); !checked) return checked;
     }
+    if (auto found = find_pending_files(); !found) return found;
     if (is_running()) return {};
     if (has_other_conf_) {
       return {Errc::kExists,
@@ -92,9 +95,10 @@ class Restoration {
     if (done) done = write_files();
     std::vector<machines::Machine*> all(machines_.size());
     std::ranges::transform(machines_, all.begin(), &NewNode::session);
-    if (done) done = machines::start_nodes(all, settings_, runner_);
+    if (done) done = runner_.run({machines::start_nodes(all, settings_)});
     if (!done) return done.error();
     objections_.clear();
+    has_started_ = true;
     return std::optional<int>();
   }
 
@@ -123,6 +127,7 @@ class Restoration {
       found.has_work =
           std::ranges::any_of(pending_, [](const auto& files) { return !files.empty(); });
       if (found.has_work) std::ranges::copy(describe(), std::back_inserter(preview.warnings));
+      found.has_work = found.has_work || has_started_;
       change::object_to_unordered_stops(preview, "first use systole stop", found);
       return Result<void>();
     };
@@ -140,13 +145,24 @@ class Restoration {
   }
 
  private:
-  /// A running node with the backup's key belongs to its cluster, whatever has changed since.
+  bool has_same_names(const std::string& conf) const {
+    const auto present = corosync_conf::parse(conf);
+    const auto name = &corosync_conf::Node::name;
+    return present && present->cluster_name == settings_.cluster_name &&
+           std::ranges::all_of(settings_.nodes, [&](const corosync_conf::Node& node) {
+             return std::ranges::count(present->nodes, node.name, name) > 0;
+           });
+  }
+
+  /// A running node belongs to the backup's cluster if it has the same key, or the same names for
+  /// the cluster and its nodes, whatever else has changed since.
   Result<NewNode::State> find_state(machines::Machine& node, const backups::SavedNode& saved) {
     const auto key = node.read(machines::kKeyPath);
     const auto conf = key ? node.read(machines::kConfPath) : key;
     const auto runs = conf ? machines::is_active(node, "pacemaker") : conf.error();
     if (!runs) return runs.error();
-    if (*runs && *key == services::content_of(saved.files, machines::kKeyPath)) {
+    if (*runs && (*key == services::content_of(saved.files, machines::kKeyPath) ||
+                  has_same_names(conf->value_or("")))) {
       has_other_conf_ = has_other_conf_ || *conf != conf_;
       return NewNode::State::kRunning;
     }
@@ -157,18 +173,54 @@ class Restoration {
     runner_.say(cat("Checking ", node.name, "."));
     auto session = connector_.connect(node);
     const auto state = session ? find_state(**session, saved) : session.error();
-    auto files = state ? services::files_to_write(**session, saved.files) : state.error();
-    if (!files) return files.error();
-    // The disk of a mirror may have been replaced since the backup.
-    std::erase_if(*files, [&](const services::StoredFile& file) {
-      return *state == NewNode::State::kRunning && file.info.path.starts_with("/etc/drbd.d/") &&
-             file.info.path.ends_with(".res") && (*session)->read(file.info.path).value_or({});
-    });
+    if (!state) return state.error();
     machines_.push_back({node, session->get(), *state});
     sessions_.push_back(*std::move(session));
-    pending_.push_back(*std::move(files));
+
     return *state == NewNode::State::kRunning ? Result<void>()
                                               : check_packages(*sessions_.back(), saved);
+  }
+
+  /// If the running nodes have got a new key since the backup, it takes the place of the saved one.
+  /// With the old key, a node could not join them.
+  Result<void> keep_newer_key() {
+    const std::string path = machines::key_path(machines::ConfSection::read(conf_).value_or({}));
+    std::string newer;
+    for (const NewNode& machine : machines_) {
+      if (machine.state != NewNode::State::kRunning) continue;
+      const auto key = machine.session->read(path);
+      if (!key) return key.error();
+      if (*key == services::content_of(backup_.nodes.front().files, path)) return {};
+      newer = key->value_or(newer);
+    }
+    if (newer.empty()) return {};
+    runner_.say(
+        "Corosync's key has been replaced since the backup. The cluster keeps the new one.");
+    for (backups::SavedNode& node : backup_.nodes) {
+      for (services::StoredFile& file : node.files) {
+        if (file.info.path != path) continue;
+        file.content = newer;
+        file.info.digest = base::md5_hex(newer);
+      }
+    }
+    return {};
+  }
+
+  Result<void> find_pending_files() {
+    if (auto kept = keep_newer_key(); !kept) return kept;
+    for (std::size_t i = 0; i < machines_.size(); ++i) {
+      const NewNode& machine = machines_[i];
+      auto files = services::files_to_write(*machine.session, backup_.nodes[i].files);
+      if (!files) return files.error();
+      // The disk of a mirror may have been replaced since the backup.
+      std::erase_if(*files, [&](const services::StoredFile& file) {
+        return machine.state == NewNode::State::kRunning &&
+               file.info.path.starts_with("/etc/drbd.d/") && file.info.path.ends_with(".res") &&
+               machine.session->read(file.info.path).value_or({});
+      });
+      pending_.push_back(*std::move(files));
+    }
+    return {};
   }
 
   Result<void> check_packages(machines::Machine& node, const backups::SavedNode& saved) {
@@ -219,15 +271,19 @@ class Restoration {
     machines::Machine& node = *machine.session;
     if (machine.state == NewNode::State::kRunning)
       return services::write_files(node, files, runner_);
-    runner_.change(cat("Preparing ", node.name(), "."));
-    Result<void> done;
-    if (machine.state == NewNode::State::kUnused) done = machines::clear_machine(node);
-    if (done) done = services::write_files(node, files, runner_);
-    if (done) done = machines::disable_units(node, machines::managed_units(cib_.root()), runner_);
-    if (done)
-      done = machines::complete_guards(node, cib_.root().first_child("configuration"), runner_);
-    if (done && saved.runs_sbd) done = node.execute({{"systemctl", "enable", "sbd"}});
-    return done ? machines::install_cluster_files(node, "", conf_, settings_) : done;
+    const xml::Element configuration = cib_.root().first_child("configuration");
+    machines::Steps steps = {
+        machines::clear_step(cat("Preparing ", node.name(), "."), machine),
+        machines::passive_step([&] { return services::write_files(node, files, runner_); }),
+        machines::passive_step([&] {
+          return machines::disable_units(node, machines::managed_units(configuration), runner_);
+        }),
+        machines::passive_step(
+            [&] { return machines::complete_guards(node, configuration, runner_); })};
+    if (saved.runs_sbd)
+      steps.push_back(machines::job_step("", node, {{"systemctl", "enable", "sbd"}}));
+    machines::append(steps, machines::install_cluster_files(node, "", conf_, settings_));
+    return runner_.run(steps);
   }
 
   Result<void> write_files() {
@@ -264,6 +320,7 @@ class Restoration {
   std::vector<NewNode> machines_;
   std::vector<services::StoredFiles> pending_;
   std::vector<std::string> objections_;
+  bool has_started_ = false;
   bool has_other_conf_ = false;
 };
 

@@ -89,9 +89,10 @@ base::Result<int> release(cli::Call& call, const std::string& resource, const st
     if (claim->pinned) question.insert(0, "An operation in progress may still start it there.\n");
   }
   if (auto agreed = fences::ask_unless_yes(call, question); !agreed) return agreed.error();
-  if (auto done = client::release_claim(resource, node); !done) return done.error();
   machines::Runner runner(call);
-  runner.change(cat("Released the claim of ", node, " on ", resource, "."));
+  const machines::Step step{.run = [&] { return client::release_claim(resource, node); }};
+  if (auto done = runner.run({step}); !done) return done.error();
+  runner.say(cat("Released the claim of ", node, " on ", resource, "."));
   return runner.finish();
 }
 

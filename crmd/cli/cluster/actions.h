@@ -10,17 +10,16 @@
 namespace systole::crmd::cluster_command {
 
 inline constexpr cli::CommandOption kTolerate{
-    "tolerate", 0, "DURATION",
-    "create, tune: how long a node may be silent before\nit is fenced (default: 3s)"};
-inline constexpr cli::CommandOption kName{"name", 0, "NAME", "create: the name of the cluster"};
+    "tolerate", 0, "DURATION", "How long a node may be silent before\nit is fenced (default: 3s)"};
+inline constexpr cli::CommandOption kName{"name", 0, "NAME", "The name of the cluster"};
 inline constexpr cli::CommandOption kQdevice{
-    "qdevice", 0, "HOST", "create: use corosync-qnetd on this host as the\nquorum device"};
-inline constexpr cli::CommandOption kAll{"all", 'a', "", "start, stop: all nodes"};
+    "qdevice", 0, "HOST", "Use corosync-qnetd on this host as the\nquorum device"};
+inline constexpr cli::CommandOption kAll{"all", 'a', "", "All nodes"};
 inline constexpr cli::CommandOption kRolling{"rolling", 0, "",
-                                             "restart: one node after the other, while the\n"
+                                             "One node after the other, while the\n"
                                              "services run on the others"};
 inline constexpr cli::CommandOption kConfirm{
-    "confirm", 0, "", "unblock: you have switched the absent nodes off,\nso they need no fencing"};
+    "confirm", 0, "", "You have switched the absent nodes off,\nso they need no fencing"};
 
 struct Invocation {
   cli::Call& call;
@@ -32,6 +31,8 @@ base::Result<int> create(const Invocation& invocation);
 base::Result<int> add(const Invocation& invocation);
 base::Result<int> remove(const Invocation& invocation);
 base::Result<int> link(const Invocation& invocation);
+base::Result<int> change_address(const Invocation& invocation);
+base::Result<int> rekey(const Invocation& invocation);
 base::Result<int> destroy(const Invocation& invocation);
 base::Result<int> tune(const Invocation& invocation);
 base::Result<int> start(const Invocation& invocation);

@@ -12,35 +12,12 @@ namespace systole::crmd::cluster_command {
 namespace {
 
 constexpr std::string_view kClusterHelp =
-    "Actions:\n"
-    "  create NAME=ADDRESS[,ADDRESS]...   make a cluster of these machines\n"
-    "  add NAME=ADDRESS[,ADDRESS]...      add one machine\n"
-    "  remove NAME                        remove a node\n"
-    "  link add NAME=ADDRESS...           give Corosync another network\n"
-    "  link remove NUMBER                 take a network away\n"
-    "  tune --tolerate DURATION           change all timeouts\n"
-    "  start, stop NAME...|--all          start or stop the cluster services\n"
-    "  restart --rolling [NAME...]        restart them\n"
-    "  unblock [--confirm]                switch the absent nodes off, and go on without them\n"
-    "  destroy                            make a backup, and take the cluster off all nodes\n"
-    "\n"
     "The command reaches the other machines with your ssh, and uses sudo unless it logs in as\n"
-    "root. After a failure or an interruption, run it again. A second address of each node gives\n"
-    "Corosync a second link. A shorter --tolerate makes a failover faster, but also fences a\n"
-    "healthy node sooner after a pause.\n"
+    "root. After a failure or an interruption, run it again.\n"
     "\n"
-    "'unblock' also starts a mirror that has only one copy left, and first says whether writes "
-    "can\n"
-    "be lost. It needs --force for a copy that is known to be outdated.\n"
-    "\n"
-    "Examples:\n"
-    "  Make a cluster of two nodes:\n"
-    "    systole cluster create node1=192.0.2.11 node2=192.0.2.12\n"
-    "  Print its corosync.conf, and touch no machine:\n"
+    "Example:\n"
+    "  Print the corosync.conf for a cluster of two nodes, and touch no machine:\n"
     "    systole cluster create node1=192.0.2.11 node2=192.0.2.12 --dry-run\n"
-    "\n"
-    "'remove' and 'tune' have the options, the exit status and the JSON of 'systole apply'. Of\n"
-    "the others, only 'unblock' and 'destroy' ask.\n"
     "\n"
     "Exit status: 0 done or nothing to do, 1 error, 3 refused.";
 
@@ -49,19 +26,110 @@ struct ActionRow {
   base::Result<int> (*run)(const Invocation& invocation);
   /// The options that it takes besides --force and --ssh-user, separated by spaces.
   std::string_view options;
+  std::string_view summary{};  ///< empty for an action that is not for people
+  std::string_view usage{};
+  std::string_view help{};
+
+  bool takes(const cli::CommandOption& option) const {
+    const std::string allowed = base::cat(options, " force ssh-user");
+    return std::ranges::count(base::split(allowed, " "), option.name) > 0;
+  }
 };
 
 constexpr std::array kActionRows = {
-    ActionRow{"create", create, "tolerate name qdevice dry-run yes"},
-    ActionRow{"add", add, "dry-run yes"},
-    ActionRow{"remove", remove, "dry-run yes allow-interruption expect timeout"},
-    ActionRow{"link", link, "dry-run yes"},
-    ActionRow{"destroy", destroy, "yes"},
-    ActionRow{"tune", tune, "tolerate dry-run yes allow-interruption expect timeout"},
-    ActionRow{"start", start, "all yes"},
-    ActionRow{"stop", stop, "all yes"},
-    ActionRow{"restart", restart, "rolling yes"},
-    ActionRow{"unblock", unblock, "confirm yes allow-interruption"},
+    ActionRow{"create", create, "tolerate name qdevice dry-run yes",
+              "make a cluster of these machines", "NAME=ADDRESS[,ADDRESS]...",
+              "A second address of each node gives Corosync a second link. --dry-run prints\n"
+              "corosync.conf, and touches no machine.\n"
+              "\n"
+              "Examples:\n"
+              "  Make a cluster of two nodes:\n"
+              "    systole cluster create node1=192.0.2.11 node2=192.0.2.12\n"
+              "  Print its corosync.conf, and touch no machine:\n"
+              "    systole cluster create node1=192.0.2.11 node2=192.0.2.12 --dry-run"},
+    ActionRow{"add", add, "dry-run yes", "add one machine", "NAME=ADDRESS[,ADDRESS]",
+              "The machine needs one address for each link. It gets the cluster's files, and\n"
+              "joins.\n"
+              "\n"
+              "Example:\n"
+              "  Add a third node:\n"
+              "    systole cluster add node3=192.0.2.13"},
+    ActionRow{"remove", remove, "dry-run yes allow-interruption expect timeout", "remove a node",
+              "NAME",
+              "The node's services move first. Run the command on a node that stays. The exit\n"
+              "status and the JSON are those of 'systole apply'.\n"
+              "\n"
+              "Example:\n"
+              "  Remove the third node:\n"
+              "    systole cluster remove node3"},
+    ActionRow{"link", link, "dry-run yes", "give Corosync another network, or take one away",
+              "add NAME=ADDRESS... | remove NUMBER",
+              "The services keep running. NUMBER is the N of ringN_addr in corosync.conf.\n"
+              "\n"
+              "Examples:\n"
+              "  Add a direct cable:\n"
+              "    systole cluster link add node1=203.0.113.11 node2=203.0.113.12\n"
+              "  Stop using the first network:\n"
+              "    systole cluster link remove 0"},
+    ActionRow{"address", change_address, "dry-run yes", "change a node's address",
+              "NAME=ADDRESS[,ADDRESS]",
+              "First give the machine the new address beside the old one. Name one address for\n"
+              "each link. Corosync and the mirrors then move to it, while the services keep\n"
+              "running.\n"
+              "\n"
+              "Example:\n"
+              "  Move node2 to another address:\n"
+              "    systole cluster address node2=192.0.2.22"},
+    ActionRow{"rekey", rekey, "yes", "replace Corosync's key", "",
+              "Each run makes a new key. All machines must be reachable. The services keep\n"
+              "running.\n"
+              "\n"
+              "Example:\n"
+              "  Replace the key after a backup was lost:\n"
+              "    systole cluster rekey"},
+    ActionRow{"tune", tune, "tolerate dry-run yes allow-interruption expect timeout",
+              "change all timeouts", "--tolerate DURATION",
+              "A shorter time makes a failover faster, but also fences a healthy node sooner\n"
+              "after a pause. The exit status and the JSON are those of 'systole apply'.\n"
+              "\n"
+              "Example:\n"
+              "  Allow for the pauses of virtual machines:\n"
+              "    systole cluster tune --tolerate 10s"},
+    ActionRow{"start", start, "all yes", "start the cluster services", "NAME...|--all",
+              "The command waits until the nodes are online.\n"
+              "\n"
+              "Example:\n"
+              "  Start the whole cluster:\n"
+              "    systole cluster start --all"},
+    ActionRow{"stop", stop, "all yes", "stop the cluster services", "NAME...|--all",
+              "The services move to the remaining nodes. With --all they stop, so on a terminal\n"
+              "the command asks first. The nodes start again at boot.\n"
+              "\n"
+              "Example:\n"
+              "  Stop one node:\n"
+              "    systole cluster stop node2"},
+    ActionRow{"restart", restart, "rolling yes", "restart the cluster services",
+              "--rolling [NAME...]",
+              "Without a name, the command restarts all nodes.\n"
+              "\n"
+              "Example:\n"
+              "  Restart one node after the other:\n"
+              "    systole cluster restart --rolling"},
+    ActionRow{"unblock", unblock, "confirm yes allow-interruption",
+              "switch the absent nodes off, and go on without them", "",
+              "The command asks first. It also starts a mirror that has only one copy left, and\n"
+              "says whether writes can be lost. It needs --force for a copy that is known to be\n"
+              "outdated.\n"
+              "\n"
+              "Example:\n"
+              "  Go on after you have switched the other node off:\n"
+              "    systole cluster unblock --confirm"},
+    ActionRow{"destroy", destroy, "yes", "make a backup, and take the cluster off all nodes", "",
+              "The command asks first. It stops all services, and leaves their data untouched.\n"
+              "\n"
+              "Example:\n"
+              "  Give up a test cluster:\n"
+              "    systole cluster destroy"},
     ActionRow{"lone-start", start_alone, ""},
 };
 
@@ -75,6 +143,22 @@ std::vector<cli::CommandOption> cluster_options() {
   return options;
 }
 
+std::vector<cli::CommandAction> cluster_actions() {
+  std::vector<cli::CommandAction> actions;
+  for (const ActionRow& row : kActionRows) {
+    if (row.summary.empty()) continue;
+    std::vector<cli::CommandOption> options;
+    for (const cli::CommandOption& option : cluster_options()) {
+      const bool prints_conf = option.name == change::kDryRun.name && !row.takes(change::kTimeout);
+      if (row.takes(option))
+        options.push_back(prints_conf ? option.with_help("Only print the new corosync.conf")
+                                      : option);
+    }
+    actions.push_back({row.name, row.summary, row.usage, std::move(options), row.help});
+  }
+  return actions;
+}
+
 base::Result<int> run_action(cli::Call& call) {
   const std::vector<std::string>& arguments = call.arguments();
   const std::string action = arguments.empty() ? "" : arguments.front();
@@ -82,13 +166,12 @@ base::Result<int> run_action(cli::Call& call) {
   const auto* row = std::ranges::find(kActionRows, action, &ActionRow::name);
   if (row == kActionRows.end()) {
     return {base::Errc::kUsage,
-            "name an action: create, add, remove, link, tune, start, stop, restart, unblock or "
-            "destroy"};
+            "name an action: create, add, remove, link, address, rekey, tune, start, stop, "
+            "restart, unblock or destroy"};
   }
-  const std::string allowed = base::cat(row->options, " force ssh-user");
+
   for (const cli::CommandOption& option : cluster_options()) {
-    if (!call.has(option) || std::ranges::count(base::split(allowed, " "), option.name) > 0)
-      continue;
+    if (!call.has(option) || row->takes(option)) continue;
     return {base::Errc::kUsage, base::cat("'", action, "' does not take --", option.name)};
   }
   const auto source = facts::choose_source(call);
@@ -112,7 +195,8 @@ cli::Command command() {
           .max_arguments = cli::kAnyNumber,
           .options = cluster_options(),
           .help = kClusterHelp,
-          .run = run_action};
+          .run = run_action,
+          .actions = cluster_actions()};
 }
 
 }  // namespace systole::crmd::cluster_command

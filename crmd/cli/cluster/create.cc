@@ -1,7 +1,6 @@
-#include <sys/random.h>
+
 
 #include <algorithm>
-#include <cerrno>
 
 #include "crmd/change/application.h"
 #include "crmd/cli/cluster/actions.h"
@@ -12,14 +11,12 @@
 #include "crmd/machines/timeouts.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
-#include "lib/process/file.h"
+
+#include "crmd/machines/corosync_key.h"
 #include "lib/text/time_text.h"
 
 namespace systole::crmd::cluster_command {
 namespace {
-
-/// As corosync-keygen makes it. getrandom() never returns less of up to this many bytes.
-constexpr std::size_t kKeySize = 256;
 
 /// Snapshots and live migrations pause a virtual machine for seconds.
 constexpr std::chrono::seconds kToleranceOfGuests{10};
@@ -38,10 +35,15 @@ class Creation {
     for (const corosync_conf::Node& node : settings_.nodes) {
       runner_.say(base::cat("Checking ", node.name, "."));
       auto session = connector_.connect(node);
-      const auto state = session ? machines::inspect(**session, text_, settings_) : session.error();
-      if (!state) return state.error();
-      machines_.push_back({node, session->get(), *state});
+      if (!session) return session.error();
+      machines_.push_back({node, session->get()});
       sessions_.push_back(*std::move(session));
+    }
+    if (auto adopted = adopt_present_conf(); !adopted) return adopted.error();
+    for (machines::NewNode& machine : machines_) {
+      const auto state = machines::inspect(*machine.session, text_, settings_);
+      if (!state) return state.error();
+      machine.state = *state;
     }
     // A machine from an earlier run has the key and the certificate for the others.
     std::ranges::stable_sort(machines_, std::greater(), &machines::NewNode::state);
@@ -58,22 +60,21 @@ class Creation {
     const auto key = choose_key();
     if (!key) return key.error();
     std::vector<machines::Machine*> all;
+    machines::Steps steps;
     for (const machines::NewNode& machine : machines_) {
       all.push_back(machine.session);
-      base::Result<void> done = machine.state == machines::NewNode::State::kUnused
-                                    ? prepare(*machine.session)
-                                    : base::Result<void>();
-      if (done && machine.state != machines::NewNode::State::kRunning) {
-        done = machines::install_cluster_files(*machine.session, *key, text_, settings_);
-      }
-      if (!done) return done;
+      if (machine.state != machines::NewNode::State::kRunning)
+        machines::append(steps, prepare(machine, *key));
     }
-    base::Result<void> done = machines::start_nodes(all, settings_, runner_);
+    steps.push_back(machines::start_nodes(all, settings_));
     for (machines::Machine* node : all) {
-      if (done && settings_.device) done = await_quorum_device(*node);
+      if (settings_.device)
+        steps.push_back(machines::passive_step([node] { return await_quorum_device(*node); }));
     }
-    return done;
+    return runner_.run(steps);
   }
+
+  base::Milliseconds tolerance() const { return machines::tolerance_of(settings_); }
 
   bool has_virtual_machine() const {
     return std::ranges::any_of(machines_, [](const machines::NewNode& machine) {
@@ -82,25 +83,44 @@ class Creation {
   }
 
  private:
+  /// The cluster may have been tuned or extended since the same command created it.
+  base::Result<void> adopt_present_conf() {
+    std::string text;
+    for (const machines::NewNode& machine : machines_) {
+      const auto file = machine.session->read(machines::kConfPath);
+      if (!file) return file.error();
+      if (text.empty()) text = file->value_or("");
+      if (*file != text) return {};
+    }
+    auto present = corosync_conf::parse(text);
+    if (!present || !has_grown_from(*present, settings_)) return {};
+    text_ = std::move(text);
+    settings_ = *std::move(present);
+    return {};
+  }
+
   base::Result<std::string> choose_key() {
     if (machines_.front().state != machines::NewNode::State::kUnused) {
       const auto key = machines_.front().session->read(machines::kKeyPath);
       if (!key) return key.error();
       if (key->has_value()) return key->value_or("");
     }
-    std::string key(kKeySize, '\0');
-    if (::getrandom(key.data(), key.size(), 0) != std::ssize(key)) {
-      return process::system_error("make a key", errno);
-    }
-    return key;
+    return machines::make_key();
   }
 
-  base::Result<void> prepare(machines::Machine& node) {
-    runner_.change(base::cat("Writing the key and corosync.conf on ", node.name(), "."));
-    if (auto cleared = machines::clear_machine(node); !cleared || !settings_.device) return cleared;
-    machines::Machine& first = *machines_.front().session;
-    return &node == &first ? issue_certificate(*qnetd_, node, settings_.cluster_name)
-                           : copy_certificate(first, node);
+  machines::Steps prepare(const machines::NewNode& machine, const std::string& key) {
+    machines::Machine& node = *machine.session;
+    machines::Steps steps = {machines::clear_step(
+        base::cat("Writing the key and corosync.conf on ", node.name(), "."), machine)};
+    if (settings_.device && machine.state == machines::NewNode::State::kUnused) {
+      steps.push_back({.run = [this, &node] {
+        machines::Machine& first = *machines_.front().session;
+        return &node == &first ? issue_certificate(*qnetd_, node, settings_.cluster_name)
+                               : copy_certificate(first, node);
+      }});
+    }
+    machines::append(steps, machines::install_cluster_files(node, key, text_, settings_));
+    return steps;
   }
 
   machines::Runner& runner_;
@@ -124,11 +144,7 @@ base::Result<int> create(const Invocation& invocation) {
                                call.value(kQdevice).value_or(""), *tolerance});
   const auto settings = conf ? corosync_conf::parse(conf->text()) : conf.error();
   if (!settings) return settings.error();
-  if (call.has(change::kDryRun)) {
-    if (call.wants_json()) return {base::Errc::kUsage, "--dry-run prints a file, and has no JSON"};
-    call.print(conf->text());
-    return 0;
-  }
+  if (call.has(change::kDryRun)) return invocation.runner.show_conf(conf->text());
   Creation creation(invocation, conf->text(), *settings);
   const auto objections = creation.check();
   if (!objections) return objections.error();
@@ -136,9 +152,12 @@ base::Result<int> create(const Invocation& invocation) {
   if (!objections->empty() && !call.has(change::kForce)) return runner.refuse(*objections);
   if (auto done = creation.carry_out(); !done) return done.error();
   runner.say(base::cat("The cluster ", settings->cluster_name, " is running."));
-  runner.say(base::cat("A node that is silent for ", text::duration_text(*tolerance),
+  runner.say(base::cat("A node that is silent for ", text::duration_text(creation.tolerance()),
                        " counts as lost, even if it has only paused; see --tolerate."));
-  if (*tolerance < kToleranceOfGuests && creation.has_virtual_machine()) {
+  if (call.has(kTolerate) && *tolerance != creation.tolerance()) {
+    runner.say("An existing cluster keeps its timeouts. To change them, use systole cluster tune.");
+  }
+  if (creation.tolerance() < kToleranceOfGuests && creation.has_virtual_machine()) {
     runner.say(
         base::cat("A snapshot or a migration can pause a virtual machine for longer. To "
                   "allow for that, run: systole cluster tune --tolerate ",

@@ -6,6 +6,7 @@
 #include "crmd/fences/questions.h"
 #include "crmd/machines/new_node.h"
 #include "lib/base/strings.h"
+#include "lib/client/cib_file.h"
 #include "lib/text/time_text.h"
 
 namespace systole::crmd::cluster_command {
@@ -29,6 +30,14 @@ std::vector<std::string> unmanaged_services(const std::vector<machines::Machine*
   return sentences;
 }
 
+/// False if an earlier run has set it aside.
+base::Result<bool> has_configuration(machines::Machine& node) {
+  const auto stored =
+      node.list(base::cat(client::kCibDirectory, "/cib.xml"), machines::Depth::kItself);
+  if (!stored) return stored.error();
+  return stored->empty() ? machines::is_active(node, "pacemaker") : true;
+}
+
 }  // namespace
 
 base::Result<int> destroy(const Invocation& invocation) {
@@ -37,6 +46,10 @@ base::Result<int> destroy(const Invocation& invocation) {
   }
   machines::Runner& runner = invocation.runner;
   auto cluster = machines::RunningCluster::open(invocation.call);
+  if (!cluster && cluster.error().code == base::Errc::kNoSuchFile) {
+    runner.say("This machine has no corosync.conf, so there is no cluster to destroy.");
+    return runner.finish();
+  }
   const auto all = cluster ? cluster->sessions() : cluster.error();
   if (!all) return all.error();
   if (const auto objections = unmanaged_services(*all);
@@ -53,17 +66,19 @@ base::Result<int> destroy(const Invocation& invocation) {
   std::erase(time, ':');
   const std::string path =
       base::cat("/var/backups/systole-", time.substr(0, time.find('.')), ".tar.gz");
-  if (done) done = backups::make_backup(*cluster, path, runner);
-  if (done) done = machines::stop_nodes(*all, runner);
+  const auto saves = done ? has_configuration(*all->back()) : done.error();
+  if (!saves) return saves.error();
+  if (*saves) done = backups::make_backup(*cluster, path, runner);
+  machines::Steps steps = {machines::stop_nodes(*all)};
   // This machine comes last, so that the command can be repeated.
-  for (machines::Machine* node : *all) {
-    if (done) done = machines::retire(*node, settings, runner);
-  }
+  for (machines::Machine* node : *all)
+    machines::append(steps, machines::retire(*node, settings, runner));
+  if (done) done = runner.run(steps);
   if (!done) return done.error();
   runner.say(
       "The cluster is gone. The data of its services are untouched, and their units stay "
       "disabled.");
-  runner.say(base::cat("To bring it back, run: systole restore ", path));
+  if (*saves) runner.say(base::cat("To bring it back, run: systole restore ", path));
   return runner.finish();
 }
 

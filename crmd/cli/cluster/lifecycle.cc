@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <unistd.h>
 #include "crmd/change/application.h"
 #include "crmd/cli/cluster/actions.h"
 #include "crmd/machines/running_cluster.h"
@@ -44,6 +45,17 @@ base::Result<std::vector<std::string>> objections_to_stop(const machines::Runnin
   return std::vector<std::string>();
 }
 
+/// Only a person is asked, because scripts for earlier releases do not give --yes.
+base::Result<void> confirm_full_stop(const cli::Call& call, const Sessions& all) {
+  const bool has_person =
+      ::isatty(STDIN_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0 && call.wants_text();
+  if (!call.has(kAll) || call.has(change::kYes) || !has_person) return {};
+  const auto running = machines::nodes_with(all, "pacemaker", true);
+  if (!running) return running.error();
+  if (running->empty()) return {};
+  return change::confirm("This stops all services on all nodes. Stop the cluster?");
+}
+
 }  // namespace
 
 base::Result<int> start(const Invocation& invocation) {
@@ -51,7 +63,7 @@ base::Result<int> start(const Invocation& invocation) {
   const auto chosen =
       cluster ? chosen_nodes(*cluster, invocation, invocation.call.has(kAll)) : cluster.error();
   if (!chosen) return chosen.error();
-  const auto started = cluster->start(*chosen, invocation.runner);
+  const auto started = invocation.runner.run({cluster->start(*chosen)});
   const auto seen = started ? machines::observe(*chosen->front()) : started.error();
   if (!seen) return seen.error();
   invocation.runner.say(seen->view.cluster.quorate
@@ -72,7 +84,8 @@ base::Result<int> stop(const Invocation& invocation) {
     if (!objections) return objections.error();
     if (!objections->empty()) return invocation.runner.refuse(*objections);
   }
-  if (auto stopped = machines::stop_nodes(*chosen, invocation.runner); !stopped)
+  if (auto agreed = confirm_full_stop(call, *chosen); !agreed) return agreed.error();
+  if (auto stopped = invocation.runner.run({machines::stop_nodes(*chosen)}); !stopped)
     return stopped.error();
   invocation.runner.say("The nodes are stopped. They start again at boot.");
   return invocation.runner.finish();
@@ -88,7 +101,7 @@ base::Result<int> restart(const Invocation& invocation) {
       cluster ? chosen_nodes(*cluster, invocation, invocation.words.empty()) : cluster.error();
   if (!chosen) return chosen.error();
   // An interrupted run may have left a node stopped.
-  auto started = cluster->start(*chosen, invocation.runner);
+  auto started = invocation.runner.run({cluster->start(*chosen)});
   if (!started) return started.error();
   for (auto node = chosen->begin(); node != chosen->end(); ++node) {
     const auto seen = machines::observe(**node);
@@ -98,7 +111,7 @@ base::Result<int> restart(const Invocation& invocation) {
     if (!objections.empty() && !invocation.call.has(change::kForce)) {
       return invocation.runner.refuse(objections);
     }
-    if (auto done = cluster->restart(**node, invocation.runner); !done) return done.error();
+    if (auto done = invocation.runner.run(cluster->restart(**node)); !done) return done.error();
   }
   invocation.runner.say("The nodes have been restarted.");
   return invocation.runner.finish();

@@ -6,18 +6,13 @@
 #include "crmd/cli/cluster/actions.h"
 #include "crmd/cli/cluster/new_conf.h"
 #include "crmd/machines/new_node.h"
-#include "crmd/machines/retry.h"
+
+#include "crmd/cli/cluster/link_state.h"
 #include "crmd/machines/timeouts.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {
 namespace {
-
-constexpr std::uint32_t kLinkNumbers = 8;
-
-std::string address_key(std::uint32_t link) {
-  return base::cat("ring", link, "_addr");
-}
 
 /// The new address of each node, in the order of the nodelist.
 base::Result<std::vector<std::string>> read_addresses(const machines::RunningCluster& cluster,
@@ -61,24 +56,6 @@ base::Result<std::uint32_t> choose_link(const std::vector<corosync_conf::Node>& 
   return {base::Errc::kTooLarge, "Corosync allows no more than eight links"};
 }
 
-/// Whether each node reaches all others over this link.
-base::Result<void> expect_connected(const std::vector<machines::Machine*>& all,
-                                    std::uint32_t link) {
-  for (machines::Machine* node : all) {
-    const auto shown = node->run({{"corosync-cfgtool", "-n"}});
-    if (!shown) return shown.error();
-    const auto is_up = [&](std::string_view line) {
-      return base::trim(line).starts_with(base::cat("LINK: ", link, " ")) &&
-             line.find(" connected") != line.npos;
-    };
-    if (std::ranges::count_if(base::split(*shown, "\n"), is_up) + 1 >= std::ssize(all)) continue;
-    return {base::Errc::kUnreachable,
-            base::cat(node->name(), " does not reach all nodes over link ", link,
-                      "; see corosync-cfgtool -n there")};
-  }
-  return {};
-}
-
 /// With a spare link, knet must give a broken one up before the token is lost. A file that leaves
 /// this to Corosync's defaults stays so.
 base::Result<void> adapt_link_timeouts(machines::ConfSection& conf,
@@ -100,17 +77,13 @@ base::Result<std::optional<int>> publish_links(const Invocation& invocation,
   const auto adapted = adapt_link_timeouts(conf, cluster);
   const auto differing = adapted ? cluster.objections_to_publish(conf, all) : adapted.error();
   if (!differing) return differing.error();
-  if (invocation.call.has(change::kDryRun)) {
-    if (invocation.call.wants_json())
-      return {base::Errc::kUsage, "--dry-run prints a file, and has no JSON"};
-    invocation.call.print(conf.text());
-    return std::optional(0);
-  }
+  if (invocation.call.has(change::kDryRun))
+    return std::optional(invocation.runner.show_conf(conf.text()));
   objections.insert(objections.end(), differing->begin(), differing->end());
   if (!objections.empty() && !invocation.call.has(change::kForce)) {
     return std::optional(invocation.runner.refuse(objections));
   }
-  if (auto done = cluster.publish(conf, all, invocation.runner); !done) return done.error();
+  if (auto done = invocation.runner.run(cluster.publish(conf, all)); !done) return done.error();
   return std::optional<int>();
 }
 
@@ -134,8 +107,7 @@ base::Result<int> add_link(const Invocation& invocation, machines::RunningCluste
   const auto ended = publish_links(invocation, cluster, std::move(conf), all, {});
   if (!ended || ended->has_value())
     return ended ? base::Result<int>(ended->value_or(0)) : ended.error();
-  const auto works =
-      machines::retry(std::chrono::seconds(30), [&] { return expect_connected(all, *link); });
+  const auto works = await_link(all, *link);
   if (!works) return works.error();
   invocation.runner.say(base::cat("Link ", *link, " connects all nodes."));
   return invocation.runner.finish();
@@ -159,16 +131,7 @@ base::Result<int> remove_link(const Invocation& invocation, machines::RunningClu
     objections.emplace_back("no other link connects all nodes, so the cluster would split");
   }
   machines::ConfSection conf = cluster.conf();
-  for (machines::ConfSection* node : conf.section("nodelist").sections("node"))
-    node->erase(address_key(*link));
-  machines::ConfSection& totem = conf.section("totem");
-  for (const machines::ConfSection* section : totem.sections("interface")) {
-    if (section->value("linknumber") != base::cat(*link) &&
-        section->value("ringnumber") != base::cat(*link))
-      continue;
-    totem.erase_section(section);
-    break;
-  }
+  erase_link(conf, *link);
   const auto ended =
       publish_links(invocation, cluster, std::move(conf), all, std::move(objections));
   if (!ended || ended->has_value())

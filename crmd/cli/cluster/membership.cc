@@ -49,10 +49,9 @@ Result<Revision> revise(const RunningCluster& cluster, machines::ConfSection con
 Result<Revision> with_node(const RunningCluster& cluster, const corosync_conf::Node& node) {
   machines::ConfSection conf = cluster.conf();
   const corosync_conf::Node* known = cluster.find(node.name);
-  const auto same_address = [](const auto& a, const auto& b) { return a.second == b.second; };
   if (known == nullptr) {
     if (auto added = append_node(conf, node); !added) return added.error();
-  } else if (!std::ranges::equal(known->links, node.links, same_address)) {
+  } else if (!has_addresses_of(*known, node)) {
     return {Errc::kUsage, cat("there are two nodes with the name ", node.name)};
   }
   return revise(cluster, std::move(conf));
@@ -68,20 +67,23 @@ Result<void> copy_sbd(Machine& from, Machine& to) {
 }
 
 /// The new node has got the sbd disks of the others, so their fence device can fence it too.
-Result<void> extend_sbd_host_lists(Machine& member, const machines::Observation& seen,
-                                   const std::string& name, machines::Runner& runner) {
+machines::Steps extend_sbd_host_lists(Machine& member, const machines::Observation& seen,
+                                      const std::string& name) {
+  machines::Steps steps;
   const xml::Element configuration = seen.cib.document.root().first_child("configuration");
   for (const xml::Element device : change::elements_in(configuration)) {
     if (!device.is("primitive") || device.attribute("type") != "fence_sbd") continue;
     const auto list = change::value_of(device, change::kInstance, "pcmk_host_list");
     if (!list || std::ranges::count(base::split(*list, " ,;\t"), name) > 0) continue;
-    runner.change(cat("Adding ", name, " to the fence device ", device.id(), "."));
-    const auto done = member.run(
-        {{"crm_resource", cat("--resource=", device.id()), "--set-parameter=pcmk_host_list",
-          cat("--parameter-value=", *list, " ", name)}});
-    if (!done) return done.error();
+    const auto set_to = [&](std::string_view value) {
+      return machines::Job{{"crm_resource", cat("--resource=", device.id()),
+                            "--set-parameter=pcmk_host_list", cat("--parameter-value=", value)}};
+    };
+    steps.push_back(
+        machines::job_step(cat("Adding ", name, " to the fence device ", device.id(), "."), member,
+                           set_to(cat(*list, " ", name)), set_to(*list)));
   }
-  return {};
+  return steps;
 }
 
 /// Why the quorum device or sbd would not fit the larger cluster, as clauses.
@@ -136,21 +138,22 @@ Result<void> copy_cluster_files(Machine& member, Machine& newcomer, machines::Ru
               : done;
 }
 
-Result<void> equip(Machine& member, const machines::NewNode& newcomer, const Revision& revision,
-                   machines::Runner& runner) {
-  if (newcomer.state == machines::NewNode::State::kRunning) return {};
+Result<machines::Steps> equip(Machine& member, const machines::NewNode& newcomer,
+                              const Revision& revision, machines::Runner& runner) {
+  if (newcomer.state == machines::NewNode::State::kRunning) return machines::Steps();
   Machine& session = *newcomer.session;
   const auto key = member.read(machines::kKeyPath);
   if (!key) return key.error();
-  runner.change(cat("Writing the key and corosync.conf on ", session.name(), "."));
-  Result<void> done;
-  if (newcomer.state == machines::NewNode::State::kUnused) done = machines::clear_machine(session);
-  if (done && revision.settings.device) done = copy_certificate(member, session);
-  if (done) done = copy_sbd(member, session);
-  if (done) done = copy_cluster_files(member, session, runner);
-  return done ? machines::install_cluster_files(session, key->value_or(""), revision.conf.text(),
-                                                revision.settings)
-              : done;
+  machines::Steps steps = {machines::clear_step(
+      cat("Writing the key and corosync.conf on ", session.name(), "."), newcomer)};
+  if (revision.settings.device)
+    steps.push_back({.run = [&] { return copy_certificate(member, session); }});
+  steps.push_back({.run = [&] { return copy_sbd(member, session); }});
+  steps.push_back(
+      machines::passive_step([&] { return copy_cluster_files(member, session, runner); }));
+  machines::append(steps, machines::install_cluster_files(session, key->value_or(""),
+                                                          revision.conf.text(), revision.settings));
+  return steps;
 }
 
 Result<void> advise_on_fencing(Machine& member, const std::string& name, machines::Runner& runner) {
@@ -245,16 +248,15 @@ class Removal {
   }
 
   Result<void> take_out() {
-    if (target_ != nullptr) {
-      if (auto retired = machines::retire(*target_, cluster_.settings(), runner_); !retired)
-        return retired;
+    machines::Steps steps;
+    if (target_ != nullptr) steps = machines::retire(*target_, cluster_.settings(), runner_);
+    machines::append(steps, cluster_.publish(revision_.conf, others_));
+    if (has_entry_) {
+      steps.push_back(machines::job_step(cat("Removing ", name_, " from the configuration."),
+                                         *others_.back(),
+                                         {{"crm_node", "--force", "--remove", name_}}));
     }
-    if (auto done = cluster_.publish(revision_.conf, others_, runner_); !done || !has_entry_) {
-      return done;
-    }
-    runner_.change(cat("Removing ", name_, " from the configuration."));
-    const auto forgotten = others_.back()->run({{"crm_node", "--force", "--remove", name_}});
-    return forgotten ? Result<void>() : forgotten.error();
+    return runner_.run(steps);
   }
 
  private:
@@ -296,12 +298,8 @@ Result<int> add(const Invocation& invocation) {
   auto cluster = node ? RunningCluster::open(invocation.call) : node.error();
   const auto revision = cluster ? with_node(*cluster, *node) : cluster.error();
   if (!revision) return revision.error();
-  if (invocation.call.has(change::kDryRun)) {
-    if (invocation.call.wants_json())
-      return {Errc::kUsage, "--dry-run prints a file, and has no JSON"};
-    invocation.call.print(revision->conf.text());
-    return 0;
-  }
+  if (invocation.call.has(change::kDryRun))
+    return invocation.runner.show_conf(revision->conf.text());
   machines::Runner& runner = invocation.runner;
   runner.say(cat("Checking the cluster and ", node->name, "."));
   const auto seen = cluster->require_online(node->name);
@@ -336,11 +334,12 @@ Result<int> add(const Invocation& invocation) {
     runner.say(cat("With this node, Corosync's token timeout is ", revision->settings.token.count(),
                    " ms and its consensus timeout ", revision->settings.consensus.count(), " ms."));
   }
-  Result<void> done = equip(*members->back(), {*node, session->get(), *state}, *revision, runner);
-  if (done) done = cluster->publish(revision->conf, *members, runner);
-  if (done) done = extend_sbd_host_lists(*members->back(), *seen, node->name, runner);
-  if (done)
-    done = machines::start_nodes({members->back(), session->get()}, revision->settings, runner);
+  auto steps = equip(*members->back(), {*node, session->get(), *state}, *revision, runner);
+  if (!steps) return steps.error();
+  machines::append(*steps, cluster->publish(revision->conf, *members));
+  machines::append(*steps, extend_sbd_host_lists(*members->back(), *seen, node->name));
+  steps->push_back(machines::start_nodes({members->back(), session->get()}, revision->settings));
+  Result<void> done = runner.run(*steps);
   if (!done) return done.error();
   runner.say(cat(node->name, " is online."));
   if (done = advise_on_fencing(*members->back(), node->name, runner); !done) return done.error();

@@ -24,6 +24,8 @@ bool is_ipv6(const std::string& address) {
   return address.find(':') != std::string::npos;
 }
 
+}  // namespace
+
 base::Result<void> check_beside(const corosync_conf::Node& node, const corosync_conf::Node& other) {
   if (base::equal_ignoring_case(node.name, other.name)) {
     return usage(base::cat("there are two nodes with the name ", node.name));
@@ -44,8 +46,6 @@ base::Result<void> check_beside(const corosync_conf::Node& node, const corosync_
   }
   return {};
 }
-
-}  // namespace
 
 bool is_plain_name(std::string_view text) {
   const auto is_letter = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; };
@@ -153,6 +153,27 @@ base::Result<machines::ConfSection> make_conf(const NewCluster& cluster) {
   if (auto adapted = machines::adapt_to_nodelist(conf, {}); !adapted) return adapted.error();
   if (auto set = machines::set_timeouts(conf, cluster.tolerance); !set) return set.error();
   return conf;
+}
+
+bool has_addresses_of(const corosync_conf::Node& node, const corosync_conf::Node& given) {
+  return std::ranges::all_of(given.links, [&](const auto& wanted) {
+    return std::ranges::any_of(node.links,
+                               [&](const auto& link) { return link.second == wanted.second; });
+  });
+}
+
+bool has_grown_from(const corosync_conf::Settings& present,
+                    const corosync_conf::Settings& created) {
+  const auto is_kept = [&](const corosync_conf::Node& node) {
+    const auto found = std::ranges::find(present.nodes, node.name, &corosync_conf::Node::name);
+    return found != present.nodes.end() && has_addresses_of(*found, node);
+  };
+  const auto device_host = [](const corosync_conf::Settings& settings) {
+    return settings.device ? settings.device->host : "";
+  };
+  return present.cluster_name == created.cluster_name &&
+         device_host(present) == device_host(created) &&
+         std::ranges::all_of(created.nodes, is_kept);
 }
 
 void prefer_serving_node(machines::ConfSection& conf) {

@@ -1,8 +1,8 @@
 #include "crmd/cli/cluster/quorum_device.h"
 
-#include <thread>
-
+#include <algorithm>
 #include "crmd/machines/new_node.h"
+#include "crmd/machines/site.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {
@@ -65,12 +65,20 @@ base::Result<void> await_quorum_device(machines::Machine& node) {
     const auto status = node.attempt({{"corosync-qdevice-tool", "-s"}});
     if (!status) return status.error();
     if (status->out.find("\tConnected") != std::string::npos) return {};
-    std::this_thread::sleep_for(base::Milliseconds(200));
+    machines::Site::current().sleep(base::Milliseconds(200));
   }
   return {
       base::Errc::kTimeout,
       base::cat(node.name(), " cannot reach the quorum device. Check its TCP port 5403, and run ",
                 "on the node: journalctl -u corosync-qdevice")};
+}
+
+bool has_other_device_timeouts(machines::Machine& node, const corosync_conf::QuorumDevice& wanted) {
+  const std::string status = node.run({{"corosync-qdevice-tool", "-s", "-v"}}).value_or("");
+  return std::ranges::any_of(base::split(status, "\n"), [&](std::string_view line) {
+    return line.starts_with("Sync HB interval:") &&
+           !line.ends_with(base::cat("\t", wanted.sync_timeout.count(), "ms"));
+  });
 }
 
 }  // namespace systole::crmd::cluster_command

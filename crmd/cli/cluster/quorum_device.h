@@ -21,4 +21,7 @@ base::Result<void> copy_certificate(machines::Machine& from, machines::Machine& 
 /// Waits until the quorum device of `node` is connected.
 base::Result<void> await_quorum_device(machines::Machine& node);
 
+/// Whether corosync-qdevice runs on `node`, but not with the timeouts of `wanted`.
+bool has_other_device_timeouts(machines::Machine& node, const corosync_conf::QuorumDevice& wanted);
+
 }  // namespace systole::crmd::cluster_command

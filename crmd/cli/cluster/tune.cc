@@ -40,6 +40,7 @@ class Tuning {
     if (!sbd) return sbd.error();
     wanted_ = *std::move(wanted);
     all_ = *std::move(all);
+    find_outdated_devices();
     auto differing = cluster_.objections_to_publish(conf_, all_);
     if (!differing) return differing.error();
     objections_ = *std::move(differing);
@@ -67,7 +68,7 @@ class Tuning {
     const auto review = [this](change::Preview& preview, change::Review& found) {
       found.objections = objections_;
       found.interrupts = !restarted_.empty();
-      found.has_work = found.interrupts || !objections_.empty() ||
+      found.has_work = found.interrupts || !objections_.empty() || !outdated_devices_.empty() ||
                        conf_.text() != cluster_.conf().text() ||
                        tolerance_ != machines::tolerance_of(cluster_.settings());
       if (found.has_work) describe(preview.warnings);
@@ -77,16 +78,12 @@ class Tuning {
   }
 
   base::Result<void> change_nodes() {
-    const auto roll_out = [this] {
-      return machines::roll_out_sbd(cluster_, restarted_, watchdog_setting(), runner_);
-    };
-    base::Result<void> done = raises_watchdog_ ? roll_out() : base::Result<void>();
-    const bool changes_device = wanted_.device != cluster_.settings().device;
-    if (done) done = cluster_.publish(conf_, all_, runner_);
-    for (machines::Machine* node : all_) {
-      if (done && changes_device) done = restart_quorum_device(*node);
-    }
-    return done && !raises_watchdog_ ? roll_out() : done;
+    machines::Steps steps = cluster_.publish(conf_, all_);
+    for (machines::Machine* node : outdated_devices_)
+      machines::append(steps, restart_quorum_device(*node));
+    const machines::Steps sbd = machines::roll_out_sbd(cluster_, restarted_, watchdog_setting());
+    steps.insert(raises_watchdog_ ? steps.begin() : steps.end(), sbd.begin(), sbd.end());
+    return runner_.run(steps);
   }
 
   change::Change last_change() const {
@@ -124,10 +121,19 @@ class Tuning {
   }
 
   /// It reads its timeouts only when it starts. All nodes are online, so quorum holds without it.
-  base::Result<void> restart_quorum_device(machines::Machine& node) {
-    runner_.change(base::cat("Restarting corosync-qdevice on ", node.name(), "."));
-    const auto done = node.run({{"systemctl", "restart", "corosync-qdevice"}});
-    return done ? await_quorum_device(node) : done.error();
+  static machines::Steps restart_quorum_device(machines::Machine& node) {
+    return {machines::job_step(base::cat("Restarting corosync-qdevice on ", node.name(), "."), node,
+                               {{"systemctl", "restart", "corosync-qdevice"}}),
+            machines::passive_step([&node] { return await_quorum_device(node); })};
+  }
+
+  /// An earlier run may have written corosync.conf, and failed before the restarts.
+  void find_outdated_devices() {
+    for (machines::Machine* node : all_) {
+      if (wanted_.device != cluster_.settings().device ||
+          (wanted_.device && has_other_device_timeouts(*node, *wanted_.device)))
+        outdated_devices_.push_back(node);
+    }
   }
 
   void describe(std::vector<std::string>& warnings) const {
@@ -164,6 +170,7 @@ class Tuning {
   corosync_conf::Settings wanted_;
   std::vector<machines::Machine*> all_;
   std::vector<machines::Machine*> restarted_;  ///< for a new watchdog timeout
+  std::vector<machines::Machine*> outdated_devices_;
   std::vector<std::string> objections_;
   bool fences_by_watchdog_ = false;
   bool raises_watchdog_ = false;

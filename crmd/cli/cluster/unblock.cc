@@ -1,11 +1,12 @@
 // systole cluster unblock. Decision 0048 explains why it is safe.
 
+#include <thread>
 #include "crmd/change/application.h"
 #include "crmd/cli/cluster/actions.h"
 #include "crmd/cli/cluster/votes.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/node_names.h"
-#include "crmd/fences/node_fencer.h"
+#include "crmd/fences/fencer.h"
 #include "crmd/fences/questions.h"
 #include "crmd/machines/retry.h"
 #include "crmd/machines/running_cluster.h"
@@ -57,10 +58,7 @@ class Unblocking {
     mirrors::LoneCopies mirrors(call_);
     base::Result<void> done =
         fences::ask_with_mirrors(call_, question(names), absent, mirrors, runner_);
-    for (const std::string& name : absent) {
-      if (done) done = ensure_off(name);
-    }
-    if (done) done = gain_quorum();
+    if (done) done = go_on_without(absent, "off");
     if (done) done = fences::start_mirrors(call_, absent, mirrors, runner_);
     if (!done) return done.error();
     runner_.say(base::cat("The cluster goes on without ", names, "; see systole status."));
@@ -75,13 +73,20 @@ class Unblocking {
     const std::vector<std::string> absent = awaited_nodes();
     if (votes_.quorate || absent.size() != 1 || !may_go_on_alone(absent.front())) return 0;
     // The peer may only be slow to boot, so it is not left off. It waits for all nodes again.
-    base::Result<void> done =
-        ensure_off(absent.front(), status_.options.fence_with_off ? "off" : "reboot");
-    if (done) done = gain_quorum();
+    const auto done = go_on_without(absent, status_.options.fence_with_off ? "off" : "reboot");
     return done ? runner_.finish() : base::Result<int>(done.error());
   }
 
  private:
+  base::Result<void> go_on_without(const std::vector<std::string>& absent,
+                                   const std::string& action) {
+    machines::Steps steps;
+    steps.reserve(absent.size() + 1);
+    for (const std::string& name : absent) steps.push_back(ensure_off(name, action));
+    steps.push_back({.plan = [this] { return gain_quorum(); }});
+    return runner_.run(steps);
+  }
+
   base::Result<int> start_waiting_mirrors() {
     mirrors::LoneCopies mirrors(call_);
     base::Result<void> done = fences::ask_with_mirrors(call_, "", {}, mirrors, runner_);
@@ -150,9 +155,6 @@ class Unblocking {
   }
 
   base::Result<void> suspend_device() {
-    runner_.change(
-        "Taking the vote from the quorum device. When all nodes are back, restore it with: "
-        "corosync-cfgtool -R && systole cluster start --all");
     // The daemon would fail until systemd refuses to start it. It need not be run by systemd.
     const auto stopped = own_.attempt({{"systemctl", "stop", "corosync-qdevice"}});
     if (!stopped && stopped.error().code != base::Errc::kNoSuchFile) return stopped.error();
@@ -166,16 +168,22 @@ class Unblocking {
                      ".\nSwitch off ", names, ", and run the services here?");
   }
 
-  base::Result<void> ensure_off(const std::string& name, const std::string& action = "off") {
+  machines::Step ensure_off(const std::string& name, const std::string& action) {
     if (call_.has(kConfirm)) {
-      runner_.change(base::cat("Recording that ", name, " is off."));
-      return fences::confirm_off(name);
+      return {.description = base::cat("Recording that ", name, " is off."),
+              .run = [name] { return fences::Fencer::current().confirm(name); }};
     }
-    if (!is_unclean(name) && fences::was_confirmed_off(name, kConfirmationLasts)) {
+    const auto is_confirmed = [this, name]() -> base::Result<bool> {
+      if (is_unclean(name) || !fences::was_confirmed_off(name, kConfirmationLasts)) return false;
       runner_.say(base::cat(name, " has just been confirmed to be off."));
-      return {};
-    }
-    runner_.change(base::cat(action == "off" ? "Switching off " : "Resetting ", name, "."));
+      return true;
+    };
+    return {.description = base::cat(action == "off" ? "Switching off " : "Resetting ", name, "."),
+            .is_done = is_confirmed,
+            .run = [this, name, action] { return fence(name, action); }};
+  }
+
+  base::Result<void> fence(const std::string& name, const std::string& action) const {
     // After a reboot behind a broken network, the absent nodes could gain quorum of their own.
     const auto fenced =
         fences::fence_now(name, action, status_.options,
@@ -187,28 +195,36 @@ class Unblocking {
   }
 
   /// Changes only Corosync's memory. Corosync raises the expected votes again as nodes join.
-  base::Result<void> gain_quorum() {
+  base::Result<machines::Steps> gain_quorum() {
     const auto now = read_votes(own_);
     if (!now) return now.error();
-    if (now->quorate) return {};
+    machines::Steps steps;
+    if (now->quorate) return steps;
     // A node that has left in the meantime has not been fenced.
     if (now->members != votes_.members) {
       return {base::Errc::kBusy, "a node has joined or left, so the quorum was not changed"};
     }
     if (is_outvoted_by_device()) {
-      if (auto suspended = suspend_device(); !suspended) return suspended;
+      steps.push_back({.description =
+                           "Taking the vote from the quorum device. When all nodes are back, "
+                           "restore it with: corosync-cfgtool -R && systole cluster start --all",
+                       .run = [this] { return suspend_device(); }});
     }
     if (now->present < now->needed) {
-      runner_.change(base::cat("Lowering the expected votes to ", now->present, "."));
-      const auto done = own_.run({{"corosync-quorumtool", "-e", base::cat(now->present)}});
-      if (!done) return done.error();
+      steps.push_back(
+          machines::job_step(base::cat("Lowering the expected votes to ", now->present, "."), own_,
+                             {{"corosync-quorumtool", "-e", base::cat(now->present)}}));
     }
     if (settings_.wait_for_all || now->present >= now->needed) {
-      runner_.change("Ending Corosync's wait for all nodes.");
-      const auto done =
-          own_.run({{"corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1"}});
-      if (!done) return done.error();
+      steps.push_back(machines::job_step(
+          "Ending Corosync's wait for all nodes.", own_,
+          {{"corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1"}}));
     }
+    steps.push_back(machines::passive_step([this] { return await_quorum(); }));
+    return steps;
+  }
+
+  base::Result<void> await_quorum() {
     return machines::retry(kQuorumTimeout, [this]() -> base::Result<void> {
       const auto seen = machines::observe(own_);
       if (!seen) return seen.error();

@@ -3,6 +3,7 @@
 #include "crmd/cli/fence/manual.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/fences/ask_fencer.h"
+#include "crmd/fences/fencer.h"
 #include "crmd/fences/result_text.h"
 #include "crmd/machines/connector.h"
 #include "lib/base/strings.h"
@@ -23,8 +24,8 @@ constexpr std::string_view kFenceHelp =
 base::Result<void> test_fencing(cli::Call& call, change::Application& application) {
   const auto cib = application.source().read_cib();
   if (!cib) return cib.error();
-  const auto test =
-      fences::ask_fencer(facts::cluster_nodes(*cib->snapshot), std::chrono::seconds(20));
+  const auto test = fences::Fencer::current().test(facts::cluster_nodes(*cib->snapshot),
+                                                   std::chrono::seconds(20));
   if (!test) return {test.error().code, "the device is configured, but " + test.error().message};
   if (call.wants_text()) call.print("\n" + fences::result_text(*test, call.terminal()));
   for (const model::FenceTestTarget& target : test->targets) {
@@ -82,7 +83,10 @@ base::Result<int> run_fence(cli::Call& call) {
   if (!change) return runner.explain(change.error());
   change->prepare = [&runner, own = change->prepare](const change::Preview& preview) {
     auto prepared = own ? own(preview) : base::Result<void>();
-    if (prepared && !preview.changes.empty()) runner.change("Changing the configuration.");
+    if (prepared && !preview.changes.empty()) {
+      runner.note_change();
+      runner.say("Changing the configuration.");
+    }
     return prepared;
   };
   const auto done = application->run(*change);

@@ -25,9 +25,11 @@ base::Result<void> fence_by_hand(const cli::Call& call, const policy::Status& st
                                              may_race ? " after the fence delay" : " at once",
                                              ", without stopping its services. Fence it?"));
   if (!done) return done;
-  runner.change(base::cat("Fencing ", name, "."));
-  done = fences::fence_now(name, stays_off ? "off" : "reboot", status.options,
-                           may_race ? fences::Delays::kKept : fences::Delays::kSkipped);
+  const auto fence = [&] {
+    return fences::fence_now(name, stays_off ? "off" : "reboot", status.options,
+                             may_race ? fences::Delays::kKept : fences::Delays::kSkipped);
+  };
+  done = runner.run({{.description = base::cat("Fencing ", name, "."), .run = fence}});
   if (!done) {
     return {done.error().code,
             base::cat(done.error().message, "\nRepair the fence device. Or power the node off, ",
@@ -45,8 +47,8 @@ base::Result<void> confirm_by_hand(const cli::Call& call, const policy::Status& 
                                                         mirrors, runner)
                              : fences::ask_unless_yes(call, fences::power_question(name));
   if (!done) return done;
-  runner.change(base::cat("Recording that ", name, " is off."));
-  done = fences::confirm_off(name);
+  done = runner.run({{.description = base::cat("Recording that ", name, " is off."),
+                      .run = [&] { return fences::confirm_off(name); }}});
   return done ? fences::start_mirrors(call, {name}, mirrors, runner) : done;
 }
 

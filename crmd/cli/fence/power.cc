@@ -13,6 +13,7 @@
 #include "crmd/fences/profiles.h"
 #include "crmd/fences/race.h"
 #include "crmd/machines/running_cluster.h"
+#include "crmd/machines/site.h"
 #include "fencing/core/profile.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/strings.h"
@@ -254,12 +255,12 @@ corosync_conf::Settings settings_of(const facts::Source& source, const model::Sn
 Result<ocf::Metadata> read_fence_metadata(const std::string& agent) {
   const ocf::AgentName name{"stonith", "", agent};
   const auto path = ocf::agent_path(name);
-  if (!path || ::access(path->c_str(), X_OK) != 0) {
+  const auto text = machines::Site::current().agent_metadata(name);
+  if (!text && (!path || ::access(path->c_str(), X_OK) != 0)) {
     return {
         Errc::kNoSuchFile,
         cat(agent, " is not installed; 'stonith_admin --list-installed' lists the fence agents")};
   }
-  const auto text = ocf::read_metadata_text(name, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"});
   return text ? ocf::parse_metadata(*text) : text.error();
 }
 

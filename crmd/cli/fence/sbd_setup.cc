@@ -137,17 +137,18 @@ class SbdSetup {
   }
 
   base::Result<void> prepare() {
+    machines::Steps steps;
+    steps.reserve(blank_disks_.size() + disks_.size());
     for (const std::string& disk : blank_disks_) {
-      runner_.change(base::cat("Formatting ", disk, "."));
-      const auto made =
-          all_.back()->run({{"sbd", "-d", disk, "-1", base::cat(timeouts_.watchdog.count()), "-4",
-                             base::cat(timeouts_.reset.count()), "create"}});
-      if (!made) return made.error();
+      steps.push_back(
+          machines::job_step(base::cat("Formatting ", disk, "."), *all_.back(),
+                             {{"sbd", "-d", disk, "-1", base::cat(timeouts_.watchdog.count()), "-4",
+                               base::cat(timeouts_.reset.count()), "create"}}));
     }
-    for (const std::string& disk : disks_) {
-      if (auto shared = expect_shared(disk); !shared) return shared;
-    }
-    return machines::roll_out_sbd(cluster_, restarted_, settings(), runner_);
+    for (const std::string& disk : disks_)
+      steps.push_back(machines::passive_step([this, disk] { return expect_shared(disk); }));
+    machines::append(steps, machines::roll_out_sbd(cluster_, restarted_, settings()));
+    return runner_.run(steps);
   }
 
  private:

@@ -63,13 +63,13 @@ class Conversion {
       return {base::Errc::kBusy, base::cat("the cluster has not stopped the mirror on ",
                                            end.node->name(), "; end any maintenance first")};
     }
-    runner_.change(base::cat("Writing ", mirrors::resource_path(name_), " on both nodes."));
-    base::Result<void> done;
-    for (const mirrors::End& end : ends_) {
-      if (done)
-        done = mirrors::write_resource_file(*end.node, name_, mirrors::for_native_agent(end.text));
-    }
-    return done;
+    const std::string path = mirrors::resource_path(name_);
+    const auto write = [&](std::string description, const mirrors::End& end) {
+      return machines::write_step(std::move(description), *end.node, {.path = path, .mode = 0600},
+                                  mirrors::for_native_agent(end.text));
+    };
+    return runner_.run(
+        {write(base::cat("Writing ", path, " on both nodes."), ends_[0]), write("", ends_[1])});
   }
 
   base::Result<bool> start() {

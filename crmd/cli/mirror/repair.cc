@@ -1,5 +1,6 @@
 // systole mirror replace and discard.
 
+#include <algorithm>
 #include "crmd/change/editing.h"
 #include "crmd/change/temporary.h"
 #include "crmd/cli/mirror/actions.h"
@@ -96,24 +97,17 @@ class Repair {
   base::Result<void> replace() {
     const mirrors::RepairHold own(target_, name_);
     const mirrors::RepairHold other(*keeper_, name_);
-    base::Result<void> done;
-    if (!has_metadata_) {
-      runner_.change(base::cat("Writing DRBD's metadata to ", disk_.title, "."));
-      if (!state_.disk.empty() && state_.disk != "Diskless") {
-        done = mirrors::drbdadm(target_, name_, {"detach"});
-      }
-      const std::string text = mirrors::with_disk(text_, target_.name(), disk_.path);
-      if (done) done = mirrors::write_resource_file(*keeper_, name_, text);
-      if (done) done = mirrors::write_resource_file(target_, name_, text);
-      const auto disk = done ? mirrors::inspect_disk(target_, disk_.path) : done.error();
-      done = disk ? mirrors::require_blank(*disk) : disk.error();
-      if (done) done = mirrors::drbdadm(target_, name_, {"create-md", "--force"});
-    }
-    if (!done) return done;
-    runner_.change("Connecting the disks.");
-    done = mirrors::bring_up(*keeper_, name_);
-    if (done) done = mirrors::bring_up(target_, name_);
-    return done ? mirrors::await_connection(target_, name_) : done;
+    return runner_.run(
+        {{.description = base::cat("Writing DRBD's metadata to ", disk_.title, "."),
+          .is_done = [this] { return has_metadata_; },
+          .run = [this] { return write_metadata(); }},
+         {.description = "Connecting the disks.", .run = [this] { return connect_disks(); }}});
+  }
+
+  /// Whether the disk is a copy that is current or is catching up.
+  bool is_replaced() const {
+    return has_metadata_ && state_.connection == "Connected" &&
+           (state_.disk == "UpToDate" || state_.replication == "SyncTarget");
   }
 
   base::Result<void> check_split(bool has_split_brain) const {
@@ -144,7 +138,12 @@ class Repair {
 
   /// The target must have been demoted.
   base::Result<void> discard() {
-    runner_.change(base::cat("Discarding the changes of ", target_.name(), "."));
+    return runner_.run(
+        {{.description = base::cat("Discarding the changes of ", target_.name(), "."),
+          .run = [this] { return resync_target(); }}});
+  }
+
+  base::Result<void> resync_target() {
     const mirrors::RepairHold own(target_, name_);
     const mirrors::RepairHold other(*keeper_, name_);
     // Without a primary, a new connection would not begin a resync.
@@ -180,6 +179,24 @@ class Repair {
   const std::string& target() const { return target_.name(); }
 
  private:
+  base::Result<void> write_metadata() {
+    base::Result<void> done;
+    if (!state_.disk.empty() && state_.disk != "Diskless")
+      done = mirrors::drbdadm(target_, name_, {"detach"});
+    const std::string text = mirrors::with_disk(text_, target_.name(), disk_.path);
+    if (done) done = mirrors::write_resource_file(*keeper_, name_, text);
+    if (done) done = mirrors::write_resource_file(target_, name_, text);
+    const auto disk = done ? mirrors::inspect_disk(target_, disk_.path) : done.error();
+    done = disk ? mirrors::require_blank(*disk) : disk.error();
+    return done ? mirrors::drbdadm(target_, name_, {"create-md", "--force"}) : done;
+  }
+
+  base::Result<void> connect_disks() {
+    base::Result<void> done = mirrors::bring_up(*keeper_, name_);
+    if (done) done = mirrors::bring_up(target_, name_);
+    return done ? mirrors::await_connection(target_, name_) : done;
+  }
+
   /// A verify has found them.
   bool has_differences() const { return state_.is_in_sync() && keeper_state_.out_of_sync_kib > 0; }
 
@@ -197,12 +214,26 @@ class Repair {
 constexpr std::string_view kCatchingUp =
     "The copy is catching up; systole status shows how far it is.";
 
+bool has_fail_count(xml::Element cib, const std::string& clone, const std::string& node) {
+  const auto resource = change::find_resource(cib.first_child("configuration"), clone);
+  const xml::Element primitive = resource ? resource->first_child("primitive") : xml::Element();
+  if (!primitive) return false;
+  const std::string prefix = base::cat("fail-count-", primitive.id(), "#");
+  return std::ranges::any_of(change::elements_in(cib), [&](xml::Element state) {
+    return state.is("node_state") && state.attribute("uname") == node &&
+           std::ranges::any_of(change::elements_in(state), [&](xml::Element pair) {
+             return pair.attribute_or("name", "").starts_with(prefix);
+           });
+  });
+}
+
 base::Result<int> run_replace(change::Application& application, Repair& repair,
                               const std::string& clone, const std::string& disk) {
   if (auto checked = repair.check_replacement(disk); !checked) return checked.error();
   const auto review = [&](change::Preview& preview, change::Review& found) {
-    found.has_work = true;
-    preview.warnings.push_back(repair.replacement_text());
+    found.has_work =
+        !repair.is_replaced() || has_fail_count(preview.cib.root(), clone, repair.target());
+    if (found.has_work) preview.warnings.push_back(repair.replacement_text());
     return base::Result<void>();
   };
   const auto prepare = [&](const change::Preview&) {

@@ -1,5 +1,4 @@
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -11,7 +10,9 @@
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/process/child.h"
-#include "lib/process/file.h"
+
+#include "crmd/machines/corosync_key.h"
+#include "crmd/machines/site.h"
 #include "lib/process/find_program.h"
 #include "lib/text/masking.h"
 
@@ -94,7 +95,8 @@ bool is_public(const std::string& path) {
 /// One run of the command.
 class Synchronization {
  public:
-  Synchronization(cli::Call& call, machines::Runner& runner) : call_(call), runner_(runner) {}
+  Synchronization(cli::Call& call, machines::Runner& runner, Machine& own)
+      : call_(call), runner_(runner), own_(own) {}
 
   /// Shows how the node differs, and notes what has to be copied.
   Result<void> compare(Machine& node, const std::string& path, const std::vector<FileInfo>& own) {
@@ -130,27 +132,46 @@ class Synchronization {
 
   bool has_copies() const { return !copies_.empty() || !removals_.empty(); }
 
-  Result<void> copy() {
-    for (const auto& [node, file] : removals_) {
-      runner_.change(cat("Removing ", file.path, " on ", node->name(), "."));
-      if (auto moved = node->move_aside(file.path); !moved) return moved;
+  /// Whether a file at or below `path` is copied or removed.
+  bool changes(const std::string& path) const {
+    const auto is_inside = [&](const Copy& each) { return lies_in(each.file.path, path); };
+    return std::ranges::any_of(copies_, is_inside) || std::ranges::any_of(removals_, is_inside);
+  }
+
+  machines::Steps steps() const {
+    machines::Steps all;
+    all.reserve(removals_.size() + copies_.size());
+    for (const Copy& each : removals_) {
+      all.push_back(
+          {.description = cat("Removing ", each.file.path, " on ", each.node->name(), "."),
+           .run = [&each] { return each.node->move_aside(each.file.path); }});
     }
-    for (const auto& [node, file] : copies_) {
-      const auto content = file.kind == Kind::kFile
-                               ? process::read_file(file.path, machines::kLargestFile)
-                               : std::string();
-      if (!content) return content.error();
-      runner_.change(cat("Writing ", file.path, " on ", node->name(), "."));
-      if (auto written = node->write(file, *content); !written) return written;
-    }
-    if (has_copies()) {
-      const Machine& any = *(copies_.empty() ? removals_ : copies_).front().node;
-      runner_.say(cat("Each node keeps what was replaced in ", any.backup_folder(), "."));
-    }
-    return {};
+    for (const Copy& each : copies_)
+      all.push_back({.plan = [this, &each] { return plan_copy(each); }});
+    return all;
   }
 
  private:
+  Result<machines::Steps> plan_copy(const Copy& copy) const {
+    // A step that can be taken back keeps both versions of its file in memory.
+    constexpr std::size_t kLargestReversible = 64U << 10U;
+    const bool is_file = copy.file.kind == Kind::kFile;
+    const auto content = is_file ? own_.read(copy.file.path) : std::optional<std::string>("");
+    if (!content) return content.error();
+    if (!content->has_value())
+      return {Errc::kNoSuchFile, cat(copy.file.path, " has just been deleted on this node")};
+    const std::string text = content->value_or("");
+    const std::string description = cat("Writing ", copy.file.path, " on ", copy.node->name(), ".");
+    if (!is_file || text.size() > kLargestReversible) {
+      return machines::Steps{{.description = description,
+                              .run = [&copy, text] { return copy.node->write(copy.file, text); }}};
+    }
+    machines::Step step = machines::write_step(description, *copy.node, copy.file, text);
+    // The file may differ only in its owner or mode.
+    step.is_done = nullptr;
+    return machines::Steps{step};
+  }
+
   /// A file may be protected only by a folder above it, so the node must have that folder too.
   Result<void> compare_folder(Machine& node, const std::filesystem::path& path) {
     const auto is_noted = [&](const Copy& each) {
@@ -158,7 +179,7 @@ class Synchronization {
     };
     if (!path.has_relative_path() || std::ranges::any_of(copies_, is_noted)) return {};
     const auto above = compare_folder(node, path.parent_path());
-    const auto own = above ? machines::list_files(path, machines::Depth::kItself) : above.error();
+    const auto own = above ? own_.list(path, machines::Depth::kItself) : above.error();
     const auto theirs = own ? node.list(path, machines::Depth::kItself) : own.error();
     if (!theirs) return theirs.error();
     if (own->empty()) return {};
@@ -194,6 +215,7 @@ class Synchronization {
 
   cli::Call& call_;
   machines::Runner& runner_;
+  Machine& own_;
   std::vector<Copy> copies_;
   std::vector<Copy> removals_;
 };
@@ -234,7 +256,7 @@ Result<void> compare_all(Synchronization& work, const std::vector<Machine*>& all
     const auto contains = [&](const std::string& other) {
       return other != path && lies_in(path, other);
     };
-    const auto own = machines::list_files(path, machines::Depth::kTree);
+    const auto own = all.back()->list(path, machines::Depth::kTree);
     if (!own) return own.error();
     if (own->empty())
       return {Errc::kNoSuchFile,
@@ -248,6 +270,18 @@ Result<void> compare_all(Synchronization& work, const std::vector<Machine*>& all
   return {};
 }
 
+/// Corosync must load its key if that is copied now, or was copied by a run that then failed.
+Result<machines::Steps> plan_copies(const Synchronization& work, const std::vector<Machine*>& all,
+                                    const machines::WatchedPaths& compared,
+                                    const std::string& key) {
+  const bool covers_key =
+      std::ranges::any_of(compared, [&](const std::string& path) { return lies_in(key, path); });
+  if (!covers_key) return work.steps();
+  const auto must_load = work.changes(key) ? true : machines::has_unloaded_key(*all.back());
+  if (!must_load) return must_load.error();
+  return *must_load ? machines::key_rollout(all, work.steps()) : work.steps();
+}
+
 Result<int> synchronize(cli::Call& call, machines::Runner& runner) {
   auto paths = named_paths(call);
   auto cluster = paths ? machines::RunningCluster::open(call) : paths.error();
@@ -256,12 +290,13 @@ Result<int> synchronize(cli::Call& call, machines::Runner& runner) {
   if (!watched) return watched.error();
   if (paths->empty() && (call.has(kForget) || watched->empty()))
     return {Errc::kUsage, "name a path"};
-  Synchronization work(call, runner);
+  Synchronization work(call, runner, *all->back());
+  machines::WatchedPaths compared;
   if (call.has(kForget)) {
     std::erase_if(*watched, [&](const std::string& path) { return paths->contains(path); });
   } else {
-    if (auto done = compare_all(work, *all, paths->empty() ? *watched : *paths); !done)
-      return done.error();
+    compared = paths->empty() ? *watched : *paths;
+    if (auto done = compare_all(work, *all, compared); !done) return done.error();
     watched->merge(*paths);
     if (!work.has_copies()) runner.say("There is nothing to copy.");
   }
@@ -272,16 +307,18 @@ Result<int> synchronize(cli::Call& call, machines::Runner& runner) {
         !answer)
       return answer.error();
   }
-  if (auto copied = work.copy(); !copied) return copied.error();
-  for (Machine* node : *all) {
-    if (auto written = machines::write_watched_paths(*node, *watched); !written)
-      return written.error();
+  auto steps = plan_copies(work, *all, compared, machines::key_path(cluster->conf()));
+  if (!steps) return steps.error();
+  for (Machine* node : *all) steps->push_back(machines::write_watched_paths(*node, *watched));
+  if (auto done = runner.run(*steps); !done) return done.error();
+  if (work.has_copies()) {
+    runner.say(cat("Each node keeps what was replaced in ", all->back()->backup_folder(), "."));
   }
   return runner.finish();
 }
 
 Result<int> run_sync(cli::Call& call) {
-  if (::geteuid() != 0)
+  if (!machines::Site::current().is_root())
     return {Errc::kPermission, "only root may read and replace files on other nodes; use sudo"};
   if (!call.wants_text() && !call.has(change::kYes) && !call.has(kOnlyShow)) {
     return {Errc::kUsage, "cannot ask without text output; use --yes"};
