@@ -70,9 +70,9 @@ base::Result<void> replay(ControllerState& copy, const std::vector<std::string>&
   if (has_interlock(copy.agreement)) {
     if (!decode_shared_part(base.ledger, copy.ledger))
       return {base::Errc::kProtocol, "it is damaged"};
-    copy.ledger.rules =
-        interlock::read_rules(copy.replica.document.root().first_child("configuration"));
     copy.ledger.adopts = base.level >= base::kAdoptionLevel;
+    copy.ledger.rules = interlock::read_rules(
+        copy.replica.document.root().first_child("configuration"), copy.ledger.adopts);
     commit_rows(copy.ledger);
   }
   for (auto record = records.begin() + 1; record != records.end(); ++record) {

@@ -22,8 +22,9 @@
 namespace systole::crmd {
 namespace {
 
-interlock::Rules configured_rules(const Replica& replica) {
-  return interlock::read_rules(replica.document.root().first_child("configuration"));
+interlock::Rules configured_rules(const ControllerState& state) {
+  return interlock::read_rules(state.replica.document.root().first_child("configuration"),
+                               state.ledger.adopts);
 }
 
 interlock::Roll roll_of(const ControllerState& state) {
@@ -120,8 +121,8 @@ std::string offer_claims(ControllerState& state) {
 void merge_claims(ControllerState& state) {
   const Agreement& agreement = state.agreement;
   interlock::Ledger& ledger = state.ledger;
-  ledger.rules = configured_rules(state.replica);
   ledger.adopts = agreement.level >= base::kAdoptionLevel;
+  ledger.rules = configured_rules(state);
   state.operations.probe_pauses.clear();
   state.operations.postponed_leaves.clear();
   const std::string self = node_name(state.replica, state.self());
@@ -144,7 +145,7 @@ void update_ledger(ControllerState& state, bool configuration_changed) {
   if (state.exiting) return;
   if (configuration_changed) {
     const Maintenance before = maintenance_in(ledger.rules);
-    follow_rules(ledger, configured_rules(state.replica));
+    follow_rules(ledger, configured_rules(state));
     probe_after_maintenance(state.operation_context(), before);
   }
   if (!ledger.active) return;

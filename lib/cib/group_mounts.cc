@@ -2,6 +2,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
+#include "lib/cib/services.h"
 
 namespace systole::cib {
 namespace {
@@ -20,7 +21,7 @@ void collect_mounts(xml::Element configuration, xml::Element element,
     for (const xml::Element child : element.children())
       collect_mounts(configuration, child, directories);
   }
-  if (!base::equal_ignoring_case(element.attribute_or("type", ""), "filesystem")) return;
+  if (!traits_of(element).is_mount_agent()) return;
   const std::string_view directory =
       values_without_rules(configuration, element, "instance_attributes")["directory"];
   if (directory.starts_with('/')) directories.emplace_back(directory);

@@ -16,6 +16,11 @@ model::AgentTraits traits_of(xml::Element primitive) {
                           primitive.attribute_or("type", ""));
 }
 
+bool has_instances(xml::Element primitive) {
+  const xml::Element parent = primitive.parent();
+  return !(parent.is("group") ? parent.parent() : parent).is("resources");
+}
+
 std::vector<ServiceElements> find_services(xml::Element configuration) {
   using Shape = model::TopLevelResource::Shape;
   const xml::Element section = configuration.first_child("resources");

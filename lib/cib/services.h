@@ -11,6 +11,9 @@ namespace systole::cib {
 /// Of a `<primitive>` or `<template>`. A primitive with a template has the traits of that.
 model::AgentTraits traits_of(xml::Element primitive);
 
+/// Whether a `<primitive>` is inside a clone or a bundle.
+bool has_instances(xml::Element primitive);
+
 /// model::ServiceParts in a CIB.
 struct ServiceElements {
   xml::Element main;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "lib/base/strings.h"
+#include "lib/model/agent_traits.h"
 #include "policy/placement/references.h"
 #include "policy/status/fail_counts.h"
 #include "policy/status/queries.h"
@@ -12,9 +12,10 @@ namespace {
 
 /// Addresses, disks and mounts serve no client by themselves.
 bool is_support(const Resource& resource) {
-  const std::string type = base::to_lower(resource.agent.type);
-  return type == "ip" || type == "ipv6addr" || type.starts_with("ipaddr") || type == "filesystem" ||
-         type.ends_with(".mount") || type == "mirror" || type == "drbd" || type.starts_with("lvm");
+  using model::AgentRole;
+  const model::AgentTraits traits = model::traits_of(resource.agent);
+  return traits.is(AgentRole::kAddress) || traits.is(AgentRole::kMount) ||
+         traits.is(AgentRole::kVolume) || traits.is(AgentRole::kMirror);
 }
 
 bool has_working_program(const Status& status, RscId service, const std::set<RscId>& broken) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "lib/model/agent_traits.h"
 #include "policy/status/status.h"
 
 namespace systole::policy {
@@ -7,8 +8,8 @@ namespace systole::policy {
 /// Whether the resource is a check of `service add --check` or `--needs`. Those only observe, and
 /// run on the node itself even if they name a container.
 inline bool is_health_check(const Resource& resource) {
-  return resource.agent.provider == "systole" &&
-         (resource.agent.type == "url" || resource.agent.type == "reach");
+  const model::AgentTraits traits = model::traits_of(resource.agent);
+  return traits.is(model::AgentRole::kCheck) || traits.is(model::AgentRole::kReach);
 }
 
 /// A failed check stops before its container, and that stop ends its failure. A plan that is made

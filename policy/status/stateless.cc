@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "lib/base/strings.h"
 #include "lib/model/scalars.h"
-#include "policy/status/health_checks.h"
+#include "lib/model/stateless.h"
 #include "policy/status/node_identity.h"
 #include "policy/status/queries.h"
 #include "policy/status/unsure_states.h"
@@ -28,10 +27,11 @@ std::optional<std::int64_t> known_active_since(const model::HistoryResource& rec
 bool is_declared_stateless(const Resource& resource) {
   const auto value = resource.meta.find("stateless");
   if (!value || !model::is_true(*value)) return false;
-  return resource.is_primitive() && (resource.instance < 0 || is_health_check(resource)) &&
-         !resource.internal && !resource.allow_migrate && !resource.is_fence_device() &&
-         !resource.is_remote_connection && !resource.removed &&
-         !base::equal_ignoring_case(resource.agent.type, "filesystem");
+  return resource.is_primitive() && !resource.internal && !resource.removed &&
+         model::may_be_stateless({.traits = model::traits_of(resource.agent),
+                                  .is_instance = resource.instance >= 0,
+                                  .migrates = resource.allow_migrate,
+                                  .is_node = resource.is_remote_connection});
 }
 
 bool is_stateless(const Resource& resource) {

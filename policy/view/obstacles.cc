@@ -4,6 +4,7 @@
 #include <set>
 
 #include "lib/base/strings.h"
+#include "lib/model/agent_traits.h"
 #include "lib/model/balancer_report.h"
 #include "policy/placement/placement.h"
 #include "policy/status/queries.h"
@@ -46,13 +47,13 @@ NameSet obstruct(const NameSet& services, const NameSet& nodes, Obstacle obstacl
   return used;
 }
 
-/// The primitives with this agent of the provider systole, by their configured ids.
-std::map<std::string, RscId> primitives_of_type(const Status& status, std::string_view type) {
+/// The primitives whose native agent has this role, by their configured ids.
+std::map<std::string, RscId> primitives_with_role(const Status& status, model::AgentRole role) {
   std::map<std::string, RscId> found;
   for (std::uint32_t i = 0; i < status.resources.size(); ++i) {
     const policy::Resource& resource = status.resources[i];
-    if (resource.agent.provider == "systole" && resource.agent.type == type)
-      found.emplace(resource.base_id, RscId(i));
+    const model::AgentTraits traits = model::traits_of(resource.agent);
+    if (traits.is_native && traits.is(role)) found.emplace(resource.base_id, RscId(i));
   }
   return found;
 }
@@ -60,7 +61,7 @@ std::map<std::string, RscId> primitives_of_type(const Status& status, std::strin
 void mark_users_of_mirror(const Plan& plan, const MirrorCopy& copy, View& view) {
   const Status& status = *plan.status;
   NameSet services = {copy.mirror};
-  for (const auto& [name, id] : primitives_of_type(status, "mirror")) {
+  for (const auto& [name, id] : primitives_with_role(status, model::AgentRole::kMirror)) {
     if (parameters_on(status, id, std::nullopt).value_or("resource", "") != copy.mirror) continue;
     services.merge(dependents_of(plan, top_of(status, id, true)));
   }
@@ -101,7 +102,7 @@ void mark_obstacles(const Plan& plan, View& view) {
   for (const MirrorCopy& copy : view.mirror_copies) {
     if (blocks_writes(copy)) mark_users_of_mirror(plan, copy, view);
   }
-  for (const auto& [name, id] : primitives_of_type(*plan.status, "lvs")) {
+  for (const auto& [name, id] : primitives_with_role(*plan.status, model::AgentRole::kDirector)) {
     mark_users_of_director(plan, name, id, view);
   }
 }

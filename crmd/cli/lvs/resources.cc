@@ -5,6 +5,7 @@
 #include "agents/native/lvs/table/drain_list.h"
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
+#include "lib/cib/services.h"
 
 namespace systole::crmd::lvs_command {
 namespace {
@@ -42,11 +43,7 @@ void collect_resources(xml::Element configuration, xml::Element parent,
     if (child.is("group") || child.is("clone") || child.is("master")) {
       collect_resources(configuration, child, found);
     }
-    if (!child.is("primitive")) continue;
-    const xml::Element base = template_of(configuration, child);
-    const xml::Element agent = base ? base : child;
-    if (agent.attribute("class") == "ocf" && agent.attribute("provider") == "systole" &&
-        agent.attribute("type") == "lvs") {
+    if (child.is("primitive") && cib::traits_of(child).is(model::AgentRole::kDirector)) {
       found.push_back(read_resource(configuration, child));
     }
   }

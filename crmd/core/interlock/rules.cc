@@ -7,8 +7,10 @@
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
 #include "lib/cib/properties.h"
+#include "lib/cib/services.h"
 #include "lib/model/plan_units.h"
 #include "lib/model/scalars.h"
+#include "lib/model/stateless.h"
 #include "lib/model/voter.h"
 
 namespace systole::crmd::interlock {
@@ -96,8 +98,9 @@ std::size_t largest(const std::vector<std::string_view>& values, std::size_t uns
 
 class RuleReader {
  public:
-  explicit RuleReader(xml::Element configuration)
+  RuleReader(xml::Element configuration, bool adopts)
       : configuration_(configuration),
+        adopts_(adopts),
         properties_(configuration, configuration.first_child("crm_config"), nullptr,
                     "cluster_property_set") {}
 
@@ -201,6 +204,22 @@ class RuleReader {
     return !meta.may_be("requires", "quorum") && !meta.may_be("requires", "nothing");
   }
 
+  bool is_stateless(xml::Element primitive, const Settings& meta, const ResourceRule& rule) const {
+    if (!meta.may_be_true("stateless")) return false;
+    if (!meta.may_be("requires", "") && requires_fencing(meta)) return false;
+    const bool is_node = !meta.may_be("remote-node", "");
+    if (!adopts_) {
+      // The members that run an older release decide in exactly this way.
+      return !rule.promotable && !is_node &&
+             !base::equal_ignoring_case(rule.agent.type, "filesystem");
+    }
+    return model::may_be_stateless(
+        {.traits = model::traits_of(rule.agent),
+         .is_instance = cib::has_instances(primitive),
+         .migrates = std::ranges::all_of(meta.values("allow-migrate"), model::is_true),
+         .is_node = is_node});
+  }
+
   bool may_ignore_failure(xml::Element owner, std::string_view task) const {
     xml::Element operations = owner ? owner.first_child("operations") : owner;
     if (operations) operations = cib::resolve_reference(configuration_, operations);
@@ -233,10 +252,7 @@ class RuleReader {
     for (const std::string_view guest : meta.values("remote-node")) {
       if (!guest.empty()) rules_.remotes[std::string(guest)].machine = id;
     }
-    const bool stateless = meta.may_be_true("stateless") && !rule.promotable &&
-                           meta.may_be("remote-node", "") &&
-                           (meta.may_be("requires", "") || !requires_fencing(meta)) &&
-                           !base::equal_ignoring_case(rule.agent.type, "filesystem");
+    const bool stateless = is_stateless(primitive, meta, rule);
     if (stateless) rule.most_active = kUnlimited;
     rule.needs_fencing = rule.needs_fencing && requires_fencing(meta) && !stateless;
     rule.unmanaged =
@@ -254,6 +270,7 @@ class RuleReader {
   }
 
   xml::Element configuration_;
+  bool adopts_;
   Settings properties_;
   Rules rules_;
 };
@@ -277,8 +294,8 @@ bool is_service(const Agent& agent) {
   return agent.standard != "stonith" && !(agent.provider == "pacemaker" && agent.type == "remote");
 }
 
-Rules read_rules(xml::Element configuration) {
-  return configuration ? RuleReader(configuration).read() : Rules();
+Rules read_rules(xml::Element configuration, bool adopts) {
+  return configuration ? RuleReader(configuration, adopts).read() : Rules();
 }
 
 }  // namespace systole::crmd::interlock

@@ -43,7 +43,7 @@ class LedgerRule : public testing::Test {
         "<cib><configuration><crm_config><cluster_property_set>", properties,
         "</cluster_property_set></crm_config><resources>", resources, "</resources><constraints>",
         constraints, "</constraints></configuration></cib>"));
-    follow_rules(ledger_, read_rules(cib->root().first_child()));
+    follow_rules(ledger_, read_rules(cib->root().first_child(), ledger_.adopts));
   }
 
   /// Members that stay have the same ledger. Those that join have just booted.
@@ -347,6 +347,30 @@ TEST_F(LedgerRule, WithoutFencing_OnlyReachableNodesCount) {
   EXPECT_TRUE(passes("start db a"));
   for (const std::string& setting : {pair("requires", "nothing"), pair("stateless", "true")}) {
     configure(service("db", meta(setting)));
+    EXPECT_TRUE(passes("start db a"));
+  }
+}
+
+TEST_F(LedgerRule, Stateless_HasThePlannersExceptions_FromTheAdoptionLevelOn) {
+  const std::string stateless = pair("stateless", "true");
+  const auto with_agent = [&](const std::string& agent) {
+    return base::cat("<primitive id='db' ", agent, ">", meta(stateless), "</primitive>");
+  };
+  round({"a"}, false);
+  for (const bool adopts : {false, true}) {
+    ledger_.adopts = adopts;
+    for (const std::string& resource :
+         {with_agent("class='systemd' type='srv.mount'"),
+          with_agent("class='ocf' provider='heartbeat' type='LVM-activate'"),
+          service("db", meta(stateless + pair("allow-migrate", "true"))),
+          base::cat("<clone>", service("db", meta(stateless)), "</clone>")}) {
+      configure(resource);
+      EXPECT_EQ(passes("start db a"), !adopts) << resource;
+    }
+    configure(base::cat("<clone>", with_agent("class='ocf' provider='systole' type='reach'"),
+                        "</clone>"));
+    EXPECT_TRUE(passes("start db a"));
+    configure(base::cat("<group>", service("db", meta(stateless)), "</group>"));
     EXPECT_TRUE(passes("start db a"));
   }
 }
