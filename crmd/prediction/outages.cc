@@ -173,7 +173,7 @@ class Diagnosis {
 
 }  // namespace
 
-bool is_service(const view::View& view, view::ResourceIndex index) {
+bool has_own_outage(const view::View& view, view::ResourceIndex index) {
   const view::Resource& resource = view.resources[index];
   for (auto parent = resource.parent; parent; parent = view.resources[*parent].parent) {
     const view::Resource& outer = view.resources[*parent];
@@ -190,7 +190,7 @@ std::vector<Outage> find_outages(const Plan& plan, const view::View& view,
   Diagnosis diagnosis(plan, view, fencing_failures);
   std::vector<Outage> outages;
   for (view::ResourceIndex i = 0; i < view.resources.size(); ++i) {
-    if (is_down(view.resources[i]) && is_service(view, i)) outages.push_back(diagnosis.of(i));
+    if (is_down(view.resources[i]) && has_own_outage(view, i)) outages.push_back(diagnosis.of(i));
   }
   return outages;
 }

@@ -13,9 +13,10 @@ namespace systole::crmd::prediction {
 /// Why the fencing of each node has failed, by the node's name.
 using FencingFailures = std::map<std::string, std::string, std::less<>>;
 
-/// Whether the view's resource is a service of its own: a primitive outside of anonymous clones and
-/// bundles, an anonymous or promotable clone, or a bundle. Outages are reported for these.
-bool is_service(const policy::view::View& view, policy::view::ResourceIndex index);
+/// Whether an outage names this resource, and not its members or its parent: a primitive outside of
+/// anonymous clones and bundles, an anonymous or promotable clone, or a bundle. A service can have
+/// several of these; see policy::view::Resource::service.
+bool has_own_outage(const policy::view::View& view, policy::view::ResourceIndex index);
 
 /// The outages of a cluster that has settled. `view` was built from `plan`.
 std::vector<Outage> find_outages(const policy::Plan& plan, const policy::view::View& view,

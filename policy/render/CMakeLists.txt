@@ -24,6 +24,7 @@ systole_library(policy_render
 systole_library(policy_render_view
   SOURCES
     mirror_messages.cc
+    service_messages.cc
     view_json.cc
     view_messages.cc
     view_names.cc

@@ -5,6 +5,7 @@
 #include "lib/base/iso8601.h"
 #include "lib/cli/json.h"
 #include "policy/render/mirror_messages.h"
+#include "policy/render/service_messages.h"
 #include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
 
@@ -150,6 +151,21 @@ Json json_object(const view::View& view, const view::Resource& resource) {
           {"instances", json_value(resource.instances)}};
 }
 
+Json json_object(const view::View& view, const view::Service& service) {
+  const view::Resource& top = view.resources[service.main];
+  const auto id_of = [&](view::ResourceIndex index) { return Json(view.resources[index].id); };
+  return {{"name", service.name},
+          {"state", json_value(top.state)},
+          {"health", json_value(service.health)},
+          {"nodes", top.nodes},
+          {"addresses", service.addresses},
+          {"companions", cli::json_array(service.companions, id_of)},
+          {"mirror", json_value(service.mirror)},
+          {"mirror_summary", cli::or_null(mirror_summary(view, service))},
+          {"problems", service.problems},
+          {"notes", service_notes(view, service)}};
+}
+
 Json json_object(const view::Failure& failure) {
   return {{"resource", failure.resource},
           {"node", failure.node},
@@ -225,6 +241,7 @@ std::string view_json(const view::View& view) {
   document["planned_actions"] = json_objects(view.planned_actions);
   document["tickets"] = json_objects(view.tickets);
   document["mirror_copies"] = json_objects(view.mirror_copies);
+  document["services"] = json_objects(view.services, view);
   return cli::json_text(document);
 }
 

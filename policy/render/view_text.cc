@@ -9,6 +9,7 @@
 #include "lib/cli/local_time.h"
 #include "lib/cli/table.h"
 #include "policy/render/mirror_messages.h"
+#include "policy/render/service_messages.h"
 #include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
 #include "policy/view/without_fencing.h"
@@ -103,6 +104,39 @@ std::string next_actions_text(const view::View& view) {
         "    problems and resources may be incomplete.\n";
   }
   return text;
+}
+
+/// Scripts find a resource's line by its first word, so these rows do not begin with the name.
+/// They also avoid the word "healthy", which scripts look for in the headline.
+std::vector<Row> service_table(const view::View& view) {
+  constexpr std::size_t kMostNodesNamed = 3;
+  const auto or_dash = [](const std::string& text) { return text.empty() ? "-" : text; };
+  std::vector<Row> rows = {{"HEALTH", "SERVICE", "STATE", "NODE", "ADDRESS", "MIRROR", "NOTES"}};
+  for (const view::Service& service : view.services) {
+    const view::Resource& top = view.resources[service.main];
+    const std::string_view health = service.health == view::Health::kHealthy    ? "ok"
+                                    : service.health == view::Health::kDegraded ? "warning"
+                                                                                : "DOWN";
+    const std::string nodes = top.nodes.size() > kMostNodesNamed
+                                  ? base::cat(top.nodes.size(), " nodes")
+                                  : base::join(top.nodes, ", ");
+    rows.push_back({{health, tone_of(service.health)},
+                    service.name,
+                    name_of(top.state),
+                    or_dash(nodes),
+                    or_dash(base::join(service.addresses, ", ")),
+                    or_dash(mirror_summary(view, service)),
+                    service_notes(view, service)});
+  }
+  return rows;
+}
+
+/// The services come first, unless they would push the problems off the screen.
+std::string overview_text(const view::View& view, const cli::Terminal& terminal) {
+  constexpr std::size_t kMostLeadingServices = 15;
+  const std::string services = section_text(service_table(view), terminal);
+  const std::string problems = problems_text(view, terminal) + next_actions_text(view);
+  return view.services.size() <= kMostLeadingServices ? services + problems : problems + services;
 }
 
 /// Members do not repeat the flags that they have from their parent.
@@ -213,9 +247,9 @@ std::vector<Row> ticket_table(const view::View& view) {
 std::string view_text(const view::View& view, const cli::Terminal& terminal) {
   return base::cat(
       headline(view, terminal), version_text(view.cluster, terminal), split_text(view.cluster),
-      problems_text(view, terminal), next_actions_text(view),
-      section_text(resource_table(view), terminal), section_text(node_table(view), terminal),
-      section_text(mirror_table(view), terminal), section_text(ticket_table(view), terminal));
+      overview_text(view, terminal), section_text(resource_table(view), terminal),
+      section_text(node_table(view), terminal), section_text(mirror_table(view), terminal),
+      section_text(ticket_table(view), terminal));
 }
 
 }  // namespace systole::policy::render

@@ -10,6 +10,7 @@ systole_core_library(policy_view
     obstacles.cc
     problems.cc
     resources.cc
+    services.cc
     standbys.cc
     warnings.cc
   DEPS policy_core lib_model lib_base

@@ -124,6 +124,7 @@ std::vector<model::Wait> list_leftover_claims(const model::Waits& waits,
 
 void judge(View& view) {
   view.problems = find_problems(view);
+  judge_services(view);
   view.health = view.problems.empty() ? Health::kHealthy : view.problems.front().severity;
 }
 
@@ -159,6 +160,7 @@ View build_view(const Plan& plan, const std::vector<NodeStorage>& storage,
     if (!node.unclean_reason) node.unclean_reason = "it runs a resource whose ticket was lost";
   }
   view.resources = list_resources(plan, intents);
+  add_services(status, view);
   view.failures = list_failures(status);
   view.fail_counts = list_fail_counts(status);
   view.pending_operations = list_pending_operations(status);

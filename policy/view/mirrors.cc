@@ -37,6 +37,10 @@ bool blocks_writes(const MirrorCopy& copy) {
          (copy.report->writes_wait || (copy.report->is_stalled && copy.report->is_primary));
 }
 
+bool is_mirror_problem(ProblemKind kind) {
+  return kind >= ProblemKind::kMirrorNotCurrent && kind <= ProblemKind::kMirrorCopiesDiffer;
+}
+
 void add_mirror_problems(const View& view, std::vector<Problem>& problems) {
   using enum ProblemKind;
   std::set<std::pair<std::string, ProblemKind>> listed;

@@ -13,7 +13,7 @@ constexpr cli::CommandOption kWatch{"watch", 'w', "",
                                     "Show the status again whenever it changes,\nuntil Ctrl-C"};
 
 constexpr std::string_view kHelp =
-    "Prints the problems of the cluster and what it will do next, then its resources and nodes.\n"
+    "Prints the services, the problems and the next actions, then all resources and nodes.\n"
     "A time is shown only if the CIB records it. The command changes nothing.\n"
     "\n"
     "Examples:\n"

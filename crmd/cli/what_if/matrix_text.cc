@@ -4,6 +4,7 @@
 #include <array>
 #include <vector>
 
+#include "crmd/prediction/what_if/by_service.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cli/table.h"
@@ -91,7 +92,7 @@ void add_matrix(std::string& text, const Report& report, std::size_t width,
   text += cli::table_text(counted ? count_table(report) : table, terminal);
   const auto is_promoted = [](const auto& service) { return !service.place.promoted.empty(); };
   if (counted) {
-    add_line(text, "The columns count resources; --wide shows a column for each.");
+    add_line(text, "The columns count services; --wide shows a column for each resource.");
   } else if (std::ranges::any_of(report.services, is_promoted)) {
     add_line(text, "* promoted there");
   }
@@ -157,7 +158,7 @@ std::string matrix_text(const Report& report, std::size_t width, const cli::Term
   if (report.services.empty()) {
     text += "No resource is running.\n";
   } else {
-    add_matrix(text, report, width, terminal);
+    add_matrix(text, width == kEveryResource ? report : by_service(report), width, terminal);
   }
   add_outages(text, report);
   add_notes(text, report);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <limits>
 #include <string>
 
 #include "crmd/prediction/what_if/report.h"
@@ -8,8 +9,11 @@
 
 namespace systole::crmd::what_if_command {
 
-/// The matrix, the reason for each outage, and the verdict. If a column for each resource would
-/// make the matrix wider than `width`, the columns count the resources of each effect instead.
+/// The width for a matrix that has a column for each resource instead of each service.
+inline constexpr std::size_t kEveryResource = std::numeric_limits<std::size_t>::max();
+
+/// The matrix, the reason for each outage, and the verdict. If a column for each service would
+/// make the matrix wider than `width`, the columns count the services of each effect instead.
 std::string matrix_text(const what_if::Report& report, std::size_t width,
                         const cli::Terminal& terminal);
 

@@ -2,7 +2,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <limits>
 #include <utility>
 
 #include "crmd/cli/what_if/matrix_text.h"
@@ -29,7 +28,7 @@ constexpr cli::CommandOption kFailures{
 constexpr cli::CommandOption kIgnore{"ignore", 0, "RSC",
                                      "Leave out a resource that may be down (may be repeated)"};
 constexpr cli::CommandOption kWide{"wide", 'w', "",
-                                   "Print a column for each resource, however many there are"};
+                                   "Print a column for each resource instead of each service"};
 constexpr cli::CommandOption kProgress{
     "progress", 0, "", "Report the progress even if standard error is not a terminal"};
 
@@ -148,7 +147,7 @@ base::Result<what_if::Report> make_report(const cli::Call& call) {
 
 std::size_t output_width(const cli::Call& call) {
   constexpr std::size_t kWithoutTerminal = 160;
-  if (call.has(kWide)) return std::numeric_limits<std::size_t>::max();
+  if (call.has(kWide)) return kEveryResource;
   return call.terminal().columns > 0 ? call.terminal().columns : kWithoutTerminal;
 }
 

@@ -2,6 +2,7 @@
 systole_library(crmd_what_if
   SOURCES
     analysis.cc
+    by_service.cc
     components.cc
     ending.cc
     failures.cc

@@ -50,13 +50,21 @@ bool is_auxiliary(const policy::Status& status, const policy::view::Resource& re
   return only_devices;
 }
 
+Service describe_part(const View& view, ResourceIndex index, Place place) {
+  const policy::view::Resource& resource = view.resources[index];
+  if (!resource.service) return {resource.id, std::move(place), resource.id};
+  const policy::view::Service& owner = view.services[*resource.service];
+  return {resource.id, std::move(place), owner.name,
+          std::ranges::count(owner.companions, resource.parent.value_or(index)) > 0};
+}
+
 /// Sorts the resources into the baseline's services and those that are down already.
 void find_services(Baseline& baseline, const std::vector<prediction::Outage>& outages,
                    const std::set<std::string>& ignored, Report& report) {
   const View& view = baseline.view;
   for (ResourceIndex i = 0; i < view.resources.size(); ++i) {
     const policy::view::Resource& resource = view.resources[i];
-    if (!prediction::is_service(view, i)) {
+    if (!prediction::has_own_outage(view, i)) {
       const auto outer = resource.parent
                              ? baseline.service_of.find(view.resources[*resource.parent].id)
                              : baseline.service_of.end();
@@ -73,7 +81,7 @@ void find_services(Baseline& baseline, const std::vector<prediction::Outage>& ou
     Place place = place_of(view, i);
     if (place.nodes.empty()) continue;
     baseline.service_of.emplace(resource.id, baseline.services.size());
-    baseline.services.push_back({resource.id, std::move(place)});
+    baseline.services.push_back(describe_part(view, i, std::move(place)));
   }
   report.services = baseline.services;
 }

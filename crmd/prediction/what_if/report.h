@@ -38,11 +38,14 @@ struct Place {
   bool operator==(const Place&) const = default;
 };
 
-/// A resource that should run and does so before any failure; see prediction::is_service().
-/// Fence devices are left out, because a device works without being started.
+/// A resource that should run and does so before any failure; see prediction::has_own_outage().
+/// Fence devices are left out, because a device works without being started. The analysis follows
+/// each of these by itself, and by_service() joins them into whole services.
 struct Service {
   std::string id;
   Place place;
+  std::string owner = {};  ///< the name of its policy::view::Service
+  bool is_companion = false;
 };
 
 /// Ordered from harmless to harmful.

@@ -64,12 +64,15 @@ TEST(ViewText, SaysWhatADisconnectedCopyWaitsFor) {
   EXPECT_THAT(first_mirror_message(view, {copy}), Not(HasSubstr("systole mirror --help")));
 }
 
-TEST(ViewText, HasProblemsThenActionsThenTables) {
+TEST(ViewText, HasServicesThenProblemsThenActionsThenTables) {
   const Cluster cluster{
       .resources = "<group id='site'>" + primitive("ip") + primitive("web") + "</group>",
       .history_a = history("ip", done("ip", "start", 1))};
   EXPECT_EQ(view_text(view::build_view(plan_for(cluster).plan)),
             "Cluster has resources DOWN (DC a, quorum, fencing disabled)\n"
+            "\n"
+            "HEALTH  SERVICE  STATE    NODE  ADDRESS  MIRROR  NOTES\n"
+            "DOWN    site     partial  a     -        -       resource down (web)\n"
             "\n"
             "Problems:\n"
             "  * DOWN: web should run but is stopped\n"
