@@ -10,6 +10,7 @@ systole_library(crmd_change
     difference.cc
     downtime.cc
     editing.cc
+    maintenance.cc
     masked_values.cc
     operations.cc
     options.cc

@@ -26,6 +26,8 @@ struct ChangeRequest {
   std::vector<std::pair<std::string, std::string>> moves{};  ///< resource and node
   /// The last operation. It gets the `<configuration>` of a CIB that has no status.
   std::function<base::Result<void>(xml::Element)> edit{};
+  /// For a text that the user has just edited, and for a backup; see maintenance.h.
+  bool ends_omitted_maintenance = false;
 };
 
 struct Invocation {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "crmd/change/maintenance.h"
 #include "crmd/change/masked_values.h"
 #include "crmd/change/operations.h"
 #include "crmd/change/patch_file.h"
@@ -92,6 +93,7 @@ class Draft {
     }
     // A template that failed must not be read as the wish to remove everything.
     if (!has_statements(text)) return {Errc::kInvalidArgument, "the file has no configuration"};
+    is_from_whole_file_ = true;
     if (!base::trim(text).starts_with('<')) return load_crmsh(text, unmentioned);
     const auto document = xml::Document::parse(text);
     if (!document) return document.error();
@@ -100,6 +102,7 @@ class Draft {
     }
     const xml::Element top = document->root();
     if (top.is("diff")) {
+      is_from_whole_file_ = false;
       auto applied = apply_patch_file(draft_, top, warnings_);
       if (applied) accept_removed_remote_entries();
       return applied;
@@ -132,6 +135,13 @@ class Draft {
     if (!kept) return kept.error();
     keep_recorded_values(configuration(), current, warnings_);
     return restore_masked_values(configuration(), current, warnings_);
+  }
+
+  /// A patch or a revert says what it removes, but a whole file may only be unaware of something.
+  void keep_maintenance() {
+    if (!is_from_whole_file_) return;
+    keep_marked_maintenance(configuration(), current_.root().first_child("configuration"),
+                            warnings_);
   }
 
   Result<void> validate(Visibility visibility) const {
@@ -213,6 +223,7 @@ class Draft {
   xml::Document draft_;
   Warnings warnings_;
   bool uses_newer_schema_ = false;
+  bool is_from_whole_file_ = false;
   bool is_outdated_ = false;
 };
 
@@ -250,6 +261,7 @@ Result<Proposal> propose(xml::Element cib, const Invocation& invocation, Visibil
   }
   if (done) done = draft.complete();
   if (!done) return about(change, done.error());
+  if (!change.ends_omitted_maintenance) draft.keep_maintenance();
   if (done = apply_operations(draft.configuration(), change); !done) return done.error();
   if (done = draft.validate(visibility); !done) return about(change, done.error());
   Proposal proposal = std::move(draft).finish();

@@ -87,6 +87,21 @@ class ByHand(ClusterTest):
         for node in cls.lab.nodes:
             node.boot()
 
+    def test_a_file_in_crmsh_syntax_keeps_the_maintenance_of_the_command(self):
+        """This is not on the page, but needs crmsh too. It works on a file."""
+        output = self.lab.nodes[0].run_script("""
+            cibadmin --empty pacemaker-3.9 >/srv/saved.xml
+            export CIB_file=/srv/saved.xml
+            cibadmin --create --scope nodes --xml-text '<node id="1" uname="a"/>'
+            printf 'node 1: a\\nprimitive x ocf:heartbeat:Dummy\\nproperty stonith-enabled=false\\n' >/srv/saved.crm
+            for words in 'apply /srv/saved.crm' 'maintenance on x a' 'maintenance on' 'apply /srv/saved.crm'; do
+                systole $words --yes 2>&1
+            done
+            cibadmin --query""")
+        self.assertIn("The maintenance of x continues", output)
+        self.assertIn("No changes", output)
+        self.assertEqual(len(re.findall(r'name="maintenance(-mode)?" value="true"', output)), 3, output)
+
     def follow_page(self):
         """Runs every block, and does what the page leaves to scp and to the reader's patience."""
         node1, node2 = self.lab.nodes

@@ -139,9 +139,10 @@ class Restoration {
       }
       return done ? restore_ports() : done;
     };
-    return application.complete({.request = {.file = cat("/proc/self/fd/", file.get())},
-                                 .review = review,
-                                 .prepare = prepare});
+    return application.complete(
+        {.request = {.file = cat("/proc/self/fd/", file.get()), .ends_omitted_maintenance = true},
+         .review = review,
+         .prepare = prepare});
   }
 
  private:

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "crmd/change/application.h"
+#include "crmd/change/maintenance.h"
 #include "crmd/change/recorded_values.h"
 #include "crmd/cli/config/masking_filter.h"
 #include "crmd/machines/foreground.h"
@@ -52,15 +53,22 @@ constexpr std::string_view kConfigHelp =
 struct Export {
   xml::Document configuration;
   std::string text;
+  std::vector<std::string> omitted_maintenance{};
 };
 
-Result<Export> export_configuration(const facts::Source& source, bool in_crmsh) {
+/// A text that is saved and applied later must not begin today's maintenance again.
+enum class ExportUse : std::uint8_t { kSaving, kEditing };
+
+Result<Export> export_configuration(const facts::Source& source, bool in_crmsh,
+                                    ExportUse use = ExportUse::kSaving) {
   const auto cib = source.read_cib();
   if (!cib) return cib.error();
   const xml::Element configuration = cib->document.root().first_child("configuration");
   if (!configuration) return {Errc::kPermission, "the CIB has no configuration that you may read"};
   change::remove_recorded_values(configuration);
   Export result{xml::Document::copy_of(configuration), ""};
+  if (use == ExportUse::kSaving)
+    result.omitted_maintenance = change::remove_marked_maintenance(configuration);
   text::mask_xml(cib->document.root());
   const auto text = in_crmsh ? change::show_with_crmsh(cib->document)
                              : xml::Document::copy_of(configuration).indented();
@@ -101,15 +109,16 @@ Result<int> apply_edited(cli::Call& call, Application& application, const Export
     change::object_to_unordered_stops(preview, "first use systole stop", found);
     return nodes.review(preview, found);
   };
-  return application.complete({.request = {.file = *text == before.text ? "" : path},
-                               .review = review,
-                               .prepare = [&](const change::Preview&) { return nodes.prepare(); }});
+  return application.complete(
+      {.request = {.file = *text == before.text ? "" : path, .ends_omitted_maintenance = true},
+       .review = review,
+       .prepare = [&](const change::Preview&) { return nodes.prepare(); }});
 }
 
 Result<int> edit(cli::Call& call, bool in_crmsh) {
   auto application = Application::open(call);
   if (!application) return application.error();
-  const auto before = export_configuration(application->source(), in_crmsh);
+  const auto before = export_configuration(application->source(), in_crmsh, ExportUse::kEditing);
   if (!before) return before.error();
   // The path is still used after the command has left its working directory.
   const std::string folder = variable_or("TMPDIR", "");
@@ -156,6 +165,9 @@ Result<int> run(cli::Call& call) {
   const auto source = facts::choose_source(call);
   const auto shown = source ? export_configuration(*source, syntax == "crmsh") : source.error();
   if (!shown) return shown.error();
+  for (const std::string& subject : shown->omitted_maintenance) {
+    call.warn(cat("the output omits that ", subject, " is in maintenance"));
+  }
   call.print(shown->text);
   return 0;
 }

@@ -8,6 +8,7 @@
 #include "crmd/change/editing.h"
 #include "crmd/change/operations.h"
 #include "lib/base/strings.h"
+#include "lib/cib/services.h"
 #include "lib/process/child.h"
 #include "lib/process/find_program.h"
 
@@ -21,7 +22,8 @@ using change::Preview;
 
 constexpr std::string_view kCleanupHelp =
     "Forgets the failures of RESOURCE, or of all resources, on NODE or on all nodes. The cluster\n"
-    "then probes the resources and tries them again.\n"
+    "then probes the resources and tries them again. A service includes its companions, such as\n"
+    "its mirror.\n"
     "\n"
     "The options, the exit status and the JSON are those of 'systole apply'.";
 
@@ -86,15 +88,16 @@ Result<void> preview_cleanup(Preview& preview, const Scope& scope, const facts::
   return {};
 }
 
-Result<void> run_crm_resource(cli::Call& call) {
+/// An empty `resource` stands for all.
+Result<void> run_crm_resource(cli::Call& call, const std::string& resource) {
   const std::vector<std::string>& arguments = call.arguments();
   std::error_code error;
   std::string tool =
       std::filesystem::read_symlink("/proc/self/exe", error).replace_filename("crm_resource");
   if (::access(tool.c_str(), X_OK) != 0) tool = process::find_program("crm_resource");
   process::Command command{.argv = {tool, "--cleanup"}};
-  if (!arguments.empty()) {
-    command.argv.insert(command.argv.end(), {"--force", "--resource", arguments[0]});
+  if (!resource.empty()) {
+    command.argv.insert(command.argv.end(), {"--force", "--resource", resource});
   }
   if (arguments.size() > 1) command.argv.insert(command.argv.end(), {"--node", arguments[1]});
   const auto outcome = process::run(command, {.timeout = std::chrono::minutes(5)});
@@ -109,6 +112,21 @@ Result<void> run_crm_resource(cli::Call& call) {
   return {};
 }
 
+/// Returns the ids to clean up. The companions come first, because the service depends on them.
+std::vector<std::string> add_service_to_scope(xml::Element configuration, xml::Element resource,
+                                              Scope& scope) {
+  std::vector<xml::Element> parts = cib::find_companions(configuration, resource.id());
+  parts.push_back(resource);
+  std::vector<std::string> ids;
+  for (const xml::Element part : parts) {
+    ids.emplace_back(part.id());
+    for (const xml::Element member : change::elements_in(part)) {
+      if (!member.id().empty()) scope.resources.emplace(member.id());
+    }
+  }
+  return ids;
+}
+
 Result<int> run_cleanup(cli::Call& call) {
   auto application = change::Application::open(call);
   if (!application) return application.error();
@@ -118,6 +136,7 @@ Result<int> run_cleanup(cli::Call& call) {
             "a cleanup works only on a node of the cluster; elsewhere, add --dry-run"};
   }
   const std::vector<std::string>& arguments = call.arguments();
+  std::vector<std::string> targets = {""};
   const auto review = [&](Preview& preview, change::Review& found) -> Result<void> {
     const xml::Element configuration = preview.configuration.root();
     Scope scope{{}, arguments.size() > 1 ? arguments[1] : ""};
@@ -127,15 +146,18 @@ Result<int> run_cleanup(cli::Call& call) {
     if (!arguments.empty()) {
       const auto resource = change::find_resource(configuration, arguments[0]);
       if (!resource) return resource.error();
-      for (const xml::Element member : change::elements_in(*resource)) {
-        if (!member.id().empty()) scope.resources.emplace(member.id());
-      }
+      targets = add_service_to_scope(configuration, *resource, scope);
     }
     if (auto made = preview_cleanup(preview, scope, source); !made) return made;
     return change::object_to_outages(preview, source, found);
   };
-  return application->complete(
-      {.review = review, .perform = [&] { return run_crm_resource(call); }});
+  const auto perform = [&]() -> Result<void> {
+    for (const std::string& target : targets) {
+      if (auto done = run_crm_resource(call, target); !done) return done;
+    }
+    return {};
+  };
+  return application->complete({.review = review, .perform = perform});
 }
 
 }  // namespace

@@ -4,11 +4,13 @@
 
 #include "crmd/change/application.h"
 #include "crmd/change/editing.h"
+#include "crmd/change/maintenance.h"
 #include "crmd/change/operations.h"
 #include "crmd/change/temporary.h"
 #include "crmd/cli/verbs/running.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
+#include "lib/cib/services.h"
 #include "policy/render/view_messages.h"
 
 namespace systole::crmd::verbs {
@@ -81,6 +83,15 @@ Result<void> enable(xml::Element configuration, const std::string& id) {
   return {};
 }
 
+/// A service cannot run without its companions. `stop` leaves them running, so that the copies of a
+/// mirror stay current.
+Result<void> enable_service(xml::Element configuration, const std::string& id) {
+  for (const xml::Element companion : cib::find_companions(configuration, id)) {
+    if (auto done = enable(configuration, std::string(companion.id())); !done) return done;
+  }
+  return enable(configuration, id);
+}
+
 void say_why_stopped(Preview& preview, const std::string& id) {
   const auto waits = policy::render::waiting_messages(preview.prediction.after, id);
   if (preview.changes.empty()) {
@@ -137,42 +148,6 @@ Result<int> run_resume(cli::Call& call) {
   return apply_switch(call, call.arguments(), edit, scrutinize);
 }
 
-/// An empty name stands for the whole cluster.
-Result<void> set_maintenance(xml::Element configuration, const std::string& name, bool on) {
-  xml::Element owner = configuration.first_child("crm_config");
-  std::string_view set_tag = change::kProperties;
-  const auto resource = change::find_resource(configuration, name);
-  if (change::has_node(configuration, name)) {
-    if (!on) return clear_node_value(configuration, name, "maintenance");
-    const auto entry = change::node_entry(configuration, name);
-    if (!entry) return entry.error();
-    owner = *entry;
-    set_tag = kInstance;
-  } else if (resource) {
-    owner = *resource;
-    set_tag = kMeta;
-  } else if (!name.empty() || !owner) {
-    return {Errc::kNotFound, cat("the configuration has no node or resource '", name, "'")};
-  }
-  const std::string_view attribute = name.empty() ? "maintenance-mode" : "maintenance";
-  const auto value = change::value_of(owner, set_tag, attribute);
-  if (base::parse_bool(value.value_or("")).value_or(false) == on) return {};
-  if (on) {
-    change::set_value(owner, set_tag, attribute, "true");
-  } else {
-    change::remove_value(owner, set_tag, attribute);
-  }
-  return {};
-}
-
-/// Whether `service add` has given this service a mirror. Left alone, the cluster would restart
-/// DRBD below the service, and undo what the administrator does.
-bool has_mirror(xml::Element configuration, const std::string& service) {
-  const auto primitive = change::find_resource(configuration, service + "-drbd");
-  return primitive && primitive->parent().id() == service + "-mirror" &&
-         !change::has_node(configuration, service);
-}
-
 Result<int> run_maintenance(cli::Call& call) {
   std::vector<std::string> names = call.arguments();
   if (names.empty() || (names.front() != "on" && names.front() != "off")) {
@@ -184,9 +159,7 @@ Result<int> run_maintenance(cli::Call& call) {
   if (std::ranges::count(names, "") > 0) return {Errc::kUsage, "a name is empty"};
   if (names.empty()) names.emplace_back();
   const auto edit = [on](xml::Element configuration, const std::string& name) {
-    Result<void> done = set_maintenance(configuration, name, on);
-    if (!done || !has_mirror(configuration, name)) return done;
-    return set_maintenance(configuration, name + "-mirror", on);
+    return change::set_maintenance(configuration, name, on);
   };
   const auto scrutinize = [on](Preview& preview, const std::string& name, Review&) {
     const auto stays = [&](const policy::view::Resource& resource) {
@@ -217,12 +190,12 @@ namespace systole::crmd::start_command {
 cli::Command command() {
   return verbs::switch_command(
       "start", "start resources that were stopped", "RESOURCE...",
-      "Removes the target-role Stopped from each resource and its members. The exit status is 4\n"
-      "if a resource does not run afterwards.\n"
+      "Removes the target-role Stopped from each resource, its members and its companions, such\n"
+      "as its mirror. The exit status is 4 if a resource does not run afterwards.\n"
       "\n"
       "The options, the exit status and the JSON are those of 'systole apply'.",
       [](cli::Call& call) {
-        return verbs::apply_switch(call, call.arguments(), verbs::enable,
+        return verbs::apply_switch(call, call.arguments(), verbs::enable_service,
                                    verbs::object_unless_running, verbs::Aim::kRunning);
       });
 }
@@ -232,7 +205,8 @@ namespace systole::crmd::stop_command {
 cli::Command command() {
   return verbs::switch_command(
       "stop", "stop resources until 'systole start'", "RESOURCE...",
-      "Sets the target-role Stopped. The plan shows what stops with them.\n"
+      "Sets the target-role Stopped. The plan shows what stops with them. The companions of a\n"
+      "service keep running, so the copies of its mirror stay current.\n"
       "\n"
       "The options, the exit status and the JSON are those of 'systole apply'.",
       [](cli::Call& call) {
@@ -273,7 +247,9 @@ cli::Command command() {
   cli::Command result = verbs::switch_command(
       "maintenance", "stop or resume the management of resources", "on|off [NODE|RESOURCE]...",
       "In maintenance, resources keep running, but the cluster neither monitors nor recovers\n"
-      "them. Without a name, the command applies to the whole cluster.\n"
+      "them. Without a name, the command applies to the whole cluster. A service includes its\n"
+      "companions, such as its mirror. Applying a file that omits the maintenance does not end "
+      "it.\n"
       "\n"
       "You may then stop, start or move their services by hand. 'off' probes them on all nodes,\n"
       "and goes on from what it finds.\n"
