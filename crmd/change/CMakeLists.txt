@@ -3,6 +3,7 @@ systole_library(crmd_change
   SOURCES
     agent_verdicts.cc
     application.cc
+    assignment.cc
     children.cc
     cluster_parts.cc
     commit.cc

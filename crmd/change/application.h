@@ -127,6 +127,9 @@ class Application {
 /// unless the answer is yes.
 base::Result<void> confirm(std::string_view question);
 
+/// Prints what Application::run() would show, and returns the exit code of `systole plan`.
+base::Result<int> show_plan(cli::Call& call, const facts::Source& source, const Change& change);
+
 /// Adds an objection for each service that is down in `outcome` only because of the change.
 base::Result<void> object_to_outages(const prediction::Prediction& outcome, const Preview& preview,
                                      const facts::Source& source, Review& review);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,6 +29,8 @@ struct ChangeRequest {
   std::function<base::Result<void>(xml::Element)> edit{};
   /// For a text that the user has just edited, and for a backup; see maintenance.h.
   bool ends_omitted_maintenance = false;
+  /// The text of `file`, if the caller has read it already.
+  std::optional<std::string> content{};
 };
 
 struct Invocation {

@@ -20,6 +20,9 @@ struct Step {
   /// with partial work. A step without it is a point of no return: once it has begun, the steps
   /// before it stay too, and the same command must be able to finish the job.
   std::function<base::Result<void>()> take_back{};
+  /// If this step cannot be taken back, the steps before it stay too, because they need its result
+  /// undone.
+  bool guards_earlier_steps = false;
   /// Instead of all the above: returns steps that can be planned only when the earlier ones have
   /// run.
   std::function<base::Result<std::vector<Step>>()> plan{};

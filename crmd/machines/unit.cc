@@ -56,6 +56,13 @@ std::string Unit::value(std::string_view property) const {
   return found == properties_.end() ? "" : found->second;
 }
 
+std::vector<std::string> Unit::values(std::string_view property) const {
+  std::vector<std::string> found;
+  const auto lines = properties_.equal_range(property);
+  for (auto each = lines.first; each != lines.second; ++each) found.push_back(each->second);
+  return found;
+}
+
 UnitNames Unit::related(std::string_view properties) const {
   UnitNames names;
   for (const std::string_view property : base::split(properties, " ")) {

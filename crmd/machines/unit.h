@@ -25,6 +25,8 @@ class Unit {
 
   /// Empty if the unit does not have the property.
   std::string value(std::string_view property) const;
+  /// For a property that has several lines.
+  std::vector<std::string> values(std::string_view property) const;
   /// The units that these properties list. Spaces separate the properties.
   UnitNames related(std::string_view properties) const;
 

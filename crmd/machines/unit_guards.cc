@@ -61,6 +61,15 @@ std::string unit_of_resource(xml::Element primitive) {
   return ocf::unit_name(primitive.attribute_or("type", ""));
 }
 
+using GuardAction = std::function<base::Result<void>()>;
+
+GuardAction in_turn(GuardAction first, GuardAction second) {
+  return [first = std::move(first), second = std::move(second)] {
+    const base::Result<void> done = first();
+    return done ? second() : done;
+  };
+}
+
 }  // namespace
 
 UnitNames guardable_units(xml::Element element) {
@@ -132,21 +141,23 @@ base::Result<Guards> missing_guards(Machine& node, xml::Element configuration,
   return missing;
 }
 
-base::Result<void> write_guards(Machine& node, const Guards& guards, const UnitNames& unmanaged,
-                                Runner& runner) {
-  if (guards.empty()) return {};
+Steps guard_steps(Machine& node, const Guards& guards, const UnitNames& unmanaged) {
+  const auto is_unmanaged = [&](std::string_view owner) {
+    return unmanaged.contains(std::string(owner));
+  };
+  Steps steps;
   for (const auto& [unit, text] : guards) {
-    runner.change(base::cat("Guarding ", unit, " on ", node.name(), "."));
-    base::Result<void> done;
-    const auto is_unmanaged = [&](std::string_view owner) {
-      return unmanaged.contains(std::string(owner));
-    };
-    if (std::ranges::all_of(model::guard_owners(text), is_unmanaged))
-      done = node.write({model::permit_path(model::kLastingPermits, unit)}, "");
-    if (done) done = node.write({guard_path(unit)}, text);
-    if (!done) return done;
+    Step guard = write_step(base::cat("Guarding ", unit, " on ", node.name(), "."), node,
+                            {guard_path(unit)}, text, {{"systemctl", "daemon-reload"}});
+    if (std::ranges::all_of(model::guard_owners(text), is_unmanaged)) {
+      const Step permit =
+          write_step("", node, {model::permit_path(model::kLastingPermits, unit)}, "");
+      guard.run = in_turn(permit.run, guard.run);
+      guard.take_back = in_turn(guard.take_back, permit.take_back);
+    }
+    steps.push_back(std::move(guard));
   }
-  return node.execute({{"systemctl", "daemon-reload"}});
+  return steps;
 }
 
 UnitNames guarded_units(Machine& node, xml::Element configuration) {
@@ -159,7 +170,7 @@ UnitNames guarded_units(Machine& node, xml::Element configuration) {
 
 base::Result<void> complete_guards(Machine& node, xml::Element configuration, Runner& runner) {
   const auto missing = missing_guards(node, configuration, guarded_units(node, configuration));
-  return missing ? write_guards(node, *missing, {}, runner) : missing.error();
+  return missing ? runner.run(guard_steps(node, *missing, {})) : missing.error();
 }
 
 base::Result<void> remove_guards(Machine& node, const UnitNames& managed, Runner& runner) {
@@ -167,7 +178,7 @@ base::Result<void> remove_guards(Machine& node, const UnitNames& managed, Runner
       node.attempt({{"grep", "-r", base::cat("--include=", model::kGuardDropIn),
                      base::cat("^", kOwnersLine), std::string(model::kAdministratorsUnits)}});
   if (!found) return found.error();
-  bool has_removed = false;
+  Steps steps;
   for (const std::string_view line : base::split(found->out, "\n")) {
     const std::size_t end = line.find(base::cat(":", kOwnersLine));
     if (end == std::string_view::npos) continue;
@@ -176,11 +187,13 @@ base::Result<void> remove_guards(Machine& node, const UnitNames& managed, Runner
     };
     if (std::ranges::any_of(model::guard_owners(line), is_managed)) continue;
     const std::string path(line.substr(0, end));
-    runner.change(base::cat("Removing ", path, " on ", node.name(), "."));
-    if (auto removed = node.execute({{"rm", "-f", "--", path}}); !removed) return removed;
-    has_removed = true;
+    steps.push_back({.description = base::cat("Removing ", path, " on ", node.name(), "."),
+                     .run = [&node, path] {
+                       const auto removed = node.execute({{"rm", "-f", "--", path}});
+                       return removed ? node.execute({{"systemctl", "daemon-reload"}}) : removed;
+                     }});
   }
-  return has_removed ? node.execute({{"systemctl", "daemon-reload"}}) : base::Result<void>();
+  return runner.run(steps);
 }
 
 bool has_guard(const Unit& unit) {

@@ -3,6 +3,7 @@
 #include <map>
 #include <string>
 
+#include "crmd/machines/step.h"
 #include "crmd/machines/unit_survey.h"
 #include "lib/xml/element.h"
 
@@ -35,8 +36,7 @@ base::Result<Guards> missing_guards(Machine& node, xml::Element configuration,
 
 /// `unmanaged` are the units that are no resources yet. They can still start, in case the command
 /// fails before its commit.
-base::Result<void> write_guards(Machine& node, const Guards& guards, const UnitNames& unmanaged,
-                                Runner& runner);
+Steps guard_steps(Machine& node, const Guards& guards, const UnitNames& unmanaged);
 
 /// For a node that got the drop-ins of the resources' units from another node or from a backup.
 base::Result<void> complete_guards(Machine& node, xml::Element configuration, Runner& runner);

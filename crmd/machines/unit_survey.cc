@@ -5,6 +5,7 @@
 
 #include "crmd/machines/machine.h"
 #include "lib/base/strings.h"
+#include "lib/model/agent_traits.h"
 
 namespace systole::crmd::machines {
 namespace {
@@ -122,7 +123,7 @@ base::Result<UnitReport> UnitSurvey::report(const std::string& name) {
 }
 
 base::Result<std::string> UnitSurvey::find_boot_mount(const AgentRequest& resource) {
-  if (base::to_lower(resource.agent.type) != "filesystem") return std::string();
+  if (!model::traits_of(resource.agent).is_mount_agent()) return std::string();
   auto parameters = resource.parameters;
   const std::string& device = parameters["device"];
   const std::string& directory = parameters["directory"];

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/strings.h"
+#include "lib/cib/services.h"
 #include "lib/model/records.h"
 
 namespace systole::crmd::mirrors {
@@ -34,7 +35,8 @@ std::vector<ConfiguredMirror> find_mirrors(xml::Element configuration) {
   std::vector<ConfiguredMirror> mirrors;
   for (const xml::Element element : change::elements_in(configuration)) {
     if (!element.is("primitive")) continue;
-    if (change::agent_of(element) == native_agent()) {
+    if (const model::AgentTraits traits = cib::traits_of(element);
+        traits.is_native && traits.is(model::AgentRole::kMirror)) {
       const std::string nodes = parameter_in(element, "nodes");
       const std::vector<std::string_view> names = base::split(nodes, " ");
       mirrors.push_back(
@@ -51,6 +53,19 @@ base::Result<ConfiguredMirror> find_mirror(xml::Element configuration, const std
     if (mirror.name == name) return std::move(mirror);
   }
   return {base::Errc::kNotFound, base::cat("the cluster has no mirror '", name, "'")};
+}
+
+std::vector<std::string> nodes_of_mirror(xml::Element configuration, std::string_view service) {
+  const xml::Element constraints = configuration.first_child("constraints");
+  const xml::Element location =
+      constraints ? constraints.first_child("rsc_location", base::cat(service, "-mirror-nodes"))
+                  : constraints;
+  std::vector<std::string> names;
+  if (!location) return names;
+  for (const xml::Element each : change::elements_in(location)) {
+    if (each.is("expression")) names.emplace_back(each.attribute_or("value", ""));
+  }
+  return names;
 }
 
 void allow_time_for_check(xml::Element group) {
@@ -84,7 +99,8 @@ base::Result<void> convert_configuration(xml::Element configuration, const std::
   }
   if (const auto group = change::find_resource(configuration, name)) allow_time_for_check(*group);
   if (const auto reporter = change::find_resource(configuration, name + "-copy");
-      reporter && reporter->attribute("type") == "mirror-state" && reporter->parent().is("clone")) {
+      reporter && cib::traits_of(*reporter).is(model::AgentRole::kMirrorState) &&
+      reporter->parent().is("clone")) {
     change::remove_resource(configuration, reporter->parent());
   }
   return {};

@@ -23,6 +23,9 @@ std::vector<ConfiguredMirror> find_mirrors(xml::Element configuration);
 /// Errors: kNotFound.
 base::Result<ConfiguredMirror> find_mirror(xml::Element configuration, const std::string& name);
 
+/// The nodes to which `service add` has restricted the mirror of a service; empty if it has none.
+std::vector<std::string> nodes_of_mirror(xml::Element configuration, std::string_view service);
+
 ocf::AgentName native_agent();
 change::Parameters native_parameters(const std::string& name, std::vector<std::string> nodes);
 

@@ -193,6 +193,7 @@ Result<void> compose_file(MirrorSetup& setup) {
   spec.port = free_port(used);
   spec.secret = *secret;
   setup.text = resource_text(spec);
+  setup.is_text_new = true;
   return {};
 }
 
@@ -262,33 +263,27 @@ Result<MirrorSetup> survey_mirror(machines::RunningCluster& cluster, MirrorReque
   return setup;
 }
 
-void review_mirror(const MirrorSetup& setup, change::Preview& preview, change::Review& found) {
-  for (const std::string& link : setup.outward_links) {
-    found.objections.push_back(
-        cat(link, " leads out of the mirror, so a failover would lack the data there"));
-  }
-  if (setup.stage == Stage::kInUse) return;
-  found.has_work = true;
+std::vector<std::string> announce_mirror(const MirrorSetup& setup) {
+  std::vector<std::string> sentences;
   const MirrorSide& source = setup.sides[0];
   const std::string& directory = setup.request.directory;
   const std::string disks = cat(source.disk.title, " and ", setup.sides[1].disk.title);
   if (setup.stage == Stage::kFilled) {
-    preview.warnings.push_back(cat("The mirror on ", disks, " exists, and keeps its data."));
+    sentences.push_back(cat("The mirror on ", disks, " exists, and keeps its data."));
   } else {
-    preview.warnings.push_back(cat(disks, " become a mirror with a new ", setup.request.type,
-                                   " file system, as ", resource_path(setup.request.name),
-                                   " says."));
+    sentences.push_back(cat(disks, " become a mirror with a new ", setup.request.type,
+                            " file system, as ", resource_path(setup.request.name), " says."));
   }
   if (setup.stage == Stage::kEmpty && source.directory.has_data) {
-    preview.warnings.push_back(cat("The mirror gets the ", size_text(source.directory.bytes),
-                                   " of ", directory, " on ", source.node->name(),
-                                   " (see --from)."));
+    sentences.push_back(cat("The mirror gets the ", size_text(source.directory.bytes), " of ",
+                            directory, " on ", source.node->name(), " (see --from)."));
   }
   for (const MirrorSide& side : setup.sides) {
     if (!side.directory.has_data) continue;
-    preview.warnings.push_back(
+    sentences.push_back(
         cat(side.node->name(), " keeps its present data as ", directory, ".before-mirror."));
   }
+  return sentences;
 }
 
 }  // namespace systole::crmd::mirrors

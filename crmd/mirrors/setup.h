@@ -4,16 +4,16 @@
 #include <string>
 #include <vector>
 
-#include "crmd/change/application.h"
 #include "crmd/machines/running_cluster.h"
 #include "crmd/mirrors/directory.h"
 #include "crmd/mirrors/disk.h"
 
 /// Makes the mirror of `systole service add --mirror`.
 ///
-/// The work has one point of no return: the rename of the original directory on the source node.
-/// Before it, every run starts from the beginning, and formats the mirror again. After it, no run
-/// does. A note on the source node tells an unfinished mirror from one that is in use.
+/// For a command that is killed, the point of no return is the rename of the original directory on
+/// the source node. Before it, every run starts from the beginning, and formats the mirror again.
+/// After it, no run does. A note on the source node tells an unfinished mirror from one that is in
+/// use.
 namespace systole::crmd::mirrors {
 
 struct MirrorRequest {
@@ -49,6 +49,7 @@ struct MirrorSetup {
   std::string text{};                        ///< of the resource file
   std::string uuid{};                        ///< of the file system of an unfinished mirror
   std::string original{};                    ///< the new name of the source's directory
+  bool is_text_new = false;                  ///< no node has the resource file
   std::vector<std::string> outward_links{};  ///< in the source's directory
 };
 
@@ -57,13 +58,15 @@ struct MirrorSetup {
 base::Result<MirrorSetup> survey_mirror(machines::RunningCluster& cluster, MirrorRequest request,
                                         bool is_in_use);
 
-/// Tells what build_mirror() will do.
-void review_mirror(const MirrorSetup& setup, change::Preview& preview, change::Review& found);
+/// Sentences that tell what mirror_steps() will do.
+std::vector<std::string> announce_mirror(const MirrorSetup& setup);
 
-/// Leaves both ends connected and unpromoted. They have promotion scores for the resource
-/// `primitive`. The units that use the directory must have been stopped.
-base::Result<void> build_mirror(const MirrorSetup& setup, const std::string& primitive,
-                                machines::Connector& connector, machines::Runner& runner);
+/// The steps leave both ends connected and unpromoted. They have promotion scores for the resource
+/// `primitive`. The units that use the directory must have been stopped. Those of an empty mirror
+/// can be taken back, which returns the directories and leaves the disks blank. REQUIRES: it is not
+/// in use.
+machines::Steps mirror_steps(const MirrorSetup& setup, const std::string& primitive,
+                             machines::Connector& connector);
 
 /// The note's path. Its lines are kNoteHeading, the UUID and the name of the original.
 std::string note_path(std::string_view name);

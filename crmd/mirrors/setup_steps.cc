@@ -1,6 +1,7 @@
-// The steps of build_mirror(). setup.h explains why each can be interrupted.
+// The steps that make a mirror. setup.h explains why each can be interrupted.
 
 #include <future>
+#include <memory>
 
 #include "agents/native/mirror/control/settings.h"
 #include "crmd/machines/retry.h"
@@ -17,61 +18,169 @@ constexpr std::chrono::days kCopyTimeout{7};
 constexpr std::string_view kSampleScript = R"(for i in 0 1 2 3 4 5 6 7; do
   dd if="$0" iflag=direct status=none bs=1M count=$((i ? 1 : 4)) skip=$((i * $1)); done | cksum)";
 
-class MirrorBuilder {
+class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
  public:
-  MirrorBuilder(const MirrorSetup& setup, machines::Connector& connector, machines::Runner& runner)
-      : setup_(setup),
-        name_(setup.request.name),
-        directory_(setup.request.directory),
-        source_(*setup.sides[0].node),
-        peer_(*setup.sides[1].node),
+  MirrorBuilder(MirrorSetup setup, std::string primitive, machines::Connector& connector)
+      : setup_(std::move(setup)),
+        name_(setup_.request.name),
+        directory_(setup_.request.directory),
+        source_(*setup_.sides[0].node),
+        peer_(*setup_.sides[1].node),
         copy_unit_("systole-mirror-" + name_),
         mount_point_("/run/" + copy_unit_),
-        connector_(connector),
-        runner_(runner) {}
+        primitive_(std::move(primitive)),
+        connector_(connector) {}
 
-  base::Result<void> fill() {
-    base::Result<void> done = require_unused(source_, directory_);
-    for (const auto step : {&MirrorBuilder::claim_disks, &MirrorBuilder::create_metadata,
-                            &MirrorBuilder::connect_disks, &MirrorBuilder::make_file_system,
-                            &MirrorBuilder::copy_data, &MirrorBuilder::keep_original}) {
-      if (done) done = (this->*step)();
-    }
-    return done;
+  /// Taking the first step back also undoes the next four.
+  machines::Steps filling() {
+    machines::Steps steps = {
+        step(base::cat("Writing ", resource_path(name_), " on both nodes."),
+             &MirrorBuilder::claim_disks, &MirrorBuilder::release_disks),
+        step("Writing DRBD's metadata to both disks.", &MirrorBuilder::create_metadata),
+        step("Connecting the disks.", &MirrorBuilder::connect_disks),
+        step(base::cat("Making the ", setup_.request.type, " file system."),
+             &MirrorBuilder::make_file_system),
+        step(base::cat("Copying ", directory_, " from ", source_.name(), "."),
+             &MirrorBuilder::copy_data),
+        step(base::cat("Renaming ", directory_, " on ", source_.name(), " to ", setup_.original,
+                       "."),
+             &MirrorBuilder::keep_original, &MirrorBuilder::return_original)};
+    // The service must not start on the empty directory.
+    steps.back().guards_earlier_steps = true;
+    return steps;
   }
 
-  base::Result<void> hand_over(const std::string& primitive) {
-    base::Result<void> done = on_both(&MirrorBuilder::clear_directory);
-    if (!done) return done;
-    runner_.change("Turning DRBD's fencing on.");
-    done = on_both(&MirrorBuilder::turn_fencing_on);
-    if (done) done = await_connection(source_, name_);
-    if (done && setup_.stage == MirrorSetup::Stage::kEmpty) done = equalize_used_disks();
-    if (done) done = on_both(&MirrorBuilder::remove_note);
+  machines::Steps handing_over() {
+    machines::Steps steps = {
+        clearing(source_), clearing(peer_),
+        step("Turning DRBD's fencing on.", &MirrorBuilder::connect_with_fencing)};
+    if (setup_.stage == MirrorSetup::Stage::kEmpty) {
+      steps.push_back(step(base::cat("The disks have been used before, so ", peer_.name(),
+                                     " gets a complete copy while the service runs."),
+                           &MirrorBuilder::copy_whole_disk));
+      steps.back().is_done = [self = shared_from_this()] { return self->are_samples_equal(); };
+    }
+    steps.push_back(step("Handing the mirror over to the cluster.", &MirrorBuilder::hand_over,
+                         &MirrorBuilder::remove_scores));
+    // The data are in the mirror, and the service cannot run without it.
+    if (setup_.stage != MirrorSetup::Stage::kEmpty) {
+      for (machines::Step& each : steps) each.take_back = nullptr;
+    }
+    return steps;
+  }
+
+ private:
+  using Action = base::Result<void> (MirrorBuilder::*)();
+
+  machines::Step step(std::string description, Action run, Action take_back = nullptr) {
+    const auto self = shared_from_this();
+    return {.description = std::move(description),
+            .run = [self, run] { return ((*self).*run)(); },
+            .take_back =
+                [self, take_back] {
+                  return take_back == nullptr ? base::Result<void>() : ((*self).*take_back)();
+                }};
+  }
+
+  machines::Step clearing(machines::Machine& node) {
+    const auto self = shared_from_this();
+    const auto is_empty = [self, &node]() -> base::Result<bool> {
+      const auto present = inspect_directory(node, self->directory_);
+      if (!present) return present.error();
+      return !present->has_data;
+    };
+    return {base::cat("Renaming ", directory_, " on ", node.name(), "."), is_empty,
+            [self, &node] { return self->clear_directory(node); },
+            [self, &node] { return self->return_directory(node); }};
+  }
+
+  base::Result<void> connect_with_fencing() {
+    const base::Result<void> done = on_both(&MirrorBuilder::turn_fencing_on);
+    return done ? await_connection(source_, name_) : done;
+  }
+
+  machines::Job score_job(const machines::Machine& node,
+                          const std::vector<std::string>& words) const {
+    machines::Job job{{"crm_attribute", "--node", node.name(), "--lifetime", "reboot", "--name",
+                       "master-" + primitive_}};
+    job.argv.insert(job.argv.end(), words.begin(), words.end());
+    return job;
+  }
+
+  base::Result<void> hand_over() {
+    base::Result<void> done = on_both(&MirrorBuilder::remove_note);
     // The cluster can then promote at once.
     for (machines::Machine* node : {&source_, &peer_}) {
       if (!done || read_drbd_state(*node, name_).value_or({}).disk != "UpToDate") continue;
-      done = node->execute(
-          {{"crm_attribute", "--node", node->name(), "--lifetime", "reboot", "--name",
-            "master-" + primitive, "--update", std::string(mirror::kPromotionScore)}});
+      done = node->execute(score_job(*node, {"--update", std::string(mirror::kPromotionScore)}));
     }
     if (!done || setup_.original.empty()) return done;
     return source_.execute({{"rmdir", "--ignore-fail-on-non-empty", "--", setup_.original}});
   }
 
- private:
+  base::Result<void> remove_scores() {
+    const base::Result<void> done = source_.execute(score_job(source_, {"--delete"}));
+    return done ? peer_.execute(score_job(peer_, {"--delete"})) : done;
+  }
+
+  base::Result<void> write_note() {
+    return source_.write({.path = note_path(name_), .mode = 0600},
+                         base::cat(kNoteHeading, "\n", setup_.uuid, "\n", setup_.original, "\n"));
+  }
+
+  /// `mv` replaces only an empty directory.
+  base::Result<void> return_directory(machines::Machine& node) {
+    const auto original = originals_.find(&node);
+    if (original == originals_.end()) return {};
+    const auto found = node.list(original->second, machines::Depth::kItself);
+    if (!found) return found.error();
+    if (found->empty()) return {};
+    const auto moved =
+        node.execute({{"mv", "--no-target-directory", "--", original->second, directory_}});
+    return moved ? node.execute({{"sync", "--file-system", "--", directory_}}) : moved;
+  }
+
+  /// Without the note, a later run would prefer the mirror to the data that the service writes from
+  /// now on.
+  base::Result<void> return_original() {
+    if (!originals_.contains(&source_)) return {};
+    originals_[&source_] = setup_.original;
+    const base::Result<void> done = write_note();
+    return done ? return_directory(source_) : done;
+  }
+
+  /// The note goes last, so that a later run formats whatever a failure leaves behind.
+  base::Result<void> release_disks() {
+    // What an earlier run has left on the disks needs its note.
+    if (!has_written_disks_ && !setup_.is_text_new) return {};
+    base::Result<void> done =
+        has_written_disks_ ? on_both(&MirrorBuilder::tear_down) : base::Result<void>();
+    for (const MirrorSide& side : setup_.sides) {
+      if (done && has_written_disks_) done = wipe_own_signatures(side);
+    }
+    for (const MirrorSide& side : setup_.sides) {
+      if (done && setup_.is_text_new)
+        done = side.node->execute({{"rm", "-f", "--", resource_path(name_)}});
+    }
+    return done ? remove_note(source_) : done;
+  }
+
+  base::Result<void> wipe_own_signatures(const MirrorSide& side) const {
+    const auto disk = inspect_disk(*side.node, side.disk.path);
+    const auto is_own = disk ? require_blank_or_own(*disk, setup_.uuid) : disk.error();
+    return is_own ? side.node->execute({{"wipefs", "--all", "--", side.disk.path}}) : is_own;
+  }
+
   base::Result<void> on_both(base::Result<void> (MirrorBuilder::*step)(machines::Machine&)) {
     const auto done = (this->*step)(source_);
     return done ? (this->*step)(peer_) : done;
   }
 
   base::Result<void> claim_disks() {
-    runner_.change(base::cat("Writing ", resource_path(name_), " on both nodes."));
+    base::Result<void> done = require_unused(source_, directory_);
     // keep_original() takes a directory that is newer than the note for one that has changed.
-    auto done = source_.execute({{"mkdir", "-p", "--", directory_}});
-    if (!done) return done;
-    done = source_.write({.path = note_path(name_), .mode = 0600},
-                         base::cat(kNoteHeading, "\n", setup_.uuid, "\n", setup_.original, "\n"));
+    if (done) done = source_.execute({{"mkdir", "-p", "--", directory_}});
+    if (done) done = write_note();
     if (done) done = remove_note(peer_);
     return done ? on_both(&MirrorBuilder::write_unfenced_file) : done;
   }
@@ -91,12 +200,12 @@ class MirrorBuilder {
   }
 
   base::Result<void> create_metadata() {
-    runner_.change("Writing DRBD's metadata to both disks.");
     base::Result<void> done = on_both(&MirrorBuilder::tear_down);
     for (const MirrorSide& side : setup_.sides) {
       // The question may have been open for hours, so the disk is looked at again.
       const auto disk = done ? inspect_disk(*side.node, side.disk.path) : done.error();
       done = disk ? require_blank_or_own(*disk, setup_.uuid) : disk.error();
+      has_written_disks_ = has_written_disks_ || done.ok();
       if (done) done = drbdadm(*side.node, name_, {"create-md", "--force"});
     }
     return done;
@@ -113,7 +222,6 @@ class MirrorBuilder {
   }
 
   base::Result<void> connect_disks() {
-    runner_.change("Connecting the disks.");
     base::Result<void> done = bring_up(source_, name_);
     if (done) done = bring_up(peer_, name_);
     if (done) done = await_connection(source_, name_);
@@ -123,7 +231,6 @@ class MirrorBuilder {
   }
 
   base::Result<void> make_file_system() {
-    runner_.change(base::cat("Making the ", setup_.request.type, " file system."));
     machines::Job mkfs{mkfs_command(setup_.request.type, setup_.uuid), "", std::chrono::hours(1)};
     mkfs.argv.push_back(device_in(setup_.text));
     base::Result<void> done = drbdadm(source_, name_, {"primary"});
@@ -156,7 +263,6 @@ class MirrorBuilder {
   }
 
   base::Result<void> copy_data() {
-    runner_.change(base::cat("Copying ", directory_, " from ", source_.name(), "."));
     // As a unit, the copy can be stopped by a later run. --archive alone ignores a failure to keep
     // extended attributes. For other types of unit, an end by SIGTERM counts as success.
     const machines::Job job{
@@ -184,30 +290,27 @@ class MirrorBuilder {
     if (auto unused = require_unused(source_, directory_); !unused) return unused;
     // The note is from just before the copy.
     if (auto same = require_unchanged(source_, directory_, note_path(name_)); !same) return same;
-    runner_.change(
-        base::cat("Renaming ", directory_, " on ", source_.name(), " to ", setup_.original, "."));
+    originals_[&source_] = setup_.original;
     return replace_with_empty(source_, directory_, setup_.original);
   }
 
   /// Data below the mount point would be hidden, and could be served by mistake.
   base::Result<void> clear_directory(machines::Machine& node) {
-    const auto present = inspect_directory(node, directory_);
-    if (!present) return present.error();
-    if (!present->has_data) return node.execute({{"mkdir", "-p", "--", directory_}});
     const auto unused = require_unused(node, directory_);
     const auto original = unused ? name_for_original(node, directory_) : unused.error();
     if (!original) return original.error();
-    runner_.change(base::cat("Renaming ", directory_, " on ", node.name(), " to ", *original, "."));
+    originals_[&node] = *original;
     return replace_with_empty(node, directory_, *original);
   }
 
   base::Result<void> turn_fencing_on(machines::Machine& node) {
-    const auto done = write_resource_file(node, name_, with_fencing(setup_.text, DrbdFencing::kOn));
+    auto done = node.execute({{"mkdir", "-p", "--", directory_}});
+    if (done) done = write_resource_file(node, name_, with_fencing(setup_.text, DrbdFencing::kOn));
     return done ? bring_up(node, name_) : done;
   }
 
   /// A verify would report the old contents of the blocks that the file system has not written.
-  base::Result<void> equalize_used_disks() {
+  base::Result<bool> are_samples_equal() const {
     const std::uint64_t size = std::min(setup_.sides[0].disk.size, setup_.sides[1].disk.size);
     const auto sample = [&](const MirrorSide& side) {
       return side.node->run(
@@ -216,11 +319,10 @@ class MirrorBuilder {
     const auto first = sample(setup_.sides[0]);
     const auto second = first ? sample(setup_.sides[1]) : first;
     if (!second) return second.error();
-    if (*first == *second) return {};
-    runner_.change(base::cat("The disks have been used before, so ", peer_.name(),
-                             " gets a complete copy while the service runs."));
-    return drbdadm(peer_, name_, {"invalidate"});
+    return *first == *second;
   }
+
+  base::Result<void> copy_whole_disk() { return drbdadm(peer_, name_, {"invalidate"}); }
 
   /// If the note came back after a power cut, a later run could format a mirror that is in use.
   base::Result<void> remove_note(machines::Machine& node) {
@@ -228,27 +330,29 @@ class MirrorBuilder {
         {{"sh", "-ec", R"([ ! -e "$0" ] || { rm "$0"; sync "${0%/*}"; })", note_path(name_)}});
   }
 
-  const MirrorSetup& setup_;
+  MirrorSetup setup_;
   const std::string& name_;
   const std::string& directory_;
   machines::Machine& source_;
   machines::Machine& peer_;
   std::string copy_unit_;
   std::string mount_point_;
+  std::string primitive_;
   machines::Connector& connector_;
-  machines::Runner& runner_;
+  bool has_written_disks_ = false;
+  std::map<const machines::Machine*, std::string> originals_;  ///< the new names of the directories
 };
 
 }  // namespace
 
-base::Result<void> build_mirror(const MirrorSetup& setup, const std::string& primitive,
-                                machines::Connector& connector, machines::Runner& runner) {
-  if (setup.stage == MirrorSetup::Stage::kInUse) return {};
-  MirrorBuilder builder(setup, connector, runner);
-  if (setup.stage == MirrorSetup::Stage::kEmpty) {
-    if (auto filled = builder.fill(); !filled) return filled;
-  }
-  return builder.hand_over(primitive);
+machines::Steps mirror_steps(const MirrorSetup& setup, const std::string& primitive,
+                             machines::Connector& connector) {
+  CHECK(setup.stage != MirrorSetup::Stage::kInUse);
+  const auto builder = std::make_shared<MirrorBuilder>(setup, primitive, connector);
+  machines::Steps steps =
+      setup.stage == MirrorSetup::Stage::kEmpty ? builder->filling() : machines::Steps();
+  machines::append(steps, builder->handing_over());
+  return steps;
 }
 
 }  // namespace systole::crmd::mirrors

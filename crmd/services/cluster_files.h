@@ -8,7 +8,8 @@
 #include "lib/xml/element.h"
 
 /// The files that make a machine a node of one cluster: settings, keys, secrets, the user's own
-/// agents, and the paths of `systole sync`. `cluster add` copies them, and `backup` stores them.
+/// agents, the files of needed_files.h, and the paths of `systole sync`. `cluster add` copies them,
+/// and `backup` stores them.
 namespace systole::crmd::services {
 
 struct StoredFile {

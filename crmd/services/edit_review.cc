@@ -1,81 +1,134 @@
 #include "crmd/services/edit_review.h"
 
+#include <unistd.h>
 #include <algorithm>
 
-#include "crmd/services/group.h"
+#include "crmd/services/candidates.h"
+#include "crmd/services/kind.h"
+#include "crmd/services/unit_takeover.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::services {
 namespace {
 
-/// The members before it may provide what it needs.
-bool comes_after_mount(xml::Element primitive) {
-  if (!primitive.parent().is("group")) return false;
-  for (const xml::Element sibling : primitive.parent().children("primitive")) {
-    if (sibling == primitive) break;
-    if (base::to_lower(sibling.attribute_or("type", "")) == "filesystem") return true;
-  }
-  return false;
+/// A user who may only read or write the CIB must not get failed calls of sudo for a plan.
+bool may_ask_nodes(const cli::Call& call, Reach reach) {
+  return reach != Reach::kOnlyValidation || ::geteuid() == 0 || call.has(machines::kSshUser);
 }
 
-/// Only then can the nodes validate a primitive by itself.
-bool stands_alone(xml::Element primitive) {
-  const xml::Element outer =
-      primitive.parent().is("group") ? primitive.parent().parent() : primitive.parent();
-  const bool is_on_mirror = change::value_of(primitive, change::kInstance, "device")
-                                .value_or("")
-                                .starts_with("/dev/drbd");
-  return (outer.is("resources") || primitive.attribute("provider") == "systole") &&
-         !comes_after_mount(primitive) && !is_on_mirror;
-}
-
-/// The primitives that are new, or have another agent or other parameters.
-std::vector<Member> changed_members(xml::Element before, xml::Element after,
-                                    change::Review& found) {
-  std::vector<Member> old;
-  for (const xml::Element element : change::elements_in(before)) {
-    if (element.is("primitive")) old.push_back(member_of(element));
+void object_to_double_claims(const change::Preview& preview,
+                             const std::vector<Candidate>& candidates, Work& work) {
+  const xml::Element before = preview.cib.root().first_child("configuration");
+  for (const Candidate& each : candidates) {
+    const std::string claim = claim_of(each.member);
+    if (claim.empty()) continue;
+    const auto old = change::find_resource(before, each.member.id);
+    if (old && claim_of(read_member(*old)) == claim) continue;
+    const auto free = check_unclaimed(preview.configuration.root(), each.member, each.primitive);
+    if (!free) work.objections.insert(free.error().message);
   }
-  std::vector<Member> changed;
-  for (const xml::Element element : change::elements_in(after)) {
-    if (!element.is("primitive") || element.parent().is("bundle")) continue;
-    Member member = member_of(element);
-    const auto is_same = [&](const Member& other) {
-      return other.id == member.id && other.agent == member.agent &&
-             other.parameters == member.parameters;
-    };
-    const bool is_no_program = member.agent.type.empty() || member.agent.type == "remote" ||
-                               member.agent.standard == "stonith";
-    if (is_no_program || std::ranges::any_of(old, is_same)) continue;
-    member.is_managed = std::ranges::count(old, member.agent, &Member::agent) > 0;
-    member.can_be_validated = stands_alone(element);
-    if (const auto free = check_unclaimed(after, member, element); !free) {
-      found.objections.push_back(free.error().message);
-    }
-    changed.push_back(std::move(member));
-  }
-  return changed;
 }
 
 }  // namespace
 
-base::Result<void> EditReview::review(change::Preview& preview, change::Review& found) {
-  const xml::Element after = preview.configuration.root();
-  std::vector<Member> members =
-      changed_members(preview.cib.root().first_child("configuration"), after, found);
-  if (!members.empty() && source_.is_local()) {
-    base::Result<void> done = work_.survey(after, members);
-    if (done) done = work_.review(members, preview, found);
-    if (!done) return done;
-  }
-  return change::object_to_outages(preview, source_, found);
+EditReview::EditReview(cli::Call& call, const facts::Source& source, Reach reach)
+    : call_(call),
+      reach_(reach),
+      nodes_(call, source.is_local() && may_ask_nodes(call, reach),
+             reach == Reach::kAllNodes ? machines::Prompts::kAllowed : machines::Prompts::kNever) {
+  if (reach != Reach::kOnlyValidation) runner_.emplace(call);
 }
 
-base::Result<void> EditReview::prepare() {
-  const base::Result<void> done = work_.take_over_units();
-  if (!done) return runner_.explain(done.error());
-  runner_.note_change();
+machines::Runner& EditReview::runner() {
+  CHECK(runner_.has_value());
+  return *runner_;
+}
+
+base::Result<void> EditReview::examine(const change::Preview& preview) {
+  const Takeover all{find_candidates(preview, again_), preview, nodes_, work_,
+                     call_.has(change::kForce)};
+  object_to_double_claims(preview, all.candidates, work_);
+  if (all.candidates.empty() || !nodes_.is_local()) return {};
+  if (const auto cluster = nodes_.cluster(); !cluster && reach_ == Reach::kAllNodes)
+    return cluster.error();
+  nodes_.leave_out_voters(preview.configuration.root());
+  for (const policy::view::Node& node : preview.prediction.before.nodes) {
+    // A change during an outage must not wait for ssh.
+    if (reach_ == Reach::kOnlyValidation && node.state != policy::view::NodeState::kOnline)
+      nodes_.give_up(node.name, node.name + ", which is not online");
+  }
+  all.ask([&](machines::Machine& node, const Candidate& each) {
+    return validate_candidate(node, each, work_);
+  });
+  for (const Kind* kind : all_kinds()) {
+    Takeover own = all;
+    std::erase_if(own.candidates,
+                  [&](const Candidate& each) { return &kind_of(each.member.agent) != kind; });
+    if (own.candidates.empty()) continue;
+    if (auto done = kind->take_over(own); !done) return done;
+  }
+  nodes_.ask([&](machines::Machine& node) { return plan_guarding(all, node); });
   return {};
+}
+
+machines::Steps EditReview::steps() const {
+  machines::Steps all = work_.preparations;
+  machines::append(all, work_.interruptions);
+  machines::append(all, work_.data_moves);
+  return all;
+}
+
+void EditReview::report(change::Preview& preview, change::Review& found) const {
+  change::Warnings& warnings = preview.warnings;
+  if (reach_ != Reach::kOnlyValidation) {
+    warnings.insert(warnings.end(), work_.announcements.begin(), work_.announcements.end());
+    found.interrupts = found.interrupts || !work_.interruptions.empty();
+    // The steps take time, and a stop can disturb other services, so the change is planned again
+    // after them.
+    found.has_work = found.has_work || !work_.interruptions.empty() || !work_.data_moves.empty() ||
+                     (preview.changes.empty() && !work_.preparations.empty());
+  } else if (!steps().empty()) {
+    warnings.emplace_back(
+        "This file changes no machine, so the nodes can still start the new resources without the "
+        "cluster. Afterwards, run systole check.");
+  }
+  warnings.insert(warnings.end(), work_.warnings.begin(), work_.warnings.end());
+  for (const auto& [node, message] : nodes_.unreachable()) {
+    if (reach_ == Reach::kAllNodes) {
+      found.objections.push_back(base::cat("a node could not be checked: ", message));
+    } else {
+      warnings.push_back(base::cat("The resources were not checked on ",
+                                   message.substr(0, message.find(":\n")), "."));
+    }
+  }
+  for (const std::string& clause : work_.objections) {
+    if (preview.changes.empty()) {
+      warnings.push_back(clause + ".");
+    } else {
+      found.objections.push_back(clause);
+    }
+  }
+}
+
+change::Change EditReview::around(change::Change edit) {
+  edit.review = [this, own = edit.review](change::Preview& preview, change::Review& found) {
+    base::Result<void> done = own ? own(preview, found) : base::Result<void>();
+    if (done) done = examine(preview);
+    if (done) report(preview, found);
+    return done;
+  };
+  if (!runner_) return edit;
+  edit.prepare = [this](const change::Preview& preview) -> base::Result<void> {
+    machines::Steps all = steps();
+    if (!preview.changes.empty()) machines::append(all, last_steps_);
+    if (all.empty()) runner().note_change();
+    const base::Result<void> done = runner().run_before_commit(all);
+    return done ? done : runner().explain(done.error());
+  };
+  edit.take_back = [this](const base::Error& error) {
+    return steps().empty() ? error : runner().explain(runner().take_back(error));
+  };
+  return edit;
 }
 
 }  // namespace systole::crmd::services

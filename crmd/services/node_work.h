@@ -1,78 +1,86 @@
 #pragma once
 
-#include <map>
+#include <functional>
 #include <optional>
 #include <set>
-#include <string>
-#include <vector>
 
-#include "crmd/change/application.h"
+#include "crmd/change/preview.h"
 #include "crmd/machines/running_cluster.h"
-#include "crmd/machines/unit_guards.h"
-#include "crmd/machines/unit_survey.h"
-#include "crmd/services/members.h"
+#include "crmd/services/service.h"
 
 namespace systole::crmd::services {
-
-/// Whether a node that cannot be asked is an objection, or only a warning.
-enum class Reach : std::uint8_t { kAllNodes, kWherePossible };
 
 /// Whether the node has the attribute of lib/model/voter.h. It then need not have Systole.
 bool only_votes(xml::Element configuration, const std::string& node);
 
-/// What the nodes say about a service, and the work on them. Call the functions in this order.
-class NodeWork {
+/// The nodes that run services, as far as they can be reached. Each is connected at its first use.
+class Nodes {
  public:
-  NodeWork(const cli::Call& call, machines::Runner& runner, Reach reach = Reach::kAllNodes)
-      : call_(call), runner_(runner), reach_(reach) {}
+  using Question = std::function<base::Result<void>(machines::Machine&)>;
 
-  /// It is opened at the first call.
+  /// Unless `is_local`, the configuration is a file or another cluster's, and no node is asked.
+  Nodes(const cli::Call& call, bool is_local, machines::Prompts prompts)
+      : call_(call), is_local_(is_local), prompts_(prompts) {}
+
+  bool is_local() const { return is_local_; }
+  void leave_out_voters(xml::Element configuration);
+  /// Counts a node as unreachable without a try.
+  void give_up(const std::string& node, std::string message);
   base::Result<machines::RunningCluster*> cluster();
 
-  /// Reads the units on each node, and raises the members' timeouts to what the units need.
-  /// A node that cannot be asked becomes an objection of review().
-  base::Result<void> survey(xml::Element cib, std::vector<Member>& members);
-
-  base::Result<void> review(const std::vector<Member>& members, change::Preview& preview,
-                            change::Review& found);
-
-  /// Disables and guards the units and their triggers, and verifies that they no longer start by
-  /// themselves.
-  base::Result<void> take_over_units();
+  /// Calls `question` for each node. After an error, that node counts as unreachable.
+  void ask(const Question& question);
+  /// An error message for each such node, by its name.
+  const std::map<std::string, std::string>& unreachable() const { return unreachable_; }
 
  private:
-  struct Disabling {
-    std::string unit;
-    bool stops = false;
-  };
-  struct Node {
-    machines::Machine* session = nullptr;
-    std::map<std::string, machines::UnitReport> units{};  ///< by the name that the member has
-    std::vector<Disabling> disablings{};
-    machines::Guards guards{};  ///< that are missing
-  };
-
-  base::Result<Node> survey_node(machines::Machine& session, std::vector<Member>& members);
-  void note_exports(machines::Machine& node);
-  void note_unit(const std::string& node, const machines::UnitReport& report);
-  static void plan_disablings(Node& node, change::Preview& preview, change::Review& found);
-  base::Result<void> plan_guards(Node& node, const change::Preview& preview, change::Review& found);
-  base::Result<void> disable_on(const Node& node);
-  base::Result<void> verify_on(const Node& node) const;
-  base::Result<void> stop_on(const Node& node);
-
   const cli::Call& call_;
-  machines::Runner& runner_;
-  Reach reach_;
+  bool is_local_;
+  machines::Prompts prompts_;
   std::optional<machines::RunningCluster> cluster_;
-  machines::UnitNames managed_;
-  machines::UnitNames newcomers_;  ///< the units that the change makes resources
-  std::vector<Node> nodes_;
-  std::vector<std::string> unreachable_;  ///< an error message for each other node
-  std::set<std::string> risks_;           ///< clauses; a new service is refused for them
-  std::set<std::string> warnings_;
-  /// The contents by path. A trigger that one node uses must follow the service to all nodes.
-  std::map<std::string, std::string> drop_ins_;
+  std::set<std::string> voters_;
+  std::map<std::string, std::string> unreachable_;
+};
+
+/// What the kinds have found, and what has to happen on the machines before the commit.
+struct Work {
+  std::set<std::string> objections;  ///< clauses
+  std::set<std::string> warnings;    ///< sentences
+  /// Sentences that tell the user about the steps before the question.
+  std::vector<std::string> announcements;
+  std::vector<std::string> last_words;  ///< lines that are printed at the end
+  /// The services that the cluster must have stopped, because their data move.
+  std::set<std::string> must_be_stopped;
+
+  // The lists run in this order, so a service is interrupted only after the rest has succeeded.
+  machines::Steps preparations;
+  machines::Steps interruptions;
+  machines::Steps data_moves;
+};
+
+/// A primitive that a change adds or changes.
+struct Candidate {
+  Member member;
+  xml::Element primitive;  ///< in the new configuration
+  /// The cluster manages this unit, address or guest already, so a step must not stop it.
+  bool is_managed = false;
+  std::set<std::string> excluded_nodes{};
+
+  bool runs_on(const machines::Machine& node) const {
+    return !excluded_nodes.contains(node.name());
+  }
+};
+
+struct Takeover {
+  std::vector<Candidate> candidates;  ///< those of one kind, and at least one
+  const change::Preview& preview;
+  Nodes& nodes;
+  Work& work;
+  bool is_forced = false;
+
+  using Question = std::function<base::Result<void>(machines::Machine&, const Candidate&)>;
+  /// Nodes::ask() for each candidate that can run on the node.
+  void ask(const Question& question) const;
 };
 
 }  // namespace systole::crmd::services

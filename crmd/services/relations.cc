@@ -1,11 +1,13 @@
 #include "crmd/services/relations.h"
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 #include "crmd/change/cluster_parts.h"
 #include "crmd/change/operations.h"
 #include "lib/base/strings.h"
+#include "lib/cib/services.h"
 
 namespace systole::crmd::services {
 namespace {
@@ -23,6 +25,19 @@ struct Link {
 constexpr Link kColocation{"rsc_colocation", "rsc", "with-rsc"};
 constexpr Link kOrder{"rsc_order", "then", "first"};
 
+struct RelationRow {
+  std::vector<std::string> Relations::*names;
+  Link link;
+  std::string_view score;  ///< empty for an order
+};
+constexpr std::array kRelationRows = {RelationRow{&Relations::with, kColocation, "INFINITY"},
+                                      RelationRow{&Relations::apart_from, kColocation, kApartScore},
+                                      RelationRow{&Relations::after, kOrder, ""}};
+
+std::string link_id(const Link& link, std::string_view dependent, std::string_view other) {
+  return base::cat(dependent, link.tag == kOrder.tag ? "-after-" : "-with-", other);
+}
+
 xml::Element find_link(xml::Element configuration, const Link& link, std::string_view dependent,
                        std::string_view other) {
   for (const xml::Element each : configuration.first_child("constraints").children(link.tag)) {
@@ -36,9 +51,8 @@ xml::Element put_link(xml::Element configuration, const Link& link, xml::Element
                       xml::Element other) {
   xml::Element found = find_link(configuration, link, resource.id(), other.id());
   if (found) return found;
-  const std::string_view word = link.tag == kOrder.tag ? "-after-" : "-with-";
   found = change::append_with_id(configuration.first_child("constraints"), link.tag,
-                                 base::cat(resource.id(), word, other.id()));
+                                 link_id(link, resource.id(), other.id()));
   found.set_attribute(link.dependent, resource.id());
   found.set_attribute(link.other, other.id());
   return found;
@@ -135,21 +149,67 @@ base::Result<void> put_relations(xml::Element configuration, const std::string& 
                                  const Relations& relations) {
   const auto resource = change::find_resource(configuration, service);
   if (!resource) return resource.error();
-  for (const std::string& name : relations.independent_of) {
-    if (const auto other = change::find_resource(configuration, name); !other) return other.error();
-    for (const Link& link : {kColocation, kOrder}) {
-      if (xml::Element found = find_link(configuration, link, service, name)) found.remove();
+  const Relations present = read_relations(configuration, service);
+  for (const RelationRow& row : kRelationRows) {
+    for (const std::string& name : relations.*row.names) {
+      if (std::ranges::count(present.*row.names, name) > 0) continue;
+      if (row.score == kApartScore && std::ranges::count(relations.with, name) > 0) {
+        return {base::Errc::kUsage,
+                base::cat(service, " cannot run both with ", name, " and apart from it")};
+      }
+      if (auto done = relate(configuration, *resource, name, row.score); !done) return done;
     }
   }
-  for (const auto& [names, score] : {std::pair(&relations.with, std::string_view("INFINITY")),
-                                     std::pair(&relations.apart_from, kApartScore),
-                                     std::pair(&relations.after, std::string_view())}) {
-    for (const std::string& name : *names) {
-      if (auto done = relate(configuration, *resource, name, score); !done) return done;
-    }
-  }
-  if (!relations.prefer) return {};
+  if (!relations.prefer || relations.prefer == present.prefer) return {};
   return put_preference(configuration, *resource, *relations.prefer);
+}
+
+Relations read_relations(xml::Element configuration, const std::string& service) {
+  Relations relations;
+  const xml::Element constraints = configuration.first_child("constraints");
+  if (!constraints) return relations;
+  const xml::Element location = constraints.first_child("rsc_location", service + "-prefers");
+  if (location && location.attribute("score") == kPreferenceScore)
+    relations.prefer = location.attribute("node");
+  const std::vector<xml::Element> companions = cib::find_companions(configuration, service);
+  for (const RelationRow& row : kRelationRows) {
+    for (const xml::Element each : constraints.children(row.link.tag)) {
+      const std::string_view other = each.attribute_or(row.link.other, "");
+      const bool is_plain = each.attribute_or("score", "") == row.score &&
+                            !each.attribute("kind") && !each.attribute("symmetrical") &&
+                            !each.attribute("node-attribute");
+      if (is_plain && each.attribute(row.link.dependent) == service &&
+          each.id() == link_id(row.link, service, other) &&
+          std::ranges::count(companions, other, &xml::Element::id) == 0) {
+        (relations.*row.names).emplace_back(other);
+      }
+    }
+  }
+  return relations;
+}
+
+void drop_relations(xml::Element configuration, const std::string& service, const Relations& before,
+                    const Relations& after) {
+  const auto drop = [&](std::string_view tag, const std::string& id) {
+    if (xml::Element found = configuration.first_child("constraints").first_child(tag, id))
+      found.remove();
+  };
+  if (before.prefer && !after.prefer) drop("rsc_location", service + "-prefers");
+  for (const RelationRow& row : kRelationRows) {
+    for (const std::string& name : before.*row.names) {
+      if (std::ranges::count(after.*row.names, name) == 0)
+        drop(row.link.tag, link_id(row.link, service, name));
+    }
+  }
+}
+
+base::Result<void> make_independent(xml::Element configuration, const std::string& service,
+                                    const std::string& other) {
+  if (const auto found = change::find_resource(configuration, other); !found) return found.error();
+  for (const Link& link : {kColocation, kOrder}) {
+    if (xml::Element found = find_link(configuration, link, service, other)) found.remove();
+  }
+  return {};
 }
 
 std::vector<std::string> describe_relations(xml::Element configuration, xml::Element resource) {

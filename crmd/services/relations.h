@@ -14,13 +14,20 @@ struct Relations {
   std::vector<std::string> with{};
   std::vector<std::string> apart_from{};
   std::vector<std::string> after{};
-  std::vector<std::string> independent_of{};
-
-  bool empty() const {
-    return !prefer && with.empty() && apart_from.empty() && after.empty() && independent_of.empty();
-  }
 };
 
+/// Only those that put_relations() has written, and that nobody has changed since.
+Relations read_relations(xml::Element configuration, const std::string& service);
+
+/// Removes those of `before` that `after` lacks.
+void drop_relations(xml::Element configuration, const std::string& service, const Relations& before,
+                    const Relations& after);
+
+/// Removes the colocation and the order of `service` with `other`, whoever has written them.
+base::Result<void> make_independent(xml::Element configuration, const std::string& service,
+                                    const std::string& other);
+
+/// Adds those that the service lacks.
 /// Errors: kNotFound, and kUsage for a service that names itself or closes a loop.
 base::Result<void> put_relations(xml::Element configuration, const std::string& service,
                                  const Relations& relations);

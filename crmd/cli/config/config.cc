@@ -107,12 +107,11 @@ Result<int> apply_edited(cli::Call& call, Application& application, const Export
           "that back");
     }
     change::object_to_unordered_stops(preview, "first use systole stop", found);
-    return nodes.review(preview, found);
+    return change::object_to_outages(preview, application.source(), found);
   };
-  return application.complete(
+  return application.complete(nodes.around(
       {.request = {.file = *text == before.text ? "" : path, .ends_omitted_maintenance = true},
-       .review = review,
-       .prepare = [&](const change::Preview&) { return nodes.prepare(); }});
+       .review = review}));
 }
 
 Result<int> edit(cli::Call& call, bool in_crmsh) {

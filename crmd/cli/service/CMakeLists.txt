@@ -1,9 +1,4 @@
 systole_library(crmd_cli_service
-  SOURCES
-    adding.cc
-    changing.cc
-    guarding.cc
-    service.cc
-    showing.cc
+  SOURCES actions.cc service.cc showing.cc
   DEPS crmd_services
 )

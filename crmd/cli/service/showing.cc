@@ -3,9 +3,10 @@
 #include <algorithm>
 
 #include "crmd/cli/service/actions.h"
-#include "crmd/services/companions.h"
+#include "crmd/services/relations.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
+#include "lib/cib/services.h"
 #include "lib/cli/table.h"
 #include "lib/text/masking.h"
 #include "policy/view/build_view.h"
@@ -64,8 +65,7 @@ std::string service_text(xml::Element configuration, xml::Element resource,
                          const policy::view::View& view, const cli::Terminal& terminal) {
   std::vector<cli::Row> rows = {{"MEMBER", "AGENT", "MONITOR", "SETTINGS"}};
   std::vector<std::string> clauses = services::describe_relations(configuration, resource);
-  for (const xml::Element clone :
-       services::find_companions(configuration, std::string(resource.id()))) {
+  for (const xml::Element clone : cib::find_companions(configuration, std::string(resource.id()))) {
     add_member_rows(clone, rows);
   }
   add_member_rows(resource, rows);
@@ -79,18 +79,9 @@ std::string service_text(xml::Element configuration, xml::Element resource,
 }
 
 std::vector<xml::Element> all_services(xml::Element configuration) {
-  const xml::Element section = configuration.first_child("resources");
-  if (!section) return {};
-  std::vector<xml::Element> services(section.children().begin(), section.children().end());
-  for (const xml::Element each : section.children("group")) {
-    for (const xml::Element clone :
-         services::find_companions(configuration, std::string(each.id()))) {
-      std::erase(services, clone);
-    }
-  }
-  std::erase_if(services, [](xml::Element each) {
-    return each.is("template") || each.attribute("class") == "stonith";
-  });
+  const std::vector<cib::ServiceElements> found = cib::find_services(configuration);
+  std::vector<xml::Element> services(found.size());
+  std::ranges::transform(found, services.begin(), &cib::ServiceElements::main);
   return services;
 }
 

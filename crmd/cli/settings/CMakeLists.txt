@@ -3,6 +3,5 @@ systole_library(crmd_cli_settings
   SOURCES
     resource_settings.cc
     settings.cc
-    values.cc
   DEPS crmd_services
 )

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/strings.h"
+#include "lib/cib/services.h"
 #include "lib/ocf/metadata_source.h"
 #include "lib/ocf/secrets.h"
 
@@ -40,7 +41,7 @@ xml::Element append_operation(xml::Element primitive, const std::string& name) {
 }
 
 /// The name is OPERATION.timeout or monitor.interval.
-base::Result<void> assign_operation(xml::Element primitive, const Assignment& wanted) {
+base::Result<void> assign_operation(xml::Element primitive, const change::Assignment& wanted) {
   const std::size_t dot = wanted.name.rfind('.');
   const std::string name = wanted.name.substr(0, dot);
   const std::string attribute = wanted.name.substr(dot + 1);
@@ -53,7 +54,7 @@ base::Result<void> assign_operation(xml::Element primitive, const Assignment& wa
             base::cat("each monitor of ", primitive.id(),
                       " needs an interval of its own; use systole config edit")};
   }
-  const auto value = wanted.value ? duration_value(wanted) : std::string();
+  const auto value = wanted.value ? change::duration_value(wanted) : std::string();
   if (!value) return value.error();
   if (wanted.value && base::parse_duration(*value).value_or({}).count() == 0) {
     return {base::Errc::kUsage, base::cat(wanted.name, " must be longer than 0")};
@@ -86,7 +87,7 @@ base::Result<void> assign_operation(xml::Element primitive, const Assignment& wa
 void follow_address(xml::Element primitive, std::string_view old, std::string_view address) {
   if (old.empty() || !primitive.parent().is("group")) return;
   for (const xml::Element check : primitive.parent().children("primitive")) {
-    if (change::agent_of(check) != ocf::AgentName{"ocf", "systole", "url"}) continue;
+    if (!cib::traits_of(check).is(model::AgentRole::kCheck)) continue;
     if (change::value_of(check, kInstance, "address") == old) {
       change::set_value(check, kInstance, "address", address);
     }
@@ -138,7 +139,7 @@ facts::Names ResourceSettings::names_for(xml::Element resource) {
 }
 
 base::Result<void> ResourceSettings::assign_parameter(const std::vector<xml::Element>& owners,
-                                                      const Assignment& wanted) {
+                                                      const change::Assignment& wanted) {
   if (owners.size() > 1) {
     return {base::Errc::kUsage, base::cat("several members have the parameter ", wanted.name,
                                           "; name one of ", ids_text(owners))};
@@ -151,13 +152,14 @@ base::Result<void> ResourceSettings::assign_parameter(const std::vector<xml::Ele
                       " as a secret; repeat systole fence add, or use cibsecret")};
   }
   if (const ocf::ParameterMetadata* parameter = metadata_of(primitive).parameter(wanted.name)) {
-    if (auto valid = check_against(*parameter, wanted); !valid) return valid;
+    if (auto valid = change::check_against(*parameter, wanted); !valid) return valid;
   }
   if (wanted.name == "ip" && wanted.value) follow_address(primitive, old, *wanted.value);
-  return assign(primitive, kInstance, wanted);
+  return change::assign(primitive, kInstance, wanted);
 }
 
-base::Result<void> ResourceSettings::assign_to(xml::Element resource, const Assignment& wanted) {
+base::Result<void> ResourceSettings::assign_to(xml::Element resource,
+                                               const change::Assignment& wanted) {
   const bool is_meta = contains(facts::resource_meta_names(), wanted.name) ||
                        change::value_of(resource, kMeta, wanted.name).has_value();
   std::vector<xml::Element> owners;
@@ -174,9 +176,9 @@ base::Result<void> ResourceSettings::assign_to(xml::Element resource, const Assi
   }
   if (is_operation) return {};
   if (!owners.empty()) return assign_parameter(owners, wanted);
-  if (is_meta) return assign(resource, kMeta, wanted);
-  if (!wanted.is_forced) return unknown_name(resource.id(), wanted, names_for(resource));
-  return assign(resource, resource.is("primitive") ? kInstance : kMeta, wanted);
+  if (is_meta) return change::assign(resource, kMeta, wanted);
+  if (!wanted.is_forced) return change::unknown_name(resource.id(), wanted, names_for(resource));
+  return change::assign(resource, resource.is("primitive") ? kInstance : kMeta, wanted);
 }
 
 }  // namespace systole::crmd::settings

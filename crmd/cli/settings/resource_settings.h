@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "crmd/cli/settings/values.h"
+#include "crmd/change/assignment.h"
 
 namespace systole::crmd::settings {
 
@@ -10,7 +10,7 @@ namespace systole::crmd::settings {
 /// three it is, and for a group also which member it belongs to.
 class ResourceSettings {
  public:
-  base::Result<void> assign_to(xml::Element resource, const Assignment& wanted);
+  base::Result<void> assign_to(xml::Element resource, const change::Assignment& wanted);
 
   /// All names that assign_to() accepts for the resource.
   facts::Names names_for(xml::Element resource);
@@ -21,7 +21,7 @@ class ResourceSettings {
   facts::Names parameters_of(xml::Element primitive);
   facts::Names operation_settings_of(xml::Element primitive);
   base::Result<void> assign_parameter(const std::vector<xml::Element>& owners,
-                                      const Assignment& wanted);
+                                      const change::Assignment& wanted);
 
   std::map<std::string, ocf::Metadata> metadata_;  ///< by agent
 };

@@ -42,52 +42,22 @@ constexpr std::string_view kUnsetHelp =
     "\n"
     "The options, the exit status and the JSON are those of 'systole apply'.";
 
-facts::Names property_names() {
-  facts::Names names = {"check-ignore"};
-  for (const model::Property& property : model::properties()) {
-    if (property.has_effect) names.emplace_back(property.name);
-  }
-  return names;
-}
-
-/// A newer spelling that stayed would override the value.
-base::Result<void> assign_property(xml::Element configuration, const Assignment& wanted) {
-  const xml::Element section = configuration.first_child("crm_config");
-  const auto is_set = [&](std::string_view name) {
-    return change::value_of(section, change::kProperties, name).has_value();
-  };
-  const model::Property* property = model::find_property(wanted.name);
-  if (property == nullptr && wanted.name != "check-ignore" && !is_set(wanted.name) &&
-      !wanted.is_forced) {
-    return unknown_name("the cluster", wanted, property_names());
-  }
-  std::vector<std::string_view> names;
-  if (property != nullptr)
-    std::ranges::copy_if(property->spellings(), std::back_inserter(names), is_set);
-  if (names.empty()) names.emplace_back(wanted.name);
-  for (const std::string_view name : names) {
-    const Assignment spelled{std::string(name), wanted.value, wanted.is_forced};
-    if (auto done = assign(section, change::kProperties, spelled); !done) return done;
-  }
-  return {};
-}
-
 facts::Names default_names() {
   facts::Names names = facts::resource_meta_names();
   names.emplace_back("timeout");
   return names;
 }
 
-base::Result<void> assign_default(xml::Element configuration, const Assignment& wanted) {
+base::Result<void> assign_default(xml::Element configuration, const change::Assignment& wanted) {
   const std::string_view tag = wanted.name == "timeout" ? "op_defaults" : "rsc_defaults";
   xml::Element section = configuration.first_child(tag);
   const bool is_set = section && change::value_of(section, change::kMeta, wanted.name);
   if (std::ranges::count(default_names(), wanted.name) == 0 && !is_set && !wanted.is_forced) {
-    return unknown_name("a resource", wanted, default_names());
+    return change::unknown_name("a resource", wanted, default_names());
   }
   if (!section && !wanted.value) return {};
   if (!section) section = configuration.append(tag);
-  return assign(section, change::kMeta, wanted);
+  return change::assign(section, change::kMeta, wanted);
 }
 
 base::Error unknown_target(xml::Element configuration, const std::string& target) {
@@ -104,21 +74,22 @@ base::Error unknown_target(xml::Element configuration, const std::string& target
 }
 
 base::Result<void> assign_any(xml::Element configuration, const std::string& target,
-                              const Assignment& wanted, ResourceSettings& resources) {
+                              const change::Assignment& wanted, ResourceSettings& resources) {
   if (!configuration.first_child("crm_config")) {
     return {base::Errc::kPermission, "you may not read the whole configuration"};
   }
-  if (target == "cluster") return assign_property(configuration, wanted);
+  if (target == "cluster") return change::assign_property(configuration, wanted);
   if (target == "defaults") return assign_default(configuration, wanted);
   if (const auto resource = change::find_resource(configuration, target)) {
     return resources.assign_to(*resource, wanted);
   }
   const auto node = change::node_entry(configuration, target);
-  return node ? assign(*node, change::kInstance, wanted) : unknown_target(configuration, target);
+  return node ? change::assign(*node, change::kInstance, wanted)
+              : unknown_target(configuration, target);
 }
 
 base::Result<int> list_names(cli::Call& call, const std::string& target) {
-  facts::Names names = target == "cluster" ? property_names() : default_names();
+  facts::Names names = target == "cluster" ? change::property_names() : default_names();
   if (target != "cluster" && target != "defaults") {
     const auto source = facts::choose_source(call);
     const auto cib = source ? source->read_cib() : source.error();
@@ -136,12 +107,13 @@ base::Result<int> list_names(cli::Call& call, const std::string& target) {
   return 0;
 }
 
-base::Result<int> apply_assignments(cli::Call& call, const std::vector<Assignment>& assignments) {
+base::Result<int> apply_assignments(cli::Call& call,
+                                    const std::vector<change::Assignment>& assignments) {
   auto application = change::Application::open(call);
   if (!application) return application.error();
   ResourceSettings resources;
   const auto edit = [&](xml::Element configuration) -> base::Result<void> {
-    for (const Assignment& each : assignments) {
+    for (const change::Assignment& each : assignments) {
       if (auto done = assign_any(configuration, call.arguments()[0], each, resources); !done)
         return done;
     }
@@ -149,23 +121,21 @@ base::Result<int> apply_assignments(cli::Call& call, const std::vector<Assignmen
   };
   services::EditReview nodes(call, application->source(), services::Reach::kWherePossible);
   const auto review = [&](change::Preview& preview, change::Review& found) {
-    if (std::ranges::count(assignments, "stonith-enabled", &Assignment::name) > 0 &&
+    if (std::ranges::count(assignments, "stonith-enabled", &change::Assignment::name) > 0 &&
         !preview.prediction.after.cluster.fencing_enabled) {
       preview.warnings.emplace_back(
           "Without fencing, a split of the network makes services run twice, which corrupts shared "
           "or mirrored data. For services without such data, prefer systole service add "
           "--stateless.");
     }
-    return nodes.review(preview, found);
+    return change::object_to_outages(preview, application->source(), found);
   };
-  return application->complete(
-      {.request = {.edit = edit}, .review = review, .prepare = [&](const change::Preview&) {
-         return nodes.prepare();
-       }});
+  return application->complete(nodes.around({.request = {.edit = edit}, .review = review}));
 }
 
-base::Result<std::vector<Assignment>> read_assignments(const cli::Call& call, bool has_values) {
-  std::vector<Assignment> assignments;
+base::Result<std::vector<change::Assignment>> read_assignments(const cli::Call& call,
+                                                               bool has_values) {
+  std::vector<change::Assignment> assignments;
   for (std::size_t i = 1; i < call.arguments().size(); ++i) {
     const std::string& word = call.arguments()[i];
     const std::size_t equals = word.find('=');

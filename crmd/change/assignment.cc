@@ -1,4 +1,4 @@
-#include "crmd/cli/settings/values.h"
+#include "crmd/change/assignment.h"
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,7 @@
 #include "lib/text/masking.h"
 #include "lib/text/time_text.h"
 
-namespace systole::crmd::settings {
+namespace systole::crmd::change {
 namespace {
 
 constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kMetaChoices = {{
@@ -39,9 +39,9 @@ std::vector<std::string> choices_for(std::string_view set_tag, std::string_view 
   std::string_view text;
   const auto* row =
       std::ranges::find_if(kMetaChoices, [&](const auto& each) { return each.first == name; });
-  if (set_tag == change::kMeta && row != kMetaChoices.end()) text = row->second;
+  if (set_tag == kMeta && row != kMetaChoices.end()) text = row->second;
   const model::Property* property = model::find_property(name);
-  if (set_tag == change::kProperties && property != nullptr) text = property->choices;
+  if (set_tag == kProperties && property != nullptr) text = property->choices;
   const std::vector<std::string_view> words = base::split(text, " ");
   return {words.begin(), words.end()};
 }
@@ -77,17 +77,17 @@ base::Result<std::string> duration_value(const Assignment& wanted) {
 
 base::Result<void> assign(xml::Element owner, std::string_view set_tag, const Assignment& wanted) {
   if (!wanted.value) {
-    change::remove_value(owner, set_tag, wanted.name);
+    remove_value(owner, set_tag, wanted.name);
     return {};
   }
-  change::set_value(owner, set_tag, wanted.name, *wanted.value);
+  set_value(owner, set_tag, wanted.name, *wanted.value);
   if (wanted.is_forced) return {};
   if (auto known = check_choice(choices_for(set_tag, wanted.name), wanted); !known) return known;
   const cib::ValueSpec* spec = cib::pair_spec(owner.first_child(set_tag), wanted.name);
   if (spec == nullptr) return {};
   const auto value = typed_value(spec->type, wanted);
   if (!value) return value.error();
-  change::set_value(owner, set_tag, wanted.name, *value);
+  set_value(owner, set_tag, wanted.name, *value);
   return {};
 }
 
@@ -116,4 +116,34 @@ base::Error unknown_name(std::string_view owner, const Assignment& wanted,
                              : "'systole set' without NAME=VALUE lists the names")};
 }
 
-}  // namespace systole::crmd::settings
+facts::Names property_names() {
+  facts::Names names = {"check-ignore"};
+  for (const model::Property& property : model::properties()) {
+    if (property.has_effect) names.emplace_back(property.name);
+  }
+  return names;
+}
+
+/// A newer spelling that stayed would override the value.
+base::Result<void> assign_property(xml::Element configuration, const Assignment& wanted) {
+  const xml::Element section = configuration.first_child("crm_config");
+  const auto is_set = [&](std::string_view name) {
+    return value_of(section, kProperties, name).has_value();
+  };
+  const model::Property* property = model::find_property(wanted.name);
+  if (property == nullptr && wanted.name != "check-ignore" && !is_set(wanted.name) &&
+      !wanted.is_forced) {
+    return unknown_name("the cluster", wanted, property_names());
+  }
+  std::vector<std::string_view> names;
+  if (property != nullptr)
+    std::ranges::copy_if(property->spellings(), std::back_inserter(names), is_set);
+  if (names.empty()) names.emplace_back(wanted.name);
+  for (const std::string_view name : names) {
+    const Assignment spelled{std::string(name), wanted.value, wanted.is_forced};
+    if (auto done = assign(section, kProperties, spelled); !done) return done;
+  }
+  return {};
+}
+
+}  // namespace systole::crmd::change

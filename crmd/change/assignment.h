@@ -7,7 +7,7 @@
 #include "crmd/facts/setting_names.h"
 
 /// One NAME=VALUE of `systole set`, and the checks of its name and value. All errors are kUsage.
-namespace systole::crmd::settings {
+namespace systole::crmd::change {
 
 struct Assignment {
   std::string name;
@@ -27,4 +27,9 @@ base::Result<std::string> duration_value(const Assignment& wanted);
 base::Error unknown_name(std::string_view owner, const Assignment& wanted,
                          const facts::Names& known);
 
-}  // namespace systole::crmd::settings
+/// The cluster properties that have an effect.
+facts::Names property_names();
+
+base::Result<void> assign_property(xml::Element configuration, const Assignment& wanted);
+
+}  // namespace systole::crmd::change

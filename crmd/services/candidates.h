@@ -1,0 +1,19 @@
+#pragma once
+
+#include <set>
+
+#include "crmd/services/node_work.h"
+
+/// The checks of changed primitives that do not depend on their kind.
+namespace systole::crmd::services {
+
+/// The primitives that are new, have another agent or other parameters, or have one of the ids
+/// `also`.
+std::vector<Candidate> find_candidates(const change::Preview& preview,
+                                       const std::set<std::string>& also);
+
+/// Lets the agent validate a candidate on a node.
+base::Result<void> validate_candidate(machines::Machine& node, const Candidate& candidate,
+                                      Work& work);
+
+}  // namespace systole::crmd::services

@@ -1,0 +1,77 @@
+// --mount: a file system on shared storage.
+
+#include <algorithm>
+
+#include "crmd/machines/unit_survey.h"
+#include "crmd/services/kind.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::services {
+namespace {
+
+constexpr Word kMount{
+    {"mount", 'm', "DEVICE,DIRECTORY,TYPE", "Mount a file system; mount options may follow"}};
+
+class MountKind final : public Kind {
+ public:
+  std::vector<Word> words() const override { return {kMount}; }
+  bool runs(const ocf::AgentName& agent) const override {
+    return model::traits_of(agent).is_mount_agent();
+  }
+
+  void describe(const Service& /*service*/, const Member& member, Words& words) const override {
+    const std::string options = member.parameter("options");
+    words.add(kMount, base::cat(member.parameter("device"), ",", member.identity(), ",",
+                                member.parameter("fstype"), options.empty() ? "" : ",", options));
+  }
+
+  base::Result<void> plan(const std::string& /*service*/, const Words& words,
+                          Wishes& wishes) const override {
+    for (const std::string& text : words.values(kMount)) {
+      const std::vector<std::string_view> parts = base::split(text, ",");
+      if (parts.size() < 3 || !parts[1].starts_with('/')) {
+        return {base::Errc::kUsage,
+                "--mount takes DEVICE,DIRECTORY,TYPE, such as /dev/sdb1,/srv/data,ext4"};
+      }
+      wishes.push_back({.label = "mount",
+                        .agent = own_agent("filesystem"),
+                        .rank = Rank::kOfMount,
+                        .parameters = {{"device", std::string(parts[0])},
+                                       {"directory", std::string(parts[1])},
+                                       {"fstype", std::string(parts[2])}},
+                        .optional = {"options"}});
+      if (parts.size() > 3)
+        wishes.back().parameters["options"] = base::join({parts.begin() + 3, parts.end()}, ",");
+    }
+    return {};
+  }
+
+  base::Result<void> take_over(const Takeover& takeover) const override {
+    takeover.ask([&](machines::Machine& node, const Candidate& candidate) -> base::Result<void> {
+      const Member& member = candidate.member;
+      const auto origin = machines::UnitSurvey(node, {}).find_boot_mount(
+          {member.agent, member.id, member.parameters});
+      if (!origin) return origin.error();
+      if (origin->empty()) return {};
+      takeover.work.objections.insert(
+          base::cat(*origin, " on ", node.name(), " also mounts the device or directory of ",
+                    member.id, "; ", machines::advice_on_boot_mount(*origin)));
+      return {};
+    });
+    return {};
+  }
+
+  base::Result<NeededFiles> files(machines::Machine& /*node*/,
+                                  const Member& /*member*/) const override {
+    return NeededFiles();
+  }
+};
+
+}  // namespace
+
+const Kind& mount_kind() {
+  static const MountKind kKind;
+  return kKind;
+}
+
+}  // namespace systole::crmd::services

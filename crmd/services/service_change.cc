@@ -1,0 +1,250 @@
+#include "crmd/services/service_change.h"
+
+#include <algorithm>
+
+#include "crmd/facts/fence_agents.h"
+#include "crmd/facts/setting_names.h"
+#include "crmd/machines/unit_guards.h"
+#include "crmd/services/kind.h"
+#include "lib/base/strings.h"
+#include "lib/ocf/metadata_source.h"
+
+namespace systole::crmd::services {
+namespace {
+
+base::Result<void> load_metadata(Member& member) {
+  const auto text = ocf::read_metadata_text(member.agent, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"});
+  auto metadata = text ? ocf::parse_metadata(*text) : text.error();
+  if (!metadata)
+    return {metadata.error().code, base::cat("cannot use the agent ", ocf::to_string(member.agent),
+                                             ": ", metadata.error().message)};
+  member.metadata = *std::move(metadata);
+  return {};
+}
+
+/// `old` is null for a new member. Its parameters count as known.
+base::Result<void> check_parameters(const Member& member, const Member* old) {
+  const std::string agent = ocf::to_string(member.agent);
+  facts::Names known(member.metadata.parameters.size());
+  std::ranges::transform(member.metadata.parameters, known.begin(), &ocf::ParameterMetadata::name);
+  for (const auto& [name, value] : member.parameters) {
+    if (member.metadata.parameter(name) != nullptr ||
+        (old != nullptr && old->parameters.contains(name)))
+      continue;
+    const auto intended = facts::intended_name(name, known);
+    return {base::Errc::kUsage,
+            base::cat(agent, " has no parameter '", name, "'",
+                      intended ? base::cat("; did you mean ", *intended, "?") : "")};
+  }
+  for (const ocf::ParameterMetadata& parameter : member.metadata.parameters) {
+    const bool has_default = !parameter.default_value.value_or("").empty();
+    if (!parameter.required || has_default || member.parameters.contains(parameter.name)) continue;
+    return {base::Errc::kUsage, base::cat(agent, " needs the parameter ", parameter.name)};
+  }
+  return {};
+}
+
+base::Result<void> complete_members(const Completion& completion) {
+  std::vector<std::pair<const Member*, const Member*>> changed;
+  for (Member& member : completion.after.members) {
+    const Member* old = member.is_new ? nullptr : completion.before.existing(member.id);
+    if (old != nullptr && old->parameters == member.parameters) continue;
+    if (auto done = load_metadata(member); !done) return done;
+    changed.emplace_back(&member, old);
+  }
+  // In the order of the kinds, so that a guest sees the device of a new mirror.
+  for (const Kind* kind : all_kinds()) {
+    for (Member& member : completion.after.members) {
+      if (&kind_of(member.agent) != kind) continue;
+      if (auto done = kind->complete(completion, member); !done) return done;
+    }
+  }
+  for (const auto& [member, old] : changed) {
+    if (auto valid = check_parameters(*member, old); !valid) return valid;
+  }
+  return {};
+}
+
+bool is_active_in(const policy::view::View& view, const std::string& id) {
+  return std::ranges::any_of(view.resources, [&](const policy::view::Resource& each) {
+    return each.id == id && !each.nodes.empty();
+  });
+}
+
+void object_to_lost_storage(const Difference& difference, const change::Preview& preview,
+                            change::Review& found) {
+  const std::string& name = difference.before.name;
+  for (const Member& member : difference.before.members) {
+    if (difference.after.existing(member.id) != nullptr ||
+        change::has_id(preview.configuration.root(), member.id))
+      continue;
+    // A deleted member stops at once, while the members after it go on.
+    if (member.is(model::AgentRole::kMount) && is_active_in(preview.prediction.before, member.id)) {
+      found.objections.push_back(base::cat(
+          member.id, " would be unmounted while it is in use; first run: systole stop ", name));
+    } else if (member.is(model::AgentRole::kMirror)) {
+      found.objections.push_back(base::cat(name, " would go on without the data of its mirror"));
+    }
+  }
+}
+
+/// Taking it back restores the meta attributes that `before` has.
+machines::Step stop_removed_step(change::Application& application,
+                                 const std::vector<std::string>& names, xml::Element before) {
+  const auto run = [&application](const change::ChangeRequest& request) -> base::Result<void> {
+    const auto settled = application.run({.request = request, .must_settle = true});
+    if (!settled) return settled.error();
+    if (!*settled)
+      return {base::Errc::kBusy, "the cluster did not act as predicted; see systole status"};
+    return {};
+  };
+  const auto restore = [names, before](xml::Element configuration) {
+    for (const std::string& name : names) {
+      for (const xml::Element top : resources_of(before, name)) {
+        for (const xml::Element old : change::elements_in(top)) {
+          const auto now = change::find_resource(configuration, old.id());
+          const auto role = change::value_of(old, change::kMeta, "target-role");
+          if (now && role) change::set_value(*now, change::kMeta, "target-role", *role);
+          if (now && !role) change::remove_value(*now, change::kMeta, "target-role");
+        }
+      }
+    }
+    return base::Result<void>();
+  };
+  return {.description = base::cat("Stopping ", base::join(names, ", "), "."),
+          .run = [run, names] { return run(stopping(names)); },
+          .take_back = [run, restore] { return run({.edit = restore}); }};
+}
+
+}  // namespace
+
+base::Result<void> ServiceChange::add(xml::Element configuration, Difference difference) {
+  review_.nodes().leave_out_voters(configuration);
+  base::Result<void> done =
+      complete_members({difference.before, difference.after, review_.nodes(), review_.work()});
+  if (done) differences_.push_back(std::move(difference));
+  return done;
+}
+
+std::vector<std::string> ServiceChange::removed() const {
+  std::vector<std::string> names;
+  for (const Difference& each : differences_) {
+    if (each.is_removal()) names.push_back(each.before.name);
+  }
+  return names;
+}
+
+base::Result<void> ServiceChange::review_removals(change::Review& found) const {
+  if (removed().empty()) return {};
+  const auto stopped = change::make_preview({stopping(removed()), source_});
+  if (!stopped) return stopped.error();
+  found.has_work = true;
+  for (const std::string& name : removed()) object_to_running(*stopped, name, found);
+  return change::object_to_outages(*stopped, source_, found);
+}
+
+base::Result<void> ServiceChange::review_services(change::Preview& preview, change::Review& found) {
+  if (preview.changes.empty()) return {};
+  bool needs_device = false;
+  for (const Difference& each : differences_) {
+    if (each.is_removal()) continue;
+    const std::string& name = each.after.name;
+    if (review_.work().must_be_stopped.contains(name) &&
+        is_active_in(preview.prediction.before, name)) {
+      return {base::Errc::kBusy,
+              base::cat("the data of ", name,
+                        " cannot be copied while it runs; first run: systole stop ", name)};
+    }
+    if (each.after.is_stateless() && !each.before.is_stateless()) {
+      preview.warnings.push_back(base::cat(name,
+                                           " is stateless: it can run twice during a split of the "
+                                           "network. When the split ends, one copy stays."));
+    }
+    object_to_lost_storage(each, preview, found);
+    if (each.before.form != Service::Form::kAbsent) continue;
+    needs_device = needs_device || !each.after.is_stateless();
+    if (!source_.is_local())
+      review_.work().warnings.insert(
+          "The nodes are not checked. Disable the units on each of them.");
+  }
+  if (auto done = review_removals(found); !done) return done;
+  if (!needs_device || !preview.prediction.after.cluster.lacks_fence_device)
+    return change::object_to_outages(preview, source_, found);
+  found.objections.emplace_back(
+      "the service would not start without a fence device; see systole fence --help");
+  found.advice =
+      base::cat(facts::kFencingChoices,
+                ".\nFor a service without shared data, add --stateless; it then needs no device.");
+  return {};
+}
+
+change::Change ServiceChange::change() {
+  const auto edit = [this](xml::Element configuration) {
+    const base::Result<void> done = first_edit_ ? first_edit_(configuration) : base::Result<void>();
+    return done ? write_differences(configuration, differences_) : done;
+  };
+  return review_.around({.request = {.edit = edit},
+                         .review = [this](change::Preview& preview, change::Review& found) {
+                           return review_services(preview, found);
+                         }});
+}
+
+base::Result<int> ServiceChange::apply(change::Application& application) {
+  std::optional<xml::Document> before;
+  change::Change whole = change();
+  whole.prepare = [&, prepare = whole.prepare](const change::Preview& preview) {
+    const xml::Element configuration =
+        before.emplace(xml::Document::copy_of(preview.cib.root().first_child("configuration")))
+            .root();
+    machines::Steps& interruptions = review_.work().interruptions;
+    if (!removed().empty())
+      interruptions.insert(interruptions.begin(),
+                           stop_removed_step(application, removed(), configuration));
+    return prepare(preview);
+  };
+  const auto done = application.run(whole);
+  // The errors of the steps and of the commit have their explanation.
+  if (!done) return before ? done.error() : review_.runner().explain(done.error());
+  if (before) remove_unused_guards(source_, before->root(), review_);
+  if (application.verdict() != change::Verdict::kRefused) {
+    for (const std::string& line : review_.work().last_words) application.say(line);
+  }
+  return application.finish();
+}
+
+change::ChangeRequest stopping(std::vector<std::string> services) {
+  return {.edit = [names = std::move(services)](xml::Element configuration) {
+    for (const std::string& name : names)
+      std::ranges::for_each(resources_of(configuration, name), change::disable_resource);
+    return base::Result<void>();
+  }};
+}
+
+void object_to_running(const change::Preview& stopped, const std::string& service,
+                       change::Review& found) {
+  if (is_active_in(stopped.prediction.after, service))
+    found.objections.push_back(base::cat(service, " would keep running, outside of the cluster"));
+}
+
+void remove_unused_guards(const facts::Source& source, xml::Element before, EditReview& review) {
+  const machines::UnitNames guarded = machines::guardable_units(before);
+  if (!source.is_local() || guarded.empty()) return;
+  const auto cib = source.read_cib();
+  if (!cib) return;
+  const machines::UnitNames managed =
+      machines::guardable_units(cib->document.root().first_child("configuration"));
+  if (std::ranges::includes(managed, guarded)) return;
+  machines::Runner& runner = review.runner();
+  // The change is committed, so its steps must stay.
+  runner.note_change();
+  review.nodes().leave_out_voters(before);
+  review.nodes().ask(
+      [&](machines::Machine& node) { return machines::remove_guards(node, managed, runner); });
+  for (const auto& entry : review.nodes().unreachable()) {
+    runner.say(base::cat("The guards' files stay on ",
+                         entry.first.empty() ? "the nodes" : entry.first,
+                         ". They lose their effect when the cluster runs there."));
+  }
+}
+
+}  // namespace systole::crmd::services
