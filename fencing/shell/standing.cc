@@ -8,6 +8,7 @@
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
 #include "lib/cib/properties.h"
+#include "lib/cib/services.h"
 
 namespace systole::fencing {
 namespace {
@@ -80,10 +81,11 @@ void collect_addresses(xml::Element cib, xml::Element parent, std::vector<Servic
     const std::string_view role = values_of(cib, resource, "meta_attributes")["target-role"];
     if (base::equal_ignoring_case(role, "Stopped")) continue;
     if (resource.is("group") || resource.is("clone")) collect_addresses(cib, resource, out);
-    const std::string_view type = resource.attribute_or("type", "");
-    if (!resource.is("primitive") || (type != "ip" && !type.starts_with("IPaddr"))) continue;
+    const model::AgentTraits traits = cib::traits_of(resource);
+    if (!resource.is("primitive") || !traits.is(model::AgentRole::kAddress)) continue;
     cib::Values parameters = values_of(cib, resource, "instance_attributes");
-    const std::string_view address = parameters["ip"];
+    const std::string_view address = parameters[traits.identity];
+    if (address.empty()) continue;
     const std::string_view interface = parameters["nic"];
     out.push_back({std::string(address.substr(0, address.find('/'))),
                    std::string(interface.substr(0, interface.find(':')))});

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "lib/base/strings.h"
+#include "lib/model/agent_traits.h"
 
 namespace systole::executor {
 namespace {
@@ -21,12 +22,6 @@ struct KnownAgent {
 // The provider is not compared, because sites copy Debian's agents into a provider of their own.
 // A wrong guess costs at most an early monitor.
 constexpr std::array kKnownAgents = {
-    KnownAgent{"ip", Kind::kAddress, "ip", ""},
-    KnownAgent{"IPaddr", Kind::kAddress, "ip", ""},
-    KnownAgent{"IPaddr2", Kind::kAddress, "ip", ""},
-    KnownAgent{"IPv6addr", Kind::kAddress, "ipv6addr", ""},
-    KnownAgent{"filesystem", Kind::kMount, "directory", ""},
-    KnownAgent{"Filesystem", Kind::kMount, "directory", ""},
     KnownAgent{"nginx", Kind::kNginx, "configfile", "/etc/nginx/nginx.conf"},
     KnownAgent{"apache", Kind::kApache, "configfile", "/etc/apache2/apache2.conf"},
     KnownAgent{"mysql", Kind::kPidFile, "pid", "/var/run/mysqld/mysqld.pid"},
@@ -60,6 +55,12 @@ bool cannot_stop_after_crash(const Agent& agent, const Operation& monitor) {
 }
 
 WatchTarget ocf_target(const Agent& agent, const Operation& monitor) {
+  const model::AgentTraits traits = model::traits_of(agent);
+  const std::string identity(parameter_or(monitor, traits.identity, ""));
+  if (!identity.empty()) {
+    if (traits.is(model::AgentRole::kAddress)) return {.kind = Kind::kAddress, .subject = identity};
+    if (traits.is(model::AgentRole::kMount)) return {.kind = Kind::kMount, .subject = identity};
+  }
   for (const KnownAgent& known : kKnownAgents) {
     if (known.type != agent.type) continue;
     const std::string_view subject = parameter_or(monitor, known.parameter, known.default_value);

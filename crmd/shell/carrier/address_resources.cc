@@ -6,7 +6,10 @@
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
 #include "lib/cib/properties.h"
+#include "lib/cib/services.h"
 #include "lib/model/carrier.h"
+#include "lib/model/scalars.h"
+#include "lib/model/stateless.h"
 #include "lib/model/voter.h"
 
 namespace systole::crmd {
@@ -25,10 +28,15 @@ bool add_plain_values(xml::Element configuration, xml::Element owner, std::strin
   return true;
 }
 
-bool requires_fencing(xml::Element configuration, cib::Values& meta) {
+bool requires_fencing(xml::Element configuration, xml::Element primitive, cib::Values& meta) {
   const std::string_view required = meta["requires"];
-  return cib::property_is_true(configuration.parent(), "stonith-enabled") &&
-         !base::parse_bool(meta["stateless"]).value_or(false) &&
+  const bool is_stateless =
+      required.empty() && model::is_true(meta["stateless"]) &&
+      model::may_be_stateless({.traits = cib::traits_of(primitive),
+                               .is_instance = cib::has_instances(primitive),
+                               .migrates = model::is_true(meta["allow-migrate"]),
+                               .is_node = !meta["remote-node"].empty()});
+  return cib::property_is_true(configuration.parent(), "stonith-enabled") && !is_stateless &&
          !base::equal_ignoring_case(required, "quorum") &&
          !base::equal_ignoring_case(required, "nothing");
 }
@@ -50,7 +58,7 @@ void add_address_resource(xml::Element configuration, xml::Element primitive,
   found.push_back({.id = std::string(primitive.id()),
                    .address = *address,
                    .nic = std::string(nic.substr(0, nic.find(':'))),
-                   .needs_fencing = requires_fencing(configuration, meta)});
+                   .needs_fencing = requires_fencing(configuration, primitive, meta)});
 }
 
 void add_address_resources(xml::Element configuration, xml::Element parent,
@@ -58,9 +66,11 @@ void add_address_resources(xml::Element configuration, xml::Element parent,
   for (const xml::Element child : parent.children()) {
     if (child.is("group") || child.is("clone")) {
       add_address_resources(configuration, child, found);
-    } else if (child.is("primitive") && child.attribute("type") == "ip" &&
-               child.attribute("provider") == "systole") {
-      add_address_resource(configuration, child, found);
+    } else if (child.is("primitive") && !child.attribute("template")) {
+      // A template's values are not read here, so the parameters of its users are uncertain.
+      const model::AgentTraits traits = cib::traits_of(child);
+      if (traits.is_native && traits.is(model::AgentRole::kAddress))
+        add_address_resource(configuration, child, found);
     }
   }
 }

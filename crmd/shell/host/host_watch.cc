@@ -8,6 +8,7 @@
 #include "crmd/shell/host/own_attributes.h"
 #include "lib/cib/document.h"
 #include "lib/cib/group_mounts.h"
+#include "lib/model/agent_traits.h"
 #include "lib/model/carrier.h"
 #include "lib/model/unit_guard.h"
 #include "lib/ocf/unit_name.h"
@@ -64,7 +65,8 @@ void HostWatch::read_configuration() {
   Names units;
   Names unmanaged_addresses;
   for (const auto& [id, rule] : context_.controller.ledger().rules.resources) {
-    if (rule.unmanaged && rule.agent == interlock::Agent{"ocf", "systole", "ip"})
+    const model::AgentTraits traits = model::traits_of(rule.agent);
+    if (rule.unmanaged && traits.is_native && traits.is(model::AgentRole::kAddress))
       unmanaged_addresses.insert(id);
     if (rule.agent.standard != "systemd" || rule.bundled) continue;
     units.insert(units_[id] = ocf::unit_name(rule.agent.type));

@@ -8,7 +8,8 @@ namespace systole::crmd {
 namespace {
 
 std::string address_xml(const std::string& id, const std::string& more) {
-  return "<primitive id='" + id + "' provider='systole' type='ip'><instance_attributes>" + more +
+  return "<primitive id='" + id +
+         "' class='ocf' provider='systole' type='ip'><instance_attributes>" + more +
          "<nvpair name='ip' value='192.0.2.1'/></instance_attributes></primitive>";
 }
 
@@ -43,6 +44,20 @@ TEST(AddressResources, NeedFencing_UnlessTheClusterOrTheResourceWaivesIt) {
   EXPECT_FALSE(needs_fencing("false", "fencing"));
   EXPECT_FALSE(needs_fencing("true", "quorum"));
   EXPECT_FALSE(needs_fencing("true", "nothing"));
+}
+
+TEST(AddressResources, NeedFencing_WhereThePlannerIgnoresStateless) {
+  const auto needs_fencing = [](const std::string& tag, const std::string& more) {
+    const auto document = xml::Document::parse(
+        "<cib><configuration><resources><" + tag +
+        "><meta_attributes><nvpair name='stateless' value='true'/>" + more + "</meta_attributes>" +
+        address_xml("a", "") + "</" + tag + "></resources></configuration></cib>");
+    return read_address_resources(document->root()).at(0).needs_fencing;
+  };
+  EXPECT_FALSE(needs_fencing("group", ""));
+  EXPECT_TRUE(needs_fencing("clone", ""));
+  EXPECT_TRUE(needs_fencing("group", "<nvpair name='requires' value='fencing'/>"));
+  EXPECT_TRUE(needs_fencing("group", "<nvpair name='allow-migrate' value='true'/>"));
 }
 
 TEST(AddressResources, AnAddressLeaves_OnlyForANodeThatCanServeIt) {
