@@ -15,6 +15,7 @@
 #include <cstring>
 
 #include "lib/base/strings.h"
+#include "lib/cib/read_only_account.h"
 #include "lib/ipc/credentials.h"
 #include "lib/process/file.h"
 #include "lib/process/unique_fd.h"
@@ -81,7 +82,7 @@ base::Result<Account> choose_account(const std::optional<std::string>& user) {
     return Account{ipc::user_name(geteuid()), geteuid(), getegid()};
   }
   const std::optional<gid_t> haclient = ipc::daemon_gid();
-  std::string name = user.value_or("systole-dashboard");
+  std::string name = user.value_or(std::string(cib::kDashboardAccount));
   const passwd* account = getpwnam(name.c_str());
   if (account == nullptr && !user) {
     std::fputs("systole dashboard: there is no user systole-dashboard; running as nobody\n",

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "lib/cib/access.h"
+#include "lib/cib/read_only_account.h"
 #include "lib/ipc/credentials.h"
 #include "lib/xml/element.h"
 
@@ -57,6 +58,7 @@ bool may_read_device(const cib::Permissions& permissions, Element cib, std::stri
 }  // namespace
 
 bool may_fence(Element cib, const std::string& user, std::string_view target) {
+  if (cib::is_read_only_account(user)) return false;
   const auto permissions = restrictions(cib, user);
   if (!permissions) return true;
   const Element status = cib ? cib.first_child("status") : Element();

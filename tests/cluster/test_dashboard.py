@@ -276,6 +276,30 @@ class DashboardApi(DashboardTest):
 class DashboardOutages(DashboardTest):
     """A dashboard that cannot read the cluster says so, and recovers."""
 
+    def test_the_daemons_take_no_change_from_its_account(self):
+        """There are no ACLs, and another member of the group may make the same changes."""
+        self.node.run("cp /etc/passwd /srv/passwd && echo systole-dashboard:x:3100:100::/:/bin/false >>/etc/passwd")
+        self.addCleanup(self.node.run, "cat /srv/passwd >/etc/passwd")
+
+        def run_as(user, line):
+            return self.node.run(f"setpriv --reuid={user} --regid=haclient --clear-groups timeout 60 {line}", check=False)
+
+        self.settle()
+        before = self.node.run("cibadmin --query").stdout
+        for line in ("cibadmin --query", "stonith_admin --history '*'", "crm_node --list", "systole claims"):
+            self.assertEqual(run_as("systole-dashboard", line).returncode, 0, line)
+        harmless = ("crm_attribute --name by-reader --update 1", "attrd_updater --name by-reader --update 1",
+                    "crm_resource --refresh --resource web", "stonith_admin --history '*' --cleanup")
+        for line in (*harmless, "stonith_admin --fence node2", "stonith_admin --confirm node2",
+                     "crm_node --force --remove node2", "systole stop web --yes --allow-interruption"):
+            with self.subTest(line):
+                self.assertNotIn(run_as("systole-dashboard", line).returncode, (0, 124))
+        self.settle()
+        self.assertEqual(self.node.run("cibadmin --query").stdout, before)
+        for line in harmless:
+            self.assertEqual(run_as("nobody", line).returncode, 0, line)
+        self.settle()
+
     def test_access_control_applies_to_its_user(self):
         self.dashboard = self.start("--user=nobody")
         stream = self.described("/api/v1/events")

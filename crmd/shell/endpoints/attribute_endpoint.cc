@@ -8,6 +8,7 @@
 #include "lib/base/strings.h"
 #include "lib/cib/access.h"
 #include "lib/cib/document.h"
+#include "lib/cib/read_only_account.h"
 #include "lib/ipc/endpoints.h"
 
 namespace systole::crmd {
@@ -55,6 +56,12 @@ AttributeAnswer readable_part(xml::Element cib, const cib::Subject& reader,
   return answer;
 }
 
+std::string_view attribute_refusal_text(AckStatus status) {
+  if (status == AckStatus::kPermission) return "the user may only read";
+  return status == AckStatus::kBusy ? "too much is on its way to the other nodes"
+                                    : "a name or value is too long";
+}
+
 }  // namespace
 
 Result<std::unique_ptr<AttributeEndpoint>> AttributeEndpoint::start(EndpointContext& context) {
@@ -94,8 +101,7 @@ void AttributeEndpoint::on_request(const ipc::Peer& peer, const ipc::Message& me
   name_actors(peer, changes);
   if (const auto refused = refusal_of(changes)) {
     log(LogLevel::kWarning, "Refused a change of node attributes of ", describe(peer), ": ",
-        *refused == AckStatus::kBusy ? "too much is on its way to the other nodes"
-                                     : "a name or value is too long");
+        attribute_refusal_text(*refused));
     acknowledge(peer, message, attribute_acknowledgement(*refused));
     return;
   }
@@ -143,6 +149,7 @@ void AttributeEndpoint::name_actors(const ipc::Peer& peer, AttributeChanges& cha
 std::optional<AckStatus> AttributeEndpoint::refusal_of(const AttributeChanges& changes) const {
   std::size_t total = 0;
   for (const AttributeChanges::Change& change : changes.changes) {
+    if (cib::is_read_only_account(change.request.user)) return AckStatus::kPermission;
     const std::size_t bytes = encoded_size(change.request);
     if (bytes > kChangeBytesMax) return AckStatus::kInvalid;
     total += bytes;

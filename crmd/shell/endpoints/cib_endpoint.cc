@@ -13,6 +13,7 @@
 #include "lib/cib/access.h"
 #include "lib/cib/digest.h"
 #include "lib/cib/document.h"
+#include "lib/cib/read_only_account.h"
 #include "lib/cib/request.h"
 #include "lib/ipc/endpoints.h"
 #include "lib/xml/document.h"
@@ -225,6 +226,9 @@ std::optional<CibAnswer> CibEndpoint::answer_here(const Service& service,
   }
   if (service.read_only && changes) {
     return failure(Errc::kPermission, base::cat(service.server->name(), " takes no changes"));
+  }
+  if (changes && cib::is_read_only_account(operation.request.user)) {
+    return failure(Errc::kPermission, base::cat("user ", operation.request.user, " may only read"));
   }
   if (changes && !context_.has_room(encoded_size(operation.request))) {
     return failure(Errc::kBusy, "too many changes are on their way to the other nodes");

@@ -8,6 +8,7 @@
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
+#include "lib/cib/read_only_account.h"
 #include "lib/ipc/endpoints.h"
 
 namespace systole::crmd {
@@ -33,6 +34,13 @@ constexpr std::size_t kRequestBytesMax = std::size_t{1} << 20;
 bool travels(ControllerTask task) {
   return task == ControllerTask::kPing || task == ControllerTask::kResource ||
          task == ControllerTask::kRemoveNode || task == ControllerTask::kReleaseClaim;
+}
+
+bool is_change_by_reader(const ipc::Peer& peer, const ControllerCall& call) {
+  if (!travels(call.task) || call.task == ControllerTask::kPing) return false;
+  const std::string& claimed =
+      call.task == ControllerTask::kRemoveNode ? call.user : call.resource.user;
+  return cib::is_read_only_account(acting_user(peer, claimed));
 }
 
 std::string id_text(NodeNumber number) {
@@ -75,6 +83,10 @@ void ControllerEndpoint::on_request(const ipc::Peer& peer, const ipc::Message& m
     log(LogLevel::kWarning, "Refused task '", call->task_name, "' of ", describe(peer),
         ": the controller knows no such task");
     status = AckStatus::kInvalid;
+  } else if (is_change_by_reader(peer, *call)) {
+    log(LogLevel::kWarning, "Refused task '", call->task_name, "' of ", describe(peer),
+        ": the user may only read");
+    status = AckStatus::kPermission;
   } else if (travels(call->task) && !context_.has_room(message.text.size())) {
     log(LogLevel::kWarning, "Refused a request of ", describe(peer),
         ": too much is on its way to the other nodes");
