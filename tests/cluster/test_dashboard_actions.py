@@ -248,7 +248,7 @@ class Page(ActionsTest):
         page.run("const slider = document.getElementById('time-slider'); slider.focus(); slider.value = arguments[0];"
                  "slider.dispatchEvent(new Event('input'))", int(before) + 1)
         page.wait_for("#past", "This is the cluster as it was")
-        page.wait_for('#grid [data-resource="service"] [data-on="node1"]', "Started")
+        page.wait_for('#grid [data-resource="service"] [data-on="node1"]', "Here")
         self.assertEqual((page.text(".actions button"), "Standby" in page.text("#grid thead")), ("", False))
         page.review("past")
         page.click("#time-now")

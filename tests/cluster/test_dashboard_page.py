@@ -8,7 +8,6 @@ import xml.etree.ElementTree as ET
 from tests.cluster.node_dashboard import NodeDashboard
 from tests.harness import browser as browsers
 from tests.harness import flaky
-from tests.harness import lab as labs
 from tests.harness.cluster import configuration, dummy
 from tests.harness.operated import OperatedTest
 
@@ -83,6 +82,7 @@ class PageTest(OperatedTest):
         self.check_what_if()
         self.check_healthy_cluster()
         self.check_hostile_text()
+        self.check_click_during_update()
         self.check_failover()
         self.assertEqual(self.browser.errors(), [])
         self.check_lost_quorum()
@@ -93,7 +93,8 @@ class PageTest(OperatedTest):
         """Groups, roles, and the way to an explanation by keyboard."""
         page = self.browser
         page.wait_for("#banner h1", "Healthy")
-        page.wait_for(cell("service", "node2"), "Started")
+        page.wait_for(cell("service", "node2"), "Here")
+        self.assertRegex(page.text("#services tbody"), r"^web\s+Running\s+node2\s+db\s+Running 3/3\s+node1, node2, node3\s*$")
         page.wait_for(cell("db", "node1"), "Promoted")
         page.wait_for(cell("db", "node3"), "Unpromoted")
         self.assertEqual(page.text("#stale, #no-quorum, #failures, #partial"), "")
@@ -113,8 +114,9 @@ class PageTest(OperatedTest):
         page.press("6")
         page.wait_for("#what-if-verdict", "of failure")
         page.wait_for("#what-if-matrix", "node2 cannot be fenced: device fencing does not work")
+        self.assertEqual(page.text("#what-if-matrix th").split(), ["Failure", "web", "db"])
         page.press("1")
-        page.wait_for(cell("service", "node2"), "Started")
+        page.wait_for(cell("service", "node2"), "Here")
 
     def check_hostile_text(self):
         """An exit reason and a node attribute contain markup."""
@@ -131,10 +133,11 @@ class PageTest(OperatedTest):
             self.assert_hostile_text(selector)
         self.assertEqual(self.focused(), "address", "updates keep the focus")
 
+        self.settle()
+        self.until(lambda: not page.text("#planned"), "the page shows the end of the recovery")
+        page.wait_for("#services", "Operation failed")
         self.node.run("crm_attribute", "--node", "node1", "--name", "note", "--update", HOSTILE)
-        # The change redraws the page at about this time, and a click misses an element that is moved or replaced meanwhile.
-        labs.wait_until(lambda: page.text("#drawer-title") or page.click('#grid [data-node="node1"]'),
-                        browsers.WAIT_SECONDS, "a click opens the drawer")
+        page.click('#grid [data-node="node1"]')
         self.assert_hostile_text("#drawer table")
         self.node.run("crm_attribute", "--node", "node1", "--name", "turned", "--update", "a\u202eb")
         page.wait_for("#drawer table", "a\\u202eb")
@@ -146,15 +149,32 @@ class PageTest(OperatedTest):
         self.node.run("crm_resource", "--cleanup")
         page.wait_for("#banner h1", "Healthy")
 
+    def check_click_during_update(self):
+        """A new service would move the pressed row down, away from the pointer."""
+        page = self.browser
+        self.settle()
+        page.run("window.witness = new EventSource('api/v1/events');"
+                 "witness.addEventListener('status', (event) => { window.arrived ||= event.data.includes('newcomer'); })")
+        with page.pressing('#grid button[data-resource="service"]'):
+            self.node.run("cibadmin", "--create", "--scope", "resources", "--xml-text", dummy("newcomer"))
+            self.until(lambda: page.run("return window.arrived"), "the browser gets the new status")
+            page.run("return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+        page.wait_for("#drawer-title", "service")
+        page.wait_for("#services", "newcomer")
+        page.run("witness.close()")
+        page.press(browsers.ESCAPE)
+        self.settle()
+
     def check_failover(self):
         """The grid and the history show that a node was lost."""
         page = self.browser
         self.lab.node("node2").kill()
-        page.wait_for(cell("service", "node3"), "Started")
+        page.wait_for(cell("service", "node3"), "Here")
         page.wait_for('#grid [data-node="node2"]', "Offline")
         page.wait_for("#banner h1", "Degraded")
         self.assertEqual(page.text(cell("service", "node2")), "")
         self.assertEqual(self.where("service"), ["node3"])
+        page.review("services")
         page.wait_for("#recent", "node2 lost")
         page.press("2")
         page.wait_for("#entries .entry:first-child", "fenced by")

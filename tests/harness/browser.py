@@ -112,12 +112,20 @@ class Browser:
                         lambda: f"{selector} shows {text!r}; the page shows:\n{self.text('body')[:4000]}\n{self.errors()}", 0.1)
 
     def click(self, selector: str) -> None:
-        """Clicks with the mouse at the centre of an element. An update of the page may replace the element meanwhile."""
+        """Clicks with the mouse at the centre of an element."""
+        with self.pressing(selector):
+            pass
+
+    @contextlib.contextmanager
+    def pressing(self, selector: str) -> Iterator[None]:
+        """Holds the mouse button down at the centre of an element, and releases it at the same point after the block."""
         left, top = self.run(
             "const element = document.querySelector(arguments[0]); element.scrollIntoView({block: 'nearest'});"
             "const box = element.getBoundingClientRect(); return [box.x + box.width / 2, box.y + box.height / 2]", selector)
-        steps = [{"type": "pointerMove", "x": int(left), "y": int(top)}, {"type": "pointerDown", "button": 0},
-                 {"type": "pointerUp", "button": 0}]
+        steps = [{"type": "pointerMove", "x": int(left), "y": int(top)}, {"type": "pointerDown", "button": 0}]
+        self.call("/actions", {"actions": [{"type": "pointer", "id": "mouse", "actions": steps}]})
+        yield
+        steps = [{"type": "pointerUp", "button": 0}]
         self.call("/actions", {"actions": [{"type": "pointer", "id": "mouse", "actions": steps}]})
 
     def press(self, keys: str) -> None:

@@ -3,6 +3,7 @@
 import { byId, disclosure, el, fill, icon } from "./dom.js";
 import { count, duration, sentence } from "./format.js";
 import { postAsUser } from "./login.js";
+import { released } from "./press.js";
 
 const RESULTS = {
   settled: ["good", "Done. The cluster has settled as predicted."],
@@ -100,6 +101,7 @@ async function apply(state) {
   try {
     const request = { action: state.action, arguments: state.arguments, plan: state.plan.id, force: force.checked };
     for await (const event of eventsOf(await postAsUser("actions/apply", request))) {
+      await released();
       if (event.event === "progress") state.steps.push(event.text.trim());
       if (event.event === "error") state.outcome = ["bad", event.error];
       if (event.event === "result") state.outcome = RESULTS[event.result.result] ?? ["warn", event.message];

@@ -1,5 +1,6 @@
 // Talks to the server: requests, and the event stream with its watchdog.
 
+import { released } from "./press.js";
 import { openStream } from "./stream.js";
 
 const SILENCE_MS = 12000; // The server sends a ping every 5 s.
@@ -22,8 +23,12 @@ async function request(path, options) {
 
 /** Returns the JSON of an API path. It throws as request() does. */
 export async function get(path, headers = {}) {
-  const response = await request(path, { headers, signal: AbortSignal.timeout(REQUEST_MS) });
-  return response.json().catch(() => Promise.reject(new Error("The server's answer is not valid.")));
+  try {
+    const response = await request(path, { headers, signal: AbortSignal.timeout(REQUEST_MS) });
+    return await response.json().catch(() => Promise.reject(new Error("The server's answer is not valid.")));
+  } finally {
+    await released();
+  }
 }
 
 /** Sends JSON, and returns the Response. It has no time limit, because an action takes as long as the services need. */
@@ -48,7 +53,7 @@ export function follow(on) {
     close();
     clearTimeout(timer);
     timer = setTimeout(connect, RETRY_MS);
-    stale(refused ? "The server refused the token. Reload the page to enter the new one." : reason);
+    released().then(() => stale(refused ? "The server refused the token. Reload the page to enter the new one." : reason));
   }
 
   function expectMore() {
@@ -69,7 +74,7 @@ export function follow(on) {
     current = true;
   }
 
-  function handle(event) {
+  async function handle(event) {
     if (event.name === "error") {
       // EventSource hides the HTTP status, so a request has to find out whether the token was refused.
       if (event.refused) get("status").catch((error) => { refused = error.status === 401 || error.status === 403; });
@@ -78,6 +83,7 @@ export function follow(on) {
     }
     refused = false;
     expectMore();
+    await released();
     if (event.name === "status") showStatus(event.data);
     else if (event.name === "history") on.history();
     else if (event.name === "what-if") on.whatIf();

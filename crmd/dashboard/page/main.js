@@ -10,6 +10,7 @@ import { HistoryList } from "./history.js";
 import { refreshLogin } from "./login.js";
 import { PHONE, showBanner, showOverview } from "./overview.js";
 import { onTimeChosen, refreshTimeRange, showPresent } from "./past.js";
+import { showServices } from "./services.js";
 import { refreshSilence } from "./silence.js";
 import { offerThemes } from "./theme_button.js";
 import { refreshWhatIf, showWhatIf } from "./what_if.js";
@@ -63,6 +64,7 @@ function showStatus() {
     return;
   }
   showBanner(status);
+  showServices(status, search.value.trim());
   showOverview(status, search.value.trim());
   showGrid(status);
   updateDrawer(status);
@@ -75,7 +77,9 @@ function draw() {
   entries.search(query);
   searchGrid(query);
   showWhatIf(view === "what-if", query);
-  if (status) showOverview(status, query);
+  if (!status) return;
+  showServices(status, query);
+  showOverview(status, query);
 }
 
 function navigate() {

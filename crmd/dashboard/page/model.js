@@ -11,7 +11,7 @@ export const CELLS = {
   pending: look("info", "clock", "In progress"),
   promoted: look("accent", "star", "Promoted"),
   unpromoted: look("good", "ring", "Unpromoted"),
-  started: look("good", "check", "Started"),
+  started: look("good", "check", "Here"),
   planned: look("info", "arrow", "Planned"),
   failures: look("warn", "warning", "Has failed"),
 };

@@ -23,10 +23,18 @@ function drawRange() {
   slider.value = moment ? seconds(moment) : end;
 }
 
+function showField(shown) {
+  field.hidden = !shown;
+  byId("time-pick").hidden = shown;
+}
+
 function draw() {
   byId("time").hidden = !recordedSince;
   now.disabled = !moment;
-  if (document.activeElement !== field) field.value = moment ? localText(moment) : "";
+  if (document.activeElement !== field) {
+    field.value = localText(moment ?? Date.now());
+    showField(Boolean(moment));
+  }
   slider.ariaValueText = moment ? localText(moment).replace("T", " ") : "Now";
 }
 
@@ -63,6 +71,11 @@ slider.addEventListener("input", () => choose(slider.value === slider.max ? Infi
 for (const name of ["pointerenter", "focus"]) slider.addEventListener(name, () => moment || drawRange());
 span.addEventListener("change", drawRange);
 now.addEventListener("click", showPresent);
+byId("time-pick").addEventListener("click", () => {
+  field.value = localText(Date.now());
+  showField(true);
+  field.focus();
+});
 field.addEventListener("change", () => {
   const time = new Date(field.value).getTime();
   // The field also reports a year of which only the first digits are typed.

@@ -1,4 +1,4 @@
-// Draws the JSON of "systole what-if": what each single failure would do to each resource.
+// Draws the JSON of "systole what-if": what each single failure would do to each service.
 
 import { coalesce, get } from "./api.js";
 import { badge, byId, el, fill, opener, table } from "./dom.js";
@@ -31,9 +31,9 @@ function cell(change) {
   return badge({ ...look, text: nodes.length > 2 ? count(nodes.length, "node") : nodes.join(", ") });
 }
 
-function totals(outcome, resources) {
+function totals(all, resources) {
   const ids = new Set(resources.map((each) => each.id));
-  const changes = outcome.changes.filter((each) => ids.has(each.resource));
+  const changes = all.filter((each) => ids.has(each.resource));
   return Object.entries(EFFECTS).map(([effect, look]) => {
     const number = effect === "stays" ? ids.size - changes.length : changes.filter((each) => each.effect === effect).length;
     return number > 0 && badge({ ...look, text: String(number) });
@@ -50,9 +50,11 @@ function reasons(outcome) {
 }
 
 function matrix() {
-  // A search narrows the columns if it names resources, and otherwise the rows.
-  const named = report.resources.filter((each) => matches(each.id));
-  const resources = named.length ? named : report.resources;
+  // A search narrows the columns if it names services or their resources, and otherwise the rows.
+  const services = report.services.filter((each) => matches(each.id));
+  const named = services.length ? services : report.resources.filter((each) => matches(each.id));
+  const resources = named.length ? named : report.services;
+  const changesOf = (outcome) => (named.length && !services.length ? outcome.changes : outcome.service_changes);
   const counted = resources.length > MOST_COLUMNS;
   const rows = report.failures
     .filter((failure) => named.length || matches(failure.description))
@@ -63,11 +65,11 @@ function matrix() {
     table(["Failure", ...headings], rows.slice(0, MOST_ROWS).map(({ failure, outcome }) => [
       [el("b", failure.description, outcome.condition && `, ${outcome.condition}`), reasons(outcome),
         outcome === failure.outcomes[0] && failure.notes.map((note) => el("p.muted", note))],
-      ...counted ? totals(outcome, resources)
-        : resources.map((each) => cell(outcome.changes.find((change) => change.resource === each.id))),
+      ...counted ? totals(changesOf(outcome), resources)
+        : resources.map((each) => cell(changesOf(outcome).find((change) => change.resource === each.id))),
     ])),
     rows.length > MOST_ROWS && el("p.empty", `${count(rows.length - MOST_ROWS, "more row")}; search for a node to see them.`),
-    counted && el("p.empty", "The columns count resources. Search for a resource to see its own column."),
+    counted && el("p.empty", "The columns count services. Search for a service to see its own column."),
   ];
 }
 
