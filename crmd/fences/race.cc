@@ -108,6 +108,8 @@ void adapt_race_delay(xml::Element configuration, const corosync_conf::Settings&
   const base::Milliseconds none{};
   const base::Milliseconds change = cautious_delay(cluster.token) - cautious_delay(before);
   const auto may_change = [&](base::Milliseconds delay) {
+    // A command that then failed has lengthened it already.
+    if (change > none && delay == cautious_delay(cluster.token)) return false;
     return change > none || (change < none && delay + change > cluster.token / 4);
   };
   // Also with more than two nodes, because they may become two again.

@@ -234,7 +234,11 @@ class Removal {
       }
       return change::object_to_outages(preview, source, found);
     };
-    return {.request = {.edit = edit}, .review = review, .must_settle = true};
+    const auto prepare = [this](const change::Preview&) {
+      runner_.note_change();
+      return Result<void>();
+    };
+    return {.request = {.edit = edit}, .review = review, .prepare = prepare, .must_settle = true};
   }
 
   /// The cluster would start elsewhere what has failed to stop, once it has forgotten the node.

@@ -74,7 +74,11 @@ class Tuning {
       if (found.has_work) describe(preview.warnings);
       return base::Result<void>();
     };
-    return {.request = {.edit = edit}, .review = review, .must_settle = true};
+    const auto prepare = [this](const change::Preview& preview) {
+      if (!preview.changes.empty()) runner_.note_change();
+      return base::Result<void>();
+    };
+    return {.request = {.edit = edit}, .review = review, .prepare = prepare, .must_settle = true};
   }
 
   base::Result<void> change_nodes() {

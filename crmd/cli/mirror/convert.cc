@@ -46,6 +46,7 @@ class Conversion {
       return base::Result<void>();
     };
     const auto guard = [&](const change::Preview& preview) {
+      runner_.note_change();
       return guardian_.start(application_, preview, clone_);
     };
     return application_.run(

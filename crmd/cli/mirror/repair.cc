@@ -245,8 +245,8 @@ base::Result<int> run_replace(change::Application& application, Repair& repair,
   return application.complete({.review = review, .prepare = prepare});
 }
 
-base::Result<int> run_discard(change::Application& application, Repair& repair,
-                              const std::string& clone) {
+base::Result<int> run_discard(change::Application& application, machines::Runner& runner,
+                              Repair& repair, const std::string& clone) {
   if (clone.empty()) return {base::Errc::kNotFound, "no service of the cluster uses this mirror"};
   const auto ban =
       change::set_temporary(application.timeout(), clone,
@@ -264,6 +264,7 @@ base::Result<int> run_discard(change::Application& application, Repair& repair,
   };
   change::Guardian guardian;
   const auto guard = [&](const change::Preview& preview) {
+    runner.note_change();
     return guardian.start(application, preview, clone);
   };
   const auto moved = application.run(
@@ -318,7 +319,7 @@ base::Result<int> discard_changes(const Invocation& invocation) {
   const auto checked =
       repair ? repair->check_split(reports_split_brain(invocation)) : repair.error();
   if (!checked) return checked.error();
-  return run_discard(invocation.application, *repair, clone_of(invocation));
+  return run_discard(invocation.application, invocation.runner, *repair, clone_of(invocation));
 }
 
 }  // namespace systole::crmd::mirror_command

@@ -187,6 +187,17 @@ class Archives(unittest.TestCase):
                 self.assertIn("No machine was changed", done.stderr)
                 self.assertEqual("damaged" in done.stderr or "archive" in done.stderr or "cron.d" in done.stderr, content != good)
 
+    def test_a_huge_file_or_member_is_refused_with_little_memory(self):
+        """The limit on the address space is below the size of each."""
+        with tempfile.TemporaryDirectory() as folder:
+            subprocess.run("truncate --size=900M zeros manifest.xml && tar --sparse -czf member manifest.xml"
+                           " && echo text | gzip >padded && truncate --size=2G padded", shell=True, cwd=folder, check=True)
+            for name, text in (("zeros", "not in gzip format"), ("member", "manifest.xml is too large"), ("padded", "too large")):
+                done = subprocess.run(["prlimit", f"--as={500 << 20}", SYSTOLE, "restore", f"{folder}/{name}"],
+                                      capture_output=True, text=True, check=False)
+                self.assertEqual(done.returncode, FAILED, done.stderr)
+                self.assertIn(text, done.stderr)
+
 
 if __name__ == "__main__":
     unittest.main()
