@@ -363,12 +363,13 @@ TEST_F(LedgerRule, Stateless_HasThePlannersExceptions_FromTheAdoptionLevelOn) {
          {with_agent("class='systemd' type='srv.mount'"),
           with_agent("class='ocf' provider='heartbeat' type='LVM-activate'"),
           service("db", meta(stateless + pair("allow-migrate", "true"))),
-          base::cat("<clone>", service("db", meta(stateless)), "</clone>")}) {
+          base::cat("<clone>", meta(pair("clone-max", "1")), service("db", meta(stateless)),
+                    "</clone>")}) {
       configure(resource);
       EXPECT_EQ(passes("start db a"), !adopts) << resource;
     }
-    configure(base::cat("<clone>", with_agent("class='ocf' provider='systole' type='reach'"),
-                        "</clone>"));
+    configure(base::cat("<clone>", meta(pair("clone-max", "1")),
+                        with_agent("class='ocf' provider='systole' type='reach'"), "</clone>"));
     EXPECT_TRUE(passes("start db a"));
     configure(base::cat("<group>", service("db", meta(stateless)), "</group>"));
     EXPECT_TRUE(passes("start db a"));
