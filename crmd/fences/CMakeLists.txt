@@ -5,6 +5,7 @@ systole_library(crmd_fences
     devices.cc
     levels.cc
     node_fencer.cc
+    path_testing.cc
     profiles.cc
     questions.cc
     race.cc

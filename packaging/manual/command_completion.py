@@ -17,6 +17,8 @@ ARGUMENTS = {
     "cluster stop": ("@nodes", "..."),
     "cluster restart": ("@nodes", "..."),
     "fence add": ("@fence-agents",),
+    "fence test": ("@nodes",),
+    "fence remove": ("@resources", "..."),
     "fence node": ("@nodes",),
     "fence confirm": ("@nodes",),
     "service": ("add change guard show remove",),

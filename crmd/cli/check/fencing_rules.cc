@@ -18,17 +18,6 @@ using base::cat;
 /// Long enough for a usual device to cut the power before the other node begins.
 constexpr Milliseconds kRaceDelay = std::chrono::seconds(15);
 
-std::string create_device(const std::string& id, const std::string& target) {
-  const std::string hosts =
-      xml_element("nvpair", {{"id", id + "-hosts"}, {"name", "pcmk_host_list"}, {"value", target}});
-  const std::string monitor =
-      xml_element("op", {{"id", id + "-monitor"}, {"name", "monitor"}, {"interval", "60s"}});
-  return create_element(
-      "resources", xml_element("primitive", {{"id", id}, {"class", "stonith"}, {"type", "AGENT"}},
-                               xml_element("instance_attributes", {{"id", id + "-params"}}, hosts) +
-                                   xml_element("operations", {}, monitor)));
-}
-
 /// The device `id` as some node other than `target` has it.
 const fencing::Device* device_elsewhere(const Facts& facts, const std::string& id,
                                         const std::string& target) {
@@ -49,11 +38,11 @@ bool explain_device(const Facts& facts, const std::string& id, Finding& finding)
     finding.fix = "Set up watchdog fencing, or remove the device watchdog from the level.";
   } else if (std::none_of(resources.begin(), resources.end(),
                           [&](const model::ResourceConfig& each) { return each.id == id; })) {
-    finding.fix = cat("Create the device ", id,
-                      ". Replace AGENT with one from 'stonith_admin --list-installed', and then "
-                      "set its parameters. ",
+    finding.fix = cat("Add a fence device for ", target,
+                      ". Replace AGENT with one from 'stonith_admin --list-installed', and VALUE "
+                      "with the device's address; 'systole fence add --help' has examples. ",
                       facts::kFencingChoices, ".");
-    finding.commands = {create_device(id, target)};
+    finding.commands = {cat("systole fence add AGENT ", base::shell_quote(target), "=VALUE --yes")};
   } else if (device == nullptr) {
     finding.fix = cat("The device ", id, " is stopped, or no other node may use it. Remove the ",
                       "cause that this command shows.");

@@ -5,8 +5,10 @@ systole_library(crmd_cli_fence
     fence.cc
     help.cc
     ipmi.cc
+    listing.cc
     manual.cc
     power.cc
+    removal.cc
     request.cc
     sbd_setup.cc
   DEPS crmd_fences

@@ -27,6 +27,13 @@ inline constexpr cli::CommandOption kDelay{"delay", 0, "DURATION",
 /// The help and the options of each action.
 std::vector<cli::CommandAction> fence_actions();
 
+// These return the exit code.
+base::Result<int> list_devices(cli::Call& call);
+base::Result<int> remove_devices(cli::Call& call, const std::vector<std::string>& ids);
+
+/// The nodes that need a fence device: all but the guest nodes.
+std::vector<std::string> fence_targets(const policy::Status& status);
+
 struct Addition {
   cli::Call& call;
   change::Application& application;

@@ -1,12 +1,16 @@
+#include <algorithm>
+
 #include "crmd/cli/fence/actions.h"
 #include "crmd/cli/fence/delay.h"
 #include "crmd/cli/fence/manual.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/fences/ask_fencer.h"
 #include "crmd/fences/fencer.h"
+#include "crmd/fences/path_testing.h"
 #include "crmd/fences/result_text.h"
 #include "crmd/machines/connector.h"
 #include "lib/base/strings.h"
+#include "lib/cli/error_codes.h"
 
 namespace systole::crmd::fence_command {
 
@@ -58,18 +62,62 @@ base::Result<fences::Relation> read_relation(const cli::Call& call, const std::s
           base::cat(agent, " cannot stop a running node, so it cannot be a fallback")};
 }
 
+/// The arguments after the action, if the call has only the options that the action's help shows.
+base::Result<std::vector<std::string>> arguments_of_action(const cli::Call& call) {
+  const cli::Command whole = command();
+  const std::vector<std::string>& words = call.arguments();
+  const auto action = std::ranges::find(whole.actions, words.front(), &cli::CommandAction::name);
+  for (const cli::CommandOption& option : whole.options) {
+    if (call.has(option) &&
+        std::ranges::count(action->options, option.name, &cli::CommandOption::name) == 0) {
+      return {base::Errc::kUsage, base::cat("'", action->name, "' does not take --", option.name)};
+    }
+  }
+  return std::vector(words.begin() + 1, words.end());
+}
+
+base::Result<int> run_list(cli::Call& call) {
+  const auto words = arguments_of_action(call);
+  if (!words) return words.error();
+  if (!words->empty()) return {base::Errc::kUsage, "'list' takes no arguments"};
+  return list_devices(call);
+}
+
+base::Result<int> run_remove(cli::Call& call) {
+  const auto ids = arguments_of_action(call);
+  if (!ids) return ids.error();
+  if (ids->empty()) return {base::Errc::kUsage, "name a device; systole fence list shows them"};
+  return remove_devices(call, *ids);
+}
+
+/// The other actions exit with 1 for an error, but here that is a verdict.
+int run_test(cli::Call& call) {
+  auto nodes = arguments_of_action(call);
+  if (nodes && nodes->size() > 1) nodes = base::Error{base::Errc::kUsage, "name at most one node"};
+  const auto code = nodes ? fences::run_fence_test(call, *nodes) : nodes.error();
+  if (code) return *code;
+  call.warn(code.error().message);
+  return cli::error_code("fence-test", code.error().code);
+}
+
 base::Result<int> run_fence(cli::Call& call) {
   const std::vector<std::string>& arguments = call.arguments();
-  if (!arguments.empty() && (arguments[0] == "node" || arguments[0] == "confirm")) {
+  const std::string action = arguments.empty() ? "" : arguments.front();
+  if (action == "list") return run_list(call);
+  if (action == "remove") return run_remove(call);
+  if (action == "test") return run_test(call);
+  if (action == "node" || action == "confirm") {
     return run_manual_action(call, command());
   }
-  if (!arguments.empty() && arguments[0] == "delay") return set_delay(call);
+  if (action == "delay") return set_delay(call);
   if (arguments.size() == 1 && arguments[0] == "add") {
     return {base::Errc::kUsage,
             base::cat("name a fence agent, such as ipmilan. ", facts::kFencingChoices)};
   }
   if (arguments.size() < 2 || arguments[0] != "add") {
-    return {base::Errc::kUsage, "say 'add AGENT', 'delay', 'node NODE' or 'confirm NODE'"};
+    return {
+        base::Errc::kUsage,
+        "say 'add AGENT', 'list', 'test', 'remove DEVICE', 'delay', 'node NODE' or 'confirm NODE'"};
   }
   auto application = change::Application::open(call);
   if (!application) return application.error();
@@ -102,8 +150,8 @@ base::Result<int> run_fence(cli::Call& call) {
 
 cli::Command command() {
   return {.name = "fence",
-          .summary = "add a fence device, fence a node, or confirm that it is off",
-          .usage = "add AGENT [NODE=VALUE]... [PARAMETER=VALUE]... | ACTION ...",
+          .summary = "manage the fence devices, fence a node, or confirm that it is off",
+          .usage = "ACTION [ARGUMENT...]",
           .max_arguments = cli::kAnyNumber,
           .options = change::with_verb_options(
               {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay, machines::kSshUser}),

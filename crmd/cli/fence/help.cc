@@ -1,4 +1,5 @@
 #include "crmd/cli/fence/actions.h"
+#include "crmd/fences/path_testing.h"
 #include "crmd/machines/connector.h"
 
 namespace systole::crmd::fence_command {
@@ -31,6 +32,26 @@ constexpr std::string_view kFenceAddHelp =
     "\n"
     "The exit status and the JSON are those of 'systole apply'. The exit status is also 4 if\n"
     "the test finds a device that does not work.";
+
+constexpr std::string_view kFenceListHelp =
+    "Shows each device, the devices of each node, and why a node cannot be fenced. It shows\n"
+    "no passwords. It asks no device; 'systole fence test' does that.\n"
+    "\n"
+    "Example:\n"
+    "  Print JSON (its schema is /usr/share/systole/schemas/fence-list-1.schema.json):\n"
+    "    systole fence list --output-as=json\n"
+    "\n"
+    "Exit status: 0 success, 1 error.";
+
+constexpr std::string_view kFenceRemoveHelp =
+    "Removes the devices, their constraints, and the fencing levels that need them. The\n"
+    "command objects if a node could no longer be fenced, or if only one of its power\n"
+    "supplies would be cut. A device that does not exist is no error. The daemon sbd keeps\n"
+    "running.\n"
+    "\n"
+    "Example:\n"
+    "  Remove the IPMI devices, after you have added others:\n"
+    "    systole fence remove fence-node1-ipmilan fence-node2-ipmilan";
 
 constexpr std::string_view kFenceDelayHelp =
     "When two nodes lose contact, each tries to fence the other. They take turns of this\n"
@@ -69,6 +90,19 @@ std::vector<cli::CommandAction> fence_actions() {
        change::with_verb_options(
            {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay, machines::kSshUser}),
        kFenceAddHelp},
+      {"list",
+       "show the fence devices, and how each node is fenced",
+       "",
+       {facts::kFile, facts::kLive},
+       kFenceListHelp},
+      {"test",
+       "test whether fencing would work now, without fencing",
+       "[NODE]",
+       {fences::kTestLive, fences::kTestFile,
+        change::kTimeout.with_help(fences::kTestTimeout.help)},
+       fences::kTestHelp},
+      {"remove", "remove fence devices and their levels", "DEVICE...", change::with_verb_options(),
+       kFenceRemoveHelp},
       {"delay", "let two nodes take turns to fence", "[DURATION]", change::with_verb_options(),
        kFenceDelayHelp},
       {"node", "fence a node now", "NODE", {change::kYes}, kFenceNodeHelp},

@@ -12,6 +12,8 @@ import tempfile
 import unittest
 import xml.etree.ElementTree as ET
 
+import jsonschema
+
 CIB = """<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration>
 <crm_config><cluster_property_set id="cib-bootstrap-options"/></crm_config>
 <nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>
@@ -221,6 +223,92 @@ class FenceAdd(OnFile):
         self.assertIn("a cannot be fenced: device dump only detects", self.systole("what-if --failures node").stdout)
         self.add(SWITCH)
         self.assertEqual((self.levels(), self.findings()), (["dump", "apc_snmp"], set()))
+
+
+class OtherActions(OnFile):
+    """fence list, remove and test, and the repetition of a command."""
+
+    def listing(self):
+        """The JSON of `fence list`, which must fit its schema."""
+        found = json.loads(self.systole("fence list --output-as=json").stdout)
+        schema = pathlib.Path(__file__).resolve().parents[4] / "schemas/api/fence-list-1.schema.json"
+        jsonschema.validate(found, json.loads(schema.read_text()))
+        return found
+
+    def expect(self, words, code, text=""):
+        """Runs a command. Unless it succeeds, the file stays as it is."""
+        before = self.file.read_text()
+        done = self.systole(words)
+        self.assertEqual(done.returncode, code, done.stdout)
+        self.assertIn(text, done.stdout)
+        if code != 0:
+            self.assertEqual(self.file.read_text(), before)
+
+    def test_list_shows_devices_and_levels_but_no_secret(self):
+        """Without a device, each node has a problem."""
+        self.expect("fence list", 0, "No fence device")
+        self.assertEqual([bool(node["problem"]) for node in self.listing()["nodes"]], [True, True])
+        secret = self.file.with_name("secret")
+        secret.write_text("sesame")
+        self.add(f"{IPMI} --password-file {secret}", f"{SWITCH} --fallback --secret community={secret}")
+        found = self.listing()
+        self.assertIn({"id": "fence-b-apc_snmp", "agent": "fence_apc_snmp", "address": "198.51.100.5", "plug": "2",
+                       "targets": ["b"]}, found["devices"])
+        self.assertEqual(found["nodes"][0], {"name": "a", "levels": [["fence-a-ipmilan"], ["fence-a-apc_snmp"]],
+                                             "ordered": True, "problem": None})
+        self.expect("fence list", 0, "fence-a-ipmilan, then fence-a-apc_snmp")
+        self.assertNotIn("sesame", str(found) + self.systole("fence list").stdout)
+
+    def test_remove_objects_to_the_last_device(self):
+        """Nothing that names a removed device remains."""
+        self.add(IPMI, f"{SWITCH} --fallback")
+        self.expect("fence remove fence-a-apc_snmp --yes", 0)
+        self.assertEqual((self.levels(), self.levels("b")), (["ipmilan"], ["ipmilan", "apc_snmp"]))
+        self.expect("fence remove fence-a-ipmilan --yes", REFUSED, "a could no longer be fenced")
+        self.expect("fence remove fence-a-ipmilan --yes --force", 0)
+        self.assertNotIn("fence-a-", self.file.read_text())
+        self.assertIn("systole fence add AGENT a=VALUE", self.systole("check").stdout)
+
+    def test_remove_never_leaves_one_of_two_supplies(self):
+        """The level stays when its ping is removed."""
+        self.add(SWITCH, f"{OTHER_SWITCH} --second-supply")
+        both = self.levels()
+        self.add(PING)
+        self.expect("fence remove fence-heuristics_ping --yes", 0)
+        self.assertEqual(self.levels(), both)
+        self.expect("fence remove fence-a-apc_snmp --yes", REFUSED, "alone would count as the fencing of a")
+
+    def test_a_cloned_device(self):
+        """It is listed once, and removed with its clone."""
+        self.insert("resources", '<clone id="all"><primitive id="power" class="stonith" type="fence_apc_snmp"/></clone>')
+        self.assertEqual([device["id"] for device in self.listing()["devices"]], ["power"])
+        self.expect("fence remove power --yes --force", 0)
+        self.assertNotIn("<clone", self.file.read_text())
+
+    def test_mistakes(self):
+        """An error of `fence test` cannot be mistaken for its verdict."""
+        for words, code, text in (("remove web --yes --force", FAILED, "not a fence device"), ("remove", FAILED, "name a device"),
+                                  ("remove x --fallback", FAILED, "does not take"), ("list a", FAILED, "no arguments"),
+                                  ("test a b", 64, "one node"), ("test c", 105, "no node"), ("test --force", 64, "does not take")):
+            self.expect(f"fence {words}", code, text)
+
+    def test_both_spellings_of_the_test_agree(self):
+        """Only a has a device."""
+        self.add("ipmilan a=198.51.100.11")
+        for words, code in (("", 2), ("a --timeout 5s --output-as=json", 1)):
+            self.expect(f"fence test {words}", code, self.systole(f"fence-test {words}").stdout)
+
+    def test_a_repeated_command_changes_nothing(self):
+        """That also holds after the later commands, as when a script runs again."""
+        additions = [f"fence add {words}" for words in (IPMI, f"{SWITCH} --fallback", f"{OTHER_SWITCH} --second-supply", PING, "kdump")]
+        for script in (additions, ["alert add mail ann@example.com", "alert add snmp 192.0.2.9 trap_community=sesame"],
+                       ["fence remove fence-kdump"]):
+            for changes in (True, False):
+                for words in script:
+                    before = self.file.read_text()
+                    report = json.loads(self.systole(f"{words} --yes --output-as=json").stdout)
+                    self.assertEqual((report["changed"], report["result"] != "unchanged", self.file.read_text() != before),
+                                     (changes,) * 3, words)
 
 
 if __name__ == "__main__":
