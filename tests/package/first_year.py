@@ -18,6 +18,8 @@ SERVICE = f"service add web --address 192.0.2.100 --unit nginx {FORCED}"
 # The key is only in her agent, and only her settings accept the host keys.
 MAKE_USER = """useradd --create-home ann && echo 'ann ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/ann &&
 mv /root/.ssh /home/ann && mv /home/ann/.ssh/id_ed25519 /home/ann/key && chown -R ann /home/ann"""
+FIREWALL = ("nft 'add table inet site; add chain inet site input { type filter hook input priority 0; };"
+            " add rule inet site input iif != lo tcp dport 80 drop'")
 SENDMAIL = "#!/bin/sh\ncat >>/tmp/mail\n"
 
 
@@ -34,7 +36,7 @@ def sudo(machine: machines.Machine, words: str, code: int = 0, *texts: str) -> s
 @contextlib.contextmanager
 def new_machines(lab: scenarios.Lab) -> Iterator[sites.Site]:
     """Two machines with the packages and IPMI devices."""
-    layers = sites.install(lab.work, "first-year", "sudo snmp", lab.packages)
+    layers = sites.install(lab.work, "first-year", "sudo snmp nftables", lab.packages)
     with sites.new_site(lab.work, layers, layers) as site:
         for node in site.nodes:
             node.run(MAKE_USER)
@@ -129,6 +131,7 @@ def files_and_alerts(site: sites.Site) -> None:
     for node in site.nodes:
         node.run(f"printf {shlex.quote(SENDMAIL)} >/usr/sbin/sendmail && chmod 755 /usr/sbin/sendmail")
     sudo(first, "alert add mail ann@example.com --yes")
+    sudo(first, "alert add mail ann@example.com --yes --output-as=json", 0, '"changed": false')
     sudo(first, "alert add snmp 192.0.2.1 trap_community=sesame --yes", 0, "node2 has sent a test")
     assert "sesame" not in sudo(first, "config show") + sudo(first, "alert list", 0, "ann@example.com")
     second.run("grep 'Subject:.*a test' /tmp/mail && pkill -KILL nginx")
@@ -197,11 +200,11 @@ def begin_drill(machine: machines.Machine, words: str) -> subprocess.Popen[bytes
 def drill_of_services(site: sites.Site) -> None:
     """It passes, finds a broken standby, refuses a degraded cluster, and cleans up when its node dies."""
     first, second = site.nodes
-    sudo(first, "drill --yes", 0, "Moved web to node2", "Moved web to node1", "passed")
+    sudo(first, "drill --yes", 0, "Moved web to node2", "Another node reached port 80", "Moved web to node1", "passed")
     scenarios.expect(page(site), "node1", "the serving node after the drill")
     expect_nothing_left(second)
     sudo(second, "check", 1, "Last drill: passed")
-    sudo(second, "history changes", 0, "predicted")
+    sudo(second, "history changes", 0, "predicted", "ann (as root) changed")
     second.run("cp /etc/nginx/nginx.conf /root && echo broken >>/etc/nginx/nginx.conf")
     sudo(first, "drill --yes", 4, "start of web-nginx on node2 failed", "All services run")
     scenarios.expect(page(site), "node1", "the serving node after the failed drill")
@@ -216,6 +219,22 @@ def drill_of_services(site: sites.Site) -> None:
     wait_for(second, "status", "healthy")
     expect_nothing_left(second)
     sudo(second, f"move web node1 {FORCED}")
+
+
+def drill_with_firewalls(site: sites.Site) -> None:
+    """A firewall on the standby fails the drill, with or without a check. A port that no node ever reached does not."""
+    first, second = site.nodes
+    closed = "no other node can connect to port 80 of 192.0.2.100 on node2"
+    second.run(FIREWALL)
+    sudo(first, f"drill {FORCED}", 4, closed)
+    scenarios.expect(page(site), "node1", "the serving node after the failed drill")
+    expect_nothing_left(first)
+    sudo(first, f"service change web --check http://localhost/ {FORCED}")
+    sudo(second, "drill --yes", 4, closed)
+    first.run(FIREWALL)
+    sudo(first, "drill --yes", 0, "Not tested from another node: port 80")
+    for node in site.nodes:
+        node.run("nft delete table inet site")
 
 
 def drill_of_fencing(site: sites.Site) -> None:
@@ -246,5 +265,9 @@ def drill_of_fencing(site: sites.Site) -> None:
 def drills(lab: scenarios.Lab) -> None:
     """`systole drill`, judged by a client and by the power switch."""
     with tutorial(lab) as site:
+        sudo(site.nodes[0], f"{FENCE.format(11, 12)} --output-as=json", 0, '"changed": false')
+        sudo(site.nodes[0], "fence test", 0, "fence-node2-ipmilan")
+        sudo(site.nodes[0], "fence remove fence-node2-ipmilan --yes", 3, "node2 could no longer be fenced")
         drill_of_services(site)
+        drill_with_firewalls(site)
         drill_of_fencing(site)

@@ -3,7 +3,8 @@ systole_library(crmd_cli_drill
     drill.cc
     guard.cc
     planning.cc
+    reachability.cc
     record.cc
     rehearsal.cc
-  DEPS crmd_fences
+  DEPS agents_native_health_target crmd_fences
 )

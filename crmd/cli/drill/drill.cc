@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "crmd/change/application.h"
+#include "crmd/change/subject.h"
 #include "crmd/change/working_directory.h"
 #include "crmd/cli/drill/guard.h"
 #include "crmd/cli/drill/planning.h"
@@ -25,6 +26,9 @@ constexpr cli::CommandOption kFence{"fence", 0, "",
                                     "Also drain, fence and await each node in turn"};
 constexpr cli::CommandOption kLast{"last", 0, "",
                                    "Show the last drill, and wait for it if it is\nstill running"};
+constexpr cli::CommandOption kInterruption{
+    "allow-interruption", 0, "",
+    "Accepted as in the other commands; --yes\nalone is enough for a drill"};
 constexpr auto kOnlyPlan = change::kDryRun.with_help("Only show the plan");
 constexpr auto kStepTimeout =
     change::kTimeout.with_help("How long each step may take, such as a boot\n(default: 30min)");
@@ -39,6 +43,9 @@ constexpr std::string_view kDrillHelp =
     "asks. It needs a healthy cluster, and stops at the first surprise. If it is interrupted or "
     "its\n"
     "node goes down, the other nodes remove its constraints.\n"
+    "\n"
+    "After each move, another node connects to the TCP ports of the service. The drill fails\n"
+    "if a port that answered before does not, as with a firewall on the standby.\n"
     "\n"
     "--fence proves that each fence device switches the right machine. This node comes last, and\n"
     "another node then finishes the drill. See its result there with --last.\n"
@@ -140,6 +147,12 @@ std::vector<std::string> objections_to_state(const Scene& scene) {
   return objections;
 }
 
+/// Empty unless the resource runs on exactly one node.
+std::string node_of(const policy::view::View& view, const std::string& resource) {
+  const auto subject = change::find_subject(view, resource);
+  return subject && subject->nodes.size() == 1 ? subject->nodes.front() : "";
+}
+
 /// Runs the steps, with a guard on each node.
 class Driver {
  public:
@@ -147,6 +160,7 @@ class Driver {
          GuardOrder order, const DrillPlan& plan)
       : call_(call),
         cluster_(cluster),
+        source_(source),
         order_(std::move(order)),
         plan_(plan),
         rehearsal_(source, order_.timeout,
@@ -159,9 +173,9 @@ class Driver {
     }
     base::Result<void> done = rehearsal_.begin();
     if (!done) return done;
+    done = survey_addresses();
     for (const PlannedMove& move : plan_.moves) {
-      if (done) done = rehearsal_.move(move.service, move.node);
-      if (done) done = rehearsal_.move_all_home();
+      if (done) done = move_and_return(move);
     }
     const Rehearsal::Witness witness{
         [this](const std::string& node) { return answers(node); },
@@ -176,6 +190,50 @@ class Driver {
  private:
   void say(const std::string& line) {
     if (call_.wants_text()) call_.print(base::printable(line) + "\n");
+  }
+
+  base::Result<void> survey_addresses() {
+    const auto view = change::read_view(source_);
+    if (!view) return view.error();
+    std::vector<std::string> nodes(cluster_.settings().nodes.size());
+    std::ranges::transform(cluster_.settings().nodes, nodes.begin(), &corosync_conf::Node::name);
+    for (const ServiceAddress& address : plan_.addresses) {
+      const std::string home = node_of(*view, address.resource);
+      if (home.empty()) continue;
+      addresses_.emplace_back(address, home, nodes,
+                              [this](const std::string& node) { return cluster_.session(node); });
+    }
+    return {};
+  }
+
+  /// A move can take other services along, so this tests each address that is away from home.
+  base::Result<void> test_addresses() {
+    // The other nodes may need some seconds to learn where the address is.
+    constexpr int kAttempts = 3;
+    const auto view = change::read_view(source_);
+    if (!view) return view.error();
+    for (const Reachability& address : addresses_) {
+      const std::string node = node_of(*view, address.resource());
+      if (node.empty() || node == address.home()) continue;
+      auto sentences = address.test_on(node);
+      for (int attempt = 1; !sentences && attempt < kAttempts; ++attempt) {
+        std::this_thread::sleep_for(std::chrono::seconds(2));
+        sentences = address.test_on(node);
+      }
+      if (!sentences) return sentences.error();
+      for (const std::string& sentence : *sentences) rehearsal_.note_step(sentence);
+    }
+    return {};
+  }
+
+  /// A service that nobody reaches must return too, because the cluster sees no reason to move it.
+  base::Result<void> move_and_return(const PlannedMove& move) {
+    base::Result<void> reached;
+    auto done = rehearsal_.move(move.service, move.node, [&] { reached = test_addresses(); });
+    if (done) done = rehearsal_.move_all_home();
+    if (reached) return done;
+    if (done) return reached;
+    return {done.error().code, base::cat(reached.error().message, "; then ", done.error().message)};
   }
 
   base::Result<void> start_guard(const corosync_conf::Node& node) {
@@ -215,9 +273,11 @@ class Driver {
 
   cli::Call& call_;
   machines::RunningCluster& cluster_;
+  const facts::Source& source_;
   GuardOrder order_;
   const DrillPlan& plan_;
   Rehearsal rehearsal_;
+  std::vector<Reachability> addresses_;
   std::map<std::string, std::unique_ptr<machines::Machine>> guards_;
 };
 
@@ -302,7 +362,8 @@ cli::Command command() {
           .summary = "rehearse failovers and fencing on the real cluster",
           .usage = "[SERVICE...]",
           .max_arguments = cli::kAnyNumber,
-          .options = {kFence, kLast, change::kYes, kOnlyPlan, kStepTimeout, machines::kSshUser},
+          .options = {kFence, kLast, change::kYes, kInterruption, kOnlyPlan, kStepTimeout,
+                      machines::kSshUser},
           .help = kDrillHelp,
           .run = run_drill};
 }

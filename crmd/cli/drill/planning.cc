@@ -9,6 +9,7 @@
 #include "crmd/facts/fence_routes.h"
 #include "crmd/prediction/new_outages.h"
 #include "lib/base/strings.h"
+#include "lib/cib/services.h"
 #include "lib/text/time_text.h"
 
 namespace systole::crmd::drill_command {
@@ -24,20 +25,18 @@ std::string interruption_text(const change::Preview& preview) {
                 : "Each interruption lasts for a stop and a start.";
 }
 
-base::Result<std::vector<change::Subject>> find_services(const policy::view::View& view,
-                                                         const std::vector<std::string>& names) {
+base::Result<std::vector<change::Subject>> movable_services(xml::Element configuration,
+                                                            const policy::view::View& view,
+                                                            const std::vector<std::string>& names) {
   std::vector<change::Subject> services;
   for (const std::string& name : names) {
     auto subject = change::find_subject(view, name);
     if (!subject) return subject.error();
     services.push_back(*std::move(subject));
   }
-  for (const policy::view::Resource& resource : view.resources) {
-    if (!names.empty() || resource.parent || resource.implicit ||
-        resource.agent.value_or("").starts_with("stonith:")) {
-      continue;
-    }
-    if (auto subject = change::find_subject(view, resource.configured_id))
+  for (const cib::ServiceElements& service : cib::find_services(configuration)) {
+    if (!names.empty()) break;
+    if (auto subject = change::find_subject(view, std::string(service.main.id())))
       services.push_back(*std::move(subject));
   }
   std::erase_if(services, [&](const change::Subject& each) {
@@ -126,10 +125,13 @@ base::Result<void> drain_temporarily(xml::Element configuration, const std::stri
 
 base::Result<DrillPlan> plan_moves(const facts::Source& source, const policy::view::View& view,
                                    const std::vector<std::string>& services) {
-  const auto all = find_services(view, {});
-  const auto chosen = all ? find_services(view, services) : all;
+  const auto input = source.read_cib();
+  if (!input) return input.error();
+  const xml::Element configuration = input->document.root().first_child("configuration");
+  const auto all = movable_services(configuration, view, {});
+  const auto chosen = all ? movable_services(configuration, view, services) : all;
   if (!chosen) return chosen.error();
-  DrillPlan plan;
+  DrillPlan plan{.addresses = find_addresses(configuration)};
   for (const change::Subject& service : *all) {
     plan.homes[service.top] = change::nodes_of(view, service.top, service.is_promotable).front();
   }

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "crmd/change/preview.h"
+#include "crmd/cli/drill/reachability.h"
 #include "crmd/cli/drill/record.h"
 
 namespace systole::crmd::drill_command {
@@ -16,6 +17,7 @@ struct PlannedMove {
 struct DrillPlan {
   std::map<std::string, std::string> homes{};
   std::vector<PlannedMove> moves{};
+  std::vector<ServiceAddress> addresses{};
   std::vector<std::string> victims{};  ///< the nodes to fence, this one last
   std::vector<std::string> lines{};    ///< the plan for people
   /// Why the drill must not begin, as clauses.

@@ -9,6 +9,7 @@
 #include "crmd/fences/node_fencer.h"
 #include "crmd/fences/profiles.h"
 #include "lib/base/strings.h"
+#include "lib/cib/services.h"
 #include "lib/text/time_text.h"
 #include "policy/render/view_messages.h"
 
@@ -35,7 +36,7 @@ base::Milliseconds since(Clock::time_point start) {
 Result<void> ban_fence_devices(xml::Element configuration, const std::string& node) {
   for (const xml::Element resource : configuration.first_child("resources").children()) {
     const auto is_device = [](xml::Element each) {
-      return each.is("primitive") && each.attribute("class") == "stonith";
+      return each.is("primitive") && cib::traits_of(each).is(model::AgentRole::kFenceDevice);
     };
     if (std::ranges::none_of(change::elements_in(resource), is_device)) continue;
     xml::Element ban =
@@ -167,7 +168,8 @@ Result<void> Rehearsal::begin() {
   return done ? Result<void>() : done.error();
 }
 
-Result<void> Rehearsal::move(const std::string& service, const std::string& node) {
+Result<void> Rehearsal::move(const std::string& service, const std::string& node,
+                             const std::function<void()>& on_arrival) {
   const auto view = change::read_view(source_);
   const auto subject = view ? change::find_subject(*view, service) : view.error();
   if (!subject) return subject.error();
@@ -186,6 +188,7 @@ Result<void> Rehearsal::move(const std::string& service, const std::string& node
                  if (change::has_arrived(scene.view, *subject, location)) return {};
                  return {Errc::kTimeout, cat(service, " did not move to ", node)};
                });
+  if (done && on_arrival) on_arrival();
   if (done) done = change(remove_all);
   return done ? await_health() : done;
 }

@@ -28,13 +28,17 @@ class Rehearsal {
   const Record& record() const { return record_; }
 
   base::Result<void> begin();
-  /// Does nothing if the service runs there.
-  base::Result<void> move(const std::string& service, const std::string& node);
+  /// Does nothing if the service runs there. Calls `on_arrival` while the service is held on
+  /// `node`.
+  base::Result<void> move(const std::string& service, const std::string& node,
+                          const std::function<void()>& on_arrival = {});
   /// Drains the node, fences it, and waits until the cluster is healthy again.
   base::Result<void> fence(const std::string& node, const Witness& witness);
   /// Asks the guard on `heir` to fence this node and to finish the drill.
   base::Result<void> hand_over(const std::string& heir);
   base::Result<void> move_all_home();
+  /// Adds a step to the record, and shows it.
+  void note_step(const std::string& sentence);
 
   /// Records the result, unless another node has done so, and removes what the drill has added. A
   /// node stays unable to fence as long as another one is unclean.
@@ -53,7 +57,6 @@ class Rehearsal {
                            const std::function<base::Result<void>(const Scene&)>& condition) const;
   base::Result<void> await_health() const;
   base::Result<void> verify_fencing(const std::string& node, const Witness& witness) const;
-  void note_step(const std::string& sentence);
 
   facts::Source source_;
   base::Milliseconds timeout_;

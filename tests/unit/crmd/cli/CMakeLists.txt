@@ -7,9 +7,10 @@ systole_test(crmd_cli_test
     explain_test.cc
     foreign_cluster_test.cc
     mirror_test.cc
+    reachability_test.cc
     setup_test.cc
     status_test.cc
-  DEPS crmd_cli_cluster crmd_cli_explain crmd_cli_fence crmd_cli_status
+  DEPS crmd_cli_cluster crmd_cli_drill crmd_cli_explain crmd_cli_fence crmd_cli_status
 )
 add_subdirectory(check)
 add_subdirectory(example)
