@@ -213,6 +213,8 @@ ExitCode run(const cli::CommandLine& command_line, cli::Output& output) {
 }  // namespace systole::supervisor
 
 int main(int argc, char** argv) {
+  // The history must not name the person who started the cluster for all that it does later.
+  ::unsetenv("SUDO_USER");
   return systole::cli::run_tool(systole::supervisor::kProgram, systole::supervisor::run, argc,
                                 argv);
 }

@@ -108,6 +108,7 @@ struct FenceRequested {
   FenceOrder order;
   std::string client;
   std::string client_id;
+  std::string sudo_user{};
 };
 struct ConfirmRequested {
   Token token;
@@ -115,6 +116,7 @@ struct ConfirmRequested {
   std::string target;
   std::string client;
   std::string client_id;
+  std::string sudo_user{};
 };
 struct CleanupRequested {
   Token token;

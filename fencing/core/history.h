@@ -27,6 +27,7 @@ struct HistoryEntry {
   OperationState state = OperationState::kQuerying;
   ActionResult result;
   bool target_returned = false;  ///< of an ended fencing: see Operation::target_returned
+  std::string sudo_user{};       ///< who ran the client with sudo; may be empty
   bool operator==(const HistoryEntry&) const = default;
 };
 

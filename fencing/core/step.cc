@@ -63,6 +63,7 @@ struct Dispatcher {
     HistoryEntry entry = new_entry(context, event.id, event.target, event.action);
     entry.client = event.client;
     entry.client_id = event.client_id;
+    entry.sudo_user = event.sudo_user;
     context.emit(Multicast{
         RequestMessage{.entry = std::move(entry), .order = event.order, .token = event.token}});
     context.emit(FenceTimeout{.token = event.token, .total = total_time(event.order.timeout)});
@@ -72,6 +73,7 @@ struct Dispatcher {
     HistoryEntry entry = new_entry(context, event.id, event.target, Action::kOff);
     entry.client = event.client;
     entry.client_id = event.client_id;
+    entry.sudo_user = event.sudo_user;
     context.emit(Multicast{ConfirmMessage{.entry = std::move(entry), .token = event.token}});
   }
 

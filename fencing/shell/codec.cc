@@ -54,6 +54,7 @@ void put(Element element, const HistoryEntry& entry) {
   if (!entry.delegate.empty()) element.set_attribute("delegate", entry.delegate);
   element.set_attribute("client", entry.client.substr(0, kNameMax));
   element.set_attribute("client-id", entry.client_id);
+  if (!entry.sudo_user.empty()) element.set_attribute("sudo-user", entry.sudo_user);
   element.set_attribute("state", static_cast<int>(entry.state));
   if (entry.target_returned) element.set_attribute("target-returned", 1);
   put(element, entry.date);
@@ -287,6 +288,7 @@ HistoryEntry entry(Element element) {
   read.delegate = text(element, "delegate");
   read.client = text(element, "client");
   read.client_id = text(element, "client-id");
+  read.sudo_user = text(element, "sudo-user");
   read.state = static_cast<OperationState>(number<int>(element, "state"));
   read.date = date(element);
   read.result = result(element);

@@ -52,6 +52,7 @@ void fill_fence(Element element, const HistoryEntry& entry) {
   element.set_attribute("st_origin", entry.origin);
   element.set_attribute("st_clientid", entry.client_id);
   element.set_attribute("st_clientname", entry.client);
+  if (!entry.sudo_user.empty()) element.set_attribute("st_sudo_user", entry.sudo_user);
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "lib/client/fence_test_message.h"
 #include "lib/client/fencer_message.h"
 #include "lib/ipc/endpoints.h"
+#include "lib/ipc/sudo_user.h"
 
 namespace systole::fencing {
 namespace {
@@ -115,6 +116,10 @@ void StonithService::on_request(const ipc::Peer& peer, const ipc::Message& messa
 void StonithService::on_register(const ipc::Peer& peer, const ipc::Message& message,
                                  Element request) {
   clients_[peer.connection].name = request.attribute_or("st_clientname", "unknown");
+  if (peer.privileged) {
+    clients_[peer.connection].sudo_user =
+        ipc::checked_sudo_user(request.attribute_or("st_sudo_user", ""));
+  }
   if (!message.expects_response()) return;
   Document reply = Document::create("reply");
   reply.root().set_attribute("st_op", "register");
@@ -287,13 +292,15 @@ void StonithService::fence(Pending&& pending, Element request) {
   event->id = make_unique_id();
   event->client = pending.frame.client_name;
   event->client_id = pending.frame.client_id;
+  event->sudo_user = clients_[pending.connection].sudo_user;
   event->token = keep(std::move(pending));
   if ((call_options(request) & wire::kManualAck) == 0) return feed_(std::move(*event));
   feed_(ConfirmRequested{.token = event->token,
                          .id = event->id,
                          .target = event->target,
                          .client = event->client,
-                         .client_id = event->client_id});
+                         .client_id = event->client_id,
+                         .sudo_user = event->sudo_user});
 }
 
 void StonithService::history(Pending&& pending, Element request) {

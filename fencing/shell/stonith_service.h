@@ -64,6 +64,7 @@ class StonithService {
  private:
   struct Client {
     std::string name;
+    std::string sudo_user;
     std::set<std::string> subscriptions;
   };
   /// A request that waits for its reply.

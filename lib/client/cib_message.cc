@@ -1,6 +1,7 @@
 #include "lib/client/cib_message.h"
 
 #include "lib/base/strings.h"
+#include "lib/ipc/sudo_user.h"
 
 namespace systole::client {
 
@@ -38,6 +39,9 @@ std::string call_message(const CibCall& call, std::string_view client_id, int ca
   if (!call.target.empty()) root.set_attribute("cib_section", call.target);
   root.set_attribute("cib_callid", call_id);
   if (!call.user.empty()) root.set_attribute("cib_user", call.user);
+  if (const std::string person = ipc::own_sudo_user(); !person.empty()) {
+    root.set_attribute("cib_sudo_user", person);
+  }
   root.set_attribute("cib_callopt", call.options.bits());
   if (call.input) root.append("cib_calldata").append_copy(call.input);
   return message.compact();

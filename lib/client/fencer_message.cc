@@ -3,6 +3,7 @@
 #include <cerrno>
 
 #include "lib/base/strings.h"
+#include "lib/ipc/sudo_user.h"
 #include "lib/xml/name.h"
 #include "lib/xml/write.h"
 
@@ -57,6 +58,9 @@ std::string fencer_register_message(std::string_view client_name) {
   root.set_attribute("t", "stonith-ng");
   root.set_attribute("st_op", "register");
   root.set_attribute("st_clientname", client_name);
+  if (const std::string person = ipc::own_sudo_user(); !person.empty()) {
+    root.set_attribute("st_sudo_user", person);
+  }
   return message.compact();
 }
 
@@ -210,6 +214,7 @@ FenceEvent read_fence_event(Element element) {
   event.action = element.attribute_or("st_device_action", "");
   event.origin = element.attribute_or("st_origin", "");
   event.delegate = element.attribute_or("st_delegate", "");
+  event.sudo_user = element.attribute_or("st_sudo_user", "");
   event.client = element.attribute_or("st_clientname", "");
   event.client_id = element.attribute_or("st_clientid", "");
   const char* state = element.attribute("st_state") ? "st_state" : "state";

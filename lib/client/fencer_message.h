@@ -87,6 +87,7 @@ struct FenceEvent {
   /// The target joined the cluster while the device was at work, which may have hit an earlier
   /// boot.
   bool target_returned = false;
+  std::string sudo_user{};  ///< who ran the client with sudo; may be empty
   bool pending() const { return state < 2; }
 };
 

@@ -114,7 +114,10 @@ struct AccessFilter::Visitor {
   bool operator()(const Action& action) const {
     return filter.sees_node(action.node) && filter.sees_resource(action.resource);
   }
-  bool operator()(const Fencing& fencing) const { return filter.sees_node(fencing.target); }
+  bool operator()(Fencing& fencing) const {
+    if (!sees_root()) fencing.sudo_user.clear();
+    return filter.sees_node(fencing.target);
+  }
   bool operator()(FenceTest& test) const {
     std::erase_if(test.paths, [&](const TestedPath& path) {
       return !filter.sees_node(path.executor) || !filter.sees_resource(path.device);
@@ -129,7 +132,7 @@ struct AccessFilter::Visitor {
   bool operator()(ConfigurationChange& change) const {
     std::erase_if(change.hunks, [&](const DiffHunk& hunk) { return !filter.sees_hunk(hunk); });
     // The root of the CIB says who changed it last.
-    if (!sees_root()) change.user = change.client = change.node = "";
+    if (!sees_root()) change.user = change.sudo_user = change.client = change.node = "";
     return sees_root() || !change.hunks.empty();
   }
   bool operator()(const LinkChange& change) const {

@@ -125,7 +125,8 @@ struct Fencing {
   std::string origin;    ///< the node on which it was requested
   std::string client;
   bool succeeded = false;
-  std::string reason{};  ///< of a failure
+  std::string reason{};     ///< of a failure
+  std::string sudo_user{};  ///< who ran the client with sudo; may be empty
 };
 
 /// What changed in one element of the configuration.
@@ -140,6 +141,7 @@ struct ConfigurationChange {
   std::string client;
   std::string version;  ///< of the CIB afterwards
   std::vector<DiffHunk> hunks{};
+  std::string sudo_user{};  ///< who ran the client with sudo; may be empty
 };
 
 /// A storage problem, an act of the interlock, or a change of the status that led to a decision.

@@ -54,8 +54,8 @@ struct Describer {
   std::string operator()(const Fencing& fencing) const {
     const bool on = fencing.action == "on";
     const std::string by = fencing.executor.empty() ? "" : cat(" by ", fencing.executor);
-    const std::string request =
-        cat(" (", fencing.action, ", requested by ", fencing.client, " on ", fencing.origin, ")");
+    const std::string request = cat(" (", fencing.action, ", requested by ", requester_of(fencing),
+                                    " on ", fencing.origin, ")");
     if (fencing.succeeded) return cat(fencing.target, on ? " unfenced" : " fenced", by, request);
     if (is_cancelled(fencing)) return cat("fencing of ", fencing.target, " ", fencing.reason);
     return cat(on ? "unfencing of " : "fencing of ", fencing.target, " failed", request,
@@ -63,7 +63,7 @@ struct Describer {
   }
   std::string operator()(const ConfigurationChange& change) const {
     if (change.node.empty()) return "the configuration changed";
-    return cat(change.user.empty() ? "somebody" : change.user, " changed the configuration",
+    return cat(author_of(change), " changed the configuration",
                change.client.empty() ? "" : " with ", change.client, " on ", change.node);
   }
   std::string operator()(const Notice& notice) const { return notice.text; }
@@ -138,6 +138,15 @@ std::string id_text(EventId id) {
     *digit = "0123456789abcdef"[rest & 15U];
   }
   return text;
+}
+
+std::string author_of(const ConfigurationChange& change) {
+  if (change.user.empty()) return "somebody";
+  return change.sudo_user.empty() ? change.user : cat(change.sudo_user, " (as ", change.user, ")");
+}
+
+std::string requester_of(const Fencing& fencing) {
+  return cat(fencing.sudo_user, fencing.sudo_user.empty() ? "" : " with ", fencing.client);
 }
 
 }  // namespace systole::history

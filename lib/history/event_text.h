@@ -23,4 +23,9 @@ std::string_view result_text(const Action& action);
 /// 16 hexadecimal digits.
 std::string id_text(EventId id);
 
+/// "root", or "ann (as root)" after sudo.
+std::string author_of(const ConfigurationChange& change);
+/// "systole.4711", or "ann with systole.4711" after sudo.
+std::string requester_of(const Fencing& fencing);
+
 }  // namespace systole::history

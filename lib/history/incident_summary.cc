@@ -72,8 +72,7 @@ std::string hunk_text(const DiffHunk& hunk, const Layout& layout) {
 
 std::string change_text(const ConfigurationChange& change, const Layout& layout) {
   const std::string what = change.hunks.size() == 1 ? hunk_text(change.hunks.front(), layout) : "";
-  return cat(change.user.empty() ? "somebody" : change.user, " ",
-             what.empty() ? "changed the configuration" : what);
+  return cat(author_of(change), " ", what.empty() ? "changed the configuration" : what);
 }
 
 /// Empty for an event that is a consequence.
@@ -169,7 +168,7 @@ class Story {
     const bool obvious = lost_.size() == 1 && lost_.contains(fencing.target);
     fencings_.add(cat(obvious ? "" : cat(fencing.target, " "), "fenced",
                       fencing.executor.empty() ? "" : " by ", fencing.executor,
-                      by_cluster ? "" : cat(" at the request of ", fencing.client)));
+                      by_cluster ? "" : cat(" at the request of ", requester_of(fencing))));
   }
 
   void add(const Action& action, bool ordered) {

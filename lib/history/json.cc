@@ -98,12 +98,14 @@ struct DetailWriter {
     out.key("executor").text_or_null(fencing.executor);
     out.key("origin").text_or_null(fencing.origin);
     out.key("client").text_or_null(fencing.client);
+    out.key("sudo_user").text_or_null(fencing.sudo_user);
     out.key("reason").text_or_null(fencing.reason);
   }
   void operator()(const ConfigurationChange& change) const {
     out.key("node").text_or_null(change.node);
     out.key("user").text_or_null(change.user);
     out.key("client").text_or_null(change.client);
+    out.key("sudo_user").text_or_null(change.sudo_user);
     out.key("version").text(change.version);
     out.key("diff").list(change.hunks, write_hunk);
   }

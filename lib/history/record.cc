@@ -32,13 +32,13 @@ void fields(auto& archive, Action& v) {
           v.exit_reason, v.fence_device, v.presence, v.first_instance);
 }
 void fields(auto& archive, Fencing& v) {
-  archive(v.target, v.action, v.executor, v.origin, v.client, v.succeeded, v.reason);
+  archive(v.target, v.action, v.executor, v.origin, v.client, v.succeeded, v.reason, v.sudo_user);
 }
 void fields(auto& archive, DiffHunk& v) {
   archive(v.path, v.lines);
 }
 void fields(auto& archive, ConfigurationChange& v) {
-  archive(v.node, v.user, v.client, v.version, v.hunks);
+  archive(v.node, v.user, v.client, v.version, v.hunks, v.sudo_user);
 }
 void fields(auto& archive, Notice& v) {
   archive(v.kind, v.node, v.text);

@@ -12,6 +12,7 @@ systole_library(lib_ipc
     qb_poll_handlers.cc
     send_queue.cc
     server.cc
+    sudo_user.cc
   DEPS lib_base lib_daemon
   SYSTEM PkgConfig::QB BZip2::BZip2
 )

@@ -1,8 +1,10 @@
 """The history on real nodes: what it shows, that every node has it, and that the cluster never depends on it."""
 
 import json
+import os
 import re
 import subprocess
+import unittest
 from datetime import datetime
 from time import sleep
 
@@ -190,6 +192,26 @@ class Timeline(HistoryTest):
         self.assertIn("start of hidden", everything)
         self.check_access(node)
 
+    def test_the_person_behind_sudo(self):
+        """Each node names the person for a change, a fencing and a confirmation. The name decides no permission."""
+        self.form(resources="")
+        node, witness, victim = self.lab.nodes
+        node.run("crm_attribute --name enable-acl --update true")
+        for number, (name, shown) in enumerate((("root", None), ("a\033[2J", None), ("a" * 300, None), ("ann", "ann"))):
+            node.run("env", f"SUDO_USER={name}", "crm_attribute", "--name", "colour", "--update", f"shade{number}")
+            change = self.until(lambda value=f"shade{number}": [each for each in history.entries(witness, "changes")
+                                                                if value in str(each["diff"])], "the change is recorded")[0]
+            self.assertEqual((change["user"], change["sudo_user"], change["client"]), ("root", shown, "crm_attribute"))
+        self.assertIn('update-user="root"', witness.run("cibadmin --query").stdout)
+        node.run(f"SUDO_USER=bob systole fence node {victim.name} --yes")
+        node.run(f"SUDO_USER=eve systole fence confirm {victim.name} --yes --force")
+        self.until(lambda: {"bob", "eve"} <= {each["sudo_user"] for each in history.entries(witness, "events")
+                                              if each["kind"] == "fencing"}, "both fencings name their person")
+        self.validate(history.report(witness, "events"))
+        text = witness.run("systole history events --limit=0").stdout
+        self.assertIn("ann (as root) changed the configuration with crm_attribute", text)
+        self.assertIn("requested by bob with systole.", text)
+
     def check_access(self, node):
         """ann sees all but the resource "hidden", and eve sees nothing."""
         def as_user(uid, *words):
@@ -207,6 +229,27 @@ class Timeline(HistoryTest):
         self.assertNotIn("hidden", seen, "the rule holds for a deleted resource too")
         self.assertEqual(as_user(4002, "systole", "history").returncode, 77)
         self.assertNotEqual(as_user(4001, "cat", DATABASE).returncode, 0)
+
+
+@unittest.skipUnless("LAB_RELEASE_3" in os.environ, "needs a build of an earlier release: ./dev upgrade")
+class BesideEarlierRelease(HistoryTest):
+    """One node does not know the name of the person behind sudo."""
+
+    def test_the_old_node_applies_and_records_what_names_a_person(self):
+        """It keeps its processes."""
+        new, old, victim = self.lab.nodes
+        old.stage = os.environ["LAB_RELEASE_3"]
+        self.form(resources="")
+        programs = ("pacemaker-fenced", "pacemaker-controld", "systole-recorder")
+        processes = [old.pids(program) for program in programs]
+        new.run("crm_attribute --name enable-acl --update true")
+        new.run("SUDO_USER=ann crm_attribute --name colour --update violet")
+        self.until(lambda: "violet" in old.run("cibadmin --query").stdout, "the old node has the change")
+        new.run(f"SUDO_USER=ann systole fence node {victim.name} --yes")
+        for text in ("violet", "'client': 'systole."):
+            self.until(lambda wanted=text: wanted in str(history.entries(old, "events")), f"the old history has {text}")
+        self.assertEqual([old.pids(program) for program in programs], processes)
+        self.assertNotIn("is ignored", old.log())
 
 
 class Unobserved(HistoryTest):

@@ -1,5 +1,6 @@
 #include "crmd/change/application.h"
 #include "lib/base/strings.h"
+#include "lib/history/event_text.h"
 #include "lib/text/time_text.h"
 
 namespace systole::crmd::undo_command {
@@ -49,7 +50,7 @@ void review_origin(const facts::Source& source, const std::string& version,
   for (const history::Event& event : read_changes(source).value_or({})) {
     const auto* change = event.as<history::ConfigurationChange>();
     if (change == nullptr || !cat(change->version, ".").starts_with(version + ".")) continue;
-    origin = cat(", which ", change->user, " made with ", change->client, " on ",
+    origin = cat(", which ", history::author_of(*change), " made with ", change->client, " on ",
                  text::local_date(event.time), " at ", text::local_clock(event.time));
     if (change->client != "systole cluster") continue;
     found.objections = {

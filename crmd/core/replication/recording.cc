@@ -4,6 +4,7 @@
 
 #include "crmd/core/replication/node_names.h"
 #include "crmd/core/replication/presence.h"
+#include "crmd/core/wire/sudo_user.h"
 #include "crmd/core/wire/transition_key.h"
 #include "lib/base/strings.h"
 
@@ -122,11 +123,13 @@ effect::Record change_record(const message::CibChange& message, const cib::Reque
   const std::string version = to_string(outcome.after);
   const std::string key = base::cat("change ", origin.node, " ", message.token, " ",
                                     message.now.wall.count(), " ", version);
-  return {{event_id(key),
-           time_of(message.now),
-           {},
-           history::ConfigurationChange{origin.node, origin.user, origin.client, version}},
-          outcome.patchset ? outcome.patchset->compact() : ""};
+  return {
+      {event_id(key),
+       time_of(message.now),
+       {},
+       history::ConfigurationChange{
+           origin.node, origin.user, origin.client, version, {}, sudo_user_of(message.request)}},
+      outcome.patchset ? outcome.patchset->compact() : ""};
 }
 
 }  // namespace systole::crmd

@@ -189,6 +189,7 @@ struct FenceObserved {
   /// The target joined the cluster while the device was at work, which may have hit an earlier
   /// boot.
   bool target_returned = false;
+  std::string sudo_user{};  ///< who ran the client with sudo; may be empty
 };
 
 /// The fencings that the local fencer knows to be in flight, whoever asked for them. It is sent

@@ -19,7 +19,7 @@ struct CibRequest {
   std::string digest;         ///< of the input of a replace, to verify; empty: none
   std::string user;           ///< on whose behalf; empty: the cluster's own user, who may do all
   /// That list the user as a member, for access control; the sender's node knows. Empty where
-  /// access control is off.
+  /// access control is off, but see sudo_user.h.
   std::vector<std::string> groups;
   std::string client;  ///< the client's name, for update-client
 };

@@ -63,7 +63,8 @@ function diff(hunks) {
 export function changeEntry(change) {
   const lines = change.diff.reduce((sum, hunk) => sum + hunk.lines.length, 0);
   return entry("idle", "edit",
-    el("div.line", el("span", el("b", change.user ?? "An unknown user"), change.client && ` with ${change.client}`,
+    el("div.line", el("span", el("b", change.sudo_user ?? change.user ?? "An unknown user"),
+      change.sudo_user && ` (as ${change.user})`, change.client && ` with ${change.client}`,
       change.node && ` on ${change.node}`, el("span.tag", `version ${change.version}`)), time(change.time)),
     lines > DIFF_LINES_SHOWN ? disclosure(`diff/${change.id}`, count(lines, "changed line"), () => diff(change.diff))
       : lines > 0 && diff(change.diff));

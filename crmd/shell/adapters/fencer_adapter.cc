@@ -124,7 +124,8 @@ void FencerAdapter::on_fence(const client::FenceEvent& fencing) {
                                 .executor = fencing.delegate,
                                 .client = fencing.client,
                                 .reason = fencing.result.ok() ? "" : reason_of(fencing.result),
-                                .target_returned = fencing.target_returned});
+                                .target_returned = fencing.target_returned,
+                                .sudo_user = fencing.sudo_user});
 }
 
 }  // namespace systole::crmd

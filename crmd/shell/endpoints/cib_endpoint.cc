@@ -6,6 +6,7 @@
 
 #include "crmd/core/replication/client_request.h"
 #include "crmd/core/wire/message.h"
+#include "crmd/core/wire/sudo_user.h"
 #include "crmd/shell/endpoints/acknowledgement.h"
 #include "crmd/shell/endpoints/element_text.h"
 #include "lib/base/log.h"
@@ -16,6 +17,7 @@
 #include "lib/cib/read_only_account.h"
 #include "lib/cib/request.h"
 #include "lib/ipc/endpoints.h"
+#include "lib/ipc/sudo_user.h"
 #include "lib/xml/document.h"
 
 namespace systole::crmd {
@@ -181,6 +183,7 @@ void CibEndpoint::on_operation(Service& service, const ipc::Peer& peer, const ip
   CibRequest& request = operation.request;
   const Client& client = service.clients[peer.connection];
   set_actor(context_, peer, request);
+  set_sudo_user(request, ipc::checked_sudo_user(operation.sudo_user));
   if (!client.name.empty()) request.client = client.name;
   if (request.client.empty()) {
     request.client = peer.pid != 0 ? std::to_string(peer.pid) : peer.uuid;

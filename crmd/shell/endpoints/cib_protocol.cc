@@ -49,6 +49,7 @@ Result<CibMessage> operation(Element message, std::string_view name) {
   out.request.digest = message.attribute_or("digest", {});
   out.request.user = message.attribute_or("cib_user", {});
   out.request.client = message.attribute_or("cib_clientname", {});
+  out.sudo_user = message.attribute_or("cib_sudo_user", {});
   out.call_id = message.attribute_or("cib_callid", {});
   out.host = message.attribute_or("cib_host", {});
   out.ping_id = message.attribute_or("cib_ping_id", {});

@@ -31,7 +31,8 @@ struct CibSubscription {
 /// Any other request. `request.user` and `request.client` are as the client claims them.
 struct CibOperation {
   CibRequest request;
-  std::string call_id;  ///< handed back as it came
+  std::string sudo_user;  ///< as the client claims it
+  std::string call_id;    ///< handed back as it came
   std::string ping_id;
   std::string host;  ///< the node that is to answer, empty: any
 };

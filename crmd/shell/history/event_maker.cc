@@ -95,7 +95,7 @@ history::Record EventMaker::make(const event::FenceObserved& fencing) {
       history::Time(now_.wall),
       {},
       history::Fencing{fencing.target, fencing.action, fencing.executor, fencing.origin,
-                       fencing.client, fencing.succeeded, fencing.reason}};
+                       fencing.client, fencing.succeeded, fencing.reason, fencing.sudo_user}};
   causes_.observe(event, is_dc(), now_.steady);
   return finish(std::move(event), now_.steady);
 }

@@ -74,6 +74,34 @@ TEST(HistoryCodec, ExchangesEvents_WithThePreviousRelease) {
   EXPECT_EQ(encode(decode<EarlierEvent>(to_record(event, true).body).value()), encode(earlier));
 }
 
+/// A change as release 0.4 stores it.
+struct EarlierChange : ConfigurationChange {};
+void fields(auto& archive, EarlierChange& v) {
+  std::uint64_t hunks = 0;
+  archive(v.node, v.user, v.client, v.version, hunks);
+}
+
+struct EarlierChangeEvent {
+  EventId cause{};
+  std::uint64_t kind = Details(ConfigurationChange()).index();
+  EarlierChange change{{"node1", "root", "cibadmin", "0.2.0"}};
+};
+void fields(auto& archive, EarlierChangeEvent& v) {
+  archive(v.cause, v.kind, v.change);
+}
+
+TEST(HistoryCodec, ExchangesChanges_WithAReleaseThatKnowsNoSudoUser) {
+  const std::string earlier = encode(EarlierChangeEvent());
+  Event event = to_event({}, earlier).value();
+  auto& change = std::get<ConfigurationChange>(event.details);
+  EXPECT_EQ(change.user, "root");
+  EXPECT_EQ(change.sudo_user, "");
+  change.sudo_user = "ann";
+  const std::string later = to_record(event, true).body;
+  EXPECT_EQ(encode(decode<EarlierChangeEvent>(later).value()), earlier);
+  EXPECT_EQ(to_event({}, later).value().as<ConfigurationChange>()->sudo_user, "ann");
+}
+
 TEST(HistoryDatabase, MigratesAnOlderSchema_AndRefusesANewerOne) {
   const Folder folder;
   store(*folder.open(), failures(1, 1).events);
