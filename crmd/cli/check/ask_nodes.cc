@@ -7,7 +7,9 @@
 #include "crmd/machines/running_cluster.h"
 #include "crmd/machines/unit_guards.h"
 #include "crmd/machines/watched_paths.h"
+#include "crmd/services/needed_files.h"
 #include "lib/base/strings.h"
+#include "lib/model/agent_traits.h"
 #include "lib/ocf/unit_name.h"
 
 namespace systole::crmd::check_command {
@@ -26,7 +28,8 @@ base::Result<void> ask_agents(machines::Machine& node, const NodeQuestions& ques
         (report->state == State::kInvalid && questions.cloned.contains(request.resource));
     const bool was_validated = request.agent.standard == "ocf" && report->state != State::kMissing;
     if (is_excused && was_validated) report->state = State::kReady;
-    if (!report->program.empty())
+    // Each node generates its own units, so their source is compared instead.
+    if (!report->program.empty() && !machines::lies_in(report->program, "/run"))
       answers.asked.try_emplace(report->program, machines::Depth::kItself);
     answers.agents.emplace(request.resource, *std::move(report));
   }
@@ -54,8 +57,8 @@ base::Result<void> ask_units(machines::Machine& node, const NodeQuestions& quest
   for (const machines::AgentRequest& request : questions.agents) {
     if (is_unit(request)) managed.insert(ocf::unit_name(request.agent.type));
     const auto directory = request.parameters.find("directory");
-    if (base::to_lower(request.agent.type) == "filesystem" &&
-        directory != request.parameters.end() && !questions.cloned.contains(request.resource))
+    if (model::traits_of(request.agent).is_mount_agent() && directory != request.parameters.end() &&
+        !questions.cloned.contains(request.resource))
       mounts.insert(ocf::mount_unit(directory->second));
   }
   machines::UnitSurvey survey(node, std::move(managed));
@@ -77,6 +80,22 @@ base::Result<void> ask_units(machines::Machine& node, const NodeQuestions& quest
   return {};
 }
 
+base::Result<void> ask_needed_paths(machines::Machine& node, const NodeQuestions& questions,
+                                    Paths& paths) {
+  for (const services::Member& member : questions.members) {
+    const auto files = services::needed_files(node, member);
+    if (!files) return files.error();
+    for (const services::NeededFile& file : *files) {
+      const auto contains = [&](const std::string& folder) {
+        return machines::lies_in(file.path, folder);
+      };
+      if (std::ranges::none_of(questions.mounted, contains))
+        paths[file.path] = std::max(paths[file.path], file.depth);
+    }
+  }
+  return {};
+}
+
 base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::Node& machine,
                                    const NodeQuestions& questions) {
   const auto node = machines::Connector(call, machines::Prompts::kNever).connect(machine);
@@ -84,6 +103,7 @@ base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::N
   NodeAnswers answers{.asked = questions.paths};
   if (auto asked = ask_agents(**node, questions, answers); !asked) return asked.error();
   if (auto asked = ask_units(**node, questions, answers); !asked) return asked.error();
+  if (auto asked = ask_needed_paths(**node, questions, answers.asked); !asked) return asked.error();
   for (const auto& [path, depth] : answers.asked) {
     const auto files = (*node)->list(path, depth);
     if (!files) return files.error();

@@ -4,6 +4,7 @@
 #include "crmd/cli/check/fixes.h"
 #include "crmd/cli/check/rules.h"
 #include "lib/base/strings.h"
+#include "lib/model/agent_traits.h"
 #include "lib/model/mirror_report.h"
 #include "policy/status/queries.h"
 
@@ -28,15 +29,13 @@ std::string parameter_of(const Facts& facts, policy::RscId id, std::string_view 
 /// A path such as /dev/drbd0 does not name its resource, so every DRBD resource is a candidate.
 bool may_provide(const Facts& facts, policy::RscId drbd, std::string_view device) {
   constexpr std::string_view kByName = "/dev/drbd/by-res/";
-  const ocf::AgentName agent = agent_name(facts.status.resource(drbd));
-  const bool is_native = ocf::to_string(agent) == model::kMirrorAgent;
-  if ((agent.type != "drbd" && !is_native) || !policy::in_promotable(facts.status, drbd)) {
+  const model::AgentTraits traits = model::traits_of(facts.status.resource(drbd).agent);
+  if (!traits.is(model::AgentRole::kMirror) || !policy::in_promotable(facts.status, drbd)) {
     return false;
   }
   if (!device.starts_with(kByName)) return true;
   device.remove_prefix(kByName.size());
-  return device.substr(0, device.find('/')) ==
-         parameter_of(facts, drbd, is_native ? "resource" : "drbd_resource");
+  return device.substr(0, device.find('/')) == parameter_of(facts, drbd, traits.identity);
 }
 
 Finding drbd_finding(const Facts& facts, std::string_view mount, const std::string& dependent,
@@ -79,7 +78,7 @@ Findings find_unconstrained_drbd_mounts(const Facts& facts) {
   const Dependencies dependencies(facts);
   for (const policy::RscId id : facts.primitives) {
     const policy::Resource& mount = facts.status.resource(id);
-    if (!base::equal_ignoring_case(mount.agent.type, "filesystem")) continue;
+    if (!model::traits_of(mount.agent).is_mount_agent()) continue;
     const std::string device = parameter_of(facts, id, "device");
     if (!device.starts_with("/dev/drbd")) continue;
     // Without a candidate, DRBD runs outside the cluster and promotes itself at the mount.
@@ -110,7 +109,8 @@ Findings find_unconverted_mirrors(const Facts& facts) {
   Findings findings;
   for (const policy::RscId id : facts.primitives) {
     const auto clone = policy::clone_of(facts.status, id);
-    if (!clone || facts.status.resource(id).agent.type != "drbd") continue;
+    const model::AgentTraits traits = model::traits_of(facts.status.resource(id).agent);
+    if (!clone || !traits.is(model::AgentRole::kMirror) || traits.is_native) continue;
     const std::string name = parameter_of(facts, id, "drbd_resource");
     // These are the ids that `service add` gives.
     if (facts.status.resource(*clone).id != name + "-mirror" ||

@@ -9,6 +9,7 @@
 #include "crmd/machines/agent_check.h"
 #include "crmd/machines/files.h"
 #include "crmd/machines/unit_survey.h"
+#include "crmd/services/service.h"
 
 /// Whether each node could take over: what it is asked, and what it has answered.
 namespace systole::crmd::check_command {
@@ -22,6 +23,9 @@ struct NodeQuestions {
   std::set<std::string> only_installed{};
   std::set<std::string> cloned{};
   std::map<std::string, machines::Depth> paths{};
+  /// The node also lists the files that these need, except for those in the folders `mounted`.
+  std::vector<services::Member> members{};
+  std::vector<std::string> mounted{};
 };
 
 /// By node name. A node is asked about the resources that no location constraint keeps from it.

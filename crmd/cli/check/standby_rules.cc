@@ -4,7 +4,7 @@
 #include "crmd/facts/setting_names.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
-#include "lib/ocf/unit_name.h"
+#include "lib/model/agent_traits.h"
 #include "policy/status/queries.h"
 
 namespace systole::crmd::check_command {
@@ -12,10 +12,6 @@ namespace {
 
 using base::cat;
 using AgentState = machines::AgentReport::State;
-
-/// Files in these folders, or with these endings, are written while a service runs.
-constexpr std::string_view kVolatileFolders = "/run /var /tmp /dev /proc /sys";
-constexpr std::string_view kVolatileEndings = ".pid .log .lock .state .sock .img .qcow2 .raw";
 
 bool is_below(std::string_view path, std::string_view folder) {
   return path == folder || path.starts_with(cat(folder, "/"));
@@ -40,7 +36,7 @@ bool is_banned(const Facts& facts, policy::RscId id, const policy::Node& node) {
 std::vector<std::string> mounted_folders(const Facts& facts) {
   std::vector<std::string> folders;
   for (const policy::RscId id : facts.primitives) {
-    if (base::to_lower(facts.status.resource(id).agent.type) != "filesystem") continue;
+    if (!model::traits_of(facts.status.resource(id).agent).is_mount_agent()) continue;
     const auto folder = policy::parameters_on(facts.status, id, std::nullopt).find("directory");
     if (folder && !folder->empty()) folders.emplace_back(*folder);
   }
@@ -51,21 +47,17 @@ bool follows_mount(const Facts& facts, const policy::Resource& resource) {
   if (!resource.parent) return false;
   for (const policy::RscId sibling : facts.status.resource(*resource.parent).children) {
     if (&facts.status.resource(sibling) == &resource) break;
-    if (base::to_lower(facts.status.resource(sibling).agent.type) == "filesystem") return true;
+    if (model::traits_of(facts.status.resource(sibling).agent).is_mount_agent()) return true;
   }
   return false;
 }
 
 /// The values that the agent uses, with the defaults of its metadata.
-std::vector<std::string> values_of(const machines::AgentRequest& request,
-                                   const ocf::Metadata* metadata) {
-  std::vector<std::string> values;
-  for (const auto& [name, value] : request.parameters) values.push_back(value);
-  for (const auto& parameter :
-       metadata != nullptr ? metadata->parameters : ocf::Metadata().parameters) {
-    if (!request.parameters.contains(parameter.name))
-      values.push_back(parameter.default_value.value_or(""));
-  }
+change::Parameters values_of(const machines::AgentRequest& request, const ocf::Metadata* metadata) {
+  change::Parameters values = request.parameters;
+  if (metadata == nullptr) return values;
+  for (const ocf::ParameterMetadata& parameter : metadata->parameters)
+    values.emplace(parameter.name, parameter.default_value.value_or(""));
   return values;
 }
 
@@ -94,7 +86,7 @@ void add_operation_environment(const Facts& facts, policy::RscId id, policy::Nod
 }
 
 void add_question(const Facts& facts, policy::RscId id, policy::NodeId node,
-                  const std::vector<std::string>& mounted, NodeQuestions& questions) {
+                  NodeQuestions& questions) {
   const policy::Resource& resource = facts.status.resource(id);
   machines::AgentRequest request{agent_name(resource), std::string(resource.base_id)};
   for (const model::NameValue& pair : policy::parameters_on(facts.status, id, node)) {
@@ -102,27 +94,15 @@ void add_question(const Facts& facts, policy::RscId id, policy::NodeId node,
   }
   if (follows_mount(facts, resource)) questions.only_installed.insert(request.resource);
   if (policy::clone_of(facts.status, id)) questions.cloned.insert(request.resource);
-  for (const std::string& path : values_of(request, facts.metadata(resource))) {
-    const auto contains = [&](std::string_view folder) { return is_below(path, folder); };
-    const auto ends = [&](std::string_view ending) { return path.ends_with(ending); };
-    if (std::ranges::any_of(mounted, contains)) {
-      if (base::to_lower(request.agent.type) != "filesystem")
-        questions.only_installed.insert(request.resource);
-    } else if (path.starts_with('/') &&
-               std::ranges::none_of(base::split(kVolatileFolders, " "), contains) &&
-               std::ranges::none_of(base::split(kVolatileEndings, " "), ends)) {
-      questions.paths.try_emplace(path, machines::Depth::kItself);
-    }
-  }
-  if (request.agent.standard != "ocf" && request.agent.standard != "stonith") {
-    // A unit names no files, but by convention its settings are here.
-    const std::string unit = ocf::unit_name(request.agent.type);
-    const std::string name = unit.substr(0, std::min(unit.find('@'), unit.rfind('.')));
-    for (const std::string& path :
-         {"/etc/" + name, cat("/etc/", name, ".conf"), "/etc/default/" + name,
-          cat("/etc/systemd/system/", unit, ".d")}) {
-      if (!name.empty()) questions.paths[path] = machines::Depth::kTree;
-    }
+  questions.members.push_back(
+      {request.resource, request.agent, values_of(request, facts.metadata(resource))});
+  for (const auto& parameter : questions.members.back().parameters) {
+    const auto contains = [&](std::string_view folder) {
+      return is_below(parameter.second, folder);
+    };
+    if (std::ranges::any_of(questions.mounted, contains) &&
+        !model::traits_of(request.agent).is_mount_agent())
+      questions.only_installed.insert(request.resource);
   }
   add_operation_environment(facts, id, node, request);
   questions.agents.push_back(std::move(request));
@@ -198,6 +178,7 @@ std::map<std::string, NodeQuestions> standby_questions(const Facts& facts) {
     const policy::Node& node = facts.status.node(node_id);
     if (node.is_guest() || node.only_votes) continue;
     NodeQuestions& asked = questions[std::string(node.name)];
+    asked.mounted = mounted;
     for (const policy::RscId id : facts.primitives) {
       const policy::Resource& resource = facts.status.resource(id);
       const bool has_program =
@@ -205,8 +186,7 @@ std::map<std::string, NodeQuestions> standby_questions(const Facts& facts) {
           !policy::bundle_of(facts.status, id) &&
           (!resource.is_fence_device() ||
            (resource.agent.type.starts_with("fence_") && !node.is_remote_kind()));
-      if (has_program && !is_banned(facts, id, node))
-        add_question(facts, id, node_id, mounted, asked);
+      if (has_program && !is_banned(facts, id, node)) add_question(facts, id, node_id, asked);
     }
   }
   return questions;
