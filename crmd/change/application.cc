@@ -59,6 +59,20 @@ Json operation_json(const Operation& operation) {
           {"exit_reason", cli::or_null(operation.exit_reason)}};
 }
 
+void add_review(Preview& preview, const Review& review, bool shows_objections) {
+  for (const std::string& clause : review.objections) {
+    if (shows_objections) preview.warnings.push_back(cat("Objection: ", clause, "."));
+  }
+  preview.objections = review.objections;
+  preview.interrupts_otherwise = review.interrupts;
+  preview.has_work = review.has_work;
+}
+
+int exit_code_of_plan(const Preview& preview) {
+  if (preview.interrupts()) return 3;
+  return preview.changes.empty() && !preview.has_work ? 0 : 2;
+}
+
 }  // namespace
 
 std::vector<cli::CommandOption> with_apply_options(std::vector<cli::CommandOption> own) {
@@ -144,14 +158,7 @@ Result<bool> Application::run(const Change& change) {
 Result<bool> Application::seek_consent(const Review& review) {
   CHECK(shown_.has_value());
   Preview& preview = *shown_;
-  if (call_.has(kForce) || call_.has(kDryRun)) {
-    for (const std::string& clause : review.objections) {
-      preview.warnings.push_back(cat("Objection: ", clause, "."));
-    }
-  }
-  preview.objections = review.objections;
-  preview.interrupts_otherwise = review.interrupts;
-  preview.has_work = review.has_work;
+  add_review(preview, review, call_.has(kForce) || call_.has(kDryRun));
   if (!call_.print(call_.wants_text() ? preview_text(preview, call_.terminal()) : "")) {
     return {Errc::kIo, "nothing was changed, because the plan could not be printed"};
   }
@@ -281,8 +288,7 @@ int Application::finish() {
   const Preview& preview = *shown_;
   if (verdict_ == Verdict::kPlanned) {
     if (call_.wants_json()) call_.print(cli::json_text(preview_json(preview)));
-    if (preview.interrupts()) return 3;
-    return preview.changes.empty() && !preview.has_work ? 0 : 2;
+    return exit_code_of_plan(preview);
   }
   if (!differences_.empty() && verdict_ != Verdict::kTimedOut) verdict_ = Verdict::kDiffers;
   const VerdictRow& row = kVerdicts.at(static_cast<std::size_t>(verdict_));
@@ -304,6 +310,19 @@ Result<int> Application::complete(const Change& change) {
   const auto done = run(change);
   if (!done) return done.error();
   return finish();
+}
+
+Result<int> show_plan(cli::Call& call, const facts::Source& source, const Change& change) {
+  auto preview = make_preview({change.request, source});
+  if (!preview) return preview.error();
+  Review review;
+  if (change.review) {
+    if (auto reviewed = change.review(*preview, review); !reviewed) return reviewed.error();
+  }
+  add_review(*preview, review, true);
+  call.print(call.wants_json() ? cli::json_text(preview_json(*preview))
+                               : preview_text(*preview, call.terminal()));
+  return exit_code_of_plan(*preview);
 }
 
 Result<void> object_to_outages(const prediction::Prediction& outcome, const Preview& preview,

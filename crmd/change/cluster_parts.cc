@@ -23,7 +23,7 @@ std::vector<xml::Element> maintained_pairs(xml::Element configuration) {
   if (!section) return pairs;
   for (const xml::Element set : section.children("cluster_property_set")) {
     for (const xml::Element pair : set.children("nvpair")) {
-      if (std::count(kMaintainedProperties.begin(), kMaintainedProperties.end(), pair_name(pair))) {
+      if (is_maintained_property(pair_name(pair))) {
         pairs.push_back(pair);
       }
     }
@@ -125,6 +125,10 @@ xml::Element find_node(xml::Element configuration, std::string_view name) {
     if (base::equal_ignoring_case(node.attribute_or("uname", ""), name)) return node;
   }
   return {};
+}
+
+bool is_maintained_property(std::string_view name) {
+  return std::ranges::count(kMaintainedProperties, name) > 0;
 }
 
 }  // namespace systole::crmd::change

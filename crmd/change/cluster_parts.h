@@ -29,4 +29,6 @@ bool same_but_for_maintained_properties(xml::Element a, xml::Element b);
 /// The entry of a node, whose name may be in any letter case; null if there is none.
 xml::Element find_node(xml::Element configuration, std::string_view name);
 
+bool is_maintained_property(std::string_view name);
+
 }  // namespace systole::crmd::change

@@ -252,7 +252,9 @@ Result<Proposal> propose(xml::Element cib, const Invocation& invocation, Visibil
   const ChangeRequest& change = invocation.change;
   Draft draft(cib);
   Result<void> done;
-  if (!change.file.empty()) {
+  if (change.content) {
+    done = draft.load(*change.content, change.unmentioned);
+  } else if (!change.file.empty()) {
     const auto content = client::read_input_file(change.file);
     if (!content) return content.error();
     done = draft.load(content->text, change.unmentioned);

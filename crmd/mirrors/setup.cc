@@ -175,7 +175,7 @@ Result<void> check_empty(MirrorSetup& setup) {
 }
 
 Result<void> compose_file(MirrorSetup& setup) {
-  std::string used;
+  std::string used = setup.request.planned_files;
   MirrorSpec spec{setup.request.name};
   for (std::size_t i = 0; i < setup.sides.size(); ++i) {
     const MirrorSide& side = setup.sides.at(i);

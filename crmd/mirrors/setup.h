@@ -23,6 +23,9 @@ struct MirrorRequest {
   std::string type{};                ///< empty: that of an existing mirror, or ext4
   std::string from{};                ///< the node that has the data; may be empty
   std::vector<std::string> nodes{};  ///< empty in a cluster of two
+  /// The resource files of the other mirrors that the same command makes, whose devices and ports
+  /// are taken.
+  std::string planned_files{};
 };
 
 /// Reads DISK,DIRECTORY[,TYPE]. Errors: kUsage.

@@ -1,4 +1,5 @@
 # Services: their value, their resources, their file, and their work on machines.
+pkg_check_modules(YAML_CPP REQUIRED IMPORTED_TARGET GLOBAL yaml-cpp)
 file(GLOB kinds CONFIGURE_DEPENDS kinds/*.cc)
 systole_library(crmd_services
   SOURCES
@@ -16,6 +17,10 @@ systole_library(crmd_services
     wishes.cc
     words.cc
     writing.cc
+    file/file_change.cc
+    file/services_file.cc
+    file/yaml_tree.cc
     ${kinds}
   DEPS agents_native_health_target crmd_mirrors
+  SYSTEM PkgConfig::YAML_CPP
 )

@@ -51,6 +51,8 @@ struct Work {
   std::vector<std::string> last_words;  ///< lines that are printed at the end
   /// The services that the cluster must have stopped, because their data move.
   std::set<std::string> must_be_stopped;
+  std::set<std::string> new_mirror_disks;
+  std::string new_mirror_files;  ///< their texts
 
   // The lists run in this order, so a service is interrupted only after the rest has succeeded.
   machines::Steps preparations;

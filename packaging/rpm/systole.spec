@@ -25,6 +25,7 @@ Source0:        %{name}-%{version}.tar.gz
 BuildRequires:  cmake >= 3.25
 BuildRequires:  cmake(GTest)
 BuildRequires:  cmake(benchmark)
+BuildRequires:  pkgconfig(yaml-cpp)
 BuildRequires:  cmake(nlohmann_json) >= 3.11
 BuildRequires:  gcc-c++ >= 12
 BuildRequires:  glibc-static

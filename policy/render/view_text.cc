@@ -252,4 +252,8 @@ std::string view_text(const view::View& view, const cli::Terminal& terminal) {
       section_text(ticket_table(view), terminal));
 }
 
+std::string services_text(const view::View& view, const cli::Terminal& terminal) {
+  return cli::table_text(service_table(view), terminal);
+}
+
 }  // namespace systole::policy::render

@@ -11,4 +11,7 @@ namespace systole::policy::render {
 /// are local. Control characters from the CIB are escaped, so they cannot affect a terminal.
 std::string view_text(const view::View& view, const cli::Terminal& terminal = {});
 
+/// Only the table of the services.
+std::string services_text(const view::View& view, const cli::Terminal& terminal);
+
 }  // namespace systole::policy::render

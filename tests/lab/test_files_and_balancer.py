@@ -71,7 +71,8 @@ class Upkeep(FilesTest):
 
     def test_1_a_balancer_without_a_working_server_is_down_and_stays_in_place(self):
         """It is healthy again as soon as one server answers."""
-        self.exits(0, f"systole service add www --balance {BALANCED}:80 --to 10.99.0.21,10.99.0.22 {YES}")
+        self.exits(0, f"systole service add www --balance {BALANCED}:80,443 --check tcp://{BALANCED}:80 "
+                      f"--to 10.99.0.21,10.99.0.22 {YES}")
         roles = self.roles(BALANCED)
         self.wait(lambda: self.status()["health"] == "down", "the balancer is down")
         self.exits(2, "systole status", "DOWN: www ", f"no working real server for tcp/{BALANCED}:80")
@@ -116,6 +117,10 @@ class FilesAndBalancer(FilesTest):
         self.exits(0, prepare, node=1)
         self.exits(1, f"{command} --force", text, "No machine was changed")
         self.exits(0, undo, node=1)
+        self.assert_untouched()
+
+    def assert_untouched(self):
+        """No node has any part of the service."""
         for node in self.lab.nodes:
             self.assertEqual(node.run("systemctl is-enabled nfs-server; ls /etc/drbd.d; wipefs /dev/sdc").stdout.split(),
                              ["enabled", "global_common.conf"])
@@ -139,9 +144,18 @@ class FilesAndBalancer(FilesTest):
         self.exits(0, "rm /srv/files/outward")
         self.refused("true", "true", "needs the package with mkfs.xfs", ADD.replace("/srv/files", "/srv/files,xfs"))
 
+    def assert_taken_back(self, original):
+        """A failure in the last step returns the directory, the server and the blank disks."""
+        self.exits(0, "printf '#!/bin/sh\\necho $* | grep -q -e --delete\\n' >/root/refuse && chmod +x /root/refuse")
+        self.exits(0, "systemctl start nfs-server && mount --bind /root/refuse /usr/sbin/crm_attribute")
+        self.exits(1, ADD, "Handing the mirror over", "The machines are as they were before")
+        self.exits(0, "umount /usr/sbin/crm_attribute && systemctl is-active nfs-server && test ! -e /srv/files.before-mirror")
+        self.assertEqual(self.exits(0, f"cd /srv/files && {DESCRIBE}"), original)
+        self.assert_untouched()
+
     def assert_no_partial_copy(self):
         """A copy that a signal ends, or during which the directory changes, does not replace the original."""
-        for program, text in (("kill -TERM $$", "Run the same command again"),
+        for program, text in (("kill -TERM $$", "The machines are as they were before"),
                               ("chmod u+w /srv/files/note", "has changed during the copy")):
             self.exits(0, f"printf '#!/bin/sh\\n{program}\\n' >/root/cp && chmod +x /root/cp")
             self.exits(0, "mount --bind /root/cp /usr/bin/cp")
@@ -152,6 +166,7 @@ class FilesAndBalancer(FilesTest):
         """Each run gets one step further than the one before. The peer also loses power during the copy."""
         first, second = self.lab.nodes
         original = self.exits(0, f"cd /srv/files && {DESCRIBE}")
+        self.assert_taken_back(original)
         for step in STEPS:
             if step == "Copying":
                 self.assert_no_partial_copy()
@@ -164,6 +179,8 @@ class FilesAndBalancer(FilesTest):
         self.lab.follow("nfs.md", slice(1, 2))
         self.assertEqual(self.roles(FILES)[0].run(f"mountpoint -q /srv/files && cd /srv/files && {DESCRIBE}").stdout, original)
         self.assertEqual(self.exits(0, f"cd /srv/files.before-mirror && {DESCRIBE}"), original)
+        self.exits(0, "systole config show --services", "mirror: /dev/", "export: ")
+        self.exits(0, "systole config show --services | systole plan --prune -", "No changes")
         self.wait_healthy()
 
     def test_3_clients_keep_locks_and_connections_through_a_power_cut_and_a_move(self):

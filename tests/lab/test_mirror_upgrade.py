@@ -39,6 +39,8 @@ class Upgrade(MirrorTest):
         self.upgrade(self.primary)
         node = self.site.roles()[0]
         self.systole(node, DB.add_command.removeprefix("systole "), "No changes")
+        self.systole(node, "config show --services", "mirror: /dev/")
+        self.systole(node, "config show --services | systole plan --prune -", "No changes")
         self.systole(node, CHECK, "systole mirror convert db", code=2)
         resyncs = node.run("dmesg").stdout.count("Began resync")
         self.systole(node, f"mirror convert db {YES}")

@@ -16,7 +16,8 @@ import traceback
 from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.package import (bad_days, cluster_commands, fence_devices, fence_levels, first_cluster, first_year, foreign_cluster,
-                           founding, habits, live, pair, reconfiguring, remote, scenarios, services, streaming, units)
+                           founding, habits, live, pair, reconfiguring, remote, scenarios, service_values, services,
+                           streaming, units)
 
 TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
          "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote, "days": bad_days.survive,
@@ -26,6 +27,7 @@ TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": 
          "tasks": first_year.tasks, "drills": first_year.drills, "streaming": streaming.switch_and_fail_over,
          "tutorial": first_cluster.follow_page_only, **fence_devices.TESTS,
          "reconfigure": reconfiguring.reconfigure,
+         "values": service_values.keep_services_as_values,
          "qdevice": cluster_commands.with_quorum_device, "sbd": cluster_commands.with_sbd_disk}
 
 

@@ -1,4 +1,5 @@
 #include "crmd/change/application.h"
+#include "crmd/services/file/file_change.h"
 #include "lib/cli/command.h"
 
 namespace systole::crmd::apply_command {
@@ -13,6 +14,8 @@ constexpr std::string_view kApplyHelp =
     "Examples:\n"
     "  Review a new configuration and apply it:\n"
     "    systole apply cluster.xml\n"
+    "  Make the cluster run exactly the services of a file:\n"
+    "    systole apply --prune services.yaml\n"
     "  In a script, apply it unless it interrupts a service:\n"
     "    systole apply --yes cluster.xml\n"
     "  Undo a change that 'systole history changes' lists:\n"
@@ -25,12 +28,10 @@ constexpr std::string_view kApplyHelp =
 base::Result<int> run(cli::Call& call) {
   auto invocation = change::read_invocation(call);
   if (!invocation) return invocation.error();
-  if (invocation->change.file == "-" && !call.has(change::kYes)) {
+  if (invocation->change.file == "-" && !call.has(change::kYes) && !call.has(change::kDryRun)) {
     return {base::Errc::kUsage, "cannot ask while the file is on standard input; use --yes"};
   }
-  auto application = change::Application::open(call, std::move(invocation->source));
-  if (!application) return application.error();
-  return application->complete({.request = std::move(invocation->change)});
+  return services::apply_change(call, *std::move(invocation));
 }
 
 }  // namespace
@@ -40,7 +41,7 @@ cli::Command command() {
           .summary = "change the configuration, if it still does what the plan shows",
           .usage = "[FILE]",
           .max_arguments = cli::kAnyNumber,
-          .options = change::with_change_options(change::with_apply_options({})),
+          .options = services::with_file_options(change::with_verb_options()),
           .help = kApplyHelp,
           .run = run};
 }

@@ -11,6 +11,7 @@
 #include "crmd/cli/config/masking_filter.h"
 #include "crmd/machines/foreground.h"
 #include "crmd/services/edit_review.h"
+#include "crmd/services/file/services_file.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/process/file.h"
@@ -30,24 +31,47 @@ constexpr cli::CommandOption kSyntax{
     "syntax", 's', "SYNTAX",
     "xml or crmsh. 'show' prints XML by default; 'edit'\nuses crmsh if it is installed"};
 
+constexpr cli::CommandOption kServices{
+    "services", 0, "", "Print only the services and properties,\nas a short YAML file"};
+
 constexpr std::string_view kConfigHelp =
-    "'show' prints the configuration in a form that 'systole plan' and 'systole apply' read.\n"
-    "Secrets appear as asterisks, and keep their values when the text is loaded again. The\n"
-    "values that agents have written are left out, and stay as they are.\n"
+    "Example:\n"
+    "  Keep the services in a file, and compare the cluster with it later:\n"
+    "    systole config show --services >services.yaml; systole plan services.yaml";
+
+constexpr std::string_view kShowHelp =
+    "Prints the configuration in a form that 'systole plan' and 'systole apply' read. Secrets "
+    "appear\n"
+    "as asterisks, and keep their values when the text is loaded again. The values that agents "
+    "have\n"
+    "written are left out, and stay as they are.\n"
     "\n"
-    "'edit' opens that text in $VISUAL or $EDITOR, shows the plan and asks. If the change is not\n"
+    "Examples:\n"
+    "  Print the services in the words of 'systole service add':\n"
+    "    systole config show --services\n"
+    "  Keep the whole configuration in a file:\n"
+    "    systole config show >cluster.xml";
+
+constexpr std::string_view kEditHelp =
+    "Opens the configuration in $VISUAL or $EDITOR, shows the plan and asks. If the change is not\n"
     "made, the command keeps the edited file and prints its name. It checks new and changed\n"
     "resources on the nodes, as 'systole service add' does.\n"
     "\n"
-    "'mask' copies a CIB or a log from standard input to the output, without its secrets.\n"
+    "Example:\n"
+    "  Edit the configuration as XML:\n"
+    "    systole config edit --syntax xml\n"
     "\n"
-    "Examples:\n"
-    "  Keep the configuration in a file, and compare the cluster with it later:\n"
-    "    systole config show >cluster.xml; systole plan cluster.xml\n"
-    "  Edit the configuration:\n"
-    "    systole config edit\n"
-    "\n"
-    "The options, the exit status and the JSON of 'edit' are those of 'systole apply'.";
+    "The exit status and the JSON are those of 'systole apply'.";
+
+constexpr std::string_view kMaskHelp =
+    "Example:\n"
+    "  Prepare a log for a bug report:\n"
+    "    systole config mask <pacemaker.log >masked.log";
+
+constexpr std::string_view kSchemaHelp =
+    "Example:\n"
+    "  Save the schema for an editor or a linter:\n"
+    "    systole config schema >services.schema.json";
 
 /// The configuration as it was read, and as people get it.
 struct Export {
@@ -150,10 +174,27 @@ Result<int> mask_input(cli::Call& call) {
   return 0;
 }
 
+Result<int> show_services_file(cli::Call& call) {
+  if (call.arguments().front() != "show" || call.has(kSyntax) || call.wants_json())
+    return {Errc::kUsage, "--services belongs to 'show', and prints only YAML"};
+  const auto source = facts::choose_source(call);
+  const auto cib = source ? source->read_cib() : source.error();
+  if (!cib) return cib.error();
+  const xml::Element configuration = cib->document.root().first_child("configuration");
+  if (!configuration) return {Errc::kPermission, "the CIB has no configuration that you may read"};
+  call.print(services::services_file_text(configuration));
+  return 0;
+}
+
 Result<int> run(cli::Call& call) {
   const std::string action = call.arguments().empty() ? "" : call.arguments().front();
   if (action == "mask") return mask_input(call);
+  if (action == "schema") {
+    call.print(services::services_file_schema());
+    return 0;
+  }
   if (action != "show" && action != "edit") return {Errc::kUsage, "say 'show' or 'edit'"};
+  if (call.has(kServices)) return show_services_file(call);
   const bool prefers_crmsh = action == "edit" && !process::find_program("crm").empty();
   const std::string syntax = call.value(kSyntax).value_or(prefers_crmsh ? "crmsh" : "xml");
   if (syntax != "xml" && syntax != "crmsh") {
@@ -174,13 +215,27 @@ Result<int> run(cli::Call& call) {
 }  // namespace
 
 cli::Command command() {
-  return {.name = "config",
-          .summary = "show or edit the whole configuration",
-          .usage = "show|edit|mask",
-          .max_arguments = 1,
-          .options = change::with_verb_options({kSyntax, machines::kSshUser}),
-          .help = kConfigHelp,
-          .run = run};
+  return {
+      .name = "config",
+      .summary = "show or edit the whole configuration",
+      .usage = "show|edit|mask|schema",
+      .max_arguments = 1,
+      .options = change::with_verb_options({kServices, kSyntax, machines::kSshUser}),
+      .help = kConfigHelp,
+      .run = run,
+      .actions = {{"show",
+                   "print the configuration, or only the services",
+                   "",
+                   {kServices, kSyntax, facts::kFile, facts::kLive},
+                   kShowHelp},
+                  {"edit", "change the configuration in an editor", "",
+                   change::with_verb_options({kSyntax, machines::kSshUser}), kEditHelp},
+                  {"mask",
+                   "copy a CIB or a log from standard input, without its secrets",
+                   "",
+                   {},
+                   kMaskHelp},
+                  {"schema", "print the JSON Schema of the services file", "", {}, kSchemaHelp}}};
 }
 
 }  // namespace systole::crmd::config_command

@@ -1,5 +1,5 @@
 #include "crmd/change/options.h"
-#include "crmd/change/preview_output.h"
+#include "crmd/services/file/file_change.h"
 #include "lib/cli/command.h"
 
 namespace systole::crmd::plan_command {
@@ -9,8 +9,11 @@ constexpr std::string_view kPlanHelp =
     "Shows how the configuration would change, and everything that the cluster would then do.\n"
     "The command changes nothing; 'systole apply' takes the same arguments.\n"
     "\n"
-    "FILE is a whole configuration (a CIB, a <configuration> element or crmsh's syntax), or a\n"
-    "patch from crm_diff. \"-\" is standard input. Nodes are never removed.\n"
+    "FILE is a services file (see 'systole config show --services'), a whole configuration (a "
+    "CIB,\n"
+    "a <configuration> element or crmsh's syntax), or a patch from crm_diff. \"-\" is standard "
+    "input.\n"
+    "The nodes check the resources that it adds or changes. Nodes are never removed.\n"
     "\n"
     "Examples:\n"
     "  What would this configuration do?\n"
@@ -25,13 +28,7 @@ constexpr std::string_view kPlanHelp =
 
 base::Result<int> run(cli::Call& call) {
   const auto invocation = change::read_invocation(call);
-  if (!invocation) return invocation.error();
-  const auto preview = change::make_preview(*invocation);
-  if (!preview) return preview.error();
-  call.print(call.wants_json() ? cli::json_text(change::preview_json(*preview))
-                               : change::preview_text(*preview, call.terminal()));
-  if (preview->changes.empty()) return 0;
-  return preview->interrupts() ? 3 : 2;
+  return invocation ? services::plan_change(call, *invocation) : invocation.error();
 }
 
 }  // namespace
@@ -42,7 +39,7 @@ cli::Command command() {
           .usage = "[FILE]",
           .max_arguments = cli::kAnyNumber,
           .options =
-              change::with_change_options({facts::kLive, facts::kFile, facts::kPipe, facts::kDate}),
+              services::with_file_options({facts::kLive, facts::kFile, facts::kPipe, facts::kDate}),
           .help = kPlanHelp,
           .run = run};
 }

@@ -25,4 +25,6 @@ base::Result<int> guard_service(cli::Call& call, change::Application& applicatio
 /// An empty name stands for all services.
 base::Result<int> show_services(cli::Call& call, const std::string& name);
 
+base::Result<int> list_services(cli::Call& call);
+
 }  // namespace systole::crmd::service_command

@@ -84,6 +84,14 @@ constexpr std::string_view kShowHelp =
     "  What does the web server consist of?\n"
     "    systole service show web";
 
+constexpr std::string_view kListHelp =
+    "The rows are those with which 'systole status' begins. The JSON is that of 'systole status',\n"
+    "whose member \"services\" has them. The exit status is 0 even if a service is down.\n"
+    "\n"
+    "Example:\n"
+    "  Where does each service run?\n"
+    "    systole service list";
+
 std::string add_help() {
   std::string text = base::cat(kAddIntroduction, "\n\n");
   for (const services::Kind* kind : services::all_kinds()) {
@@ -113,9 +121,11 @@ base::Result<int> run_service(cli::Call& call) {
   const std::string action = arguments.empty() ? "" : arguments[0];
   const bool is_change =
       action == "add" || action == "change" || action == "guard" || action == "remove";
-  if (action != "show" && (!is_change || arguments.size() != 2)) {
-    return {base::Errc::kUsage,
-            "say 'add', 'change', 'guard', 'show' or 'remove', and the name of the service"};
+  if (action != "show" && (action != "list" || arguments.size() > 1) &&
+      (!is_change || arguments.size() != 2)) {
+    return {
+        base::Errc::kUsage,
+        "say 'list', or 'add', 'change', 'guard', 'show' or 'remove', and the name of the service"};
   }
   for (const cli::CommandOption& option : own_options("change")) {
     if (!call.has(option) ||
@@ -123,6 +133,7 @@ base::Result<int> run_service(cli::Call& call) {
       continue;
     return {base::Errc::kUsage, base::cat("'", action, "' does not take --", option.name)};
   }
+  if (action == "list") return list_services(call);
   if (action == "show") return show_services(call, arguments.size() > 1 ? arguments[1] : "");
   auto application = change::Application::open(call);
   if (!application) return application.error();
@@ -135,26 +146,28 @@ base::Result<int> run_service(cli::Call& call) {
 
 cli::Command command() {
   static const std::string kAddHelp = add_help();
-  return {.name = "service",
-          .summary = "add, change, show or remove a service with its addresses and disks",
-          .usage = "add|change|guard|show|remove NAME",
-          .max_arguments = 2,
-          .options = options_of("change"),
-          .help = kServiceHelp,
-          .run = run_service,
-          .actions = {{"add", "make a service of addresses, disks and programs", "NAME",
-                       options_of("add"), kAddHelp},
-                      {"change", "add or remove members, or say where a service runs", "NAME",
-                       options_of("change"), kChangeHelp},
-                      {"show",
-                       "print the members and settings of services",
-                       "[NAME]",
-                       {facts::kFile, facts::kLive},
-                       kShowHelp},
-                      {"guard", "keep the units of a service from starting on a standby", "NAME",
-                       options_of("guard"), kGuardHelp},
-                      {"remove", "stop a service and delete it", "NAME", options_of("remove"),
-                       kRemoveHelp}}};
+  return {
+      .name = "service",
+      .summary = "add, change, show or remove a service with its addresses and disks",
+      .usage = "add|change|guard|list|show|remove [NAME]",
+      .max_arguments = 2,
+      .options = options_of("change"),
+      .help = kServiceHelp,
+      .run = run_service,
+      .actions = {
+          {"add", "make a service of addresses, disks and programs", "NAME", options_of("add"),
+           kAddHelp},
+          {"change", "add or remove members, or say where a service runs", "NAME",
+           options_of("change"), kChangeHelp},
+          {"list", "print one row for each service", "", {facts::kFile, facts::kLive}, kListHelp},
+          {"show",
+           "print the members and settings of services",
+           "[NAME]",
+           {facts::kFile, facts::kLive},
+           kShowHelp},
+          {"guard", "keep the units of a service from starting on a standby", "NAME",
+           options_of("guard"), kGuardHelp},
+          {"remove", "stop a service and delete it", "NAME", options_of("remove"), kRemoveHelp}}};
 }
 
 }  // namespace systole::crmd::service_command

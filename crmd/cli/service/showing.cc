@@ -1,18 +1,24 @@
-// systole service show.
+// systole service show and systole service list.
 
 #include <algorithm>
 
 #include "crmd/cli/service/actions.h"
+#include "crmd/facts/failed_fencings.h"
+#include "crmd/facts/fencing_status.h"
 #include "crmd/services/relations.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
 #include "lib/cli/table.h"
 #include "lib/text/masking.h"
+#include "policy/render/view_json.h"
+#include "policy/render/view_text.h"
 #include "policy/view/build_view.h"
 
 namespace systole::crmd::service_command {
 namespace {
+
+constexpr const char* kNoService = "The cluster has no service; see systole service add.\n";
 
 /// "name=value name=value", without secrets.
 std::string pairs_text(xml::Element owner, std::string_view set_tag) {
@@ -106,8 +112,23 @@ base::Result<int> show_services(cli::Call& call, const std::string& name) {
   std::ranges::transform(services, texts.begin(), [&](xml::Element each) {
     return service_text(configuration, each, view, call.terminal());
   });
-  call.print(texts.empty() ? "The cluster has no service; see systole service add.\n"
-                           : base::join(texts, "\n"));
+  call.print(texts.empty() ? kNoService : base::join(texts, "\n"));
+  return 0;
+}
+
+base::Result<int> list_services(cli::Call& call) {
+  const auto source = facts::choose_source(call);
+  const auto cib = source ? source->read_cib() : source.error();
+  if (!cib) return cib.error();
+  const policy::view::View view = facts::status_view(
+      policy::plan(*cib->snapshot), cib->document.root(), cib->is_partial,
+      [&] { return facts::read_failed_fencings(*source); }, source->corosync_file());
+  if (call.wants_json()) {
+    call.print(policy::render::view_json(view));
+  } else {
+    call.print(view.services.empty() ? kNoService
+                                     : policy::render::services_text(view, call.terminal()));
+  }
   return 0;
 }
 

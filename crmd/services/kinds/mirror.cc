@@ -73,6 +73,7 @@ base::Result<mirrors::MirrorSetup> survey_wanted_mirror(const Completion& comple
   auto request = mirrors::parse_mirror(completion.after.name, member.note("word"));
   const auto cluster = request ? completion.nodes.cluster() : request.error();
   if (!cluster) return cluster.error();
+  request->planned_files = completion.work.new_mirror_files;
   request->from = member.note("from");
   request->nodes = names_in(member.note("nodes"));
   return mirrors::survey_mirror(**cluster, *std::move(request), !member.is_new);
@@ -107,12 +108,15 @@ base::Result<void> complete_new_mirror(const Completion& completion, Member& mem
   if (!completion.nodes.is_local())
     return {base::Errc::kUsage, "--mirror works only on a node, and not with --stateless"};
   Work& work = completion.work;
-  // Two surveys would choose the same device and port.
-  if (!work.data_moves.empty())
-    return {base::Errc::kUsage,
-            "one change can create only one mirror; apply the file without this service first"};
   const auto setup = survey_wanted_mirror(completion, member);
   if (!setup) return setup.error();
+  for (const mirrors::MirrorSide& side : setup->sides) {
+    if (work.new_mirror_disks.insert(base::cat(side.node->name(), " ", side.disk.kernel_name))
+            .second)
+      continue;
+    return {base::Errc::kUsage, base::cat("two mirrors cannot share ", side.disk.title)};
+  }
+  work.new_mirror_files += setup->text;
   member.parameters = mirrors::native_parameters(completion.after.name, setup->request.nodes);
   member.notes["nodes"] = base::join(setup->request.nodes, " ");
   for (Member& mount : completion.after.members) {

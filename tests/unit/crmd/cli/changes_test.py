@@ -6,6 +6,7 @@ The variable SYSTOLE names the program.
 
 import hashlib
 import io
+import json
 import os
 import pathlib
 import shlex
@@ -14,6 +15,9 @@ import tarfile
 import tempfile
 import unittest
 import xml.etree.ElementTree as ET
+
+import jsonschema
+import yaml
 
 SYSTOLE = pathlib.Path(os.environ["SYSTOLE"])
 STATES = "".join(f'<node_state id="{number}" uname="{name}" in_ccm="true" crmd="online" join="member" expected="member"/>'
@@ -129,6 +133,59 @@ class Settings(FileTest):
         for clients in ("192.0.2.0/24,198.51.100.0/24", "192.0.2.0/99"):
             self.assert_rejected(f"service add files --mount /dev/sdb,/srv,ext4 --address 192.0.2.9 --export {clients}",
                                  "--export takes")
+
+
+class ServicesFile(FileTest):
+    """`config show --services`, and `plan` and `apply` with its file."""
+
+    def setUp(self):
+        super().setUp()
+        for line in ("service add web --agent Dummy --prefer b", "service add app --agent Dummy,fake=1 --stateless --after web",
+                     "set cluster stonith-action=off"):
+            self.change(line)
+        self.wanted = yaml.safe_load(self.run_tool("systole config show --services"))
+        self.save()
+
+    def save(self):
+        """Another library writes the file, as Ansible would."""
+        (self.folder / "services").write_text(yaml.safe_dump(self.wanted))
+
+    def test_the_file_fits_its_schema(self):
+        """An unknown key does not."""
+        schema = json.loads(self.run_tool("systole config schema"))
+        jsonschema.validate(self.wanted, schema)
+        self.assertEqual(self.wanted["properties"], {"stonith-action": "off"})
+        self.wanted["services"]["web"]["adress"] = "192.0.2.1"
+        self.assertRaises(jsonschema.ValidationError, jsonschema.validate, self.wanted, schema)
+
+    def test_the_state_of_operation_stays(self):
+        """A change of a service in maintenance is refused."""
+        for line in ("drain a --force", "stop app", "maintenance on web"):
+            self.change(line)
+        before = self.file.read_text()
+        self.assertFalse(json.loads(self.change("apply services --prune --output-as=json"))["changed"])
+        self.wanted["services"]["web"]["agent"] = "Delay"
+        self.save()
+        self.assertIn("web is in maintenance", self.run_tool("systole apply services --yes --allow-interruption", 3))
+        self.assertEqual(self.file.read_text(), before)
+
+    def test_only_prune_removes_a_service(self):
+        """The fence device stays, and the plan's id holds for `apply`."""
+        del self.wanted["services"]["app"]
+        self.save()
+        self.assertIn("add --prune", self.run_tool("systole plan services"))
+        plan = json.loads(self.run_tool("systole plan - --prune --output-as=json", 2, yaml.safe_dump(self.wanted)))
+        self.change(f"apply services --prune --expect {plan['id']}")
+        self.assertEqual(self.values("resources/*", "id"), ["power", "web"])
+        self.assertRegex(self.run_tool("systole service list"), r"^HEALTH.*\n\w+ +web .*\n$")
+
+    def test_values_get_the_checks_of_the_commands(self):
+        """The error has the file and the line."""
+        for text, error in (("services:\n  web: {agent: 'Dummy,faek=1'}", "services: line 3: web: ocf:heartbeat:Dummy has no"),
+                            ("services: {}\nproperties: {stonith-timeot: 1}", "did you mean stonith-timeout"),
+                            ("services:\n  web: {agent: Dummy, after: app}", "loop")):
+            (self.folder / "services").write_text(f"version: 1\n{text}\n")
+            self.assert_rejected("apply services", error)
 
 
 class Masking(FileTest):

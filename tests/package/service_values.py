@@ -1,0 +1,80 @@
+"""Services as values on real machines: the services file, failed commands, and the files that units need."""
+
+import json
+
+from tests.harness import systemd_machine as machines
+from tests.package import rack, scenarios
+from tests.package.cluster_commands import CREATE, FENCE, FORCED, expect_exit
+from tests.package.habits import APP, expect_running
+
+ADDRESS = "10.99.0.100"
+WEB = f"version: 1\nservices:\n  web:\n    address: {ADDRESS}\n    unit: nginx\n    check: http://{ADDRESS}/\n"
+
+
+def apply_file(node: machines.Machine, text: str, options: str = "") -> bool:
+    """Applies a services file, and returns whether that has changed anything."""
+    node.root.file("/root/services.yaml").write_text(text)
+    return json.loads(node.run(f"systole apply /root/services.yaml {options} {FORCED} --output-as=json").stdout)["changed"]
+
+
+def failed_commit(site: rack.Rack) -> None:
+    """Somebody takes the service's name while its linked unit stops. The unit then runs as before."""
+    first = site.nodes[0]
+    for node in site.nodes:
+        node.root.file("/opt/shop.service").write_text(APP + "[Service]\nExecStop=-/bin/sh /root/intrude\n")
+        node.run("systemctl enable /opt/shop.service")
+    first.root.file("/root/intrude").write_text(
+        """cibadmin -C -o resources -X '<template id="shop" class="lsb" type="shop"/>'; rm /root/intrude""")
+    first.run("systemctl start shop")
+    expect_exit(first, f"systole service add shop --unit shop {FORCED}", 1, "The machines are as they were before")
+    expect_running(site, "shop", 1)
+    for node in site.nodes:
+        expect_exit(node, "systemctl is-enabled shop && ! systemctl cat shop | grep Systole", 0, "enabled")
+    first.run("""cibadmin -D -X '<template id="shop"/>'""")
+    expect_exit(first, f"systole service add shop --unit shop --prefer node2 {FORCED}", 0)
+    expect_running(site, "shop", 2)
+
+
+def services_file(site: rack.Rack) -> None:
+    """The file takes nginx over, but not with a wrong check or address."""
+    first = site.nodes[0]
+    first.run("systemctl start nginx")
+    expect_exit(first, f"systole service add web -a {ADDRESS} -u nginx --check http://{ADDRESS}/typo {FORCED}", 3, "404")
+    scenarios.expect([apply_file(first, WEB), apply_file(first, WEB)], [True, False], "the changes of two runs")
+    expect_exit(first, "systemctl is-enabled nginx", 1, "disabled")
+    expect_exit(first, f"systole service change web --check tcp://{ADDRESS}:81 {FORCED}", 3, "would restart the service")
+    for form in ("", "--services"):
+        expect_exit(first, f"systole config show {form} | sed s/{ADDRESS}/203.0.113.1/ | systole apply - {FORCED}", 3,
+                    "cannot run web-address")
+    scenarios.expect(apply_file(first, first.run("systole config show --services").stdout, "--prune"), False, "a change")
+
+
+def needed_files(site: rack.Rack) -> None:
+    """`check` compares and `backup` stores a template, its environment, a link's target and a package's settings."""
+    first = site.nodes[0]
+    for node in site.nodes:
+        node.root.file("/etc/systemd/system/till@.service").write_text(APP + "[Service]\nEnvironmentFile=/opt/%i.env\n")
+        node.run("echo A=1 >/opt/one.env")
+    expect_exit(first, f"systole service add till --unit till@one {FORCED} && systole backup /root/all.tar.gz", 0)
+    paths = ("/etc/systemd/system/till@.service", "/opt/one.env", "/opt/shop.service", "/etc/nginx/mime.types")
+    first.run(f"md5sum {' '.join(paths)} >/root/sums; echo '#' | tee -a {' '.join(paths)}")
+    expect_exit(first, "systole check || true", 0, *paths)
+    expect_exit(first, f"systole restore /root/all.tar.gz {FORCED} && md5sum -c /root/sums", 0)
+
+
+def pruning(site: rack.Rack) -> None:
+    """The removed services stop, and their units can be started by hand."""
+    first = site.nodes[0]
+    scenarios.expect(apply_file(first, WEB, "--prune"), True, "a change")
+    expect_running(site, "shop")
+    first.run("systemctl start shop")
+    expect_running(site, "shop", 1)
+
+
+def keep_services_as_values(lab: scenarios.Lab) -> None:
+    """Each part begins where the one before has ended."""
+    with rack.new_rack(lab, 2, "nginx") as site:
+        site.nodes[0].run(f"{CREATE} --tolerate 10s && {FENCE}")
+        for part in (failed_commit, services_file, needed_files, pruning):
+            part(site)
+        scenarios.expect(site.cuts, [], "the nodes that were fenced")
