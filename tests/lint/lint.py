@@ -108,6 +108,15 @@ BANNED_EVERYWHERE = {
     r"\b(TODO|FIXME|XXX)\b": "finish it, or describe the limit in the documentation",
     r"\bassert\s*\(": "use CHECK of lib/base/check.h, which holds in release builds too",
 }
+# The agents of lib/model/agent_traits.cc, and the ways in which code could compare a name with theirs.
+AGENT_NAME = r'"(ocf:\w+:)?(filesystem|lvm[\w-]*|drbd|ip|ipaddr2?|ipv6addr|mirror|mirror-state|nfs|lvs|url|reach|\.mount)"'
+AGENT_COMPARISON = re.compile(
+    r'(agent|(?<![.\w])type\b)[\w.>()", -]*?([!=]=\s*([\w:]+\{[^{}]*)?|_with\()(' + AGENT_NAME + r"|model::kMirrorAgent)"
+    r"|equal_ignoring_case\([^;&|]*\btype\b[^;&|]*" + AGENT_NAME, re.I)
+# The number of such comparisons that a file may have. The interlock must decide as older releases do at their levels,
+# and the file system agent compares the type of a disk's signature.
+AGENT_COMPARISONS_ALLOWED = {"lib/model/agent_traits.cc": 1, "crmd/core/interlock/rules.cc": 1,
+                             "agents/native/filesystem/identity.cc": 1}
 MAX_LINES = 600
 FORMATTED = (".cc", ".h")
 
@@ -165,6 +174,12 @@ def check_banned(path, text, found):
                 found(number, f"'{re.search(pattern, code).group(0)}' is not used here: {instead}")
 
 
+def check_agent_names(path, text, found):
+    """Code that recognizes agents by their names soon disagrees with other such code."""
+    for match in list(AGENT_COMPARISON.finditer(text))[AGENT_COMPARISONS_ALLOWED.get(path, 0):]:
+        found(text.count("\n", 0, match.end()) + 1, "an agent's name is not compared here: ask lib/model/agent_traits.h")
+
+
 def check_whole_state(path, text, found):
     """A forward declaration would get round the rule for includes."""
     if layer_of(path) not in CORE_PARTS:
@@ -200,6 +215,7 @@ def check_file(path, problems):
     check_no_main(name, text, found)
     if not name.startswith("tests/"):
         check_banned(name, text, found)
+        check_agent_names(name, text, found)
 
 
 def check_docs(files, problems):

@@ -275,6 +275,14 @@ class StructureRules(unittest.TestCase):
         self.assertTrue(self.messages(lint.check_whole_state, "crmd/core/membership/a.h", "struct ControllerState;"))
         self.assertEqual(self.messages(lint.check_whole_state, "crmd/core/a.h", "struct ControllerState;"), [])
 
+    def test_only_the_table_of_traits_compares_names_of_agents(self):
+        for line in ('resource.agent.type == "drbd"', 'base::to_lower(agent.type) != "filesystem"', 'type.starts_with("IPaddr")',
+                     'child.attribute("type") == "ip"', 'agent == ocf::AgentName{"ocf", "systole", "url"}',
+                     'base::equal_ignoring_case(mount.agent.type,\n"Filesystem")', '*each.agent == "ocf:systole:lvs"'):
+            self.assertTrue(self.messages(lint.check_agent_names, "policy/a.cc", line), line)
+        for line in ('.agent = {"ocf", "systole", "ip"}', 'signature.type == "drbd"', 'parameter.name == "ip"'):
+            self.assertEqual(self.messages(lint.check_agent_names, "policy/a.cc", line), [], line)
+
     def test_policy_may_not_contain_a_program(self):
         self.assertTrue(self.messages(lint.check_no_main, "policy/a.cc", "int main() {"))
         self.assertEqual(self.messages(lint.check_no_main, "crmd/tools/a.cc", "int main() {"), [])
