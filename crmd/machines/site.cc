@@ -4,9 +4,9 @@
 #include <array>
 #include <climits>
 #include <thread>
+#include "crmd/machines/conf_rollout.h"
 #include "crmd/machines/network.h"
 #include "lib/base/strings.h"
-#include "lib/corosync_conf/source.h"
 #include "lib/ocf/metadata_source.h"
 #include "lib/process/file.h"
 
@@ -29,7 +29,7 @@ bool Site::is_root() {
 }
 
 base::Result<std::string> Site::read_conf() {
-  return process::read_file(corosync_conf::kDefaultPath);
+  return process::read_file(kConfPath);
 }
 
 base::Result<std::string> Site::agent_metadata(const ocf::AgentName& agent) {

@@ -136,7 +136,11 @@ base::Result<Guards> missing_guards(Machine& node, xml::Element configuration,
     const auto present = node.read(guard_path(unit));
     if (!present) return present.error();
     // A machine without systemd shows no unit at all.
-    if (*present != text && !survey.show(unit).id().empty()) missing.emplace(unit, text);
+    const Unit& shown = survey.show(unit);
+    if (shown.id().empty()) continue;
+    // An interrupted run may have written the file without reloading systemd.
+    const bool is_unread = shown.value("LoadState") == "loaded" && !has_guard(shown);
+    if (*present != text || is_unread) missing.emplace(unit, text);
   }
   return missing;
 }
@@ -149,6 +153,7 @@ Steps guard_steps(Machine& node, const Guards& guards, const UnitNames& unmanage
   for (const auto& [unit, text] : guards) {
     Step guard = write_step(base::cat("Guarding ", unit, " on ", node.name(), "."), node,
                             {guard_path(unit)}, text, {{"systemctl", "daemon-reload"}});
+    guard.is_done = nullptr;
     if (std::ranges::all_of(model::guard_owners(text), is_unmanaged)) {
       const Step permit =
           write_step("", node, {model::permit_path(model::kLastingPermits, unit)}, "");

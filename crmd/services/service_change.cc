@@ -4,6 +4,7 @@
 
 #include "crmd/facts/fence_agents.h"
 #include "crmd/facts/setting_names.h"
+#include "crmd/machines/site.h"
 #include "crmd/machines/unit_guards.h"
 #include "crmd/services/kind.h"
 #include "lib/base/strings.h"
@@ -13,7 +14,7 @@ namespace systole::crmd::services {
 namespace {
 
 base::Result<void> load_metadata(Member& member) {
-  const auto text = ocf::read_metadata_text(member.agent, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"});
+  const auto text = machines::Site::current().agent_metadata(member.agent);
   auto metadata = text ? ocf::parse_metadata(*text) : text.error();
   if (!metadata)
     return {metadata.error().code, base::cat("cannot use the agent ", ocf::to_string(member.agent),

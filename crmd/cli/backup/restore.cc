@@ -135,6 +135,9 @@ class Restoration {
       runner_.note_change();
       Result<void> done = write_files();
       for (const NewNode& machine : machines_) {
+        // An earlier run may have written the units' files, and failed before this.
+        if (done && !returning.empty())
+          done = machine.session->execute({{"systemctl", "daemon-reload"}});
         if (done) done = machines::disable_units(*machine.session, returning, runner_);
       }
       return done ? restore_ports() : done;

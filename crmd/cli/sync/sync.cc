@@ -11,8 +11,10 @@
 #include "lib/base/strings.h"
 #include "lib/process/child.h"
 
+#include <set>
 #include "crmd/machines/corosync_key.h"
 #include "crmd/machines/site.h"
+#include "crmd/services/needed_files.h"
 #include "lib/process/find_program.h"
 #include "lib/text/masking.h"
 
@@ -282,6 +284,24 @@ Result<machines::Steps> plan_copies(const Synchronization& work, const std::vect
   return *must_load ? machines::key_rollout(all, work.steps()) : work.steps();
 }
 
+/// The files have been copied, so a failure here only costs the advice.
+void advise_on_reloads(const Synchronization& work, Machine& own, machines::Runner& runner) {
+  if (work.changes(machines::kConfPath))
+    runner.say("To put corosync.conf into effect, run: corosync-cfgtool -R");
+  const auto cib = machines::read_own_cib(own);
+  const xml::Element configuration =
+      cib ? cib->root().first_child("configuration") : xml::Element();
+  if (!configuration) return;
+  std::set<std::string> commands;
+  for (const services::NeededFile& file : services::needed_files(own, configuration).value_or({})) {
+    if (file.reload.empty() || !work.changes(file.path) || !commands.insert(file.reload).second)
+      continue;
+    const bool is_cluster_wide = file.reload.starts_with("systole ");
+    runner.say(cat("To put ", file.path, " into effect, run",
+                   is_cluster_wide ? "" : " on each node that uses it", ": ", file.reload));
+  }
+}
+
 Result<int> synchronize(cli::Call& call, machines::Runner& runner) {
   auto paths = named_paths(call);
   auto cluster = paths ? machines::RunningCluster::open(call) : paths.error();
@@ -313,6 +333,7 @@ Result<int> synchronize(cli::Call& call, machines::Runner& runner) {
   if (auto done = runner.run(*steps); !done) return done.error();
   if (work.has_copies()) {
     runner.say(cat("Each node keeps what was replaced in ", all->back()->backup_folder(), "."));
+    advise_on_reloads(work, *all->back(), runner);
   }
   return runner.finish();
 }

@@ -2,6 +2,7 @@
 add_subdirectory(core)
 add_subdirectory(shell)
 add_subdirectory(supervisor)
+add_subdirectory(machines)
 add_subdirectory(prediction)
 add_subdirectory(tools)
 add_subdirectory(recorder)

@@ -1,0 +1,16 @@
+set(SYSTOLE_TEST_BUILD release)
+
+systole_test(crmd_machines_test
+  SOURCES
+    cluster_commands_test.cc
+    fake_cluster.cc
+    fake_programs.cc
+    fake_site.cc
+    fake_storage.cc
+    fault_fixture.cc
+    service_commands_test.cc
+    ssh_routes_test.cc
+  DEPS crmd_cli_apply crmd_cli_backup crmd_cli_cluster crmd_cli_fence crmd_cli_mirror crmd_cli_service
+       crmd_cli_sync crmd_simulate
+)
+systole_long_test(crmd_machines_all_faults crmd_machines_test "*Commands.*" 900)

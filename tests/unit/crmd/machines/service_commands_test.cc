@@ -1,0 +1,143 @@
+#include <algorithm>
+#include "agents/native/mirror/control/settings.h"
+#include "crmd/change/temporary.h"
+#include "crmd/mirrors/configured.h"
+#include "lib/base/strings.h"
+#include "tests/unit/crmd/machines/fault_fixture.h"
+
+namespace systole::crmd::fake {
+namespace {
+
+using base::cat;
+
+constexpr const char* kAddWeb = "service add web --unit nginx";
+constexpr const char* kAddMirror = "service add web --mirror /dev/sdb,/srv/data --unit nginx";
+
+/// Both nodes have a blank disk, and run nginx as its package has started it.
+class ServiceCommands : public FaultFixture {
+ protected:
+  void SetUp() override {
+    given_fenced_pair();
+    for (Host* node : {&host("node1"), &host("node2")}) {
+      node->enabled.insert({"nginx.service", "redis.service"});
+      node->active.insert({"nginx.service", "redis.service"});
+      node->memory["disk size"] = "1024";
+      for (const std::string& path :
+           Words{"/usr/lib/ocf/resource.d/linbit/drbd", "/usr/lib/drbd/crm-fence-peer.sh",
+                 std::string(mirror::kProgramPath)})
+        node->put(path, "");
+    }
+    host("node1").put("/srv/data/page", "the user's data");
+  }
+
+  void edit_cib(const std::function<void(xml::Element)>& edit) {
+    const xml::Document cib = *xml::Document::parse(world().cib);
+    edit(cib.root().first_child("configuration"));
+    world().cib = cib.compact();
+    settle(world());
+  }
+
+  /// Does the work of the process that a command leaves behind for its temporary constraint.
+  Expectations with_guardian() {
+    return {.after_failure = [this](const Fault&, const Outcome&) {
+      edit_cib(change::remove_all_temporary);
+    }};
+  }
+
+  /// A command that fails before its commit leaves the units as they were, unless it is cut off.
+  Expectations keeps_units_running() {
+    return {.after_failure = [this, before = world()](const Fault& fault, const Outcome& failed) {
+      for (std::size_t i = 0; i < fault.change; ++i) {
+        const bool had_effect = i + 1 < fault.change || fault.kind != Fault::Kind::kRefused;
+        if (failed.changes[i] == "commit" && had_effect) return;
+      }
+      if (fault.kind == Fault::Kind::kCutOff) return;
+      for (const auto& [name, old] : before.hosts) {
+        EXPECT_EQ(host(name).active, old.active) << name;
+        EXPECT_EQ(host(name).enabled, old.enabled) << name;
+      }
+    }};
+  }
+};
+
+TEST_F(ServiceCommands, AddChangeAndRemove) {
+  for (const char* line : {kAddWeb, "service change web --unit redis"})
+    expect_survives_faults(cat(line, kConsent), keeps_units_running());
+  expect_survives_faults(cat("service remove web", kConsent), {.may_leave_guards = true});
+}
+
+TEST_F(ServiceCommands, AddAndRemoveWithAMirror) {
+  expect_survives_faults(cat(kAddMirror, kConsent), keeps_units_running());
+  EXPECT_EQ(host("node2").recall("data"), "the user's data");
+  expect_survives_faults(cat("service remove web", kConsent), {.may_leave_guards = true});
+}
+
+TEST_F(ServiceCommands, RestoreOfARemovedService) {
+  given(cat(kAddWeb, kConsent));
+  const std::string backup = file_with(given("backup saved.tar.gz").saved_file);
+  given(cat("service remove web", kConsent));
+  host("node1").active.insert("nginx.service");
+  expect_survives_faults(cat("restore ", backup, kConsent));
+}
+
+TEST_F(ServiceCommands, SyncSaysWhatPutsItsFilesIntoEffect) {
+  given(cat(kAddWeb, kConsent));
+  host("node1").put("/etc/nginx/nginx.conf", "edited");
+  const Outcome outcome = given("sync /etc/nginx/nginx.conf --yes");
+  EXPECT_TRUE(outcome.says("run: systole restart web")) << outcome.out;
+  host("node1").put("/srv/unrelated", "edited");
+  EXPECT_FALSE(given("sync /srv/unrelated --yes").says("into effect"));
+}
+
+TEST_F(ServiceCommands, MirrorGrow) {
+  given(cat(kAddMirror, kConsent));
+  host("node1").memory["disk size"] = host("node2").memory["disk size"] = "2048";
+  expect_survives_faults(cat("mirror grow web", kConsent));
+  EXPECT_EQ(host("node1").recall("file system size"), "2047");
+}
+
+TEST_F(ServiceCommands, MirrorReplace) {
+  given(cat(kAddMirror, kConsent));
+  for (const char* key : {"role", "resource", "mirror size", "file system"})
+    host("node2").memory.erase(key);
+  expect_survives_faults(cat("mirror replace web node2 /dev/sdc", kConsent));
+}
+
+TEST_F(ServiceCommands, MirrorDiscard) {
+  given(cat(kAddMirror, kConsent));
+  host("node2").memory["split"] = "yes";
+  Expectations expected = with_guardian();
+  expected.is_idempotent = false;
+  expected.refusal_when_done = "has no split brain: it is connected";
+  expect_survives_faults(cat("mirror discard web node2", kConsent), expected);
+}
+
+TEST_F(ServiceCommands, MirrorConvert) {
+  given(cat(kAddMirror, kConsent));
+  for (const char* name : {"node1", "node2"}) {
+    File file = host(name).files.at("/etc/drbd.d/web.res");
+    const std::string handler = cat(mirror::kProgramPath, " fence-peer");
+    file.content.replace(file.content.find(handler), handler.size(),
+                         "/usr/lib/drbd/crm-fence-peer.sh");
+    host(name).put(file);
+  }
+  edit_cib([](xml::Element configuration) {
+    xml::Element primitive = mirrors::find_mirror(configuration, "web")->primitive;
+    primitive.set_attribute("provider", "linbit");
+    primitive.set_attribute("type", "drbd");
+    primitive.first_child(change::kInstance).remove();
+    change::set_value(primitive, change::kInstance, "drbd_resource", "web");
+  });
+  expect_survives_faults(cat("mirror convert web", kConsent), with_guardian());
+}
+
+TEST_F(ServiceCommands, AMirrorFollowsANewAddress) {
+  given(cat(kAddMirror, kConsent));
+  host("node2").addresses.insert("192.0.2.22");
+  expect_survives_faults("cluster address node2=192.0.2.22");
+  for (const char* name : {"node1", "node2"})
+    EXPECT_NE(host(name).recall("resource").find("address 192.0.2.22:7789;"), std::string::npos);
+}
+
+}  // namespace
+}  // namespace systole::crmd::fake
