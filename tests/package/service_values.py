@@ -6,8 +6,8 @@ from tests.harness import systemd_machine as machines
 from tests.package import rack, scenarios
 from tests.package.cluster_commands import CREATE, FENCE, FORCED, expect_exit
 from tests.package.habits import APP, expect_running
+from tests.package.services import ADDRESS
 
-ADDRESS = "10.99.0.100"
 WEB = f"version: 1\nservices:\n  web:\n    address: {ADDRESS}\n    unit: nginx\n    check: http://{ADDRESS}/\n"
 
 

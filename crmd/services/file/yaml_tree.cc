@@ -133,6 +133,8 @@ base::Result<void> prepare_lines(std::string& text) {
   std::istringstream lines(text);
   int number = 1;
   for (std::string line; std::getline(lines, line); ++number) {
+    if (line.find("\u00A0") < line.find_first_of("#'\""))
+      return error_at(number, "it has a no-break space; replace that with an ordinary one");
     const std::size_t first = line.find_first_not_of(" \t\r");
     if (first != std::string::npos && line[first] != '#' && line.find('\t') < first &&
         !text.starts_with('{'))

@@ -243,8 +243,11 @@ class BalancerKind final : public Kind {
       return each.rank == Rank::kOfAddress && each.parameters.at("ip") == balanced->address;
     };
     if (std::ranges::none_of(wishes, is_address))
-      wishes.insert(wishes.begin(),
-                    {"address", own_agent("ip"), Rank::kOfAddress, {{"ip", balanced->address}}});
+      wishes.insert(wishes.begin(), {"address",
+                                     own_agent("ip"),
+                                     Rank::kOfAddress,
+                                     {{"ip", balanced->address}},
+                                     {"cidr_netmask"}});
     wishes.push_back(std::move(director));
     return {};
   }

@@ -203,6 +203,7 @@ TEST(ServicesFile, AnErrorNamesItsLineAndTheRemedy) {
       {"    needs: {{ router }}", "template"},
       {"    needs: !vault x", "the tag !vault"},
       {"\tneeds: x", "line 7: YAML allows no tab"},
+      {"    needs:\u00A0x", "line 7: it has a no-break space"},
       {"    prefer: [a, b]", "takes one value"},
       {"    mount: /dev/a,/a,xfs\n    export: [192.0.2.0/24,ro]", "--export takes"},
       {"---\nversion: 1", "second document"},
