@@ -119,8 +119,8 @@ MUTANTS = [
     Mutant("monitor-reports-only-once", "agents/executor/core/results.cc", "|| !action.reported || changed)",
            "|| !action.reported || (changed && !BUG))"),
     # The fencer.
-    Mutant("first-device-of-a-level-suffices", "fencing/core/attempts.cc", "  if (++operation.cursor.step <",
-           "  if (!BUG && ++operation.cursor.step <"),
+    Mutant("first-device-of-a-level-suffices", "fencing/core/attempts.cc", "  if (operation.cursor.step <",
+           "  if (!BUG && operation.cursor.step <"),
     Mutant("last-failure-counts-as-success", "fencing/core/attempts.cc", "} else if (past_required_steps(operation)) {",
            "} else if (BUG || past_required_steps(operation)) {"),
     Mutant("watchdog-is-not-awaited", "fencing/core/watchdog.cc", ".after = lost ? wait.time : left",
