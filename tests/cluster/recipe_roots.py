@@ -10,7 +10,7 @@ from tests.harness import root as roots
 
 # Debian's Pacemaker supplies the users and most libraries. The staged programs then cover its programs.
 COMMON = "python3 corosync pacemaker pacemaker-cli-utils crmsh iproute2 iputils-ping procps libmnl0 libsqlite3-0 " \
-         "libmicrohttpd12t64 libcurl3t64-gnutls"
+         "libmicrohttpd12t64 libcurl3t64-gnutls libyaml-cpp0.8"
 # All machines have the same keys, so root can log in from each to each.
 SSH_KEYS = """set -e
 ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519

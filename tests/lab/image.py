@@ -38,7 +38,8 @@ MIRROR_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3",
 # The packages of each kind of disk.
 KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES, "lab-services": SERVICE_PACKAGES, "lab-mirror": MIRROR_PACKAGES}
 # The libraries that our programs need and Debian's Pacemaker does not. An installed tree cannot pull them in as a package does.
-LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g")
+LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g",
+             "libyaml-cpp0.7")
 FENCE_AGENT = SOURCE / "fencing/agents/fence_netns"
 # The kernel starts this; all that a test may want to change is in the folder that the lab gives the node.
 INIT = """\
