@@ -33,6 +33,7 @@ void object_to_double_claims(const change::Preview& preview,
 
 EditReview::EditReview(cli::Call& call, const facts::Source& source, Reach reach)
     : call_(call),
+      source_(source),
       reach_(reach),
       nodes_(call, source.is_local() && may_ask_nodes(call, reach),
              reach == Reach::kAllNodes ? machines::Prompts::kAllowed : machines::Prompts::kNever) {
@@ -48,6 +49,9 @@ base::Result<void> EditReview::examine(const change::Preview& preview) {
   const Takeover all{find_candidates(preview, again_), preview, nodes_, work_,
                      call_.has(change::kForce)};
   object_to_double_claims(preview, all.candidates, work_);
+  for (const Candidate& each : all.candidates) {
+    if (!each.is_managed) newcomers_.push_back(each.member);
+  }
   if (all.candidates.empty() || !nodes_.is_local()) return {};
   if (const auto cluster = nodes_.cluster(); !cluster && reach_ == Reach::kAllNodes)
     return cluster.error();
@@ -76,6 +80,17 @@ machines::Steps EditReview::steps() const {
   machines::append(all, work_.interruptions);
   machines::append(all, work_.data_moves);
   return all;
+}
+
+/// Ansible may run the same command on several nodes at once. If another one has committed, a unit
+/// that we started again would run twice.
+bool EditReview::is_claimed_meanwhile() const {
+  const auto cib = source_.read_cib();
+  const xml::Element configuration =
+      cib ? cib->document.root().first_child("configuration") : xml::Element();
+  return configuration && std::ranges::any_of(newcomers_, [&](const Member& each) {
+           return !check_unclaimed(configuration, each);
+         });
 }
 
 void EditReview::report(change::Preview& preview, change::Review& found) const {
@@ -120,6 +135,14 @@ change::Change EditReview::around(change::Change edit) {
   if (!runner_) return edit;
   edit.prepare = [this](const change::Preview& preview) -> base::Result<void> {
     machines::Steps all = steps();
+    for (machines::Step& step : all) {
+      if (!step.take_back) continue;
+      step.take_back = [this, undo = step.take_back]() -> base::Result<void> {
+        if (is_claimed_meanwhile())
+          return {base::Errc::kExists, "another command has given the service to the cluster"};
+        return undo();
+      };
+    }
     if (!preview.changes.empty()) machines::append(all, last_steps_);
     if (all.empty()) runner().note_change();
     const base::Result<void> done = runner().run_before_commit(all);

@@ -37,14 +37,17 @@ class EditReview {
   base::Result<void> examine(const change::Preview& preview);
   void report(change::Preview& preview, change::Review& found) const;
   machines::Steps steps() const;
+  bool is_claimed_meanwhile() const;
 
   const cli::Call& call_;
+  const facts::Source& source_;
   Reach reach_;
   Nodes nodes_;
   std::optional<machines::Runner> runner_;
   Work work_;
   machines::Steps last_steps_;
   std::set<std::string> again_;
+  std::vector<Member> newcomers_;  ///< the candidates that the cluster did not manage
 };
 
 }  // namespace systole::crmd::services

@@ -66,6 +66,29 @@ base::Result<void> complete_members(const Completion& completion) {
   return {};
 }
 
+/// The change is planned again after its steps. Somebody may have changed a service by then, and
+/// perhaps in the same way.
+base::Result<std::vector<Difference>> open_differences(xml::Element configuration,
+                                                       std::vector<Difference> differences) {
+  const auto is_as_wanted = [](const Member& present, const Member& wanted) {
+    return present.agent == wanted.agent &&
+           std::ranges::includes(present.parameters, wanted.parameters) &&
+           std::ranges::includes(present.meta, wanted.meta);
+  };
+  for (Difference& each : differences) {
+    if (each.is_removal() || have_same_members(each.before, each.after)) continue;
+    const auto present = read_service(configuration, each.before.name);
+    if (!present) return present.error();
+    if (have_same_members(*present, each.before)) continue;
+    if (!std::ranges::equal(present->members, each.after.members, is_as_wanted))
+      return {base::Errc::kBusy,
+              base::cat("somebody else has changed ", present->name, " meanwhile")};
+    each.before = *present;
+    each.after.members = present->members;
+  }
+  return differences;
+}
+
 bool is_active_in(const policy::view::View& view, const std::string& id) {
   return std::ranges::any_of(view.resources, [&](const policy::view::Resource& each) {
     return each.id == id && !each.nodes.empty();
@@ -182,7 +205,8 @@ base::Result<void> ServiceChange::review_services(change::Preview& preview, chan
 change::Change ServiceChange::change() {
   const auto edit = [this](xml::Element configuration) {
     const base::Result<void> done = first_edit_ ? first_edit_(configuration) : base::Result<void>();
-    return done ? write_differences(configuration, differences_) : done;
+    const auto open = done ? open_differences(configuration, differences_) : done.error();
+    return open ? write_differences(configuration, *open) : open.error();
   };
   return review_.around({.request = {.edit = edit},
                          .review = [this](change::Preview& preview, change::Review& found) {

@@ -35,6 +35,21 @@ def failed_commit(site: rack.Rack) -> None:
     expect_running(site, "shop", 2)
 
 
+def lost_race(site: rack.Rack) -> None:
+    """Somebody else makes the unit a resource while it stops. Taking the steps back would run it twice."""
+    first = site.nodes[0]
+    for node in site.nodes:
+        node.root.file("/etc/systemd/system/race.service").write_text(APP + "[Service]\nExecStop=-/bin/sh /root/intrude\n")
+        node.run("systemctl enable --now race")
+    first.root.file("/root/intrude").write_text("""rm /root/intrude; cibadmin -C -o resources -X '
+        <primitive id="rival" class="systemd" type="race"><meta_attributes id="rival-meta">
+        <nvpair id="rival-role" name="target-role" value="Stopped"/></meta_attributes></primitive>'""")
+    expect_exit(first, f"systole service add race --unit race {FORCED}", 1, "another command has given")
+    expect_running(site, "race")
+    expect_exit(first, "systemctl is-enabled race", 1, "disabled")
+    expect_exit(first, f"systole service remove rival {FORCED}", 0)
+
+
 def services_file(site: rack.Rack) -> None:
     """The file takes nginx over, but not with a wrong check or address."""
     first = site.nodes[0]
@@ -75,6 +90,6 @@ def keep_services_as_values(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, "nginx") as site:
         site.nodes[0].run(f"{CREATE} --tolerate 10s && {FENCE}")
-        for part in (failed_commit, services_file, needed_files, pruning):
+        for part in (failed_commit, lost_race, services_file, needed_files, pruning):
             part(site)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")
