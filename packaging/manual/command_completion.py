@@ -151,7 +151,8 @@ def values_of(option: Option) -> str:
 
 def argument_cases(pages: dict[str, Page]) -> list[str]:
     """The cases for COMMAND/FIRST ARGUMENT/NUMBER OF ARGUMENTS. Ends the program if ARGUMENTS has a word that the help lacks."""
-    cases = [f"        {command}//0) _systole_offer {' '.join(page.actions)} ;;" for command, page in pages.items() if page.actions]
+    cases = [f"        {command}//0) _systole_offer {' '.join(page.actions)} ;;"
+             for command, page in pages.items() if page.actions]
     for name, arguments in ARGUMENTS.items():
         command, _, action = name.partition(" ")
         for number, words in enumerate(arguments):

@@ -289,7 +289,8 @@ class OtherActions(OnFile):
         """An error of `fence test` cannot be mistaken for its verdict."""
         for words, code, text in (("remove web --yes --force", FAILED, "not a fence device"), ("remove", FAILED, "name a device"),
                                   ("remove x --fallback", FAILED, "does not take"), ("list a", FAILED, "no arguments"),
-                                  ("test a b", 64, "one node"), ("test c", 105, "no node"), ("test --force", 64, "does not take")):
+                                  ("test a b", 64, "one node"), ("test c", 105, "no node"),
+                                  ("test --force", 64, "does not take")):
             self.expect(f"fence {words}", code, text)
 
     def test_both_spellings_of_the_test_agree(self):
@@ -300,7 +301,8 @@ class OtherActions(OnFile):
 
     def test_a_repeated_command_changes_nothing(self):
         """That also holds after the later commands, as when a script runs again."""
-        additions = [f"fence add {words}" for words in (IPMI, f"{SWITCH} --fallback", f"{OTHER_SWITCH} --second-supply", PING, "kdump")]
+        additions = [f"fence add {words}"
+                     for words in (IPMI, f"{SWITCH} --fallback", f"{OTHER_SWITCH} --second-supply", PING, "kdump")]
         for script in (additions, ["alert add mail ann@example.com", "alert add snmp 192.0.2.9 trap_community=sesame"],
                        ["fence remove fence-kdump"]):
             for changes in (True, False):
