@@ -75,30 +75,30 @@ TEST(HistoryCodec, ExchangesEvents_WithThePreviousRelease) {
 }
 
 /// A change as release 0.4 stores it.
-struct EarlierChange : ConfigurationChange {};
-void fields(auto& archive, EarlierChange& v) {
+struct EarlierEdit : ConfigurationChange {};
+void fields(auto& archive, EarlierEdit& v) {
   std::uint64_t hunks = 0;
   archive(v.node, v.user, v.client, v.version, hunks);
 }
 
-struct EarlierChangeEvent {
+struct EarlierEditEvent {
   EventId cause{};
   std::uint64_t kind = Details(ConfigurationChange()).index();
-  EarlierChange change{{"node1", "root", "cibadmin", "0.2.0"}};
+  EarlierEdit change{{"node1", "root", "cibadmin", "0.2.0"}};
 };
-void fields(auto& archive, EarlierChangeEvent& v) {
+void fields(auto& archive, EarlierEditEvent& v) {
   archive(v.cause, v.kind, v.change);
 }
 
 TEST(HistoryCodec, ExchangesChanges_WithAReleaseThatKnowsNoSudoUser) {
-  const std::string earlier = encode(EarlierChangeEvent());
+  const std::string earlier = encode(EarlierEditEvent());
   Event event = to_event({}, earlier).value();
   auto& change = std::get<ConfigurationChange>(event.details);
   EXPECT_EQ(change.user, "root");
   EXPECT_EQ(change.sudo_user, "");
   change.sudo_user = "ann";
   const std::string later = to_record(event, true).body;
-  EXPECT_EQ(encode(decode<EarlierChangeEvent>(later).value()), earlier);
+  EXPECT_EQ(encode(decode<EarlierEditEvent>(later).value()), earlier);
   EXPECT_EQ(to_event({}, later).value().as<ConfigurationChange>()->sudo_user, "ann");
 }
 
