@@ -62,6 +62,8 @@ RESOURCE_AGENTS = {
     "systole:Dummy": ("crm_resource",),
     "systole:mirror-state": ("systole-mirror", "drbdadm"),
     "systole:nfs": ("systole-service", "exports:5"),
+    "systole:compose": ("systole-service", "docker:1"),
+    "systole:vm": ("systole-service", "virsh:1"),
     "systole:checkpoint": ("criu", "crm_resource"),
 }
 

@@ -150,6 +150,10 @@ put packaging/debian/systole.systole-actions.socket %{_unitdir}/systole-actions.
 put packaging/debian/systole.systole-lone-start.service %{_unitdir}/systole-lone-start.service
 put agents/remote/pacemaker_remote.service %{_unitdir}/pacemaker_remote.service
 put packaging/debian/docker.service.d/40-systole.conf %{_unitdir}/docker.service.d/40-systole.conf
+put packaging/debian/docker.service.d/41-systole-compose.conf %{_unitdir}/docker.service.d/41-systole-compose.conf
+for unit in libvirt-guests libvirtd virtqemud; do
+    put packaging/debian/41-systole-vm.conf %{_unitdir}/$unit.service.d/41-systole-vm.conf
+done
 put packaging/debian/etc/needrestart/conf.d/systole.conf %{_sysconfdir}/needrestart/conf.d/systole.conf
 put packaging/debian/etc/default/pacemaker %{settingsdir}/pacemaker
 put packaging/debian/systole-common.pacemaker.logrotate %{_sysconfdir}/logrotate.d/pacemaker
@@ -265,6 +269,9 @@ fi
 %config(noreplace) %{_sysconfdir}/logrotate.d/pacemaker
 %config(noreplace) %{_sysconfdir}/needrestart/conf.d/systole.conf
 %{_unitdir}/docker.service.d
+%{_unitdir}/libvirt-guests.service.d
+%{_unitdir}/libvirtd.service.d
+%{_unitdir}/virtqemud.service.d
 %{_tmpfilesdir}/pacemaker.conf
 %{_datadir}/pacemaker
 %{_datadir}/snmp
