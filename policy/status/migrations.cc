@@ -89,6 +89,14 @@ bool was_found_running(const model::HistoryResource& record) {
   });
 }
 
+/// A cleanup on the target erases the migrate_from. The probe after it then shows the arrival.
+bool was_found_after(const model::HistoryResource* target, const HistoryOperation& migrate_to) {
+  if (target == nullptr || !migrate_to.position || !was_found_running(*target)) return false;
+  return std::ranges::all_of(target->operations, [&](const HistoryOperation& op) {
+    return op.status == op_status::kPending || (op.position && *op.position > *migrate_to.position);
+  });
+}
+
 /// The migrate_from that belongs to `to`. That of an earlier migration between the same nodes stays
 /// on record. Taking it for this one's would hide that the resource may be active on the target,
 /// and the resource would be started a second time.
@@ -271,6 +279,9 @@ void apply_migrate_to(HistoryEntry& entry, const HistoryOperation& op) {
   const bool source_moved_on = has_newer_move(ends.source_record, op, true);
   if (source_moved_on && (from != nullptr || was_started_last(ends.target_record))) return;
   if (was_started_again(ends.source_record, op)) return;
+  if (source_moved_on && entry.status.node(*target).online &&
+      was_found_after(ends.target_record, op))
+    return;
   const HistoryOperation& reference = from != nullptr ? *from : op;
   if (source_moved_on && has_newer_state(ends.target_record, reference, from != nullptr)) return;
 
