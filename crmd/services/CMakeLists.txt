@@ -7,6 +7,7 @@ systole_library(crmd_services
     cluster_files.cc
     description.cc
     edit_review.cc
+    engine.cc
     kinds.cc
     needed_files.cc
     node_work.cc

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <span>
 
+#include "crmd/services/autostart.h"
 #include "crmd/services/needed_files.h"
 #include "crmd/services/node_work.h"
 #include "crmd/services/service.h"
@@ -84,11 +85,26 @@ class Kind {
   virtual base::Result<NeededFiles> files(machines::Machine& /*node*/, const Member& member) const {
     return files_in_parameters(member);
   }
+
+  /// For `check`, which knows the settings of units and mounts itself.
+  virtual base::Result<std::vector<Autostart>> autostarts(machines::Machine& /*node*/,
+                                                          const Member& /*member*/) const {
+    return std::vector<Autostart>();
+  }
+  /// The steps after which a machine that is about to join neither runs nor starts the member.
+  virtual base::Result<machines::Steps> prepare_newcomer(machines::Machine& /*node*/,
+                                                         const Member& /*member*/) const {
+    return machines::Steps();
+  }
 };
 
 /// A kind comes after those whose wishes it needs. The last one runs any agent.
 std::span<const Kind* const> all_kinds();
 const Kind& kind_of(const ocf::AgentName& agent);
+
+/// Runs Kind::prepare_newcomer() for all resources, and stops and disables their units.
+base::Result<void> release_resources(machines::Machine& newcomer, xml::Element configuration,
+                                     machines::Runner& runner);
 
 inline ocf::AgentName own_agent(std::string type) {
   return {"ocf", "systole", std::move(type)};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "crmd/machines/managed_units.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::services {
@@ -27,6 +28,19 @@ std::span<const Kind* const> all_kinds() {
 
 const Kind& kind_of(const ocf::AgentName& agent) {
   return **std::ranges::find_if(all_kinds(), [&](const Kind* each) { return each->runs(agent); });
+}
+
+base::Result<void> release_resources(machines::Machine& newcomer, xml::Element configuration,
+                                     machines::Runner& runner) {
+  for (const xml::Element each : change::elements_in(configuration)) {
+    if (!each.is("primitive") || each.parent().is("bundle")) continue;
+    const Member member = read_member(each);
+    const auto steps = kind_of(member.agent).prepare_newcomer(newcomer, member);
+    if (!steps) return steps.error();
+    if (steps->empty()) continue;
+    if (auto done = runner.run(*steps); !done) return done;
+  }
+  return machines::disable_units(newcomer, machines::managed_units(configuration), runner);
 }
 
 const Wish* first_wish(const Wishes& wishes, model::AgentRole role) {

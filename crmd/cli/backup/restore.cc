@@ -11,6 +11,7 @@
 #include "crmd/machines/managed_units.h"
 #include "crmd/machines/new_node.h"
 #include "crmd/machines/unit_guards.h"
+#include "crmd/services/kind.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
@@ -279,9 +280,8 @@ class Restoration {
     machines::Steps steps = {
         machines::clear_step(cat("Preparing ", node.name(), "."), machine),
         machines::passive_step([&] { return services::write_files(node, files, runner_); }),
-        machines::passive_step([&] {
-          return machines::disable_units(node, machines::managed_units(configuration), runner_);
-        }),
+        machines::passive_step(
+            [&] { return services::release_resources(node, configuration, runner_); }),
         machines::passive_step(
             [&] { return machines::complete_guards(node, configuration, runner_); })};
     if (saved.runs_sbd)

@@ -11,13 +11,13 @@
 #include "crmd/facts/fence_routes.h"
 #include "crmd/fences/devices.h"
 #include "crmd/fences/race.h"
-#include "crmd/machines/managed_units.h"
 #include "crmd/machines/new_node.h"
 #include "crmd/machines/sbd.h"
 #include "crmd/machines/timeouts.h"
 #include "crmd/machines/unit_guards.h"
 #include "crmd/prediction/new_outages.h"
 #include "crmd/services/cluster_files.h"
+#include "crmd/services/kind.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {
@@ -134,7 +134,8 @@ Result<void> copy_cluster_files(Machine& member, Machine& newcomer, machines::Ru
   auto done = differing ? services::write_files(newcomer, *differing, runner) : differing.error();
   if (done)
     done = machines::complete_guards(newcomer, cib->root().first_child("configuration"), runner);
-  return done ? machines::disable_units(newcomer, machines::managed_units(cib->root()), runner)
+  return done ? services::release_resources(newcomer, cib->root().first_child("configuration"),
+                                            runner)
               : done;
 }
 
