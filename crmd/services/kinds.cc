@@ -12,6 +12,7 @@ const Kind& address_kind();
 const Kind& agent_kind();
 const Kind& balancer_kind();
 const Kind& check_kind();
+const Kind& compose_kind();
 const Kind& export_kind();
 const Kind& mirror_kind();
 const Kind& mount_kind();
@@ -20,8 +21,8 @@ const Kind& unit_kind();
 
 std::span<const Kind* const> all_kinds() {
   static const std::array kKinds = {
-      &mirror_kind(),   &mount_kind(), &address_kind(), &export_kind(), &unit_kind(),
-      &balancer_kind(), &check_kind(), &needs_kind(),   &agent_kind(),
+      &mirror_kind(),  &mount_kind(),    &address_kind(), &export_kind(), &unit_kind(),
+      &compose_kind(), &balancer_kind(), &check_kind(),   &needs_kind(),  &agent_kind(),
   };
   return kKinds;
 }

@@ -28,6 +28,7 @@ constexpr std::array kTraitsRows = {
     TraitsRow{
         kOwnProvider, "mirror-state", {AgentRole::kMirrorState, "resource", false, "-copies"}},
     TraitsRow{kOwnProvider, "nfs", {AgentRole::kExport, "directory", kSharesData}},
+    TraitsRow{kOwnProvider, "compose", {AgentRole::kProgram, "file"}},
     TraitsRow{kOwnProvider, "lvs", {AgentRole::kDirector, "service", false, "-directors"}},
     TraitsRow{kOwnProvider, "url", {AgentRole::kCheck, "url"}},
     TraitsRow{kOwnProvider, "reach", {AgentRole::kReach, "hosts", false, "-needs"}},

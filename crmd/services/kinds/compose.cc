@@ -1,0 +1,132 @@
+// --compose: a project of Docker Compose.
+
+#include <filesystem>
+
+#include "crmd/services/engine.h"
+#include "lib/base/shell_quote.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::services {
+namespace {
+
+constexpr Word kCompose{{"compose", 0, "FILE", "Run a project of Docker Compose"}};
+
+void review_project_file(const EngineTakeover& takeover) {
+  const std::string file = takeover.member.identity();
+  const bool is_anywhere = !values_on_any(takeover.surveys, "defined").empty();
+  if (takeover.is_in_mounts(file)) {
+    if (!is_anywhere)
+      takeover.work.warnings.insert(base::cat("No node can read ", file,
+                                              " now, so its volumes and images were not checked."));
+  } else if (!is_anywhere) {
+    takeover.work.objections.insert(base::cat("no node has the file ", file));
+  }
+  for (const std::string& path : values_on_any(takeover.surveys, "file")) {
+    if (takeover.is_in_mounts(path)) continue;
+    std::set<std::string> digests;
+    for (const EngineSurvey& survey : takeover.surveys) {
+      const auto found = survey.node->list(path, machines::Depth::kItself);
+      digests.insert(found && !found->empty() ? found->front().digest : "missing");
+    }
+    if (digests.size() == 1) continue;
+    takeover.work.objections.insert(
+        base::cat(path, " is missing or different on a node; copy it with: systole sync ",
+                  base::shell_quote(path)));
+  }
+}
+
+void review_images(const EngineTakeover& takeover) {
+  for (const std::string& image : values_on_any(takeover.surveys, "image")) {
+    for (const EngineSurvey& survey : takeover.surveys) {
+      if (survey.node->execute({{"docker", "image", "inspect", "--", image}})) continue;
+      takeover.work.warnings.insert(base::cat(survey.node->name(), " lacks the image ", image,
+                                              ", so the first start there must pull or build it."));
+    }
+  }
+}
+
+class ComposeKind final : public EngineKind {
+ public:
+  std::vector<Word> words() const override { return {kCompose}; }
+  std::string_view help() const override {
+    return "--compose stops the project on all nodes, and removes its containers' restart "
+           "policies.\n"
+           "The file must be on every node, or on the service's mirror or mount.\n";
+  }
+  bool runs(const ocf::AgentName& agent) const override { return agent == own_agent("compose"); }
+
+  void describe(const Service& /*service*/, const Member& member, Words& words) const override {
+    words.add(kCompose, member.identity());
+  }
+
+  base::Result<void> plan(const std::string& /*service*/, const Words& words,
+                          Wishes& wishes) const override {
+    for (const std::string& text : words.values(kCompose)) {
+      const std::filesystem::path file = std::filesystem::path(text).lexically_normal();
+      // Compose separates the files in its label with commas.
+      if (!file.is_absolute() || !file.has_filename() ||
+          text.find_first_of(",\n") != std::string::npos) {
+        return {base::Errc::kUsage,
+                "--compose takes the absolute path of a file, without a comma, such as "
+                "/srv/app/compose.yaml"};
+      }
+      wishes.push_back(
+          {"compose", own_agent("compose"), Rank::kOfProgram, {{"file", file.string()}}});
+    }
+    return {};
+  }
+
+  base::Result<NeededFiles> files(machines::Machine& node, const Member& member) const override {
+    const auto survey = survey_engine(node, member);
+    if (!survey) return survey.error();
+    std::set<std::string> paths = values_on_any({*survey}, "file");
+    if (member.identity().starts_with('/')) paths.insert(member.identity());
+    NeededFiles needed;
+    needed.reserve(paths.size());
+    for (const std::string& path : paths)
+      needed.push_back({.path = path, .reload = restart_command(member)});
+    return needed;
+  }
+
+ private:
+  std::string title(const Member& member) const override {
+    return "the project " + member.identity();
+  }
+
+  /// `value` has a restart policy and a container.
+  machines::Job set_autostart(const std::string& value, bool is_on) const override {
+    const std::size_t space = value.find(' ');
+    return {{"docker", "update", "--restart=" + (is_on ? value.substr(0, space) : "no"),
+             value.substr(space + 1)}};
+  }
+
+  machines::Job start_again(const std::vector<std::string>& running) const override {
+    // One `docker start` handles its containers in order.
+    machines::Job job{{"docker", "start"}};
+    job.argv.insert(job.argv.end(), running.begin(), running.end());
+    return job;
+  }
+
+  void examine(const EngineTakeover& takeover) const override {
+    review_project_file(takeover);
+    review_images(takeover);
+    for (const std::string& volume : values_on_any(takeover.surveys, "volume")) {
+      takeover.work.objections.insert(base::cat(
+          "the volume ", volume, " of ", takeover.member.identity(),
+          " would not follow a failover; replace it with a directory on a --mirror or a --mount"));
+    }
+    for (const std::string& place : values_on_any(takeover.surveys, "anonymous")) {
+      takeover.work.warnings.insert(
+          base::cat("The anonymous volume at ", place, " does not follow a failover."));
+    }
+  }
+};
+
+}  // namespace
+
+const Kind& compose_kind() {
+  static const ComposeKind kKind;
+  return kKind;
+}
+
+}  // namespace systole::crmd::services
