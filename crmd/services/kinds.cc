@@ -18,11 +18,13 @@ const Kind& mirror_kind();
 const Kind& mount_kind();
 const Kind& needs_kind();
 const Kind& unit_kind();
+const Kind& vm_kind();
 
 std::span<const Kind* const> all_kinds() {
   static const std::array kKinds = {
-      &mirror_kind(),  &mount_kind(),    &address_kind(), &export_kind(), &unit_kind(),
-      &compose_kind(), &balancer_kind(), &check_kind(),   &needs_kind(),  &agent_kind(),
+      &mirror_kind(), &mount_kind(),   &address_kind(), &export_kind(),
+      &unit_kind(),   &compose_kind(), &vm_kind(),      &balancer_kind(),
+      &check_kind(),  &needs_kind(),   &agent_kind(),
   };
   return kKinds;
 }

@@ -29,6 +29,7 @@ constexpr std::array kTraitsRows = {
         kOwnProvider, "mirror-state", {AgentRole::kMirrorState, "resource", false, "-copies"}},
     TraitsRow{kOwnProvider, "nfs", {AgentRole::kExport, "directory", kSharesData}},
     TraitsRow{kOwnProvider, "compose", {AgentRole::kProgram, "file"}},
+    TraitsRow{kOwnProvider, "vm", {AgentRole::kProgram, "name", kSharesData}},
     TraitsRow{kOwnProvider, "lvs", {AgentRole::kDirector, "service", false, "-directors"}},
     TraitsRow{kOwnProvider, "url", {AgentRole::kCheck, "url"}},
     TraitsRow{kOwnProvider, "reach", {AgentRole::kReach, "hosts", false, "-needs"}},
