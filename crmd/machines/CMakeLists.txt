@@ -24,6 +24,7 @@ systole_library(crmd_machines
     step.cc
     timeouts.cc
     unit.cc
+    unit_containers.cc
     unit_files.cc
     unit_guards.cc
     unit_survey.cc

@@ -5,8 +5,10 @@
 
 #include "crmd/machines/conf_rollout.h"
 #include "crmd/machines/running_cluster.h"
+#include "crmd/machines/unit_containers.h"
 #include "crmd/machines/unit_guards.h"
 #include "crmd/machines/watched_paths.h"
+#include "crmd/services/kind.h"
 #include "crmd/services/needed_files.h"
 #include "lib/base/strings.h"
 #include "lib/model/agent_traits.h"
@@ -96,6 +98,22 @@ base::Result<void> ask_needed_paths(machines::Machine& node, const NodeQuestions
   return {};
 }
 
+base::Result<void> ask_engines(machines::Machine& node, const NodeQuestions& questions,
+                               NodeAnswers& answers) {
+  for (const machines::AgentRequest& request : questions.agents) {
+    if (questions.cloned.contains(request.resource)) continue;
+    auto found = services::kind_of(request.agent)
+                     .autostarts(node, {request.resource, request.agent, request.parameters});
+    if (!found) return found.error();
+    answers.autostarts.emplace(request.resource, *std::move(found));
+    const auto report = answers.units.find(request.resource);
+    if (report != answers.units.end() &&
+        machines::leaves_containers_to_docker(node, report->second.unit))
+      answers.container_units.insert(request.resource);
+  }
+  return {};
+}
+
 base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::Node& machine,
                                    const NodeQuestions& questions) {
   const auto node = machines::Connector(call, machines::Prompts::kNever).connect(machine);
@@ -104,6 +122,7 @@ base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::N
   if (auto asked = ask_agents(**node, questions, answers); !asked) return asked.error();
   if (auto asked = ask_units(**node, questions, answers); !asked) return asked.error();
   if (auto asked = ask_needed_paths(**node, questions, answers.asked); !asked) return asked.error();
+  if (auto asked = ask_engines(**node, questions, answers); !asked) return asked.error();
   for (const auto& [path, depth] : answers.asked) {
     const auto files = (*node)->list(path, depth);
     if (!files) return files.error();

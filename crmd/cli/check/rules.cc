@@ -25,6 +25,7 @@ constexpr Rule kRules[] = {
     {"enabled-at-boot", Severity::kError, find_enabled_units, false},
     {"started-by-unit", Severity::kError, find_other_starters, true},
     {"mounted-at-boot", Severity::kError, find_boot_mounts, true},
+    {"engine-autostart", Severity::kError, find_engine_autostarts, true},
     {"umbrella-unit", Severity::kError, find_umbrella_units, true},
     {"agent-missing", Severity::kError, find_missing_agents, true},
     {"unit-not-guarded", Severity::kWarning, find_unguarded_units, true},

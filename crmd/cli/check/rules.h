@@ -102,6 +102,7 @@ Findings find_differing_files(const Facts& facts);
 Findings find_umbrella_units(const Facts& facts);
 Findings find_other_starters(const Facts& facts);
 Findings find_unguarded_units(const Facts& facts);
+Findings find_engine_autostarts(const Facts& facts);
 Findings find_boot_mounts(const Facts& facts);
 // takeover_rules.cc
 Findings find_missing_notifications(const Facts& facts);

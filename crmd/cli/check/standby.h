@@ -9,6 +9,7 @@
 #include "crmd/machines/agent_check.h"
 #include "crmd/machines/files.h"
 #include "crmd/machines/unit_survey.h"
+#include "crmd/services/autostart.h"
 #include "crmd/services/service.h"
 
 /// Whether each node could take over: what it is asked, and what it has answered.
@@ -38,7 +39,9 @@ struct NodeAnswers {
   std::optional<std::string> conf_refusal{};            ///< why Corosync refuses its corosync.conf
   std::map<std::string, machines::UnitReport> units{};  ///< by resource
   std::map<std::string, std::string> boot_mounts{};     ///< what else mounts it, by resource
-  std::map<std::string, machines::UnitNames> unguarded{};  ///< by resource
+  std::map<std::string, machines::UnitNames> unguarded{};                ///< by resource
+  std::map<std::string, std::vector<services::Autostart>> autostarts{};  ///< by resource
+  std::set<std::string> container_units{};  ///< resources whose containers Docker can restart
 };
 
 }  // namespace systole::crmd::check_command

@@ -102,6 +102,33 @@ Findings find_unguarded_units(const Facts& facts) {
   return findings;
 }
 
+Findings find_engine_autostarts(const Facts& facts) {
+  Findings findings;
+  for (const auto& [node, answers] : facts.standby) {
+    for (const auto& [resource, autostarts] : answers.autostarts) {
+      for (const services::Autostart& each : autostarts) {
+        std::vector<std::string> words = each.fix;
+        for (std::string& word : words) word = base::shell_quote(word);
+        findings.push_back({.subject = resource,
+                            .problem = base::cat("On ", node, ", ", each.problem, "."),
+                            .consequence = "The service can run on two nodes at once.",
+                            .fix = base::cat("Turn that off on ", node, "."),
+                            .commands = {base::join(words, " ")}});
+      }
+    }
+    for (const std::string& resource : answers.container_units) {
+      merge_finding(
+          {.subject = resource,
+           .problem = base::cat(resource,
+                                " starts containers that Docker can restart without the cluster."),
+           .consequence = "They can run on two nodes at once after a failed node returns.",
+           .fix = "Replace the unit with --compose; see systole service change --help."},
+          findings);
+    }
+  }
+  return findings;
+}
+
 Findings find_boot_mounts(const Facts& facts) {
   Findings findings;
   for (const auto& [node, answers] : facts.standby) {

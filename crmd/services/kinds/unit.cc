@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/machines/managed_units.h"
+#include "crmd/machines/unit_containers.h"
 #include "crmd/machines/unit_files.h"
 #include "crmd/services/kind.h"
 #include "crmd/services/unit_takeover.h"
@@ -78,6 +79,12 @@ class UnitExamination {
                     report->unit.id()));
     }
     object_to_unit(*report, takeover_.work);
+    if (machines::leaves_containers_to_docker(node, report->unit)) {
+      takeover_.work.objections.insert(
+          base::cat(name,
+                    " starts containers that Docker can restart without the cluster, so they could "
+                    "run on two nodes; disable the unit, and use --compose FILE"));
+    }
     note_starters(node.name(), *report);
     reports_[node.name()].emplace(name, *std::move(report));
     return {};

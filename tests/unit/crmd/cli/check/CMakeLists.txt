@@ -4,6 +4,7 @@ systole_test(crmd_cli_check_test
     machine_test.cc
     rules_test.cc
     switch_rules_test.cc
+    unit_containers_test.cc
     units_test.cc
   DEPS crmd_cli_check lib_cib_model
 )
