@@ -21,6 +21,12 @@ if [ -e /proc/sys/kernel/sysrq ]; then
     echo 0 >"$root/run/sysrq"
     mount --bind "$root/run/sysrq" "$root/proc/sys/kernel/sysrq"
 fi
+# Docker and libvirt change settings of the kernel. Only those of the network belong to this machine.
+if [ -d "$root/etc/docker" ] || [ -d "$root/etc/libvirt" ]; then
+    mount --bind "$root/proc/sys/net" "$root/proc/sys/net"
+    mount --rbind "$root/proc/sys" "$root/proc/sys"
+    mount -o remount,bind,ro "$root/proc/sys"
+fi
 mount -t tmpfs -o mode=755 tmpfs "$root/dev"
 for device in null zero full random urandom tty; do
     touch "$root/dev/$device"

@@ -6,7 +6,7 @@ import pathlib
 import shutil
 import socketserver
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from tests.harness import lab as labs
 from tests.harness import root as roots
@@ -126,9 +126,13 @@ def equip(root: roots.Root) -> None:
 
 
 @contextlib.contextmanager
-def new_rack(lab: scenarios.Lab, count: int, packages: str) -> Iterator[Rack]:
-    """So many nodes and a hub, on which these packages have just been installed. Root may log in everywhere with one key."""
+def new_rack(lab: scenarios.Lab, count: int, packages: str, prepare: Callable[[roots.Root], None] = lambda _: None) -> Iterator[Rack]:
+    """So many nodes and a hub, on which these packages have just been installed. Root may log in everywhere with one key.
+
+    `prepare` can change each machine before its first boot."""
     root = lab.root("rack")
+    # The scripts of a package must not change the settings of the host's kernel.
+    roots.run("mount", "-o", "remount,bind,ro", root.file("/proc"))
     root.install(PACKAGES, packages)
     equip(root)
     copies = lab.copies(root, count + 1)
@@ -137,6 +141,7 @@ def new_rack(lab: scenarios.Lab, count: int, packages: str) -> Iterator[Rack]:
     folder.mkdir(exist_ok=True)
     for copy in copies:
         roots.run("mount", "--bind", folder, copy.file("/power"))
+        prepare(copy)
     with founding.booted(copies) as members:
         rack = Rack(members)
         with rack.power_switch(folder / "socket"):

@@ -1,0 +1,148 @@
+"""Compose projects as services, with Debian's Docker."""
+
+from tests.harness import root as roots
+from tests.package import engines, rack, scenarios
+from tests.package.cluster_commands import FORCED, expect_exit, findings
+from tests.package.engines import ADD, DISK, MOUNT, expect_on, write
+
+PACKAGES = "docker.io docker-compose busybox-static procps"
+SERVER, BYSTANDER = "/busybox httpd", "/busybox sleep 7777"
+PROJECT = """\
+services:
+  setup:
+    image: localhost/app
+    command: /busybox true
+  worker:
+    image: localhost/app
+    command: /busybox sleep 8888
+    stop_grace_period: 1s
+    deploy: {restart_policy: {condition: any}}
+  web:
+    image: localhost/app
+    command: /busybox httpd -f -h /www
+    restart: unless-stopped
+    stop_grace_period: 1s
+    ports: ["8080:80"]
+    volumes: ["./www:/www:ro"]
+    depends_on: {setup: {condition: service_completed_successfully}}
+    healthcheck: {test: [CMD, /busybox, test, "!", -e, /dev/sick], interval: 2s, retries: 2}
+"""
+FILE = "/srv/app/docker-compose.yml"
+UP = "cd /srv/app && docker-compose up -d"
+AGENT = f"OCF_RESKEY_file={FILE} OCF_RESKEY_CRM_meta_timeout=20000 /usr/lib/ocf/resource.d/systole/compose"
+
+
+def container(service: str) -> str:
+    """A shell expression for the running container of a service, whose name depends on the version of Compose."""
+    return f"$(docker ps --quiet --filter label=com.docker.compose.service={service})"
+
+
+def prepare(root: roots.Root) -> None:
+    """The machines are on an overlay themselves, and may neither load modules nor lower an OOM score."""
+    write(root, "/etc/docker/daemon.json", '{"storage-driver": "vfs", "live-restore": true}')
+    for unit in ("docker", "containerd"):
+        write(root, f"/etc/systemd/system/{unit}.service.d/10-test.conf", "[Service]\nExecStartPre=\nOOMScoreAdjust=0\n")
+    write(root, FILE, PROJECT)
+    write(root, "/srv/app/www/index.html", "local")
+
+
+def without_engine(site: rack.Rack) -> None:
+    """The agent sees and stops containers that have outlived Docker."""
+    second = site.nodes[1]
+    expect_exit(second, f"{AGENT} monitor", 7)
+    expect_exit(second, f"{AGENT.replace('20000', '120000')} start && systemctl stop docker.socket docker && {AGENT} monitor", 0)
+    second.run(f"kill -KILL {engines.processes(second, '/busybox sleep 8888')[0]}")
+    expect_exit(second, f"{AGENT} monitor", 1, "worker", "has ended")
+    expect_exit(second, f"mv /srv/app /srv/away && {AGENT} monitor", 1, "containers are running")
+    expect_exit(second, f"{AGENT} stop", 0)
+    expect_on(site, SERVER)
+    expect_exit(second, f"{AGENT} monitor", 7)
+    second.run("mv /srv/away /srv/app && systemctl start docker")
+
+
+def objections(site: rack.Rack) -> None:
+    """A refused command leaves the running project alone."""
+    first = site.nodes[0]
+    first.run(UP)
+    for node in site.nodes:
+        write(node.root, "/etc/systemd/system/app.service",
+              "[Service]\nType=oneshot\nRemainAfterExit=yes\nWorkingDirectory=/srv/app\n"
+              "ExecStart=/usr/bin/docker-compose up -d\n")
+        write(node.root, "/srv/db/compose.yml",
+              "services: {db: {image: x, volumes: ['rows:/a', './logs:/b']}}\nvolumes: {rows: {}}")
+        write(node.root, "/srv/bad/compose.yml", "services: [")
+    expect_exit(first, f"{ADD} app --unit app", 3, "--compose")
+    expect_exit(first, f"systemctl start app && {ADD} app --compose {FILE}", 3, "systemctl disable --now app.service")
+    first.run("systemctl stop app && touch /srv/app/.env")
+    expect_exit(first, f"{ADD} app --compose {FILE}", 3, "systole sync /srv/app/.env")
+    first.run("systole sync /srv/app/.env --yes")
+    expect_exit(first, f"{ADD} db --compose /srv/db/compose.yml", 3, "volume rows", "/srv/db/logs")
+    expect_exit(first, f"{ADD} bad --compose /srv/bad/compose.yml", 3, "failed")
+    expect_exit(first, f"{ADD} none --compose /srv/none.yml", 3, "/srv/none.yml")
+    expect_on(site, SERVER, 1)
+
+
+def take_over(site: rack.Rack) -> None:
+    """The project runs on both nodes at first."""
+    first, second = site.nodes
+    for node in site.nodes:
+        node.run(UP)
+    command = f"{ADD} app --address 192.0.2.100 --compose {FILE}"
+    engines.fail_at_last_step(site, second, "compose", command)
+    expect_on(site, SERVER, 1, 2)
+    for node in site.nodes:
+        node.run(f"docker inspect {container('web')} | grep unless-stopped")
+    expect_exit(first, f"{command} && systole move app node1 {FORCED}", 0)
+    server = engines.processes(first, SERVER)
+    expect_exit(second, f"{command} --output-as=json", 0, '"unchanged"')
+    scenarios.expect(engines.processes(first, SERVER), server, "the process after the same command")
+    expect_on(site, SERVER, 1)
+    scenarios.expect(site.hub.output("curl --silent http://192.0.2.100:8080/"), "local", "the page")
+    scenarios.expect(findings(first), {"single-link:"}, "the findings")
+    second.run("docker update --restart always $(docker ps --all --quiet)")
+    assert "engine-autostart:app-compose" in findings(first)
+    expect_exit(first, command, 0, "Turning off the autostart")
+    scenarios.expect(engines.processes(first, SERVER), server, "the process after the repair")
+
+
+def failures(site: rack.Rack) -> None:
+    """The cluster recovers from each, while the container that has ended well is no failure."""
+    for fault, reason in ((f"docker kill {container('web')}", "has ended with status 137"),
+                          (f"docker rm --force {container('worker')}", "worker is missing"),
+                          (f"docker exec {container('web')} /busybox touch /dev/sick", "is unhealthy")):
+        engines.expect_recovery(site, SERVER, fault, reason)
+
+
+def power(site: rack.Rack) -> None:
+    """A manual `up` brings the restart policy back just before the power cut."""
+    engines.cut_power(site, SERVER, BYSTANDER, f"{UP} && docker inspect {container('web')} | grep unless-stopped")
+    engines.power_off(site, "app", SERVER, BYSTANDER)
+    expect_exit(site.nodes[0], f"systole service remove app {FORCED}", 0)
+    expect_on(site, SERVER)
+
+
+def on_mount(site: rack.Rack) -> None:
+    """Only the active node has the project's file and data."""
+    first = site.nodes[0]
+    write(first.root, f"{DISK}/shop/compose.yml", PROJECT.replace(":ro", ""))
+    write(first.root, f"{DISK}/shop/www/index.html", "shared")
+    expect_exit(first, f"{ADD} shop --address 192.0.2.100 {MOUNT} --compose /srv/data/shop/compose.yml", 0)
+    expect_exit(first, f"systole move shop node2 {FORCED} && systole move shop node1 {FORCED}", 0)
+    engines.cut_power(site, SERVER, BYSTANDER, "echo written >/srv/data/shop/www/index.html")
+    scenarios.expect(site.hub.output("curl --silent http://192.0.2.100:8080/"), "written", "the page")
+    scenarios.expect(findings(first), {"single-link:"}, "the findings")
+
+
+def set_up(site: rack.Rack) -> None:
+    """An image on each node, and a container that is not the cluster's."""
+    for node in site.nodes:
+        node.run("tar -C /bin -c busybox | docker import - localhost/app")
+    site.nodes[0].run(f"docker run --detach --restart always --stop-signal KILL --init localhost/app {BYSTANDER}")
+    engines.create_cluster(site)
+
+
+def run_projects(lab: scenarios.Lab) -> None:
+    """Each part begins where the one before has ended."""
+    with rack.new_rack(lab, 2, PACKAGES + (" docker-cli" if lab.debian != "12" else ""), prepare) as site:
+        for part in (set_up, without_engine, objections, take_over, failures, power, on_mount):
+            part(site)
