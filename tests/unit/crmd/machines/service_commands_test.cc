@@ -72,6 +72,14 @@ TEST_F(ServiceCommands, AddAndRemoveWithAMirror) {
   expect_survives_faults(cat("service remove web", kConsent), {.may_leave_guards = true});
 }
 
+TEST_F(ServiceCommands, ApplyOfAServicesFile) {
+  const std::string web = "version: 1\nservices:\n  web:\n    unit: nginx\n";
+  expect_survives_faults(cat("apply ", file_with(web + "  cache:\n    unit: redis\n"), kConsent),
+                         keeps_units_running());
+  expect_survives_faults(cat("apply --prune ", file_with(web), kConsent),
+                         {.may_leave_guards = true});
+}
+
 TEST_F(ServiceCommands, RestoreOfARemovedService) {
   given(cat(kAddWeb, kConsent));
   const std::string backup = file_with(given("backup saved.tar.gz").saved_file);
