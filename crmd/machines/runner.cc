@@ -106,11 +106,6 @@ void Runner::note_change() {
   reversible_.clear();
 }
 
-void Runner::change(const std::string& sentence) {
-  note_change();
-  say(sentence);
-}
-
 base::Error Runner::explain(const base::Error& error) const {
   if (error.code == base::Errc::kUsage || error.code == base::Errc::kCancelled) return error;
   const bool is_restored = has_taken_back_ && has_changed == 0;

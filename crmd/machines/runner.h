@@ -29,11 +29,7 @@ class Runner {
   base::Error take_back(base::Error error);
 
   void say(const std::string& sentence);
-  /// Says what comes next, which changes a machine. The command must be able to run again from
-  /// here on.
-  void change(const std::string& sentence);
-
-  /// The same without a sentence.
+  /// Records a lasting change that is no step, such as a commit. The steps so far stay.
   void note_change();
 
   /// `error` with a sentence about the state of the machines.
