@@ -14,7 +14,7 @@ constexpr std::size_t kKeySize = 256;
 
 /// An empty file. It is needed because Corosync does not tell which key it uses.
 std::string unloaded_key_mark() {
-  return base::cat(kStateFolder, "/key-not-loaded");
+  return base::cat(kStateFolder, "/key-not-loaded-1");
 }
 
 base::Result<Steps> plan_key_reload(const std::vector<Machine*>& nodes) {

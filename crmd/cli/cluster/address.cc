@@ -16,7 +16,7 @@ namespace {
 
 /// Exists while a change is incomplete, because the files of its stages lack the old addresses.
 std::string original_conf_path() {
-  return base::cat(machines::kStateFolder, "/corosync.conf.before-address");
+  return base::cat(machines::kStateFolder, "/corosync.conf.before-address-1");
 }
 
 /// One run of `cluster address`.
