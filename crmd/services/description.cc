@@ -15,11 +15,13 @@ using model::AgentRole;
 
 /// Adds the words for a member if they lead back to it, and to the members that are described
 /// already.
-void try_to_describe(const Service& service, const Kind& kind, Member member,
+void try_to_describe(const Service& service, const Kind& kind, const Member& member,
                      Description& description) {
-  for (auto& [name, value] : member.parameters) value = text::mask_value(name, value);
+  Member masked = member;
+  for (const auto& [name, value] : member.parameters)
+    masked.parameters[name] = text::mask_value(name, value);
   Description trial{description.words, {}};
-  kind.describe(service, member, trial.words);
+  kind.describe(service, masked, trial.words);
   for (const Member* match :
        match_wishes(plan_wishes(service.name, trial.words).value_or({}), service, Fit::kExact)) {
     if (match == nullptr) return;
