@@ -126,7 +126,8 @@ def equip(root: roots.Root) -> None:
 
 
 @contextlib.contextmanager
-def new_rack(lab: scenarios.Lab, count: int, packages: str, prepare: Callable[[roots.Root], None] = lambda _: None) -> Iterator[Rack]:
+def new_rack(lab: scenarios.Lab, count: int, packages: str,
+             prepare: Callable[[roots.Root], None] = lambda _: None) -> Iterator[Rack]:
     """So many nodes and a hub, on which these packages have just been installed. Root may log in everywhere with one key.
 
     `prepare` can change each machine before its first boot."""
