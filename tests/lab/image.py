@@ -35,8 +35,11 @@ SERVICE_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3"
 # The least for a mirror, so that the default test run can afford it.
 MIRROR_PACKAGES = ("corosync", "iproute2", "procps", "kmod", "mount", "python3", "user-mode-linux", "systemd-sysv", "dbus", "udev",
                    "openssh-server", "openssh-client", "socat", "e2fsprogs", "dmsetup", "drbd-utils")
+ENGINE_PACKAGES = (*MIRROR_PACKAGES, "docker.io", "docker-compose", "busybox-static", "libvirt-daemon-system", "libvirt-clients",
+                   "qemu-system-x86")
 # The packages of each kind of disk.
-KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES, "lab-services": SERVICE_PACKAGES, "lab-mirror": MIRROR_PACKAGES}
+KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES, "lab-services": SERVICE_PACKAGES, "lab-mirror": MIRROR_PACKAGES,
+         "lab-engines": ENGINE_PACKAGES}
 # The libraries that our programs need and Debian's Pacemaker does not. An installed tree cannot pull them in as a package does.
 LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g",
              "libyaml-cpp0.7")
@@ -102,6 +105,8 @@ def debian_layers(work, kind):
 def install_debian(root, packages):
     roots.copy_apt_settings(root.path)
     root.run("apt-get update -q")
+    # The scripts of a package must not change the settings of the host's kernel.
+    roots.run("mount", "-o", "remount,bind,ro", root.file("/proc"))
     root.install(*packages)
     shutil.copy(FENCE_AGENT, root.file("/usr/sbin"))
     root.file("/usr/lib/modules").symlink_to("uml/modules")

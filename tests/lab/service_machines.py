@@ -103,11 +103,12 @@ class ServiceTest(unittest.TestCase):
     """Each class has new machines, on which the first two commands of the recipes have run."""
 
     lab: Machines
+    machines_class = Machines
     has_client = False
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.lab = Machines()
+        cls.lab = cls.machines_class()
         if not os.environ.get("LAB_KEEP"):
             cls.addClassCleanup(cls.lab.destroy)
         cls.lab.create()
