@@ -171,9 +171,9 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
     return is_own ? side.node->execute({{"wipefs", "--all", "--", side.disk.path}}) : is_own;
   }
 
-  base::Result<void> on_both(base::Result<void> (MirrorBuilder::*step)(machines::Machine&)) {
-    const auto done = (this->*step)(source_);
-    return done ? (this->*step)(peer_) : done;
+  base::Result<void> on_both(base::Result<void> (MirrorBuilder::*work)(machines::Machine&)) {
+    const auto done = (this->*work)(source_);
+    return done ? (this->*work)(peer_) : done;
   }
 
   base::Result<void> claim_disks() {
