@@ -24,7 +24,9 @@ std::string_view state_sentence() {
 }
 
 void on_interruption(int number) {
-  const std::array<std::string_view, 3> texts = {"\nInterrupted. ", state_sentence(), "\n"};
+  const std::array<std::string_view, 3> texts = {
+      "\nInterrupted. ", state_sentence(),
+      has_changed != 0 ? " What it has stopped stays stopped until then.\n" : "\n"};
   for (const std::string_view text : texts) {
     if (!process::write_all(STDERR_FILENO, text)) break;
   }
