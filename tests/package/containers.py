@@ -69,14 +69,14 @@ def objections(site: rack.Rack) -> None:
               "[Service]\nType=oneshot\nRemainAfterExit=yes\nWorkingDirectory=/srv/app\n"
               "ExecStart=/usr/bin/docker-compose up -d\n")
         write(node.root, "/srv/db/compose.yml",
-              "services: {db: {image: x, volumes: ['rows:/a', './logs:/b']}}\nvolumes: {rows: {}}")
+              "services: {db: {image: x, volumes: ['rows:/a', './logs:/b', '/etc/absent:/c:ro']}}\nvolumes: {rows: {}}")
         write(node.root, "/srv/bad/compose.yml", "services: [")
     expect_exit(first, f"{ADD} app --unit app", 3, "--compose")
     expect_exit(first, f"systemctl start app && {ADD} app --compose {FILE}", 3, "systemctl disable --now app.service")
     first.run("systemctl stop app && touch /srv/app/.env")
     expect_exit(first, f"{ADD} app --compose {FILE}", 3, "systole sync /srv/app/.env")
     first.run("systole sync /srv/app/.env --yes")
-    expect_exit(first, f"{ADD} db --compose /srv/db/compose.yml", 3, "volume rows", "/srv/db/logs")
+    expect_exit(first, f"{ADD} db --compose /srv/db/compose.yml", 3, "volume rows", "/srv/db/logs", "lacks /etc/absent")
     expect_exit(first, f"{ADD} bad --compose /srv/bad/compose.yml", 3, "failed")
     expect_exit(first, f"{ADD} none --compose /srv/none.yml", 3, "/srv/none.yml")
     expect_on(site, SERVER, 1)
@@ -113,6 +113,23 @@ def failures(site: rack.Rack) -> None:
         engines.expect_recovery(site, SERVER, fault, reason)
 
 
+def housekeeping(site: rack.Rack) -> None:
+    """A prune, a switched link and a renamed service with a fixed name do not disturb a project."""
+    first = site.nodes[0]
+    agent = AGENT.replace("20000", "120000").replace(FILE, "/srv/current/compose.yml")
+    for release in ("old", "new"):
+        write(first.root, f"/srv/{release}/.env", "COMPOSE_PROJECT_NAME=deployed\n")
+        write(first.root, f"/srv/{release}/compose.yml", f"""services:
+  once: {{image: localhost/app, command: /busybox true}}
+  {release}: {{image: localhost/app, command: /busybox sleep 6666, container_name: fixed, stop_grace_period: 1s}}\n""")
+    first.run("ln -s old /srv/current && cd /srv/old && docker-compose -f compose.yml up -d")
+    first.run("docker wait $(docker ps --all --quiet --filter label=com.docker.compose.service=once)")
+    expect_exit(first, f"{agent} monitor && docker container prune --force && {agent} monitor", 0)
+    expect_exit(first, f"ln -sfn new /srv/current && {agent} monitor && {agent} stop", 0)
+    expect_on(site, "/busybox sleep 6666")
+    expect_exit(first, f"{agent} start && {agent} stop", 0)
+
+
 def power(site: rack.Rack) -> None:
     """A manual `up` brings the restart policy back just before the power cut."""
     engines.cut_power(site, SERVER, BYSTANDER, f"{UP} && docker inspect {container('web')} | grep unless-stopped")
@@ -144,5 +161,5 @@ def set_up(site: rack.Rack) -> None:
 def run_projects(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, PACKAGES + (" docker-cli" if lab.debian != "12" else ""), prepare) as site:
-        for part in (set_up, without_engine, objections, take_over, failures, power, on_mount):
+        for part in (set_up, without_engine, objections, take_over, failures, housekeeping, power, on_mount):
             part(site)

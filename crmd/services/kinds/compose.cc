@@ -35,6 +35,17 @@ void review_project_file(const EngineTakeover& takeover) {
   }
 }
 
+/// Docker would put an empty directory in the place of a missing path.
+void review_read_only_paths(const EngineTakeover& takeover) {
+  for (const std::string& path : values_on_any(takeover.surveys, "medium")) {
+    for (const EngineSurvey& survey : takeover.surveys) {
+      if (takeover.is_in_mounts(path) || survey.node->execute({{"test", "-e", path}})) continue;
+      takeover.work.objections.insert(
+          base::cat(survey.node->name(), " lacks ", path, ", which a container reads"));
+    }
+  }
+}
+
 void review_images(const EngineTakeover& takeover) {
   for (const std::string& image : values_on_any(takeover.surveys, "image")) {
     for (const EngineSurvey& survey : takeover.surveys) {
@@ -109,6 +120,7 @@ class ComposeKind final : public EngineKind {
 
   void examine(const EngineTakeover& takeover) const override {
     review_project_file(takeover);
+    review_read_only_paths(takeover);
     review_images(takeover);
     for (const std::string& volume : values_on_any(takeover.surveys, "volume")) {
       takeover.work.objections.insert(base::cat(
