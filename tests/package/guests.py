@@ -8,7 +8,7 @@ from tests.package import engines, founding, rack, scenarios
 from tests.package.cluster_commands import FENCE, FORCED, expect_exit, findings
 from tests.package.engines import ADD, DISK, MOUNT, expect_on, write
 
-PACKAGES = "libvirt-daemon-system libvirt-clients qemu-system-x86 procps"
+PACKAGES = "libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils procps"
 # The whole operating system of a guest. It counts its boots and its clean shutdowns in bytes 256 and 257 of its disk.
 BOOT_SECTOR = bytes.fromhex(
     "31c0 8ed8 8ec0 fb"  # clear DS and ES, and allow interrupts
@@ -92,6 +92,7 @@ def objections(site: rack.Rack) -> None:
     """An unknown guest, a local disk, and two guests with one name."""
     first = site.nodes[0]
     expect_exit(first, f"{ADD} none --vm none", 3, "no node")
+    expect_exit(first, f"{ADD} none --vm none --check http://guest.test/", 1, "the guest's IP address")
     define(first, "local", "/var/lib/libvirt/images/local.img")
     expect_exit(first, f"{ADD} local --vm local", 3, "/var/lib/libvirt/images/local.img")
     define(first, "deaf")
@@ -180,8 +181,20 @@ def newcomer(site: rack.Rack) -> None:
     expect_on(site, qemu("wiki"), 2)
 
 
+def snapshot(site: rack.Rack) -> None:
+    """A node does not boot the base image below a snapshot that it does not know."""
+    second = site.nodes[1]
+    second.run("chmod 777 /srv/data && virsh snapshot-create-as wiki top --disk-only")
+    expect_exit(second, f"systole move wiki node1 {FORCED}", 4, "had other disks on node2")
+    engines.settle(second)
+    expect_on(site, qemu("wiki"), 2)
+    expect_exit(second, f"systole sync /etc/libvirt/qemu/wiki.xml --yes && systole cleanup wiki {FORCED}", 0)
+    expect_exit(second, f"systole move wiki node1 {FORCED}", 0)
+    expect_exit(site.nodes[0], "virsh domblklist wiki", 0, "wiki.top")
+
+
 def run_guests(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, PACKAGES, prepare) as site:
-        for part in (set_up, by_force, objections, take_over, migrate, power, saved_in_maintenance, on_mount, newcomer):
+        for part in (set_up, by_force, objections, take_over, migrate, power, saved_in_maintenance, on_mount, newcomer, snapshot):
             part(site)

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "agents/native/health/target.h"
+#include "crmd/machines/network.h"
 #include "crmd/services/engine.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/shell_quote.h"
@@ -115,6 +117,19 @@ std::string find_migration_obstacle(const Completion& completion, const Member& 
   return find_obstacle_on_nodes(surveys, member);
 }
 
+/// A check resolves no name, and would ask the node instead of the guest.
+base::Result<void> check_urls_of_guest(const Service& service, const Member& guest) {
+  if (service.first(model::AgentRole::kAddress) != nullptr) return {};
+  for (const Member& check : service.members) {
+    if (!check.is(model::AgentRole::kCheck) || (!check.is_new && !guest.is_new)) continue;
+    const std::string host = health::parse_url(check.identity()).value_or({}).host;
+    if (host == "localhost" || machines::canonical_address(host)) continue;
+    return {base::Errc::kUsage, base::cat("--check does not resolve ", host,
+                                          "; write the guest's IP address in the URL")};
+  }
+  return {};
+}
+
 class VmKind final : public EngineKind {
  public:
   std::vector<Word> words() const override { return {kVm}; }
@@ -143,6 +158,7 @@ class VmKind final : public EngineKind {
 
   /// The user's own choice of allow-migrate stays, unless the guest or its storage changes.
   base::Result<void> complete(const Completion& completion, Member& member) const override {
+    if (auto valid = check_urls_of_guest(completion.after, member); !valid) return valid;
     const Member* mount = completion.after.first(model::AgentRole::kMount);
     if (!member.is_new && (mount == nullptr || !mount->is_new) &&
         completion.before.existing(member.id)->identity() == member.identity())
