@@ -14,6 +14,7 @@ systole_library(crmd_services
     relations.cc
     service.cc
     service_change.cc
+    stopping.cc
     unit_takeover.cc
     wishes.cc
     words.cc

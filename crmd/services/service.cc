@@ -68,10 +68,13 @@ bool Service::is_stateless() const {
 }
 
 Member read_member(xml::Element primitive) {
+  // Whether a member is stopped is no part of the value.
+  change::Parameters meta = plain_values(primitive, change::kMeta);
+  meta.erase("target-role");
   return {.id = std::string(primitive.id()),
           .agent = change::agent_of(primitive),
           .parameters = plain_values(primitive, change::kInstance),
-          .meta = plain_values(primitive, change::kMeta),
+          .meta = std::move(meta),
           .is_opaque = has_indirect_parameters(primitive)};
 }
 

@@ -7,6 +7,7 @@
 #include "crmd/machines/site.h"
 #include "crmd/machines/unit_guards.h"
 #include "crmd/services/kind.h"
+#include "crmd/services/stopping.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/metadata_source.h"
 
@@ -89,12 +90,6 @@ base::Result<std::vector<Difference>> open_differences(xml::Element configuratio
   return differences;
 }
 
-bool is_active_in(const policy::view::View& view, const std::string& id) {
-  return std::ranges::any_of(view.resources, [&](const policy::view::Resource& each) {
-    return each.id == id && !each.nodes.empty();
-  });
-}
-
 void object_to_lost_storage(const Difference& difference, const change::Preview& preview,
                             change::Review& found) {
   const std::string& name = difference.before.name;
@@ -112,34 +107,6 @@ void object_to_lost_storage(const Difference& difference, const change::Preview&
   }
 }
 
-/// Taking it back restores the meta attributes that `before` has.
-machines::Step stop_removed_step(change::Application& application,
-                                 const std::vector<std::string>& names, xml::Element before) {
-  const auto run = [&application](const change::ChangeRequest& request) -> base::Result<void> {
-    const auto settled = application.run({.request = request, .must_settle = true});
-    if (!settled) return settled.error();
-    if (!*settled)
-      return {base::Errc::kBusy, "the cluster did not act as predicted; see systole status"};
-    return {};
-  };
-  const auto restore = [names, before](xml::Element configuration) {
-    for (const std::string& name : names) {
-      for (const xml::Element top : resources_of(before, name)) {
-        for (const xml::Element old : change::elements_in(top)) {
-          const auto now = change::find_resource(configuration, old.id());
-          const auto role = change::value_of(old, change::kMeta, "target-role");
-          if (now && role) change::set_value(*now, change::kMeta, "target-role", *role);
-          if (now && !role) change::remove_value(*now, change::kMeta, "target-role");
-        }
-      }
-    }
-    return base::Result<void>();
-  };
-  return {.description = base::cat("Stopping ", base::join(names, ", "), "."),
-          .run = [run, names] { return run(stopping(names)); },
-          .take_back = [run, restore] { return run({.edit = restore}); }};
-}
-
 }  // namespace
 
 base::Result<void> ServiceChange::add(xml::Element configuration, Difference difference) {
@@ -148,23 +115,6 @@ base::Result<void> ServiceChange::add(xml::Element configuration, Difference dif
       complete_members({difference.before, difference.after, review_.nodes(), review_.work()});
   if (done) differences_.push_back(std::move(difference));
   return done;
-}
-
-std::vector<std::string> ServiceChange::removed() const {
-  std::vector<std::string> names;
-  for (const Difference& each : differences_) {
-    if (each.is_removal()) names.push_back(each.before.name);
-  }
-  return names;
-}
-
-base::Result<void> ServiceChange::review_removals(change::Review& found) const {
-  if (removed().empty()) return {};
-  const auto stopped = change::make_preview({stopping(removed()), source_});
-  if (!stopped) return stopped.error();
-  found.has_work = true;
-  for (const std::string& name : removed()) object_to_running(*stopped, name, found);
-  return change::object_to_outages(*stopped, source_, found);
 }
 
 base::Result<void> ServiceChange::review_services(change::Preview& preview, change::Review& found) {
@@ -191,7 +141,9 @@ base::Result<void> ServiceChange::review_services(change::Preview& preview, chan
       review_.work().warnings.insert(
           "The nodes are not checked. Disable the units on each of them.");
   }
-  if (auto done = review_removals(found); !done) return done;
+  auto first = review_early_stops(differences_, source_, preview, found);
+  if (!first) return first.error();
+  early_stops_ = *std::move(first);
   if (!needs_device || !preview.prediction.after.cluster.lacks_fence_device)
     return change::object_to_outages(preview, source_, found);
   found.objections.emplace_back(
@@ -222,9 +174,9 @@ base::Result<int> ServiceChange::apply(change::Application& application) {
         before.emplace(xml::Document::copy_of(preview.cib.root().first_child("configuration")))
             .root();
     machines::Steps& interruptions = review_.work().interruptions;
-    if (!removed().empty())
+    if (!early_stops_.empty())
       interruptions.insert(interruptions.begin(),
-                           stop_removed_step(application, removed(), configuration));
+                           early_stop_step(application, early_stops_, differences_, configuration));
     return prepare(preview);
   };
   const auto done = application.run(whole);
@@ -235,20 +187,6 @@ base::Result<int> ServiceChange::apply(change::Application& application) {
     for (const std::string& line : review_.work().last_words) application.say(line);
   }
   return application.finish();
-}
-
-change::ChangeRequest stopping(std::vector<std::string> services) {
-  return {.edit = [names = std::move(services)](xml::Element configuration) {
-    for (const std::string& name : names)
-      std::ranges::for_each(resources_of(configuration, name), change::disable_resource);
-    return base::Result<void>();
-  }};
-}
-
-void object_to_running(const change::Preview& stopped, const std::string& service,
-                       change::Review& found) {
-  if (is_active_in(stopped.prediction.after, service))
-    found.objections.push_back(base::cat(service, " would keep running, outside of the cluster"));
 }
 
 void remove_unused_guards(const facts::Source& source, xml::Element before, EditReview& review) {

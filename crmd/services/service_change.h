@@ -30,22 +30,13 @@ class ServiceChange {
 
  private:
   base::Result<void> review_services(change::Preview& preview, change::Review& found);
-  base::Result<void> review_removals(change::Review& found) const;
-  std::vector<std::string> removed() const;
 
   const facts::Source& source_;
   EditReview review_;
   std::vector<Difference> differences_;
+  std::vector<std::string> early_stops_;  ///< see stopping.h
   Edit first_edit_;
 };
-
-/// Stops services with their companions. Once they are deleted, their members no longer stop in
-/// order.
-change::ChangeRequest stopping(std::vector<std::string> services);
-
-/// Objects if a service still runs after the change of stopping().
-void object_to_running(const change::Preview& stopped, const std::string& service,
-                       change::Review& found);
 
 /// Removes the guards of the units that have ceased to be resources since the configuration
 /// `before`. It may fail, because each controller also lifts them.

@@ -3,6 +3,7 @@
 #include "crmd/machines/unit_guards.h"
 #include "crmd/services/description.h"
 #include "crmd/services/service_change.h"
+#include "crmd/services/stopping.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::service_command {

@@ -78,7 +78,7 @@ class FileComparison {
                                         ", which stays. To remove it, add --prune."));
         continue;
       }
-      object_to_maintenance(name);
+      object_to_maintenance(service);
       if (auto done = result_.add(configuration_, {service, {name}}); !done) return done;
     }
     return {};
@@ -100,17 +100,21 @@ class FileComparison {
           return found.error();
       }
     }
-    if (!have_same_members(*before, *after)) object_to_maintenance(entry.name);
+    if (!have_same_members(*before, *after)) object_to_maintenance(*before);
     warn_of_secrets(entry);
     return result_.add(configuration_, {*before, *after});
   }
 
   /// A scheduled run must not stop a member, or take one over, while somebody works on the service.
-  void object_to_maintenance(const std::string& name) {
-    const auto found = std::ranges::find(view_.resources, name, &policy::view::Resource::id);
-    if (found != view_.resources.end() && found->maintenance)
+  void object_to_maintenance(const Service& service) {
+    for (const policy::view::Resource& each : view_.resources) {
+      const bool is_left_alone =
+          each.maintenance || (!each.managed && !view_.cluster.lacks_fence_device);
+      if (!is_left_alone || (each.id != service.name && service.existing(each.id) == nullptr))
+        continue;
       work_.objections.insert(
-          base::cat(name, " is in maintenance, and the file changes its members"));
+          base::cat(service.name, " is in maintenance, and the file changes its members"));
+    }
   }
 
   void warn_of_secrets(const ServicesFile::Entry& entry) {

@@ -179,6 +179,23 @@ class ServicesFile(FileTest):
         self.assertEqual(self.values("resources/*", "id"), ["power", "web"])
         self.assertRegex(self.run_tool("systole service list"), r"^HEALTH.*\n\w+ +web .*\n$")
 
+    def test_a_replaced_member_stops_before_its_successor_starts(self):
+        """Both could use the same data. A member in maintenance is not replaced."""
+        self.run_tool(f"crm_simulate -S -x {self.file} -O {self.file}")
+        self.wanted["services"]["web"]["agent"] = "Delay"
+        self.save()
+        self.change("maintenance on web-Dummy")
+        self.assertIn("web is in maintenance", self.run_tool("systole apply services --yes --allow-interruption", 3))
+        self.change("maintenance off web-Dummy")
+        self.assertRegex(self.change("apply services"), r"Stopping web-Dummy.\nCommitted.*\nCommitted")
+
+    def test_a_former_dependent_outlives_a_pruned_service(self):
+        """Its relation goes before the other service stops."""
+        self.run_tool(f"crm_simulate -S -x {self.file} -O {self.file}")
+        del self.wanted["services"]["web"], self.wanted["services"]["app"]["after"]
+        self.save()
+        self.assertNotIn("app-Dummy", self.change("apply services --prune"))
+
     def test_values_get_the_checks_of_the_commands(self):
         """The error has the file and the line."""
         for text, error in (("services:\n  web: {agent: 'Dummy,faek=1'}", "services: line 3: web: ocf:heartbeat:Dummy has no"),
