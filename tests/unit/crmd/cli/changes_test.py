@@ -160,6 +160,7 @@ class ServicesFile(FileTest):
 
     def test_the_state_of_operation_stays(self):
         """A change of a service in maintenance is refused."""
+        self.run_tool(f"crm_simulate -S -x {self.file} -O {self.file}")
         for line in ("drain a --force", "stop app", "maintenance on web"):
             self.change(line)
         before = self.file.read_text()
