@@ -10,7 +10,7 @@ from help_text import Option, Page
 # The actions of a command come from its help, so their place is empty here.
 ARGUMENTS = {
     "explain": ("@resources", "@nodes"),
-    "cluster": ("create add remove link tune start stop restart unblock destroy",),
+    "cluster address": ("@nodes",),
     "cluster remove": ("@nodes",),
     "cluster link": ("add remove",),
     "cluster start": ("@nodes", "..."),
@@ -21,7 +21,6 @@ ARGUMENTS = {
     "fence remove": ("@resources", "..."),
     "fence node": ("@nodes",),
     "fence confirm": ("@nodes",),
-    "service": ("add change guard show remove",),
     "service change": ("@resources",),
     "service show": ("@resources",),
     "service guard": ("@resources",),
@@ -30,7 +29,6 @@ ARGUMENTS = {
     "unset": ("@resources @nodes cluster defaults",),
     "mirror": ("", "@resources", "@nodes", "@files"),
     "alert": ("", "mail snmp"),
-    "config": ("show edit mask",),
     "sync": ("@files", "..."),
     "backup": ("@files",),
     "restore": ("@files",),

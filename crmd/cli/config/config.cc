@@ -37,7 +37,9 @@ constexpr cli::CommandOption kServices{
 constexpr std::string_view kConfigHelp =
     "Example:\n"
     "  Keep the services in a file, and compare the cluster with it later:\n"
-    "    systole config show --services >services.yaml; systole plan services.yaml";
+    "    systole config show --services >services.yaml; systole plan services.yaml\n"
+    "\n"
+    "The exit status and the JSON of 'edit' are those of 'systole apply'.";
 
 constexpr std::string_view kShowHelp =
     "Prints the configuration in a form that 'systole plan' and 'systole apply' read. Secrets "
