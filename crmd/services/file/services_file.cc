@@ -21,7 +21,7 @@ constexpr int kFileVersion = 1;
 constexpr std::string_view kOperatingProperties = "maintenance-mode stop-all-resources";
 /// `fence add` and `cluster tune` work these out, and an old file must not take their values back.
 constexpr std::string_view kDerivedProperties =
-    "interlock priority-fencing-delay stonith-timeout stonith-watchdog-timeout";
+    "interlock stonith-timeout stonith-watchdog-timeout two-node-fencing-delay";
 
 bool is_listed(std::string_view list, std::string_view name) {
   return std::ranges::count(base::split(list, " "), name) > 0;

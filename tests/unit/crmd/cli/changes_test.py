@@ -141,7 +141,7 @@ class ServicesFile(FileTest):
     def setUp(self):
         super().setUp()
         for line in ("service add web --agent Dummy --prefer b", "service add app --agent Dummy,fake=1 --stateless --after web",
-                     "set cluster stonith-action=off"):
+                     "set cluster stonith-action=off two-node-fencing-delay=20s"):
             self.change(line)
         self.wanted = yaml.safe_load(self.run_tool("systole config show --services"))
         self.save()
