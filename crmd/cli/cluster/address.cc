@@ -9,6 +9,7 @@
 #include "crmd/machines/network.h"
 #include "crmd/machines/new_node.h"
 #include "crmd/mirrors/readdress.h"
+#include "crmd/services/service.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::cluster_command {
@@ -56,6 +57,7 @@ class Readdressing {
   base::Result<void> check() {
     base::Result<void> done = connect();
     if (done) done = check_members();
+    if (done) done = check_no_service_has_it();
     for (const AddressStage& stage : plan_.stages) {
       if (done && !running_.empty()) done = machines::test_new_conf(*running_.back(), stage.conf);
     }
@@ -95,6 +97,17 @@ class Readdressing {
     // This machine's file tells a later run which stage all nodes have reached.
     std::ranges::stable_sort(running_, {},
                              [this](const machines::Machine* node) { return node == &own_; });
+    return {};
+  }
+
+  /// The next move of that service would take Corosync's address away.
+  base::Result<void> check_no_service_has_it() const {
+    const auto cib = machines::read_own_cib(own_);
+    if (!cib) return {};
+    for (const auto& link : wanted_.links) {
+      const services::Member address{"", {"ocf", "systole", "ip"}, {{"ip", link.second}}};
+      if (auto free = services::check_unclaimed(cib->root(), address); !free) return free;
+    }
     return {};
   }
 
