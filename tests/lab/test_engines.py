@@ -16,6 +16,8 @@ services:
     network_mode: none
     volumes: ["./data:/data"]
 """
+FIRST = f"--prefer node1 {YES}"
+DOCKER_SETTINGS = '{"iptables": false, "bridge": "none", "storage-driver": "vfs"}'
 
 
 class EngineMachines(Machines):
@@ -40,6 +42,7 @@ class EnginesOnMirrors(ServiceTest):
     def fail_over(self, name: str, pattern: str, count_starts: str) -> None:
         """The program counts its starts in its data. The start on node2 adds to those on node1."""
         first, second = self.lab.nodes
+        self.exits(0, f"systole service change {name} --prefer none {YES}")
         self.wait_healthy()
         self.assertEqual(self.hosts(pattern), [first])
         self.wait(lambda: int(first.run(count_starts).stdout) == 2, "the second start is counted")
@@ -54,10 +57,12 @@ class EnginesOnMirrors(ServiceTest):
     def test_compose_project(self) -> None:
         """The project's file moves to the mirror with its data."""
         for node in self.lab.nodes:
+            node.run(f"echo '{DOCKER_SETTINGS}' >/etc/docker/daemon.json; systemctl reset-failed; systemctl restart docker || "
+                     "{ journalctl -n 20 -u docker -u containerd; false; }", timeout=SECONDS)
             node.run("tar -C /bin -c busybox | docker import - localhost/app", timeout=SECONDS)
         self.put("/srv/app/compose.yml", PROJECT.encode())
         self.exits(0, "cd /srv/app && docker-compose up -d")
-        self.exits(0, f"systole service add app --mirror /dev/sdb,/srv/app --compose /srv/app/compose.yml {YES}")
+        self.exits(0, f"systole service add app --mirror /dev/sdb,/srv/app --compose /srv/app/compose.yml {FIRST}")
         self.fail_over("app", "/busybox sleep 9999", "wc -l </srv/app/data/log")
         self.exits(0, f"systole stop app {YES}")
 
@@ -70,7 +75,7 @@ class EnginesOnMirrors(ServiceTest):
         self.put("/root/mail.xml", guests.definition("mail", "/srv/mail/disk.img").encode())
         self.exits(0, "truncate --size 1M /srv/mail/disk.img")
         self.exits(0, "virsh define /root/mail.xml && virsh autostart mail && virsh start mail")
-        self.exits(0, f"systole service add mail --mirror /dev/sdc,/srv/mail --vm mail {YES}", "boots again when it moves")
+        self.exits(0, f"systole service add mail --mirror /dev/sdc,/srv/mail --vm mail {FIRST}", "boots again when it moves")
         self.fail_over("mail", guests.qemu("mail"), "od -An -tu1 -j256 -N1 /srv/mail/disk.img")
         # Unlike those of the package tests, these guests have a scope, which systemd would kill at a shutdown.
         self.exits(0, "systemctl list-units --type scope", "machine-qemu")

@@ -137,7 +137,8 @@ def new_rack(lab: scenarios.Lab, count: int, packages: str,
     root.install(PACKAGES, packages)
     equip(root)
     copies = lab.copies(root, count + 1)
-    copies[-1].run("systemctl mask corosync pacemaker nginx")
+    # Docker would make the hub drop the packets that it forwards.
+    copies[-1].run("systemctl mask corosync pacemaker nginx docker docker.socket")
     folder = lab.work / "power"
     folder.mkdir(exist_ok=True)
     for copy in copies:

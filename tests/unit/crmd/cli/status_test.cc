@@ -58,7 +58,9 @@ TEST(SystoleStatus, NamesTheCommand_WhenTheClusterWaitsForAPerson) {
 TEST(SystoleStatus, PrintsOneJsonDocument) {
   const ToolRun result = status_of(running_web().xml(), "--output-as=json");
   EXPECT_THAT(result.out, StartsWith("{\n  \"version\": 1,"));
-  EXPECT_THAT(result.out, testing::EndsWith("\"tickets\": [],\n  \"mirror_copies\": []\n}\n"));
+  EXPECT_THAT(result.out,
+              HasSubstr("\"tickets\": [],\n  \"mirror_copies\": [],\n  \"services\": ["));
+  EXPECT_THAT(result.out, testing::EndsWith("\n  ]\n}\n"));
 }
 
 TEST(SystoleStatus, ShowsStorageNotices) {
