@@ -10,3 +10,4 @@ systole_test(lib_history_test
     time_text_test.cc
   DEPS lib_history
 )
+set_tests_properties(lib_history_test PROPERTIES TIMEOUT 600)
