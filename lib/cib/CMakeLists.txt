@@ -37,6 +37,7 @@ systole_library(lib_cib
     properties.cc
     transaction.cc
     usability.cc
+    witness_scope.cc
   DEPS lib_base lib_model lib_xml
 )
 target_compile_definitions(lib_cib PRIVATE

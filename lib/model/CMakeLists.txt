@@ -4,6 +4,6 @@ systole_core_library(lib_model
     assumptions.cc comparison.cc execution.cc graph.cc holds.cc kept_ties.cc plan_units.cc scalars.cc
     mirror_report.cc
     node_warnings.cc text.cc properties.cc waits.cc
-    impairments.cc fence_method.cc agent_traits.cc service.cc
+    impairments.cc fence_method.cc agent_traits.cc service.cc witness.cc
   DEPS lib_base
 )

@@ -212,6 +212,10 @@ constexpr Property kProperties[] = {
      .summary = "Let two nodes that have lost contact take turns of this length to fence",
      .detail = "The node that can serve goes first. A power-off must fit into one turn. It "
                "replaces pcmk_delay_base, pcmk_delay_max and priority-fencing-delay in a split"},
+    {.name = "fence-witness",
+     .type = Type::kText,
+     .summary = "The URLs of the witness that decides which of two nodes may go on alone",
+     .detail = "Set by 'systole fence add witness'"},
     {.name = "node-pending-timeout",
      .type = Type::kDuration,
      .default_value = "0",

@@ -37,6 +37,7 @@ LAYERS = {
     "lib/cib_model": ["lib/base", "lib/model", "lib/xml", "lib/cib"],
     "lib/ocf": ["lib/base", "lib/model", "lib/xml", "lib/process"],
     "lib/history": ["lib/base", "lib/model", "lib/xml", "lib/cib", "lib/daemon", "lib/process", "lib/text"],
+    "lib/witness": ["lib/base", "lib/model", "lib/process"],
     "lib/mounts": ["lib/base", "lib/process"],
     "lib/netlink": ["lib/base", "lib/daemon"],
     "lib/import": ["lib/base", "lib/model", "lib/xml"],
@@ -75,6 +76,8 @@ LAYERS = {
     "agents/executor": ["lib", "agents/executor"],
     "fencing/core": ["lib/base", "lib/model"],
     "fencing/shell": ["lib", "fencing/core"],
+    "fencing/witness/core": ["lib/base", "lib/model"],
+    "fencing/witness": ["lib", "fencing/core", "fencing/shell/standing.h", "agents/native"],
     "fencing/tools": ["lib", "fencing/core"],
     "fencing/agents": ["lib"],
 }
@@ -87,7 +90,7 @@ RESTRICTED = {
 }
 
 CORES = ("lib/base", "lib/model", "lib/import", "policy", "crmd/core", "agents/executor/core", "fencing/core",
-         "agents/native/mirror/core")
+         "agents/native/mirror/core", "fencing/witness/core")
 NOT_CORES = ("policy/render", "policy/verify")
 
 # What a core may not do -> what it does instead.

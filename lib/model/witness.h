@@ -1,0 +1,81 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace systole::model {
+
+/// A witness is a third machine with one record: which of two nodes may go on alone. The guard of
+/// each node talks to it. doc/internals/witness.md has the rules.
+
+/// The cluster property with the witness's URLs. The fencers use the witness only while it is set,
+/// so it is set after both guards work, and deleted before they stop.
+inline constexpr std::string_view kWitnessProperty = "fence-witness";
+
+/// With this meta attribute, the user confirms that a program writes shared data only to a mirror.
+inline constexpr std::string_view kWitnessConsent = "writes-only-to-mirror";
+
+/// The transient node attribute with a WitnessReport. The node's fencer publishes it.
+inline constexpr std::string_view kWitnessAttribute = "#systole-witness";
+
+/// A node may serve for this long after a question that the peer or the witness has confirmed.
+inline constexpr std::chrono::seconds kWitnessLease{4};
+/// A node that may go on alone waits for the peer's lease and this margin.
+inline constexpr std::chrono::seconds kWitnessMargin{2};
+/// The node that runs less asks for the record this much later.
+inline constexpr std::chrono::seconds kWitnessHeadStart{1};
+
+/// The values of WitnessReport::trouble. With any of them, the node cannot take the record.
+namespace witness_trouble {
+inline constexpr std::string_view kNoGuard = "no-guard";  ///< not running, or not configured
+inline constexpr std::string_view kUnarmed = "unarmed";   ///< a set-up or removal is unfinished
+inline constexpr std::string_view kSilent = "silent";     ///< no answer in time
+inline constexpr std::string_view kRefused = "refused";   ///< TLS or a permission has failed
+inline constexpr std::string_view kMissing = "missing";   ///< no record, or an unreadable one
+inline constexpr std::string_view kRolledBack = "rolled-back";
+inline constexpr std::string_view kReadOnly = "read-only";  ///< it is full, or too slow to write
+}  // namespace witness_trouble
+
+/// What the guard of one node knows.
+struct WitnessReport {
+  std::string id{};       ///< of the record; both nodes must have the same
+  std::string trouble{};  ///< empty if the witness works
+  std::string holder{};   ///< the name in the record when it was last read; empty for nobody
+  bool is_sole = false;   ///< it may go on alone, and its peer may not
+  /// It is not sole, and has no writes that its peer lacks. A set-up needs this on both nodes.
+  bool is_clear = false;
+  /// It may not go on alone: the record names the peer, or it has promised that to the peer.
+  bool is_barred = false;
+  bool is_stale = false;  ///< every service has a mirror, and no copy here is known to be current
+  /// It has services but no lease: their addresses are gone, and their units are frozen.
+  bool is_held = false;
+  bool hears_peer = false;                ///< the peer's guard answers
+  std::optional<std::int64_t> expires{};  ///< the first end of a certificate, in Unix time
+
+  bool operator==(const WitnessReport&) const = default;
+};
+
+/// The version, and then words: "1 id=4f1c holder=node1 sole expires=2114380800".
+std::string to_text(const WitnessReport& report);
+
+/// Nothing for another version. It skips unknown words.
+std::optional<WitnessReport> parse_witness_report(std::string_view text);
+
+/// Why a node with this report does not go on alone, as a clause. Empty if nothing prevents it.
+std::string witness_obstacle(const WitnessReport& report);
+
+/// What the fencer, the mirrors and the commands ask of the guard. They repeat a request several
+/// times a second for as long as they want it.
+enum class GuardRequest : std::uint8_t {
+  kTake,        ///< yes when this node is sole
+  kWriteAlone,  ///< the same for a mirror; the node then stays sole until both copies are current
+  kOutwait,     ///< yes when this node is sole, and the peer has had its time to return
+  kDepose,      ///< yes when the peer's lease has ended, too; the peer then counts as fenced
+  kOverride,    ///< a person says that the peer is off, and that this node is to go on
+  kGoodbye,     ///< the cluster stops on this node; yes when the node that goes on can do so
+};
+
+}  // namespace systole::model
