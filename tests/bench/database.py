@@ -31,6 +31,7 @@ postgresql:
   listen: "0.0.0.0:5432"
   connect_address: "{address}:5432"
   use_unix_socket: true
+  remove_data_directory_on_diverged_timelines: true
   data_dir: /var/lib/postgresql/patroni
   bin_dir: /usr/lib/postgresql/15/bin
   authentication: {{superuser: {{username: postgres}}, replication: {{username: replica, password: secret}}}}
@@ -87,6 +88,26 @@ def with_systole(stage: pathlib.Path, runs: int) -> Figures:
         return measure(lab, ADDRESS, runs, ready_primary)
 
 
+def start_patroni(lab: labs.Lab, etcd: str) -> Callable[[], labs.Node | None]:
+    """Returns the function `ready_primary` of measure(). `etcd` is its address."""
+    for node in lab.nodes:
+        settings = PATRONI_CONF.format(name=node.name, address=node.address, etcd=etcd)
+        node.run("sh", "-ec", 'echo "$0" >/etc/patroni/config.yml; systemctl disable --now pacemaker corosync;'
+                 " systemctl enable --now patroni; sync", settings)
+
+    def has_role(node: labs.Node, role: str) -> bool:
+        asked = labs.run("ip", "netns", "exec", lab.switch, "curl", "-sf", "-m", 2, f"http://{node.address}:8008/{role}",
+                         check=False)
+        return bool(asked.returncode == 0)
+
+    def ready_primary() -> labs.Node | None:
+        if not any(has_role(node, "synchronous") for node in lab.nodes):
+            return None
+        return next((node for node in lab.nodes if has_role(node, "primary")), None)
+    labs.wait_until(ready_primary, SECONDS, "Patroni has a synchronous standby", 2).run(CREATE_SHOP)
+    return ready_primary
+
+
 def with_patroni(runs: int) -> Figures:
     """The nodes run no cluster manager."""
     with Machines() as lab:
@@ -94,22 +115,7 @@ def with_patroni(runs: int) -> Figures:
         etcd = lab.servers[0]
         etcd.run(f"systemd-run etcd --data-dir /var/lib/etcd/lab --listen-client-urls http://0.0.0.0:2379"
                  f" --advertise-client-urls http://{etcd.address}:2379")
-        for node in lab.nodes:
-            settings = PATRONI_CONF.format(name=node.name, address=node.address, etcd=etcd.address)
-            node.run("sh", "-ec", 'echo "$0" >/etc/patroni/config.yml; systemctl disable --now pacemaker corosync;'
-                     " systemctl enable --now patroni; sync", settings)
-
-        def has_role(node: labs.Node, role: str) -> bool:
-            asked = labs.run("ip", "netns", "exec", lab.switch, "curl", "-sf", "-m", 2, f"http://{node.address}:8008/{role}",
-                             check=False)
-            return bool(asked.returncode == 0)
-
-        def ready_primary() -> labs.Node | None:
-            if not any(has_role(node, "synchronous") for node in lab.nodes):
-                return None
-            return next((node for node in lab.nodes if has_role(node, "primary")), None)
-        labs.wait_until(ready_primary, SECONDS, "Patroni has a synchronous standby", 2).run(CREATE_SHOP)
-        return measure(lab, ",".join(node.address for node in lab.nodes), runs, ready_primary)
+        return measure(lab, ",".join(node.address for node in lab.nodes), runs, start_patroni(lab, etcd.address))
 
 
 def compare(args: argparse.Namespace) -> bool:

@@ -24,6 +24,10 @@ class Clients(contextlib.AbstractContextManager):
         """When the client on a node's side, or either client, got an acknowledgement, on the monotonic clock."""
         return sorted(when for name, client in self.sides.items() if side in (None, name) for _, when in client.commits())
 
+    def restarts(self) -> int:
+        """How many server processes have answered after the first."""
+        return len({server for client in self.sides.values() for server in client.servers()}) - 1
+
     def is_served(self, within: float = 2) -> bool:
         """Whether a client has committed in the last seconds."""
         return any(time.monotonic() - when < within for when in self.times()[-1:])

@@ -19,6 +19,11 @@ END
 # Without the timeout, a request could reach the power switch after its fence agent has given up.
 export LAB_POWER=10.98.0.254:${LAB_POWER##*:},connect-timeout=20
 
+if [ -d /lab/units ]; then
+    cp /lab/units/* /etc/systemd/system/
+    ln -sf ../systole-lone-start.service /etc/systemd/system/multi-user.target.wants/
+fi
+
 if [ ! -e /etc/systemd/system/lab-journal.service ]; then
     cat >/etc/systemd/system/lab-journal.service <<END
 [Unit]

@@ -21,6 +21,7 @@ MANAGEMENT_NETWORK = "10.98.0"
 # /dev/sdb begins smaller than the disk below it, so that it can grow.
 DATA_MIB = 320
 SECTORS_PER_MIB = 2048
+PROMOTION = "role( Secondary -> Primary )"  # in the kernel's log
 
 Status = dict[str, Any]
 

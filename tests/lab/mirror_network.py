@@ -50,7 +50,7 @@ def dropping(lab: Machines, hook: str, *matches: str) -> Iterator[None]:
 
 
 def split(lab: Machines) -> Fault:
-    """Each node reaches only its own clients and the fence devices."""
+    """Each node reaches only its own clients, the fence devices and the witness."""
     return dropping(lab, "forward", "iifname { p1, c1 } oifname { p2, c2 }", "iifname { p2, c2 } oifname { p1, c1 }")
 
 
@@ -75,7 +75,7 @@ def pulled_plug(node: Machine) -> Iterator[None]:
 
 @contextlib.contextmanager
 def no_carrier(node: Machine) -> Iterator[None]:
-    """The node's cable is pulled. It still reaches the fence devices."""
+    """The node's cable is pulled. It still reaches the fence devices, but not the witness."""
     flag = node.directory / "no-carrier"
     matches = (f"{way} p{node.number}" for way in ("iifname", "oifname"))
     with dropping(node.lab, "forward", *matches):

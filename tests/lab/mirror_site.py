@@ -17,14 +17,17 @@ import contextlib
 import dataclasses
 import os
 import pathlib
+import shutil
 
 from tests.harness import lab as labs
-from tests.lab import image, mirror_network, systemd_machines
+from tests.lab import image, mirror_network, systemd_machines, witness
 from tests.lab.mirror_machines import Machine, Machines, Status
 from tests.lab.service_machines import SECONDS, YES
 
 KIND = "lab-services"
 DISK_FILES = ("system.cow", "own.img", "second.img", "sectors")
+# An installed tree has no units, and those of Debian's Pacemaker do not start what a witness needs.
+WITNESS_UNITS = ("pacemaker.service", "systole-guard.service", "systole-lone-start.service")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -88,6 +91,8 @@ class Site(contextlib.AbstractContextManager):
     def __init__(self, lab: Machines) -> None:
         self.lab = lab
         self.nodes: list[Machine] = lab.nodes
+        self.witness = witness.Witness(lab)
+        self.has_power_device = True
 
     @classmethod
     def create(cls, name: str, made: image.Image, stage: pathlib.Path | None = None) -> "Site":
@@ -111,12 +116,22 @@ class Site(contextlib.AbstractContextManager):
 
     def destroy(self) -> None:
         """Removes the machines with their disks and logs."""
+        self.witness.destroy()
         mirror_network.destroy(self.lab)
         self.lab.destroy()
 
     def __exit__(self, *_: object) -> None:
         if not os.environ.get("LAB_KEEP"):
             self.destroy()
+
+    def add_witness(self, has_power_device: bool = False) -> None:
+        """Starts a witness for set_up() or restore()."""
+        self.has_power_device = has_power_device
+        self.witness.create()
+        for node in self.nodes if self.lab.stage else []:
+            (node.directory / "units").mkdir(parents=True)
+            for unit in WITNESS_UNITS:
+                shutil.copy(labs.SOURCE / f"packaging/debian/systole.{unit}", node.directory / "units" / unit)
 
     def set_up(self, cluster_options: str = "") -> None:
         """Boots new machines, runs the commands of the recipe, and waits until the site is ready."""
@@ -125,9 +140,12 @@ class Site(contextlib.AbstractContextManager):
             node.run("sh", "-ec", CONFIGURE)
         members = " ".join(f"{node.name}={node.address}" for node in self.nodes)
         for command in (CREATE_DATABASE, f"systole cluster create {members} {cluster_options}",
-                        f"systole set defaults resource-stickiness=100 timeout=60s {YES}",
-                        f"systole fence add netns socket=/power.socket node1=node1 node2=node2 {YES}"):
+                        f"systole set defaults resource-stickiness=100 timeout=60s {YES}"):
             self.nodes[0].run(command, timeout=SECONDS)
+        if self.witness.exists:
+            self.nodes[0].run(f"systole fence add witness {self.witness.url} --yes", timeout=SECONDS)
+        if self.has_power_device:
+            self.nodes[0].run(f"systole fence add netns socket=/power.socket node1=node1 node2=node2 {YES}", timeout=SECONDS)
         self._add(DB)
 
     def add_second_mirror(self) -> None:
@@ -151,6 +169,8 @@ class Site(contextlib.AbstractContextManager):
             node.run("sync")
             node.kill()
             copy_disks(node.directory, folder / node.name)
+        if self.witness.exists:
+            self.witness.save(folder / "witness")
 
     def restore(self, folder: pathlib.Path) -> None:
         """Boots the machines from the disks that any site has saved, and waits until the site is ready."""
@@ -158,6 +178,8 @@ class Site(contextlib.AbstractContextManager):
             node.kill()
         for node in self.nodes:
             copy_disks(folder / node.name, node.directory)
+        if self.witness.exists:
+            self.witness.restore(folder / "witness")
         self.lab.start()
         self.wait_until_ready()
 
@@ -191,9 +213,13 @@ class Site(contextlib.AbstractContextManager):
         """Whether both kernels say that all copies are connected and current."""
         return all(copies and all(copy.is_whole for copy in copies.values()) for copies in map(Machine.copies, self.nodes))
 
+    def are_guards_at_rest(self) -> bool:
+        """Whether either node could go on alone with the witness, if there is one."""
+        return not self.witness.exists or all(witness.is_at_rest(node.ask(witness.REPORT)) for node in self.nodes)
+
     def is_ready(self) -> bool:
         """Whether the mirrors are whole, and the cluster is healthy and idle."""
-        status = self.status() if self.is_whole() else {}
+        status = self.status() if self.is_whole() and self.are_guards_at_rest() else {}
         return status.get("health") == "healthy" and not status["planned_actions"] and not status["pending_operations"]
 
     def wait_until_ready(self, seconds: float = SECONDS) -> None:

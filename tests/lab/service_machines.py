@@ -78,6 +78,10 @@ class SqlClient:
         """Each number with its time on the monotonic clock."""
         return [(number, float(when)) for number, when in re.findall(r"(\d+) (\S+)\n", self.notes.read_text())]
 
+    def servers(self) -> set[str]:
+        """The start time of each server process that has answered."""
+        return set(re.findall(r"server=(\S+)\n", self.notes.read_text()))
+
     def wait_for_commits(self) -> None:
         """Waits for five more."""
         before = len(self.commits())

@@ -31,6 +31,8 @@ def write(hosts, path, pause):
             with contextlib.suppress(psycopg2.Error), contextlib.closing(connect(hosts)) as connection:
                 cursor = connection.cursor()
                 cursor.execute("CREATE TABLE IF NOT EXISTS numbers (number bigint)")
+                cursor.execute("SELECT extract(epoch FROM pg_postmaster_start_time())")
+                print(f"server={cursor.fetchone()[0]}", file=notes)
                 for number in numbers:
                     cursor.execute("INSERT INTO numbers VALUES (%s)", (number,))
                     print(number, time.monotonic(), file=notes)

@@ -159,6 +159,13 @@ long_lab() { # machines with kernels of their own
     verb_lab
 }
 
+long_witness() { # faults of a web server and of a mirror whose only fence device is a witness
+    (verb_package)
+    local days=(./dev bench days --packages build/package --device witness)
+    go_on "${days[@]}" hang pulled-plug serving-cable one-returns witness no-fork starved-30 --runs 2 --jobs 4
+    "${days[@]}" mirror-pulled-plug mirror-split mirror-witness
+}
+
 long_rpm() { # the RPMs, with rpmlint
     verb_rpm --quick
 }

@@ -1,8 +1,8 @@
 """Puts a cluster through ordinary faults and those of sick machines and mirrors, and reports what its client saw.
 
 The exit status is 1 if Systole left both nodes off, or had two holders without --stateless. It is also 1 if a mirror lost a
-commit, or was "healthy" for over 30 s while its client was not served. It is 2 if a site could not be set up or repaired, or
-if a fault had no effect. doc/measurements.md describes the method.
+commit, or was "healthy" for over 30 s while its client was not served, or if a verdict on the witness has failed. It is 2 if
+a site could not be set up or repaired, or if a fault had no effect. doc/measurements.md describes the method.
 """
 
 import argparse
@@ -14,13 +14,13 @@ import re
 import sys
 import textwrap
 
-from tests.bench.days import report, rows, runner, verdicts
+from tests.bench.days import report, rows, runner, verdicts, witness_verdicts
 from tests.bench.days import results as saved
 from tests.bench.days.managers import Keepalived, Pacemaker, Systole
 from tests.bench.days.mirror import outcome as mirror_outcome
 from tests.bench.days.mirror import report as mirror_report
 from tests.bench.days.mirror import runner as mirror_runner
-from tests.bench.days.site import DEVICES, IPMI
+from tests.bench.days.site import DEVICES, IPMI, WITH_WITNESS
 from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.lab import mirror_site
@@ -41,14 +41,20 @@ def listing() -> str:
     lines = ["rows:"]
     for name, row in rows.ROWS.items():
         variants = dict.fromkeys(rows.draw(name, seed).description for seed in range(2)) if row.layout else [row.description]
-        lines.append(f"  {name:23}{'; with an odd seed, '.join(variants)}")
-    return "\n".join([*lines, "", "groups:", *(textwrap.fill(f"  {name:23}{' '.join(members)}", 120, subsequent_indent=" " * 25,
+        lines.append(f"  {name:28}{'; with an odd seed, '.join(variants)}")
+    return "\n".join([*lines, "", "groups:", *(textwrap.fill(f"  {name:28}{' '.join(members)}", 120, subsequent_indent=" " * 30,
                                                              break_on_hyphens=False) for name, members in rows.GROUPS.items())])
+
+
+def expand(given: str, device: str) -> list[str]:
+    """The rows that an argument names. A group leaves out those that do not fit the device, unless none does."""
+    names = rows.GROUPS.get(given, [given])
+    return [name for name in names if rows.fits(name, device)] or names
 
 
 def check_mirror_arguments(parser: argparse.ArgumentParser, args: argparse.Namespace) -> None:
     """Exits if an option does not fit the rows."""
-    are_mirrored = [name in rows.MIRROR for name in args.rows]
+    are_mirrored = [rows.ROWS[name].mirrors for name in args.rows]
     if any(are_mirrored) and (args.products != [Systole.name] or args.stateless or args.ipmi):
         parser.error("the mirror rows take neither other products, --stateless nor --ipmi")
     if args.stage and not all(are_mirrored):
@@ -59,11 +65,17 @@ def check_mirror_arguments(parser: argparse.ArgumentParser, args: argparse.Names
 
 def check_device_argument(parser: argparse.ArgumentParser, args: argparse.Namespace) -> None:
     """Exits if the fence device does not fit the other options."""
+    if unfit := [name for name in args.rows if not rows.fits(name, args.device)]:
+        parser.error(f"the row {unfit[0]} cannot run with --device {args.device}")
+    if args.products != [Systole.name] and any(name in rows.WITNESSED for name in args.rows):
+        parser.error("the rows of the group witness apply only to the product systole")
     if args.device == IPMI:
         return
-    if args.products != [Systole.name]:
+    if args.device in WITH_WITNESS and Pacemaker.name in args.products:
+        parser.error("Pacemaker has no witness")
+    if args.device not in WITH_WITNESS and args.products != [Systole.name]:
         parser.error(f"--device {args.device} applies only to the product systole")
-    if any(name in rows.MIRROR for name in args.rows):
+    if args.device not in WITH_WITNESS and any(rows.ROWS[name].mirrors for name in args.rows):
         parser.error(f"--device {args.device} does not apply to the mirror rows")
     if args.no_fence_device:
         parser.error(f"--device {args.device} contradicts --no-fence-device")
@@ -82,7 +94,8 @@ def parse_arguments() -> argparse.Namespace:
     add("--jobs", type=int, default=2, help="how many sites run at a time (default: 2)")
     add("--stateless", action="store_true", help="add Systole's service with --stateless")
     add("--no-fence-device", action="store_true", help="with --stateless: leave out 'systole fence add'")
-    add("--device", choices=DEVICES, default=IPMI, help="Systole's fence device, except in the mirror rows (default: ipmi)")
+    add("--device", choices=DEVICES, default=IPMI,
+        help="Systole's fence device; in the mirror rows, the lab's power switch stands for ipmi (default: ipmi)")
     add("--ipmi", choices=["switch", "separate"],
         help="the network of the fence devices (default: separate in the cable and sick rows)")
     add("--power-off", type=seconds_range, default=rows.POWER_OFF_SECONDS, metavar="SECONDS",
@@ -96,6 +109,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--packages", type=pathlib.Path, default="build/package", metavar="DIR", help="judge these packages, and build none")
     add("--stage", type=pathlib.Path, metavar="DIR", help="mirror rows: judge this installed tree instead of packages")
     add("--tolerate", default="6s", metavar="TIME", help="mirror rows: the value for 'systole cluster create' (default: 6s)")
+    add("--disks", type=pathlib.Path, metavar="DIR", help="mirror rows: keep the disks of the set-up here, and use them again")
     add("--work", type=pathlib.Path, default="build/roots", metavar="DIR", help="keeps the roots and logs (default: build/roots)")
     args = parser.parse_intermixed_args()
     for kind, given, known in (("row", args.rows, [*rows.GROUPS, *rows.ROWS]), ("product", args.products, PRODUCTS)):
@@ -105,7 +119,7 @@ def parse_arguments() -> argparse.Namespace:
         parser.error("--runs and --jobs must be positive")
     if args.no_fence_device and not args.stateless:
         parser.error("--no-fence-device needs --stateless")
-    args.rows = [name for given in args.rows or ["ordinary"] for name in rows.GROUPS.get(given, [given])]
+    args.rows = [name for given in args.rows or ["ordinary"] for name in expand(given, args.device)]
     if Keepalived.name in args.products and any(rows.ROWS[name].layout for name in args.rows):
         parser.error("keepalived has only the ordinary rows")
     check_mirror_arguments(parser, args)
@@ -126,7 +140,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def run(args: argparse.Namespace) -> tuple[list[saved.Result], list[str]]:
     """Runs the days that the command line asks for. Returns their results and the errors."""
-    if any(name not in rows.MIRROR for name in args.rows):
+    if not all(rows.ROWS[name].mirrors for name in args.rows):
         roots.enter_mount_namespace()
     work = args.work.resolve()
     roots.make_base(work)
@@ -150,7 +164,7 @@ def run(args: argparse.Namespace) -> tuple[list[saved.Result], list[str]]:
         parts.append(runner.run_days(work, args.package_files, plan, args.jobs, args.results))
     if mirrored := [day for day in days if day.row.mirrors and (Systole.name, day.label) not in known]:
         made = mirror_site.make_image(work, None if args.stage else args.packages)
-        options = mirror_runner.Options(work, made, args.stage, args.tolerate, args.results)
+        options = mirror_runner.Options(work, made, args.stage, args.tolerate, args.results, args.device, args.disks)
         parts.append(mirror_runner.run_days(options, mirrored, args.jobs))
     return [result for results, _ in parts for result in results], [error for _, errors in parts for error in errors]
 
@@ -162,7 +176,8 @@ def print_tables(device: str, results: list[saved.Result]) -> None:
     others = [result for result in results if not result.day.row.mirrors]
     ordinary = [result for result in others if not result.day.row.layout]
     for part in filter(None, (report.table(ordinary), verdicts.comparison(others), verdicts.recoveries(others),
-                              mirror_report.table([result for result in results if result.day.row.mirrors]))):
+                              mirror_report.table([result for result in results if result.day.row.mirrors]),
+                              witness_verdicts.table(results))):
         print(f"\n{part}")
 
 
@@ -180,7 +195,8 @@ def main() -> int:
         return 2
     ours = [result.outcome for result in results if result.product == Systole.name]
     return int(any(each.both_off or (each.two_holders and not args.stateless) for each in ours)
-               or any(mirror_outcome.has_failed(result.outcome) for result in mirrored))
+               or any(mirror_outcome.has_failed(result.outcome) for result in mirrored)
+               or not all(verdict.holds for verdict in witness_verdicts.judge(results)))
 
 
 if __name__ == "__main__":

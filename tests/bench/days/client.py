@@ -4,6 +4,7 @@ import asyncio
 import concurrent.futures
 import contextlib
 import dataclasses
+import re
 import threading
 import time
 from collections.abc import Iterator
@@ -33,7 +34,7 @@ async def fetch_page(address: str) -> str:
     with contextlib.closing(writer):
         writer.write(b"GET / HTTP/1.0\r\n\r\n")
         head, _, body = (await reader.read()).decode().partition("\r\n\r\n")
-    return body if head.startswith("HTTP/1.1 200 ") else ""
+    return " ".join([body, *re.findall(r"\nProcess: (\d+)", head)]) if head.startswith("HTTP/1.1 200 ") else ""
 
 
 @contextlib.contextmanager

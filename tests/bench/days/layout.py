@@ -61,6 +61,13 @@ def trim(root: roots.Root) -> None:
     root.file("/etc/ssh/sshd_config.d/bench.conf").write_text("UsePAM no\nHostKey /etc/ssh/ssh_host_ed25519_key\n")
 
 
+def show_process(root: roots.Root) -> None:
+    """Makes Debian's nginx answer from one process, and name it in a header."""
+    settings = root.file("/etc/nginx/nginx.conf")
+    settings.write_text(settings.read_text().replace("worker_processes auto", "worker_processes 1"))
+    root.file("/etc/nginx/conf.d/process.conf").write_text("add_header Process $pid;\n")
+
+
 def add_disk(root: roots.Root) -> None:
     """Moves the cluster's folders to a loop device, which goes away with the root."""
     image, disk = root.upper.parent / "disk", root.file(DISK)

@@ -13,6 +13,7 @@ from tests.bench.days import layout as layouts
 from tests.bench.days.server import Server, State
 from tests.bench.days.site import GATEWAY, PASSWORD_FILE, Site
 from tests.harness import lab as labs
+from tests.lab import witness
 from tests.package import first_cluster, founding, ipmi, rack
 from tests.package.cluster_commands import FORCED
 
@@ -114,6 +115,15 @@ def clear_failures(site: Site) -> None:
     site.nodes[0].run(f"crm_resource --cleanup && stonith_admin --cleanup --history '*' && {WAIT}")
 
 
+def wait_for_guards(site: Site) -> None:
+    """Waits until either node could go on alone with the witness, if there is one. A fenced node may reset itself first."""
+    def reports() -> list[str]:
+        return [node.run(witness.REPORT, check=False).stdout for node in site.nodes]
+
+    if site.witness:
+        labs.wait_until(lambda: all(map(witness.is_at_rest, reports())), 120, lambda: f"the guards are at rest: {reports()}", 1)
+
+
 @dataclasses.dataclass
 class Systole(Manager):
     """Set up with the three commands of the tutorial."""
@@ -136,20 +146,24 @@ class Systole(Manager):
     def set_up(self, site: Site) -> None:
         first = site.nodes[0]
         first.run(for_all_nodes(site, "systole cluster create", rack.NETWORK))
+        if site.witness:
+            first.run(f"systole fence add witness {site.witness_address} --yes")
         if self.has_fence_device and site.device:
             for command in site.device.commands():
                 first.run(command)
-        elif self.has_fence_device:
+        elif self.has_fence_device and site.has_ipmi:
             # The command finds these values by itself, but waits for several timeouts on the way.
-            known = "lanplus=1 cipher=3" if site.layout else ""
+            known = "lanplus=1 cipher=3" if site.layout or site.witness else ""
             first.run(f"{for_all_nodes(site, 'systole fence add', rack.MANAGEMENT)} {known}"
                       f" --password-file {PASSWORD_FILE} --yes")
         first.run(f"{self.service_command(site)} {FORCED}{' --stateless' if self.is_stateless else ''}")
 
     def repair(self, site: Site, serving: Server) -> None:
+        wait_for_guards(site)
         clear_failures(site)
         if site.holders() != (serving.name,):
             serving.machine.run(f"systole move web {serving.name} {FORCED}")
+            wait_for_guards(site)
 
     def health_readers(self, site: Site) -> dict[str, Callable[[], str | None]]:
         return {server.name: functools.partial(health_on, server) for server in site.servers}

@@ -43,11 +43,14 @@ class Outcome:  # pylint: disable=too-many-instance-attributes  # These are the 
     restarted_healthy: bool = False  # more new processes answered than the fault made necessary
     back_after: float | None = None  # from the end of the fault until no request fails any more
     falsely_healthy: float | None = None  # the status said "healthy" while the client was not served; None if not measured
+    reset: list[str] = dataclasses.field(default_factory=list)  # the nodes that have reset themselves
+    restarts: int | None = None  # how many new processes answered; None if not measured
     # Only the days of a mirror have the rest.
     lost_commits: int | None = None  # None if a database could not be read
     resumed_after: float | None = None  # from the start of the fault to the end of the last outage; None if that did not end
     failovers: int = 0
     status: str | None = None  # the health before a person acts or a lasting fault ends
+    findings: list[str] = dataclasses.field(default_factory=list)  # what went wrong between the steps of the fault
 
 
 def steady_server(samples: Sequence[Sample]) -> str | None:
@@ -104,5 +107,7 @@ def judge(day: Day, seen: Observations) -> Outcome:
                    served_by=steady_server(seen.samples),
                    both_off=all(state is State.OFF for state in seen.states.values()),
                    needs_person=reason_for_person(day, seen),
-                   restarted_healthy=restarts(day, seen) > day.row.necessary_restarts, back_after=back_after(seen),
+                   restarted_healthy=bool(day.row.layout) and restarts(day, seen) > day.row.necessary_restarts,
+                   back_after=back_after(seen), reset=[change.node for change in seen.changes if change.is_reset],
+                   restarts=restarts(day, seen) if seen.process else None,
                    falsely_healthy=None if seen.readings is None else health.falsely_healthy(outages, seen.readings))

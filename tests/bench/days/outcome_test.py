@@ -5,11 +5,13 @@ import json
 import pathlib
 import tempfile
 import unittest
+from typing import Any
 
-from tests.bench.days import health, outcome, report, results, rows, verdicts
+from tests.bench.days import health, outcome, report, results, rows, verdicts, witness_verdicts
 from tests.bench.days.client import Sample
 from tests.bench.days.server import Change, State
 from tests.harness import lab as labs
+from tests.lab import witness
 
 FIRST, SECOND, NOBODY, BOTH = ("node1", ("node1",)), ("node2", ("node2",)), (None, ()), ("node2", rows.NODES)
 
@@ -117,6 +119,65 @@ class SickMachines(unittest.TestCase):
             results.append(path, first)
             results.append(path, second)
             self.assertEqual(results.load(path), [first, second])
+
+
+def witnessed(row: str, product: str = "systole", seed: int = 0, **harm: Any) -> results.Result:
+    """A day with a witness, on which nothing happens by default."""
+    calm = sick_day("no-fork", "aaaaa").outcome
+    return results.Result(product, dataclasses.replace(rows.draw(row, seed), device="witness"), dataclasses.replace(calm, **harm))
+
+
+def failed_claims(*days: results.Result) -> list[str]:
+    """The claims about the witness that these days refute."""
+    return [verdict.claim for verdict in witness_verdicts.judge(days) if not verdict.holds]
+
+
+class Witness(unittest.TestCase):
+    """The rows and the verdicts with a witness."""
+
+    def test_each_harm_fails_its_claim_even_beside_a_good_day(self) -> None:
+        for row, harm, claim in (("long-switch-restart", {"reset": ["node1"]}, "nobody is reset"),
+                                 ("mirror-long-pause", {"fenced_alive": ["node1"]}, "nobody is reset"),
+                                 ("long-pause", {"restarts": 1}, "the same process answers"),
+                                 ("long-pause", {"restarts": None}, "the same process answers"),
+                                 ("witness-lost", {"lost": 0.1}, "the client loses no time"),
+                                 ("starved-90", {"lost": 0.1}, "the client loses no time"),
+                                 ("one-returns", {"needs_person": "why"}, "no person is needed"),
+                                 ("mirror-witness-wiped", {"failovers": 1}, "nobody takes over"),
+                                 ("mirror-stale-returns", {"findings": ["what"]}, "the stale copy waits and says why")):
+            self.assertEqual(failed_claims(witnessed(row)), [], row)
+            self.assertEqual(failed_claims(witnessed(row), witnessed(row, seed=1, **harm)), [claim], row)
+
+    def test_a_resumed_primary_must_not_restart_the_winner(self) -> None:
+        failures = [len(failed_claims(witnessed("mirror-primary-resumes", restarts=count))) for count in range(3)]
+        self.assertEqual(failures, [1, 0, 1])
+
+    def test_a_failover_may_take_four_times_as_long_as_keepalived(self) -> None:
+        theirs = witnessed("hang", "keepalived", answered_after=3)
+        failures = [len(failed_claims(theirs, witnessed("hang", answered_after=seconds))) for seconds in (12, 12.1, None)]
+        self.assertEqual(failures, [0, 1, 1])
+
+    def test_other_devices_get_no_verdict(self) -> None:
+        self.assertEqual(witness_verdicts.judge([sick_day("no-fork", "..aaaa")]), [])
+
+    def test_a_reset_is_counted_and_a_reboot_is_not(self) -> None:
+        changes = [Change(1, node, State.RUNNING, State.FIRMWARE, False, is_reset=node == "node2") for node in rows.NODES]
+        self.assertEqual(outcome.judge(rows.draw("reboot", 0), outcome.Observations(0, [], changes, {}, [])).reset, ["node2"])
+
+    def test_each_node_returns_alone_in_each_role(self) -> None:
+        days = [rows.draw("one-returns", seed) for seed in range(7, 11)]
+        self.assertEqual(len({(day.serving, day.recovering) for day in days}), 4)
+        self.assertEqual([day.recovering == (day.serving,) for day in days], [False, True, False, True])
+
+    def test_the_ports_return_in_any_order(self) -> None:
+        days = [rows.draw("long-switch-restart", seed).delays for seed in range(50)]
+        self.assertEqual(len({tuple(sorted(delays, key=delays.get)) for delays in days}), 6)
+        self.assertTrue(all(min(delays.values()) == 0 and max(delays.values()) <= 25 for delays in days))
+
+    def test_a_day_begins_only_with_guards_at_rest(self) -> None:
+        self.assertTrue(witness.is_at_rest("1 id=4f1c clear hears-peer"))
+        for text in ("", "1 id=4f1c sole", "1 id=4f1c trouble=silent clear", "1 id=4f1c holder=node1 clear"):
+            self.assertFalse(witness.is_at_rest(text), text)
 
 
 class FalseHealth(unittest.TestCase):

@@ -5,26 +5,31 @@ import statistics
 from collections.abc import Sequence
 
 from tests.bench.days import health
-from tests.bench.days.managers import Keepalived
+from tests.bench.days.managers import Keepalived, Systole
 from tests.bench.days.outcome import Observations, Outcome
 from tests.bench.days.results import Result
 from tests.bench.days.server import Change
 from tests.bench.days.site import IPMI
 
 FALSELY_HEALTHY = "falsely healthy, s"
-COLUMNS = ("row", "product", "days", "lost, s", "moved, s", "answered, s", "fenced alive", "both off", "two holders, s", "person",
-           FALSELY_HEALTHY)
+COLUMNS = ("row", "product", "days", "lost, s", "moved, s", "answered, s", "fenced alive", "reset", "both off",
+           "two holders, s", "person", FALSELY_HEALTHY)
 
 
 def line(result: Result) -> str:
     """The values that were drawn, and the outcome."""
     day, outcome = result.day, result.outcome
     length = "" if day.length is None else f" for {day.length:.1f} s"
-    product = result.product if day.device == IPMI else f"{result.product} with {day.device}"
+    if day.row.stagger:
+        length += f" plus {', '.join(f'{delay:.1f}' for delay in day.delays.values())} s"
+    product = result.product if day.device == IPMI or result.product != Systole.name else f"{result.product} with {day.device}"
     facts = [f"lost {outcome.lost:.1f} s",
              outcome.moved_after is not None and f"moved after {outcome.moved_after:.2f} s",
              outcome.answered_after is not None and f"answered after {outcome.answered_after:.2f} s",
              outcome.fenced_alive and f"fenced alive: {' '.join(outcome.fenced_alive)}",
+             outcome.reset and f"reset: {' '.join(outcome.reset)}",
+             outcome.served_by and outcome.restarts == 0 and "the same process answers",
+             *outcome.findings,
              outcome.restarted_healthy and "the healthy service was restarted",
              outcome.two_holders and f"two holders for {outcome.two_holders:.1f} s",
              outcome.falsely_healthy and f"falsely healthy for {outcome.falsely_healthy:.1f} s",
@@ -37,7 +42,8 @@ def line(result: Result) -> str:
 
 def power_events(changes: Sequence[Change]) -> list[tuple[float, str]]:
     """The time and the text of each change."""
-    return [(change.time, f"{change.node} is {'fenced' if change.is_fencing else change.after.value}") for change in changes]
+    return [(change.time, f"{change.node} resets itself" if change.is_reset
+             else f"{change.node} is {'fenced' if change.is_fencing else change.after.value}") for change in changes]
 
 
 def timeline(seen: Observations) -> str:
@@ -79,7 +85,8 @@ def cells(outcomes: Sequence[Outcome], keepalived: Sequence[Outcome]) -> list[ob
     return [len(outcomes), spread([each.lost for each in outcomes], 1),
             compared([each.moved_after for each in outcomes], [each.moved_after for each in keepalived]),
             compared([each.answered_after for each in outcomes], [each.answered_after for each in keepalived]),
-            sum(bool(each.fenced_alive) for each in outcomes), sum(each.both_off for each in outcomes),
+            sum(bool(each.fenced_alive) for each in outcomes), sum(bool(each.reset) for each in outcomes),
+            sum(each.both_off for each in outcomes),
             f"{max(each.two_holders for each in outcomes):.1f}", sum(bool(each.needs_person) for each in outcomes),
             most_falsely_healthy(outcomes)]
 

@@ -8,13 +8,16 @@ from functools import partial
 from tests.bench.days.faults import Fault, hardware, limits, network, service, storage
 from tests.bench.days.layout import Layout, node_names
 from tests.bench.days.mirror import faults as mirror
-from tests.bench.days.site import IPMI
+from tests.bench.days.mirror import witness_faults
+from tests.bench.days.site import IPMI, WITH_WITNESS, WITNESS
 from tests.lab import mirror_disks, mirror_network
 from tests.lab.mirror_machines import Machine
 
 Range = tuple[float, float]
 
 POWER_OFF_SECONDS = (0, 8)
+# With a witness, a node that boots alone waits for a minute before it takes over.
+WITNESS_PATIENCE_SECONDS = 150
 NODES = node_names(None)
 
 
@@ -24,7 +27,7 @@ class Row:  # pylint: disable=too-many-instance-attributes  # These are the colu
 
     description: str
     fault: Fault | mirror.Fault
-    victims: str  # "serving", "idle", "either" or "all"
+    victims: str  # "serving", "idle", "either", "all" nodes, the "witness", or the whole "site"
     length: Range | None = None  # None if the fault lasts until the day has been judged
     ends_on_one: bool = False  # the fault ends on one victim only
     separate_ipmi: bool = False  # the IPMI devices have their own network
@@ -39,11 +42,17 @@ class Row:  # pylint: disable=too-many-instance-attributes  # These are the colu
     patience: float = 120  # how long a product has to serve again; more than a failure timeout of one minute
     mirrors: int = 0  # with any, the site is that of tests/lab/mirror_site.py, and "serving" refers to the first
     leaves_damage: bool = False  # the next day must not use the same mirror
+    stagger: float = 0  # the fault ends on its victims up to this far apart
 
     @property
     def necessary_restarts(self) -> float:
         """How often the service must be started again, here or elsewhere, for the client to be served."""
         return math.inf if self.repeats else int(self.then is not None or (self.cuts_client and self.length is None))
+
+    @property
+    def is_unnoticed(self) -> bool:
+        """Whether this is a fault of two sick machines that need not cost the client any time."""
+        return self.layout is not None and self.layout.nodes == 2 and not self.cuts_client and self.then is None
 
 
 def sick(description: str, fault: Fault, victims: str, seconds: float | None = None, **more) -> Row:
@@ -81,6 +90,15 @@ ORDINARY = {
     "pause-both": Row("both nodes stand still", hardware.pause, "all", (4, 10), warm_up=20),
     "reboot": Row("one node is rebooted", hardware.reboot, "either"),
     "one-returns": Row("both nodes lose power, and one returns", hardware.pulled_plug, "all", (5, 20), ends_on_one=True),
+}
+
+WITNESSED = {
+    "long-switch-restart": Row("the switch restarts, and its ports return up to 25 s apart", hardware.no_carrier, "site",
+                               (1, 120), stagger=25, watch=45),
+    "long-pause": Row("both nodes and the witness stand still", hardware.pause, "site", (1, 120), warm_up=20, watch=45),
+    "witness-lost": Row("the witness loses power", hardware.power_off, "witness"),
+    "witness-lost-reboot": Row("the witness loses power, and the serving node is rebooted", hardware.power_off, "witness",
+                               then=hardware.reboot),
 }
 
 DISK, GATEWAY, THREE = Layout(has_disk=True), Layout(needs_gateway=True), Layout(nodes=3)
@@ -137,15 +155,16 @@ def mirrored(description: str, fault: mirror.Fault, victims: str, seconds: float
 
 def ordinary_mirrored(name: str, fault: mirror.Fault, **more) -> dict[str, Row]:
     """An ordinary row on a mirror site."""
-    row = ORDINARY[name]
-    return {name: mirrored(row.description, fault, row.victims, length=row.length, ends_on_one=row.ends_on_one, **more)}
+    row = (ORDINARY | WITNESSED)[name]
+    return {name: mirrored(row.description, fault, row.victims, length=row.length, ends_on_one=row.ends_on_one,
+                           stagger=row.stagger, **more)}
 
 
 PLUG, CABLE, PAUSE = map(mirror.of_node, (mirror_network.pulled_plug, mirror_network.no_carrier, Machine.paused))
 STALL, ERRORS = map(mirror.of_node, (mirror_disks.stalled, mirror_disks.failing))
 MIRROR = {f"mirror-{name}": row for name, row in {
     **ordinary_mirrored("power-off", mirror.power_off),
-    # Only a person can end this outage and that of one-returns, so a longer wait would show nothing.
+    # Without a witness, only a person can end this outage and that of one-returns, so a longer wait would show nothing.
     **ordinary_mirrored("pulled-plug", PLUG, patience=75),
     **ordinary_mirrored("one-returns", PLUG, patience=45),
     **ordinary_mirrored("hang", mirror.hang),
@@ -174,17 +193,42 @@ MIRROR = {f"mirror-{name}": row for name, row in {
                               patience=20, leaves_damage=True),
     "slow-disk": mirrored("pgbench runs on the primary's slow disk", mirror.slow_disk_under_load, "serving", 600, watch=5),
 }.items()}
+WITNESSED_MIRROR = {f"mirror-{name}": row for name, row in {
+    **ordinary_mirrored("long-switch-restart", witness_faults.switch_restart, watch=45),
+    **ordinary_mirrored("long-pause", witness_faults.pause, warm_up=10, watch=45),
+    **ordinary_mirrored("witness-lost", mirror.power_off),
+    **ordinary_mirrored("witness-lost-reboot", witness_faults.loss_and_reboot),
+    "primary-resumes": mirrored("the primary pauses until the standby has taken over", witness_faults.long_pause, "serving",
+                                warm_up=10),
+    "guard-killed": mirrored("the primary's guard is killed", mirror.once(witness_faults.kill_guard), "serving"),
+    "corosync-dead": mirrored("the primary's Corosync stays dead beside a connected DRBD", witness_faults.dead_corosync,
+                              "serving"),
+    "witness-wiped": mirrored("the witness loses its data, and a split follows", witness_faults.wipe_and_split, "witness", 60,
+                              leaves_damage=True),
+    "stale-returns": mirrored("a stale copy boots alone, and the current one later", witness_faults.stale_boot, "idle",
+                              patience=300),
+}.items()}
 
 ROWS = {
-    **ORDINARY, **SICK, **MIRROR,
+    **ORDINARY, **WITNESSED, **SICK, **MIRROR, **WITNESSED_MIRROR,
     "daemon-hangs": sick("the web server hangs", service.hang, "serving", cuts_client=True, layout=Layout(has_check=True)),
 }
 GROUPS = {
     "ordinary": list(ORDINARY),
     "sick": list(SICK),
-    "mirror": list(MIRROR),
+    "witness": list(WITNESSED),
+    "mirror": [*MIRROR, *WITNESSED_MIRROR],
+    "mirror-witness": list(WITNESSED_MIRROR),
+    "unnoticed": [name for name, row in SICK.items() if row.is_unnoticed],
     "all-nodes": ["carrier-all", "backend-away", "pause-all", "blackout", "three-blackout"],
 }
+
+
+def fits(name: str, device: str) -> bool:
+    """Whether a row can run with a fence device. A witness is only for two nodes."""
+    if device in WITH_WITNESS:
+        return node_names(ROWS[name].layout) == NODES
+    return name not in WITNESSED | WITNESSED_MIRROR
 
 
 @dataclasses.dataclass(frozen=True)
@@ -207,6 +251,23 @@ class Day:  # pylint: disable=too-many-instance-attributes  # These are the valu
     def row(self) -> Row:
         """Its row of the table."""
         return ROWS[self.name].alternative if self.is_alternative else ROWS[self.name]
+
+    @property
+    def has_witness(self) -> bool:
+        """Whether Systole has a witness on this day."""
+        return self.device in WITH_WITNESS
+
+    @property
+    def patience(self) -> float:
+        """How long the product has to serve again."""
+        return max(self.row.patience, WITNESS_PATIENCE_SECONDS if self.has_witness else 0)
+
+    @property
+    def delays(self) -> dict[str, float]:
+        """How much longer than `length` the fault lasts on each victim."""
+        dice = random.Random(f"{self.name} {self.seed} delays")
+        delays = [0, *(dice.uniform(0, self.row.stagger) for _ in self.victims[1:])]
+        return dict(zip(self.victims, dice.sample(delays, len(delays))))
 
     @property
     def label(self) -> str:
@@ -250,7 +311,12 @@ def draw(name: str, seed: int, length: Range | None = None, power_off: Range = P
     # Successive seeds alternate, so that two runs cover both nodes.
     serving, idle = NODES[seed % 2], NODES[1 - seed % 2]
     shuffled = tuple(dice.sample(nodes, len(nodes)))
-    victims = {"serving": (serving,), "idle": (idle,), "either": shuffled[:1], "all": shuffled}[row.victims]
+    if row.ends_on_one:
+        # The serving and the idle node return in turn, and four seeds have each node in each role.
+        serving, idle = NODES[seed // 2 % 2], NODES[1 - seed // 2 % 2]
+        shuffled = (idle, serving) if seed % 2 else (serving, idle)
+    victims = {"serving": (serving,), "idle": (idle,), "either": shuffled[:1], "all": shuffled, "witness": (WITNESS,),
+               "site": (*shuffled, WITNESS)}[row.victims]
     return Day(name, seed, serving, victims, length=dice.uniform(*(length or row.length)) if row.length else None,
                phase=dice.random(), power_off=dice.uniform(*power_off),
                separate_ipmi=row.separate_ipmi if separate_ipmi is None else separate_ipmi, is_alternative=is_alternative,

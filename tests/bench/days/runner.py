@@ -82,7 +82,8 @@ class Batch:  # pylint: disable=too-many-instance-attributes  # It carries the i
             try:
                 with contextlib.ExitStack() as stack:
                     with SET_UPS:
-                        layout, device = self.days[0].row.layout, self.days[0].device
+                        layout = self.days[0].row.layout
+                        device = self.days[0].device if self.manager.name == Systole.name else sites.IPMI
                         site = stack.enter_context(sites.new_site(self.work, self.node_layers, self.hub_layers, layout, device))
                         self.set_up(site)
                     self.use_site(site)
@@ -128,6 +129,8 @@ def run_days(work: pathlib.Path, packages: Sequence[pathlib.Path], plan: Sequenc
     the same device."""
     (work / LOGS).mkdir(exist_ok=True)
     ours = sites.install(work, Systole.name, "", packages)
+    if any(day.has_witness for _, days in plan for day in days):
+        sites.install_witness(work)
     batches = []
     for manager, days in plan:
         layers = sites.install(work, manager.name, manager.packages) if manager.packages else ours

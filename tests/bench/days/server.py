@@ -36,6 +36,7 @@ class Change:
     before: State
     after: State
     is_fencing: bool
+    is_reset: bool = False  # the machine has reset itself
 
 
 class Cables:
@@ -91,6 +92,7 @@ class Server:  # pylint: disable=too-many-instance-attributes  # One lock guards
         # When the power will go, after a request of the fence device.
         self.off_at: float | None = None
         self.can_boot = True
+        self.is_shutting_down = False  # at a person's request
         self.at_power_loss = contextlib.ExitStack()
         self.lock = threading.RLock()
 
@@ -105,7 +107,9 @@ class Server:  # pylint: disable=too-many-instance-attributes  # One lock guards
         return self.changes[-1].after
 
     def _enter(self, state: State, is_fencing: bool = False) -> None:
-        self.changes.append(Change(time.monotonic(), self.name, self.state, state, is_fencing))
+        is_reset = (self.state, state) == (State.RUNNING, State.FIRMWARE) and not self.is_shutting_down
+        self.is_shutting_down = False
+        self.changes.append(Change(time.monotonic(), self.name, self.state, state, is_fencing, is_reset))
 
     def _has_kernel(self) -> bool:
         return self.state not in (State.OFF, State.FIRMWARE)

@@ -21,7 +21,9 @@ from tests.package import founding, ipmi, rack
 GATEWAY = f"{SERVICE_NETWORK}.1"
 PACKAGES = f"{rack.SYSTEM_PACKAGES} fence-agents ipmitool iputils-ping nginx openipmi procps telnet"
 IPMI = "ipmi"
-DEVICES = (IPMI, *registry.DEVICES)
+WITNESS, WITNESS_AND_IPMI = "witness", "witness+ipmi"
+WITH_WITNESS = (WITNESS, WITNESS_AND_IPMI)
+DEVICES = (IPMI, *registry.DEVICES, *WITH_WITNESS)
 STEP_SECONDS = 0.05
 # The limit for the nodes of a site that has one day. They usually need about a tenth of it.
 MOST_PROCESSOR_SECONDS = 60
@@ -29,10 +31,11 @@ MOST_PROCESSOR_SECONDS = 60
 Layers = list[pathlib.Path]
 
 
-class Site(rack.Rack):
+class Site(rack.Rack):  # pylint: disable=too-many-instance-attributes  # Each is a part of the site.
     """A rack whose power switch answers at once and acts later, as that of a real server does."""
 
-    def __init__(self, members: list[machines.Machine], layout: layouts.Layout | None) -> None:
+    def __init__(self, members: list[machines.Machine], layout: layouts.Layout | None, device: str = IPMI) -> None:
+        """A witness is the last member before the hub."""
         super().__init__(members)
         self.layout = layout
         self.address = f"{SERVICE_NETWORK if layout else rack.NETWORK}.100"
@@ -41,10 +44,21 @@ class Site(rack.Rack):
                          f" && ip address add {GATEWAY}/24 dev service")
         # Otherwise the removal of the first IPMI address would remove the second too.
         self.hub.run("sysctl net.ipv4.conf.switch.promote_secondaries=1")
+        self.witness = Server(self, self.nodes.pop(), layout is not None) if device in WITH_WITNESS else None
+        self.has_ipmi = device in (IPMI, WITNESS_AND_IPMI)
         self.servers = [Server(self, node, layout is not None) for node in self.nodes]
         self.power_off_seconds = 0.0
-        self.device: Device | None = None  # None with IPMI
+        self.device: Device | None = None  # None with IPMI or a witness
         self.steppers: list[concurrent.futures.Future[None]] = []
+
+    @property
+    def witness_address(self) -> str:
+        """It is on the client's network."""
+        return f"{SERVICE_NETWORK if self.layout else rack.NETWORK}.1{self.witness.machine.number}"
+
+    def all_servers(self) -> dict[str, Server]:
+        """The nodes and any witness, by the names that a day has for its victims."""
+        return {server.name: server for server in self.servers} | ({WITNESS: self.witness} if self.witness else {})
 
     def answer(self, words: list[str]) -> str:
         server = next(each for each in self.servers if each.name == words[-1])
@@ -56,9 +70,9 @@ class Site(rack.Rack):
 
     def set_ipmi_power(self, server: Server, has_power: bool) -> None:
         """A device without power does not answer. Only IPMI and Redfish devices depend on their server's power."""
-        if not self.device:
+        if self.has_ipmi:
             self.hub.run(f"ip address {'add' if has_power else 'delete'} {ipmi.address_of(server.machine)}/24 dev switch")
-        elif self.device.shares_power:
+        elif self.device and self.device.shares_power:
             registry.set_reachable(self, self.device.address(server.machine.number), has_power)
 
     def holders(self) -> tuple[str, ...]:
@@ -91,8 +105,8 @@ class Site(rack.Rack):
             while not done.wait(STEP_SECONDS):
                 server.step()
 
-        with concurrent.futures.ThreadPoolExecutor(len(self.servers) + 1) as threads:
-            self.steppers = [threads.submit(keep_stepping, server) for server in self.servers]
+        with concurrent.futures.ThreadPoolExecutor(len(self.all_servers()) + 1) as threads:
+            self.steppers = [threads.submit(keep_stepping, server) for server in self.all_servers().values()]
             self.steppers.append(threads.submit(self.limit_processor_time, done))
             try:
                 yield
@@ -137,6 +151,11 @@ def install(work: pathlib.Path, name: str, packages: str, files: Sequence[pathli
     return roots.made(work, f"days-{name}", system, [packages.encode(), *(file.read_bytes() for file in files)], fill)
 
 
+def install_witness(work: pathlib.Path) -> Layers:
+    """The root of a witness, which has nothing of Systole."""
+    return install(work, WITNESS, "etcd-server")
+
+
 @contextlib.contextmanager
 def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers, layout: layouts.Layout | None = None,
              device: str = IPMI) -> Iterator[Site]:
@@ -148,21 +167,23 @@ def new_site(work: pathlib.Path, node_layers: Layers, hub_layers: Layers, layout
         stack.callback(roots.run, "umount", "--lazy", folder)
         (folder / "power").mkdir()
         copies = []
-        for name in (*layouts.node_names(layout), "hub"):
-            copy = roots.Root(folder, name, *(hub_layers if name == "hub" else node_layers))
+        others = ({WITNESS: install_witness(work)} if device in WITH_WITNESS else {}) | {"hub": hub_layers}
+        for name in (*layouts.node_names(layout), *others):
+            copy = roots.Root(folder, name, *others.get(name, node_layers))
             copies.append(copy.mount())
             roots.run("mount", "--bind", folder / "power", copy.file("/power"))
             copy.file("/var/www/html/index.html").write_text(name)
-            if layout:
+            layouts.show_process(copy)
+            if layout or device in WITH_WITNESS:
                 layouts.trim(copy)
-            if layout and name != "hub":
+            if layout and name not in others:
                 layouts.equip(copy, layout)
         copies[-1].run("systemctl mask corosync pacemaker nginx")
-        site = Site(stack.enter_context(founding.booted(copies)), layout)
+        site = Site(stack.enter_context(founding.booted(copies)), layout, device)
         stack.enter_context(site.running())
         stack.enter_context(site.power_switch(folder / "power/socket"))
-        if device == IPMI:
+        if site.has_ipmi:
             ipmi.start_devices(site)
-        else:
+        elif not site.witness:
             site.device = stack.enter_context(registry.started(device, site, SitePower(site)))
         yield site

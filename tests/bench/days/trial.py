@@ -4,7 +4,7 @@ import concurrent.futures
 import contextlib
 import itertools
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from tests.bench.days import client, health, outcome
 from tests.bench.days.managers import Manager, coordinator
@@ -50,11 +50,20 @@ def at_once(action: Callable[[str], object], nodes: Sequence[str]) -> None:
         list(threads.map(action, nodes))
 
 
+def end_faults(day: Day, faults: Mapping[str, contextlib.ExitStack]) -> None:
+    """Ends the fault on each victim that recovers, after its delay."""
+    def end(victim: str) -> None:
+        time.sleep(day.delays[victim])
+        faults[victim].close()
+
+    at_once(end, day.recovering)
+
+
 def wait_for_end(site: Site, day: Day, samples: Sequence[client.Sample]) -> None:
     """Returns when the site has come to rest with the client served or with both nodes off, or when the time is up."""
     began = time.monotonic()
     time.sleep(day.row.watch)
-    while time.monotonic() < began + day.row.patience:
+    while time.monotonic() < began + day.patience:
         is_at_rest = (time.monotonic() > site.changes()[-1].time + AFTERMATH_SECONDS
                       and not any(server.is_changing() for server in site.servers))
         is_served = outcome.steady_server(samples) is not None and len(site.holders()) == 1
@@ -84,7 +93,7 @@ def is_outage(samples: Sequence[client.Sample]) -> bool:
 
 def observe(site: Site, manager: Manager, day: Day) -> outcome.Observations:
     """Causes the fault on a prepared site. Its cause is gone when this returns."""
-    servers = {server.name: server for server in site.servers}
+    servers = site.all_servers()
     readers = manager.health_readers(site)
     with contextlib.ExitStack() as stack:
         faults = {node: stack.enter_context(contextlib.ExitStack()) for node in day.victims}
@@ -96,11 +105,11 @@ def observe(site: Site, manager: Manager, day: Day) -> outcome.Observations:
             if day.row.then:
                 stack.enter_context(day.row.then(site, servers[day.serving]))
             time.sleep(day.length or 0)
-            ended = time.monotonic() if day.recovering else None
-            at_once(lambda node: faults[node].close(), day.recovering)
+            ended = time.monotonic() + max(day.delays.values()) if day.recovering else None
+            end_faults(day, faults)
             wait_for_end(site, day, samples)
             if site.layout:
                 reject_stalled_host(samples)
             return outcome.Observations(began, [sample for sample in samples if sample.ended >= began], site.changes(began),
-                                        {node: server.state for node, server in servers.items()}, stopped_managers(site, manager),
+                                        {server.name: server.state for server in site.servers}, stopped_managers(site, manager),
                                         ended, first.process, readings if readers else None)

@@ -30,8 +30,8 @@ class Harm(enum.IntEnum):
 def harm(result: Result) -> Harm:
     """A day ends well if this is OK."""
     seen = result.outcome
-    found = {Harm.RESTARTED: seen.restarted_healthy, Harm.FENCED: seen.fenced_alive, Harm.PERSON: seen.needs_person,
-             Harm.TWO_HOLDERS: seen.two_holders}
+    found = {Harm.RESTARTED: seen.restarted_healthy, Harm.FENCED: seen.fenced_alive or seen.reset,
+             Harm.PERSON: seen.needs_person, Harm.TWO_HOLDERS: seen.two_holders}
     return max((kind for kind, evidence in found.items() if evidence), default=Harm.OK)
 
 

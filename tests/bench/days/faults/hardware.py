@@ -82,5 +82,6 @@ def isolation(_site: Site, server: Server) -> Iterator[None]:
 @contextlib.contextmanager
 def reboot(_site: Site, server: Server) -> Iterator[None]:
     """An administrator reboots the machine without telling the cluster."""
+    server.is_shutting_down = True
     server.machine.run("systemctl start --no-block --job-mode=replace-irreversibly reboot.target")
     yield

@@ -14,6 +14,7 @@ from tests.bench.days.site import Site
 from tests.harness import lab as labs
 
 MEMORY_MIB = 256
+REAL_TIME_MICROSECONDS = 20000  # of each second
 CAP_SYS_RESOURCE = 24
 
 
@@ -57,6 +58,10 @@ def limited(server: Server, limits: Mapping[str, int], daemons: list[int], rival
         undo.callback(processes.kill_started, server)
         for file, value in limits.items():
             (group.path / file).write_text(str(value))
+        # Where the kernel has this file, a group without such time refuses a real-time process, as the guard is.
+        real_time = group.path / "cpu.rt_runtime_us"
+        if real_time.exists() and any(map(processes.is_real_time, daemons)):
+            real_time.write_text(str(REAL_TIME_MICROSECONDS))
         move(daemons + rivals, group.path)
         processes.send(rivals, signal.SIGCONT)
         yield group

@@ -22,6 +22,13 @@ def status(pid: int, field: str) -> str:
         return ""
 
 
+def is_real_time(pid: int) -> bool:
+    """Whether the process exists and has a real-time priority."""
+    with contextlib.suppress(ProcessLookupError):
+        return os.sched_getparam(pid).sched_priority > 0
+    return False
+
+
 def find(group: pathlib.Path, *prefixes: str) -> list[int]:
     """The processes in and below a control group whose names begin with one of these words."""
     pids: list[int] = []
@@ -32,7 +39,7 @@ def find(group: pathlib.Path, *prefixes: str) -> list[int]:
 
 
 def manager(server: Server) -> list[int]:
-    """The daemons of the cluster manager."""
+    """The daemons of the cluster manager, including the witness's guard."""
     pids = find(server.machine.group, "pacemaker", "systole")
     verify(lambda: pids, f"{server.name} has a cluster manager", 0)
     return pids

@@ -10,8 +10,10 @@ from tests.lab import mirror_disks as disks
 from tests.lab import mirror_network as network
 from tests.lab.mirror_machines import Machine
 from tests.lab.mirror_site import DB, SECONDS, Site
+from tests.lab.witness import Witness
 
-Fault = Callable[[Site, Machine], contextlib.AbstractContextManager[None]]
+# A fault of several steps can yield what went wrong between them.
+Fault = Callable[[Site, Machine], contextlib.AbstractContextManager[list[str] | None]]
 
 # How long a split outlasts the return of the fence devices if nobody is fenced.
 FENCING_SECONDS = 90
@@ -30,7 +32,7 @@ def once(action: Callable[[Machine], None]) -> Fault:
 
 
 @contextlib.contextmanager
-def power_off(_site: Site, node: Machine) -> Iterator[None]:
+def power_off(_site: Site, node: Machine | Witness) -> Iterator[None]:
     """The machine goes off, and its fence device keeps answering."""
     node.kill()
     yield
@@ -72,6 +74,8 @@ def split_without_fencing(site: Site, node: Machine) -> Iterator[None]:
     with network.split(site.lab):
         with network.no_fence_device(node):
             yield
+        if not site.has_power_device:
+            return
         with contextlib.suppress(labs.LabError):
             labs.wait_until(lambda: len(site.fencings()) > before, FENCING_SECONDS, "a node is fenced", 0.5)
 

@@ -31,6 +31,8 @@ class Observations:  # pylint: disable=too-many-instance-attributes  # Each has 
     status: str | None = None
     needs_person: str | None = None
     notes: Sequence[tuple[float, str]] = ()
+    restarts: int | None = None
+    findings: Sequence[str] = ()
 
 
 def gaps(times: Iterable[float], period: Period) -> list[Period]:
@@ -65,7 +67,8 @@ def judge(seen: Observations, hung: Sequence[str] = ()) -> Outcome:
                    two_holders=two_writers(seen), served_by=seen.served_by, both_off=seen.both_off,
                    needs_person=seen.needs_person, falsely_healthy=health.falsely_healthy(periods, seen.readings),
                    lost_commits=seen.lost_commits, resumed_after=resumed - began if resumed < ended else None,
-                   failovers=seen.promotions, status=seen.status)
+                   failovers=seen.promotions, status=seen.status, restarts=seen.restarts, findings=list(seen.findings),
+                   reset=[change.node for change in seen.changes if change.is_reset])
 
 
 def has_failed(outcome: Outcome) -> bool:

@@ -10,7 +10,7 @@ from tests.bench.days.outcome import Outcome
 from tests.bench.days.results import Result
 
 COLUMNS = ("row", "days", "lost commits", report.FALSELY_HEALTHY, "lost, s", "resumed, s", "failovers", "fenced alive",
-           "two writers, s", "status", "person", "")
+           "reset", "two writers, s", "status", "person", "")
 
 
 def lost_commits(days: Sequence[Outcome]) -> str:
@@ -47,6 +47,7 @@ def cells(days: Sequence[Outcome]) -> list[object]:
     """The figures of one row."""
     return [len(days), lost_commits(days), report.most_falsely_healthy(days), report.spread([each.lost for each in days], 1),
             resumed(days), sum(each.failovers for each in days), sum(bool(each.fenced_alive) for each in days),
+            sum(bool(each.reset) for each in days),
             max(each.two_holders for each in days), ", ".join(sorted({each.status or "-" for each in days})),
             sum(bool(each.needs_person) for each in days), "**failed**" if any(map(outcomes.has_failed, days)) else ""]
 

@@ -14,6 +14,7 @@ from tests.bench.days.managers import Systole
 from tests.bench.days.mirror import faults, outcome, report, trial
 from tests.bench.days.rows import Day
 from tests.bench.days.runner import LOGS, SITE_ERRORS, workers
+from tests.bench.days.site import WITH_WITNESS, WITNESS_AND_IPMI
 from tests.harness import machines
 from tests.lab import image
 from tests.lab.mirror_site import SECOND, YES, Site
@@ -32,10 +33,15 @@ class Options:
     stage: pathlib.Path | None
     tolerate: str
     results_file: pathlib.Path | None
+    device: str
+    disks: pathlib.Path | None  # keeps the set-ups for later runs
 
     def new_site(self) -> Site:
         """A process has one site at a time."""
-        return Site.create(f"days-{os.getpid()}", self.made, self.stage)
+        site = Site.create(f"days-{os.getpid()}", self.made, self.stage)
+        if self.device in WITH_WITNESS:
+            site.add_witness(has_power_device=self.device == WITNESS_AND_IPMI)
+        return site
 
 
 @contextlib.contextmanager
@@ -143,11 +149,14 @@ def prepare_worker() -> None:
 
 
 def make_disks(options: Options, folder: pathlib.Path) -> None:
-    """Sets up a site and saves it."""
+    """Sets up a site and saves it, unless the folder has one."""
+    if (folder / "complete").exists():
+        return
     began = time.monotonic()
     with options.new_site() as site, logging(site, options.work, "mirror-set-up"):
         site.set_up(f"--tolerate {options.tolerate}")
         site.save(folder)
+    (folder / "complete").touch()
     print(f"The set-up of the mirror took {time.monotonic() - began:.0f} s.", flush=True)
 
 
@@ -156,6 +165,8 @@ def run_days(options: Options, days: Sequence[Day], jobs: int) -> tuple[list[sav
     (options.work / LOGS).mkdir(exist_ok=True)
     TAKEN.value = 0
     with tempfile.TemporaryDirectory(prefix="mirror-", dir=options.work) as folder, workers(jobs, prepare_worker) as pool:
-        pool.apply(make_disks, (options, pathlib.Path(folder)))
-        done = pool.map(Worker.run, [Worker(options, pathlib.Path(folder), divide(days))] * jobs, chunksize=1)
+        # The disks hold only the differences from one version of the image.
+        disks = pathlib.Path(options.disks or folder, f"{options.device}-{options.tolerate}-{options.made.disk.stat().st_mtime}")
+        pool.apply(make_disks, (options, disks))
+        done = pool.map(Worker.run, [Worker(options, disks, divide(days))] * jobs, chunksize=1)
     return [result for worker in done for result in worker.results], [error for worker in done for error in worker.errors]

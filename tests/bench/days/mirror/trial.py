@@ -5,13 +5,15 @@ import time
 from collections.abc import Callable, Sequence
 
 from tests.bench.days import health
-from tests.bench.days.mirror import faults, outcome, power_log
+from tests.bench.days.mirror import faults, outcome, power_log, witness_faults
 from tests.bench.days.mirror.person import Person
 from tests.bench.days.rows import Day
 from tests.bench.days.server import Change
-from tests.bench.days.trial import at_once
+from tests.bench.days.site import WITNESS
+from tests.bench.days.trial import at_once, end_faults
 from tests.harness import lab as labs
 from tests.lab.mirror_clients import Clients
+from tests.lab.mirror_machines import PROMOTION
 from tests.lab.mirror_site import DB, SECOND, SECONDS, Site
 
 POLL_SECONDS = 5
@@ -20,7 +22,7 @@ STEADY_SECONDS = 8
 AFTERMATH_SECONDS = 30
 # How long the cluster has for a repair, after the end of the fault or a person's command.
 REPAIR_SECONDS = 75
-PROMOTION = "role( Secondary -> Primary )"
+SPLITS = (faults.split, faults.split_without_fencing, witness_faults.wipe_and_split)
 
 
 def becomes_true(condition: Callable[[], object], seconds: float) -> bool:
@@ -37,6 +39,12 @@ class Trial:
         self.site, self.day, self.clients, self.changes = site, day, clients, changes
         self.person = Person(site)
         self.lost: set[str] = set()
+        self.findings: list[str] = []
+
+    def hit(self, victim: str, cause: contextlib.ExitStack) -> None:
+        """Causes the fault on a node or the witness, until the stack is closed."""
+        machine = self.site.witness if victim == WITNESS else self.site.lab.node(victim)
+        self.findings.extend(cause.enter_context(self.day.row.fault(self.site, machine)) or [])
 
     def is_served(self) -> bool:
         """Whether each mirror has a client that commits."""
@@ -80,7 +88,7 @@ class Trial:
         if row.ends_on_one:
             self.wait_for_boots()
         time.sleep(row.watch)
-        becomes_true(lambda: self.is_calm() or self.are_both_off(), row.patience - row.watch)
+        becomes_true(lambda: self.is_calm() or self.are_both_off(), self.day.patience - row.watch)
 
     def wait_for_copies(self) -> None:
         """Switches all nodes on, and waits until the mirrors are whole. The fault has ended."""
@@ -95,8 +103,14 @@ class Trial:
             if not becomes_true(lambda node=node: node.unshare_pid, 5):
                 self.person.reasons.append(f"{node.name} stays off")
                 node.start()
-        self.wait_for_boots()
-        if not becomes_true(is_repaired, min(REPAIR_SECONDS, self.day.row.patience)):
+        seen = None
+        # A node that the witness has fenced resets itself only when it meets its peer, and needs time for that boot too.
+        for _ in range(2):
+            if seen != len(self.changes):
+                seen = len(self.changes)
+                self.wait_for_boots()
+                becomes_true(is_repaired, min(REPAIR_SECONDS, self.day.row.patience))
+        if not is_repaired():
             becomes_true(lambda: not is_syncing(), SECONDS)
             self.get_help(is_repaired, "the mirror is not whole" if self.is_served() else "the client is not served")
 
@@ -107,11 +121,11 @@ class Trial:
             causes = {node: stack.enter_context(contextlib.ExitStack()) for node in day.victims}
             began = time.monotonic()
             self.person.notes.append((began, f"the fault begins at {time.strftime('%T', time.gmtime())} UTC"))
-            at_once(lambda node: causes[node].enter_context(day.row.fault(site, site.lab.node(node))), day.victims)
+            at_once(lambda node: self.hit(node, causes[node]), day.victims)
             in_effect = time.monotonic()
             time.sleep(day.length or 0)
             ending = time.monotonic()
-            at_once(lambda node: causes[node].close(), day.recovering)
+            end_faults(day, causes)
             ended = time.monotonic()
             self.wait_for_service()
             both_off = self.are_both_off()
@@ -126,9 +140,10 @@ class Trial:
             day=(began, time.monotonic()), fault_ended=ended, readings=readings, changes=self.changes,
             commits={each.mirror.name: [each.times(node.name) for node in site.nodes] for each in self.clients},
             lost_commits=self.count_lost(), promotions=self.promotions() - promotions,
-            apart=(in_effect, ending) if day.row.fault in (faults.split, faults.split_without_fencing) else None,
+            apart=(in_effect, ending) if day.row.fault in SPLITS else None,
             served_by=site.roles()[0].name if self.is_served() else None, both_off=both_off, status=status,
-            needs_person=self.person.summary(), notes=self.person.notes)
+            needs_person=self.person.summary(), notes=self.person.notes, findings=self.findings,
+            restarts=sum(each.restarts() for each in self.clients))
 
 
 def observe(site: Site, day: Day) -> outcome.Observations:
