@@ -4,12 +4,14 @@
 #include <set>
 
 #include "crmd/facts/fence_agents.h"
+#include "crmd/facts/witness_reports.h"
 #include "fencing/core/plan.h"
 #include "fencing/core/watchdog.h"
 #include "fencing/shell/cib_reader.h"
 #include "fencing/shell/standing.h"
 #include "lib/base/strings.h"
 #include "lib/cib/properties.h"
+#include "lib/cib/witness_scope.h"
 
 namespace systole::crmd::facts {
 namespace {
@@ -21,6 +23,15 @@ const Device& implicit_watchdog() {
     Device device;
     device.id = fencing::kWatchdogDevice;
     device.agent = fencing::kWatchdogAgent;
+    return device;
+  }();
+  return kDevice;
+}
+
+const Device& implicit_witness() {
+  static const Device kDevice = [] {
+    Device device;
+    device.id = kWitnessDevice;
     return device;
   }();
   return kDevice;
@@ -84,10 +95,40 @@ FenceRoutes::FenceRoutes(xml::Element cib, const std::vector<std::string>& nodes
   // The fencer ignores a malformed level too.
   for (const fencing::Level& level : fencers_.begin()->second.levels)
     (void)topology_.add(level).ok();
+  has_witness_ = fencers_.size() == 2 && cib::has_witness(cib);
+  if (!has_witness_) return;
+  guards_ = read_guard_states(cib);
+  for (const cib::UncoveredResource& each : cib::read_witness_scope(cib).uncovered)
+    uncovered_.push_back(each.id);
+}
+
+FenceRoutes::GuardStates FenceRoutes::read_guard_states(xml::Element cib) {
+  GuardStates states;
+  for (const auto& [node, report] : read_witness_reports(cib)) {
+    states.obstacles[node] =
+        report ? model::witness_obstacle(*report) : "it has not reported on the witness";
+    if (report && report->is_sole) states.sole = node;
+  }
+  return states;
+}
+
+std::string FenceRoutes::witness_refusal(const std::string& target,
+                                         const Situation& situation) const {
+  if (!has_witness_ || !fencers_.contains(target)) return {};
+  const std::string& first = fencers_.begin()->first;
+  const std::string& peer = first == target ? fencers_.rbegin()->first : first;
+  const auto found = guards_.obstacles.find(peer);
+  if (!situation.with_faults || found == guards_.obstacles.end()) return {};
+  // A guard learns only with its next question that the other node has become sole.
+  const std::string reason = found->second.empty() && is_sole(target)
+                                 ? model::witness_obstacle({.is_barred = true})
+                                 : found->second;
+  return reason.empty() ? "" : base::cat(peer, " may not go on alone, because ", reason);
 }
 
 bool FenceRoutes::has_faults_of(xml::Element cib) const {
-  return faults_ == fencing::read_faults(cib);
+  return faults_ == fencing::read_faults(cib) &&
+         (!has_witness_ || guards_ == read_guard_states(cib));
 }
 
 std::vector<fencing::Level> FenceRoutes::levels(const std::string& target) const {
@@ -180,6 +221,14 @@ std::vector<FenceRoute> FenceRoutes::planned_routes(const std::string& target,
 
 std::vector<FenceRoute> FenceRoutes::routes(const std::string& target,
                                             const Situation& situation) const {
+  if (!witness_refusal(target, situation).empty()) return {};
+  std::vector<FenceRoute> found = device_routes(target, situation);
+  if (witness_suffices() && fencers_.contains(target)) found.push_back({&implicit_witness()});
+  return found;
+}
+
+std::vector<FenceRoute> FenceRoutes::device_routes(const std::string& target,
+                                                   const Situation& situation) const {
   std::vector<FenceRoute> found = planned_routes(target, situation);
   std::erase_if(found, only_pings);
   return found;
@@ -224,6 +273,7 @@ std::vector<std::vector<std::string>> FenceRoutes::configured_routes(
 }
 
 std::string FenceRoutes::obstacle(const std::string& target, const Situation& situation) const {
+  if (std::string reason = witness_refusal(target, situation); !reason.empty()) return reason;
   std::map<std::string, std::string> refusals;
   for (const auto& [node, fencer] : fencers_) {
     for (const Device* device : guards(fencer, target)) {
@@ -243,7 +293,10 @@ std::string FenceRoutes::obstacle(const std::string& target, const Situation& si
     if (reason.empty()) reason = base::cat("no remaining node may use device ", *id, " for it");
   }
   reasons.erase(std::unique(reasons.begin(), reasons.end()), reasons.end());
-  return reasons.empty() ? "no fence device guards it" : base::join(reasons, ", and ");
+  if (reasons.empty()) reasons.emplace_back("no fence device guards it");
+  if (!uncovered_.empty() && fencers_.contains(target))
+    reasons.push_back(base::cat("the witness does not cover ", base::join(uncovered_, ", ")));
+  return base::join(reasons, ", and ");
 }
 
 std::string pulled_plug_text(const std::vector<std::string>& nodes) {

@@ -31,6 +31,9 @@ enum class Watchdog : std::uint8_t {
   kNotFollowing,  ///< SBD_PACEMAKER is off, so sbd does not follow the cluster's state
 };
 
+/// The id of the device that stands for the witness in a route. No resource can have it.
+inline constexpr std::string_view kWitnessDevice = "the witness";
+
 /// The circumstances of a fencing.
 struct Situation {
   const std::vector<std::string>* executors = nullptr;  ///< null: all nodes but the target
@@ -71,6 +74,15 @@ class FenceRoutes {
   /// What the fencer of each cluster node reads from the CIB, by node name.
   const std::map<std::string, fencing::Configuration>& fencers() const { return fencers_; }
   Watchdog watchdog() const { return watchdog_; }
+  /// Whether a witness decides which of the two nodes goes on. They take no turns then.
+  bool has_witness() const { return has_witness_; }
+  /// Whether the witness also fences by itself, because it covers every resource.
+  bool witness_suffices() const { return has_witness_ && uncovered_.empty(); }
+  /// Whether the witness has let `node` go on alone already, so that it needs no further answer.
+  bool is_sole(const std::string& node) const { return node == guards_.sole; }
+  /// Why the witness would not let the peer of `target` go on; empty if it would, or if there is
+  /// no witness. No device is used without that permission.
+  std::string witness_refusal(const std::string& target, const Situation& situation) const;
   /// The configured length of a turn in a split of two nodes; zero if they take none.
   base::Milliseconds turn() const {
     return fencers_.size() == 2 ? fencers_.begin()->second.turn : base::Milliseconds();
@@ -90,8 +102,12 @@ class FenceRoutes {
   std::vector<std::pair<std::string, const fencing::Device*>> offers(
       const std::string& target, const Situation& situation = {}) const;
   /// In the order in which they are tried. Empty if `target` cannot be fenced. Routes that cannot
-  /// stop a running node are left out: those with kdump, and those with only a ping.
+  /// stop a running node are left out: those with kdump, and those with only a ping. A witness
+  /// that suffices is the last route; offers() and configured_routes() never have it.
   std::vector<FenceRoute> routes(const std::string& target, const Situation& situation = {}) const;
+  /// The same as if there were no witness.
+  std::vector<FenceRoute> device_routes(const std::string& target,
+                                        const Situation& situation = {}) const;
   /// Why routes() is empty.
   std::string obstacle(const std::string& target, const Situation& situation) const;
   /// The ping that the fencer can take for the fencing of `target` before it has tried a working
@@ -107,6 +123,15 @@ class FenceRoutes {
   std::vector<std::vector<std::string>> configured_routes(const std::string& target) const;
 
  private:
+  /// What the witness's guards on the online nodes report.
+  struct GuardStates {
+    std::map<std::string, std::string> obstacles;  ///< why a node cannot go on alone, by its name
+    std::string sole;
+
+    bool operator==(const GuardStates&) const = default;
+  };
+
+  static GuardStates read_guard_states(xml::Element cib);
   std::vector<FenceRoute> planned_routes(const std::string& target,
                                          const Situation& situation) const;
   FenceRoute guards(const fencing::Configuration& fencer, const std::string& target) const;
@@ -119,6 +144,9 @@ class FenceRoutes {
   fencing::Topology topology_;
   std::vector<fencing::DeviceFault> faults_;
   Watchdog watchdog_ = Watchdog::kOff;
+  bool has_witness_ = false;
+  std::vector<std::string> uncovered_;  ///< the resources that the witness does not cover
+  GuardStates guards_;
 };
 
 /// A sentence about the nodes for which FenceRoutes::needs_own_power() holds.

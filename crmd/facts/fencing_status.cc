@@ -73,7 +73,8 @@ void add_fencing_status(const policy::Status& status, xml::Element cib,
     }
   }
   add_fence_obstacles(find_obstacles(status, fencing, online, failure_now(corosync)), view);
-  view.cluster.takes_turns = fencing.turn().count() > 0 && (!corosync || uses_two_node(*corosync));
+  view.cluster.takes_turns = !fencing.has_witness() && fencing.turn().count() > 0 &&
+                             (!corosync || uses_two_node(*corosync));
   if (view.cluster.takes_turns) explain_turns(cib, view);
   if (online.size() == 2)
     view.cluster.split_winner = split_winner(fencing::read_contenders(cib), fencing, corosync);

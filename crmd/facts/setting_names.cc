@@ -45,7 +45,7 @@ const Names& resource_meta_names() {
       "is-managed maintenance master-max master-node-max migration-threshold multiple-active "
       "notify ordered priority promotable promoted-max promoted-node-max provides remote-addr "
       "remote-allow-migrate remote-connect-timeout remote-node remote-port requires "
-      "resource-stickiness restart-type stateless target-role");
+      "resource-stickiness restart-type stateless target-role writes-only-to-mirror");
   return kNames;
 }
 

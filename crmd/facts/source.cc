@@ -7,6 +7,7 @@
 
 #include "crmd/facts/daemons.h"
 #include "crmd/facts/fencing_status.h"
+#include "crmd/facts/witness_reports.h"
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
 #include "lib/cib/storage_notices.h"
@@ -263,6 +264,7 @@ policy::view::View status_view(const policy::Plan& plan, xml::Element cib, bool 
   } else {
     add_fencing_status(*plan.status, cib, corosync, view);
   }
+  add_witness_status(cib, view);
   return view;
 }
 

@@ -44,6 +44,7 @@ constexpr ValueSpec kResourceMetaSpecs[] = {
     {"promotable", Type::kBoolean, kAsFalse},
     {"remote-allow-migrate", Type::kBoolean, kAsFalse},
     {"stateless", Type::kBoolean, kAsFalse},
+    {"writes-only-to-mirror", Type::kBoolean, kAsFalse},
     {"remote-connect-timeout", Type::kTimeout, "the default of 20s is used"},
     {"clone-max", Type::kCount, kAsZero},
     {"clone-min", Type::kCount, kAsZero},

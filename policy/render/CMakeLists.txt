@@ -29,6 +29,7 @@ systole_library(policy_render_view
     view_messages.cc
     view_names.cc
     view_text.cc
+    witness_messages.cc
   DEPS policy_view policy_render lib_cli_command lib_model lib_base
 )
 

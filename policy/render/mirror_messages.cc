@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "lib/base/strings.h"
+#include "policy/render/witness_messages.h"
 
 namespace systole::policy::render {
 namespace {
@@ -83,12 +84,16 @@ std::string wait_advice(const view::View& view, const std::string& peer) {
       (node->state == view::NodeState::kOnline || node->state == view::NodeState::kPending)) {
     return base::cat("repair the mirror's network, or run systole fence node ", peer);
   }
+  if (view::uses_witness(view)) return witness_override(view, peer);
   return base::cat(
       "power ", peer, " off and only then run ",
       view.cluster.quorate ? "systole fence confirm " + peer : "systole cluster unblock --confirm");
 }
 
-std::string consent_advice(const view::MirrorCopy& copy, const std::string& peer) {
+std::string consent_advice(const view::View& view, const view::MirrorCopy& copy,
+                           const std::string& peer) {
+  if (view::uses_witness(view) && copy.state != "outdated")
+    return base::cat("bring the copy on ", peer, " back, or ", witness_override(view, peer));
   return base::cat("bring the copy on ", peer,
                    " back; to go on without it, run systole cluster unblock",
                    copy.state == "outdated" ? " --force" : "", " on ", copy.node,
@@ -144,7 +149,7 @@ std::string mirror_message(const view::View& view, const view::MirrorCopy& copy,
     case kMirrorNeedsConsent:
       return cat("The copy of the mirror ", place,
                  " is intact, but is not promoted because it may lack writes (",
-                 consent_advice(copy, report.peer), ")");
+                 consent_advice(view, copy, report.peer), ")");
     case kMirrorSplitBrain:
       return cat("The mirror ", copy.mirror,
                  " has a split brain: both copies have writes of their own (",

@@ -8,6 +8,7 @@
 #include "policy/render/service_messages.h"
 #include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
+#include "policy/render/witness_messages.h"
 
 namespace systole::policy::render {
 namespace {
@@ -217,6 +218,31 @@ Json json_object(const view::Ticket& ticket) {
   return {{"id", ticket.id}, {"granted", ticket.granted}, {"standby", ticket.standby}};
 }
 
+Json json_object(const std::string& node, const model::WitnessReport& report) {
+  return {{"node", node},
+          {"id", cli::or_null(report.id)},
+          {"trouble", cli::or_null(report.trouble)},
+          {"holder", cli::or_null(report.holder)},
+          {"sole", report.is_sole},
+          {"barred", report.is_barred},
+          {"held", report.is_held},
+          {"hears_peer", report.hears_peer},
+          {"obstacle", cli::or_null(model::witness_obstacle(report))}};
+}
+
+Json json_object(const view::View& view, const view::Witness& witness) {
+  Json reports = Json::array();
+  for (const auto& [node, report] : witness.reports) reports.push_back(json_object(node, report));
+  const auto describe = [](const view::Witness::Uncovered& each) {
+    return Json{{"resource", each.resource}, {"reason", each.reason}};
+  };
+  return {{"urls", witness.urls},
+          {"message", cli::or_null(witness_summary(view))},
+          {"expires", json_value(view::first_expiry(witness))},
+          {"reports", reports},
+          {"uncovered", cli::json_array(witness.uncovered, describe)}};
+}
+
 /// `context` is the view, for items that refer to other parts of it.
 template <typename T, typename... Context>
 Json json_objects(const std::vector<T>& items, const Context&... context) {
@@ -242,6 +268,7 @@ std::string view_json(const view::View& view) {
   document["tickets"] = json_objects(view.tickets);
   document["mirror_copies"] = json_objects(view.mirror_copies);
   document["services"] = json_objects(view.services, view);
+  document["witness"] = view.cluster.witness ? json_object(view, *view.cluster.witness) : Json();
   return cli::json_text(document);
 }
 

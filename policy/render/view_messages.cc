@@ -7,6 +7,7 @@
 #include "policy/render/mirror_messages.h"
 #include "policy/render/times.h"
 #include "policy/render/view_names.h"
+#include "policy/render/witness_messages.h"
 #include "policy/view/without_fencing.h"
 
 namespace systole::policy::render {
@@ -94,11 +95,20 @@ std::string clock_message(const model::ClockOffset& clock) {
                    " (check the time synchronization)");
 }
 
-std::string fencing_message(const view::FailedFencing& failure) {
+bool is_fenced_by_witness(const view::View& view, const std::string& name) {
+  const auto node = std::ranges::find(view.nodes, name, &view::Node::name);
+  return view::uses_witness(view) && node != view.nodes.end() && node->kind == NodeKind::kCluster;
+}
+
+std::string fencing_message(const view::View& view, const view::FailedFencing& failure) {
   const std::string reason = failure.reason.empty() ? "" : ": " + failure.reason;
   if (failure.action == "on") {
     return base::cat("Unfencing of ", failure.node, " failed", reason,
                      " (repair the fence device; systole fence-test tries it)");
+  }
+  if (is_fenced_by_witness(view, failure.node)) {
+    return base::cat("Fencing of ", failure.node, " failed", reason, " (remove the cause, or ",
+                     witness_override(view, failure.node), ")");
   }
   return base::cat("Fencing of ", failure.node, " failed", reason,
                    " (repair the fence device, or power the node off and only then run "
@@ -208,6 +218,15 @@ bool needs_quorum(const view::View& view) {
   return view.cluster.no_quorum_policy != NoQuorumPolicy::kIgnore && !serves_without_fencing(view);
 }
 
+std::string lone_boot_text(const view::View& view, const std::string& lost) {
+  const std::string reason = why_witness_waits(view, lost);
+  if (reason.empty())
+    return base::cat("It waits 60 s for ", lost,
+                     ", and then asks the witness and goes on by itself");
+  return base::cat("It waits for ", lost, ": ", reason, " (start ", lost, ", or ",
+                   witness_override(view, lost), ")");
+}
+
 std::string no_quorum_message(const view::View& view) {
   std::string text =
       "This partition has no quorum; other nodes may have a different view of the cluster";
@@ -218,6 +237,8 @@ std::string no_quorum_message(const view::View& view) {
         node.state == view::NodeState::kOffline || node.state == view::NodeState::kUnclean;
     if (is_absent && node.kind == NodeKind::kCluster) absent.push_back(node.name);
   }
+  if (view::uses_witness(view) && absent.size() == 1)
+    return base::cat(text, ". ", lone_boot_text(view, absent.front()));
   return base::cat(
       text, ". It waits for ", absent.empty() ? "more nodes" : base::join(absent, ", "),
       " (to fence the absent nodes and go on without them, run systole cluster unblock)");
@@ -283,6 +304,7 @@ bool waits_for_person(const view::View& view, const view::Problem& problem) {
     case ProblemKind::kMirrorWritesWait:
     case ProblemKind::kMirrorNeedsConsent:
     case ProblemKind::kMirrorSplitBrain:
+    case ProblemKind::kNodeHeld:
     case ProblemKind::kNodePending:
     case ProblemKind::kResourceBlocked:
     case ProblemKind::kThresholdReached:
@@ -295,6 +317,10 @@ bool waits_for_person(const view::View& view, const view::Problem& problem) {
 std::string unclean_message(const view::View& view, const view::Problem& problem) {
   const view::Node& node = view.nodes[problem.subject];
   if (!waits_for_person(view, problem)) return node_message(node, problem.kind);
+  if (is_fenced_by_witness(view, node.name) && node.fence_obstacle) {
+    return base::cat(node_message(node, problem.kind), ": ", why_witness_waits(view, node.name),
+                     " (bring ", node.name, " back, or ", witness_override(view, node.name), ")");
+  }
   return base::cat(node_message(node, problem.kind),
                    " (power the node off and only then run systole fence confirm ", node.name, ")");
 }
@@ -302,6 +328,7 @@ std::string unclean_message(const view::View& view, const view::Problem& problem
 }  // namespace
 
 std::string problem_message(const view::View& view, const view::Problem& problem) {
+  if (view::is_witness_problem(problem.kind)) return witness_message(view, problem);
   switch (problem.kind) {
     case ProblemKind::kNoQuorum:
       return no_quorum_message(view);
@@ -327,7 +354,7 @@ std::string problem_message(const view::View& view, const view::Problem& problem
     case ProblemKind::kThresholdReached:
       return threshold_message(view.fail_counts[problem.subject]);
     case ProblemKind::kFencingFailed:
-      return fencing_message(view.failed_fencings[problem.subject]);
+      return fencing_message(view, view.failed_fencings[problem.subject]);
     case ProblemKind::kNodeUnclean:
       return unclean_message(view, problem);
     case ProblemKind::kInterlockRefusal:
@@ -387,6 +414,7 @@ std::string version_message(const view::Cluster& cluster) {
 }
 
 std::string_view obstacle_text(view::Obstacle obstacle) {
+  if (obstacle == view::Obstacle::kHeld) return "its node is held";
   return obstacle == view::Obstacle::kWritesWait ? "writes wait" : "no working real server";
 }
 

@@ -178,6 +178,26 @@ std::string_view name_of(view::ProblemKind kind) {
       return "stray_unit";
     case view::ProblemKind::kAwaitsRepair:
       return "awaits_repair";
+    case view::ProblemKind::kNodeHeld:
+      return "node_held";
+    case view::ProblemKind::kWitnessTrouble:
+      return "witness_trouble";
+    case view::ProblemKind::kWitnessNoReport:
+      return "witness_no_report";
+    case view::ProblemKind::kWitnessDiffers:
+      return "witness_differs";
+    case view::ProblemKind::kWitnessUnused:
+      return "witness_unused";
+    case view::ProblemKind::kWitnessNodeCount:
+      return "witness_node_count";
+    case view::ProblemKind::kWitnessPeerUnheard:
+      return "witness_peer_unheard";
+    case view::ProblemKind::kWitnessExpiring:
+      return "witness_expiring";
+    case view::ProblemKind::kWitnessOneSided:
+      return "witness_one_sided";
+    case view::ProblemKind::kWitnessUncovered:
+      return "witness_uncovered";
   }
   return {};
 }

@@ -12,6 +12,7 @@
 #include "policy/render/service_messages.h"
 #include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
+#include "policy/render/witness_messages.h"
 #include "policy/view/without_fencing.h"
 
 namespace systole::policy::render {
@@ -51,11 +52,23 @@ std::string version_text(const view::Cluster& cluster, const cli::Terminal& term
   return terminal.paint(Tone::kWarning, message) + "\n";
 }
 
-std::string split_text(const view::Cluster& cluster) {
+std::string witness_text(const view::View& view) {
+  const std::string summary = witness_summary(view);
+  return summary.empty() ? "" : base::printable(summary) + ".\n";
+}
+
+std::string_view split_condition(const view::View& view) {
+  if (view::uses_witness(view))
+    return view::sole_node(*view.cluster.witness).empty() ? " if it reaches the witness" : "";
+  return view.cluster.takes_turns ? " unless its service network is down"
+                                  : " if it reaches the quorum device";
+}
+
+std::string split_text(const view::View& view) {
+  const view::Cluster& cluster = view.cluster;
   if (!cluster.split_winner) return {};
-  return base::cat("If the nodes lose contact, ", base::printable(*cluster.split_winner),
-                   cluster.takes_turns ? " wins unless its service network is down.\n"
-                                       : " wins if it reaches the quorum device.\n");
+  return base::cat("If the nodes lose contact, ", base::printable(*cluster.split_winner), " wins",
+                   split_condition(view), ".\n");
 }
 
 std::string problems_text(const view::View& view, const cli::Terminal& terminal) {
@@ -106,6 +119,10 @@ std::string next_actions_text(const view::View& view) {
   return text;
 }
 
+std::string_view state_text(const view::Resource& resource) {
+  return resource.obstacle == view::Obstacle::kHeld ? "held" : name_of(resource.state);
+}
+
 /// Scripts find a resource's line by its first word, so these rows do not begin with the name.
 /// They also avoid the word "healthy", which scripts look for in the headline.
 std::vector<Row> service_table(const view::View& view) {
@@ -122,7 +139,7 @@ std::vector<Row> service_table(const view::View& view) {
                                   : base::join(top.nodes, ", ");
     rows.push_back({{health, tone_of(service.health)},
                     service.name,
-                    name_of(top.state),
+                    state_text(top),
                     or_dash(nodes),
                     or_dash(base::join(service.addresses, ", ")),
                     or_dash(mirror_summary(view, service)),
@@ -184,7 +201,7 @@ std::vector<Row> resource_table(const view::View& view) {
                             resource.state == view::ResourceState::kRunning;
     rows.push_back({std::string(2 * depths.back(), ' ') + resource.id,
                     resource.agent.value_or(std::string(name_of(resource.kind))),
-                    {shows_role ? name_of(resource.role) : name_of(resource.state),
+                    {shows_role ? name_of(resource.role) : state_text(resource),
                      resource.should_run() ? tone_of(resource.health) : Tone::kPlain},
                     resource.agent ? base::join(resource.nodes, ", ") : "",
                     resource_notes(view, resource)});
@@ -246,8 +263,8 @@ std::vector<Row> ticket_table(const view::View& view) {
 
 std::string view_text(const view::View& view, const cli::Terminal& terminal) {
   return base::cat(
-      headline(view, terminal), version_text(view.cluster, terminal), split_text(view.cluster),
-      overview_text(view, terminal), section_text(resource_table(view), terminal),
+      headline(view, terminal), version_text(view.cluster, terminal), witness_text(view),
+      split_text(view), overview_text(view, terminal), section_text(resource_table(view), terminal),
       section_text(node_table(view), terminal), section_text(mirror_table(view), terminal),
       section_text(ticket_table(view), terminal));
 }

@@ -2,6 +2,7 @@
 #include <string>
 
 #include "lib/base/strings.h"
+#include "lib/model/witness.h"
 #include "policy/status/build.h"
 #include "policy/status/copies.h"
 #include "policy/status/health_checks.h"
@@ -15,6 +16,13 @@ namespace {
 
 using model::ResourceKind;
 using model::Text;
+
+bool has_witness(const model::Snapshot& snapshot) {
+  return std::ranges::any_of(snapshot.cluster_properties, [](const model::AttributeSet& set) {
+    const Text* urls = model::find_value(set.values, model::kWitnessProperty);
+    return urls != nullptr && !urls->empty();
+  });
+}
 
 /// Meta-attributes, nearest first: the element's own attributes and blocks, those that the
 /// configuration writes in what is around it, the defaults, and last what was worked out for its
@@ -329,7 +337,7 @@ RscId add_clone_instance(Status& status, RscId clone) {
 }
 
 void read_resources(Status& status) {
-  status.fencing_possible = status.options.have_watchdog;
+  status.fencing_possible = status.options.have_watchdog || has_witness(*status.snapshot);
   find_unfencing(status);
   read_implied_nodes(status);
   const std::size_t guests = status.implied->size();

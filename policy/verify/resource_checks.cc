@@ -123,7 +123,7 @@ void check_fencing_devices(const Subject& subject) {
     return rsc.agent.standard == "stonith";
   });
   const ClusterOptions& options = subject.status.options;
-  if (has_device || !options.fencing_enabled || options.have_watchdog) return;
+  if (has_device || !options.fencing_enabled || subject.status.fencing_possible) return;
   if (has_only_stateless_services(subject.status)) return;
   subject.problems.error("Resource start-up disabled since no STONITH resources have been defined");
   subject.problems.error(

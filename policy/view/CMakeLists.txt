@@ -13,5 +13,6 @@ systole_core_library(policy_view
     services.cc
     standbys.cc
     warnings.cc
+    witness.cc
   DEPS policy_core lib_model lib_base
 )

@@ -9,6 +9,7 @@
 #include "policy/status/stateless.h"
 #include "policy/view/last_drill.h"
 #include "policy/view/parts.h"
+#include "policy/view/witness.h"
 
 namespace systole::policy::view {
 namespace {
@@ -198,6 +199,11 @@ void add_fence_obstacles(const std::map<std::string, std::string>& obstacles, Vi
     node.fence_obstacle = found->second;
   }
   if (!obstacles.empty()) judge(view);
+}
+
+void add_witness(Witness witness, View& view) {
+  view.cluster.witness = std::make_shared<const Witness>(std::move(witness));
+  judge(view);
 }
 
 void mark_as_partial(View& view) {

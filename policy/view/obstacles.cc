@@ -1,4 +1,4 @@
-// Services that run, but that a mirror or a director keeps from serving.
+// Services that run, but that a mirror, a director or the witness keeps from serving.
 
 #include <algorithm>
 #include <set>
@@ -6,8 +6,10 @@
 #include "lib/base/strings.h"
 #include "lib/model/agent_traits.h"
 #include "lib/model/balancer_report.h"
+#include "lib/model/witness.h"
 #include "policy/placement/placement.h"
 #include "policy/status/queries.h"
+#include "policy/view/leases.h"
 #include "policy/view/parts.h"
 
 namespace systole::policy::view {
@@ -96,6 +98,21 @@ void mark_users_of_director(const Plan& plan, const std::string& name, RscId id,
   }
 }
 
+void mark_held_services(const Status& status, View& view) {
+  NameSet nodes;
+  for (const policy::Node& node : status.nodes) {
+    const auto report =
+        model::parse_witness_report(node.attributes.value_or(model::kWitnessAttribute, ""));
+    if (node.online && report && report->is_held) nodes.emplace(node.name);
+  }
+  if (nodes.empty()) return;
+  NameSet services;
+  for (const Service& service : view.services) {
+    if (needs_lease(status, service.name)) services.insert(service.name);
+  }
+  obstruct(services, nodes, Obstacle::kHeld, view);
+}
+
 }  // namespace
 
 void mark_obstacles(const Plan& plan, View& view) {
@@ -105,6 +122,7 @@ void mark_obstacles(const Plan& plan, View& view) {
   for (const auto& [name, id] : primitives_with_role(*plan.status, model::AgentRole::kDirector)) {
     mark_users_of_director(plan, name, id, view);
   }
+  mark_held_services(*plan.status, view);
 }
 
 }  // namespace systole::policy::view

@@ -49,6 +49,8 @@ bool blocks_writes(const MirrorCopy& copy);
 bool is_mirror_problem(ProblemKind kind);
 void add_mirror_problems(const View& view, std::vector<Problem>& problems);
 
+void add_witness_problems(const View& view, std::vector<Problem>& problems);
+
 /// Sets Resource::obstacle and View::unserved_directors. `view` has its nodes, resources and
 /// copies.
 void mark_obstacles(const Plan& plan, View& view);

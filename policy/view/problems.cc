@@ -150,11 +150,25 @@ void add_failure_problems(const View& view, std::vector<Problem>& problems) {
   }
 }
 
+/// These problems of the witness already say why a node could not be fenced, and what to do.
+void drop_consequences_of_witness(const View& view, std::vector<Problem>& problems) {
+  using enum ProblemKind;
+  const auto explains = [](const Problem& each) {
+    return each.kind == kWitnessTrouble || each.kind == kWitnessNoReport ||
+           each.kind == kWitnessOneSided || each.kind == kWitnessUncovered;
+  };
+  if (std::ranges::none_of(problems, explains)) return;
+  std::erase_if(problems, [&](const Problem& each) {
+    return each.kind == kNodeNotFenceable && view.nodes[each.subject].kind == NodeKind::kCluster;
+  });
+}
+
 }  // namespace
 
 std::vector<Problem> find_problems(const View& view) {
   std::vector<Problem> problems;
   add_cluster_problems(view.cluster, problems);
+  add_witness_problems(view, problems);
   add_fencing_problems(view, problems);
   add_refusal_problems(view, problems);
   for (std::size_t i = 0; i < view.nodes.size(); ++i) add_node_problems(view, i, problems);
@@ -163,6 +177,7 @@ std::vector<Problem> find_problems(const View& view) {
   add_director_problems(view, problems);
   for (std::size_t i = 0; i < view.resources.size(); ++i) add_resource_problems(view, i, problems);
   add_failure_problems(view, problems);
+  drop_consequences_of_witness(view, problems);
   std::ranges::stable_sort(problems, std::greater(), &Problem::severity);
   return problems;
 }

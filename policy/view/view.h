@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -40,6 +41,8 @@ struct Drill {
   std::string summary{};
 };
 
+struct Witness;  // policy/view/witness.h
+
 struct Cluster {
   std::optional<std::string> name;
   std::optional<std::string> dc;  ///< the name of the DC; absent while none is elected
@@ -53,11 +56,12 @@ struct Cluster {
   /// The names of the online cluster nodes by their version of Systole, which is empty for a
   /// release before 0.3. The map is empty if no node announces a version.
   std::map<std::string, std::vector<std::string>> versions;
-  /// Which of two online nodes would fence the other if they lost contact. Absent unless turns or a
-  /// quorum device decide that.
+  /// Which of two online nodes would fence the other if they lost contact. Absent unless turns, a
+  /// witness or a quorum device decide that.
   std::optional<std::string> split_winner;
   bool takes_turns = false;
   std::optional<Drill> last_drill;
+  std::shared_ptr<const Witness> witness;  ///< null unless add_witness() has found one
 };
 
 enum class NodeState : std::uint8_t {
@@ -124,6 +128,7 @@ enum class StopReason : std::uint8_t {
 enum class Obstacle : std::uint8_t {
   kWritesWait,    ///< its mirror completes no write
   kNoRealServer,  ///< its director has no working real server
+  kHeld,          ///< neither the witness nor the other node lets its node serve
 };
 
 /// The instances of a clone, or the replicas of a bundle.
@@ -330,6 +335,16 @@ enum class ProblemKind : std::uint8_t {
   kStrayUnit,
   kAwaitsRepair,
   kNodeNotFenceable,
+  kNodeHeld,
+  kWitnessTrouble,
+  kWitnessNoReport,
+  kWitnessDiffers,
+  kWitnessUnused,
+  kWitnessNodeCount,
+  kWitnessPeerUnheard,
+  kWitnessExpiring,
+  kWitnessOneSided,
+  kWitnessUncovered,
 };
 
 /// One reason why the cluster is not healthy.

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "crmd/facts/fence_routes.h"
+#include "lib/model/witness.h"
+#include "lib/xml/element.h"
+#include "policy/view/view.h"
+
+namespace systole::crmd::facts {
+
+/// An entry for each online cluster node, by its name. It is empty if the node has published no
+/// report that this release can read.
+std::map<std::string, std::optional<model::WitnessReport>> read_witness_reports(xml::Element cib);
+
+/// Whether a power device or sbd is configured for each cluster node.
+bool has_devices_beside_witness(const FenceRoutes& fencing);
+
+/// Adds the witness to a view of `cib`, if the cluster property or a node's report shows one.
+void add_witness_status(xml::Element cib, policy::view::View& view);
+
+}  // namespace systole::crmd::facts
