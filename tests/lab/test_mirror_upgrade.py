@@ -38,6 +38,8 @@ class Upgrade(MirrorTest):
         self.systole(self.standby, f"mirror convert db {YES}", "upgrade Systole there first", code=1)
         self.upgrade(self.primary)
         node = self.site.roles()[0]
+        # Release 0.4 gave its units no guards, so the first repetition adds them.
+        self.systole(node, DB.add_command.removeprefix("systole "), "0 changes, 0 actions")
         self.systole(node, DB.add_command.removeprefix("systole "), "No changes")
         self.systole(node, "config show --services", "mirror: /dev/")
         self.systole(node, "config show --services | systole plan --prune -", "No changes")
