@@ -7,7 +7,6 @@ systole_core_library(crmd_supervisor_core
 systole_library(crmd_supervisor
   SOURCES
     child_command.cc
-    node_reset.cc
     process_finder.cc
     protocol.cc
     recorder_keeper.cc

@@ -4,7 +4,6 @@
 
 #include <string_view>
 
-#include "crmd/supervisor/node_reset.h"
 #include "crmd/supervisor/process_finder.h"
 #include "crmd/supervisor/recorder_keeper.h"
 #include "crmd/supervisor/reset_guard.h"
@@ -21,6 +20,7 @@
 #include "lib/daemon/activity_marker.h"
 #include "lib/daemon/environment.h"
 #include "lib/daemon/history_setting.h"
+#include "lib/daemon/node_reset.h"
 #include "lib/daemon/process_setup.h"
 #include "lib/ipc/endpoints.h"
 #include "lib/process/descriptor_limit.h"
@@ -139,7 +139,7 @@ base::Result<void> protect_corosync() {
 
 /// A daemon demands it. Does not return.
 void reset_on_demand(std::string_view reason) {
-  reset_node(panic_action_from_environment(), reason);
+  daemon::reset_node(daemon::panic_action_from_environment(), reason);
   log(LogLevel::kCritical, "cannot reset this node, ending instead: ", reason);
   _exit(static_cast<int>(base::EndCode::kPanic));
 }

@@ -8,7 +8,6 @@
 #include <cerrno>
 #include <cstring>
 
-#include "crmd/supervisor/node_reset.h"
 #include "crmd/supervisor/process_finder.h"
 #include "crmd/supervisor/sbd_watcher.h"
 #include "lib/base/end_code.h"
@@ -18,6 +17,7 @@
 #include "lib/daemon/demand_file.h"
 #include "lib/daemon/kill_record.h"
 #include "lib/daemon/log_sink.h"
+#include "lib/daemon/node_reset.h"
 #include "lib/daemon/service_notify.h"
 #include "lib/ipc/credentials.h"
 #include "lib/process/spawn.h"
@@ -241,7 +241,7 @@ void Shell::apply(const effect::Report& report) {
 
 void Shell::apply(const effect::Panic& panic) {
   daemon::flush_log(kPanicFlushLimit);
-  reset_node(panic_action_from_environment(), panic.reason);
+  daemon::reset_node(daemon::panic_action_from_environment(), panic.reason);
   log(LogLevel::kCritical, "cannot reset this node, ending instead: ", panic.reason);
   apply(effect::Exit{.code = static_cast<int>(base::EndCode::kPanic)});
 }

@@ -12,6 +12,7 @@ systole_library(lib_daemon
     service_notify.cc
     log_queue.cc
     kill_record.cc
+    node_reset.cc
   DEPS lib_base
   SYSTEM PkgConfig::QB Threads::Threads
 )

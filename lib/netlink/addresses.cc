@@ -2,6 +2,7 @@
 
 #include <linux/rtnetlink.h>
 #include <sys/socket.h>
+#include <algorithm>
 
 #include "lib/base/strings.h"
 
@@ -26,6 +27,23 @@ Request address_request(uint16_t type, uint16_t flags, const InterfaceAddress& a
 
 std::string with_prefix(const InterfaceAddress& address) {
   return base::cat(address.address.text(), "/", address.prefix_length);
+}
+
+base::Result<void> put_address(Socket& socket, uint16_t flags, const InterfaceAddress& address) {
+  Request request = address_request(RTM_NEWADDR, NLM_F_CREATE | flags, address);
+  request.put(IFA_FLAGS, address.flags);
+  if (!address.label.empty()) request.put_string(IFA_LABEL, address.label);
+  if (address.broadcast) request.put_bytes(IFA_BROADCAST, address.broadcast->bytes());
+  if (const uint32_t preferred = std::min(address.preferred_seconds, address.valid_seconds);
+      preferred != kForever) {
+    ifa_cacheinfo lifetimes{};
+    lifetimes.ifa_prefered = preferred;
+    lifetimes.ifa_valid = address.valid_seconds;
+    request.put(IFA_CACHEINFO, lifetimes);
+  }
+  const auto done = socket.execute(request);
+  if (!done) return failed_to(base::cat("add address ", with_prefix(address)), done.error());
+  return {};
 }
 
 }  // namespace
@@ -61,7 +79,8 @@ std::optional<InterfaceAddress> parse_address(const Reply& reply) {
                           .broadcast = address_in(attributes, IFA_BROADCAST),
                           .preferred_seconds = lifetimes ? lifetimes->ifa_prefered : kForever,
                           .peer = peer == local ? std::nullopt : peer,
-                          .created = lifetimes ? lifetimes->cstamp : 0};
+                          .created = lifetimes ? lifetimes->cstamp : 0,
+                          .valid_seconds = lifetimes ? lifetimes->ifa_valid : kForever};
 }
 
 base::Result<std::vector<InterfaceAddress>> list_addresses(Socket& socket, uint8_t family) {
@@ -89,19 +108,11 @@ base::Result<std::vector<InterfaceAddress>> find_address(Socket& socket, const I
 }
 
 base::Result<void> add_address(Socket& socket, const InterfaceAddress& address) {
-  Request request = address_request(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, address);
-  request.put(IFA_FLAGS, address.flags);
-  if (!address.label.empty()) request.put_string(IFA_LABEL, address.label);
-  if (address.broadcast) request.put_bytes(IFA_BROADCAST, address.broadcast->bytes());
-  if (address.preferred_seconds != kForever) {
-    ifa_cacheinfo lifetimes{};
-    lifetimes.ifa_prefered = address.preferred_seconds;
-    lifetimes.ifa_valid = kForever;
-    request.put(IFA_CACHEINFO, lifetimes);
-  }
-  const auto done = socket.execute(request);
-  if (!done) return failed_to(base::cat("add address ", with_prefix(address)), done.error());
-  return {};
+  return put_address(socket, NLM_F_EXCL, address);
+}
+
+base::Result<void> replace_address(Socket& socket, const InterfaceAddress& address) {
+  return put_address(socket, NLM_F_REPLACE, address);
 }
 
 base::Result<void> remove_address(Socket& socket, const InterfaceAddress& address) {

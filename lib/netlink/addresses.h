@@ -24,8 +24,9 @@ struct InterfaceAddress {
   std::string label = {};                ///< IPv4 only, such as "eth0:web"
   std::optional<IpAddress> broadcast{};  ///< IPv4 only
   uint32_t preferred_seconds = kForever;
-  std::optional<IpAddress> peer{};  ///< the other end, to which the prefix length then applies
-  uint32_t created = 0;             ///< in hundredths of a second since the boot
+  std::optional<IpAddress> peer{};    ///< the other end, to which the prefix length then applies
+  uint32_t created = 0;               ///< in hundredths of a second since the boot
+  uint32_t valid_seconds = kForever;  ///< after this time, the kernel removes the address
 
   /// Whether `other` is in the network to which this address attaches the interface.
   bool reaches(const IpAddress& other) const;
@@ -47,6 +48,9 @@ base::Result<std::vector<InterfaceAddress>> find_address(Socket& socket, const I
 
 /// kExists if the interface has the address already.
 base::Result<void> add_address(Socket& socket, const InterfaceAddress& address);
+/// Sets the lifetimes of an address. Linux adds the address if it is missing.
+base::Result<void> replace_address(Socket& socket, const InterfaceAddress& address);
+
 /// kNotFound if the interface does not have the address with this prefix length and peer.
 base::Result<void> remove_address(Socket& socket, const InterfaceAddress& address);
 

@@ -14,6 +14,7 @@ systole_library(lib_process_child
     spawn.cc
     priority.cc
     thread_activity.cc
+    questions.cc
   DEPS lib_base
 )
 systole_library(lib_process

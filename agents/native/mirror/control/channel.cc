@@ -1,17 +1,12 @@
 #include "agents/native/mirror/control/channel.h"
 
-#include <poll.h>
-#include <sys/socket.h>
-#include <sys/un.h>
-
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <thread>
 
-#include "agents/native/common/small_file.h"
 #include "agents/native/mirror/control/settings.h"
 #include "lib/base/strings.h"
+#include "lib/process/questions.h"
 
 namespace systole::mirror {
 namespace {
@@ -22,32 +17,6 @@ constexpr auto kRequestWords = std::to_array<std::string_view>(
 constexpr auto kAnswerWords = std::to_array<std::string_view>({"yes", "no", "wait"});
 constexpr Milliseconds kBetweenQuestions{50};
 
-using Datagram = std::array<char, 64>;
-
-sockaddr_un address_of(std::string_view mirror) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  run_path(mirror, "socket").copy(address.sun_path, sizeof address.sun_path - 1);
-  return address;
-}
-
-sockaddr* generic(sockaddr_un& address) {
-  return reinterpret_cast<sockaddr*>(&address);
-}
-
-process::UniqueFd new_socket() {
-  return process::UniqueFd(socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-}
-
-base::Error watcher_error(std::string_view mirror, int number) {
-  const std::string subject = base::cat("the watcher of the mirror ", mirror);
-  if (number == EAGAIN) return {base::Errc::kTimeout, subject + " does not answer"};
-  if (number != ENOENT && number != ECONNREFUSED) {
-    return native::system_error("reach " + subject, number);
-  }
-  return {base::Errc::kNotConnected, subject + " is not running"};
-}
-
 }  // namespace
 
 std::optional<Request> request_named(std::string_view word) {
@@ -57,40 +26,22 @@ std::optional<Request> request_named(std::string_view word) {
 }
 
 base::Result<process::UniqueFd> open_watcher_socket(std::string_view mirror) {
-  sockaddr_un address = address_of(mirror);
-  if (auto removed = native::remove_file(address.sun_path); !removed) return removed.error();
-  process::UniqueFd fd = new_socket();
-  if (fd && bind(fd.get(), generic(address), sizeof address) == 0) return fd;
-  return native::system_error(base::cat("listen on ", address.sun_path), errno);
+  return process::listen_for_questions(run_path(mirror, "socket"));
 }
 
 void serve_request(int socket, const std::function<Answer(Request)>& answer) {
-  Datagram text{};
-  sockaddr_un sender{};
-  socklen_t size = sizeof sender;
-  if (recvfrom(socket, text.data(), text.size() - 1, 0, generic(sender), &size) < 0) return;
-  const std::optional<Request> request = request_named(text.data());
-  const std::string_view word =
-      kAnswerWords.at(static_cast<std::size_t>(request ? answer(*request) : Answer::kNo));
-  sendto(socket, word.data(), word.size(), MSG_NOSIGNAL, generic(sender), size);
+  process::answer_question(socket, [&](std::string_view word) {
+    const std::optional<Request> request = request_named(word);
+    return kAnswerWords.at(static_cast<std::size_t>(request ? answer(*request) : Answer::kNo));
+  });
 }
 
 base::Result<Answer> ask_watcher(std::string_view mirror, Request request, Milliseconds timeout) {
-  const process::UniqueFd fd = new_socket();
-  sockaddr_un address = address_of(mirror);
-  const std::string_view word = kRequestWords.at(static_cast<std::size_t>(request));
-  // With only the family, the kernel chooses an address. It does so after connect(), so that no
-  // other process can slip an answer in.
-  if (!fd || connect(fd.get(), generic(address), sizeof address) != 0 ||
-      bind(fd.get(), generic(address), sizeof address.sun_family) != 0 ||
-      send(fd.get(), word.data(), word.size(), MSG_NOSIGNAL) < 0) {
-    return watcher_error(mirror, errno);
-  }
-  pollfd ready{.fd = fd.get(), .events = POLLIN, .revents = 0};
-  poll(&ready, 1, static_cast<int>(timeout.count()));
-  Datagram text{};
-  if (recv(fd.get(), text.data(), text.size() - 1, 0) < 0) return watcher_error(mirror, errno);
-  const auto* found = std::ranges::find(kAnswerWords, std::string_view(text.data()));
+  const auto word = process::ask_question(
+      run_path(mirror, "socket"), base::cat("the watcher of the mirror ", mirror),
+      kRequestWords.at(static_cast<std::size_t>(request)), timeout);
+  if (!word) return word.error();
+  const auto* found = std::ranges::find(kAnswerWords, *word);
   if (found == kAnswerWords.end()) return Answer::kNo;
   return static_cast<Answer>(found - kAnswerWords.begin());
 }

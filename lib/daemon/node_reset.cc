@@ -1,4 +1,4 @@
-#include "crmd/supervisor/node_reset.h"
+#include "lib/daemon/node_reset.h"
 
 #include <fcntl.h>
 #include <linux/reboot.h>
@@ -6,11 +6,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <cstdlib>
 
 #include "lib/base/strings.h"
 
-namespace systole::supervisor {
+namespace systole::daemon {
 
 namespace {
 
@@ -53,7 +54,8 @@ PanicAction panic_action_from_environment() {
 
 void reset_node(PanicAction action, std::string_view reason) {
   constexpr std::string_view kCritical = "<2>";
-  write_to("/dev/kmsg", base::cat(kCritical, "pacemakerd: resetting this node: ", reason, "\n"));
+  write_to("/dev/kmsg", base::cat(kCritical, program_invocation_short_name,
+                                  ": resetting this node: ", reason, "\n"));
   if (action == PanicAction::kSyncReboot || action == PanicAction::kSyncCrash ||
       action == PanicAction::kSyncOff) {
     sync();
@@ -68,4 +70,4 @@ void reset_node(PanicAction action, std::string_view reason) {
   reboot(RB_AUTOBOOT);
 }
 
-}  // namespace systole::supervisor
+}  // namespace systole::daemon

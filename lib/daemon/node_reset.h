@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-namespace systole::supervisor {
+namespace systole::daemon {
 
 /// What the administrator chose for the case that the node must not go on (PCMK_panic_action).
 enum class PanicAction { kReboot, kCrash, kOff, kSyncReboot, kSyncCrash, kSyncOff };
@@ -14,4 +14,4 @@ PanicAction panic_action_from_environment();
 /// its kernel is somebody else's. Returns only when it fails.
 void reset_node(PanicAction action, std::string_view reason);
 
-}  // namespace systole::supervisor
+}  // namespace systole::daemon
