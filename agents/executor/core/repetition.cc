@@ -9,6 +9,7 @@ namespace {
 
 constexpr Milliseconds kFirstRepetitionPause{100};
 constexpr Milliseconds kLongestRepetitionPause{1000};
+constexpr Milliseconds kPauseInHold{500};
 /// A stop that is launched at the last moment needs some time, or the node is fenced after all.
 constexpr Milliseconds kOvertime{10000};
 /// There is a limit, because the service itself may be what overloads the node.
@@ -35,6 +36,12 @@ bool repeat_after_timeout(Step& step, Action& action) {
   return true;
 }
 
+void repeat_at(Step& step, Action& action, Milliseconds next) {
+  wait_until(step.state, action, next);
+  // A start that was requested after this stop must not overtake it.
+  if (!action.operation.recurring()) enqueue_first(step.state, action, next);
+}
+
 bool repeat_after_obstacle(Step& step, Action& action) {
   Attempts& attempts = action.attempts;
   const Milliseconds first_at =
@@ -45,15 +52,18 @@ bool repeat_after_obstacle(Step& step, Action& action) {
     if (next >= first_at + action.operation.timeout) return false;
     attempts.first_at = first_at;
   }
-  wait_until(step.state, action, next);
-  // A start that was requested after this stop must not overtake it.
-  if (!action.operation.recurring()) enqueue_first(step.state, action, next);
+  repeat_at(step, action, next);
   return true;
 }
 
 }  // namespace
 
 bool repeat_instead_of_report(Step& step, Action& action, const AgentResult& result) {
+  if (result.was_held) {
+    action.attempts = {.pause = kPauseInHold};
+    repeat_at(step, action, step.now.steady + kPauseInHold);
+    return true;
+  }
   if (result.inconclusive) return repeat_after_obstacle(step, action);
   return result.status == model::ExecutionStatus::kTimedOut && repeat_after_timeout(step, action);
 }

@@ -133,7 +133,7 @@ void on_run_ended(Step& step, RunId run, const AgentResult& ended) {
   const bool removed = step.state.resources.at(resource).removed;
   release(step, action);
   AgentResult result = ended;
-  result.inconclusive = false;
+  result.inconclusive = result.was_held = false;
   // The lost run may already have stopped the service, so the operation began with it.
   if (std::exchange(action.lost_before, false) && action.began_at) {
     result.run_time = step.now.steady - *action.began_at;

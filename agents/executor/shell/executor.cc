@@ -243,7 +243,8 @@ void Executor::end_run(RunId run, const AgentResult& result) {
   if (known == state_.runs.end()) return;
   const CallId call = known->second;
   const bool was_repeated = state_.actions.at(call).attempts.any();
-  feed(RunEnded{.run = run, .result = result});
+  feed(RunEnded{.run = run,
+                .result = hold_.after_run(run, state_.actions.at(call).operation, result)});
   const auto action = state_.actions.find(call);
   if (was_repeated || action == state_.actions.end() || !action->second.attempts.any()) return;
   const Operation& operation = action->second.operation;
@@ -252,6 +253,9 @@ void Executor::end_run(RunId run, const AgentResult& result) {
 }
 
 void Executor::carry_out(const StartAgent& effect) {
+  if (std::optional<AgentResult> held = hold_.before_run(effect.run, effect.operation)) {
+    return agents_.decline(effect.run, *std::move(held));
+  }
   if (std::optional<AgentResult> early = orphans_.before_run(effect, read_clocks().steady)) {
     return agents_.decline(effect.run, *std::move(early));
   }

@@ -10,6 +10,7 @@
 #include "agents/executor/core/state.h"
 #include "agents/executor/shell/agent_runner.h"
 #include "agents/executor/shell/endpoint.h"
+#include "agents/executor/shell/hold.h"
 #include "agents/executor/shell/journal.h"
 #include "agents/executor/shell/orphans.h"
 #include "agents/executor/shell/space_reserve.h"
@@ -103,6 +104,7 @@ class Executor {
   process::UniqueFd scheduler_statistics_;
   SpaceReserve reserve_;
   Orphans orphans_;
+  Hold hold_;
   AgentRunner agents_;
   Watcher watcher_;
   process::Runner alerts_;

@@ -23,7 +23,7 @@ namespace {
 
 /// The kernel keeps only this many bytes of a program's name.
 constexpr size_t kNameSize = 15;
-constexpr std::array<std::string_view, 18> kClusterDaemons = {"corosync",
+constexpr std::array<std::string_view, 19> kClusterDaemons = {"corosync",
                                                               "corosync-qdevice",
                                                               "dlm_controld",
                                                               "pacemaker-attrd",
@@ -37,6 +37,7 @@ constexpr std::array<std::string_view, 18> kClusterDaemons = {"corosync",
                                                               "sbd",
                                                               "systole-agent-keeper",
                                                               "systole-dashboard",
+                                                              "systole-guard",
                                                               "systole-lvs",
                                                               "systole-recorder",
                                                               "systole-remote-login",

@@ -1,18 +1,20 @@
+# The witness's guard restores and announces addresses too.
+systole_library(agents_native_ip_claims
+  SOURCES announcers.cc claims.cc neighbours.cc packets.cc
+  DEPS agents_native_network
+)
+
 systole_native_agent(agents_native_ip
   AGENT ip
   SOURCES
     actions.cc
-    announcers.cc
     attachment.cc
-    claims.cc
     config.cc
     corosync_socket.cc
     holdings.cc
     interface.cc
     main.cc
-    neighbours.cc
     ownership.cc
-    packets.cc
-  DEPS agents_native_network
+  DEPS agents_native_ip_claims lib_witness
   STATIC_RUNTIME
 )

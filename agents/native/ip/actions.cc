@@ -15,6 +15,8 @@
 #include "agents/native/network/service_address.h"
 #include "lib/base/log.h"
 #include "lib/model/carrier.h"
+#include "lib/process/boot_clock.h"
+#include "lib/witness/board.h"
 
 namespace systole::native::ip {
 namespace {
@@ -160,6 +162,18 @@ void try_to_adopt(const Call& call, const Identity& identity, const Holdings& ho
   }
 }
 
+/// How long the address may live, by the lease of the node's witness. Zero without a lease.
+uint32_t allowed_lifetime(const Call& call) {
+  const std::optional<witness::Board> board = witness::BoardReader().read();
+  if (!board || !board->needs_lease(call.instance())) return netlink::kForever;
+  const auto now = process::time_since_boot();
+  return board->has_lease(now) ? board->lifetime(now) : 0;
+}
+
+Outcome without_lease() {
+  return {Exit::kGeneric, "Neither the witness nor the other node lets this node serve"};
+}
+
 Outcome add(const Call& call, const Config& config, const Holdings& holdings,
             netlink::Socket& socket, Neighbours& neighbours) {
   const netlink::IpAddress& address = config.identity.address;
@@ -175,8 +189,10 @@ Outcome add(const Call& call, const Config& config, const Holdings& holdings,
     link = create_vmac(socket, address, *config.vmac, *link, vmac_holder(call, address));
     if (!link) return failed(link.error());
   }
-  return outcome_of(
-      add_holding(call, socket, config.identity, entry_for(call, config, *attachment, *link)));
+  const auto lifetime = [&] { return allowed_lifetime(call); };
+  const auto added = add_holding(call, socket, config.identity,
+                                 entry_for(call, config, *attachment, *link), lifetime);
+  return !added && added.error().code == base::Errc::kUnsafe ? without_lease() : outcome_of(added);
 }
 
 /// The settings are never released, because the address stays on lo until the node reboots.
@@ -271,6 +287,8 @@ Outcome report_missing(const Call& call, netlink::Socket& socket, const Identity
     if (outcome && outcome->ok()) return {};
     if (outcome) reason += base::cat(", and cannot be put back: ", outcome->reason);
   }
+  // The guard restores the address when the lease returns, and needs the claim for that.
+  if (allowed_lifetime(call) == 0) return without_lease();
   // The cluster may now start it elsewhere, so no later monitor may put it back.
   if (const auto ended = remove_holdings(call, socket, identity, holdings); !ended)
     return failed(ended.error());

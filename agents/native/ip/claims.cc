@@ -11,7 +11,6 @@ namespace {
 
 constexpr std::string_view kClaimsHeader = "systole-addresses 2";
 constexpr std::string_view kFirstClaimsHeader = "systole-addresses 1";
-constexpr std::chrono::seconds kClaimsLockWait{5};
 
 std::string claims_path(const std::string& state_directory) {
   return state_directory + "/systole-addresses";
@@ -65,8 +64,9 @@ base::Result<Claims> read_claims(const std::string& state_directory) {
   return claims;
 }
 
-base::Result<process::UniqueFd> lock_claims(const std::string& state_directory) {
-  return lock_file(claims_path(state_directory) + ".lock", kClaimsLockWait);
+base::Result<process::UniqueFd> lock_claims(const std::string& state_directory,
+                                            std::chrono::milliseconds wait) {
+  return lock_file(claims_path(state_directory) + ".lock", wait);
 }
 
 base::Result<void> write_claims(const std::string& state_directory, const Claims& claims) {

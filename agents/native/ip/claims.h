@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <vector>
 
@@ -36,7 +37,8 @@ using Claims = std::vector<Claim>;
 base::Result<Claims> read_claims(const std::string& state_directory);
 
 /// Hold this lock from read_claims() to write_claims(), and while adding or removing an address.
-base::Result<process::UniqueFd> lock_claims(const std::string& state_directory);
+base::Result<process::UniqueFd> lock_claims(
+    const std::string& state_directory, std::chrono::milliseconds wait = std::chrono::seconds(5));
 
 base::Result<void> write_claims(const std::string& state_directory, const Claims& claims);
 

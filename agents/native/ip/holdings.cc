@@ -120,10 +120,13 @@ Result<void> adopt(const Call& call, const Identity& identity, const Holdings& h
 }
 
 Result<void> add_holding(const Call& call, netlink::Socket& socket, const Identity& identity,
-                         const netlink::InterfaceAddress& entry) {
+                         netlink::InterfaceAddress entry,
+                         const std::function<uint32_t()>& lifetime) {
   const auto lock = lock_claims(call.state_directory());
   if (!lock) return lock.error();
   if (Result<void> claimed = claim_entry(call, identity, entry, false); !claimed) return claimed;
+  entry.valid_seconds = lifetime();
+  if (entry.valid_seconds == 0) return {base::Errc::kUnsafe, "the node has no lease"};
   Result<void> added = netlink::add_address(socket, entry);
   if (!added && added.error().code == base::Errc::kExists) return {};
   return added;

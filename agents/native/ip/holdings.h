@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <vector>
 
 #include "agents/native/common/call.h"
@@ -32,9 +33,10 @@ base::Result<Holdings> find_holdings(const Call& call, netlink::Socket& socket,
 /// claim of an address that add_holding() has added.
 base::Result<void> adopt(const Call& call, const Identity& identity, const Holdings& holdings);
 
-/// Claims an address and adds it.
+/// Claims an address and adds it. It asks for the lifetime after any wait; kUnsafe if that is zero.
 base::Result<void> add_holding(const Call& call, netlink::Socket& socket, const Identity& identity,
-                               const netlink::InterfaceAddress& entry);
+                               netlink::InterfaceAddress entry,
+                               const std::function<uint32_t()>& lifetime);
 
 /// Removes the resource's addresses and its claims.
 base::Result<void> remove_holdings(const Call& call, netlink::Socket& socket,

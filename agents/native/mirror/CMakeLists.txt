@@ -4,6 +4,7 @@ systole_core_library(agents_native_mirror_core
   SOURCES
     core/copy.cc
     core/drbd_state.cc
+    core/mark.cc
     core/peer_message.cc
     core/repairs.cc
     core/stall.cc
@@ -28,7 +29,8 @@ systole_library(agents_native_mirror_watcher
     watcher/publisher.cc
     watcher/storage_probe.cc
     watcher/watcher.cc
-  DEPS agents_native_mirror_control fencing_configuration lib_client lib_daemon lib_mounts lib_process
+    watcher/witness_access.cc
+  DEPS agents_native_mirror_control fencing_configuration lib_client lib_daemon lib_mounts lib_process lib_witness
 )
 
 systole_native_agent(agents_native_mirror AGENT mirror

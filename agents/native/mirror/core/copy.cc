@@ -33,8 +33,11 @@ Decision Copy::step(const Observation& seen, const Limits& limits, Request reque
                     .proof = rule_.proof(),
                     .job = repairs_.next_job(seen, {.is_stalled = stall_.is_stalled(),
                                                     .has_split_brain = has_split_brain(seen),
-                                                    .may_write_alone = may_write_alone(seen)}),
-                    .answer = answer_to(seen, request)};
+                                                    .may_write_alone = may_write_alone(seen),
+                                                    .takes_over = takes_over(seen)}),
+                    .answer = answer_to(seen, request),
+                    .is_marked = rule_.is_marked(),
+                    .asks_guard = rule_.asks_guard()};
   if (decision.job == Job::kNone && stall_.is_steady() &&
       verification_.take_turn(seen, limits.verify_days)) {
     decision.job = Job::kVerify;
@@ -49,13 +52,21 @@ void Copy::observe(const Observation& seen) {
   const DrbdState& drbd = seen.drbd;
   stall_.observe(seen.activity, seen.now);
   verification_.observe(seen);
-  rule_.observe(seen, (drbd.is_primary || seen.now < promoting_until_) && !stall_.is_stalled());
+  rule_.observe(seen, (drbd.is_primary || seen.now < promoting_until_) && !stall_.is_stalled(),
+                repairs_.is_held(seen.now));
   const bool is_peer_alone = seen.cluster.peer && seen.cluster.peer->is_alone;
   has_rival_ = !drbd.is_linked() && (has_rival_ || is_peer_alone);
   found_split_brain_ = !drbd.is_linked() && (found_split_brain_ || seen.events.found_split_brain);
+  superseded_.track(seen.witness.is_used && is_peer_alone && drbd.is_primary && drbd.is_suspended,
+                    seen.now);
   running_.track(true, seen.now);
   diskless_.track(drbd.disk == DiskState::kDiskless, seen.now);
   suspended_.track(drbd.is_primary && drbd.is_suspended, seen.now);
+}
+
+bool Copy::takes_over(const Observation& seen) const {
+  return seen.witness.is_used && seen.now < promoting_until_ && !seen.drbd.is_primary &&
+         seen.cluster.peer_node == PeerNode::kOff;
 }
 
 bool Copy::has_split_brain(const Observation& seen) const {
@@ -83,13 +94,15 @@ bool Copy::can_serve(const Observation& seen) const {
   if (drbd.is_linked()) return rule_.is_complete(drbd);
   // The score lets the cluster plan the takeover together with the fencing.
   const bool expects_proof = seen.cluster.fencing != Fencing::kDisabled || seen.cluster.peer;
-  return may_write_alone(seen) || (rule_.has_lease() && expects_proof);
+  return may_write_alone(seen) || (rule_.may_take_over() && expects_proof);
 }
 
 /// Nothing else frees a service that waits for a disk. After a forced detach, DRBD panics the
 /// kernel as soon as the disk completes an old request.
 bool Copy::wants_fencing(const Observation& seen, const Limits& limits) const {
   const ClusterFacts& cluster = seen.cluster;
+  // A suspended primary cannot flush, so it cannot stop either.
+  if (superseded_.elapsed() >= kMeetingTime && !cluster.is_in_maintenance) return true;
   return seen.drbd.is_primary && limits.stall_limit > Seconds() && stall_.is_stalled() &&
          stall_.time_without_progress() >= limits.stall_limit && cluster.peer &&
          cluster.peer->is_ready && cluster.is_peer_all_current &&
@@ -106,7 +119,7 @@ std::string Copy::state_of(const Observation& seen) const {
     return suspended_.elapsed() >= kShortestReportedWait ? "disconnected" : "current";
   }
   if (!drbd.is_linked()) return may_write_alone(seen) ? "current" : "disconnected";
-  if (rule_.has_lease()) return "current";
+  if (rule_.has_lease() && (seen.witness.is_marked || !rule_.is_marked())) return "current";
   // Without its lease, the copy could not take over yet.
   return rule_.is_complete(drbd) ? "syncing 100" : "disconnected";
 }
@@ -150,7 +163,8 @@ Answer Copy::answer_to(const Observation& seen, Request request) const {
         return rule_.is_complete(drbd) && !drbd.is_peer_primary ? Answer::kYes : Answer::kWait;
       }
       if (may_write_alone(seen)) return Answer::kYes;
-      return rule_.has_lease() || running_.elapsed() < kMeetingTime ? Answer::kWait : Answer::kNo;
+      return rule_.may_take_over() || running_.elapsed() < kMeetingTime ? Answer::kWait
+                                                                        : Answer::kNo;
     case Request::kWriteAlone:
       if (may_write_alone(seen)) return Answer::kYes;
       return drbd.is_primary && !drbd.is_linked() ? Answer::kWait : Answer::kNo;

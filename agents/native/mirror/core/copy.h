@@ -39,6 +39,8 @@ struct Decision {
   Proof proof = Proof::kNone;
   Job job = Job::kNone;
   Answer answer = Answer::kYes;
+  bool is_marked = false;   ///< the watcher stores this before it publishes anything
+  bool asks_guard = false;  ///< for the next observation
 };
 
 /// All decisions about the copy of a mirror on this node.
@@ -54,6 +56,7 @@ class Copy {
   void observe(const Observation& seen);
   bool may_write_alone(const Observation& seen) const;
   bool can_serve(const Observation& seen) const;
+  bool takes_over(const Observation& seen) const;
   bool has_split_brain(const Observation& seen) const;
   bool wants_fencing(const Observation& seen, const Limits& limits) const;
   std::string state_of(const Observation& seen) const;
@@ -74,6 +77,7 @@ class Copy {
   Stopwatch diskless_;
   Stopwatch suspended_;
   Stopwatch blocked_;
+  Stopwatch superseded_;
 };
 
 }  // namespace systole::mirror

@@ -82,6 +82,7 @@ void read_event(std::string_view line, DrbdEvents& events) {
   if (!replication.empty() && replication != "Off") events.was_linked = true;
   if (link_named(replication) == Link::kVerifying) events.was_verifying = true;
   if (!disk.empty() && disk != "UpToDate") events.was_degraded = true;
+  if (!disk.empty() && disk_named(disk) < DiskState::kConsistent) events.was_behind = true;
   if (field_of(line, "helper:") == "split-brain") events.found_split_brain = true;
 }
 

@@ -54,6 +54,7 @@ std::optional<DrbdState> parse_proc_drbd(std::string_view text, std::int64_t min
 struct DrbdEvents {
   bool was_linked = false;    ///< a connection, a resync or a verify has begun or ended well
   bool was_degraded = false;  ///< this node's disk was less than up to date
+  bool was_behind = false;    ///< it was outdated or inconsistent, or had failed
   bool was_verifying = false;
   bool found_split_brain = false;
 };

@@ -57,6 +57,14 @@ struct FileSystemState {
   bool has_errors = false;
 };
 
+/// See rule 4 in doc/internals/witness.md.
+struct WitnessFacts {
+  bool is_used = false;
+  bool is_barred = false;  ///< the guard knows that the peer may have written alone
+  bool permits = false;    ///< the guard has just said yes to Decision::asks_guard
+  bool is_marked = false;  ///< the copy's mark is on the disk, or may still be
+};
+
 struct Observation {
   Milliseconds now{};  ///< since the boot, including the time in which the machine was suspended
   std::int64_t wall_seconds = 0;
@@ -67,6 +75,7 @@ struct Observation {
   DiskActivity activity{};
   std::optional<FileSystemState> file_system{};  ///< nothing unless it is mounted here
   bool is_job_running = false;
+  WitnessFacts witness{};
 };
 
 /// For how long a condition has been true without a break. A pause of the watcher counts as one

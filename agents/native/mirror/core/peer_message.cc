@@ -21,6 +21,7 @@ constexpr auto kMessageFields = std::to_array<model::WordField<PeerMessage>>({
     {.name = "ready", .flag = &PeerMessage::is_ready},
     {.name = "split-brain", .flag = &PeerMessage::has_split_brain},
     {.name = "stopped", .flag = &PeerMessage::has_stopped},
+    {.name = "witness", .flag = &PeerMessage::uses_witness},
 });
 
 }  // namespace

@@ -46,6 +46,10 @@ Job Repairs::next_job(const Observation& seen, const Findings& findings) {
       drbd.is_suspended && findings.may_write_alone && !drbd.is_ahead() && !findings.is_stalled,
       seen.now);
   if (seen.is_job_running || findings.is_stalled || seen.now < held_until_) return Job::kNone;
+  if (findings.takes_over) {
+    const bool is_in_the_way = drbd.is_linked() && drbd.is_peer_primary;
+    return is_in_the_way && disconnecting_.take_turn(seen.now) ? Job::kDisconnect : Job::kNone;
+  }
   // This is no repair. It lets the copy remember after a reboot that it lacks writes.
   if (peer && peer->is_primary && peer->is_alone && !drbd.is_primary && !drbd.is_linked() &&
       drbd.disk >= DiskState::kConsistent && outdating_.take_turn(seen.now)) {

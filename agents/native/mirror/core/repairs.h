@@ -33,12 +33,14 @@ class Repairs {
     bool is_stalled = false;
     bool has_split_brain = false;
     bool may_write_alone = false;
+    bool takes_over = false;  ///< it is being promoted, and the fenced peer may still run
   };
 
   Job next_job(const Observation& seen, const Findings& findings);
 
   /// A command is about to work on DRBD.
   void hold(Milliseconds now);
+  bool is_held(Milliseconds now) const { return now < held_until_; }
   void release() { held_until_ = {}; }
 
  private:

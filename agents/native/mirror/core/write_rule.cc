@@ -10,6 +10,8 @@ namespace {
 
 /// Keeps a damaged message from overflowing a duration.
 constexpr std::int64_t kLongestLeaseSeconds = std::int64_t{1} << 32;
+/// A yield is better than the record, because the peer can then still take other services over.
+constexpr Milliseconds kTimeToYield{1000};
 
 Proof absence_of_peer(const ClusterFacts& cluster) {
   if (cluster.peer_node == PeerNode::kOff) return Proof::kPeerOff;
@@ -18,10 +20,19 @@ Proof absence_of_peer(const ClusterFacts& cluster) {
 
 }  // namespace
 
-void WriteRule::observe(const Observation& seen, bool wants_to_write) {
+void WriteRule::observe(const Observation& seen, bool wants_to_write, bool may_be_stopping) {
+  witness_ = seen.witness;
   follow_link(seen);
   follow_lease(seen);
-  if (const Proof found = find_proof(seen); proof_ == Proof::kNone) proof_ = found;
+  mark_.observe(seen, is_confirmed_ && seen.cluster.peer && seen.cluster.peer->uses_witness,
+                may_be_stopping);
+  waiting_.track(seen.drbd.is_primary && !seen.drbd.is_linked(), seen.now);
+  asks_guard_ = false;
+  if (witness_.is_used) {
+    follow_witness(seen, wants_to_write);
+  } else if (proof_ == Proof::kNone) {
+    proof_ = find_proof(seen);
+  }
   answer_peer(seen, wants_to_write);
   last_time_ = seen.now;
   last_drbd_ = seen.drbd;
@@ -41,7 +52,11 @@ void WriteRule::follow_link(const Observation& seen) {
     message_.lease_seconds = seen.cluster.fencing_time.count();
     is_confirmed_ = false;
   }
-  if (has_met_peer) waiting_ = {};
+  if (has_met_peer) {
+    waiting_ = {};
+    // The guard may have given the record back since it said yes.
+    was_permitted_ = witness_.permits = false;
+  }
   if (proof_ != Proof::kNone && (has_met_peer || drbd.disk < DiskState::kConsistent)) {
     proof_ = Proof::kNone;
     lease_end_.reset();
@@ -56,7 +71,7 @@ bool WriteRule::is_complete(const DrbdState& drbd) const {
   // DRBD calls even a stale copy up to date when it connects to a secondary without a disk.
   return drbd.is_linked() && drbd.is_up_to_date() &&
          (drbd.peer_disk >= DiskState::kInconsistent || drbd.is_primary || drbd.is_peer_primary ||
-          has_lease());
+          (has_lease() && may_take_over()));
 }
 
 void WriteRule::follow_lease(const Observation& seen) {
@@ -73,15 +88,15 @@ void WriteRule::follow_lease(const Observation& seen) {
 }
 
 std::optional<Seconds> WriteRule::wait_limit(const ClusterFacts& cluster) const {
+  if (witness_.is_used) return std::nullopt;
   // In both cases this node may count as fenced while it still runs.
   if (!cluster.has_quorum || cluster.fencing == Fencing::kLeavesNodeRunning) return std::nullopt;
   return std::max(granted_lease_, cluster.fencing_time) + kLeaseMargin;
 }
 
-Proof WriteRule::find_proof(const Observation& seen) {
+Proof WriteRule::find_proof(const Observation& seen) const {
   const DrbdState& drbd = seen.drbd;
   const std::optional<PeerMessage>& peer = seen.cluster.peer;
-  const Milliseconds waited = waiting_.track(drbd.is_primary && !drbd.is_linked(), seen.now);
   if (drbd.is_linked() || !drbd.is_up_to_date() || !(drbd.is_primary || has_lease()) ||
       (peer && peer->is_alone)) {
     return Proof::kNone;
@@ -90,17 +105,39 @@ Proof WriteRule::find_proof(const Observation& seen) {
   if (absence != Proof::kNone && !is_absence_refuted_) return absence;
   if (peer && peer->yields_to == message_.token) return Proof::kPeerYielded;
   const std::optional<Seconds> limit = wait_limit(seen.cluster);
-  return limit && waited >= *limit ? Proof::kLeaseExpired : Proof::kNone;
+  return limit && waiting_.elapsed() >= *limit ? Proof::kLeaseExpired : Proof::kNone;
+}
+
+void WriteRule::follow_witness(const Observation& seen, bool wants_to_write) {
+  const DrbdState& drbd = seen.drbd;
+  const std::optional<PeerMessage>& peer = seen.cluster.peer;
+  if (drbd.is_linked() || drbd.is_ahead()) return;
+  // The record should also tell of a person's decision, because the peer may boot alone later.
+  asks_guard_ = proof_ == Proof::kConsent;
+  if (asks_guard_ || (proof_ == Proof::kPeerYielded && drbd.is_primary)) return;
+  proof_ = Proof::kNone;
+  const bool is_eligible = drbd.is_primary ? drbd.is_up_to_date() : is_marked();
+  if (!is_eligible || (peer && peer->is_alone)) return;
+  if (drbd.is_primary && peer && peer->yields_to == message_.token) {
+    proof_ = Proof::kPeerYielded;
+    return;
+  }
+  const bool awaits_yield = drbd.is_primary && peer && waiting_.elapsed() < kTimeToYield;
+  asks_guard_ = was_permitted_ || (wants_to_write && !awaits_yield);
+  if (!asks_guard_ || !witness_.permits) return;
+  proof_ = Proof::kSole;
+  was_permitted_ = true;
 }
 
 void WriteRule::answer_peer(const Observation& seen, bool wants_to_write) {
   const DrbdState& drbd = seen.drbd;
   message_.is_linked = drbd.is_linked();
   message_.is_primary = drbd.is_primary;
+  message_.uses_witness = witness_.is_used;
   message_.is_alone = drbd.is_ahead() || proof_ != Proof::kNone;
   const bool is_undecided = !drbd.is_linked() && !message_.is_alone;
-  message_.asks =
-      is_undecided && wants_to_write && drbd.is_up_to_date() && (drbd.is_primary || has_lease());
+  message_.asks = is_undecided && wants_to_write && drbd.is_up_to_date() &&
+                  (drbd.is_primary || (has_lease() && !witness_.is_used));
   message_.confirms.clear();
   message_.yields_to.clear();
   if (!seen.cluster.peer) return;
@@ -110,11 +147,13 @@ void WriteRule::answer_peer(const Observation& seen, bool wants_to_write) {
     const Seconds wanted(std::min(peer.lease_seconds.value_or(0), kLongestLeaseSeconds));
     granted_lease_ = std::max(granted_lease_, wanted);
   }
-  const bool gives_way = !has_lease() || (peer.asks && (peer.is_primary || !message_.asks));
-  if (is_undecided && !drbd.is_primary && !peer.is_linked && gives_way) {
+  const bool has_right = witness_.is_used ? is_marked() : has_lease();
+  const bool gives_way = !has_right || (peer.asks && (peer.is_primary || !message_.asks));
+  if (is_undecided && !drbd.is_primary && !peer.is_linked && gives_way && !was_permitted_) {
     lease_end_.reset();
     message_.asks = false;
-    message_.yields_to = peer.token;
+    mark_.drop();
+    if (!witness_.is_marked) message_.yields_to = peer.token;
   }
 }
 

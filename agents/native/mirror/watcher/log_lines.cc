@@ -15,6 +15,8 @@ std::string_view reason_of(Proof proof) {
       return "the other copy has given up its right to take over";
     case Proof::kLeaseExpired:
       return "the other copy's right to take over has expired";
+    case Proof::kSole:
+      return "the witness lets this node go on alone";
     case Proof::kConsent:
       return "an administrator has allowed it";
     case Proof::kNone:

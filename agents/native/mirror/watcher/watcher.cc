@@ -17,9 +17,11 @@
 #include "agents/native/mirror/watcher/log_lines.h"
 #include "agents/native/mirror/watcher/publisher.h"
 #include "agents/native/mirror/watcher/storage_probe.h"
+#include "agents/native/mirror/watcher/witness_access.h"
 #include "lib/base/log.h"
 #include "lib/client/cib_watcher.h"
 #include "lib/daemon/process_setup.h"
+#include "lib/process/boot_clock.h"
 #include "lib/process/priority.h"
 #include "lib/process/runner.h"
 
@@ -27,6 +29,7 @@ namespace systole::mirror {
 namespace {
 
 using base::LogLevel;
+using process::time_since_boot;
 
 constexpr Seconds kTick{1};
 constexpr Seconds kJobTimeout{120};
@@ -36,12 +39,6 @@ native::DaemonProcess process_of(const std::string& mirror) {
   return {.title = "the mirror's watcher",
           .program = kWatcherProgram,
           .pid_path = run_path(mirror, "pid")};
-}
-
-Milliseconds time_since_boot() {
-  timespec time{};
-  clock_gettime(CLOCK_BOOTTIME, &time);
-  return Seconds(time.tv_sec) + Milliseconds(time.tv_nsec / 1000000);
 }
 
 std::vector<std::string> command_for(Job job, const std::string& mirror) {
@@ -84,6 +81,7 @@ class Watcher {
         saved_(read_record(mirror_)),
         copy_(base::cat(std::random_device()()), saved_.value_or(VerifyRecord())),
         events_(loop, mirror_, [this] { step(); }),
+        witness_(mirror_),
         probe_(settings_.minor.value_or(0)),
         runner_(loop),
         cib_(loop, std::string(kWatcherProgram),
@@ -104,8 +102,8 @@ class Watcher {
 
  private:
   void tick() {
-    step();
     tick_ = loop_.call_after(kTick, [this] { tick(); });
+    step();
   }
 
   void on_cib(xml::Element cib, xml::Element patch) {
@@ -128,6 +126,7 @@ class Watcher {
   /// The order matters. An event must not be newer than the state, and the state not newer than the
   /// time: a pause in between would renew the lease from a link that has long been dead.
   std::optional<Observation> observe() {
+    const WitnessFacts witness = witness_.observe(last_.asks_guard);
     const DrbdEvents events = events_.take();
     const auto drbd = read_drbd(settings_.minor.value_or(0));
     const std::optional<DrbdState> state = drbd.value_or(std::nullopt);
@@ -143,7 +142,8 @@ class Watcher {
                        .cluster = cluster_,
                        .activity = probe_.activity(),
                        .file_system = probe_.file_system(),
-                       .is_job_running = runner_.running() > 0};
+                       .is_job_running = runner_.running() > 0,
+                       .witness = witness};
   }
 
   Answer step(Request request = Request::kNone) {
@@ -158,7 +158,12 @@ class Watcher {
         *seen, {Seconds(settings_.stall_seconds.value_or(0)), settings_.verify_days.value_or(0)},
         request);
     log_changes(mirror_, last_, decision);
-    publish(decision, seen->now);
+    if (witness_.store_mark(decision.is_marked)) {
+      // The state and a yield depend on the stored mark.
+      tick_ = loop_.call_after(Milliseconds(), [this] { tick(); });
+    } else {
+      publish(decision, seen->now);
+    }
     if (decision.job != Job::kNone) run(decision.job);
     save_record();
     last_ = std::move(decision);
@@ -217,6 +222,7 @@ class Watcher {
   bool owns_terminate_ = false;
 
   EventFeed events_;
+  WitnessAccess witness_;
   StorageProbe probe_;
   process::Runner runner_;
   client::CibWatcher cib_;
