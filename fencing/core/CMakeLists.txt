@@ -31,6 +31,7 @@ systole_core_library(fencing_core
     trust.cc
     turn_needs.cc
     watchdog_race.cc
+    witness.cc
   DEPS lib_base lib_model
 )
 

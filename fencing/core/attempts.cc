@@ -9,6 +9,7 @@
 #include "fencing/core/split.h"
 #include "fencing/core/trust.h"
 #include "fencing/core/unfencing.h"
+#include "fencing/core/witness.h"
 #include "lib/base/strings.h"
 
 namespace systole::fencing {
@@ -63,6 +64,7 @@ void fail_here(Context& context, const Operation& operation, ExecutionStatus sta
 void run_here(Context& context, const Operation& operation) {
   if (cancel_if_rejoined(context, operation)) return;
   const Step& step = operation.step();
+  if (step.device == kWitnessDevice) return start_witness_attempt(context, operation);
   const auto found = context.state.devices.find(step.device);
   if (found == context.state.devices.end()) {
     return fail_here(

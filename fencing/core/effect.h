@@ -92,6 +92,12 @@ struct StayOut {
 struct ResetNode {
   std::string reason;
 };
+/// Ask this node's guard for model::GuardRequest::kDepose or kOutwait, and report GuardAnswered.
+struct AskGuard {
+  std::string operation;
+  bool deposes = false;
+};
+
 /// For the log; the shell writes it once.
 struct LogLine {
   base::LogLevel level = base::LogLevel::kInfo;
@@ -101,7 +107,7 @@ struct LogLine {
 using Effect =
     std::variant<Multicast, RunAgent, KillAgent, ArmTimer, CancelTimer, FenceReply, FenceTimeout,
                  ExecReply, QueryReply, CleanupReply, FenceNotice, HistoryNotice, DeviceNotice,
-                 LevelNotice, LeftOut, LogLine, ResetNode, StayOut>;
+                 LevelNotice, LeftOut, LogLine, ResetNode, StayOut, AskGuard>;
 using Effects = std::vector<Effect>;
 
 }  // namespace systole::fencing

@@ -33,12 +33,20 @@ struct TimerKey {
     kPreflight,
     kRecheck,
     kRetry,
-    kSurvey
+    kSurvey,
+    kWitness
   };
   Kind kind = Kind::kTotal;
   std::string operation;
   std::uint64_t number = 0;
   auto operator<=>(const TimerKey&) const = default;
+};
+
+/// See witness.h.
+enum class WitnessUse : std::uint8_t {
+  kNone,
+  kChoosesWinner,  ///< some resource needs a power device
+  kFences,
 };
 
 /// The configuration as far as fencing is concerned; the last one stays in force while the CIB
@@ -53,6 +61,7 @@ struct Configuration {
   bool watchdog_configured = false;  ///< the device "watchdog" is a resource, here or elsewhere
   milliseconds turn{0};              ///< see turns.h; zero if the nodes take no turns
   Schedule needs{};                  ///< see turn_needs.h
+  WitnessUse witness = WitnessUse::kNone;
 
   Schedule schedule() const { return make_schedule(turn, needs); }
   bool operator==(const Configuration&) const = default;
@@ -159,6 +168,14 @@ struct AgentFinished {
   RunId run;
   ActionResult result;
 };
+/// The answer to AskGuard.
+struct GuardAnswered {
+  std::string operation;
+  bool deposes = false;  ///< as in the question
+  bool says_yes = false;
+  std::string obstacle{};  ///< a clause; empty if the guard only needs time
+};
+
 struct TimerFired {
   TimerKey timer;
 };
@@ -167,7 +184,7 @@ using Event =
     std::variant<ConfigurationChanged, ViewChanged, Delivered, FenceRequested, ConfirmRequested,
                  CleanupRequested, ExecRequested, QueryRequested, AgentDescribed, DeviceRegistered,
                  DeviceRemoved, LevelAdded, LevelRemoved, AgentFinished, TimerFired, QuorumChanged,
-                 VersionRead, SbdChanged, StandingRead, ServiceNetworkRead>;
+                 VersionRead, SbdChanged, StandingRead, ServiceNetworkRead, GuardAnswered>;
 
 /// An event with what the world adds to it.
 struct Input {

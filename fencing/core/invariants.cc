@@ -92,6 +92,12 @@ bool can_prove_success(const State& state, const Event& event) {
   if (const auto* finished = std::get_if<AgentFinished>(&event)) {
     return finished->result.ok() || states_off(finished->result);
   }
+  if (const auto* answer = std::get_if<GuardAnswered>(&event)) return answer->says_yes;
+  if (const auto* fired = std::get_if<TimerFired>(&event);
+      fired != nullptr && fired->timer.kind == TimerKey::Kind::kWitness) {
+    const auto attempt = state.split.witness_attempts.find(fired->timer.operation);
+    return attempt != state.split.witness_attempts.end() && attempt->second.ordered_boot;
+  }
   // A watchdog has no agent: a timer or a message ends its wait.
   return !state.watchdogs.waits.empty();
 }

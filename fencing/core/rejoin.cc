@@ -37,11 +37,14 @@ bool cancel_if_rejoined(Context& context, const Operation& operation) {
       has_begun_to_cut(state, operation)) {
     return false;
   }
-  abandon(
-      context, operation,
-      failure(ExecutionStatus::kCancelled, base::cat("cancelled, because ", operation.entry.target,
-                                                     " has rejoined the cluster")));
+  abandon(context, operation, rejoined(operation));
   return true;
+}
+
+ActionResult rejoined(const Operation& operation) {
+  return failure(
+      ExecutionStatus::kCancelled,
+      base::cat("cancelled, because ", operation.entry.target, " has rejoined the cluster"));
 }
 
 void cancel_waiting_for_rejoined(Context& context) {

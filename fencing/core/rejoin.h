@@ -12,6 +12,9 @@ namespace systole::fencing {
 /// operation is being cancelled instead.
 bool cancel_if_rejoined(Context& context, const Operation& operation);
 
+/// The result of an operation that is cancelled in this way.
+ActionResult rejoined(const Operation& operation);
+
 /// Cancels the operations whose runs still wait on this node. Call it when members have joined.
 void cancel_waiting_for_rejoined(Context& context);
 

@@ -9,6 +9,7 @@
 #include "fencing/core/rejoin.h"
 #include "fencing/core/runs.h"
 #include "fencing/core/watchdog_race.h"
+#include "fencing/core/witness.h"
 #include "lib/base/strings.h"
 
 namespace systole::fencing {
@@ -135,6 +136,8 @@ void choose(Context& context, Operation& operation, bool final_choice) {
     if (state.sync.members.count(node) > 0) input.answers[node] = offers;
   }
   Plan plan = make_plan(input);
+  if (final_choice || !plan.empty() || operation.answers.contains(state.self.number))
+    add_witness_route(state, operation, plan);
   if (plan.empty() && !final_choice) return;
   context.emit(Multicast{PlanMessage{.operation = operation.entry.id, .plan = std::move(plan)}});
 }
@@ -294,6 +297,7 @@ void on_plan(Context& context, NodeNumber sender, const PlanMessage& message) {
   }
   operation->entry.state = OperationState::kExecuting;
   start_watchdog_race(context, *operation);
+  start_asking_guard(context, *operation);
   begin_attempt(context, *operation);
 }
 
@@ -310,7 +314,7 @@ void on_give_up(Context& context, NodeNumber sender, const GiveUpMessage& messag
   Operation* operation = find_operation(context.state, message.operation);
   if (operation == nullptr || operation->owner() != sender) return;
   if (message.attempt == 0) {
-    // Only a race of the watchdog ends an operation in this way with a success.
+    // Only the watchdog or the witness ends an operation in this way with a success.
     if (message.result.ok()) {
       operation->entry.delegate = node_name(context.state, sender).value_or("");
       complete_reboot(context, *operation);

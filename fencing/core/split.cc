@@ -10,6 +10,7 @@
 #include "fencing/core/requests.h"
 #include "fencing/core/scouts.h"
 #include "fencing/core/watchdog.h"
+#include "fencing/core/witness.h"
 #include "lib/base/check.h"
 #include "lib/base/strings.h"
 
@@ -25,6 +26,9 @@ constexpr milliseconds kSlowFirstAnswer{5000};
 constexpr milliseconds kLastDevicePatience{30000};
 /// The device counts as silent when both of its queries, status and monitor, have failed.
 constexpr int kSilentAfter = 2;
+/// With a witness, the turns begin when its winner has had the time to use the device.
+constexpr milliseconds kTimeForWinner{45000};
+constexpr milliseconds kTurnBesideWitness{15000};
 
 bool may_be_duel(const State& state, const Operation& operation) {
   const NodeNumber target = target_number(state, operation);
@@ -46,6 +50,7 @@ SteadyTime same_turn_from(const Hold& hold, SteadyTime time, SteadyTime earliest
 /// When the run may start, if its delay begins to count at `earliest`.
 SteadyTime end_of_delay(const State& state, const Run& run, const Hold& hold, SteadyTime earliest) {
   if (hold.schedule.turn == milliseconds(0)) return earliest + hold.delay;
+  if (uses_witness(state)) earliest += kTimeForWinner;
   Standing standing = state.split.standing;
   if (state.split.lacks_service_network) standing = std::max(standing, Standing::kNoNetwork);
   SteadyTime first = state.split.since + hold.schedule.lead;
@@ -136,6 +141,10 @@ void keep_polling(Context& context, const Run& run, const Hold& hold) {
 }
 
 Schedule schedule_in_force(const State& state) {
+  if (uses_witness(state)) {
+    return make_schedule(std::max(state.configuration.turn, kTurnBesideWitness),
+                         state.configuration.needs);
+  }
   return state.split.peer_has_profiles ? state.configuration.schedule()
                                        : make_schedule(state.configuration.turn, {});
 }
@@ -194,7 +203,7 @@ void start_attempt_run(Context& context, const Operation& operation, RunOrder or
     return start_with_preflight(context, operation, std::move(order));
   }
   const std::pair route(operation.entry.id, operation.cursor.route);
-  if (state.configuration.turn > milliseconds(0)) {
+  if (state.configuration.turn > milliseconds(0) || uses_witness(state)) {
     // Delays of devices, agents and priorities would move a fencing into the peer's turn.
     order.delay = milliseconds(0);
     order.definition = device;
@@ -256,6 +265,20 @@ void on_turn_due(Context& context, RunId held) {
                                          hold.route};
   }
   run_delay_over(context, held);
+}
+
+void release_held_run(Context& context, const Operation& operation) {
+  State& state = context.state;
+  // An agent that starts during an outage of the network can hit a peer that is about to rejoin.
+  const bool needs_answer = state.configuration.witness != WitnessUse::kFences;
+  const auto held = std::ranges::find_if(state.split.holds, [&](const auto& item) {
+    return std::get<RunForAttempt>(state.runs.at(item.first).purpose).operation ==
+               operation.entry.id &&
+           item.second.failures == 0 && (item.second.due || !needs_answer);
+  });
+  if (held == state.split.holds.end()) return;
+  state.split.started_route = {operation.entry.id, held->second.route};
+  run_delay_over(context, held->first);
 }
 
 void note_split(Context& context) {

@@ -24,6 +24,10 @@ void on_device_polled(Context& context, RunId held, const ActionResult& result);
 void on_poll_due(Context& context, RunId held);
 void on_turn_due(Context& context, RunId held);
 
+/// The witness has chosen this node, so the operation's held run starts unless its device is
+/// silent.
+void release_held_run(Context& context, const Operation& operation);
+
 /// Notes when this node was left alone. Call it after each change of the members.
 void note_split(Context& context);
 

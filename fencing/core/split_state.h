@@ -36,6 +36,13 @@ struct ScoutReport {
   ActionResult result{};
 };
 
+/// This node runs the witness's step of an operation; see witness.h.
+struct WitnessAttempt {
+  std::uint32_t attempt = 0;
+  SteadyTime since{};
+  std::optional<std::string> ordered_boot{};  ///< the target was a member, and is to end this boot
+};
+
 /// What this node knows about a split of two nodes. It is neither replicated nor stored.
 struct Split {
   bool alone = false;
@@ -47,7 +54,8 @@ struct Split {
   std::pair<std::string, std::size_t> started_route;
   bool peer_has_profiles = true;  ///< an earlier release does not stretch its schedule
   std::string scouted_operation;
-  std::map<std::string, ScoutReport> scout_reports;  ///< of that operation, by device
+  std::map<std::string, ScoutReport> scout_reports;        ///< of that operation, by device
+  std::map<std::string, WitnessAttempt> witness_attempts;  ///< by operation
 };
 
 }  // namespace systole::fencing

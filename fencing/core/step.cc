@@ -15,6 +15,7 @@
 #include "fencing/core/sync.h"
 #include "fencing/core/unfencing.h"
 #include "fencing/core/watchdog.h"
+#include "fencing/core/witness.h"
 #include "lib/base/check.h"
 #include "lib/base/strings.h"
 
@@ -54,6 +55,7 @@ struct Dispatcher {
   void operator()(const ViewChanged& event) { on_view(context, event); }
   void operator()(const Delivered& event) { on_delivery(context, event.delivery); }
   void operator()(const AgentFinished& event) { agent_finished(context, event); }
+  void operator()(const GuardAnswered& event) { on_guard_answered(context, event); }
   void operator()(const QuorumChanged& event) {
     note_quorum(context, event.quorate);
     on_quorum(context, event);
@@ -132,6 +134,8 @@ struct Dispatcher {
         return survey_devices(context);
       case TimerKey::Kind::kRetry:
         return run_rest_over(context, RunId(timer.number));
+      case TimerKey::Kind::kWitness:
+        return on_witness_due(context, timer.operation);
       case TimerKey::Kind::kTurn:
         return on_turn_due(context, RunId(timer.number));
     }

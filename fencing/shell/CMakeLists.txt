@@ -20,7 +20,8 @@ systole_library(fencing_shell
     request_reader.cc
     service_network.cc
     stonith_service.cc
-  DEPS fencing_configuration fencing_fence_test fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib lib_netlink lib_text lib_corosync_conf
+    guard_watch.cc
+  DEPS fencing_configuration fencing_fence_test fencing_core lib_base lib_model lib_xml lib_ipc lib_cluster lib_daemon lib_process lib_ocf lib_client lib_cib lib_netlink lib_text lib_corosync_conf lib_witness
 )
 systole_executable(pacemaker_fenced OUTPUT pacemaker-fenced
   SOURCES main.cc

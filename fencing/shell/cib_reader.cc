@@ -14,6 +14,7 @@
 #include "lib/base/strings.h"
 #include "lib/cib/attribute_sets.h"
 #include "lib/cib/properties.h"
+#include "lib/cib/witness_scope.h"
 
 namespace systole::fencing {
 namespace {
@@ -257,6 +258,10 @@ Configuration Reader::read() {
   if (const Element resources = section("resources")) read_devices(resources, {}, false);
   read_levels();
   result_.turn = read_turn(cib_);
+  if (cib::has_witness(cib_)) {
+    result_.witness = cib::read_witness_scope(cib_).uncovered.empty() ? WitnessUse::kFences
+                                                                      : WitnessUse::kChoosesWinner;
+  }
   if (result_.node_ids.size() == 2) result_.needs = turn_needs(result_, all_devices_);
   result_.watchdog_timeout =
       base::parse_watchdog_timeout(cib::property_text(cib_, "stonith-watchdog-timeout"));

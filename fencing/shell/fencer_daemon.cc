@@ -66,7 +66,10 @@ FencerDaemon::FencerDaemon(daemon::EventLoop& loop, cluster::Cluster& cluster, O
           state_, [this](Event event) { on_client(std::move(event)); }, access(),
           [this](fence_test::Ask ask) { return tests_.request(std::move(ask)); }),
       tests_(loop, test_handlers()),
-      hangs_(options_.hang_limit, steady_now()) {
+      hangs_(options_.hang_limit, steady_now()),
+      guard_(loop, state_,
+             {.changed = [this] { publisher_->set_witness_report(guard_.report()); },
+              .reset = [this](const ResetNode& effect) { act(effect); }}) {
   state_.self = {
       .number = cluster.local_node(), .name = cluster.local_name(), .protocol = options_.protocol};
 }
@@ -264,6 +267,7 @@ void FencerDaemon::on_cib(const xml::Document& cib, xml::Element patch) {
     from_cib_ = read_configuration(cib.root(), state_.self.name);
     configure(from_cib_);
   }
+  if (concerned) guard_.wake();
   const cib::Version read = cib::read_version(cib.root());
   const ConfigurationVersion version{read.admin_epoch, read.epoch};
   if (concerned || version != state_.read_version.version) {
@@ -283,6 +287,7 @@ void FencerDaemon::plan_survey() {
 
 void FencerDaemon::watch_for_hangs() {
   hangs_.tick(steady_now());
+  if (publisher_) guard_.wake();
   hang_tick_ = loop_.call_after(HangDetector::kPeriod, [this] { watch_for_hangs(); });
 }
 

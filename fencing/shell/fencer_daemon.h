@@ -10,6 +10,7 @@
 #include "fencing/core/step.h"
 #include "fencing/shell/agent_runner.h"
 #include "fencing/shell/fence_test_service.h"
+#include "fencing/shell/guard_watch.h"
 #include "fencing/shell/hang_detector.h"
 #include "fencing/shell/publisher.h"
 #include "fencing/shell/stonith_service.h"
@@ -78,6 +79,7 @@ class FencerDaemon {
   void act(const StayOut& effect);
   void act(const LogLine& effect);
   void act(const ResetNode& effect);
+  void act(const AskGuard& effect) { feed(guard_.ask(effect)); }
   template <typename ForClients>
   void act(const ForClients& effect) {
     service_.apply(effect);
@@ -95,6 +97,7 @@ class FencerDaemon {
   StonithService service_;
   FenceTestService tests_;
   HangDetector hangs_;
+  GuardWatch guard_;
   std::unique_ptr<client::CibWatcher> watcher_;
   std::unique_ptr<Publisher> publisher_;
   std::unique_ptr<cluster::Group> group_;

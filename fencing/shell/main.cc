@@ -148,6 +148,7 @@ int serve(const Arguments& arguments, const base::ProtocolRange& protocol) {
     fail(joined.error());
   }
   loop.run();
+  if (exit_code == kExitOk && options.watch_cib) say_goodbye_to_guard();
   return exit_code;
 }
 

@@ -7,6 +7,7 @@
 #include "fencing/shell/standing.h"
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/serving_heuristic.h"
+#include "lib/model/witness.h"
 #include "lib/process/file.h"
 
 namespace systole::fencing {
@@ -40,6 +41,11 @@ void Publisher::update_soon() {
   soon_ = loop_.call_after(is_urgent ? milliseconds(0) : kCollectingTime, [this] { update(); });
 }
 
+void Publisher::set_witness_report(std::string report) {
+  witness_report_ = std::move(report);
+  update_soon();
+}
+
 void Publisher::update() {
   is_due_ = false;
   const xml::Element cib = cib_();
@@ -53,9 +59,12 @@ void Publisher::update() {
   mark_as_survivor(has_device && quorum.quorate &&
                    read_standing(cib, state_.self.name) == Standing::kServing);
   publish_faults(cib);
+  if (read_transient_attribute(cib, state_.self.name, model::kWitnessAttribute) !=
+      witness_report_) {
+    write_attribute(model::kWitnessAttribute, witness_report_);
+  }
 }
 
-/// Another process writes the attribute, so that a controller that hangs cannot hold up a fencing.
 void Publisher::publish_faults(xml::Element cib) {
   const std::string& node = state_.self.name;
   std::vector<DeviceFault> faults = known_faults(state_);
@@ -66,16 +75,19 @@ void Publisher::publish_faults(xml::Element cib) {
                                 "corosync-qdevice there and corosync-qnetd")});
   }
   const std::string value = faults_value(faults);
-  if (is_writing_ || parse_faults_value(value) == read_faults(cib, node)) return;
-  is_writing_ = true;
+  if (parse_faults_value(value) != read_faults(cib, node)) write_attribute(kFaultsAttribute, value);
+}
+
+/// Another process writes the attribute, so that a controller that hangs cannot hold up a fencing.
+void Publisher::write_attribute(std::string_view name, const std::string& value) {
+  if (std::exchange(is_writing_, true)) return;
   const auto look_again = [this](const process::Outcome&) {
     pause_ = loop_.call_after(kWritingPause, [this] {
       is_writing_ = false;
       update_soon();
     });
   };
-  const process::Command command{.argv = {"/usr/sbin/attrd_updater", "--name",
-                                          std::string(kFaultsAttribute),
+  const process::Command command{.argv = {"/usr/sbin/attrd_updater", "--name", std::string(name),
                                           value.empty() ? "--delete" : "--update=" + value}};
   if (!runner_.start(command, {.timeout = kWritingLimit}, look_again)) look_again({});
 }

@@ -28,15 +28,20 @@ class Publisher {
   /// Call it when the state or the CIB may have changed. Changes are collected for a moment.
   void update_soon();
 
+  /// The value for model::kWitnessAttribute. An empty one deletes the attribute.
+  void set_witness_report(std::string report);
+
  private:
   void update();
   void publish_faults(xml::Element cib);
+  void write_attribute(std::string_view name, const std::string& value);
   void mark_as_survivor(bool should_survive);
 
   daemon::EventLoop& loop_;
   const cluster::Cluster& cluster_;
   const State& state_;
   std::string marker_;
+  std::string witness_report_;
   std::function<xml::Element()> cib_;
   process::Runner runner_;
   daemon::Timer soon_;

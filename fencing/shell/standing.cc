@@ -45,11 +45,19 @@ std::map<std::uint32_t, xml::Element> cluster_node_entries(xml::Element cib) {
   return entries;
 }
 
+xml::Element state_entry_of(xml::Element cib, std::string_view node) {
+  for (const xml::Element state : children_of(child_of(cib, "status"), "node_state")) {
+    if (base::equal_ignoring_case(state.attribute_or("uname", ""), node)) return state;
+  }
+  return {};
+}
+
+std::int64_t call_id(xml::Element entry) {
+  return base::parse_integer<std::int64_t>(entry.attribute_or("call-id", "")).value_or(-1);
+}
+
 /// 0 for a resource that is stopped or has failed, 1 if it runs, and 2 if it is promoted.
 int weight_of_record(xml::Element record) {
-  const auto call_id = [](xml::Element entry) {
-    return base::parse_integer<std::int64_t>(entry.attribute_or("call-id", "")).value_or(-1);
-  };
   const std::vector<xml::Element> entries = children_of(record, "lrm_rsc_op");
   if (entries.empty() || record.attribute("class") == "stonith") return 0;
   const xml::Element last = std::ranges::max(entries, {}, call_id);
@@ -128,6 +136,29 @@ std::vector<DeviceFault> read_faults(xml::Element cib, std::string_view node) {
     }
   }
   return faults;
+}
+
+std::string_view read_transient_attribute(xml::Element cib, std::string_view node,
+                                          std::string_view name) {
+  return values_of(cib, child_of(state_entry_of(cib, node), "transient_attributes"),
+                   "instance_attributes")[name];
+}
+
+std::vector<std::string_view> read_active_resources(xml::Element cib, std::string_view node) {
+  std::vector<std::string_view> ids;
+  for (const xml::Element record : children_of(
+           child_of(child_of(state_entry_of(cib, node), "lrm"), "lrm_resources"), "lrm_resource")) {
+    const std::vector<xml::Element> entries = children_of(record, "lrm_rsc_op");
+    if (entries.empty()) continue;
+    const xml::Element last = std::ranges::max(entries, {}, call_id);
+    const bool is_unfinished = std::ranges::any_of(entries, [&](xml::Element entry) {
+      const bool counts = call_id(entry) < 0 || call_id(entry) == call_id(last);
+      return counts && entry.attribute("operation") != "monitor" &&
+             entry.attribute("rc-code") != "0";
+    });
+    if (is_unfinished || weight_of_record(record) > 0) ids.push_back(record.id());
+  }
+  return ids;
 }
 
 Standing read_standing(xml::Element cib, std::string_view node) {

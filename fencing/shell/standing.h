@@ -21,6 +21,13 @@ std::vector<Contender> read_contenders(xml::Element cib);
 /// What the fencer of `node` has published, or those of all online nodes if `node` is empty.
 std::vector<DeviceFault> read_faults(xml::Element cib, std::string_view node = {});
 
+/// Empty if the node does not have it.
+std::string_view read_transient_attribute(xml::Element cib, std::string_view node,
+                                          std::string_view name);
+
+/// The ids of the resources that run on the node, are being started there, or have failed to stop.
+std::vector<std::string_view> read_active_resources(xml::Element cib, std::string_view node);
+
 /// Never kNoNetwork, which only the node itself can tell.
 Standing read_standing(xml::Element cib, std::string_view node);
 

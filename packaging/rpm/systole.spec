@@ -147,6 +147,7 @@ put packaging/debian/systole.pacemaker.service %{_unitdir}/pacemaker.service
 put packaging/debian/systole.systole-dashboard.service %{_unitdir}/systole-dashboard.service
 put packaging/debian/systole.systole-actions.service %{_unitdir}/systole-actions.service
 put packaging/debian/systole.systole-actions.socket %{_unitdir}/systole-actions.socket
+put packaging/debian/systole.systole-guard.service %{_unitdir}/systole-guard.service
 put packaging/debian/systole.systole-lone-start.service %{_unitdir}/systole-lone-start.service
 put agents/remote/pacemaker_remote.service %{_unitdir}/pacemaker_remote.service
 put packaging/debian/docker.service.d/40-systole.conf %{_unitdir}/docker.service.d/40-systole.conf
@@ -211,6 +212,7 @@ fi
 %{_unitdir}/pacemaker.service
 %{_unitdir}/systole-actions.*
 %{_unitdir}/systole-dashboard.service
+%{_unitdir}/systole-guard.service
 %{_unitdir}/systole-lone-start.service
 %{completiondir}/crm_node
 %{completiondir}/pacemakerd

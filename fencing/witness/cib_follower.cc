@@ -1,0 +1,52 @@
+#include "fencing/witness/cib_follower.h"
+
+#include <sched.h>
+#include <algorithm>
+
+#include "fencing/shell/standing.h"
+#include "lib/base/strings.h"
+#include "lib/ocf/unit_name.h"
+
+namespace systole::witness {
+
+void CibFollower::start(const std::string& node) {
+  thread_.loop().post([this, node] {
+    const sched_param ordinary{};
+    sched_setscheduler(0, SCHED_OTHER, &ordinary);
+    node_ = node;
+    const auto lost = [this](const base::Error&) {
+      CibFacts facts = facts_;
+      facts.has_manager = false;
+      tell(facts);
+    };
+    watcher_ = std::make_unique<client::CibWatcher>(
+        thread_.loop(), "systole-guard",
+        client::CibWatcher::Handlers{
+            .changed = [this](const xml::Document& cib,
+                              xml::Element patch) { read(cib.root(), static_cast<bool>(patch)); },
+            .lost = lost});
+    watcher_->start();
+  });
+}
+
+void CibFollower::read(xml::Element cib, bool is_patched) {
+  CibFacts facts{.has_manager = true,
+                 .is_drained = fencing::read_standing(cib, node_) == fencing::Standing::kDrained,
+                 .scope = facts_.scope};
+  const std::string version =
+      base::cat(cib.attribute_or("admin_epoch", ""), ".", cib.attribute_or("epoch", ""));
+  if (std::exchange(version_, version) != version || !is_patched) {
+    facts.scope = cib::read_witness_scope(cib);
+    for (std::string& unit : facts.scope.units) unit = ocf::unit_name(unit);
+  }
+  for (const std::string_view id : fencing::read_active_resources(cib, node_)) {
+    facts.running += std::ranges::count(facts.scope.single, id);
+  }
+  tell(facts);
+}
+
+void CibFollower::tell(const CibFacts& facts) {
+  if (std::exchange(facts_, facts) != facts) main_.post([this, facts] { changed_(facts); });
+}
+
+}  // namespace systole::witness

@@ -1,0 +1,46 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "fencing/witness/core/record.h"
+#include "lib/base/result.h"
+#include "lib/witness/settings.h"
+
+namespace systole::witness {
+
+/// The record in etcd, through the JSON gateway of its version 3 API. Each call blocks for at most
+/// kCallTimeout, and the call after a failure goes to the next URL.
+class Etcd {
+ public:
+  explicit Etcd(Settings settings);
+
+  RecordResult call(const RecordCall& call);
+  base::Result<void> erase();
+
+  const Settings& settings() const { return settings_; }
+  /// Why the last call has failed, for people.
+  const std::string& error() const { return error_; }
+  /// Of the last connection; empty before the first.
+  const std::string& local_address() const { return local_address_; }
+  /// The first end of the client's, the authority's and the server's certificates, in Unix time.
+  std::optional<std::int64_t> expires() const;
+
+ private:
+  base::Result<std::string> post(std::string_view method, const std::string& body);
+  void note_connection();
+
+  Settings settings_;
+  std::unique_ptr<void, void (*)(void*)> curl_;
+  std::size_t url_ = 0;
+  std::string error_;
+  std::string local_address_;
+  std::optional<std::int64_t> own_end_;
+  std::optional<std::int64_t> server_end_;
+};
+
+/// Reads the body of a successful answer to a range request or a transaction.
+RecordResult parse_etcd_answer(std::string_view body);
+
+}  // namespace systole::witness

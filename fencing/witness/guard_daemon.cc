@@ -1,0 +1,326 @@
+#include "fencing/witness/guard_daemon.h"
+
+#include <unistd.h>
+#include <algorithm>
+#include <array>
+#include <random>
+
+#include "agents/native/mirror/control/settings.h"
+#include "agents/native/mirror/core/drbd_state.h"
+#include "fencing/witness/cib_follower.h"
+#include "fencing/witness/core/guard.h"
+#include "fencing/witness/etcd.h"
+#include "fencing/witness/freezer.h"
+#include "fencing/witness/guard_files.h"
+#include "fencing/witness/leased_addresses.h"
+#include "fencing/witness/peer_link.h"
+#include "lib/base/end_code.h"
+#include "lib/base/log.h"
+#include "lib/daemon/log_sink.h"
+#include "lib/daemon/node_reset.h"
+#include "lib/daemon/service_notify.h"
+#include "lib/model/word_record.h"
+#include "lib/netlink/links.h"
+#include "lib/process/boot_clock.h"
+#include "lib/process/file.h"
+#include "lib/process/questions.h"
+#include "lib/witness/requests.h"
+
+namespace systole::witness {
+namespace {
+
+using base::LogLevel;
+using process::time_since_boot;
+
+constexpr Milliseconds kLogFlushTime{100};
+constexpr Milliseconds kWatchdogInterval{2000};
+
+/// What the next guard needs if it starts while Corosync and the controller are stopped.
+struct NodeWords {
+  std::string name;
+  std::string units;
+  std::string frozen;
+};
+
+constexpr std::string_view kNodeNote = "node-1";
+constexpr auto kNodeFields = std::to_array<model::WordField<NodeWords>>({
+    {.name = "name", .text = &NodeWords::name},
+    {.name = "units", .text = &NodeWords::units},
+    {.name = "frozen", .text = &NodeWords::frozen},
+});
+
+template <typename Value, typename Parse>
+Value find_note(const Board& board, Parse parse, Value otherwise) {
+  for (const std::string& note : board.notes) {
+    if (std::optional<Value> value = parse(note)) return *std::move(value);
+  }
+  return otherwise;
+}
+
+std::vector<std::string> list_of(std::string_view text) {
+  const std::vector<std::string_view> items = base::split(text, ",");
+  return {items.begin(), items.end()};
+}
+
+std::string agents_state_directory() {
+  const char* given = std::getenv("HA_RSCTMP");
+  return given != nullptr && *given != 0 ? given : "/run/resource-agents";
+}
+
+void observe_mirrors(const std::vector<std::string>& mirrors, Observation& seen) {
+  std::set<std::string>& unsynced = seen.unsynced.emplace();
+  const std::string text = mirrors.empty() ? "" : process::read_file("/proc/drbd").value_or("");
+  for (const std::string& name : mirrors) {
+    const std::int64_t minor = mirror::read_settings(name).value_or({}).minor.value_or(-1);
+    const mirror::DrbdState drbd =
+        mirror::parse_proc_drbd(text, minor).value_or(mirror::DrbdState());
+    if (drbd.is_primary) ++seen.in_kernel;
+    if (!drbd.is_linked() || !drbd.is_in_sync()) unsynced.insert(name);
+  }
+}
+
+void log_changes(const model::WitnessReport& before, const model::WitnessReport& after,
+                 const std::string& error) {
+  if (before.trouble != after.trouble) {
+    base::log(after.trouble.empty() ? LogLevel::kNotice : LogLevel::kWarning,
+              after.trouble.empty() ? "the witness works"
+                                    : model::witness_obstacle({.trouble = after.trouble}),
+              error.empty() ? "" : ": ", error);
+  }
+  if (before.holder != after.holder)
+    base::log(LogLevel::kNotice, "the record names ",
+              after.holder.empty() ? "nobody" : after.holder);
+  if (before.is_sole != after.is_sole)
+    base::log(LogLevel::kNotice,
+              after.is_sole ? "this node may go on alone" : "this node no longer goes on alone");
+  if (before.is_held != after.is_held) {
+    base::log(LogLevel::kWarning, after.is_held ? "holding the services, because neither the "
+                                                  "witness nor the other node confirms the lease"
+                                                : "the services go on");
+  }
+}
+
+[[noreturn]] void exit_now(base::EndCode code) {
+  daemon::flush_log(kLogFlushTime);
+  _exit(static_cast<int>(code));
+}
+
+/// What the thread of the etcd client passes on with each result.
+struct Connection {
+  std::string error;
+  std::string local_address;
+  std::optional<std::int64_t> expires;
+};
+
+class GuardDaemon {
+ public:
+  GuardDaemon(daemon::EventLoop& loop, BoardWriter& writer, netlink::Socket& socket,
+              const Settings& settings, const Promises& saved)
+      : loop_(loop),
+        writer_(writer),
+        socket_(socket),
+        board_(BoardReader().read().value_or(Board())),
+        guard_(base::cat(std::random_device()()), time_since_boot(),
+               find_note(board_, parse_promises, saved),
+               find_note(board_, parse_boot_memory, BootMemory())),
+        addresses_(socket, agents_state_directory(), board_.notes),
+        files_(loop, settings, saved, [this] { step(Tick{}); }),
+        cib_(loop, [this](const CibFacts& facts) { on_cib(facts); }),
+        peer_(loop,
+              {.on_members = [this](const std::string& name,
+                                    std::optional<bool> is_member) { on_members(name, is_member); },
+               .on_message = [this](const PeerMessage& message) { step(message); }}) {
+    const NodeWords node = find_note(
+        board_,
+        [](std::string_view note) {
+          return model::read_words<NodeWords>(kNodeNote, kNodeFields, note);
+        },
+        NodeWords());
+    facts_.scope.units = list_of(node.units);
+    facts_.running = guard_.memory().running.value_or(0);
+    frozen_ = list_of(node.frozen);
+    on_members(node.name, std::nullopt);
+    tick();
+  }
+
+  /// Returns the answer to a request.
+  bool step(const Event& event) {
+    const Observation seen = observe();
+    const Decision decision = guard_.step(seen, event);
+    if (decision.must_reset) reset();
+    log_changes(board_.report, decision.report, connection_.error);
+    const Milliseconds old_end = std::exchange(board_.lease_end, decision.lease_end);
+    if (!Board{.lease_end = old_end}.has_lease(seen.now) && board_.has_lease(seen.now))
+      ++board_.lapses;
+    board_.is_armed = seen.is_armed;
+    board_.is_active = decision.is_active;
+    board_.report = decision.report;
+    board_.report.expires = connection_.expires;
+    // The executor sees a new lease only when the services work again.
+    if (old_end != decision.lease_end || std::holds_alternative<Tick>(event)) enforce();
+    publish();
+    if (decision.call) call(*decision.call);
+    if (decision.message) peer_.send(*decision.message);
+    files_.follow(guard_.promises(), facts_.scope.mirrors);
+    if (files_.is_removed() && addresses_.count() == 0 && frozen_.empty()) retire();
+    return decision.says_yes;
+  }
+
+ private:
+  void tick() {
+    tick_ = loop_.call_after(kGuardTick, [this] { tick(); });
+    const auto link = netlink::find_link(socket_, uplink_);
+    has_carrier_ = !link || link->carrier;
+    step(Tick{});
+    if (time_since_boot() < next_notification_) return;
+    next_notification_ = time_since_boot() + kWatchdogInterval;
+    notifier_.loop().post([] { daemon::notify_service_manager("WATCHDOG=1"); });
+  }
+
+  void on_members(const std::string& name, std::optional<bool> is_peer_member) {
+    if (std::exchange(name_, name) != name) cib_.start(name);
+    is_peer_member_ = is_peer_member;
+    step(Tick{});
+  }
+
+  void on_cib(const CibFacts& facts) {
+    facts_ = facts;
+    has_read_cib_ = true;
+    board_.exempt = facts.scope.exempt;
+    step(Tick{});
+  }
+
+  Observation observe() const {
+    const cib::WitnessScope& scope = facts_.scope;
+    Observation seen{.name = name_,
+                     .id = files_.settings().id,
+                     .is_armed = !files_.settings().urls.empty() && !files_.is_removed(),
+                     .has_carrier = has_carrier_,
+                     .is_peer_member = is_peer_member_,
+                     .has_manager = facts_.has_manager,
+                     .is_drained = facts_.is_drained,
+                     .is_stale = !files_.has_any_mark() && !scope.has_unmirrored_service,
+                     .running = facts_.running,
+                     .in_kernel = static_cast<std::int64_t>(addresses_.count()),
+                     .saved = files_.saved()};
+    if (has_read_cib_) observe_mirrors(scope.mirrors, seen);
+    seen.now = time_since_boot();
+    return seen;
+  }
+
+  void enforce() {
+    if (addresses_.follow(board_)) ++board_.lapses;
+    if (!board_.report.is_held) {
+      std::erase_if(frozen_, [](const std::string& group) { return set_frozen(group, false); });
+      return;
+    }
+    // This is repeated, because a start may have been under way.
+    for (const std::string& group : find_unit_groups("/sys/fs/cgroup", facts_.scope.units)) {
+      if (std::ranges::count(frozen_, group) == 0) frozen_.push_back(group);
+    }
+    // The next guard must know what to thaw.
+    publish();
+    for (const std::string& group : frozen_) set_frozen(group, true);
+  }
+
+  void publish() {
+    board_.written_at = time_since_boot();
+    board_.notes = {to_text(guard_.promises()), to_text(guard_.memory()),
+                    model::write_words<NodeWords>(
+                        kNodeNote, kNodeFields,
+                        {name_, base::join(facts_.scope.units, ","), base::join(frozen_, ",")})};
+    addresses_.add_notes(board_.notes);
+    if (const auto written = writer_.write(board_); !written) {
+      base::log(LogLevel::kError, written.error().message);
+      exit_now(base::EndCode::kError);
+    }
+  }
+
+  void call(const RecordCall& wanted) {
+    etcd_thread_.loop().post([this, wanted, settings = files_.settings()] {
+      if (!etcd_ || etcd_->settings() != settings) etcd_ = std::make_unique<Etcd>(settings);
+      const RecordResult result = etcd_->call(wanted);
+      loop_.post(
+          [this, result,
+           connection = Connection{etcd_->error(), etcd_->local_address(), etcd_->expires()}] {
+            note_connection(connection);
+            step(result);
+          });
+    });
+  }
+
+  void note_connection(const Connection& connection) {
+    if (std::exchange(connection_, connection).local_address == connection.local_address) return;
+    uplink_ = 0;
+    const auto address = netlink::IpAddress::parse(connection.local_address);
+    if (!address) return;
+    for (const auto& entry : netlink::find_address(socket_, *address).value_or({}))
+      uplink_ = entry.link;
+  }
+
+  /// A sync would wait forever for a suspended mirror, so PCMK_panic_action does not apply.
+  [[noreturn]] static void reset() {
+    constexpr std::string_view kReason =
+        "the other node has taken over, and this node still has services";
+    base::log(LogLevel::kError, "resetting this node: ", kReason);
+    daemon::reset_node(daemon::PanicAction::kReboot, kReason);
+    exit_now(base::EndCode::kPanic);
+  }
+
+  [[noreturn]] static void retire() {
+    base::log(LogLevel::kNotice, "the witness has been removed; exiting");
+    for (const std::string_view path : {kBoardPath, kGuardSocket})
+      unlink(std::string(path).c_str());
+    exit_now(base::EndCode::kFatal);
+  }
+
+  daemon::EventLoop& loop_;
+  BoardWriter& writer_;
+  netlink::Socket& socket_;
+  Board board_;
+  Guard guard_;
+  LeasedAddresses addresses_;
+  std::vector<std::string> frozen_;  ///< control groups
+
+  std::string name_;
+  std::optional<bool> is_peer_member_;
+  CibFacts facts_;
+  bool has_read_cib_ = false;
+  Connection connection_;
+  int uplink_ = 0;  ///< the interface that leads to the witness
+  bool has_carrier_ = true;
+  daemon::Timer tick_;
+  Milliseconds next_notification_{};
+
+  GuardFiles files_;
+  CibFollower cib_;
+  PeerLink peer_;
+  SideThread notifier_;
+  SideThread etcd_thread_;
+  std::unique_ptr<Etcd> etcd_;  ///< only its thread uses it
+};
+
+}  // namespace
+
+base::Error run_guard() {
+  const auto settings = read_settings(std::string(kSettingsPath));
+  const auto saved = settings ? read_promises() : settings.error();
+  auto writer = saved ? BoardWriter::open() : saved.error();
+  auto socket = writer ? netlink::Socket::open(netlink::Protocol::kRoute) : writer.error();
+  const auto requests =
+      socket ? process::listen_for_questions(std::string(kGuardSocket)) : socket.error();
+  if (!requests) return requests.error();
+  daemon::EventLoop loop;
+  std::unique_ptr<GuardDaemon> guard;
+  const auto watch = loop.watch(requests->get(), {.readable = true}, [&](auto) {
+    serve_request(requests->get(), [&](model::GuardRequest request, std::string_view mirror) {
+      return guard->step(Asked{request, std::string(mirror)});
+    });
+  });
+  if (!watch) return watch.error();
+  guard = std::make_unique<GuardDaemon>(loop, *writer, *socket, *settings, *saved);
+  loop.run();
+  exit_now(base::EndCode::kError);
+}
+
+}  // namespace systole::witness

@@ -1,0 +1,88 @@
+#include <curl/curl.h>
+#include <sched.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+
+#include <cstdio>
+#include <vector>
+
+#include "fencing/witness/etcd.h"
+#include "fencing/witness/guard_daemon.h"
+#include "fencing/witness/guard_files.h"
+#include "lib/base/end_code.h"
+#include "lib/base/log.h"
+#include "lib/daemon/process_setup.h"
+#include "lib/process/boot_clock.h"
+#include "lib/process/priority.h"
+#include "lib/witness/board.h"
+
+namespace systole::witness {
+namespace {
+
+constexpr const char* kGuardUsage =
+    "usage: systole-guard [report | try FILE | create FILE | delete FILE]\n"
+    "It talks to the witness of a cluster; see 'systole fence add witness'.\n";
+constexpr int kExitUsage = 64;
+constexpr int kHighestNice = -20;
+
+/// A guard that stalls for 3 s interrupts a healthy service. It still works without these
+/// privileges.
+void protect_process() {
+  static_cast<void>(process::raise_priority());
+  setpriority(PRIO_PROCESS, 0, kHighestNice);
+  const sched_param priority{.sched_priority = sched_get_priority_max(SCHED_RR)};
+  sched_setscheduler(0, SCHED_RR, &priority);
+  // The first call loads all code. The second does not fill the stacks of the threads.
+  if (mlockall(MCL_CURRENT) == 0) mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
+}
+
+int serve() {
+  protect_process();
+  daemon::set_up_process("systole-guard");
+  base::log(base::LogLevel::kCritical, "cannot start: ", run_guard().message);
+  return static_cast<int>(is_configured() ? base::EndCode::kError : base::EndCode::kFatal);
+}
+
+base::Result<void> act_once(std::string_view action, Etcd& etcd) {
+  if (action == "delete") return etcd.erase();
+  const bool creates = action == "create";
+  const RecordResult result =
+      etcd.call({creates ? RecordCall::Kind::kWrite : RecordCall::Kind::kProbe});
+  if (result.trouble.empty() || (!creates && result.trouble == model::witness_trouble::kMissing))
+    return {};
+  return {base::Errc::kIo, etcd.error()};
+}
+
+base::Result<void> act(std::string_view action, const std::string& path) {
+  const auto settings = read_settings(path);
+  if (!settings) return settings.error();
+  Etcd etcd(*settings);
+  base::Result<void> done = act_once(action, etcd);
+  for (std::size_t i = 0; !done && i < settings->urls.size(); ++i) done = act_once(action, etcd);
+  return done;
+}
+
+int run(const std::vector<std::string>& words) {
+  if (words.size() == 1 && words[0] == "report") {
+    const Board board = BoardReader().read().value_or(Board());
+    std::puts(model::to_text(board.current_report(process::time_since_boot())).c_str());
+    return 0;
+  }
+  curl_global_init(CURL_GLOBAL_DEFAULT);
+  if (words.empty()) return serve();
+  if (words.size() != 2 || (words[0] != "try" && words[0] != "create" && words[0] != "delete")) {
+    const bool is_asked = words[0] == "--help";
+    std::fputs(kGuardUsage, is_asked ? stdout : stderr);
+    return is_asked ? 0 : kExitUsage;
+  }
+  const base::Result<void> done = act(words[0], words[1]);
+  if (!done) std::fprintf(stderr, "%s\n", done.error().message.c_str());
+  return done ? 0 : 1;
+}
+
+}  // namespace
+}  // namespace systole::witness
+
+int main(int argc, char** argv) {
+  return systole::witness::run({argv + 1, argv + argc});
+}

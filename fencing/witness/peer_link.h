@@ -1,0 +1,46 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "fencing/witness/core/messages.h"
+#include "fencing/witness/side_thread.h"
+#include "lib/cluster/cluster.h"
+
+namespace systole::witness {
+
+/// The guards' process group. It joins again whenever Corosync has restarted.
+class PeerLink {
+ public:
+  /// They are called on `main`.
+  struct Handlers {
+    /// `is_peer_member` is nothing while Corosync does not run.
+    std::function<void(const std::string& own_name, std::optional<bool> is_peer_member)> on_members;
+    std::function<void(const PeerMessage&)> on_message;
+  };
+
+  PeerLink(daemon::EventLoop& main, Handlers handlers);
+
+  /// The message may be lost.
+  void send(const PeerMessage& message);
+
+ private:
+  void connect();
+  void connect_later();
+  void tell_members(std::optional<bool> is_peer_member);
+  void receive(const cluster::Member& sender, const std::string& text);
+  void send_last();
+
+  daemon::EventLoop& main_;
+  Handlers handlers_;
+  SideThread thread_;
+  // Only that thread uses these.
+  std::unique_ptr<cluster::Cluster> cluster_;
+  std::unique_ptr<cluster::Group> group_;
+  daemon::Timer retry_;
+  std::string last_;
+};
+
+}  // namespace systole::witness
