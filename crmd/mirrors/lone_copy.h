@@ -47,6 +47,7 @@ class LoneCopies {
   bool risks_writes() const;
 
   void decline() { is_declined_ = true; }
+  bool is_declined() const { return is_declined_; }
 
   /// The user has agreed, the peers are off, and the cluster has quorum.
   base::Result<void> start(machines::Runner& runner);

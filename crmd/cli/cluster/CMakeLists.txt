@@ -15,5 +15,5 @@ systole_library(crmd_cli_cluster
     tune.cc
     unblock.cc
     votes.cc
-  DEPS crmd_backups crmd_fences
+  DEPS crmd_backups crmd_fences lib_witness
 )

@@ -11,6 +11,9 @@
 #include "crmd/machines/retry.h"
 #include "crmd/machines/running_cluster.h"
 #include "lib/base/strings.h"
+#include "lib/process/boot_clock.h"
+#include "lib/witness/board.h"
+#include "lib/witness/requests.h"
 #include "policy/status/node_named.h"
 
 namespace systole::crmd::cluster_command {
@@ -22,6 +25,26 @@ constexpr std::chrono::seconds kQuorumTimeout{30};
 /// After a boot, the peer has this long to join.
 constexpr std::chrono::seconds kBootPatience{60};
 constexpr std::chrono::seconds kFencingPause{30};
+
+/// The guard waits 30 s after the witness's own boot.
+constexpr std::chrono::seconds kRecordPatience{35};
+constexpr std::chrono::seconds kGuardPatience{3};
+
+/// Nothing without a witness.
+std::optional<model::WitnessReport> read_witness() {
+  const std::optional<witness::Board> board = witness::BoardReader().read();
+  if (!board) return std::nullopt;
+  return board->current_report(process::time_since_boot());
+}
+
+base::Result<void> become_sole(model::GuardRequest request, std::chrono::seconds patience) {
+  if (witness::await_guard(request, patience)) return {};
+  const std::string obstacle =
+      model::witness_obstacle(read_witness().value_or(model::WitnessReport()));
+  return {base::Errc::kUnsafe,
+          base::cat("this node may not go on alone: ",
+                    obstacle.empty() ? "it is drained, or the other node runs" : obstacle)};
+}
 
 /// One run of `cluster unblock`.
 class Unblocking {
@@ -55,9 +78,21 @@ class Unblocking {
           "the services could run twice if you switch on ", names,
           " before the network works: without fencing by power, only quorum protects them")});
     }
+    if (witness_ && witness_->is_barred && !call_.has(change::kForce)) {
+      return runner_.refuse({base::cat(
+          names,
+          " was allowed to go on alone, and whatever it has written since then would be lost")});
+    }
+    if (witness_ && !witness_->is_sole && !witness_->trouble.empty()) {
+      runner_.say(base::cat("The witness cannot say whether ", names,
+                            " has gone on alone. If it has, its writes since then are lost."));
+    }
     mirrors::LoneCopies mirrors(call_);
     base::Result<void> done =
         fences::ask_with_mirrors(call_, question(names), absent, mirrors, runner_);
+    // A node that is sole starts its mirrors without a further consent.
+    if (done && witness_ && mirrors.is_declined())
+      done = {base::Errc::kUnsafe, "nothing was changed"};
     if (done) done = go_on_without(absent, "off");
     if (done) done = fences::start_mirrors(call_, absent, mirrors, runner_);
     if (!done) return done.error();
@@ -72,6 +107,13 @@ class Unblocking {
   base::Result<int> run_unattended() {
     const std::vector<std::string> absent = awaited_nodes();
     if (votes_.quorate || absent.size() != 1 || !may_go_on_alone(absent.front())) return 0;
+    if (witness_) {
+      const auto taken = become_sole(model::GuardRequest::kTake, kRecordPatience);
+      const auto now = taken ? read_votes(own_) : taken.error();
+      if (!now) return now.error();
+      if (now->members != votes_.members) return 0;
+      witness_->is_sole = true;
+    }
     // The peer may only be slow to boot, so it is not left off. It waits for all nodes again.
     const auto done = go_on_without(absent, status_.options.fence_with_off ? "off" : "reboot");
     return done ? runner_.finish() : base::Result<int>(done.error());
@@ -81,8 +123,13 @@ class Unblocking {
   base::Result<void> go_on_without(const std::vector<std::string>& absent,
                                    const std::string& action) {
     machines::Steps steps;
-    steps.reserve(absent.size() + 1);
+    steps.reserve(absent.size() + 2);
     for (const std::string& name : absent) steps.push_back(ensure_off(name, action));
+    if (lacks_record()) {
+      steps.push_back(
+          {.description = "Letting this node go on alone, whatever the witness says.",
+           .run = [] { return become_sole(model::GuardRequest::kOverride, kGuardPatience); }});
+    }
     steps.push_back({.plan = [this] { return gain_quorum(); }});
     return runner_.run(steps);
   }
@@ -108,9 +155,10 @@ class Unblocking {
     }
     mirrors::LoneCopies mirrors(call_);
     mirrors.survey({peer});
-    mirrors.explain(runner_);
-    std::size_t complete = mirrors.complete_copies();
-    if (complete == 0) return false;
+    if (!witness_) mirrors.explain(runner_);
+    // With a witness, each mirror decides for itself whether its copy is current.
+    std::size_t complete = witness_ ? mirrors.copies().size() : mirrors.complete_copies();
+    if (complete == 0 && !witness_) return false;
     for (const policy::Resource& resource : status_.resources) {
       if (!resource.is_clone() || !resource.clone.promotable) continue;
       if (!resource.managed || complete == 0) return false;
@@ -118,6 +166,8 @@ class Unblocking {
     }
     return true;
   }
+
+  bool lacks_record() const { return witness_ && !witness_->is_sole; }
 
   bool is_unclean(const std::string& name) const {
     const auto id = policy::node_named(status_, name);
@@ -135,7 +185,9 @@ class Unblocking {
               ? node.id
               : base::parse_integer<std::uint32_t>(status_.node(*id).id).value_or(0);
       if (votes_.members.contains(number) || machines::is_this_machine(node)) continue;
-      if (!votes_.quorate || is_unclean(node.name)) names.push_back(node.name);
+      if (!votes_.quorate || is_unclean(node.name) ||
+          (witness_ && !model::witness_obstacle(*witness_).empty()))
+        names.push_back(node.name);
     }
     return names;
   }
@@ -185,9 +237,9 @@ class Unblocking {
 
   base::Result<void> fence(const std::string& name, const std::string& action) const {
     // After a reboot behind a broken network, the absent nodes could gain quorum of their own.
-    const auto fenced =
-        fences::fence_now(name, action, status_.options,
-                          votes_.quorate ? fences::Delays::kKept : fences::Delays::kSkipped);
+    const auto fenced = fences::fence_now(
+        name, action, status_.options,
+        votes_.quorate && !witness_ ? fences::Delays::kKept : fences::Delays::kSkipped);
     if (fenced) return {};
     return {fenced.error().code,
             base::cat(fenced.error().message, "\nRepair the fence device. Or power off all absent ",
@@ -239,6 +291,7 @@ class Unblocking {
   const corosync_conf::Settings& settings_;
   const policy::Status& status_;
   Votes votes_;  ///< when the command began
+  std::optional<model::WitnessReport> witness_ = read_witness();
 };
 
 base::Result<int> run_unblocking(const Invocation& invocation,
