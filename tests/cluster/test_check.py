@@ -117,9 +117,10 @@ def ids(report):
 
 
 def statements(page):
-    """The crmsh statements of a manual page that configure resources and constraints."""
+    """The crmsh statements of a manual page that configure resources, constraints and properties."""
     text = re.sub(r"\\\n\s*", "", page.read_text())
-    return re.findall(r"^(?:\s*(?:# )?crm configure |)((?:primitive|group|clone|order|colocation|location) \S+ \S.*)$",
+    return re.findall(r"^(?:\s*(?:# )?crm configure |)"
+                      r"((?:primitive|group|clone|order|colocation|location) \S+ \S.*|property \S+)$",
                       "\n".join(re.findall(r"^```.*?^```$|^ {4,}crm [^\n]*", text, re.M | re.S)), re.M)
 
 
