@@ -34,7 +34,7 @@ postgresql:
   remove_data_directory_on_diverged_timelines: true
   data_dir: /var/lib/postgresql/patroni
   bin_dir: /usr/lib/postgresql/15/bin
-  authentication: {{superuser: {{username: postgres}}, replication: {{username: replica, password: secret}}}}
+  authentication: {{superuser: {{username: postgres, password: secret}}, replication: {{username: replica, password: secret}}}}
 """
 CREATE_SHOP = """cd / && runuser -u postgres -- \
 psql -c "CREATE USER shop PASSWORD 'secret'" -c 'CREATE DATABASE shop OWNER shop'"""
