@@ -29,6 +29,7 @@ systole_library(crmd_change
     subject.cc
     temporary.cc
     undo.cc
+    witness_consent.cc
   DEPS crmd_facts crmd_prediction policy_core policy_render_view policy_verify policy_view
        lib_cib_store lib_history lib_ocf lib_process_child
 )

@@ -9,6 +9,7 @@
 #include "lib/model/properties.h"
 #include "lib/text/masking.h"
 #include "lib/text/time_text.h"
+#include "lib/model/witness.h"
 
 namespace systole::crmd::change {
 namespace {
@@ -126,6 +127,9 @@ facts::Names property_names() {
 
 /// A newer spelling that stayed would override the value.
 base::Result<void> assign_property(xml::Element configuration, const Assignment& wanted) {
+  if (wanted.name == model::kWitnessProperty) {
+    return {base::Errc::kUsage, base::cat("only 'systole fence add witness' and 'systole fence remove witness' change ", wanted.name)};
+  }
   const xml::Element section = configuration.first_child("crm_config");
   const auto is_set = [&](std::string_view name) {
     return value_of(section, kProperties, name).has_value();

@@ -6,6 +6,8 @@
 #include "crmd/change/children.h"
 #include "lib/base/strings.h"
 #include "lib/xml/document.h"
+#include "lib/model/witness.h"
+#include "lib/xml/xpath.h"
 
 namespace systole::crmd::change {
 namespace {
@@ -85,12 +87,36 @@ base::Result<void> keep_nodes(xml::Element wanted, xml::Element current, Warning
   return {};
 }
 
+void insert_pair(xml::Element section, xml::Element pair) {
+    xml::Element set = section.first_child("cluster_property_set", pair.parent().id());
+    if (!set) {
+      set = insert_at_same_place(section, pair.parent());
+      set.remove_children();
+    }
+    insert_at_same_place(set, pair);
+}
+
+/// The property must agree with the files on the nodes, which no configuration changes.
+void keep_witness(xml::Element wanted, xml::Element current, Warnings& warnings) {
+  const auto pairs = [](xml::Element configuration) {
+    return xml::xpath(configuration, base::cat("crm_config/*/nvpair[@name='", model::kWitnessProperty, "']")).value_or({});
+  };
+  const auto value = [](xml::Element pair) { return pair.attribute_or("value", ""); };
+  const xml::Element section = wanted.first_child("crm_config");
+  if (!section || std::ranges::equal(pairs(wanted), pairs(current), {}, value, value)) return;
+  for (xml::Element pair : pairs(wanted)) pair.remove();
+  for (const xml::Element pair : pairs(current)) insert_pair(section, pair);
+  warnings.push_back(base::cat("The property ", model::kWitnessProperty,
+      " stays as it is. To change the witness, use systole fence add or remove."));
+}
+
 }  // namespace
 
 base::Result<void> keep_cluster_parts(xml::Element wanted, xml::Element current,
                                       Warnings& warnings) {
   if (auto kept = keep_nodes(wanted, current, warnings); !kept) return kept;
   keep_maintained_properties(wanted, current);
+  keep_witness(wanted, current, warnings);
   reorder_children(wanted, Children(current).keys_shared_with(Children(wanted)));
   return {};
 }
@@ -103,14 +129,7 @@ void keep_maintained_properties(xml::Element wanted, xml::Element current) {
     const auto replaces = [&](xml::Element other) { return pair_name(other) == pair_name(pair); };
     if (std::any_of(kept.begin(), kept.end(), replaces)) pair.remove();
   }
-  for (const xml::Element pair : kept) {
-    xml::Element set = section.first_child("cluster_property_set", pair.parent().id());
-    if (!set) {
-      set = insert_at_same_place(section, pair.parent());
-      set.remove_children();
-    }
-    insert_at_same_place(set, pair);
-  }
+  for (const xml::Element pair : kept) insert_pair(section, pair);
 }
 
 bool same_but_for_maintained_properties(xml::Element a, xml::Element b) {

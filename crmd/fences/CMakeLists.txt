@@ -10,5 +10,9 @@ systole_library(crmd_fences
     questions.cc
     race.cc
     result_text.cc
-  DEPS crmd_mirrors lib_ipc
+    witness_certificates.cc
+    witness_host.cc
+    witness_node.cc
+    witness_steps.cc
+  DEPS crmd_mirrors lib_ipc lib_witness
 )

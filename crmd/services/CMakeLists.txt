@@ -17,6 +17,7 @@ systole_library(crmd_services
     stopping.cc
     unit_takeover.cc
     wishes.cc
+    witness_cover.cc
     words.cc
     writing.cc
     file/file_change.cc

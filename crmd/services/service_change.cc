@@ -10,6 +10,7 @@
 #include "crmd/services/stopping.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/metadata_source.h"
+#include "crmd/services/witness_cover.h"
 
 namespace systole::crmd::services {
 namespace {
@@ -144,6 +145,7 @@ base::Result<void> ServiceChange::review_services(change::Preview& preview, chan
   auto first = review_early_stops(differences_, source_, preview, found);
   if (!first) return first.error();
   early_stops_ = *std::move(first);
+  if (!review_witness_cover(source_, preview, found)) return {};
   if (!needs_device || !preview.prediction.after.cluster.lacks_fence_device)
     return change::object_to_outages(preview, source_, found);
   found.objections.emplace_back(
@@ -158,7 +160,9 @@ change::Change ServiceChange::change() {
   const auto edit = [this](xml::Element configuration) {
     const base::Result<void> done = first_edit_ ? first_edit_(configuration) : base::Result<void>();
     const auto open = done ? open_differences(configuration, differences_) : done.error();
-    return open ? write_differences(configuration, *open) : open.error();
+    base::Result<void> written = open ? write_differences(configuration, *open) : open.error();
+    if (written) cover_by_witness(configuration, *open);
+    return written;
   };
   return review_.around({.request = {.edit = edit},
                          .review = [this](change::Preview& preview, change::Review& found) {

@@ -11,5 +11,8 @@ systole_library(crmd_cli_fence
     removal.cc
     request.cc
     sbd_setup.cc
+    witness_removal.cc
+    witness_request.cc
+    witness_setup.cc
   DEPS crmd_fences
 )

@@ -11,6 +11,7 @@
 #include "crmd/machines/connector.h"
 #include "lib/base/strings.h"
 #include "lib/cli/error_codes.h"
+#include "crmd/cli/fence/witness.h"
 
 namespace systole::crmd::fence_command {
 
@@ -127,6 +128,7 @@ base::Result<int> run_fence(cli::Call& call) {
   if (!relation) return relation.error();
   const Addition addition{
       call, *application, runner, {arguments.begin() + 2, arguments.end()}, *relation};
+  if (arguments[1] == kWitnessWord) return add_witness(addition);
   auto change = agent == "fence_sbd" ? add_sbd(addition) : add_power_device(addition, agent);
   if (!change) return runner.explain(change.error());
   change->prepare = [&runner, own = change->prepare](const change::Preview& preview) {

@@ -17,7 +17,16 @@ constexpr std::string_view kFenceAddHelp =
     "Further devices form fencing levels. kdump goes first, a ping before each power device,\n"
     "and the watchdog last. Changing the address or plug of an existing device needs --force.\n"
     "\n"
+    "Two nodes can use a witness instead of a device, or beside one: a third machine that\n"
+    "decides which node goes on alone. It covers services that keep their data on a mirror.\n"
+    "It guarantees one writer, not one running process. The same command replaces a witness,\n"
+    "repairs it and renews its certificates.\n"
+    "\n"
     "Examples:\n"
+    "  A witness on a machine with the package etcd-server, set up over ssh:\n"
+    "    systole fence add witness 192.0.2.30\n"
+    "  A witness in an existing etcd (commas separate the URLs of its members):\n"
+    "    systole fence add witness https://192.0.2.31:2379 ca=ca.crt cert=my.crt key=my.key\n"
     "  An IPMI device for each node:\n"
     "    systole fence add ipmilan node1=198.51.100.11 node2=198.51.100.12 username=admin\n"
     "  One power switch with a plug for each node:\n"
@@ -49,7 +58,9 @@ constexpr std::string_view kFenceRemoveHelp =
     "supplies would be cut. A device that does not exist is no error. The daemon sbd keeps\n"
     "running.\n"
     "\n"
-    "Example:\n"
+    "Examples:\n"
+    "  Stop using the witness, while both nodes are online:\n"
+    "    systole fence remove witness\n"
     "  Remove the IPMI devices, after you have added others:\n"
     "    systole fence remove fence-node1-ipmilan fence-node2-ipmilan";
 
@@ -101,7 +112,7 @@ std::vector<cli::CommandAction> fence_actions() {
        {fences::kTestLive, fences::kTestFile,
         change::kTimeout.with_help(fences::kTestTimeout.help)},
        fences::kTestHelp},
-      {"remove", "remove fence devices and their levels", "DEVICE...", change::with_verb_options(),
+      {"remove", "remove fence devices and their levels", "DEVICE...", change::with_verb_options({machines::kSshUser}),
        kFenceRemoveHelp},
       {"delay", "let two nodes take turns to fence", "[DURATION]", change::with_verb_options(),
        kFenceDelayHelp},

@@ -6,6 +6,7 @@
 #include "crmd/cli/fence/actions.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
+#include "crmd/cli/fence/witness.h"
 
 namespace systole::crmd::fence_command {
 namespace {
@@ -82,12 +83,24 @@ std::string objection_to_removal(const facts::FenceRoutes& before, const facts::
   return "";
 }
 
+bool has_device(xml::Element configuration, std::string_view id) {
+  if (!configuration) return false;
+  const auto found = change::find_resource(configuration, id);
+  return found && cib::traits_of(*found).is(model::AgentRole::kFenceDevice);
+}
+
 }  // namespace
 
 base::Result<int> remove_devices(cli::Call& call, const std::vector<std::string>& ids) {
   auto application = change::Application::open(call);
   const auto input = application ? application->source().read_cib() : application.error();
   if (!input) return input.error();
+  // An ordinary device may have that name too.
+  if (std::ranges::count(ids, kWitnessWord) > 0 &&
+      !has_device(input->document.root().first_child("configuration"), kWitnessWord)) {
+    if (ids.size() > 1) return {base::Errc::kUsage, "remove the witness with a command of its own"};
+    return remove_witness(call, *application);
+  }
   const facts::Source& source = application->source();
   const std::vector<std::string> members = facts::cluster_nodes(*input->snapshot);
   const std::vector<std::string> targets = fence_targets(policy::read_status(*input->snapshot));

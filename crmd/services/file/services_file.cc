@@ -10,6 +10,7 @@
 #include "lib/cib/services.h"
 #include "lib/cli/json.h"
 #include "lib/model/properties.h"
+#include "lib/model/witness.h"
 
 namespace systole::crmd::services {
 namespace {
@@ -28,7 +29,7 @@ bool is_listed(std::string_view list, std::string_view name) {
 }
 
 bool may_be_in_file(const model::Property& property) {
-  return !is_listed(kOperatingProperties, property.name) &&
+  return !is_listed(kOperatingProperties, property.name) && property.name != model::kWitnessProperty &&
          !change::is_maintained_property(property.name);
 }
 

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "crmd/change/application.h"
+#include "crmd/services/writing.h"
+
+/// New and changed services in a cluster with a witness. Without one, these functions do nothing.
+namespace systole::crmd::services {
+
+/// After write_differences(): sets the consent on the programs of each service whose members have
+/// changed, if the witness then covers that whole service.
+void cover_by_witness(xml::Element configuration, const std::vector<Difference>& differences);
+
+/// Names the programs that get the consent. Objects to a newly uncovered resource, unless other
+/// devices can fence the nodes; it then returns false.
+bool review_witness_cover(const facts::Source& source, change::Preview& preview,
+                          change::Review& found);
+
+}  // namespace systole::crmd::services
