@@ -3,5 +3,6 @@ systole_library(crmd_backups
   SOURCES
     archive.cc
     collect.cc
+    present_witness.cc
   DEPS crmd_services
 )

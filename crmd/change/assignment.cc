@@ -7,9 +7,9 @@
 #include "lib/base/strings.h"
 #include "lib/cib/value_types.h"
 #include "lib/model/properties.h"
+#include "lib/model/witness.h"
 #include "lib/text/masking.h"
 #include "lib/text/time_text.h"
-#include "lib/model/witness.h"
 
 namespace systole::crmd::change {
 namespace {
@@ -128,7 +128,9 @@ facts::Names property_names() {
 /// A newer spelling that stayed would override the value.
 base::Result<void> assign_property(xml::Element configuration, const Assignment& wanted) {
   if (wanted.name == model::kWitnessProperty) {
-    return {base::Errc::kUsage, base::cat("only 'systole fence add witness' and 'systole fence remove witness' change ", wanted.name)};
+    return {base::Errc::kUsage,
+            base::cat("only 'systole fence add witness' and 'systole fence remove witness' change ",
+                      wanted.name)};
   }
   const xml::Element section = configuration.first_child("crm_config");
   const auto is_set = [&](std::string_view name) {

@@ -5,8 +5,8 @@
 
 #include "crmd/change/children.h"
 #include "lib/base/strings.h"
-#include "lib/xml/document.h"
 #include "lib/model/witness.h"
+#include "lib/xml/document.h"
 #include "lib/xml/xpath.h"
 
 namespace systole::crmd::change {
@@ -88,26 +88,29 @@ base::Result<void> keep_nodes(xml::Element wanted, xml::Element current, Warning
 }
 
 void insert_pair(xml::Element section, xml::Element pair) {
-    xml::Element set = section.first_child("cluster_property_set", pair.parent().id());
-    if (!set) {
-      set = insert_at_same_place(section, pair.parent());
-      set.remove_children();
-    }
-    insert_at_same_place(set, pair);
+  xml::Element set = section.first_child("cluster_property_set", pair.parent().id());
+  if (!set) {
+    set = insert_at_same_place(section, pair.parent());
+    set.remove_children();
+  }
+  insert_at_same_place(set, pair);
 }
 
 /// The property must agree with the files on the nodes, which no configuration changes.
 void keep_witness(xml::Element wanted, xml::Element current, Warnings& warnings) {
   const auto pairs = [](xml::Element configuration) {
-    return xml::xpath(configuration, base::cat("crm_config/*/nvpair[@name='", model::kWitnessProperty, "']")).value_or({});
+    return xml::xpath(configuration,
+                      base::cat("crm_config/*/nvpair[@name='", model::kWitnessProperty, "']"))
+        .value_or({});
   };
   const auto value = [](xml::Element pair) { return pair.attribute_or("value", ""); };
   const xml::Element section = wanted.first_child("crm_config");
   if (!section || std::ranges::equal(pairs(wanted), pairs(current), {}, value, value)) return;
   for (xml::Element pair : pairs(wanted)) pair.remove();
   for (const xml::Element pair : pairs(current)) insert_pair(section, pair);
-  warnings.push_back(base::cat("The property ", model::kWitnessProperty,
-      " stays as it is. To change the witness, use systole fence add or remove."));
+  warnings.push_back(
+      base::cat("The property ", model::kWitnessProperty,
+                " stays as it is. To change the witness, use systole fence add or remove."));
 }
 
 }  // namespace

@@ -13,6 +13,7 @@ systole_library(crmd_fences
     witness_certificates.cc
     witness_host.cc
     witness_node.cc
+    witness_paths.cc
     witness_steps.cc
-  DEPS crmd_mirrors lib_ipc lib_witness
+  DEPS crmd_mirrors lib_ipc
 )

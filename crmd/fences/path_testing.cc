@@ -5,6 +5,7 @@
 #include "crmd/facts/fence_routes.h"
 #include "crmd/fences/ask_fencer.h"
 #include "crmd/fences/result_text.h"
+#include "crmd/fences/witness_paths.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::fences {
@@ -62,8 +63,13 @@ base::Result<model::FenceTest> test_paths(cli::Call& call, const std::vector<std
   if (!status.options.fencing_enabled) {
     call.output().error("Warning: fencing is disabled, so the cluster does not use these devices.");
   }
-  if (!source->is_local()) return list_paths(*input, *targets);
-  return ask_fencer(*targets, std::chrono::ceil<seconds>(*timeout));
+  auto test = source->is_local() ? ask_fencer(*targets, std::chrono::ceil<seconds>(*timeout))
+                                 : list_paths(*input, *targets);
+  const xml::Element root = input->document.root();
+  if (test)
+    add_witness_paths(root, {root, facts::cluster_nodes(*input->snapshot), {}}, source->is_local(),
+                      *test);
+  return test;
 }
 
 }  // namespace

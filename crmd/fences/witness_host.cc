@@ -46,15 +46,29 @@ std::string etcd_unit_text(const EtcdInstance& instance) {
       base::cat("--cert-file=/etc/", name, "/server.crt"),
       base::cat("--key-file=/etc/", name, "/server.key"),
       "--auto-compaction-mode=revision --auto-compaction-retention=1000 --snapshot-count=5000"};
-  return base::join(
-      {"# Written by 'systole fence add witness'.", "[Unit]",
-       "Description=Witness of a Systole cluster", "After=network.target",
-       "StartLimitIntervalSec=0", "", "[Service]", "Type=notify", "User=etcd",
-       "StateDirectory=" + name, "StateDirectoryMode=0700", "WorkingDirectory=/var/lib/" + name,
-       "# etcd 3.4 needs this on ARM.", "Environment=ETCD_UNSUPPORTED_ARCH=%a",
-       "ExecStart=" + base::join(command, " \\\n  "), "Restart=always", "RestartSec=1",
-       "NoNewPrivileges=yes", "", "[Install]", "WantedBy=multi-user.target", ""},
-      "\n");
+  return base::join({"# Written by 'systole fence add witness'.",
+                     "[Unit]",
+                     "Description=Witness of a Systole cluster",
+                     "After=network.target",
+                     "StartLimitIntervalSec=0",
+                     "",
+                     "[Service]",
+                     "Type=notify",
+                     "User=etcd",
+                     "StateDirectory=" + name,
+                     "StateDirectoryMode=0700",
+                     "WorkingDirectory=/var/lib/" + name,
+                     "# etcd 3.4 needs this on ARM.",
+                     "Environment=ETCD_UNSUPPORTED_ARCH=%a",
+                     "ExecStart=" + base::join(command, " \\\n  "),
+                     "Restart=always",
+                     "RestartSec=1",
+                     "NoNewPrivileges=yes",
+                     "",
+                     "[Install]",
+                     "WantedBy=multi-user.target",
+                     ""},
+                    "\n");
 }
 
 base::Result<void> execute_in_order(machines::Machine& host,
@@ -104,16 +118,15 @@ base::Result<void> install_etcd(machines::Machine& host, const EtcdInstance& ins
   const auto put = [&](const char* name, const std::string& content) {
     return machines::Job{{"install", "-m640", "-getcd", "/dev/stdin", folder + name}, content};
   };
-  return execute_in_order(
-      host,
-      {{{"install", "-m750", "-getcd", "-d", folder}},
-       put("/ca.crt", instance.tls.authority),
-       put("/server.crt", instance.tls.certificate),
-       put("/server.key", instance.tls.key),
-       {{"install", "-m644", "/dev/stdin", unit_path_of(instance.id)}, etcd_unit_text(instance)},
-       {{"systemctl", "enable", etcd_unit(instance.id)}},
-       {{"sync", "--file-system", folder}},
-       {{"systemctl", "start", etcd_unit(instance.id)}}});
+  return execute_in_order(host, {{{"install", "-m750", "-getcd", "-d", folder}},
+                                 put("/ca.crt", instance.tls.authority),
+                                 put("/server.crt", instance.tls.certificate),
+                                 put("/server.key", instance.tls.key),
+                                 {{"install", "-m644", "/dev/stdin", unit_path_of(instance.id)},
+                                  etcd_unit_text(instance)},
+                                 {{"systemctl", "enable", etcd_unit(instance.id)}},
+                                 {{"sync", "--file-system", folder}},
+                                 {{"systemctl", "start", etcd_unit(instance.id)}}});
 }
 
 base::Result<void> remove_etcd(machines::Machine& host, const std::string& id) {
@@ -124,9 +137,9 @@ base::Result<void> remove_etcd(machines::Machine& host, const std::string& id) {
       return done;
   }
   const std::string name = instance_name(id);
-  return execute_in_order(host,
-                          {{{"rm", "-rf", "--", unit_path_of(id), "/etc/" + name, "/var/lib/" + name}},
-                           {{"systemctl", "daemon-reload"}}});
+  return execute_in_order(
+      host, {{{"rm", "-rf", "--", unit_path_of(id), "/etc/" + name, "/var/lib/" + name}},
+             {{"systemctl", "daemon-reload"}}});
 }
 
 std::string etcd_unit(const std::string& id) {

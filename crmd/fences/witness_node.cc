@@ -2,9 +2,9 @@
 
 #include <array>
 
-#include "crmd/change/editing.h"
 #include "crmd/machines/retry.h"
-#include "crmd/machines/running_cluster.h"
+#include "crmd/machines/witness_files.h"
+#include "lib/base/install_paths.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::fences {
@@ -13,7 +13,7 @@ namespace {
 constexpr base::Milliseconds kGuardPatience = std::chrono::seconds(30);
 
 std::string folder_of_id(const std::string& id) {
-  return base::cat(kWitnessFolder, "/", id);
+  return base::cat(machines::kWitnessFolder, "/", id);
 }
 
 std::string settings_copy_of(const std::string& id) {
@@ -44,17 +44,12 @@ base::Result<WitnessNode> survey_witness_node(machines::Machine& machine) {
   return node;
 }
 
-base::Result<void> await_guard_exit(machines::Machine& node) {
-  return machines::retry(kGuardPatience, [&]() -> base::Result<void> {
-    const auto runs = machines::is_active(node, std::string(witness::kGuardUnit));
-    if (!runs) return runs.error();
-    if (!*runs) return {};
-    return {base::Errc::kTimeout,
-            node.name() + ": the guard has not exited; run there: journalctl -u systole-guard"};
-  });
-}
-
 }  // namespace
+
+std::string guard_program() {
+  return base::cat(base::kDaemonDirectory,
+                   witness::kGuardProgram.substr(witness::kGuardProgram.rfind('/')));
+}
 
 base::Result<WitnessNodes> survey_witness(const std::vector<machines::Machine*>& machines) {
   WitnessNodes nodes;
@@ -67,22 +62,10 @@ base::Result<WitnessNodes> survey_witness(const std::vector<machines::Machine*>&
 }
 
 base::Result<model::WitnessReport> ask_guard(machines::Machine& node) {
-  const auto done = node.attempt({{std::string(witness::kGuardProgram), "report"}});
+  const auto done = node.attempt({{guard_program(), "report"}});
   if (!done && done.error().code != base::Errc::kNoSuchFile) return done.error();
   return model::parse_witness_report(done ? done->out : "")
       .value_or(model::WitnessReport{.trouble = std::string(model::witness_trouble::kNoGuard)});
-}
-
-std::optional<model::WitnessReport> published_report(xml::Element cib, const std::string& node) {
-  const xml::Element status = cib.first_child("status");
-  if (!status) return std::nullopt;
-  for (const xml::Element state : status.children("node_state")) {
-    const xml::Element values = state.first_child("transient_attributes");
-    if (!values || !base::equal_ignoring_case(state.attribute_or("uname", ""), node)) continue;
-    return model::parse_witness_report(
-        change::value_of(values, change::kInstance, model::kWitnessAttribute).value_or(""));
-  }
-  return std::nullopt;
 }
 
 std::string trouble_clause(const model::WitnessReport& report) {
@@ -114,7 +97,7 @@ base::Result<void> write_witness_folder(machines::Machine& node, const witness::
     if (done && !(tls.*member).empty()) done = node.write({path, Kind::kFile, 0600}, tls.*member);
   }
   // A write syncs the file's own folder, but not the new ones above it.
-  return done ? node.execute({{"sync", kWitnessFolder, "/etc/systole", "/etc"}}) : done;
+  return done ? node.execute({{"sync", machines::kWitnessFolder, "/etc/systole", "/etc"}}) : done;
 }
 
 base::Result<void> remove_witness_folder(machines::Machine& node, const std::string& id) {
@@ -122,7 +105,7 @@ base::Result<void> remove_witness_folder(machines::Machine& node, const std::str
 }
 
 base::Result<std::vector<witness::Settings>> list_witness_folders(machines::Machine& node) {
-  const auto files = node.list(kWitnessFolder, machines::Depth::kTree);
+  const auto files = node.list(machines::kWitnessFolder, machines::Depth::kTree);
   if (!files) return files.error();
   std::vector<witness::Settings> found;
   for (const machines::FileInfo& file : *files) {
@@ -138,8 +121,7 @@ base::Result<std::vector<witness::Settings>> list_witness_folders(machines::Mach
 }
 
 base::Result<void> use_record(machines::Machine& node, const char* verb, const std::string& id) {
-  const auto done =
-      node.attempt({{std::string(witness::kGuardProgram), verb, settings_copy_of(id)}});
+  const auto done = node.attempt({{guard_program(), verb, settings_copy_of(id)}});
   if (!done) return done.error();
   if (done->code == 0) return {};
   return {base::Errc::kUnreachable, base::cat(node.name(), " cannot use the witness:\n  ",
@@ -163,7 +145,7 @@ base::Result<void> end_guards(const WitnessNodes& nodes) {
       machines::run_on_all(all, {{"rm", "-f", "--", std::string(witness::kSettingsPath)}});
   if (done) done = machines::run_on_all(all, {{"sync", "--file-system", "/etc"}});
   for (machines::Machine* node : all) {
-    if (done) done = await_guard_exit(*node);
+    if (done) done = machines::await_guard_exit(*node);
   }
   return done;
 }

@@ -1,19 +1,15 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "crmd/fences/witness_certificates.h"
 #include "lib/model/witness.h"
 #include "lib/witness/settings.h"
-#include "lib/xml/element.h"
 
 /// The witness's files and the guard on the nodes.
 namespace systole::crmd::fences {
-
-inline constexpr const char* kWitnessFolder = "/etc/systole/witness";
 
 /// What a node had before the command.
 struct WitnessNode {
@@ -23,20 +19,21 @@ struct WitnessNode {
   TlsFiles tls{};
   model::WitnessReport report{};
 
+  bool has_guard() const { return report.trouble != model::witness_trouble::kNoGuard; }
   /// A guard whose settings were damaged or deleted may still follow the earlier ones.
   bool may_be_armed() const {
-    return !settings.urls.empty() || (settings.id.empty() && (has_settings || !report.id.empty()));
+    return !settings.urls.empty() || (settings.id.empty() && (has_settings || has_guard()));
   }
 };
 using WitnessNodes = std::vector<WitnessNode>;
+
+/// witness::kGuardProgram, in the folder that this build has for its daemons.
+std::string guard_program();
 
 base::Result<WitnessNodes> survey_witness(const std::vector<machines::Machine*>& machines);
 
 /// Its trouble is kNoGuard if the guard does not answer.
 base::Result<model::WitnessReport> ask_guard(machines::Machine& node);
-
-/// What the node's fencer has published in the CIB.
-std::optional<model::WitnessReport> published_report(xml::Element cib, const std::string& node);
 
 /// The report's trouble as a clause; empty if it has none.
 std::string trouble_clause(const model::WitnessReport& report);

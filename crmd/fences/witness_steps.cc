@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "crmd/facts/witness_reports.h"
 #include "crmd/machines/retry.h"
 #include "crmd/machines/running_cluster.h"
 #include "lib/base/strings.h"
@@ -36,7 +37,7 @@ std::string lack_of_clearance(const model::WitnessReport& report) {
 /// the id must not change before the guard is clear.
 std::string id_in_use(const WitnessNode& node, const WitnessNodes& nodes, std::string fallback) {
   for (const WitnessNode* each : {&node, &nodes.front(), &nodes.back()}) {
-    if (!each->report.id.empty()) return each->report.id;
+    if (each->has_guard() && !each->report.id.empty()) return each->report.id;
     if (!each->settings.id.empty()) return each->settings.id;
   }
   return fallback;
@@ -56,9 +57,10 @@ base::Result<void> await_fencers(const WitnessNodes& nodes,
   return machines::retry(kFollowerPatience, [&]() -> base::Result<void> {
     const auto cib = machines::read_own_cib(*nodes.back().machine);
     if (!cib) return cib.error();
+    auto reports = facts::read_witness_reports(cib->root());
     for (const WitnessNode& node : nodes) {
       const std::string& name = node.machine->name();
-      if (const auto report = published_report(cib->root(), name); report && test(*report)) continue;
+      if (const auto& report = reports[name]; report && test(*report)) continue;
       return {base::Errc::kTimeout,
               base::cat("the cluster on ", name,
                         " does not follow its guard. If it has been running since before an "
@@ -205,7 +207,7 @@ machines::Steps witness_setup_steps(const WitnessPlan& plan) {
     // A guard that has left a record never returns to it, so the arming is not taken back.
     start.is_done = [&plan] {
       return std::ranges::none_of(plan.nodes, [](const WitnessNode& node) {
-        return node.settings.id.empty() || node.report.id.empty();
+        return node.settings.id.empty() || !node.has_guard();
       });
     };
     const auto await_clear = [&plan] { return await_guards(plan.nodes, lack_of_clearance); };
@@ -215,8 +217,8 @@ machines::Steps witness_setup_steps(const WitnessPlan& plan) {
     arm.take_back = [&plan] { return take_arming_back(plan); };
     machines::append(steps, {start, arm});
   }
-  steps.push_back({.description = "Creating the record.",
-                   .run = [&plan] { return create_record(plan); }});
+  steps.push_back(
+      {.description = "Creating the record.", .run = [&plan] { return create_record(plan); }});
   if (!is_replacement) steps.back().take_back = machines::nothing_to_take_back;
   return steps;
 }

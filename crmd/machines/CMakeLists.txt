@@ -29,5 +29,6 @@ systole_library(crmd_machines
     unit_guards.cc
     unit_survey.cc
     watched_paths.cc
-  DEPS crmd_facts crmd_prediction lib_ocf lib_process_child
+    witness_files.cc
+  DEPS crmd_facts crmd_prediction lib_ocf lib_process_child lib_witness
 )

@@ -8,6 +8,7 @@
 #include "crmd/machines/sbd.h"
 #include "crmd/machines/site.h"
 #include "crmd/machines/unit_guards.h"
+#include "crmd/machines/witness_files.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/client/cib_file.h"
@@ -137,6 +138,7 @@ Result<void> clear_machine(Machine& session) {
   const auto stopped = session.run({{"systemctl", "disable", "--now", "pacemaker", "corosync"}});
   if (!stopped) return stopped.error();
   Result<void> done = disable_unconfigured_sbd(session);
+  if (done) done = clear_witness(session);
   if (done) done = session.set_aside(std::string(client::kCibDirectory));
   if (done) done = session.set_aside("/var/lib/pacemaker/history");
   return done ? session.set_aside("/run/crm", "systole-*") : done;

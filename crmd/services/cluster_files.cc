@@ -9,11 +9,13 @@
 #include "crmd/machines/conf_rollout.h"
 #include "crmd/machines/managed_units.h"
 #include "crmd/machines/watched_paths.h"
+#include "crmd/machines/witness_files.h"
 #include "crmd/services/needed_files.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
 #include "lib/ocf/secrets.h"
+#include "lib/witness/settings.h"
 
 namespace systole::crmd::services {
 namespace {
@@ -43,6 +45,7 @@ Roots roots_of(xml::Element configuration, const std::string& conf_text, Roots w
   Roots roots = std::move(watched);
   for (const std::string_view path : base::split(kSettingsPaths, " ")) roots.emplace(path);
   roots.emplace(ocf::kSecretsFolder);
+  roots.emplace(machines::kWitnessFolder);
   roots.insert(machines::watched_paths_file());
   if (auto conf = machines::ConfSection::read(conf_text))
     roots.emplace(conf->section("totem").value("keyfile"));
@@ -160,7 +163,9 @@ base::Result<StoredFiles> read_cluster_files(machines::Machine& node, xml::Eleme
   for (const std::string& root : roots) {
     if (auto added = add_tree(node, root, found); !added) return added.error();
   }
-  for (const std::string& directory : data_directories(configuration)) {
+  std::vector<std::string> left_out = data_directories(configuration);
+  left_out.emplace_back(witness::kStateFolder);
+  for (const std::string& directory : left_out) {
     std::erase_if(found,
                   [&](const auto& entry) { return machines::lies_in(entry.first, directory); });
   }

@@ -8,9 +8,9 @@
 #include "crmd/machines/unit_guards.h"
 #include "crmd/services/kind.h"
 #include "crmd/services/stopping.h"
+#include "crmd/services/witness_cover.h"
 #include "lib/base/strings.h"
 #include "lib/ocf/metadata_source.h"
-#include "crmd/services/witness_cover.h"
 
 namespace systole::crmd::services {
 namespace {

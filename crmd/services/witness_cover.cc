@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crmd/change/witness_consent.h"
-#include "crmd/facts/fence_routes.h"
+#include "crmd/facts/witness_reports.h"
 #include "lib/base/strings.h"
 #include "lib/model/witness.h"
 
@@ -15,18 +15,10 @@ bool states_consent(xml::Element configuration, std::string_view id) {
   return primitive && change::value_of(*primitive, change::kMeta, model::kWitnessConsent);
 }
 
-/// Removes the witness from `root`.
 bool can_fence_without_witness(xml::Element root, const facts::Source& source) {
-  const xml::Element configuration = root.first_child("configuration");
-  change::remove_value(configuration.first_child("crm_config"), change::kProperties,
-                       model::kWitnessProperty);
   const auto snapshot = source.read_snapshot(root, false);
-  if (!snapshot) return false;
-  const std::vector<std::string> nodes = facts::cluster_nodes(*snapshot);
-  const facts::FenceRoutes routes(root, nodes, source.sbd().value_or({}).value);
-  return std::ranges::none_of(nodes, [&](const std::string& node) {
-    return routes.routes(node, {.watchdog_proves = false}).empty();
-  });
+  return snapshot && facts::has_devices_beside_witness(
+                         {root, facts::cluster_nodes(*snapshot), source.sbd().value_or({}).value});
 }
 
 }  // namespace
@@ -62,10 +54,8 @@ bool review_witness_cover(const facts::Source& source, change::Preview& preview,
   }
   if (!programs.empty()) preview.warnings.push_back(change::witness_consent_sentence(programs));
 
-  const xml::Document after = preview.cib.clone();
-  xml::Element replaced = after.root().first_child("configuration");
-  after.root().insert_copy(preview.configuration.root(), replaced);
-  replaced.remove();
+  const xml::Document after = xml::Document::create("cib");
+  after.root().append_copy(preview.configuration.root());
   const cib::WitnessScope known = cib::read_witness_scope(before);
   std::vector<std::string> clauses;
   for (const cib::UncoveredResource& each : cib::read_witness_scope(after.root()).uncovered) {
@@ -73,7 +63,7 @@ bool review_witness_cover(const facts::Source& source, change::Preview& preview,
       clauses.push_back(change::uncovered_clause(each));
   }
   if (clauses.empty()) return true;
-  if (can_fence_without_witness(after.root(), source)) {
+  if (can_fence_without_witness(before, source)) {
     for (const std::string& clause : clauses)
       preview.warnings.push_back(clause + ", so every failover will wait for a fence device.");
     return true;

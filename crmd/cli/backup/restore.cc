@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crmd/backups/archive.h"
+#include "crmd/backups/present_witness.h"
 #include "crmd/change/application.h"
 #include "crmd/change/editing.h"
 #include "crmd/change/recorded_values.h"
@@ -14,6 +15,7 @@
 #include "crmd/services/kind.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
+#include "lib/cib/witness_scope.h"
 #include "lib/corosync_conf/parse.h"
 #include "lib/process/file.h"
 
@@ -224,6 +226,13 @@ class Restoration {
                machine.session->read(file.info.path).value_or({});
       });
       pending_.push_back(*std::move(files));
+    }
+    const auto has_witness = backups::keep_present_witness(machines_, pending_);
+    if (!has_witness) return has_witness.error();
+    if (!*has_witness && cib::has_witness(cib_.root())) {
+      runner_.say(
+          "The witness is not restored, because it needs a new record. Afterwards, run: systole "
+          "fence add witness HOST");
     }
     return {};
   }

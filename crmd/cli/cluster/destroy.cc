@@ -4,6 +4,7 @@
 #include "crmd/change/application.h"
 #include "crmd/cli/cluster/actions.h"
 #include "crmd/fences/questions.h"
+#include "crmd/fences/witness_steps.h"
 #include "crmd/machines/new_node.h"
 #include "lib/base/strings.h"
 #include "lib/client/cib_file.h"
@@ -38,6 +39,22 @@ base::Result<bool> has_configuration(machines::Machine& node) {
   return stored->empty() ? machines::is_active(node, "pacemaker") : true;
 }
 
+/// The cluster is stopped on all nodes, so the guards need not be unarmed first.
+base::Result<void> end_witness(const std::vector<machines::Machine*>& all,
+                               machines::Connector& connector, machines::Runner& runner) {
+  fences::WitnessNodes nodes;
+  for (machines::Machine* node : all) {
+    const auto folders = fences::list_witness_folders(*node);
+    if (!folders) return folders.error();
+    if (!folders->empty()) nodes.push_back({node});
+  }
+  if (nodes.empty()) return {};
+  base::Result<void> done = runner.run({{.description = "Stopping the witness's guards.",
+                                         .run = [&] { return fences::end_guards(nodes); }}});
+  if (done) fences::discard_witnesses(nodes, "", connector, runner);
+  return done;
+}
+
 }  // namespace
 
 base::Result<int> destroy(const Invocation& invocation) {
@@ -69,7 +86,9 @@ base::Result<int> destroy(const Invocation& invocation) {
   const auto saves = done ? has_configuration(*all->back()) : done.error();
   if (!saves) return saves.error();
   if (*saves) done = backups::make_backup(*cluster, path, runner);
-  machines::Steps steps = {machines::stop_nodes(*all)};
+  machines::Steps steps = {machines::stop_nodes(*all), machines::passive_step([&] {
+                             return end_witness(*all, cluster->connector(), runner);
+                           })};
   // This machine comes last, so that the command can be repeated.
   for (machines::Machine* node : *all)
     machines::append(steps, machines::retire(*node, settings, runner));

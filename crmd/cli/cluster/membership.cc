@@ -19,6 +19,7 @@
 #include "crmd/services/cluster_files.h"
 #include "crmd/services/kind.h"
 #include "lib/base/strings.h"
+#include "lib/cib/witness_scope.h"
 
 namespace systole::crmd::cluster_command {
 namespace {
@@ -210,6 +211,7 @@ class Removal {
     }
     const facts::FenceRoutes fencing(seen->cib.document.root(),
                                      facts::cluster_nodes(*seen->cib.snapshot), {});
+    has_witness_ = fencing.has_witness();
     loses_watchdog_ = revision_.settings.two_node && fencing.watchdog() == facts::Watchdog::kWorks;
     return {};
   }
@@ -228,6 +230,11 @@ class Removal {
       found.has_work = has_entry_ || cluster_.find(name_) != nullptr;
       preview.warnings.push_back(found.has_work ? description()
                                                 : cat("There is no node ", name_, "."));
+      if (found.has_work && has_witness_) {
+        preview.warnings.emplace_back(
+            "The witness stays for a new second node. If none will come, run: systole fence remove "
+            "witness");
+      }
       found.object(objections_);
       found.object(prediction::staying_on(preview.prediction.after, name_));
       if (loses_watchdog_) {
@@ -282,6 +289,7 @@ class Removal {
   std::vector<std::string> objections_;
   Machine* target_ = nullptr;  ///< null if it is off
   bool has_entry_ = false;
+  bool has_witness_ = false;
   bool loses_watchdog_ = false;
 };
 
@@ -308,6 +316,11 @@ Result<int> add(const Invocation& invocation) {
   machines::Runner& runner = invocation.runner;
   runner.say(cat("Checking the cluster and ", node->name, "."));
   const auto seen = cluster->require_online(node->name);
+  if (seen && revision->settings.nodes.size() > 2 && cib::has_witness(seen->cib.document.root())) {
+    return {Errc::kUnsupported,
+            "a witness decides only between two nodes. Add another fence device, and run: systole "
+            "fence remove witness"};
+  }
   const auto members = seen ? cluster->sessions(node->name) : seen.error();
   if (members && members->empty()) return {Errc::kUsage, "run this on another node of the cluster"};
   const auto session = members ? cluster->connector().connect(*node) : members.error();

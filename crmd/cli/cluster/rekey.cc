@@ -1,6 +1,7 @@
 // systole cluster rekey.
 
 #include "crmd/cli/cluster/actions.h"
+#include "crmd/fences/witness_paths.h"
 #include "crmd/machines/corosync_key.h"
 #include "crmd/machines/running_cluster.h"
 #include "lib/base/strings.h"
@@ -20,6 +21,17 @@ base::Result<void> require_key_file(machines::ConfSection conf) {
           "the key is written in corosync.conf, but this command replaces only a key file"};
 }
 
+/// An interrupted run must be finished in any case, and a stopped cluster has nothing to lose.
+base::Result<void> require_sound_witness(machines::Machine& own) {
+  const auto is_resumed = machines::has_unloaded_key(own);
+  if (!is_resumed) return is_resumed.error();
+  const auto seen = machines::observe(own);
+  if (*is_resumed || !seen) return {};
+  std::string trouble = fences::witness_objection(seen->cib.document.root());
+  if (trouble.empty()) return {};
+  return {base::Errc::kBusy, std::move(trouble)};
+}
+
 }  // namespace
 
 base::Result<int> rekey(const Invocation& invocation) {
@@ -29,7 +41,8 @@ base::Result<int> rekey(const Invocation& invocation) {
   const auto usable = cluster ? require_key_file(cluster->conf()) : cluster.error();
   const auto all = usable ? cluster->sessions() : usable.error();
   const auto same = all ? machines::expect_same_conf(*all) : all.error();
-  const auto key = same ? machines::make_key() : same.error();
+  const auto safe = same ? require_sound_witness(*all->back()) : same.error();
+  const auto key = safe ? machines::make_key() : safe.error();
   if (!key) return key.error();
   machines::Steps writes;
   writes.reserve(all->size());

@@ -8,6 +8,7 @@
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/split_turns.h"
 #include "crmd/fences/race.h"
+#include "crmd/fences/witness_paths.h"
 #include "crmd/machines/sbd.h"
 #include "crmd/machines/timeouts.h"
 #include "lib/base/cib_duration.h"
@@ -44,6 +45,8 @@ class Tuning {
     auto differing = cluster_.objections_to_publish(conf_, all_);
     if (!differing) return differing.error();
     objections_ = *std::move(differing);
+    const std::string trouble = fences::witness_objection(seen->cib.document.root());
+    if (!trouble.empty() && conf_.text() != cluster_.conf().text()) objections_.push_back(trouble);
     const std::optional<facts::SbdSettings>& settings = *sbd;
     if (!settings) return {};
     if (!settings->devices.empty()) return check_disks(*settings);

@@ -3,15 +3,16 @@
 #include "crmd/cli/fence/actions.h"
 #include "crmd/cli/fence/delay.h"
 #include "crmd/cli/fence/manual.h"
+#include "crmd/cli/fence/witness.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/fences/ask_fencer.h"
 #include "crmd/fences/fencer.h"
 #include "crmd/fences/path_testing.h"
 #include "crmd/fences/result_text.h"
+#include "crmd/fences/witness_paths.h"
 #include "crmd/machines/connector.h"
 #include "lib/base/strings.h"
 #include "lib/cli/error_codes.h"
-#include "crmd/cli/fence/witness.h"
 
 namespace systole::crmd::fence_command {
 
@@ -128,7 +129,7 @@ base::Result<int> run_fence(cli::Call& call) {
   if (!relation) return relation.error();
   const Addition addition{
       call, *application, runner, {arguments.begin() + 2, arguments.end()}, *relation};
-  if (arguments[1] == kWitnessWord) return add_witness(addition);
+  if (arguments[1] == fences::kWitnessWord) return add_witness(addition);
   auto change = agent == "fence_sbd" ? add_sbd(addition) : add_power_device(addition, agent);
   if (!change) return runner.explain(change.error());
   change->prepare = [&runner, own = change->prepare](const change::Preview& preview) {

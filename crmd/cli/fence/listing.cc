@@ -3,9 +3,12 @@
 #include <algorithm>
 
 #include "crmd/cli/fence/actions.h"
+#include "crmd/fences/witness_paths.h"
 #include "lib/base/strings.h"
+#include "lib/cib/properties.h"
 #include "lib/cli/json.h"
 #include "lib/cli/table.h"
+#include "lib/model/witness.h"
 #include "lib/text/masking.h"
 
 namespace systole::crmd::fence_command {
@@ -57,6 +60,8 @@ Listing read_listing(const facts::Source& source, const facts::Cib& cib) {
   Listing listing{status.options.fencing_enabled};
   for (const std::string& name : fence_targets(status)) {
     ListedNode node{name, routes.configured_routes(name), !routes.levels(name).empty()};
+    if (routes.witness_suffices() && routes.fencers().contains(name))
+      node.levels.push_back({std::string(fences::kWitnessWord)});
     if (routes.routes(name, now).empty())
       node.obstacle = text::mask_text(routes.obstacle(name, now));
     listing.nodes.push_back(std::move(node));
@@ -72,6 +77,13 @@ Listing read_listing(const facts::Source& source, const facts::Cib& cib) {
       if (node.uses(device.id)) device.targets.push_back(node.name);
     }
     listing.devices.push_back(std::move(device));
+  }
+  const std::string_view urls = cib::property_text(cib.document.root(), model::kWitnessProperty);
+  if (!urls.empty()) {
+    listing.devices.push_back(
+        {std::string(fences::kWitnessWord), "etcd", text::mask_text(urls), ""});
+    if (routes.witness_suffices())
+      listing.devices.back().targets = facts::cluster_nodes(*cib.snapshot);
   }
   return listing;
 }

@@ -4,9 +4,10 @@
 
 #include "crmd/change/editing.h"
 #include "crmd/cli/fence/actions.h"
+#include "crmd/cli/fence/witness.h"
+#include "crmd/fences/witness_paths.h"
 #include "lib/base/strings.h"
 #include "lib/cib/services.h"
-#include "crmd/cli/fence/witness.h"
 
 namespace systole::crmd::fence_command {
 namespace {
@@ -96,8 +97,8 @@ base::Result<int> remove_devices(cli::Call& call, const std::vector<std::string>
   const auto input = application ? application->source().read_cib() : application.error();
   if (!input) return input.error();
   // An ordinary device may have that name too.
-  if (std::ranges::count(ids, kWitnessWord) > 0 &&
-      !has_device(input->document.root().first_child("configuration"), kWitnessWord)) {
+  if (std::ranges::count(ids, fences::kWitnessWord) > 0 &&
+      !has_device(input->document.root().first_child("configuration"), fences::kWitnessWord)) {
     if (ids.size() > 1) return {base::Errc::kUsage, "remove the witness with a command of its own"};
     return remove_witness(call, *application);
   }

@@ -11,6 +11,7 @@
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/cib/properties.h"
+#include "lib/cib/witness_scope.h"
 
 namespace systole::crmd::fence_command {
 namespace {
@@ -61,6 +62,11 @@ class SbdSetup {
     const auto seen = cluster_.require_online();
     auto all = seen ? cluster_.sessions() : seen.error();
     if (!all) return all.error();
+    if (disks_.empty() && cib::has_witness(seen->cib.document.root())) {
+      return {base::Errc::kUnsafe,
+              "sbd without a disk cannot be used beside a witness; first run: systole fence remove "
+              "witness"};
+    }
     all_ = *std::move(all);
     if (auto kept = keep_present_settings(); !kept) return kept;
     for (machines::Machine* node : all_) {

@@ -4,9 +4,6 @@
 
 namespace systole::crmd::fence_command {
 
-/// What the command line calls the witness, in the place of an agent or a device.
-inline constexpr std::string_view kWitnessWord = "witness";
-
 // These return the exit code.
 
 /// Sets a witness up, or replaces the present one.

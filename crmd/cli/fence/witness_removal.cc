@@ -54,8 +54,9 @@ base::Result<int> remove_from_cluster(machines::RunningCluster& cluster,
     if (!cib::has_witness(configuration.parent())) return {};
     change::remove_value(configuration.first_child("crm_config"), change::kProperties,
                          model::kWitnessProperty);
-    remarks = remarks_without_witness(configuration.parent(), cluster,
-                                      facts::cluster_nodes(*seen->cib.snapshot), application.source());
+    remarks =
+        remarks_without_witness(configuration.parent(), cluster,
+                                facts::cluster_nodes(*seen->cib.snapshot), application.source());
     return {};
   };
   const auto review = [&](change::Preview& preview, change::Review& found) {
@@ -69,7 +70,8 @@ base::Result<int> remove_from_cluster(machines::RunningCluster& cluster,
     runner.note_change();
     return base::Result<void>();
   };
-  const auto done = application.run({.request = {.edit = edit}, .review = review, .prepare = prepare});
+  const auto done =
+      application.run({.request = {.edit = edit}, .review = review, .prepare = prepare});
   if (!done) return done.error();
   const change::Verdict verdict = application.verdict();
   if (verdict != change::Verdict::kRefused && verdict != change::Verdict::kPlanned) {

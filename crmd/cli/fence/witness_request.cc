@@ -38,8 +38,9 @@ base::Result<void> read_tls_word(const std::string& word, fences::TlsFiles& tls)
       {"ca=", &tls.authority}, {"cert=", &tls.certificate}, {"key=", &tls.key}};
   const auto target = targets.find(word.substr(0, word.find('=') + 1));
   if (target == targets.end() || !target->second->empty()) {
-    return {base::Errc::kUsage,
-            "after the URLs, which commas separate, give ca=FILE, cert=FILE and key=FILE once each"};
+    return {
+        base::Errc::kUsage,
+        "after the URLs, which commas separate, give ca=FILE, cert=FILE and key=FILE once each"};
   }
   const std::string path = word.substr(target->first.size());
   auto text = process::read_file(path);
@@ -47,9 +48,9 @@ base::Result<void> read_tls_word(const std::string& word, fences::TlsFiles& tls)
   const bool is_key = target->second == &tls.key;
   if (text->find(is_key ? "PRIVATE KEY-----" : "CERTIFICATE-----") == std::string::npos ||
       (is_key && text->find("ENCRYPTED") != std::string::npos)) {
-    return {base::Errc::kInvalidArgument,
-            base::cat(path, " has no ", is_key ? "unencrypted key" : "certificate",
-                      " in PEM format")};
+    return {
+        base::Errc::kInvalidArgument,
+        base::cat(path, " has no ", is_key ? "unencrypted key" : "certificate", " in PEM format")};
   }
   *target->second = *std::move(text);
   return {};
@@ -66,7 +67,8 @@ base::Result<WitnessRequest> read_witness_request(const std::vector<std::string>
   }
   WitnessRequest request;
   base::Result<void> done = read_etcd_urls(words.front(), request.urls);
-  for (std::size_t i = 1; done && i < words.size(); ++i) done = read_tls_word(words[i], request.tls);
+  for (std::size_t i = 1; done && i < words.size(); ++i)
+    done = read_tls_word(words[i], request.tls);
   if (!done) return done.error();
   if (request.tls.certificate.empty() != request.tls.key.empty())
     return {base::Errc::kUsage, "give both cert=FILE and key=FILE"};

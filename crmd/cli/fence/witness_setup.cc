@@ -16,6 +16,9 @@ namespace systole::crmd::fence_command {
 namespace {
 
 constexpr std::size_t kWitnessIdLength = 12;
+constexpr const char* kStoppedMirrorAdvice =
+    ".\nA mirror does not start while the cluster cannot fence. To start it, run 'systole set "
+    "cluster stonith-enabled=false'.\nThen repeat this command, which turns fencing on again.";
 
 class WitnessSetup {
  public:
@@ -39,6 +42,7 @@ class WitnessSetup {
     plan_.nodes = *std::move(nodes);
     const xml::Element root = seen->cib.document.root();
     scope_ = cib::read_witness_scope(root);
+    lacks_device_ = seen->view.cluster.lacks_fence_device;
     old_urls_ = cib::property_text(root, model::kWitnessProperty);
     for (const cib::UncoveredResource& each : scope_.uncovered) {
       if (each.needs_only_consent) programs_.push_back(each.id);
@@ -74,7 +78,7 @@ class WitnessSetup {
   std::int64_t now() const { return application_.source().read_options().now; }
 
   base::Result<void> check_node(machines::Machine& node) const {
-    const auto program = node.list(std::string(witness::kGuardProgram), machines::Depth::kItself);
+    const auto program = node.list(fences::guard_program(), machines::Depth::kItself);
     if (!program) return program.error();
     if (program->empty()) {
       return {base::Errc::kNoSuchFile,
@@ -83,7 +87,9 @@ class WitnessSetup {
     for (const std::string& name : scope_.mirrors) {
       const auto state = mirrors::read_drbd_state(node, name);
       auto current = state ? mirrors::require_current({.state = *state}, name) : state.error();
-      if (!current) return current;
+      if (current) continue;
+      return {current.error().code,
+              current.error().message + (lacks_device_ ? kStoppedMirrorAdvice : "")};
     }
     return {};
   }
@@ -114,8 +120,9 @@ class WitnessSetup {
               request_.host + " is a node of this cluster; the witness must be a third machine"};
     }
     const auto port = fences::choose_etcd_port(*host_);
-    const auto issued = port ? fences::issue_witness_certificates(*plan_.nodes.back().machine, *address)
-                             : port.error();
+    const auto issued =
+        port ? fences::issue_witness_certificates(*plan_.nodes.back().machine, *address)
+             : port.error();
     if (!issued) return issued.error();
     plan_.host = host_.get();
     plan_.instance = {plan_.settings.id, *address, *port, issued->server};
@@ -133,9 +140,12 @@ class WitnessSetup {
 
   void describe_work(change::Warnings& warnings) const {
     if (!old_urls_.empty())
-      warnings.push_back(base::cat("The witness at ", old_urls_, " is replaced, because ", reason_, "."));
+      warnings.push_back(
+          base::cat("The witness at ", old_urls_, " is replaced, because ", reason_, "."));
     if (host_) {
-      warnings.push_back(base::cat(request_.host, " gets an etcd for this cluster. Both nodes must reach its TCP port ", plan_.instance.port, "."));
+      warnings.push_back(base::cat(
+          request_.host, " gets an etcd for this cluster. Both nodes must reach its TCP port ",
+          plan_.instance.port, "."));
     }
     if (urls().find("http://") != std::string::npos)
       warnings.emplace_back("Without TLS, anyone who reaches this etcd can change the record.");
@@ -156,8 +166,9 @@ class WitnessSetup {
     }
     for (const cib::UncoveredResource& each : scope_.uncovered) {
       if (each.needs_only_consent) continue;
-      warnings.push_back(base::cat(change::uncovered_clause(each),
-                                   ". Every failover therefore still needs a power device or sbd."));
+      warnings.push_back(
+          base::cat(change::uncovered_clause(each),
+                    ". Every failover therefore still needs a power device or sbd."));
     }
     if (!programs_.empty()) warnings.push_back(change::witness_consent_sentence(programs_));
     return {};
@@ -181,12 +192,14 @@ class WitnessSetup {
   std::vector<std::string> programs_;  ///< those that the question names
   std::unique_ptr<machines::Machine> host_;
   fences::WitnessPlan plan_;
+  bool lacks_device_ = false;
 };
 
 }  // namespace
 
 base::Result<int> add_witness(const Addition& addition) {
-  for (const cli::CommandOption& option : {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay}) {
+  for (const cli::CommandOption& option :
+       {kSecondSupply, kFallback, kPasswordFile, kSecret, kDelay}) {
     if (addition.call.has(option))
       return {base::Errc::kUsage, base::cat("a witness does not take --", option.name)};
   }

@@ -14,6 +14,7 @@
 #include <set>
 #include "crmd/machines/corosync_key.h"
 #include "crmd/machines/site.h"
+#include "crmd/machines/witness_files.h"
 #include "crmd/services/needed_files.h"
 #include "lib/process/find_program.h"
 #include "lib/text/masking.h"
@@ -106,7 +107,7 @@ class Synchronization {
     auto theirs = parents ? node.list(path, machines::Depth::kTree) : parents.error();
     if (!theirs) return theirs.error();
     for (const FileInfo& file : own) {
-      if (file.kind == Kind::kOther) continue;
+      if (file.kind == Kind::kOther || machines::is_witness_path(file.path)) continue;
       const auto other = std::ranges::find(*theirs, file.path, &FileInfo::path);
       const bool exists = other != theirs->end();
       const std::string difference = exists ? machines::difference_of(file, *other) : "";
@@ -121,6 +122,7 @@ class Synchronization {
     }
     for (const FileInfo& other : *theirs) {
       if (std::ranges::count(own, other.path, &FileInfo::path) > 0) continue;
+      if (machines::is_witness_path(other.path)) continue;
       const bool deletes = call_.has(kDelete);
       runner_.say(cat(node.name(), ": ", other.path, " exists only there, and ",
                       deletes ? "will be removed." : "stays; see --delete."));
@@ -263,6 +265,10 @@ Result<void> compare_all(Synchronization& work, const std::vector<Machine*>& all
     if (own->empty())
       return {Errc::kNoSuchFile,
               cat(path, " does not exist on this node; if it is watched, see --forget")};
+    if (machines::is_witness_path(path))
+      return {Errc::kUnsafe,
+              cat(path,
+                  " belongs to the witness; to repair that, run: systole fence add witness HOST")};
     if (std::ranges::any_of(paths, contains)) continue;
     for (Machine* node : all) {
       if (auto done = node == all.back() ? Result<void>() : work.compare(*node, path, *own); !done)

@@ -29,8 +29,8 @@ bool is_listed(std::string_view list, std::string_view name) {
 }
 
 bool may_be_in_file(const model::Property& property) {
-  return !is_listed(kOperatingProperties, property.name) && property.name != model::kWitnessProperty &&
-         !change::is_maintained_property(property.name);
+  return !is_listed(kOperatingProperties, property.name) &&
+         property.name != model::kWitnessProperty && !change::is_maintained_property(property.name);
 }
 
 base::Error unknown_key(const YamlNode& node, const facts::Names& known) {
