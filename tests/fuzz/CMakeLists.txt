@@ -47,6 +47,7 @@ systole_fuzzer(cpg_fragment_fuzz SOURCES cpg_fragment_fuzz.cc DEPS lib_cluster)
 systole_fuzzer(supervisor_request_fuzz SOURCES supervisor_request_fuzz.cc DEPS crmd_supervisor)
 systole_fuzzer(agent_output_fuzz SOURCES agent_output_fuzz.cc DEPS lib_ocf)
 systole_fuzzer(executor_record_fuzz SOURCES executor_record_fuzz.cc DEPS agents_executor_shell)
+systole_fuzzer(witness_fuzz SOURCES witness_fuzz.cc DEPS fencing_witness)
 # A plan takes longer than a parser's answer: fewer runs.
 systole_fuzzer(cib_plan_fuzz SEEDED RUNS 1500
   SOURCES cib_plan_fuzz.cc cib_mutator.cc

@@ -98,7 +98,8 @@ void Guard::settle_debts() {
 }
 
 bool Guard::is_clear() const {
-  return !is_sole() && !owes() && memory_.request.empty() && !is_override_on_disk_;
+  return !is_sole() && !owes() && memory_.request.empty() && promises_.deposed.empty() &&
+         !is_override_on_disk_;
 }
 
 void Guard::want() {
@@ -205,8 +206,7 @@ std::optional<std::string> Guard::holder_to_write() const {
   // The peer has waived its right or is off, so its name may be replaced.
   if (is_sole()) return seen_.name;
   if (!is_wanted()) {
-    const bool gives_back =
-        record_.holder() == seen_.name && is_clear() && hears_peer() && promises_.deposed.empty();
+    const bool gives_back = record_.holder() == seen_.name && is_clear() && hears_peer();
     return gives_back ? std::optional<std::string>("") : std::nullopt;
   }
   if (is_bound() || record_names_peer() || (hears_peer() && peer_.is_sole)) return std::nullopt;

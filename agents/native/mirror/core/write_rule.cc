@@ -160,6 +160,7 @@ void WriteRule::answer_peer(const Observation& seen, bool wants_to_write) {
 bool WriteRule::consent(const Observation& seen) {
   const std::optional<PeerMessage>& peer = seen.cluster.peer;
   if (!seen.cluster.is_known || seen.drbd.is_linked() || seen.drbd.disk < DiskState::kConsistent ||
+      (seen.witness.is_barred && !peer) ||
       (peer && (peer->is_primary || peer->is_alone || peer->can_serve))) {
     return false;
   }

@@ -17,6 +17,7 @@ systole_test(fencing_core_test
     invariants_test.cc
     profile_test.cc
     real_devices_test.cc
+    witness_test.cc
   DEPS fencing_core
 )
 systole_long_test(fencing_chaos fencing_core_test Chaos.* 900)

@@ -185,6 +185,8 @@ void FakeCluster::apply(unsigned number, Effect& effect) {
     query_replies.push_back(*query);
   } else if (auto* exec = std::get_if<ExecReply>(&effect)) {
     exec_replies.push_back(*exec);
+  } else if (const auto* ask = std::get_if<AskGuard>(&effect)) {
+    post(number, GuardAnswered{ask->operation, ask->deposes, guard_agrees(number), "it is silent"});
   } else if (std::holds_alternative<ResetNode>(effect)) {
     later(number, milliseconds(1), [this, number] { on_power_off(number); });
   }

@@ -62,6 +62,8 @@ class FakeCluster {
   std::function<void(unsigned node)> on_left_out;
   /// A fencer has no protocol level in common with the others. The default makes it leave.
   std::function<void(unsigned node)> on_stay_out;
+  /// What the guard of a node answers.
+  std::function<bool(unsigned node)> guard_agrees;
   /// Called after every event.
   std::function<void()> check;
 

@@ -66,6 +66,18 @@ class Repetition : public ::testing::Test {
   CoreBench bench_;
 };
 
+TEST_F(Repetition, HoldHasNoLimit_AndCostsTheStopNoTime) {
+  request("stop");
+  request("start");
+  for (int second = 0; second < 120; ++second) {
+    bench_.feed(RunEnded{current_run(), {.code = ExitCode::kGenericError, .was_held = true}});
+    ASSERT_THAT(bench_.all<Deliver>(), IsEmpty());
+    bench_.pass(1s);
+  }
+  EXPECT_THAT(bench_.started(), ElementsAre("web stop"));
+  EXPECT_EQ(bench_.only<StartAgent>().operation.timeout, 20s);
+}
+
 TEST_F(Repetition, StopKeepsItsPlace_AndGetsTheRemainingTime) {
   request("stop");
   request("start");

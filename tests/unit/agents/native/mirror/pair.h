@@ -14,7 +14,9 @@ struct Side {
   explicit Side(const std::string& run_id) : copy(run_id, {}) {}
 
   Answer step(Request request = Request::kNone) {
+    seen.witness.permits = is_sole && last.asks_guard;
     last = copy.step(seen, limits, request);
+    if (can_store_mark) seen.witness.is_marked = last.is_marked;
     seen.events = {};
     if (last.job != Job::kNone) jobs.emplace_back(last.job, seen.now / Seconds(1));
     return last.answer;
@@ -44,6 +46,8 @@ struct Side {
   Limits limits{Seconds(40), 30};
   Decision last;
   bool is_paused = false;
+  bool is_sole = false;
+  bool can_store_mark = true;
   std::vector<std::pair<Job, std::int64_t>> jobs;  ///< with their second
 };
 

@@ -1,0 +1,67 @@
+#include <gtest/gtest.h>
+
+#include "fencing/witness/core/memory.h"
+#include "fencing/witness/core/messages.h"
+#include "fencing/witness/etcd.h"
+#include "lib/witness/board.h"
+
+namespace systole::witness {
+namespace {
+
+TEST(WitnessFormats, VersionOneOfThePromisesOpens) {
+  const std::string text =
+      "systole-guard-promises-1 waiver=7.1 deposed=8.2 overrides id=4f revision=12";
+  const Promises promises{"7.1", "8.2", true, "4f", 12};
+  EXPECT_EQ(parse_promises(text + "\n"), promises);
+  EXPECT_EQ(to_text(promises), text);
+  EXPECT_FALSE(parse_promises(""));
+}
+
+TEST(WitnessFormats, SettingsOpenAsEditorsSaveThem) {
+  const std::string line = "systole-witness-settings-1 id=4f urls=https://a:1,http://b:2";
+  for (const std::string& text :
+       {line, line + "\r\n\r\n", "\xEF\xBB\xBF" + line, "\n " + line + " \t"}) {
+    EXPECT_EQ(to_text(parse_settings(text).value_or({})), line + "\n");
+  }
+  for (const std::string& text : {std::string(), line + ",file:///x", line + " id=../x"})
+    EXPECT_FALSE(parse_settings(text)) << text;
+}
+
+TEST(WitnessFormats, ADamagedRecordDoesNotNameNobody) {
+  EXPECT_EQ(parse_record("systole-witness-1"), "");
+  EXPECT_EQ(parse_record("systole-witness-1 holder=node1"), "node1");
+  for (const char* text :
+       {"", "systole-witness-2", "systole-witness-1 hold", "systole-witness-1 holder="})
+    EXPECT_FALSE(parse_record(text)) << text;
+}
+
+TEST(WitnessFormats, OnlyACompleteAnswerOfEtcdCounts) {
+  const std::string range =
+      R"({"header":{},"kvs":[{"mod_revision":"5","value":"c3lzdG9sZS13aXRuZXNzLTE="}]})";
+  const std::string responses =
+      R"("responses":[{"response_put":{}},{"response_range":)" + range + "}]}";
+  EXPECT_EQ(parse_etcd_answer(range).revision, 5);
+  EXPECT_TRUE(parse_etcd_answer(R"({"header":{},"succeeded":true,)" + responses).was_written);
+  EXPECT_FALSE(parse_etcd_answer(R"({"header":{},)" + responses).was_written);
+  EXPECT_EQ(parse_etcd_answer(R"({"header":{},"succeeded":true})").trouble, "missing");
+  for (std::size_t size = 0; size < range.size(); ++size)
+    EXPECT_EQ(parse_etcd_answer(range.substr(0, size)).trouble, "silent");
+}
+
+TEST(WitnessFormats, AHalfWrittenBoardIsNotRead) {
+  const Board old_board{
+      .lease_end = Milliseconds(9999), .exempt = {"a", "b"}, .notes = {"one", "two words"}};
+  const Board new_board{.lease_end = Milliseconds(10000), .is_active = true};
+  const std::string text = to_text(new_board);
+  std::string file = to_text(old_board);
+  EXPECT_EQ(parse_board(file), old_board);
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    file.at(i) = text[i];
+    const std::optional<Board> read = parse_board(file);
+    EXPECT_TRUE(!read || read == old_board || read == new_board) << i;
+  }
+  EXPECT_EQ(parse_board(file), new_board);
+}
+
+}  // namespace
+}  // namespace systole::witness

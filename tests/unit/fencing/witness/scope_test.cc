@@ -1,0 +1,64 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "lib/base/strings.h"
+#include "lib/cib/witness_scope.h"
+#include "lib/xml/document.h"
+
+namespace systole::witness {
+namespace {
+
+using testing::ElementsAre;
+
+std::string pair_in(std::string_view set, std::string_view name, std::string_view value = "true") {
+  return base::cat("<", set, "_attributes><nvpair name='", name, "' value='", value, "'/></", set,
+                   "_attributes>");
+}
+
+std::string primitive_of(std::string_view type, const std::string& inside = "",
+                         std::string_view agent = "class='ocf' provider='systole'") {
+  return base::cat("<primitive id='", type, "' type='", type, "' ", agent, ">", inside,
+                   "</primitive>");
+}
+
+std::string consent() {
+  return pair_in("meta", "writes-only-to-mirror");
+}
+
+cib::WitnessScope scope_with(const std::string& members, const std::string& others = "") {
+  const auto document = xml::Document::parse(base::cat(
+      "<cib><configuration><resources><clone id='db-mirror'>",
+      primitive_of("mirror", pair_in("instance", "resource", "db")), "</clone><group id='db'>",
+      members, "</group>", others, "</resources></configuration></cib>"));
+  return cib::read_witness_scope(document->root());
+}
+
+TEST(WitnessScope, CoversAMirroredService_AndExemptsAStatelessOne) {
+  const cib::WitnessScope scope =
+      scope_with(primitive_of("filesystem", pair_in("instance", "device", "/dev/drbd0")) +
+                     primitive_of("ip") + primitive_of("pg", consent(), "class='systemd'"),
+                 primitive_of("haproxy", pair_in("meta", "stateless"), "class='systemd'"));
+  EXPECT_TRUE(scope.uncovered.empty());
+  EXPECT_THAT(scope.units, ElementsAre("pg"));
+  EXPECT_THAT(scope.mirrors, ElementsAre("db"));
+  EXPECT_THAT(scope.exempt, ElementsAre("mirror", "haproxy"));
+  EXPECT_FALSE(scope.has_unmirrored_service);
+}
+
+TEST(WitnessScope, CoversNothingElse_EvenWithConsent) {
+  for (const std::string& member :
+       {primitive_of("filesystem", consent() + pair_in("instance", "device", "/dev/sdb")),
+        primitive_of("filesystem", pair_in("meta", "stateless")),
+        primitive_of("IPaddr2", consent(), "class='ocf' provider='heartbeat'"),
+        primitive_of("data.mount", consent(), "class='systemd'"), primitive_of("vm", consent()),
+        consent() + primitive_of("nginx", "", "class='systemd'")}) {
+    EXPECT_EQ(scope_with(member).uncovered.size(), 1U) << member;
+  }
+  EXPECT_EQ(scope_with("", "<master id='m'>" + primitive_of("pgsql", consent()) +
+                               "</master><bundle id='b'/>")
+                .uncovered.size(),
+            2U);
+}
+
+}  // namespace
+}  // namespace systole::witness
