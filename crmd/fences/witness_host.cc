@@ -33,11 +33,11 @@ std::string unit_path_of(const std::string& id) {
 }
 
 /// The only member has no peers, so their port is a socket in its data folder. 0.0.0.0 includes
-/// IPv6, and needs no address at boot.
+/// IPv6, and needs no address at boot. etcd would log a warning for each request to its gateway.
 std::string etcd_unit_text(const EtcdInstance& instance) {
   const std::string name = instance_name(instance.id);
   const std::vector<std::string> command = {
-      "/usr/bin/etcd --name=witness --data-dir=data --logger=zap --log-level=warn",
+      "/usr/bin/etcd --name=witness --data-dir=data --logger=zap --log-level=error",
       base::cat("--listen-client-urls=https://0.0.0.0:", instance.port),
       base::cat("--advertise-client-urls=", instance.url()),
       "--listen-peer-urls=unix://peer:0 --initial-advertise-peer-urls=unix://peer:0",

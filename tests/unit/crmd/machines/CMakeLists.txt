@@ -7,9 +7,11 @@ systole_test(crmd_machines_test
     fake_programs.cc
     fake_site.cc
     fake_storage.cc
+    fake_witness.cc
     fault_fixture.cc
     service_commands_test.cc
     ssh_routes_test.cc
+    witness_commands_test.cc
   DEPS crmd_cli_apply crmd_cli_backup crmd_cli_cluster crmd_cli_fence crmd_cli_mirror crmd_cli_service
        crmd_cli_sync crmd_simulate
 )

@@ -8,6 +8,7 @@
 #include "lib/base/strings.h"
 #include "lib/corosync_conf/parse.h"
 #include "lib/ocf/unit_name.h"
+#include "tests/unit/crmd/machines/fake_witness.h"
 #include "tests/unit/crmd/machines/fake_world.h"
 
 namespace systole::crmd::fake {
@@ -103,7 +104,11 @@ JobResult fake_certutil(const Process& process) {
 }
 
 JobResult fake_cibadmin(const Process& process) {
-  return process.host.runs("pacemaker") ? printed(process.world.cib) : exited(102);
+  if (!process.host.runs("pacemaker")) return exited(102);
+  if (!process.host.runs("systole-guard")) return printed(process.world.cib);
+  const xml::Document cib = *xml::Document::parse(process.world.cib);
+  publish_guard_reports(process.world, cib.root());
+  return printed(cib.compact());
 }
 
 JobResult fake_crm_node(const Process& process) {

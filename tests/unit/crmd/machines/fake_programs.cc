@@ -8,6 +8,7 @@
 #include "crmd/machines/running_cluster.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
+#include "tests/unit/crmd/machines/fake_witness.h"
 #include "tests/unit/crmd/machines/fake_world.h"
 
 namespace systole::crmd::fake {
@@ -112,7 +113,9 @@ JobResult fake_find(const Process& process) {
 
 JobResult fake_rm(const Process& process) {
   for (const std::string& path : operands(process, 1)) {
-    if (process.host.tree(path).size() == 1) process.host.files.erase(path);
+    const Words tree = process.host.tree(path);
+    if (tree.size() > 1 && !process.has("-rf")) continue;
+    for (const std::string& each : tree) process.host.files.erase(each);
   }
   return printed();
 }
@@ -139,6 +142,9 @@ JobResult fake_grep(const Process& process) {
 }
 
 JobResult fake_sh(const Process& process) {
+  // The witness's scripts find a free port, or make the certificates for an address.
+  if (process.argv.at(1) == "-s")
+    return printed(process.argv.size() == 2 ? "2390" : "ca|server|key|client|key|");
   const auto mentions = [&](std::string_view text) {
     return process.argv.at(2).find(text) != std::string::npos;
   };
@@ -170,6 +176,7 @@ Programs all_programs() {
     all[name] = [](const Process&) { return exited(2); };
   all.merge(cluster_programs());
   all.merge(storage_programs());
+  all.merge(witness_programs());
   return all;
 }
 

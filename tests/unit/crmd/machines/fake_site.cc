@@ -10,6 +10,7 @@
 #include "lib/ocf/unit_name.h"
 #include "lib/process/file.h"
 #include "lib/process/unique_fd.h"
+#include "tests/unit/crmd/machines/fake_witness.h"
 
 namespace systole::crmd::fake {
 namespace {
@@ -123,6 +124,7 @@ Result<void> FakeSite::perform(const std::string& label, Host& host,
   const World before = is_refused ? world_ : World{{}, world_.cib, world_.shared};
   const Host old = host;
   work();
+  if (host != old) follow_witness_settings(world_, host);
   const bool concerns_cluster = world_.cib != before.cib || world_.shared != before.shared ||
                                 host.runs("pacemaker") != old.runs("pacemaker");
   if (!concerns_cluster && host == old) return {};
@@ -143,6 +145,13 @@ Result<void> FakeSite::perform(const std::string& label, Host& host,
 Result<std::unique_ptr<machines::Machine>> FakeSite::open(machines::Connector& /*connector*/,
                                                           const corosync_conf::Node& node,
                                                           const Words& /*server*/) {
+  if (!world_.hosts.contains(node.name)) {
+    for (const auto& [name, host] : world_.hosts) {
+      if (host.addresses.contains(node.name))
+        return std::unique_ptr<machines::Machine>(std::make_unique<FakeMachine>(*this, name));
+    }
+    return {Errc::kNotConnected, node.name + ": no route to host"};
+  }
   const auto is_up = [&](const auto& link) {
     return world_.hosts.at(node.name).addresses.contains(link.second);
   };

@@ -127,7 +127,7 @@ void FaultFixture::try_fault(const std::string& line, Fault fault, const Facts& 
     EXPECT_TRUE(!HasFailure() && (again.code == 0 || (!refusal.empty() && again.says(refusal))))
         << again.err << again.out.substr(0, 1000);
   }
-  Facts end = visible_state(world_);
+  Facts end = expected.goal_of(world_);
   std::erase_if(end, [&](const auto& fact) {
     return expected.may_leave_guards && !goal.contains(fact.first) &&
            (fact.first + fact.second).find(model::kGuardDropIn) != std::string::npos;
@@ -142,7 +142,7 @@ void FaultFixture::expect_survives_faults(const std::string& line, const Expecta
   ASSERT_FALSE(undisturbed.changes.empty());
   EXPECT_TRUE(undisturbed.says(R"("changed": true)")) << line;
   const World end = world_;
-  const Facts goal = visible_state(end);
+  const Facts goal = expected.goal_of(end);
   if (expected.is_idempotent) expect_unchanged_by(line);
   for (std::size_t change = 1; change <= undisturbed.changes.size(); ++change) {
     for (const auto kind : kinds_for(change, undisturbed.changes[change - 1])) {

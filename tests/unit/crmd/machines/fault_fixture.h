@@ -28,6 +28,8 @@ struct Expectations {
   std::string refusal_when_done{};
   /// A removed service's guards have no effect, so a command deletes them only if it can.
   bool may_leave_guards = false;
+  /// What must be the same in the end as after an undisturbed run.
+  Facts (*goal_of)(const World&) = visible_state;
 };
 
 /// Three new machines. Node N has the addresses 192.0.2.1N and 203.0.113.1N.
