@@ -54,8 +54,12 @@ void end_witness_attempt(Context& context, const Operation& operation, ActionRes
 
 void give_up_if_due(Context& context, const Operation& operation, const WitnessAttempt& attempt,
                     const std::string& obstacle) {
-  const bool is_awaited =
-      !is_by_controller(operation.entry) && !obstacle.empty() && !attempt.ordered_boot;
+  // A person's request may have been merged with the controller's, or wait behind it.
+  const bool has_person = std::ranges::any_of(context.state.operations, [&](const Operation& each) {
+    return each.entry.target == operation.entry.target &&
+           (!is_by_controller(each.entry) || each.requesters.size() > 1);
+  });
+  const bool is_awaited = has_person && !obstacle.empty() && !attempt.ordered_boot;
   if (context.input.steady - attempt.since <
       (is_awaited ? kClientPatience : operation.step().timeout))
     return;

@@ -67,7 +67,12 @@ std::string agents_state_directory() {
   return given != nullptr && *given != 0 ? given : "/run/resource-agents";
 }
 
-void observe_mirrors(const std::vector<std::string>& mirrors, Observation& seen) {
+void observe_mirrors(std::vector<std::string> mirrors, std::string_view owed, Observation& seen) {
+  // The guard's copy of the CIB may lack a mirror that already runs.
+  for (const std::string& name : list_of(owed)) {
+    if (std::ranges::count(mirrors, name) == 0 && mirror::read_settings(name))
+      mirrors.push_back(name);
+  }
   std::set<std::string>& unsynced = seen.unsynced.emplace();
   const std::string text = mirrors.empty() ? "" : process::read_file("/proc/drbd").value_or("");
   for (const std::string& name : mirrors) {
@@ -148,12 +153,16 @@ class GuardDaemon {
     const Observation seen = observe();
     const Decision decision = guard_.step(seen, event);
     if (decision.must_reset) reset();
-    log_changes(board_.report, decision.report, connection_.error);
+    // Before its first call has ended, the guard knows nothing about the witness.
+    if (has_called_)
+      log_changes(std::exchange(logged_, decision.report), decision.report, connection_.error);
     const Milliseconds old_end = std::exchange(board_.lease_end, decision.lease_end);
     if (!Board{.lease_end = old_end}.has_lease(seen.now) && board_.has_lease(seen.now))
       ++board_.lapses;
     board_.is_armed = seen.is_armed;
     board_.is_active = decision.is_active;
+    if (decision.message && !decision.message->accepts.empty())
+      board_.last_fencing = decision.message->accepts;
     board_.report = decision.report;
     board_.report.expires = connection_.expires;
     // The executor sees a new lease only when the services work again.
@@ -203,7 +212,7 @@ class GuardDaemon {
                      .running = facts_.running,
                      .in_kernel = static_cast<std::int64_t>(addresses_.count()),
                      .saved = files_.saved()};
-    if (has_read_cib_) observe_mirrors(scope.mirrors, seen);
+    if (has_read_cib_) observe_mirrors(scope.mirrors, guard_.memory().owed, seen);
     seen.now = time_since_boot();
     return seen;
   }
@@ -243,6 +252,7 @@ class GuardDaemon {
       loop_.post(
           [this, result,
            connection = Connection{etcd_->error(), etcd_->local_address(), etcd_->expires()}] {
+            has_called_ = true;
             note_connection(connection);
             step(result);
           });
@@ -287,6 +297,8 @@ class GuardDaemon {
   CibFacts facts_;
   bool has_read_cib_ = false;
   Connection connection_;
+  bool has_called_ = false;
+  model::WitnessReport logged_;
   int uplink_ = 0;  ///< the interface that leads to the witness
   bool has_carrier_ = true;
   daemon::Timer tick_;

@@ -31,6 +31,7 @@ struct LeaseWords {
   bool is_armed = false;
   bool is_active = false;
   std::string exempt;
+  std::string last_fencing;
 };
 
 constexpr auto kLeaseFields = std::to_array<model::WordField<LeaseWords>>({
@@ -40,6 +41,7 @@ constexpr auto kLeaseFields = std::to_array<model::WordField<LeaseWords>>({
     {.name = "armed", .flag = &LeaseWords::is_armed},
     {.name = "active", .flag = &LeaseWords::is_active},
     {.name = "exempt", .text = &LeaseWords::exempt},
+    {.name = "last-fencing", .text = &LeaseWords::last_fencing},
 });
 
 }  // namespace
@@ -67,8 +69,8 @@ model::WitnessReport Board::current_report(Milliseconds now) const {
 
 std::string to_text(const Board& board) {
   const LeaseWords lease{
-      board.written_at.count(), board.lease_end.count(), board.lapses,
-      board.is_armed,           board.is_active,         base::join(board.exempt, ",")};
+      board.written_at.count(), board.lease_end.count(),       board.lapses,      board.is_armed,
+      board.is_active,          base::join(board.exempt, ","), board.last_fencing};
   const std::string body =
       base::cat(model::write_words<LeaseWords>("lease", kLeaseFields, lease), "\n",
                 model::to_text(board.report), "\n", base::join(board.notes, "\n"), "\n");
@@ -93,6 +95,7 @@ std::optional<Board> parse_board(std::string_view text) {
                .lease_end = Milliseconds(lease->end.value_or(0)),
                .lapses = lease->lapses.value_or(0),
                .is_active = lease->is_active,
+               .last_fencing = lease->last_fencing,
                .report = *report,
                .exempt = {exempt.begin(), exempt.end()},
                .notes = {lines.begin() + 2, lines.end()}};

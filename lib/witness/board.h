@@ -23,8 +23,9 @@ struct Board {
   base::Milliseconds written_at{};
   bool is_armed = true;  ///< otherwise nothing needs a lease
   base::Milliseconds lease_end{};
-  std::int64_t lapses = 0;  ///< grows whenever a lease returns
-  bool is_active = false;   ///< something runs here that needs the lease
+  std::int64_t lapses = 0;     ///< grows whenever a lease returns
+  bool is_active = false;      ///< something runs here that needs the lease
+  std::string last_fencing{};  ///< changes whenever this node learns that it was fenced while idle
   model::WitnessReport report{};
   std::vector<std::string> exempt{};  ///< see cib::WitnessScope
   std::vector<std::string> notes{};   ///< lines for the next guard

@@ -12,12 +12,22 @@ Hold::Hold()
 std::optional<AgentResult> Hold::before_run(RunId run, const Operation& operation) {
   const std::optional<witness::Board> board = read_();
   if (!board || !board->needs_lease(operation.resource)) return std::nullopt;
+  const auto waited = waiting_.extract(operation.resource);
+  if (waited && waited.mapped().order == operation.user_data &&
+      waited.mapped().last_fencing != board->last_fencing) {
+    // The winner may have started the resource.
+    return AgentResult{.code = model::ExitCode::kGenericError,
+                       .status = model::ExecutionStatus::kError,
+                       .exit_reason = "this node was fenced while the start waited for a lease"};
+  }
   // An idle node still answers probes, and its starts fail in the end, so that the peer gets them.
   if (board->has_lease(process::time_since_boot()) ||
       (!board->is_active && operation.action != "start")) {
     starts_[operation.resource] = {run, board->lapses};
     return std::nullopt;
   }
+  if (operation.action == "start")
+    waiting_[operation.resource] = {operation.user_data, board->last_fencing};
   return AgentResult{.code = model::ExitCode::kGenericError,
                      .status = model::ExecutionStatus::kError,
                      .exit_reason = "neither the witness nor the other node lets this node serve",

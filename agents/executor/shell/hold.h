@@ -28,8 +28,14 @@ class Hold {
     std::int64_t lapses = 0;
   };
 
+  struct WaitingStart {
+    std::string order;  ///< Operation::user_data
+    std::string last_fencing;
+  };
+
   std::function<std::optional<witness::Board>()> read_;
-  std::map<std::string, Start> starts_;  ///< by resource, which has one run at a time
+  std::map<std::string, WaitingStart> waiting_;  ///< by resource
+  std::map<std::string, Start> starts_;          ///< by resource, which has one run at a time
 };
 
 }  // namespace systole::executor

@@ -123,7 +123,7 @@ void WriteRule::follow_witness(const Observation& seen, bool wants_to_write) {
     return;
   }
   const bool awaits_yield = drbd.is_primary && peer && waiting_.elapsed() < kTimeToYield;
-  asks_guard_ = was_permitted_ || (wants_to_write && !awaits_yield);
+  asks_guard_ = was_permitted_ || (wants_to_write && is_marked() && !awaits_yield);
   if (!asks_guard_ || !witness_.permits) return;
   proof_ = Proof::kSole;
   was_permitted_ = true;

@@ -33,6 +33,16 @@ TEST_F(Holding, LetsAnIdleNodeProbe_ButNotStart) {
   EXPECT_TRUE(start.inconclusive && !start.was_held);
 }
 
+TEST_F(Holding, DropsAWaitingStart_TheNodeWasFencedMeanwhile) {
+  board.is_active = false;
+  ASSERT_TRUE(begin("web", "start"));
+  board.last_fencing = "7.1";
+  board.lease_end = Milliseconds::max();
+  const AgentResult start = begin("web", "start").value_or(AgentResult());
+  EXPECT_EQ(start.status, model::ExecutionStatus::kError);
+  EXPECT_FALSE(start.inconclusive);
+}
+
 TEST_F(Holding, RepeatsAFailure_OnlyIfTheLeaseHasLapsedMeanwhile) {
   board.lease_end = Milliseconds::max();
   EXPECT_FALSE(begin("web", "monitor"));

@@ -55,6 +55,16 @@ TEST_F(Witnessed, AResyncCountsOnlyWhenItsSourceHasConfirmedIt) {
   EXPECT_FALSE(does_standby_serve_after_lone_boot());
 }
 
+TEST_F(Witnessed, APrimaryNeedsThatConfirmationToo) {
+  primary.seen.drbd.disk = standby.seen.drbd.peer_disk = DiskState::kInconsistent;
+  pass(2);
+  primary.seen.drbd.disk = DiskState::kUpToDate;
+  primary.is_sole = true;
+  split();
+  pass(5);
+  EXPECT_FALSE(primary.may_write_alone());
+}
+
 TEST_F(Witnessed, AYieldWaitsUntilTheMarkIsDeleted) {
   standby.can_store_mark = false;
   lose_link();
