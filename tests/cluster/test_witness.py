@@ -1,0 +1,147 @@
+"""Two nodes with a real etcd as their only fence device, judged by the nodes' kernels.
+
+The nodes have neither ssh nor systemd, so the test writes the settings and keeps the guards running.
+"""
+
+import os
+import pathlib
+import subprocess
+import time
+import unittest
+
+from tests.harness import lab as labs
+from tests.harness.operated import OperatedTest
+
+LONG = unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
+ETCD = pathlib.Path(__file__).resolve().parents[2] / "build/etcd-server/usr/bin/etcd"
+GUARD = "/usr/lib/pacemaker/systole-guard"
+STATE = "/run/resource-agents/Dummy-program.state"
+START_GUARD = """if mkdir /run/guard-started; then
+    mkdir -p /etc/systole /var/lib/systole /srv/etc/witness /srv/state
+    mount --bind /srv/etc /etc/systole
+    mount --bind /srv/state /var/lib/systole
+    echo systole-witness-settings-1 id=lab urls={url} >/etc/systole/witness/settings
+    while sleep 0.2; do [ -e /run/guard-broken ] || {guard}; done &
+fi
+"""
+SERVICE = """<group id="web">
+<meta_attributes id="sticky"><nvpair id="stays" name="resource-stickiness" value="100"/></meta_attributes>
+<primitive id="address" class="ocf" provider="systole" type="ip">
+  <instance_attributes id="values"><nvpair id="ip" name="ip" value="{address}"/></instance_attributes>
+  <operations><op id="address-monitor" name="monitor" interval="1s" timeout="20s"/></operations></primitive>
+<primitive id="program" class="ocf" provider="heartbeat" type="Dummy">
+  <meta_attributes id="meta"><nvpair id="consent" name="writes-only-to-mirror" value="true"/></meta_attributes></primitive>
+</group>"""
+
+
+class Witness(OperatedTest):
+    """The etcd runs at the switch."""
+
+    lab_options = {"count": 2, "quorum": "    two_node: 1\n"}
+
+    def setUp(self):
+        super().setUp()
+        self.address, url = f"{self.lab.subnet}.100", f"http://{self.lab.subnet}.254:2379"
+        labs.run("ip", "-n", self.lab.switch, "link", "set", "lo", "up")
+        self.etcd = self.enterContext(subprocess.Popen(
+            ["ip", "netns", "exec", self.lab.switch, ETCD, "--data-dir", self.lab.directory / "etcd", "--listen-client-urls", url,
+             "--advertise-client-urls", url], stderr=subprocess.DEVNULL, env={"PATH": os.environ["PATH"]}))
+        self.addCleanup(self.etcd.kill)
+        self.first, self.second = self.lab.nodes
+        for node in self.lab.nodes:
+            node.install("before-manager", START_GUARD.format(url=url, guard=GUARD))
+            node.boot()
+        self.wait_for_coordinator()
+        self.until(lambda: self.first.succeeds(f"{GUARD} create /etc/systole/witness/settings"), "etcd has the record")
+        self.first.run(f"crm_attribute --name fence-witness --update {url}")
+        self.first.run("cibadmin", "--create", "--scope", "resources", "--xml-text", SERVICE.format(address=self.address))
+        self.taken_over_by(self.first)
+        self.assert_undisturbed(self.first)
+
+    def holders(self):
+        """The nodes whose kernels have the address. There must never be two."""
+        found = [node for node in self.lab.nodes if node.is_on() and node.succeeds(f"ip address | grep -q {self.address}/")]
+        self.assertLess(len(found), 2)
+        return found
+
+    def taken_over_by(self, node):
+        """Marks the running service, so that a restart shows."""
+        labs.wait_until(lambda: self.holders() == [node] and node.succeeds(f"test -e {STATE}"), 90, f"{node.name} serves", 0.3)
+        node.run(f"echo original >{STATE}")
+
+    def assert_undisturbed(self, node):
+        """Either node could go on alone again, and the marked service still runs. A busy host makes the health degraded."""
+        self.until(lambda: all(each.run(f"{GUARD} report").stdout == "1 id=lab clear hears-peer\n" for each in self.lab.nodes),
+                   "the guards have settled")
+        self.status_becomes(node, lambda text: "works for both nodes" in text and text.count(" online  ") == 2)
+        self.settle()
+        self.assertEqual(self.holders(), [node])
+        self.assertEqual(node.run(f"cat {STATE}").stdout, "original\n")
+
+    def status_becomes(self, node, condition):
+        """A failure shows the status."""
+        try:
+            labs.wait_until(lambda: condition(node.run("systole status", check=False).stdout), 60, "it holds", 0.5)
+        except labs.LabError:
+            self.fail(node.run("systole status", check=False).stdout)
+
+    def kill_witness(self):
+        """Returns when the status has noticed."""
+        self.etcd.kill()
+        self.status_becomes(self.first, lambda text: "the witness does not answer" in text)
+
+    def test_a_switch_restart_holds_the_service_and_a_pulled_cable_moves_it(self):
+        """The guard that ends the hold is another than the one that began it."""
+        for node in self.lab.nodes:
+            node.link(False)
+        self.until(lambda: not self.holders(), "the address expires")
+        self.first.run("pkill -KILL -x systole-guard")
+        for node in self.lab.nodes:
+            node.link(True)
+        self.until(self.holders, "the address returns")
+        self.assert_undisturbed(self.first)
+
+        self.first.link(False)
+        self.taken_over_by(self.second)
+        self.first.link(True)
+        self.until(lambda: not self.first.is_on(), "the fenced node resets itself")
+        self.first.boot()
+        self.assert_undisturbed(self.second)
+
+    @LONG
+    def test_an_idle_node_returns_without_a_reset(self):
+        """It can then take over from a node that an administrator fences."""
+        self.second.link(False)
+        self.until(lambda: "deposed" in self.first.run("cat /srv/state/witness/promises").stdout, "the idle node is fenced")
+        self.second.link(True)
+        self.assert_undisturbed(self.first)
+        self.second.run("stonith_admin --reboot node1")
+        self.taken_over_by(self.second)
+        self.assertFalse(self.first.is_on())
+
+    @LONG
+    def test_a_clean_stop_needs_no_witness(self):
+        """The service outlives the last lease that the stopped node has confirmed."""
+        self.kill_witness()
+        self.first.shut_down()
+        self.taken_over_by(self.second)
+        time.sleep(6)
+        self.assertEqual(self.holders(), [self.second])
+
+    @LONG
+    def test_a_person_ends_the_hold_if_the_witness_and_the_peer_are_dead(self):
+        """The status names the command."""
+        self.kill_witness()
+        self.second.kill()
+        self.until(lambda: not self.holders(), "the address expires")
+        self.status_becomes(self.first, lambda text: "systole cluster unblock --confirm" in text)
+        self.assertFalse(self.first.succeeds("systole cluster unblock --yes"))
+        self.first.run("systole cluster unblock --confirm --yes")
+        self.until(self.holders, "the address returns")
+        self.assertEqual(self.first.run(f"cat {STATE}").stdout, "original\n")
+
+    @LONG
+    def test_a_node_without_a_guard_gives_way(self):
+        """Its executor reports no failure, so the fencer must end the outage."""
+        self.first.run("touch /run/guard-broken; pkill -KILL -x systole-guard")
+        self.taken_over_by(self.second)
