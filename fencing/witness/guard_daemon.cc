@@ -33,7 +33,7 @@ using base::LogLevel;
 using process::time_since_boot;
 
 constexpr Milliseconds kLogFlushTime{100};
-constexpr Milliseconds kWatchdogInterval{2000};
+constexpr Milliseconds kSlowTick{2000};
 
 /// What the next guard needs if it starts while Corosync and the controller are stopped.
 struct NodeWords {
@@ -181,8 +181,10 @@ class GuardDaemon {
     const auto link = netlink::find_link(socket_, uplink_);
     has_carrier_ = !link || link->carrier;
     step(Tick{});
-    if (time_since_boot() < next_notification_) return;
-    next_notification_ = time_since_boot() + kWatchdogInterval;
+    if (time_since_boot() < next_slow_tick_) return;
+    next_slow_tick_ = time_since_boot() + kSlowTick;
+    // A paused node answers old ARP requests as it resumes, before its kernel removes the address.
+    if (!guard_.promises().deposed.empty()) addresses_.announce_again();
     notifier_.loop().post([] { daemon::notify_service_manager("WATCHDOG=1"); });
   }
 
@@ -302,7 +304,7 @@ class GuardDaemon {
   int uplink_ = 0;  ///< the interface that leads to the witness
   bool has_carrier_ = true;
   daemon::Timer tick_;
-  Milliseconds next_notification_{};
+  Milliseconds next_slow_tick_{};
 
   GuardFiles files_;
   CibFollower cib_;

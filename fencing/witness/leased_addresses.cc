@@ -185,6 +185,10 @@ bool LeasedAddresses::restore(Leased& leased, Claim& claim, std::uint32_t lifeti
   return true;
 }
 
+void LeasedAddresses::announce_again() {
+  for (Leased& leased : leased_) leased.announcements = std::max(leased.announcements, 1);
+}
+
 void LeasedAddresses::announce() {
   // Closing a packet socket takes 10 ms or more, and many addresses must not delay the renewals.
   const Milliseconds deadline = process::time_since_boot() + Milliseconds(100);

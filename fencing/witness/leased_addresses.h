@@ -21,6 +21,9 @@ class LeasedAddresses {
   /// An address that needs no lease becomes permanent again. Returns whether one was restored.
   bool follow(const Board& board);
 
+  /// The next follow() announces all addresses.
+  void announce_again();
+
   /// Includes those that have expired.
   std::size_t count() const { return leased_.size(); }
   void add_notes(std::vector<std::string>& notes) const;

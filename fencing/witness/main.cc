@@ -32,8 +32,9 @@ void protect_process() {
   setpriority(PRIO_PROCESS, 0, kHighestNice);
   const sched_param priority{.sched_priority = sched_get_priority_max(SCHED_RR)};
   sched_setscheduler(0, SCHED_RR, &priority);
-  // The first call loads all code. The second does not fill the stacks of the threads.
-  if (mlockall(MCL_CURRENT) == 0) mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
+  // Loading all libraries at once would make a restart too slow for the lease. The first call fails
+  // under a limit for locked memory, with which later allocations would fail.
+  if (mlockall(MCL_CURRENT | MCL_ONFAULT) == 0) mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
 }
 
 int serve() {
