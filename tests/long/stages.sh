@@ -75,6 +75,8 @@ long_simulation() { # 6,000 simulated clusters, with every quorum mode
     say "splits of two nodes and slow fence devices"
     $simulate --seeds 500 --splits
     $simulate --seeds 500 --devices
+    say "two nodes with a witness"
+    $simulate --seeds 300 --witness
     say "one constant fault"
     $simulate --seeds 500 --constant-fault
     say "remote nodes"

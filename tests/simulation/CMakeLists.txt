@@ -6,6 +6,7 @@ systole_library(simulation_shell_parts
   SOURCES
     ${CMAKE_SOURCE_DIR}/crmd/facts/fence_routes.cc
     ${CMAKE_SOURCE_DIR}/crmd/facts/split_turns.cc
+    ${CMAKE_SOURCE_DIR}/crmd/facts/witness_reports.cc
     ${CMAKE_SOURCE_DIR}/crmd/shell/adapters/group_views.cc
     ${CMAKE_SOURCE_DIR}/crmd/shell/adapters/plan_calculation.cc
     ${CMAKE_SOURCE_DIR}/crmd/shell/history/event_maker.cc
@@ -16,7 +17,14 @@ systole_library(simulation_shell_parts
     ${CMAKE_SOURCE_DIR}/fencing/shell/standing.cc
     ${CMAKE_SOURCE_DIR}/lib/cluster/cluster.cc
     ${CMAKE_SOURCE_DIR}/lib/cluster/fragments.cc
-  DEPS crmd_core crmd_shell_history fencing_core lib_cib lib_cib_store policy_core
+  DEPS crmd_core crmd_shell_history fencing_core lib_cib lib_cib_store policy_core policy_view
+)
+systole_library(simulation_witness_parts
+  SOURCES
+    ${CMAKE_SOURCE_DIR}/agents/executor/shell/hold.cc
+    ${CMAKE_SOURCE_DIR}/agents/native/mirror/watcher/cluster_reader.cc
+    ${CMAKE_SOURCE_DIR}/agents/native/mirror/watcher/fencing_facts.cc
+  DEPS agents_executor_core agents_native_mirror_core fencing_witness_core lib_witness simulation_shell_parts
 )
 systole_library(simulation
   SOURCES
@@ -71,7 +79,17 @@ systole_library(simulation
     device_trial.cc
     cluster.cc
     system_calls.cc
-  DEPS simulation_shell_parts agents_executor_core lib_cib_model lib_history policy_core
+
+    witness/drbd.cc
+    witness/etcd.cc
+    witness/guard_daemon.cc
+    witness/layout.cc
+    witness/mirror_agent.cc
+    witness/node.cc
+    witness/room.cc
+    witness/trial.cc
+    witness/troubles.cc
+  DEPS simulation_shell_parts simulation_witness_parts agents_executor_core lib_cib_model lib_history policy_core
 )
 target_compile_definitions(simulation PRIVATE SYSTOLE_BINARY_DIR="${CMAKE_BINARY_DIR}")
 add_dependencies(simulation schemas)

@@ -52,6 +52,8 @@ bool Audit::may_have_own_quorum(const Services& host,
 /// Only the first boot is judged, because a late report may be about an earlier one.
 void Audit::fencing_succeeded(const std::string& id, std::string_view target) {
   fencings_.insert(id);
+  // A node that a witness has fenced may still run.
+  if (blueprint_.witness) return;
   const Services& services = host(target);
   if (services.powered() && services.boots() == 1 && !services.was_fenced() &&
       !services.is_reported_dead()) {

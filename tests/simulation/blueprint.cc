@@ -173,6 +173,13 @@ bool Blueprint::is_editable(const Constraint& constraint) const {
 
 Blueprint draw_blueprint(const Options& options, Random& random, Random& extra) {
   Blueprint out;
+  if (options.witness) {
+    // That trial draws and judges its own resources.
+    out.nodes = 2;
+    out.quorum = QuorumMode::kTwoNode;
+    out.witness = true;
+    return out;
+  }
   draw_cluster(options, random, out);
   // By the seed itself, so that the other draws of a seed stay the same.
   out.takes_turns = options.splits || (out.nodes == 2 && options.seed % 2 == 1);

@@ -105,6 +105,7 @@ struct Blueprint {
   Dimensions dimensions;
   // As in Options.
   bool hostile = false;
+  bool witness = false;
   bool only_warns = false;
   NodeChange node_change = NodeChange::kNone;
   std::vector<base::ProtocolLevel> old_levels = {1};  ///< the highest that an old daemon may offer

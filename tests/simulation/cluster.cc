@@ -17,6 +17,7 @@
 #include "tests/simulation/liveness.h"
 #include "tests/simulation/saboteur.h"
 #include "tests/simulation/split_trial.h"
+#include "tests/simulation/witness/trial.h"
 
 namespace systole::simulation {
 namespace {
@@ -266,7 +267,8 @@ Verdict Cluster::run() {
 }  // namespace
 
 Verdict simulate(const Options& options) {
-  base::cross_checking = !options.hostile && !options.constant_fault;
+  base::cross_checking = !options.hostile && !options.constant_fault && !options.witness;
+  if (options.witness) return run_witness_trial(options);
   Options chosen = options;
   if (options.devices) {
     // Earlier releases know no profiles.

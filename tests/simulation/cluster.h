@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -34,6 +35,7 @@ struct Verdict {
   bool liveness_checked = false;
   PerFault<std::uint64_t> faults;
   HistoryTotals history;
+  std::map<std::string, std::uint64_t> witness;  ///< how often each thing happened in that trial
   Dimensions dimensions;
   Exceptions exceptions;    ///< those that the run has used
   std::string fingerprint;  ///< equal for equal runs

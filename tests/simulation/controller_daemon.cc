@@ -95,6 +95,7 @@ void ControllerDaemon::end(cluster::LeaveReason reason) {
   machine_.site().recorders.controller_ended(machine_.name(),
                                              history::Time(machine_.clock().wall()),
                                              reason == cluster::LeaveReason::kLeft);
+  if (machine_.equipment() != nullptr) machine_.equipment()->on_cib_changed();
   disk_.end_process();
   timers_.clear();
   cancels_.clear();
@@ -150,7 +151,7 @@ void ControllerDaemon::step(const crmd::Event& event) {
 }
 
 void ControllerDaemon::check_skipped_plan(const crmd::Now& now) {
-  if (machine_.site().blueprint.hostile) return;
+  if (machine_.site().blueprint.hostile || machine_.site().blueprint.witness) return;
   cib_model::ReadOptions reading;
   reading.now = std::chrono::duration_cast<std::chrono::seconds>(now.wall).count();
   reading.explicit_now = true;
@@ -209,6 +210,7 @@ void ControllerDaemon::carry_out(crmd::Effect& effect) {
     history_->record(*record);
   } else if (const auto* notice = std::get_if<effect::NotifyCib>(&effect)) {
     history_->note_patch(notice->patchset);
+    if (machine_.equipment() != nullptr) machine_.equipment()->on_cib_changed();
   } else if (const auto* exit = std::get_if<effect::Exit>(&effect)) {
     machine_.controller_exits(*exit);
   }
@@ -283,10 +285,14 @@ void ControllerDaemon::save_claims(effect::SaveClaims order) {
 }
 
 void ControllerDaemon::set_score(const std::string& primitive, std::optional<int> score) {
+  set_attribute(base::cat("master-", primitive), score ? std::to_string(*score) : "");
+}
+
+void ControllerDaemon::set_attribute(const std::string& name, const std::string& value) {
   if (!process_.alive()) return;
   crmd::AttributeRequest request;
-  request.name = base::cat("master-", primitive);
-  if (score) request.value = std::to_string(*score);
+  request.name = name;
+  if (!value.empty()) request.value = value;
   post(event::AttributeCall{std::move(request)});
 }
 

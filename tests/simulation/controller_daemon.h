@@ -59,6 +59,8 @@ class ControllerDaemon {
 
   /// What an agent's call of crm_attribute does.
   void set_score(const std::string& primitive, std::optional<int> score);
+  /// An empty value deletes the transient attribute.
+  void set_attribute(const std::string& name, const std::string& value);
 
  private:
   std::vector<crmd::ConfiguredNode> node_list() const;

@@ -189,6 +189,7 @@ void ExecutorDaemon::arm_timer() {
 }
 
 void ExecutorDaemon::start_agent(const executor::StartAgent& order) {
+  if (equipment_ != nullptr) return start_equipment_agent(order);
   Keeper& keeper = keepers_[order.run];
   keeper = {.run = services_.begin(order.operation), .serial = ++serial_, .result = {}};
   world_.after(keeper.run.duration, [this, run = order.run, serial = serial_] {
@@ -197,6 +198,19 @@ void ExecutorDaemon::start_agent(const executor::StartAgent& order) {
     found->second.result = services_.finish(found->second.run);
     process_.run([this, run] { collect(run); });
   });
+}
+
+void ExecutorDaemon::start_equipment_agent(const executor::StartAgent& order) {
+  keepers_[order.run] = {.run = {}, .serial = ++serial_, .result = {}};
+  const auto runs = [this, run = order.run, serial = serial_] {
+    const auto found = keepers_.find(run);
+    return found != keepers_.end() && found->second.serial == serial && !found->second.result;
+  };
+  const auto done = [this, run = order.run](executor::AgentResult result) {
+    keepers_.at(run).result = std::move(result);
+    process_.run([this, run] { collect(run); });
+  };
+  equipment_->run_agent({order, runs, done});
 }
 
 void ExecutorDaemon::stop_agent(const executor::StopAgent& order) {

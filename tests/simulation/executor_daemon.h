@@ -9,6 +9,7 @@
 #include "agents/executor/core/step.h"
 #include "crmd/core/wire/effect.h"
 #include "crmd/core/wire/event.h"
+#include "tests/simulation/equipment.h"
 #include "tests/simulation/process.h"
 #include "tests/simulation/services.h"
 
@@ -24,6 +25,7 @@ class ExecutorDaemon {
       : world_(world), clock_(clock), services_(services), process_(world) {}
 
   Process& process() { return process_; }
+  void equip(Equipment& equipment) { equipment_ = &equipment; }
   void start();
   void kill();
   /// The cluster manager stops in good order.
@@ -61,6 +63,7 @@ class ExecutorDaemon {
   void carry_out(const executor::Effect& effect);
   void arm_timer();
   void start_agent(const executor::StartAgent& order);
+  void start_equipment_agent(const executor::StartAgent& order);
   void stop_agent(const executor::StopAgent& order);
   void collect(executor::RunId run);
   crmd::event::OperationFinished translate(const executor::OperationResult& result) const;
@@ -68,6 +71,7 @@ class ExecutorDaemon {
   World& world_;
   const Clock& clock_;
   Services& services_;
+  Equipment* equipment_ = nullptr;
   Process process_;
   executor::State state_;
   std::map<executor::RecordKey, executor::Record> journal_;

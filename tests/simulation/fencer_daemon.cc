@@ -200,6 +200,9 @@ void FencerDaemon::carry_out(const fencing::Effect& effect) {
     machine_.daemon().list_fencings_in_flight();
   } else if (const auto* line = std::get_if<fencing::LogLine>(&effect)) {
     world_.trace(machine_.name(), " fencer: ", line->text);
+  } else if (const auto* question = std::get_if<fencing::AskGuard>(&effect)) {
+    process_.later(0us,
+                   [this, answer = machine_.equipment()->ask_guard(*question)] { feed(answer); });
   } else if (std::holds_alternative<fencing::ResetNode>(effect)) {
     machine_.reset_soon();
   } else if (std::holds_alternative<fencing::LeftOut>(effect)) {

@@ -55,9 +55,28 @@ void Machine::supervise(Microseconds delay, Task what) {
   });
 }
 
+void Machine::equip(Equipment& equipment) {
+  equipment_ = &equipment;
+  executor().equip(equipment);
+}
+
+void Machine::kill_corosync() {
+  ++supervisor_;
+  controller_.end(cluster::LeaveReason::kProcessDown);
+  fencer_.end(cluster::LeaveReason::kProcessDown);
+  executor().end();
+  site_.network.stop_node(number_);
+}
+
+void Machine::restart_corosync() {
+  site_.network.start_node(number_);
+  start_manager();
+}
+
 void Machine::on_boot() {
   stopped_at_.reset();
   site_.network.start_node(number_);
+  if (equipment_ != nullptr) equipment_->on_boot();
   // Sometimes only Corosync is enabled, and somebody starts the cluster manager by hand.
   const bool by_hand = services().boots() > 1 && world().chance(15);
   supervise(by_hand ? world().between(1s, 45s) : 0us, [this] { start_manager(); });
@@ -70,6 +89,7 @@ void Machine::on_power_loss() {
       std::exchange(quorate_, false) ? 0us : world().now() - quorum_changed_at_;
   controller_.end(cluster::LeaveReason::kProcessDown);
   fencer_.end(cluster::LeaveReason::kProcessDown);
+  if (equipment_ != nullptr) equipment_->on_power_loss();
   controller_.disk().lose_power();
   controller_.forget_claims();
   site_.recorders.power_lost(name());
@@ -137,10 +157,12 @@ void Machine::controller_exits(const crmd::effect::Exit& exit) {
   controller_.end(cluster::LeaveReason::kLeft);
   fencer_.end(cluster::LeaveReason::kLeft);
   executor().end();
+  if (equipment_ != nullptr) return equipment_->on_manager_stopped();
   supervise(world().between(2s, 20s), [this] { start_manager(); });
 }
 
 void Machine::reset_soon() {
+  if (equipment_ != nullptr) equipment_->on_reset_demanded();
   world().after(world().between(100us, 5ms), [this, boots = services().boots()] {
     if (boots == services().boots()) crash(world().between(2s, 15s));
   });

@@ -67,6 +67,14 @@ class Machine : public Host {
   /// A daemon demands the reset of its node.
   void reset_soon();
   void quorum_changed();
+  /// Corosync dies, and the cluster manager with it. The services go on.
+  void kill_corosync();
+  void restart_corosync();
+
+  /// Call it before the first boot.
+  void equip(Equipment& equipment);
+  /// Null without a witness.
+  Equipment* equipment() const { return equipment_; }
 
  private:
   void on_boot() override;
@@ -80,6 +88,7 @@ class Machine : public Host {
   NodeNumber number_;
   ControllerDaemon controller_;
   FencerDaemon fencer_;
+  Equipment* equipment_ = nullptr;
   std::uint64_t supervisor_ = 0;  ///< counts its ends
   std::optional<Microseconds> first_start_;
   std::optional<Microseconds> stopped_at_;

@@ -41,6 +41,7 @@ Each seed draws its own cluster. These options fix parts of it:
   --quorum majority|two-node|two-node-no-wait|device|tie-breaker|last-man-standing|weighted|lowered-votes
   --splits             two nodes that only lose contact, with slow and unreachable fence devices
   --devices            the same with levels of devices that are slow, silent, limited or wrong
+  --witness            two nodes with mirrors and a witness; the other options here do not apply
   --constant-fault     one resource keeps failing, and the healthy ones must be left alone
   --retry, --no-retry  with or without failure-policy=retry (default: every third seed, unless --basic)
   --basic              draw none of the following dimensions
@@ -77,6 +78,8 @@ bool parse_flag(std::string_view word, Arguments& out) {
   } else if (word == "--splits" || word == "--devices") {
     out.options.devices = word == "--devices";
     out.options.splits = true;
+  } else if (word == "--witness") {
+    out.options.witness = true;
   } else if (word == "--constant-fault") {
     out.options.constant_fault = true;
   } else if (word == "--retry" || word == "--no-retry") {
@@ -218,6 +221,7 @@ struct Totals {
     sum.fencings += verdict.fencings;
     sum.conflicts += verdict.conflicts;
     sum.refusals += verdict.refusals;
+    for (const auto& [name, count] : verdict.witness) sum.witness[name] += count;
     sum.history.incidents += verdict.history.incidents;
     sum.history.outages += verdict.history.outages;
     sum.history.downtime += verdict.history.downtime;
@@ -265,8 +269,18 @@ bool keeps_ceilings(const Totals& totals) {
   return kept;
 }
 
+bool summarize_witness(const Totals& totals) {
+  std::printf("%s seeds in %.1f s of processor time: %s\n", cat(totals.seeds).c_str(),
+              processor_seconds(), counts_of(totals.sum).c_str());
+  for (const auto& [name, count] : totals.sum.witness)
+    std::puts(cat("  ", name, ": ", count).c_str());
+  std::puts(cat(totals.failed, " of ", totals.seeds, " runs failed").c_str());
+  return totals.failed == 0;
+}
+
 /// Returns whether the run as a whole has passed.
 bool summarize(const Totals& totals, const Options& options) {
+  if (options.witness) return summarize_witness(totals);
   // Options that fix a part of the cluster rule some faults out.
   const bool all_drawn = !options.nodes && !options.quorum && !options.protocol &&
                          !options.remotes && !options.faulty && !options.watchdogs &&

@@ -18,7 +18,7 @@ namespace systole::simulation {
 
 using base::NodeNumber;
 
-enum class GroupName : std::uint8_t { kControllers, kFencers };
+enum class GroupName : std::uint8_t { kControllers, kFencers, kGuards };
 
 /// A process as the client libraries of Corosync call it. The calls must only queue work.
 class CorosyncClient {
@@ -86,7 +86,7 @@ class Network {
   std::vector<Group> take_level_groups();
 
  private:
-  static constexpr std::size_t kGroups = 2;
+  static constexpr std::size_t kGroups = 3;
 
   struct Entry {
     enum class Kind : std::uint8_t { kPiece, kJoin, kLeave };

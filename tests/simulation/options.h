@@ -43,6 +43,7 @@ struct Options {
   bool devices = false;         ///< with `splits`, but the faults are those of DeviceTrial
   bool retries = false;         ///< all resources have failure-policy=retry, and nobody cleans up
   bool constant_fault = false;  ///< with `retries`, and no fault but that of ConstantFault
+  bool witness = false;         ///< two nodes with mirrors and a witness; see witness/trial.h
 };
 
 }  // namespace systole::simulation

@@ -17,6 +17,7 @@ Verdict run_seeds(Options options, std::uint64_t seeds) {
     EXPECT_GT(verdict.plans, 0U);
     sum.acknowledged += verdict.acknowledged;
     sum.fencings += verdict.fencings;
+    for (const auto& [name, count] : verdict.witness) sum.witness[name] += count;
     ++options.seed;
   }
   return sum;
@@ -63,6 +64,12 @@ TEST(Simulation, OneOfTwoNodesSurvives_TheyLoseContact) {
 
 TEST(Simulation, TheNamedNodeWins_DevicesAreSlowSilentLimitedOrWrong) {
   EXPECT_GT(run_seeds({.seed = 6600, .splits = true, .devices = true}, 3).fencings, 0U);
+}
+
+TEST(Simulation, LosesNoWriteAndRecovers_WithAWitness) {
+  Verdict sum = run_seeds({.seed = 1, .witness = true}, 4);
+  EXPECT_GT(sum.witness["takeovers"], 0U);
+  EXPECT_GT(sum.witness["holds"], 0U);
 }
 
 TEST(Simulation, KeepsItsPromises_LargerClustersInEveryQuorumMode) {
