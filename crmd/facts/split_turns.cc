@@ -30,7 +30,7 @@ std::vector<fencing::Contender> contenders_in(const policy::view::View& view) {
 std::vector<NodeTurn> predict_turns(const std::vector<fencing::Contender>& nodes,
                                     const FenceRoutes& fencing) {
   const fencing::Schedule schedule = fencing.schedule();
-  if (nodes.size() != 2 || schedule.turn.count() == 0 || fencing.has_witness()) return {};
+  if (nodes.size() != 2 || schedule.turn.count() == 0) return {};
   std::vector<NodeTurn> turns;
   for (const std::size_t i : {0U, 1U}) {
     const fencing::Contender& own = nodes[i];
@@ -45,25 +45,9 @@ std::vector<NodeTurn> predict_turns(const std::vector<fencing::Contender>& nodes
   return turns;
 }
 
-std::vector<std::string> witness_winners(const std::vector<fencing::Contender>& nodes,
-                                         const FenceRoutes& fencing) {
-  if (nodes.size() != 2) return {};
-  std::vector<std::string> able;
-  for (const std::size_t i : {0U, 1U}) {
-    if (fencing.witness_refusal(nodes[1 - i].name, {.with_faults = true}).empty())
-      able.push_back(nodes[i].name);
-  }
-  const std::string preferred = fencing::preferred_survivor(nodes);
-  return std::ranges::count(able, preferred) > 0 ? std::vector{preferred} : able;
-}
-
 std::optional<std::string> split_winner(const std::vector<fencing::Contender>& nodes,
                                         const FenceRoutes& fencing,
                                         const std::optional<corosync_conf::Settings>& corosync) {
-  if (fencing.has_witness()) {
-    const std::vector<std::string> winners = witness_winners(nodes, fencing);
-    return winners.size() == 1 ? std::optional(winners.front()) : std::nullopt;
-  }
   if (!corosync || uses_two_node(*corosync)) {
     const std::vector<NodeTurn> turns = predict_turns(nodes, fencing);
     return turns.empty() ? std::nullopt : std::optional(turns.front().node);

@@ -26,13 +26,8 @@ std::vector<fencing::Contender> contenders_in(const policy::view::View& view);
 std::vector<NodeTurn> predict_turns(const std::vector<fencing::Contender>& nodes,
                                     const FenceRoutes& fencing);
 
-/// The nodes that could win a split if both reached the witness: none, the one that asks first, or
-/// both if they ask at the same time.
-std::vector<std::string> witness_winners(const std::vector<fencing::Contender>& nodes,
-                                         const FenceRoutes& fencing);
-
-/// Which of two online nodes would survive, by the witness, the turns or by the quorum device.
-/// Without `corosync`, two_node is assumed. Absent if something else decides.
+/// Which of two online nodes would survive, by the turns or by the quorum device. Without
+/// `corosync`, two_node is assumed. Absent if something else decides.
 std::optional<std::string> split_winner(const std::vector<fencing::Contender>& nodes,
                                         const FenceRoutes& fencing,
                                         const std::optional<corosync_conf::Settings>& corosync);

@@ -125,14 +125,17 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
              .marker_folder = settings_.run,
              .lasting_folder = std::filesystem::path(settings_.cib).parent_path(),
              .deliver = [this](Event event) { deliver(std::move(event)); }}),
-      warnings_({.loop = loop,
-                 .controller = controller_,
-                 .history = history_,
-                 .cluster = cluster_.cluster(),
-                 .folders = {settings_.cib, history::Paths().folder},
-                 .run = settings_.run,
-                 .deliver = [this](Event event) { deliver(std::move(event)); },
-                 .alert = [this](const LinkAlert& alert) { alert_of_link(alert); }}) {}
+      warnings_(
+          {.loop = loop,
+           .controller = controller_,
+           .history = history_,
+           .cluster = cluster_.cluster(),
+           .folders = {settings_.cib, history::Paths().folder},
+           .run = settings_.run,
+           .deliver = [this](Event event) { deliver(std::move(event)); },
+           .alert = [this](const LinkAlert& alert) { alert_of_link(alert); },
+           .remind =
+               [this](const ConfigurationAlert& alert) { carry_out(effect::Alert{alert}); }}) {}
 
 Shell::~Shell() = default;
 

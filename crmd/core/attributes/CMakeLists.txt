@@ -8,6 +8,7 @@ systole_core_library(crmd_core_attributes
     attributes.cc
     node_lifecycle.cc
     mirror_alerts.cc
+    witness_alerts.cc
     planned_attributes.cc
   DEPS crmd_core_membership
 )

@@ -8,6 +8,7 @@
 #include "crmd/core/attributes/attribute_table.h"
 #include "crmd/core/attributes/mirror_alerts.h"
 #include "crmd/core/attributes/planned_attributes.h"
+#include "crmd/core/attributes/witness_alerts.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/change.h"
@@ -20,6 +21,7 @@
 #include "lib/base/strings.h"
 #include "lib/cib/access.h"
 #include "lib/model/mirror_report.h"
+#include "lib/model/witness.h"
 
 namespace systole::crmd {
 namespace {
@@ -109,12 +111,27 @@ class StatusWriter {
   bool needs_plan_ = false;
 };
 
-void alert_of_mirror(const AttributeContext& state, std::string_view name,
-                     const Attribute& attribute, const std::string& node, std::string_view before) {
+bool sends_alerts_about(const AttributeContext& state, const std::string& node) {
   // Writes begin to wait when a node is lost, and that node may have been the coordinator.
   const auto coordinator = coordinator_of(state.agreement, state.members);
-  if (coordinator ? *coordinator != state.self() : node != node_name(state.replica, state.self()))
-    return;
+  return coordinator ? *coordinator == state.self()
+                     : node == node_name(state.replica, state.self());
+}
+
+void alert_of_witness(const AttributeContext& state, const Attribute& attribute,
+                      const std::string& node, std::string_view before) {
+  if (!sends_alerts_about(state, node)) return;
+  WitnessReportChange change{node, attribute_node_id(state.replica, node), before, {}};
+  for (const auto& [each, value] : attribute.nodes) {
+    if (value.value) (each == node ? change.after : change.of_peer) = *value.value;
+  }
+  for (ConfigurationAlert& alert : witness_alerts(change))
+    state.out.push_back(effect::Alert{std::move(alert)});
+}
+
+void alert_of_mirror(const AttributeContext& state, std::string_view name,
+                     const Attribute& attribute, const std::string& node, std::string_view before) {
+  if (!sends_alerts_about(state, node)) return;
   MirrorReportChange change{name.substr(model::kMirrorReportPrefix.size()),
                             node,
                             attribute_node_id(state.replica, node),
@@ -141,6 +158,8 @@ void write_values(const AttributeContext& state, const std::vector<std::string>&
       if (before && name.starts_with(model::kMirrorReportPrefix)) {
         alert_of_mirror(state, name, attribute, node, *before);
       }
+      if (before && name == model::kWitnessAttribute)
+        alert_of_witness(state, attribute, node, *before);
       if (before && coordinator_of(state.agreement, state.members) == state.self()) {
         alert_of_attribute(state, node, name, value.value);
       }

@@ -59,6 +59,26 @@ groups:
         annotations:
           summary: "A service may be running twice, because the property interlock is set to warn"
           description: "Run `systole claims` and `systole history --since 1h`."
+      - alert: SystoleNodeHeld
+        expr: max by (job, cluster, node) (systole_problem{kind="node_held"})
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.node }} has suspended its services"
+          description: "Neither the other node nor the witness lets it serve. Run `systole status` there."
+      - alert: SystoleWitnessUnusable
+        expr: max by (job, cluster, kind) (systole_problem{kind=~"witness_(trouble|no_report|differs|unused|node_count|peer_unheard|uncovered)"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The witness does not protect the cluster against the next failure"
+          description: "Run `systole status` to see the cause and the remedy."
+      - alert: SystoleWitnessCertificateExpiring
+        expr: max by (job, cluster) (systole_problem{kind="witness_expiring"})
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate for the witness expires within 30 days"
+          description: "Run `systole fence add witness HOST` to renew it."
       - alert: SystoleMirrorWritesWait
         expr: max by (job, cluster, resource) (systole_problem{kind="mirror_writes_wait"})
         for: 30s

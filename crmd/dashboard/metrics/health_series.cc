@@ -5,6 +5,7 @@
 #include "crmd/dashboard/metrics/exposition.h"
 #include "lib/model/records.h"
 #include "policy/render/view_names.h"
+#include "policy/view/witness.h"
 
 namespace systole::crmd::dashboard {
 
@@ -63,6 +64,18 @@ void append_drill_series(std::string& out, const policy::view::Drill& drill) {
       .add_flag({}, drill.result == model::kDrillPassed);
 }
 
+void append_witness_series(std::string& out, const policy::view::Witness& witness) {
+  Family usable(out, "systole_witness_usable", MetricType::kGauge,
+                "Whether the node can read and write the witness's record.");
+  for (const auto& [node, report] : witness.reports)
+    usable.add_flag({{"node", node}}, report.trouble.empty());
+  const auto end = policy::view::first_expiry(witness);
+  if (!end) return;
+  Family(out, "systole_witness_certificate_expiry_timestamp_seconds", MetricType::kGauge,
+         "When the first certificate for the witness expires.")
+      .add({}, static_cast<double>(end->time_since_epoch().count()));
+}
+
 }  // namespace
 
 void append_health_series(std::string& out, const policy::view::View& view) {
@@ -104,6 +117,7 @@ void append_health_series(std::string& out, const policy::view::View& view) {
   }
   append_mirror_series(out, view);
   append_report_series(out, view);
+  if (view.cluster.witness) append_witness_series(out, *view.cluster.witness);
   if (view.cluster.last_drill) append_drill_series(out, *view.cluster.last_drill);
 }
 

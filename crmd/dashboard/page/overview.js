@@ -105,7 +105,7 @@ function copyLines(copy, problems) {
     Boolean(copy.notes) && el("div.muted", sentence(copy.notes)));
 }
 
-function showFacts({ cluster, nodes, resources, problems }) {
+function showFacts({ cluster, nodes, resources, problems, witness }) {
   const fact = (label, value, more) => el("div.card.fact", el("span.muted", label), el("div.value", value), more);
   const ratio = (part, whole) => [part.toLocaleString("en"), el("small", ` of ${whole.toLocaleString("en")}`)];
   const state = (good, text, tone = "bad") => [el(`span.mark.${good ? "good" : tone}`, icon(good ? "check" : "warning")), text];
@@ -114,7 +114,7 @@ function showFacts({ cluster, nodes, resources, problems }) {
   const running = wanted.filter((each) => each === "running");
   const devices = new Set(resources.filter((each) => each.agent?.startsWith("stonith:")).map((each) => each.configured_id));
   const noDevice = problems.some((each) => each.kind === "no_fence_device");
-  const incomplete = problems.some((each) => each.kind === "node_not_fenceable");
+  const incomplete = problems.some(({ kind }) => kind === "node_not_fenceable" || (kind.startsWith("witness_") && kind !== "witness_expiring"));
   const fencing = noDevice || incomplete ? state(false, noDevice ? "No device" : "Incomplete")
     : state(cluster.fencing_enabled, cluster.fencing_enabled ? "Enabled" : "Disabled", "warn");
   fill(byId("facts"),
@@ -124,7 +124,8 @@ function showFacts({ cluster, nodes, resources, problems }) {
       meter(wanted.map((each) => ({ running: "good", starting: "info", unknown: "warn" })[each] ?? "bad"))),
     fact("Quorum", state(cluster.quorate, cluster.quorate ? "Quorate" : "No quorum"),
       el("span.detail", cluster.dc ? `The DC is ${cluster.dc}` : "No DC is elected")),
-    fact("Fencing", fencing, el("span.detail", `${count(devices.size, "device")} configured`)));
+    fact("Fencing", fencing, [witness?.message && el("span.detail", witness.message),
+      (devices.size > 0 || !witness) && el("span.detail", `${count(devices.size, "device")} configured`)]));
 }
 
 export function failureEntry(failure, status) {

@@ -52,6 +52,7 @@ void HistoryFeed::record(const event::FenceObserved& fencing) {
 void HistoryFeed::record(const ConfigurationAlert& alert) {
   // The history has no kind of notice for these alerts, and would show them as conflicts.
   if (!server_ || alert.task.starts_with("mirror-") || alert.task.starts_with("failure-")) return;
+  if (alert.task.starts_with("witness-") || alert.task.starts_with("node-held")) return;
   Notice::Kind kind = Notice::Kind::kConflict;
   if (alert.task == "disk-failed") kind = Notice::Kind::kDiskFailed;
   if (alert.task == "disk-recovered") kind = Notice::Kind::kDiskRecovered;

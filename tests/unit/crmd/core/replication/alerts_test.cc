@@ -1,6 +1,7 @@
 // What alert agents are told, by which node, and that nothing is told twice.
 #include <gtest/gtest.h>
 
+#include "crmd/core/attributes/witness_alerts.h"
 #include "tests/unit/crmd/core/group.h"
 
 namespace systole::crmd {
@@ -213,6 +214,57 @@ TEST_F(Alerts, OfAttributes_ComeFromTheCoordinatorOnce) {
   group_.clear();
   set(other, "color", std::nullopt);
   EXPECT_EQ(told(coordinator), Told({base::cat("color of node", other, " ", other, ": ")}));
+}
+
+class WitnessAlerts : public Alerts {
+ protected:
+  /// What all nodes together send when one publishes a report.
+  Told report(std::uint32_t node, std::optional<std::string> text) {
+    group_.clear();
+    set(node, "#systole-witness", std::move(text));
+    Told all;
+    for (const std::uint32_t each : {1U, 2U, 3U})
+      std::ranges::copy(told(each), std::back_inserter(all));
+    return all;
+  }
+
+  static bool is_only(const Told& all, std::string_view words) {
+    return all.size() == 1 && all.front().find(words) != std::string::npos;
+  }
+};
+
+TEST_F(WitnessAlerts, ReportATroubleOnce_AlthoughBothNodesSeeIt) {
+  EXPECT_EQ(report(1, "1 id=a trouble=unarmed"), Told());
+  EXPECT_EQ(report(1, "1 id=a"), Told());
+  EXPECT_TRUE(is_only(report(1, "1 id=a trouble=silent"), "does not answer"));
+  EXPECT_EQ(report(2, "1 id=a trouble=silent"), Told());
+  EXPECT_EQ(report(1, "1 id=a"), Told());
+  EXPECT_TRUE(is_only(report(2, "1 id=a"), "can use the witness again"));
+}
+
+TEST_F(WitnessAlerts, GiveNoAllClear_WhenTheReportIsWithdrawn) {
+  EXPECT_TRUE(is_only(report(2, "1 trouble=no-guard"), "systole-guard"));
+  EXPECT_TRUE(is_only(report(2, std::nullopt), "no longer uses"));
+}
+
+TEST_F(WitnessAlerts, ReportAHoldAndItsEnd) {
+  EXPECT_TRUE(is_only(report(2, "1 id=a held"), "has suspended"));
+  EXPECT_EQ(report(2, "1 id=a held barred"), Told());
+  EXPECT_TRUE(is_only(report(2, "1 id=a"), "no longer suspends"));
+}
+
+TEST(ExpiryReminder, RemindsDaily_FromThirtyDaysBeforeTheEnd) {
+  ExpiryReminder reminder;
+  const auto on_day = [&](int day) {
+    const std::chrono::sys_days now{std::chrono::days(day)};
+    const std::string text = reminder.remind("1 expires=8640000", now).value_or("");
+    return text.substr(0, text.find(';'));
+  };
+  EXPECT_EQ(on_day(69), "");
+  EXPECT_EQ(on_day(70), "A certificate for the witness expires within 30 days");
+  EXPECT_EQ(on_day(70), "");
+  EXPECT_EQ(on_day(99), "A certificate for the witness expires within 1 day");
+  EXPECT_EQ(on_day(100), "A certificate for the witness has expired");
 }
 
 class MirrorAlerts : public Alerts {

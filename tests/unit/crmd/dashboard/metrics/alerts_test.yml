@@ -151,3 +151,18 @@ tests:
           - {labels: '{alertname="SystoleNearMiss"}', value: 1}
           - {labels: '{alertname="SystoleDiskLow"}', value: 1}
           - {labels: '{alertname="SystoleClockOffset"}', value: 1}
+
+  - name: the problems of a witness raise alerts, and its short restart does not
+    interval: 1m
+    input_series:
+      - {series: 'systole_problem{instance="a", cluster="bad", kind="witness_trouble", node="b"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", cluster="bad", kind="node_held", node="b"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", cluster="bad", kind="witness_expiring"}', values: 1x10}
+      - {series: 'systole_problem{instance="a", cluster="quick", kind="witness_trouble", node="b"}', values: _x9 1x1}
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="SystoleWitnessUnusable", cluster="bad"}', value: 1}
+          - {labels: '{alertname="SystoleNodeHeld", cluster="bad"}', value: 1}
+          - {labels: '{alertname="SystoleWitnessCertificateExpiring", cluster="bad"}', value: 1}

@@ -12,6 +12,7 @@
 #include "lib/base/strings.h"
 #include "lib/history/database_source.h"
 #include "lib/history/event_table.h"
+#include "policy/view/witness.h"
 
 namespace systole::crmd::dashboard {
 namespace {
@@ -50,6 +51,16 @@ TEST(HealthSeries, HasTheNumbersThatACopyReports) {
   EXPECT_THAT(out, HasSubstr("systole_mirror_differing_bytes{mirror=\"db\",node=\"a\"} 4096\n"));
   EXPECT_THAT(out, HasSubstr("systole_mirror_current{mirror=\"old\",node=\"a\"} 1\n"));
   EXPECT_THAT(out, testing::Not(HasSubstr("systole_mirror_verify")));
+}
+
+TEST(HealthSeries, HasTheWitnessOfEachNode_AndTheFirstExpiry) {
+  policy::view::View view;
+  add_witness({.reports = {{"a", {.expires = 90}}, {"b", {.trouble = "silent", .expires = 70}}}},
+              view);
+  std::string out;
+  append_health_series(out, view);
+  EXPECT_THAT(out, HasSubstr("usable{node=\"a\"} 1\nsystole_witness_usable{node=\"b\"} 0\n"));
+  EXPECT_THAT(out, HasSubstr("systole_witness_certificate_expiry_timestamp_seconds 70\n"));
 }
 
 TEST(Collector, FailsWithoutMoreReads_SourceHangs) {
