@@ -4,6 +4,7 @@
 #include <map>
 
 #include "crmd/facts/split_turns.h"
+#include "crmd/facts/witness_reports.h"
 #include "fencing/shell/standing.h"
 #include "policy/view/build_view.h"
 
@@ -76,8 +77,12 @@ void add_fencing_status(const policy::Status& status, xml::Element cib,
   view.cluster.takes_turns = !fencing.has_witness() && fencing.turn().count() > 0 &&
                              (!corosync || uses_two_node(*corosync));
   if (view.cluster.takes_turns) explain_turns(cib, view);
-  if (online.size() == 2)
+  if (online.size() != 2) return;
+  if (!fencing.has_witness()) {
     view.cluster.split_winner = split_winner(fencing::read_contenders(cib), fencing, corosync);
+  } else if (const auto winners = witness_winners(status, view, fencing); winners.size() == 1) {
+    view.cluster.split_winner = winners.front();
+  }
 }
 
 }  // namespace systole::crmd::facts

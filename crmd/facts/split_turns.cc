@@ -30,7 +30,7 @@ std::vector<fencing::Contender> contenders_in(const policy::view::View& view) {
 std::vector<NodeTurn> predict_turns(const std::vector<fencing::Contender>& nodes,
                                     const FenceRoutes& fencing) {
   const fencing::Schedule schedule = fencing.schedule();
-  if (nodes.size() != 2 || schedule.turn.count() == 0) return {};
+  if (nodes.size() != 2 || schedule.turn.count() == 0 || fencing.has_witness()) return {};
   std::vector<NodeTurn> turns;
   for (const std::size_t i : {0U, 1U}) {
     const fencing::Contender& own = nodes[i];

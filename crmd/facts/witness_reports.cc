@@ -5,6 +5,7 @@
 #include "lib/base/strings.h"
 #include "lib/cib/properties.h"
 #include "lib/cib/witness_scope.h"
+#include "policy/view/leases.h"
 #include "policy/view/witness.h"
 
 namespace systole::crmd::facts {
@@ -49,6 +50,25 @@ bool has_devices_beside_witness(const FenceRoutes& fencing) {
     // With a witness, both sides of a split have quorum.
     return fencing.device_routes(fencer.first, {.watchdog_proves = false}).empty();
   });
+}
+
+std::vector<std::string> witness_winners(const policy::Status& status,
+                                         const policy::view::View& view,
+                                         const FenceRoutes& fencing) {
+  if (!fencing.has_witness()) return {};
+  const std::string& a = fencing.fencers().begin()->first;
+  const std::string& b = fencing.fencers().rbegin()->first;
+  std::vector<std::string> able;
+  if (fencing.witness_refusal(b, {.with_faults = true}).empty()) able.push_back(a);
+  if (fencing.witness_refusal(a, {.with_faults = true}).empty()) able.push_back(b);
+  std::vector<std::string> serving = able;
+  std::erase_if(serving, [&](const std::string& node) {
+    return std::ranges::none_of(view.services, [&](const policy::view::Service& service) {
+      return std::ranges::count(view.resources[service.main].nodes, node) > 0 &&
+             policy::view::needs_lease(status, service.name);
+    });
+  });
+  return serving.empty() ? able : serving;
 }
 
 void add_witness_status(xml::Element cib, policy::view::View& view) {

@@ -51,13 +51,28 @@ std::string expiry_message(const view::View& view) {
                    ")");
 }
 
+/// A stopped mirror counts too, and has no problem of its own that would name it.
+std::string lagging_mirrors_text(const view::View& view) {
+  std::vector<std::string> names;
+  for (const view::Service& service : view.services) {
+    const auto is_current = [&](const view::MirrorCopy& copy) {
+      return copy.mirror == service.mirror && copy.is_current();
+    };
+    if (service.mirror && std::ranges::count_if(view.mirror_copies, is_current) < 2)
+      names.push_back(service.mirror.value_or(""));
+  }
+  if (names.empty()) return {};
+  return base::cat("; it waits for ", base::join(names, ", "),
+                   ", which must run on both nodes; see systole mirror status");
+}
+
 std::string one_sided_message(const view::View& view) {
   const std::string sole = view::sole_node(*view.cluster.witness);
-  return base::cat(
-      sole.empty() ? "Neither node may go on alone"
-                   : base::cat("Only ", sole, " may go on alone, so ",
-                               other_cluster_node(view, sole), " could not take over"),
-      " (this ends when all mirrors are connected and current; see systole mirror status)");
+  return base::cat(sole.empty() ? "Neither node may go on alone"
+                                : base::cat("Only ", sole, " may go on alone, so ",
+                                            other_cluster_node(view, sole), " could not take over"),
+                   " (this ends when all mirrors are connected and current",
+                   lagging_mirrors_text(view), ")");
 }
 
 std::string uncovered_message(const view::Witness& witness) {

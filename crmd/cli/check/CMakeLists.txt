@@ -21,6 +21,7 @@ systole_library(crmd_cli_check_rules
     unit_rules.cc
     suggestions.cc
     takeover_rules.cc
+    witness_rules.cc
   DEPS crmd_facts crmd_services lib_ocf
 )
 

@@ -80,6 +80,7 @@ const Durations* Facts::durations_of(const policy::Resource& resource, std::stri
 }
 
 void add_fencing(xml::Element cib, Facts& facts) {
+  facts.uncovered = cib::read_witness_scope(cib).uncovered;
   std::vector<std::string> nodes = facts::cluster_nodes(facts.snapshot());
   // A configuration that has never run has no nodes yet, but the rules need them.
   if (nodes.empty() && facts.corosync) {

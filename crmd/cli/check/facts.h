@@ -11,6 +11,7 @@
 #include "crmd/cli/check/standby.h"
 #include "crmd/facts/fence_routes.h"
 #include "crmd/facts/near_misses.h"
+#include "lib/cib/witness_scope.h"
 #include "lib/corosync_conf/settings.h"
 #include "lib/history/event.h"
 #include "lib/ocf/agent.h"
@@ -48,8 +49,9 @@ struct Facts {
   policy::AttributeTable properties;
   /// The ids of name-value pairs, by the id of their set and their name.
   std::map<std::pair<std::string, std::string>, std::string> pair_ids;
-  std::string promoted_role = "Promoted";  ///< as the CIB's schema spells it
-  bool whole_cib = true;                   ///< access control hides no part of the configuration
+  std::vector<cib::UncoveredResource> uncovered;  ///< by a witness, if there were one
+  std::string promoted_role = "Promoted";         ///< as the CIB's schema spells it
+  bool whole_cib = true;  ///< access control hides no part of the configuration
 
   // From the CIB and the history.
   std::map<OperationKey, Durations> durations;
@@ -60,7 +62,8 @@ struct Facts {
   // From the machine, or from files on the command line.
   std::optional<corosync_conf::Settings> corosync;
   std::optional<facts::SbdSettings> sbd;
-  std::map<std::string, ocf::Metadata> agents;       ///< by ocf::to_string() of the name
+  bool reboots_after_panic = false;             ///< this node is known to have kernel.panic set
+  std::map<std::string, ocf::Metadata> agents;  ///< by ocf::to_string() of the name
   std::map<std::string, std::string> enabled_units;  ///< the unit by resource id
 
   /// From the nodes that could be asked, by name.

@@ -8,6 +8,7 @@
 #include "crmd/cli/check/fixes.h"
 #include "fencing/core/watchdog.h"
 #include "lib/base/strings.h"
+#include "lib/model/witness.h"
 #include "policy/digest/digest.h"
 #include "policy/status/operation_meta.h"
 #include "policy/status/queries.h"
@@ -35,6 +36,11 @@ void add_corosync_phases(const Facts& facts, std::vector<Phase>& phases) {
 }
 
 Phase delay_phase(const Facts& facts, const std::string& target, const fencing::Device& device) {
+  if (facts.fencing.has_witness()) {
+    const Milliseconds wait =
+        model::kWitnessHeadStart + model::kWitnessLease + model::kWitnessMargin;
+    return {"fence-delay", wait, wait, "the lease of the lost node, with its margins"};
+  }
   const Milliseconds turn = facts.fencing.turn();
   if (turn > kNoTime && (!facts.corosync || facts.corosync->two_node)) {
     const Milliseconds wait =
@@ -60,6 +66,8 @@ Phase delay_phase(const Facts& facts, const std::string& target, const fencing::
 
 Phase fencing_phase(const Facts& facts, const std::string& target, const FenceRoute& route,
                     Milliseconds delay) {
+  if (facts.fencing.witness_suffices())
+    return {"fencing", kNoTime, kNoTime, "the witness needs no device"};
   const fencing::Device& device = *route.front();
   if (fencing::is_watchdog(device)) {
     const Milliseconds wait = watchdog_wait(facts);

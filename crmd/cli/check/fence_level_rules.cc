@@ -17,6 +17,18 @@ bool uses_method(const Facts& facts, const std::string& id, facts::FenceMethod m
   return device != nullptr && facts::fence_method(device->agent) == method;
 }
 
+/// A blank and a sentence about a witness as the remedy for a pulled plug, or nothing.
+std::string witness_as_fallback(const Facts& facts) {
+  if (facts.fencing.fencers().size() != 2) return {};
+  std::vector<std::string> ids;
+  for (const cib::UncoveredResource& each : facts.uncovered) {
+    if (facts.fencing.has_witness() || !each.needs_only_consent) ids.push_back(each.id);
+  }
+  if (!ids.empty()) return base::cat(" A witness does not cover ", base::join(ids, ", "), ".");
+  if (facts.fencing.has_witness()) return {};
+  return " Two nodes can use a third machine instead, with 'systole fence add witness HOST'.";
+}
+
 }  // namespace
 
 Findings find_pings_that_fence(const Facts& facts) {
@@ -86,7 +98,8 @@ Findings find_fencing_that_shares_power(const Facts& facts) {
                           "somebody confirms that it is off.",
            .fix = "Add a fallback: a power switch with 'systole fence add AGENT --fallback', or "
                   "sbd with 'systole fence add sbd'. sbd needs a watchdog, and on two nodes a "
-                  "quorum device or a shared disk."}};
+                  "quorum device or a shared disk." +
+                  witness_as_fallback(facts)}};
 }
 
 }  // namespace systole::crmd::check_command

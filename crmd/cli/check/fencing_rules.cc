@@ -75,6 +75,7 @@ std::string device_meant_for(const Facts& facts, const std::string& target) {
 }
 
 bool both_nodes_may_fence(const Facts& facts) {
+  if (facts.fencing.has_witness()) return false;
   if (facts.status.options.no_quorum_policy == policy::NoQuorumPolicy::kIgnore) return true;
   // Without Corosync's settings, assume the usual ones.
   return !facts.corosync || (facts.corosync->two_node && !facts.corosync->auto_tie_breaker);
@@ -153,6 +154,8 @@ Findings find_nodes_without_fencing(const Facts& facts) {
   }
   for (const std::string& target : fence_targets(facts)) {
     if (!fence_routes(facts, target).empty()) continue;
+    // find_uncovered_resources() names the cause.
+    if (facts.fencing.has_witness() && facts.fencing.fencers().contains(target)) continue;
     const std::vector<fencing::Level> levels = facts.fencing.levels(target);
     Finding finding{
         .subject = target,
@@ -187,6 +190,15 @@ Findings find_fencing_faults(const Facts& facts) {
          .fix = "Repair the cause. If a password, an address or the host of a guest has changed, "
                 "repeat 'systole fence add'. Then test the devices.",
          .commands = {"systole fence-test"}});
+    if (facts.fencing.witness_refusal(target, now).empty()) continue;
+    Finding& finding = findings.back();
+    finding.consequence = cat("If ", target,
+                              " fails, the services stop until it returns or somebody runs "
+                              "'systole cluster unblock --confirm'.");
+    finding.fix =
+        "Wait until all mirrors are current, or repair the witness with 'systole fence add witness "
+        "HOST'. The status says which is needed.";
+    finding.commands = {"systole status"};
   }
   return findings;
 }

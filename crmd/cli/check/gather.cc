@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <fstream>
 
 #include "crmd/cli/check/ask_nodes.h"
 #include "crmd/cli/check/boot_units.h"
@@ -64,6 +65,12 @@ void add_sbd_headers(const Source& source, facts::SbdSettings& sbd, Gaps& gaps) 
   }
 }
 
+bool kernel_reboots_after_panic() {
+  int seconds = 0;
+  std::ifstream("/proc/sys/kernel/panic") >> seconds;
+  return seconds != 0;
+}
+
 base::Result<void> gather_fencing(const Source& source, xml::Element cib, Facts& facts,
                                   Gaps& gaps) {
   const auto corosync = source.corosync();
@@ -74,6 +81,7 @@ base::Result<void> gather_fencing(const Source& source, xml::Element cib, Facts&
   if (facts.corosync) facts.corosync = facts::with_cib_names(*facts.corosync, facts.snapshot());
   facts.sbd = sbd->value;
   add_fencing(cib, facts);
+  facts.reboots_after_panic = source.is_local() && kernel_reboots_after_panic();
   if (!facts.corosync) gaps.push_back(cat("Corosync's settings: ", corosync->why_missing, "."));
   if (facts.fencing.fencers().empty() && facts.whole_cib) {
     gaps.emplace_back("The fencing of each node: the CIB has no nodes; give --corosync-conf FILE.");

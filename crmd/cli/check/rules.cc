@@ -11,6 +11,8 @@ constexpr Rule kRules[] = {
     {"fencing-disabled", Severity::kError, find_disabled_fencing, false},
     {"node-without-fencing", Severity::kError, find_nodes_without_fencing, true},
     {"fencing-broken", Severity::kError, find_fencing_faults, true},
+    {"witness-uncovered", Severity::kError, find_uncovered_resources, true},
+    {"witness-node-count", Severity::kError, find_witness_without_two_nodes, true},
     {"ping-counts-as-fencing", Severity::kError, find_pings_that_fence, true},
     {"fence-timeout-short", Severity::kError, find_short_fence_timeouts, true},
     {"watchdog-unusable", Severity::kError, find_unusable_watchdog, false},

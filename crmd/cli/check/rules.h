@@ -81,6 +81,9 @@ Findings find_unusable_watchdog(const Facts& facts);
 Findings find_short_watchdog_timeout(const Facts& facts);
 Findings find_sbd_faster_than_qdevice(const Facts& facts);
 Findings find_short_msgwait(const Facts& facts);
+// witness_rules.cc
+Findings find_uncovered_resources(const Facts& facts);
+Findings find_witness_without_two_nodes(const Facts& facts);
 // operation_rules.cc
 Findings find_missing_monitors(const Facts& facts);
 Findings find_missing_role_monitors(const Facts& facts);

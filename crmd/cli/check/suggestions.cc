@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "crmd/facts/witness_reports.h"
 #include "lib/base/strings.h"
 #include "lib/model/failure_policy.h"
 
@@ -38,6 +39,12 @@ std::set<std::string_view> clones_without_interleave(const Facts& facts) {
 
 std::vector<std::string> list_suggestions(const Facts& facts) {
   std::vector<std::string> suggestions;
+  if (facts.whole_cib && facts.fencing.has_witness() && !facts.reboots_after_panic &&
+      !facts::has_devices_beside_witness(facts.fencing)) {
+    suggestions.emplace_back(
+        "The witness cannot restart a node whose kernel has crashed. To let it reboot by itself, "
+        "run on each node: echo kernel.panic=10 >/etc/sysctl.d/90-panic.conf && sysctl --system");
+  }
   for (const std::string_view id : clones_without_interleave(facts)) {
     suggestions.push_back(base::cat(
         "Set interleave=true on ", id,

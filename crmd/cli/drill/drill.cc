@@ -18,6 +18,7 @@
 #include "lib/cli/json.h"
 #include "lib/text/time_text.h"
 #include "policy/render/view_messages.h"
+#include "policy/view/witness.h"
 
 namespace systole::crmd::drill_command {
 namespace {
@@ -98,7 +99,7 @@ int report_drill(cli::Call& call, const facts::Source& source, const Scene& scen
   const auto corosync = source.corosync().value_or({}).value;
   std::optional<base::Milliseconds> delay;
   if (record.result == model::kDrillPassed && record.power_off.count() > 0 && corosync &&
-      fences::has_race(*corosync)) {
+      fences::has_race(*corosync) && !policy::view::uses_witness(scene.view)) {
     delay = fences::delay_for_power_off(record.power_off, corosync->token);
   }
   call.print(call.wants_json()
@@ -319,7 +320,7 @@ base::Result<int> rehearse(cli::Call& call, const facts::Source& source, const S
     call.print("The drill takes these steps:\n");
     for (const std::string& line : plan->lines)
       call.print(base::cat("  ", base::printable(base::trim(line)), "\n"));
-    if (call.has(kFence)) call.print(kMiswiringRisk);
+    if (plan->uses_devices) call.print(kMiswiringRisk);
   }
   if (call.has(kOnlyPlan)) return report_plan(call, "planned", plan->lines, 0);
   if (auto agreed = fences::ask_unless_yes(call, "This interrupts services. Begin the drill?");

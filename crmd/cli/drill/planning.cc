@@ -92,7 +92,11 @@ base::Result<void> plan_fencing(const facts::Source& source, const facts::FenceR
     plan.objections.push_back(base::cat("without ", node, ", ", clause));
   }
   plan.victims.push_back(node);
-  plan.lines.push_back(base::cat("Drain ", node, ", fence it, and wait until it has booted. ",
+  const bool resets_itself = routes.front().front()->id == facts::kWitnessDevice;
+  plan.uses_devices = plan.uses_devices || !resets_itself;
+  plan.lines.push_back(base::cat("Drain ", node,
+                                 resets_itself ? ", let it reset itself" : ", fence it",
+                                 ", and wait until it has booted. ",
                                  preview->interrupts() ? interruption_text(*preview) : ""));
   return {};
 }

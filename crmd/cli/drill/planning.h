@@ -22,6 +22,7 @@ struct DrillPlan {
   std::vector<std::string> lines{};    ///< the plan for people
   /// Why the drill must not begin, as clauses.
   std::vector<std::string> objections{};
+  bool uses_devices = false;  ///< a fence device switches a victim, which does not reset itself
 };
 
 /// Plans the moves of `services`, or of all services if it is empty.

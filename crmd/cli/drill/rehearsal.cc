@@ -12,6 +12,7 @@
 #include "lib/cib/services.h"
 #include "lib/text/time_text.h"
 #include "policy/render/view_messages.h"
+#include "policy/view/witness.h"
 
 namespace systole::crmd::drill_command {
 namespace {
@@ -202,6 +203,11 @@ Result<void> Rehearsal::verify_fencing(const std::string& node, const Witness& w
     return {Errc::kUnsafe, wrong_victim_text(node, other.name)};
   }
   if (!witness.answers || !witness.answers(node)) return {};
+  if (policy::view::uses_witness(scene->view) && !scene->view.cluster.witness->has_devices) {
+    return {Errc::kUnsafe, cat(node,
+                               " has left the cluster but has not reset itself; see journalctl -u "
+                               "systole-guard there")};
+  }
   return {Errc::kUnsafe,
           cat(node,
               " still runs although its fence device has reported success, so that device "
@@ -232,7 +238,10 @@ Result<void> Rehearsal::fence(const std::string& node, const Witness& witness) {
     return lift_fence_bans(root);
   });
   if (!done) return done;
-  say_(cat("Waiting for ", node, ". If its device only switches it off, switch it on."));
+  const bool has_device =
+      std::ranges::any_of(plan.status->resources, &policy::Resource::is_fence_device);
+  say_(cat("Waiting for ", node, ".",
+           has_device ? " If its device only switches it off, switch it on." : ""));
   done = await(timeout_, [&](const Scene& scene) -> Result<void> {
     return scene.is_online(node) ? Result<void>()
                                  : base::Error{Errc::kTimeout, cat(node, " has not come back")};

@@ -24,7 +24,7 @@ constexpr cli::CommandOption kPairs{"pairs", 0, "", "Also try the failure of eac
 constexpr cli::CommandOption kFailures{
     "failures", 0, "KINDS",
     "Try only these kinds, separated by commas: node, resource,\n"
-    "fence-device, partition, quorum-device"};
+    "fence-device, partition, quorum-device, witness"};
 constexpr cli::CommandOption kIgnore{"ignore", 0, "RSC",
                                      "Leave out a resource that may be down (may be repeated)"};
 constexpr cli::CommandOption kWide{"wide", 'w', "",
@@ -35,7 +35,7 @@ constexpr cli::CommandOption kProgress{
 constexpr std::string_view kHelp =
     "Predicts what the cluster would do after each single failure: a node, a resource on its\n"
     "node, a fence device together with a node that it guards, a network partition, and the\n"
-    "quorum device. The command changes nothing.\n"
+    "quorum device or the witness. The command changes nothing.\n"
     "\n"
     "Examples:\n"
     "  Find the weak points of the running cluster:\n"
@@ -59,7 +59,7 @@ base::Result<what_if::Options> read_options(const cli::Call& call) {
       });
       if (kind == known.end()) {
         return {Errc::kUsage, cat("'", word, "' is not a kind of failure; the kinds are node, ",
-                                  "resource, fence-device, partition and quorum-device")};
+                                  "resource, fence-device, partition, quorum-device and witness")};
       }
       options.kinds.insert(*kind);
     }

@@ -15,9 +15,9 @@
 namespace systole::crmd::what_if {
 
 struct Options {
-  std::set<FailureKind> kinds = {FailureKind::kNode, FailureKind::kResource,
-                                 FailureKind::kFenceDevice, FailureKind::kPartition,
-                                 FailureKind::kQuorumDevice};
+  std::set<FailureKind> kinds = {FailureKind::kNode,         FailureKind::kResource,
+                                 FailureKind::kFenceDevice,  FailureKind::kPartition,
+                                 FailureKind::kQuorumDevice, FailureKind::kWitness};
   /// Resources whose outages do not count, with their members.
   std::set<std::string> ignored = {};
   unsigned threads = 1;

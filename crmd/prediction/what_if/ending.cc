@@ -6,6 +6,7 @@
 #include "lib/base/strings.h"
 #include "policy/status/queries.h"
 #include "policy/status/stateless.h"
+#include "policy/view/leases.h"
 
 namespace systole::crmd::what_if {
 
@@ -101,6 +102,16 @@ void Ending::discount(std::size_t service, const std::string& node, const std::s
   std::erase(fate.place.promoted, host);
   fate.cause = OutageCause::kUnmanaged;
   fate.reason = reason;
+}
+
+void Ending::hold(const std::string& node, const std::string& reason) {
+  for (std::size_t service = 0; service < fates_.size(); ++service) {
+    if (std::ranges::count(fates_[service].place.nodes, node) == 0 ||
+        !view::needs_lease(baseline_.status, baseline_.services[service].id))
+      continue;
+    discount(service, node, reason);
+    fates_[service].cause = OutageCause::kFencing;
+  }
 }
 
 void Ending::blame(OutageCause cause, const std::string& reason) {

@@ -20,6 +20,8 @@ class Ending {
   void add(const prediction::Prediction& partition);
   /// The cluster believes that the service runs on `node`, or keeps trying, but it does not work.
   void discount(std::size_t service, const std::string& node, const std::string& reason);
+  /// The witness's guard suspends the services of `node` that need a lease.
+  void hold(const std::string& node, const std::string& reason);
   /// The service has nothing to do with the outcome, like the connection to the failed node.
   void exempt(std::size_t service) { fates_[service].exempt = true; }
   /// Gives a reason to the services that have none yet, in case they turn out to be down.

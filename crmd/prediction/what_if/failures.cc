@@ -98,6 +98,7 @@ std::vector<Failure> list_failures(const Baseline& baseline, const std::set<Fail
     failures.push_back({.kind = FailureKind::kPartition, .sides = std::move(sides)});
   }
   if (baseline.quorum.has_device()) failures.push_back({.kind = FailureKind::kQuorumDevice});
+  if (baseline.fencing.has_witness()) failures.push_back({.kind = FailureKind::kWitness});
   for (std::size_t a = 0; a < baseline.online.size(); ++a) {
     for (std::size_t b = a + 1; b < baseline.online.size(); ++b) {
       failures.push_back(

@@ -38,6 +38,8 @@ std::string describe(const Failure& failure) {
       return base::cat(nodes, " and device ", failure.resource, " fail");
     case FailureKind::kQuorumDevice:
       return "the quorum device fails";
+    case FailureKind::kWitness:
+      return "the witness fails";
     case FailureKind::kNodePair:
       return base::cat(nodes, " fail");
     case FailureKind::kPartition:
@@ -55,8 +57,8 @@ std::string describe(const Failure& failure) {
 }
 
 std::string_view name_of(FailureKind kind) {
-  constexpr std::array<std::string_view, 6> kNames = {"node",      "resource",      "fence-device",
-                                                      "partition", "quorum-device", "node-pair"};
+  constexpr std::array<std::string_view, 7> kNames = {
+      "node", "resource", "fence-device", "partition", "quorum-device", "witness", "node-pair"};
   return kNames.at(static_cast<std::size_t>(kind));
 }
 

@@ -18,6 +18,7 @@ enum class FailureKind : std::uint8_t {
   kFenceDevice,  ///< a node fails, and one of the devices that guard it does not work
   kPartition,
   kQuorumDevice,
+  kWitness,
   kNodePair,  ///< two nodes fail at the same time; the only kind that is not a single failure
 };
 

@@ -6,9 +6,11 @@
 
 #include "crmd/facts/fence_agents.h"
 #include "crmd/facts/split_turns.h"
+#include "crmd/facts/witness_reports.h"
 #include "crmd/prediction/what_if/ending.h"
 #include "lib/base/strings.h"
 #include "lib/model/scalars.h"
+#include "lib/model/witness.h"
 #include "policy/status/queries.h"
 #include "policy/status/stateless.h"
 
@@ -104,6 +106,8 @@ class Simulation {
     } else if (failure.kind == FailureKind::kPartition) {
       split(failure.sides);
       note_stateless_services();
+    } else if (failure.kind == FailureKind::kWitness) {
+      lose_witness();
     } else if (remote) {
       fail_resource(failure.nodes.front(), {}, nullptr);
     } else {
@@ -174,6 +178,10 @@ class Simulation {
     const Prediction prediction = settle(cluster, assumptions(side));
     ending.add(prediction);
     if (!prediction.settled) ending.blame(OutageCause::kNoNode, "the cluster does not settle");
+    for (const std::string& lost : without(baseline_.online, side.nodes)) {
+      const std::string refusal = baseline_.fencing.witness_refusal(lost, situation(side));
+      if (!refusal.empty()) ending.hold(side.nodes.front(), refusal);
+    }
     NodeNames fenced = fenced_in(prediction);
     std::erase_if(fenced, [&](const std::string& node) { return is_only_pinged(node, side); });
     return fenced;
@@ -194,6 +202,22 @@ class Simulation {
           "last_man_standing keeps the quorum if the second node fails after "
           "last_man_standing_window.");
     }
+  }
+
+  void lose_witness() {
+    Ending ending(baseline_);
+    NodeNames fenced = act({baseline_.online, baseline_.view.cluster.quorate}, ending);
+    for (const policy::Node& node : baseline_.status.nodes) {
+      const auto report =
+          model::parse_witness_report(node.attributes.value_or(model::kWitnessAttribute, ""));
+      if (!report || report->is_sole || report->hears_peer) continue;
+      ending.hold(std::string(node.name),
+                  base::cat("only the witness confirms that ", node.name, " may serve"));
+    }
+    scenario_.outcomes.push_back(ending.finish(std::move(fenced)));
+    if (baseline_.online.size() < 2) return;
+    scenario_.notes.emplace_back(
+        "If a node fails before the witness is back, the other node suspends its services too.");
   }
 
   bool fail_within_slice(const std::string& id, const std::string& node) {
@@ -334,6 +358,24 @@ class Simulation {
     return ending.finish(std::move(fenced));
   }
 
+  /// The loser suspends its services and fences nobody, so only the winner acts.
+  void split_with_witness(const std::vector<Side>& sides) {
+    const NodeNames winners =
+        facts::witness_winners(baseline_.status, baseline_.view, baseline_.fencing);
+    if (winners.empty()) return scenario_.outcomes.push_back(outcome_led_by(0, sides));
+    for (const Side& side : sides) {
+      if (!contains(winners, side.nodes.front())) continue;
+      Ending ending(baseline_);
+      NodeNames fenced = act(side, ending);
+      scenario_.outcomes.push_back(ending.finish(std::move(fenced)));
+      if (winners.size() > 1) scenario_.outcomes.back().condition = side.nodes.front() + " wins";
+    }
+    if (winners.size() > 1) return;
+    scenario_.notes.push_back(
+        base::cat("The witness lets ", winners.front(), " go on",
+                  baseline_.fencing.is_sole(winners.front()) ? "." : ", if that node reaches it."));
+  }
+
   void split(const std::vector<NodeNames>& partitions) {
     std::vector<Side> sides;
     sides.reserve(partitions.size());
@@ -346,6 +388,7 @@ class Simulation {
       }
     }
     if (active.size() > 1 && options.fencing_enabled) {
+      if (baseline_.fencing.has_witness()) return split_with_witness(sides);
       race(active, sides);
       return;
     }
