@@ -8,6 +8,7 @@ import threading
 import time
 from collections.abc import Iterator
 
+from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.harness import systemd_machine as machines
 from tests.package import rack
@@ -185,8 +186,12 @@ class Server:  # pylint: disable=too-many-instance-attributes  # One lock guards
         """Sets attributes of the cables."""
         with self.lock:
             vars(self.cables).update(settings)
-            if self._has_kernel():
-                self.cables.apply()
+            try:
+                if self._has_kernel():
+                    self.cables.apply()
+            except labs.LabError as error:
+                # A fenced node resets itself as soon as its cable is back. The next boot applies the settings.
+                machines.wait_until(lambda: not self.site.is_on(self.machine), 10, f"a reset explains this error: {error}")
 
     @contextlib.contextmanager
     def until_off(self) -> Iterator[contextlib.ExitStack]:
