@@ -4,6 +4,7 @@
 #include <array>
 
 #include "crmd/change/children.h"
+#include "crmd/change/witness_consent.h"
 #include "lib/base/strings.h"
 #include "lib/model/witness.h"
 #include "lib/xml/document.h"
@@ -113,6 +114,16 @@ void keep_witness(xml::Element wanted, xml::Element current, Warnings& warnings)
                 " stays as it is. To change the witness, use systole fence add or remove."));
 }
 
+void warn_of_lost_cover(xml::Element wanted, xml::Element current, Warnings& warnings) {
+  if (!current.parent() || !wanted.parent() || !cib::has_witness(current.parent())) return;
+  const cib::WitnessScope before = cib::read_witness_scope(current.parent());
+  for (const cib::UncoveredResource& each : cib::read_witness_scope(wanted.parent()).uncovered) {
+    if (std::ranges::count(before.uncovered, each) == 0)
+      warnings.push_back(uncovered_clause(each) +
+                         ", so every failover will need a power device or sbd.");
+  }
+}
+
 }  // namespace
 
 base::Result<void> keep_cluster_parts(xml::Element wanted, xml::Element current,
@@ -120,6 +131,7 @@ base::Result<void> keep_cluster_parts(xml::Element wanted, xml::Element current,
   if (auto kept = keep_nodes(wanted, current, warnings); !kept) return kept;
   keep_maintained_properties(wanted, current);
   keep_witness(wanted, current, warnings);
+  warn_of_lost_cover(wanted, current, warnings);
   reorder_children(wanted, Children(current).keys_shared_with(Children(wanted)));
   return {};
 }

@@ -86,6 +86,17 @@ base::Result<void> await_marks(machines::Machine& node, const std::vector<std::s
   });
 }
 
+/// The question may have been open for a long time, and the steps depend on what the nodes had.
+base::Result<void> expect_surveyed_settings(const WitnessNodes& nodes) {
+  for (const WitnessNode& node : nodes) {
+    const auto present = survey_witness({node.machine});
+    if (!present) return present.error();
+    if (present->front().settings != node.settings)
+      return {base::Errc::kBusy, "another command has changed the witness meanwhile"};
+  }
+  return {};
+}
+
 machines::Steps preparation_steps(const WitnessPlan& plan) {
   const auto write = [&plan](machines::Machine& node) {
     return write_witness_folder(node, plan.settings, plan.tls);
@@ -203,6 +214,7 @@ machines::Steps witness_setup_steps(const WitnessPlan& plan) {
                      .run = [&plan, is_replacement] { return arm_guards(plan, is_replacement); },
                      .guards_earlier_steps = true};
   machines::Steps steps = preparation_steps(plan);
+  steps.push_back(machines::passive_step([&plan] { return expect_surveyed_settings(plan.nodes); }));
   if (is_replacement) {
     // A guard that has left a record never returns to it, so the arming is not taken back.
     start.is_done = [&plan] {
@@ -225,7 +237,8 @@ machines::Steps witness_setup_steps(const WitnessPlan& plan) {
 
 machines::Steps witness_removal_steps(const WitnessNodes& nodes) {
   if (std::ranges::none_of(nodes, &WitnessNode::has_settings)) return {};
-  return {{.description = "Telling the guards to stop using the witness.",
+  return {machines::passive_step([nodes] { return expect_surveyed_settings(nodes); }),
+          {.description = "Telling the guards to stop using the witness.",
            .run = [nodes] { return unarm_guards(nodes); }},
           {.description = "Stopping the guards.", .run = [nodes] { return end_guards(nodes); }}};
 }
@@ -238,6 +251,13 @@ void discard_witnesses(const WitnessNodes& nodes, const std::string& kept_id,
       if (each.id != kept_id && known[each.id].second.urls.empty())
         known[each.id] = {node.machine, each};
     }
+  }
+  for (const WitnessNode& node : nodes) {
+    // Another command may have set up a further witness by now.
+    const auto present = survey_witness({node.machine});
+    if (!present)
+      return runner.say("The old witness is not cleaned up: " + present.error().message);
+    known.erase(present->front().settings.id);
   }
   for (const auto& entry : known) {
     runner.note_change();

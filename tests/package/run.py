@@ -17,7 +17,7 @@ from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.package import (bad_days, cluster_commands, containers, fence_devices, fence_levels, first_cluster, first_year,
                            foreign_cluster, founding, guests, habits, live, pair, playbook, reconfiguring, remote, scenarios,
-                           service_values, services, streaming, units)
+                           service_values, services, streaming, units, witness)
 
 TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
          "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote, "days": bad_days.survive,
@@ -26,7 +26,7 @@ TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": 
          "shipped": services.shipped_units, "health": services.health_checks, "habits": habits.live_with_habits,
          "tasks": first_year.tasks, "drills": first_year.drills, "streaming": streaming.switch_and_fail_over,
          "tutorial": first_cluster.follow_page_only, **fence_devices.TESTS,
-         "reconfigure": reconfiguring.reconfigure,
+         "reconfigure": reconfiguring.reconfigure, "witness": witness.live_with_witness,
          "values": service_values.keep_services_as_values,
          "containers": containers.run_projects, "guests": guests.run_guests, "ansible": playbook.follow_page,
          "qdevice": cluster_commands.with_quorum_device, "sbd": cluster_commands.with_sbd_disk}

@@ -107,10 +107,14 @@ TEST_F(WitnessCommands, ASoleNodeKeepsItsRecord) {
 TEST_F(WitnessCommands, ExistingServicesMustFollowTheWitness) {
   given(cat("fence add sbd /dev/shared", kConsent));
   given(cat("service add web --mirror /dev/sdb,/srv/data --unit nginx", kConsent));
+  const std::string earlier = world().cib;
   host("node2").memory["old watcher"] = "yes";
   expect_no_effect(kAddWitness, "systole drain node2");
   host("node2").memory.erase("old watcher");
   EXPECT_TRUE(given(kAddWitness).says("you confirm that web-nginx writes"));
+  EXPECT_TRUE(is_all_covered());
+  EXPECT_TRUE(given(cat("apply ", file_with(earlier), kConsent)).says("web-nginx is not covered"));
+  EXPECT_EQ(given(kAddWitness).changes, Words{"commit"});
   EXPECT_TRUE(is_all_covered());
 }
 
