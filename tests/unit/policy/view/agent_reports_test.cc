@@ -10,6 +10,7 @@
 #include "policy/render/view_names.h"
 #include "policy/render/view_text.h"
 #include "policy/view/build_view.h"
+#include "policy/view/witness.h"
 #include "tests/unit/policy/cluster.h"
 
 namespace systole::policy::view {
@@ -105,6 +106,19 @@ TEST_F(AgentReports, NamesTheCommandThatEndsTheWait) {
   EXPECT_THAT(text(), HasSubstr("only then run systole fence confirm b"));
   view_.cluster.quorate = false;
   EXPECT_THAT(render::waiting_messages(view_, "db").at(0), HasSubstr("cluster unblock --confirm"));
+}
+
+TEST_F(AgentReports, ShowsAFailedFencingWithAWitness_OnlyWhileTheNodeIsLost) {
+  mirror("primary");
+  const model::WitnessReport report{.id = "1", .hears_peer = true};
+  add_witness({.urls = {"https://w"}, .reports = {{"a", report}, {"b", report}}}, view_);
+  const FailedFencing failure{"b", "reboot", "the witness does not answer", {}};
+  add_failed_fencings({failure}, view_);
+  EXPECT_EQ(kinds(), "");
+  view_.nodes.at(1).state = NodeState::kUnclean;
+  add_failed_fencings({failure}, view_);
+  EXPECT_THAT(text(), HasSubstr("does not answer (remove the cause, or power b off and only then "
+                                "run systole cluster unblock --confirm on a)"));
 }
 
 TEST_F(AgentReports, AdvisesFencingAStalledPrimary_OnlyIfTheOtherCopyWorks) {
