@@ -118,6 +118,8 @@ void GuardDaemon::publish(const witness::Decision& decision, bool is_tick) {
   if (!had_lease && board_.has_lease(seen_.now)) ++board_.lapses;
   if ((is_renewed || is_tick) && kernel_.renew_addresses()) ++board_.lapses;
   board_.is_active = decision.is_active;
+  if (decision.message && !decision.message->accepts.empty())
+    board_.last_fencing = decision.message->accepts;
   board_.written_at = seen_.now;
 }
 

@@ -151,7 +151,7 @@ void WitnessTrial::set_up() {
   for (Host* host : at_.hosts) host->boot();
   tick();
   at_.run_for(8s);
-  crmd::event::CibCall call;
+  crmd::event::CibCall call{crmd::CallToken(1), {}};
   call.request = {.operation = "cib_modify",
                   .section = "configuration",
                   .options = (cib::CallOption::kCanCreate | cib::CallOption::kMixedUpdate).bits(),
