@@ -15,13 +15,14 @@ namespace systole::witness {
 struct CibFacts {
   bool has_manager = false;
   bool is_drained = false;
+  bool is_stopping = false;
   std::int64_t running = 0;
   cib::WitnessScope scope{};  ///< its units have their full names
 
   bool operator==(const CibFacts&) const = default;
 };
 
-/// Follows the CIB at ordinary priority, because a large one takes long to read.
+/// Follows the CIB on another thread, because a large one takes long to read.
 class CibFollower {
  public:
   /// `changed` is called on `main`, and not before the CIB has been read.

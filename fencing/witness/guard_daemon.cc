@@ -22,6 +22,7 @@
 #include "lib/model/word_record.h"
 #include "lib/netlink/links.h"
 #include "lib/process/boot_clock.h"
+#include "lib/process/child.h"
 #include "lib/process/file.h"
 #include "lib/process/questions.h"
 #include "lib/witness/requests.h"
@@ -34,6 +35,7 @@ using process::time_since_boot;
 
 constexpr Milliseconds kLogFlushTime{100};
 constexpr Milliseconds kSlowTick{2000};
+constexpr int kSlowTicksOfHeldStop = 5;
 
 /// What the next guard needs if it starts while Corosync and the controller are stopped.
 struct NodeWords {
@@ -110,6 +112,18 @@ void log_changes(const model::WitnessReport& before, const model::WitnessReport&
   _exit(static_cast<int>(code));
 }
 
+/// Frozen units and a suspended mirror cannot stop, so the shutdown would never end.
+void force_shutdown() {
+  const auto jobs = process::run(
+      {.argv = {"/bin/systemctl", "list-jobs", "--no-legend", "poweroff.target", "halt.target"}},
+      {.timeout = kSlowTick});
+  const bool stays_off = jobs && jobs->out.text().find(".target") != std::string::npos;
+  constexpr std::string_view kReason = "the cluster cannot stop the services that it holds";
+  base::log(LogLevel::kCritical,
+            stays_off ? "switching this node off: " : "resetting this node: ", kReason);
+  daemon::reset_node(stays_off ? daemon::PanicAction::kOff : daemon::PanicAction::kReboot, kReason);
+}
+
 /// What the thread of the etcd client passes on with each result.
 struct Connection {
   std::string error;
@@ -183,9 +197,11 @@ class GuardDaemon {
     step(Tick{});
     if (time_since_boot() < next_slow_tick_) return;
     next_slow_tick_ = time_since_boot() + kSlowTick;
+    held_stop_ticks_ = board_.report.is_held && facts_.is_stopping ? held_stop_ticks_ + 1 : 0;
+    if (held_stop_ticks_ == kSlowTicksOfHeldStop) systemd_thread_.loop().post(force_shutdown);
     // A paused node answers old ARP requests as it resumes, before its kernel removes the address.
     if (!guard_.promises().deposed.empty()) addresses_.announce_again();
-    notifier_.loop().post([] { daemon::notify_service_manager("WATCHDOG=1"); });
+    systemd_thread_.loop().post([] { daemon::notify_service_manager("WATCHDOG=1"); });
   }
 
   void on_members(const std::string& name, std::optional<bool> is_peer_member) {
@@ -304,13 +320,14 @@ class GuardDaemon {
   int uplink_ = 0;  ///< the interface that leads to the witness
   bool has_carrier_ = true;
   daemon::Timer tick_;
+  int held_stop_ticks_ = 0;
   Milliseconds next_slow_tick_{};
 
   GuardFiles files_;
   CibFollower cib_;
   PeerLink peer_;
-  SideThread notifier_;
-  SideThread etcd_thread_;
+  SideThread systemd_thread_;
+  SideThread etcd_thread_{SideThread::Priority::kInherited};
   std::unique_ptr<Etcd> etcd_;  ///< only its thread uses it
 };
 

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <sched.h>
+#include <cstdint>
 #include <thread>
 
 #include "lib/daemon/event_loop.h"
@@ -7,11 +9,18 @@
 namespace systole::witness {
 
 /// An event loop for work that may block. The process exits without destroying it, because the
-/// thread may be waiting for a disk.
+/// thread may be waiting for a disk. At real-time priority, a client of Corosync could keep
+/// Corosync itself from running, so only the witness's client inherits that.
 class SideThread {
  public:
-  SideThread() {
-    std::thread([this] { loop_.run(); }).detach();
+  enum class Priority : std::uint8_t { kInherited, kOrdinary };
+
+  explicit SideThread(Priority priority = Priority::kOrdinary) {
+    std::thread([this, priority] {
+      const sched_param ordinary{};
+      if (priority == Priority::kOrdinary) sched_setscheduler(0, SCHED_OTHER, &ordinary);
+      loop_.run();
+    }).detach();
   }
 
   /// Other threads may call only its post().

@@ -43,7 +43,8 @@ std::optional<WitnessReport> parse_witness_report(std::string_view text) {
 
 std::string witness_obstacle(const WitnessReport& report) {
   if (report.is_sole) return {};
-  if (report.is_barred) return "the other node was allowed to go on alone, and may have newer data";
+  if (report.is_barred)
+    return "the other node was allowed to go on alone, and may still serve or have newer data";
   for (const auto& [trouble, clause] : kTroubleClauses) {
     if (report.trouble == trouble) return std::string(clause);
   }

@@ -7,6 +7,7 @@
 #include <cerrno>
 
 #include "lib/model/word_record.h"
+#include "lib/witness/board.h"
 
 namespace systole::witness {
 namespace {
@@ -63,8 +64,9 @@ Credentials credentials_of(std::string_view id) {
 }
 
 bool is_configured() {
-  return access(std::string(kSettingsPath).c_str(), F_OK) == 0 ||
-         (errno != ENOENT && errno != ENOTDIR);
+  if (access(std::string(kSettingsPath).c_str(), F_OK) == 0) return true;
+  // A failing disk must neither remove a witness nor invent one.
+  return errno != ENOENT && access(std::string(kBoardPath).c_str(), F_OK) == 0;
 }
 
 std::string mark_path(std::string_view mirror) {

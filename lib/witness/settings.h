@@ -52,7 +52,7 @@ struct Credentials {
 };
 Credentials credentials_of(std::string_view id);
 
-/// Whether kSettingsPath exists. Also true if that cannot be determined.
+/// Whether kSettingsPath exists. If that cannot be determined, whether a guard has run.
 bool is_configured();
 
 /// The watcher of a mirror keeps this file while the peer needs the witness to write without this

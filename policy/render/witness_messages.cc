@@ -68,11 +68,12 @@ std::string lagging_mirrors_text(const view::View& view) {
 
 std::string one_sided_message(const view::View& view) {
   const std::string sole = view::sole_node(*view.cluster.witness);
-  return base::cat(sole.empty() ? "Neither node may go on alone"
-                                : base::cat("Only ", sole, " may go on alone, so ",
-                                            other_cluster_node(view, sole), " could not take over"),
-                   " (this ends when all mirrors are connected and current",
-                   lagging_mirrors_text(view), ")");
+  return base::cat(
+      sole.empty()
+          ? "Neither node may go on alone"
+          : base::cat("Only ", sole, " may go on alone, so ", other_cluster_node(view, sole),
+                      " could not take over, and would suspend its own services without ", sole),
+      " (this ends when all mirrors are connected and current", lagging_mirrors_text(view), ")");
 }
 
 std::string uncovered_message(const view::Witness& witness) {

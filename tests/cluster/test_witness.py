@@ -145,3 +145,11 @@ class Witness(OperatedTest):
         """Its executor reports no failure, so the fencer must end the outage."""
         self.first.run("touch /run/guard-broken; pkill -KILL -x systole-guard")
         self.taken_over_by(self.second)
+
+    @LONG
+    def test_a_held_node_resets_itself_instead_of_stopping(self):
+        """Its stops would wait for the lease forever."""
+        self.first.link(False)
+        self.taken_over_by(self.second)
+        self.first.run("pkill -x pacemakerd")
+        self.until(lambda: not self.first.is_on(), "the node resets itself")

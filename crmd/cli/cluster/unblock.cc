@@ -160,6 +160,8 @@ class Unblocking {
     std::size_t complete = witness_ ? mirrors.copies().size() : mirrors.complete_copies();
     if (complete == 0 && !witness_) return false;
     for (const policy::Resource& resource : status_.resources) {
+      // The peer may run it without the cluster, and would hold it.
+      if (witness_ && !resource.managed) return false;
       if (!resource.is_clone() || !resource.clone.promotable) continue;
       if (!resource.managed || complete == 0) return false;
       --complete;

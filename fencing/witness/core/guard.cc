@@ -188,7 +188,7 @@ void Guard::follow_wishes() {
   if (seen_.is_peer_member == false && is_peer_idle && weight() > 0) want();
   if (!hears_peer()) return;
   const bool stays_behind = is_peer_idle && (memory_.is_leaving ? weight() > 0 : peer_.is_leaving);
-  if (stays_behind && !has_witness()) want();
+  if (stays_behind && (memory_.is_leaving || !has_witness())) want();
   if (is_wanted()) {
     const bool needs_waiver =
         seen_.is_armed && !is_sole() && (!has_witness() || record_names_peer());
@@ -221,7 +221,7 @@ std::optional<std::string> Guard::holder_to_write() const {
 bool Guard::answer(const Asked& asked) {
   if (asked.request == GuardRequest::kGoodbye) {
     return !hears_peer() || is_sole() || peer_.is_sole ||
-           (weight() > 0 ? has_witness() : peer_.has_witness);
+           (weight() > 0 ? peer_.weight != 0 : peer_.has_witness);
   }
   if (!is_sole()) return false;
   if (asked.request == GuardRequest::kWriteAlone &&

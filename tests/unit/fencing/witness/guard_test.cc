@@ -239,6 +239,17 @@ TEST_F(Guards, WaiveAtACleanStop_BesideADeadWitness) {
   EXPECT_FALSE(b.is_sole() || b.has_lease());
 }
 
+TEST_F(Guards, NeedNoWitness_AfterTheClusterHasStoppedInMaintenance) {
+  a.seen.has_manager = false;
+  a.wish = Asked{kGoodbye};
+  pass(1s);
+  EXPECT_TRUE(a.got_yes);
+  a.seen.is_peer_member = b.seen.is_peer_member = std::nullopt;
+  set_witness(false);
+  pass(60s);
+  EXPECT_TRUE(a.has_lease());
+}
+
 TEST_F(Guards, TakeNoRecord_WhileAnOldWaiverIsOnTheDisk) {
   set_witness(false);
   write_alone(a);
