@@ -1,5 +1,6 @@
 #include "fencing/witness/guard_daemon.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 #include <algorithm>
 #include <array>
@@ -25,6 +26,7 @@
 #include "lib/process/child.h"
 #include "lib/process/file.h"
 #include "lib/process/questions.h"
+#include "lib/witness/held_marker.h"
 #include "lib/witness/requests.h"
 
 namespace systole::witness {
@@ -238,9 +240,11 @@ class GuardDaemon {
   void enforce() {
     if (addresses_.follow(board_)) ++board_.lapses;
     if (!board_.report.is_held) {
+      unlink(kHeldMarker);
       std::erase_if(frozen_, [](const std::string& group) { return set_frozen(group, false); });
       return;
     }
+    mknod(kHeldMarker, S_IFREG | S_IRUSR, 0);
     // This is repeated, because a start may have been under way.
     for (const std::string& group : find_unit_groups("/sys/fs/cgroup", facts_.scope.units)) {
       if (std::ranges::count(frozen_, group) == 0) frozen_.push_back(group);

@@ -2,10 +2,12 @@
 
 #include <unistd.h>
 
+#include <thread>
 #include <utility>
 
 #include "crmd/core/replication/silence.h"
 #include "lib/process/thread_activity.h"
+#include "lib/witness/held_marker.h"
 
 namespace systole::crmd {
 namespace {
@@ -63,6 +65,13 @@ void ClusterAdapter::show_life_if_busy() {
 }
 
 void ClusterAdapter::on_view(const cluster::View& view) {
+  // A held node learns within moments whether it was fenced, and then resets itself. If it reported
+  // its services first, the winner would find them active twice, and restart its own.
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+  while (view.members.size() > 1 && access(witness::kHeldMarker, F_OK) == 0 &&
+         std::chrono::steady_clock::now() < deadline) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  }
   for (event::ViewChanged& change : views_.change(view)) deliver_(std::move(change));
 }
 
