@@ -239,12 +239,17 @@ class GuardDaemon {
 
   void enforce() {
     if (addresses_.follow(board_)) ++board_.lapses;
-    if (!board_.report.is_held) {
+    // A machine whose clock stood still has a lease although it may have been fenced.
+    if (board_.report.is_held ||
+        (board_.is_active && board_.report.is_barred && !board_.report.hears_peer)) {
+      mknod(kHeldMarker, S_IFREG | S_IRUSR, 0);
+    } else {
       unlink(kHeldMarker);
+    }
+    if (!board_.report.is_held) {
       std::erase_if(frozen_, [](const std::string& group) { return set_frozen(group, false); });
       return;
     }
-    mknod(kHeldMarker, S_IFREG | S_IRUSR, 0);
     // This is repeated, because a start may have been under way.
     for (const std::string& group : find_unit_groups("/sys/fs/cgroup", facts_.scope.units)) {
       if (std::ranges::count(frozen_, group) == 0) frozen_.push_back(group);
@@ -346,6 +351,7 @@ base::Error run_guard() {
       socket ? process::listen_for_questions(std::string(kGuardSocket)) : socket.error();
   if (!requests) return requests.error();
   daemon::EventLoop loop;
+  const LoopWaker waker(loop, kGuardTick);
   std::unique_ptr<GuardDaemon> guard;
   const auto watch = loop.watch(requests->get(), {.readable = true}, [&](auto) {
     serve_request(requests->get(), [&](model::GuardRequest request, std::string_view mirror) {

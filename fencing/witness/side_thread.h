@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <thread>
 
+#include "fencing/witness/loop_waker.h"
 #include "lib/daemon/event_loop.h"
 
 namespace systole::witness {
@@ -28,6 +29,7 @@ class SideThread {
 
  private:
   daemon::EventLoop loop_;
+  LoopWaker waker_{loop_, std::chrono::milliseconds(900)};
 };
 
 }  // namespace systole::witness

@@ -149,7 +149,7 @@ class Unblocking {
   /// other replicated data than a mirror, nobody knows which node has the newest.
   bool may_go_on_alone(const std::string& peer) {
     if (!facts::uses_two_node(settings_) || !settings_.wait_for_all ||
-        !status_.options.fencing_enabled ||
+        !status_.options.fencing_enabled || status_.options.maintenance_mode ||
         std::ranges::any_of(status_.nodes, &policy::Node::maintenance)) {
       return false;
     }
@@ -160,8 +160,6 @@ class Unblocking {
     std::size_t complete = witness_ ? mirrors.copies().size() : mirrors.complete_copies();
     if (complete == 0 && !witness_) return false;
     for (const policy::Resource& resource : status_.resources) {
-      // The peer may run it without the cluster, and would hold it.
-      if (witness_ && !resource.managed) return false;
       if (!resource.is_clone() || !resource.clone.promotable) continue;
       if (!resource.managed || complete == 0) return false;
       --complete;
