@@ -152,10 +152,10 @@ void WitnessTrial::set_up() {
   tick();
   at_.run_for(8s);
   crmd::event::CibCall call{crmd::CallToken(1), {}};
-  call.request = {.operation = "cib_modify",
-                  .section = "configuration",
-                  .options = (cib::CallOption::kCanCreate | cib::CallOption::kMixedUpdate).bits(),
-                  .input = layout_.configuration};
+  call.request.operation = "cib_modify";
+  call.request.section = "configuration";
+  call.request.options = (cib::CallOption::kCanCreate | cib::CallOption::kMixedUpdate).bits();
+  call.request.input = layout_.configuration;
   at_.any_machine().daemon().post(std::move(call));
 }
 
