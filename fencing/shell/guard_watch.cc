@@ -12,7 +12,8 @@ namespace {
 constexpr milliseconds kLookInterval{500};
 /// After 30 s, systemd has had enough attempts to restart the guard.
 constexpr int kLooksUntilReset = 60;
-constexpr milliseconds kGoodbyeTime{3000};
+/// The guards need 2.5 s to notice that the witness has died.
+constexpr milliseconds kGoodbyeTime{5000};
 
 }  // namespace
 

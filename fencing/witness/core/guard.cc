@@ -187,8 +187,8 @@ void Guard::follow_wishes() {
   // The witness may die next, and the only node that serves must not depend on it then.
   if (seen_.is_peer_member == false && is_peer_idle && weight() > 0) want();
   if (!hears_peer()) return;
-  const bool stays_behind = is_peer_idle && (memory_.is_leaving ? weight() > 0 : peer_.is_leaving);
-  if (stays_behind && (memory_.is_leaving || !has_witness())) want();
+  // Until Corosync stops, a waiver can still replace a witness that has only just failed.
+  if (is_peer_idle && goes_on() && (memory_.is_leaving || peer_.is_leaving)) want();
   if (is_wanted()) {
     const bool needs_waiver =
         seen_.is_armed && !is_sole() && (!has_witness() || record_names_peer());
@@ -221,7 +221,7 @@ std::optional<std::string> Guard::holder_to_write() const {
 bool Guard::answer(const Asked& asked) {
   if (asked.request == GuardRequest::kGoodbye) {
     return !hears_peer() || is_sole() || peer_.is_sole ||
-           (weight() > 0 ? peer_.weight != 0 : peer_.has_witness);
+           (weight() > 0 ? peer_.weight != 0 : !peer_.goes_on);
   }
   if (!is_sole()) return false;
   if (asked.request == GuardRequest::kWriteAlone &&
@@ -252,7 +252,7 @@ std::optional<PeerMessage> Guard::message_to_send() {
   own_.name = seen_.name;
   own_.weight = weight();
   own_.is_armed = seen_.is_armed;
-  own_.has_witness = has_witness();
+  own_.goes_on = goes_on();
   own_.is_sole = is_sole();
   own_.is_clear = is_clear();
   own_.is_leaving = memory_.is_leaving;

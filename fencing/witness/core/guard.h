@@ -97,6 +97,7 @@ class Guard {
   bool hears_peer() const {
     return seen_.now < peer_present_until_ && seen_.is_peer_member == true;
   }
+  bool goes_on() const { return weight() > 0 || !(seen_.is_drained || memory_.is_leaving); }
   Milliseconds lease_end() const { return Milliseconds(memory_.lease_end.value_or(0)); }
   std::int64_t weight() const { return memory_.running.value_or(0) + seen_.in_kernel; }
 

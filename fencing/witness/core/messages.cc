@@ -15,7 +15,7 @@ constexpr auto kMessageFields = std::to_array<model::WordField<PeerMessage>>({
     {.name = "answers", .text = &PeerMessage::answers},
     {.name = "confirms", .flag = &PeerMessage::confirms},
     {.name = "armed", .flag = &PeerMessage::is_armed},
-    {.name = "has-witness", .flag = &PeerMessage::has_witness},
+    {.name = "goes-on", .flag = &PeerMessage::goes_on},
     {.name = "sole", .flag = &PeerMessage::is_sole},
     {.name = "clear", .flag = &PeerMessage::is_clear},
     {.name = "leaving", .flag = &PeerMessage::is_leaving},

@@ -16,7 +16,7 @@ struct PeerMessage {
   std::string answers{};                 ///< the last question that the sender has received
   bool confirms = false;                 ///< it grants that lease
   bool is_armed = false;
-  bool has_witness = false;
+  bool goes_on = false;  ///< it has services, or may get some
   bool is_sole = false;
   bool is_clear = false;    ///< see model::WitnessReport; it ends the receiver's waiver
   bool is_leaving = false;  ///< the cluster has stopped there

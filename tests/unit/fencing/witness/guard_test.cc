@@ -223,11 +223,12 @@ TEST_F(Guards, KeepTheRecord_UntilTheMirrorIsCurrent) {
 
 TEST_F(Guards, WaiveAtACleanStop_BesideADeadWitness) {
   set_witness(false);
-  pass(5s);
   b.seen.has_manager = b.has_disk = false;
   b.wish = Asked{kGoodbye};
-  pass(2s);
-  EXPECT_FALSE(b.got_yes || a.is_sole());
+  for (int second = 0; second < 5; ++second) {
+    pass(1s);
+    EXPECT_FALSE(b.got_yes || a.is_sole());
+  }
   b.has_disk = true;
   pass(1s);
   EXPECT_TRUE(b.got_yes);
