@@ -221,8 +221,9 @@ bool needs_quorum(const view::View& view) {
 std::string lone_boot_text(const view::View& view, const std::string& lost) {
   const std::string reason = why_witness_waits(view, lost);
   if (reason.empty())
-    return base::cat("It waits 60 s for ", lost,
-                     ", and then asks the witness and goes on by itself");
+    return base::cat("After a boot outside maintenance, it waits 60 s for ", lost,
+                     ", and then asks the witness and goes on by itself (otherwise start ", lost,
+                     ", or run systole cluster unblock)");
   return base::cat("It waits for ", lost, ": ", reason, " (start ", lost, ", or ",
                    witness_override(view, lost), ")");
 }

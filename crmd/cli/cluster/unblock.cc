@@ -128,6 +128,7 @@ class Unblocking {
     if (lacks_record()) {
       steps.push_back(
           {.description = "Letting this node go on alone, whatever the witness says.",
+           .is_done = [] { return read_witness().value_or(model::WitnessReport()).is_sole; },
            .run = [] { return become_sole(model::GuardRequest::kOverride, kGuardPatience); }});
     }
     steps.push_back({.plan = [this] { return gain_quorum(); }});
@@ -217,7 +218,8 @@ class Unblocking {
   std::string question(const std::string& names) const {
     if (call_.has(kConfirm)) return fences::power_question(names);
     return base::cat("If only the network has failed, the services may be running on ", names,
-                     ".\nSwitch off ", names, ", and run the services here?");
+                     witness_ ? ".\nFence " : ".\nSwitch off ", names,
+                     ", and run the services here?");
   }
 
   machines::Step ensure_off(const std::string& name, const std::string& action) {
@@ -230,7 +232,8 @@ class Unblocking {
       runner_.say(base::cat(name, " has just been confirmed to be off."));
       return true;
     };
-    return {.description = base::cat(action == "off" ? "Switching off " : "Resetting ", name, "."),
+    const char* verb = action == "off" ? "Switching off " : "Resetting ";
+    return {.description = base::cat(witness_ ? "Fencing " : verb, name, "."),
             .is_done = is_confirmed,
             .run = [this, name, action] { return fence(name, action); }};
   }

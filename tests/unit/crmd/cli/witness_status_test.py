@@ -129,7 +129,7 @@ class Status(WithWitness):
 
     def test_a_lone_node_says_why_it_waits(self):
         """It has booted without its peer."""
-        self.assertIn("goes on by itself", self.problems(cib(LOST, "id=4f1c", quorum=0))["no_quorum"])
+        self.assertRegex(self.problems(cib(LOST, "id=4f1c", quorum=0))["no_quorum"], "After a boot.*goes on by itself.*unblock")
         self.assertRegex(self.problems(cib(LOST, "id=4f1c barred", quorum=0))["no_quorum"], "newer data.*unblock --confirm --force")
 
     def test_the_survivor_fences_and_takes_over(self):
