@@ -307,7 +307,12 @@ void on_result(Context& context, NodeNumber sender, const ResultMessage& message
       operation->executor() != sender) {
     return;
   }
-  end_attempt(context, *operation, message.result, message.date);
+  // The witness has cut no power, so a result that has crossed the rejoin need not count. It would
+  // make the controllers shut a healthy node down.
+  const bool is_overtaken = operation->step().device == kWitnessDevice &&
+                            operation->order.lost_contact && operation->target_returned;
+  end_attempt(context, *operation, is_overtaken ? rejoined(*operation) : message.result,
+              message.date);
 }
 
 void on_give_up(Context& context, NodeNumber sender, const GiveUpMessage& message) {

@@ -166,6 +166,10 @@ class GuardDaemon {
 
   /// Returns the answer to a request.
   bool step(const Event& event) {
+    // A node that leaves must not take the record for an address that has just been stopped.
+    if (const auto* asked = std::get_if<Asked>(&event);
+        asked != nullptr && asked->request == model::GuardRequest::kGoodbye)
+      enforce();
     const Observation seen = observe();
     const Decision decision = guard_.step(seen, event);
     if (decision.must_reset) reset();

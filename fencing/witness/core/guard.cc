@@ -47,7 +47,7 @@ Decision Guard::step(const Observation& seen, const Event& event) {
   Decision decision{.says_yes = asked != nullptr && answer(*asked),
                     .must_reset = must_reset_,
                     .lease_end = lease_end(),
-                    .is_active = weight() > 0,
+                    .is_active = is_active(),
                     .report = report()};
   if (seen.is_armed) decision.call = record_.next_call(seen.now, holder_to_write(), hears_peer());
   decision.message = message_to_send();
@@ -130,7 +130,7 @@ void Guard::on(const PeerMessage& message) {
   // Rule 9.
   if (message.accepts == promises_.deposed) promises_.deposed.clear();
   const bool is_deposed = !message.deposes.empty() && message.deposes != own_.accepts;
-  if (is_deposed && weight() > 0 && !is_sole()) must_reset_ = true;
+  if (is_deposed && is_active() && !is_sole()) must_reset_ = true;
   own_.accepts = must_reset_ ? "" : message.deposes;
   follow_questions(message);
   follow_waivers(message);
@@ -273,7 +273,7 @@ model::WitnessReport Guard::report() const {
           .is_clear = is_clear(),
           .is_barred = !is_sole() && (is_bound() || (record_names_peer() && !is_peer_clear)),
           .is_stale = seen_.is_stale,
-          .is_held = weight() > 0 && seen_.now >= lease_end(),
+          .is_held = is_active() && seen_.now >= lease_end(),
           .hears_peer = hears_peer()};
 }
 

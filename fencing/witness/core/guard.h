@@ -99,7 +99,11 @@ class Guard {
   }
   bool goes_on() const { return weight() > 0 || !(seen_.is_drained || memory_.is_leaving); }
   Milliseconds lease_end() const { return Milliseconds(memory_.lease_end.value_or(0)); }
-  std::int64_t weight() const { return memory_.running.value_or(0) + seen_.in_kernel; }
+  bool is_active() const { return memory_.running.value_or(0) + seen_.in_kernel > 0; }
+  /// The guard may have missed the last stops before the controller's end.
+  std::int64_t weight() const {
+    return (memory_.is_leaving ? 0 : memory_.running.value_or(0)) + seen_.in_kernel;
+  }
 
   std::string run_id_;
   std::uint64_t tokens_ = 0;

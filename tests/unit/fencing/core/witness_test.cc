@@ -59,6 +59,15 @@ TEST_F(WithWitness, CancelsAtARejoin) {
   EXPECT_TRUE(cluster.up(2));
 }
 
+TEST_F(WithWitness, CancelsToo_TheResultCrossesTheRejoin) {
+  start(WitnessUse::kFences);
+  cluster.later(1, seconds(5), [this] {
+    cluster.partition({{1, 2}});
+    cluster.give(1, GuardAnswered{cluster.state(1).operations.at(0).entry.id, true, true});
+  });
+  EXPECT_EQ(split_and_fence_from(1).status, ExecutionStatus::kCancelled);
+}
+
 TEST_F(WithWitness, ResetsThePeerInTheBackground) {
   start(WitnessUse::kFences, {make_device("f", "n1 n2")});
   EXPECT_TRUE(split_and_fence_from(1).ok());

@@ -251,6 +251,16 @@ TEST_F(Guards, NeedNoWitness_AfterTheClusterHasStoppedInMaintenance) {
   EXPECT_TRUE(a.has_lease());
 }
 
+TEST_F(Guards, LeaveTheRecordToThePeer_TheStatusStillShowsAStoppedService) {
+  a.seen.running = 1;
+  a.seen.in_kernel = 0;
+  a.seen.has_manager = false;
+  a.wish = Asked{kGoodbye};
+  pass(1s);
+  EXPECT_TRUE(a.got_yes);
+  EXPECT_EQ(record.holder, "b");
+}
+
 TEST_F(Guards, TakeNoRecord_WhileAnOldWaiverIsOnTheDisk) {
   set_witness(false);
   write_alone(a);
