@@ -43,7 +43,7 @@ class Witness(OperatedTest):
         super().setUp()
         self.address, url = f"{self.lab.subnet}.100", f"http://{self.lab.subnet}.254:2379"
         labs.run("ip", "-n", self.lab.switch, "link", "set", "lo", "up")
-        self.etcd = self.enterContext(subprocess.Popen(
+        self.etcd = self.enterContext(subprocess.Popen(  # pylint: disable=consider-using-with  # enterContext() does that.
             ["ip", "netns", "exec", self.lab.switch, ETCD, "--data-dir", self.lab.directory / "etcd", "--listen-client-urls", url,
              "--advertise-client-urls", url], stderr=subprocess.DEVNULL, env={"PATH": os.environ["PATH"]}))
         self.addCleanup(self.etcd.kill)

@@ -27,7 +27,8 @@ def node_state(number, report, attributes):
     """The address runs on node1. `report` is LOST, None, or the words of the guard's report."""
     if report not in (LOST, None):
         attributes = {**attributes, "#systole-witness": f"1 {report}"}
-    pairs = "".join(f'<nvpair id="n{number}-{i}" name="{name}" value="{value}"/>' for i, (name, value) in enumerate(attributes.items()))
+    pairs = "".join(f'<nvpair id="n{number}-{i}" name="{name}" value="{value}"/>'
+                    for i, (name, value) in enumerate(attributes.items()))
     presence = 'in_ccm="false" crmd="offline" join="down"' if report == LOST else 'in_ccm="true" crmd="online" join="member"'
     history = f"""<lrm_resource {ADDRESS}><lrm_rsc_op id="web_last_0" operation="start" call-id="1" rc-code="0" op-status="0"
         interval="0" transition-key="1:1:0:00000000-0000-0000-0000-000000000000"/></lrm_resource>""" if number == 1 else ""
@@ -86,7 +87,8 @@ class Status(WithWitness):
 
     def test_each_fault_is_one_problem_with_a_remedy(self):
         """The idle node reports it."""
-        for report, kind in ((f"{WELL} trouble=silent", "trouble"), (f"{WELL} trouble=new", "trouble"), ("trouble=no-guard", "trouble"),
+        for report, kind in ((f"{WELL} trouble=silent", "trouble"), (f"{WELL} trouble=new", "trouble"),
+                             ("trouble=no-guard", "trouble"),
                              (None, "no_report"), ("id=other hears-peer", "differs"), ("id=4f1c", "peer_unheard"),
                              (f"{WELL} expires={int(time.time()) + 29 * DAY}", "expiring"), (f"{WELL} expires=1", "expiring")):
             with self.subTest(report):
@@ -130,7 +132,8 @@ class Status(WithWitness):
     def test_a_lone_node_says_why_it_waits(self):
         """It has booted without its peer."""
         self.assertRegex(self.problems(cib(LOST, "id=4f1c", quorum=0))["no_quorum"], "After a boot.*goes on by itself.*unblock")
-        self.assertRegex(self.problems(cib(LOST, "id=4f1c barred", quorum=0))["no_quorum"], "newer data.*unblock --confirm --force")
+        self.assertRegex(self.problems(cib(LOST, "id=4f1c barred", quorum=0))["no_quorum"],
+                         "newer data.*unblock --confirm --force")
 
     def test_the_survivor_fences_and_takes_over(self):
         """The planner needs no device."""
@@ -159,7 +162,8 @@ class Check(WithWitness):
 
     def test_finds_what_keeps_the_witness_from_fencing(self):
         """Each cause has one rule."""
-        self.assertEqual(set(self.findings(cib(WELL, WELL, resources=PROGRAM))) - {"no-monitor", "no-stickiness"}, {"witness-uncovered"})
+        self.assertEqual(set(self.findings(cib(WELL, WELL, resources=PROGRAM))) - {"no-monitor", "no-stickiness"},
+                         {"witness-uncovered"})
         self.assertIn("does not cover app", self.findings(cib(WELL, WELL, resources=PROGRAM + IPMI))["fence-shares-power"])
         self.assertIn("fence add witness", self.findings(cib(WELL, f"{WELL} trouble=missing"))["fencing-broken"])
         self.assertIn("witness-node-count", self.findings(cib(WELL, WELL, None)))
