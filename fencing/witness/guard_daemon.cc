@@ -160,7 +160,8 @@ class GuardDaemon {
     facts_.scope.units = list_of(node.units);
     facts_.running = guard_.memory().running.value_or(0);
     frozen_ = list_of(node.frozen);
-    on_members(node.name, std::nullopt);
+    name_ = node.name;
+    cib_.start(name_);
     tick();
   }
 
@@ -189,6 +190,7 @@ class GuardDaemon {
     if (old_end != decision.lease_end || std::holds_alternative<Tick>(event)) enforce();
     publish();
     if (decision.call) call(*decision.call);
+    peer_.set_needed(facts_.has_manager || decision.is_active);
     if (decision.message) peer_.send(*decision.message);
     files_.follow(guard_.promises(), facts_.scope.mirrors);
     if (files_.is_removed() && addresses_.count() == 0 && frozen_.empty()) retire();

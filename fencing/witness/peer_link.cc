@@ -5,6 +5,7 @@ namespace {
 
 constexpr std::string_view kGuardGroup = "systole-guard";
 constexpr std::chrono::milliseconds kConnectPause{250};
+constexpr unsigned kTurnsPerIdleAttempt = 60;
 
 }  // namespace
 
@@ -28,6 +29,7 @@ void PeerLink::send_last() {
 void PeerLink::connect() {
   group_.reset();
   cluster_.reset();
+  if (!is_needed_ && ++turns_ % kTurnsPerIdleAttempt != 0) return connect_later();
   auto connected = cluster::connect_corosync(thread_.loop(), kConnectPause);
   if (!connected) return connect_later();
   cluster_ = *std::move(connected);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -23,6 +24,10 @@ class PeerLink {
 
   PeerLink(daemon::EventLoop& main, Handlers handlers);
 
+  /// Otherwise it tries to connect only now and then. A client that connects while Corosync forms
+  /// its first membership can stall a machine with one processor for many seconds.
+  void set_needed(bool is_needed) { is_needed_ = is_needed; }
+
   /// The message may be lost.
   void send(const PeerMessage& message);
 
@@ -35,12 +40,14 @@ class PeerLink {
 
   daemon::EventLoop& main_;
   Handlers handlers_;
+  std::atomic<bool> is_needed_ = false;
   SideThread thread_;
   // Only that thread uses these.
   std::unique_ptr<cluster::Cluster> cluster_;
   std::unique_ptr<cluster::Group> group_;
   daemon::Timer retry_;
   std::string last_;
+  unsigned turns_ = 0;
 };
 
 }  // namespace systole::witness

@@ -3,6 +3,7 @@
 The nodes have neither ssh nor systemd, so the test writes the settings and keeps the guards running.
 """
 
+import contextlib
 import os
 import pathlib
 import subprocess
@@ -60,7 +61,10 @@ class Witness(OperatedTest):
 
     def holders(self):
         """The nodes whose kernels have the address. There must never be two."""
-        found = [node for node in self.lab.nodes if node.is_on() and node.succeeds(f"ip address | grep -q {self.address}/")]
+        found = []
+        for node in self.lab.nodes:
+            with contextlib.suppress(labs.LabError):  # The node is off, or resets itself just now.
+                found += [node] if node.succeeds(f"ip address | grep -q {self.address}/") else []
         self.assertLess(len(found), 2)
         return found
 
