@@ -83,6 +83,9 @@ class Witness:
             self.set_carrier(False, check=False)
             os.kill(pid, signal.SIGKILL)
             labs.wait_until(lambda: not self.pid, 10, "the witness is off")
+            # Its other threads keep the ports open a little longer.
+            labs.wait_until(lambda: not labs.run("ip", "netns", "exec", self.netns, "ss", "-Htln", check=False).stdout, 10,
+                            "the witness's ports are free")
 
     @contextlib.contextmanager
     def paused(self) -> Iterator[None]:
