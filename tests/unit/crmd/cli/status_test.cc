@@ -60,7 +60,7 @@ TEST(SystoleStatus, PrintsOneJsonDocument) {
   EXPECT_THAT(result.out, StartsWith("{\n  \"version\": 1,"));
   EXPECT_THAT(result.out,
               HasSubstr("\"tickets\": [],\n  \"mirror_copies\": [],\n  \"services\": ["));
-  EXPECT_THAT(result.out, testing::EndsWith("\n  ]\n}\n"));
+  EXPECT_THAT(result.out, testing::EndsWith("\n  ],\n  \"witness\": null\n}\n"));
 }
 
 TEST(SystoleStatus, ShowsStorageNotices) {
