@@ -188,6 +188,16 @@ std::string failure_message(const view::Failure& failure) {
                    result, failure.exit_reason ? base::cat(" (", *failure.exit_reason, ")") : "");
 }
 
+/// A failure keeps the cluster degraded after its resource has recovered.
+std::string cleanup_advice(const view::View& view, const view::Failure& failure) {
+  for (const view::Resource& resource : view.resources) {
+    if ((resource.id == failure.resource || resource.configured_id == failure.resource) &&
+        resource.state == view::ResourceState::kRunning)
+      return base::cat(" (systole cleanup ", resource.configured_id, " forgets this failure)");
+  }
+  return "";
+}
+
 std::string threshold_message(const view::FailCount& count) {
   return base::cat(count.resource, " may not run on ", count.node, ": its fail count is ",
                    base::to_string(count.count), " (systole cleanup ", count.resource,
@@ -351,7 +361,8 @@ std::string problem_message(const view::View& view, const view::Problem& problem
       return "The cluster property stop-all-resources is set (to end that, run systole unset "
              "cluster stop-all-resources)";
     case ProblemKind::kOperationFailed:
-      return failure_message(view.failures[problem.subject]);
+      return failure_message(view.failures[problem.subject]) +
+             cleanup_advice(view, view.failures[problem.subject]);
     case ProblemKind::kThresholdReached:
       return threshold_message(view.fail_counts[problem.subject]);
     case ProblemKind::kFencingFailed:

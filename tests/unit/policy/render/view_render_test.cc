@@ -35,6 +35,16 @@ TEST(ViewText, NamesTheRemedyOfEachRefusal_EvenWithoutSuchAPlannedAction) {
   EXPECT_THAT(problem_message(view, view.problems[2]), HasSubstr("systole cluster unblock"));
 }
 
+TEST(ViewMessages, NameTheCleanupOfAFailureOnceItsResourceRunsAgain) {
+  view::View view;
+  view.resources.emplace_back().configured_id = view.failures.emplace_back().resource = "web";
+  const view::Problem problem{.kind = view::ProblemKind::kOperationFailed, .subject = 0};
+  view.resources[0].state = view::ResourceState::kFailed;
+  EXPECT_THAT(problem_message(view, problem), ::testing::Not(HasSubstr("cleanup")));
+  view.resources[0].state = view::ResourceState::kRunning;
+  EXPECT_THAT(problem_message(view, problem), HasSubstr("(systole cleanup web forgets"));
+}
+
 std::string first_mirror_message(view::View view, std::vector<view::MirrorCopy> copies) {
   view.mirror_copies = std::move(copies);
   return problem_message(view, {.kind = view::ProblemKind::kMirrorNotCurrent, .subject = 0});
