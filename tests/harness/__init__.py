@@ -1,6 +1,6 @@
 """Nodes, network switch and power switch for the demo and for the cluster, lab, client and package tests.
 
-lab               nodes in namespaces, and the switch that connects them
+lab               the interface of all machines, nodes in namespaces, and the switch that connects them
 machines          nodes with their own kernels (user-mode Linux)
 systemd_machine   nodes in namespaces that boot systemd
 root              Debian root file systems for nodes

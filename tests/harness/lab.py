@@ -6,6 +6,7 @@ user database, and this project's programs laid over /usr. Nothing outside of th
 lab's own directory changes. Needs root; asserts nothing about time.
 """
 
+import abc
 import fcntl
 import hashlib
 import json
@@ -84,7 +85,49 @@ def wait_until(condition, seconds, what, interval=0.05):
         time.sleep(interval)
 
 
-class Node:
+class Computer(abc.ABC):
+    """What a test can do with each kind of machine: namespaces, namespaces with systemd, and user-mode Linux."""
+
+    name: str
+    command_seconds: float = 60
+
+    @abc.abstractmethod
+    def start(self) -> None:
+        """Switches it on, and returns before it has booted."""
+
+    @abc.abstractmethod
+    def kill(self) -> None:
+        """Cuts its power."""
+
+    @abc.abstractmethod
+    def is_on(self) -> bool:
+        """Whether it has power."""
+
+    @abc.abstractmethod
+    def command(self, *words: object) -> list[str]:
+        """The host's command line that runs `words` on it."""
+
+    def run(self, *words, check=True, timeout=None, **options):
+        """Runs a command on it; a single word with spaces is given to a shell."""
+        if len(words) == 1 and " " in str(words[0]):
+            words = ("sh", "-c", words[0])
+        return run(*self.command(*words), check=check, timeout=timeout or self.command_seconds, **options)
+
+    def output(self, *words):
+        """What a command prints, without the space around it. The command must succeed."""
+        return self.run(*words).stdout.strip()
+
+    def succeeds(self, *words: str) -> bool:
+        """Whether a command exits with 0."""
+        return self.run(*words, check=False).returncode == 0
+
+    def wait_for_output(self, expected, *words, seconds=30):
+        """Runs a command until it prints this."""
+        wait_until(lambda: self.run(*words, check=False).stdout.strip() == expected, seconds,
+                   f"{' '.join(words)} prints {expected} on {self.name}")
+
+
+class Node(Computer):
     """One node. `start` and `kill` are its power button; `run` is a shell on it."""
 
     def __init__(self, lab, number):
@@ -118,6 +161,9 @@ class Node:
         except OSError:
             return None
         return int(children[0]) if children else None
+
+    def is_on(self):
+        return self.unshare_pid is not None
 
     def make_network(self):
         port = f"p{self.number}"
@@ -203,17 +249,6 @@ class Node:
         if pid is None:
             raise LabError(f"{self.name} is off")
         return ["nsenter", "-t", str(pid), "-m", "-n", "-i", "-u", "-p", "--"] + [str(word) for word in words]
-
-    def run(self, *words, check=True, timeout=60, **options):
-        """Runs a command on this node; a single word with spaces is given to a shell."""
-        if len(words) == 1 and " " in str(words[0]):
-            words = ("sh", "-c", words[0])
-        return run(*self.command(*words), check=check, timeout=timeout, **options)
-
-    def wait_for_output(self, expected, *words, seconds=30):
-        """Runs a command until it prints this."""
-        wait_until(lambda: self.run(*words, check=False).stdout.strip() == expected, seconds,
-                   f"{' '.join(words)} prints {expected} on {self.name}")
 
     def install(self, name, content):
         """Makes text or bytes the program /srv/`name`, whether the node is on or off.

@@ -68,14 +68,6 @@ class OperatedNode(labs.Node):
         labs.wait_until(lambda: self.log().count("is part of the cluster") > joined, SETTLE_SECONDS,
                         f"the controller of {self.name} is back")
 
-    def succeeds(self, *words: str) -> bool:
-        """Whether a command exits with 0."""
-        return self.run(*words, check=False).returncode == 0
-
-    def is_on(self) -> bool:
-        """Whether the node has power."""
-        return self.unshare_pid is not None
-
     def add(self, resource: str) -> str:
         """Adds a Dummy resource and returns what cibadmin printed."""
         return self.run("cibadmin", "--create", "--scope", "resources", "--xml-text", dummy(resource)).stdout

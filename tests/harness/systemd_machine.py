@@ -16,12 +16,15 @@ def wait_until(condition, seconds, what):
     return labs.wait_until(condition, seconds, what, 0.3)
 
 
-class Machine:
+class Machine(labs.Computer):
     """Runs `root`, which has systemd installed, until `stop`."""
+
+    command_seconds = 1800  # enough to install packages
 
     def __init__(self, root, number=1):
         self.root = root
         self.number = number
+        self.name = f"node{number}"
         self.groups = root.path.parent / "cgroup"
         self.group = self.groups / f"systole-package-test-{os.getpid()}-{number}"
         self.more_addresses = ""
@@ -71,18 +74,17 @@ class Machine:
             wait_until(lambda folder=folder: roots.run("rmdir", folder, check=False).returncode == 0, 10, f"{folder} is empty")
         roots.run("umount", "-l", self.groups, check=False)
 
-    def command(self, command):
-        """The host's command line that runs a shell command on the machine."""
+    def kill(self):
+        self.stop()
+
+    def is_on(self):
+        return self.process is not None and self.process.poll() is None
+
+    def command(self, *words):
+        """A single word is a shell command."""
         return ["nsenter", "-t", self.init, "-m", "-u", "-i", "-n", "-p", "-C", "env", "-i",
                 "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LC_ALL=C.UTF-8", "TERM=dumb",
-                "DEBIAN_FRONTEND=noninteractive", "sh", "-c", command]
-
-    def run(self, command, check=True):
-        """A shell command on the machine; returns its CompletedProcess."""
-        return roots.run(*self.command(command), check=check)
-
-    def output(self, command):
-        return self.run(command).stdout.strip()
+                "DEBIAN_FRONTEND=noninteractive", *(["sh", "-c"] if len(words) == 1 else []), *map(str, words)]
 
     def main_pid(self, unit):
         """The number of the unit's process; 0 when it is not running."""
