@@ -44,10 +44,14 @@ class NodeDashboard:
 
     def get(self, path):
         """The JSON that the server answers with, whatever the HTTP status."""
+        return json.loads(self.read(path))
+
+    def read(self, path):
+        """The body of the answer, whatever the HTTP status."""
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
         try:
             connection.request("GET", path, headers={"Authorization": f"Bearer {self.token}"})
-            return json.load(connection.getresponse())
+            return connection.getresponse().read()
         finally:
             connection.close()
 

@@ -1,30 +1,17 @@
-"""Two nodes with a real etcd as their only fence device, judged by the nodes' kernels.
-
-The nodes have neither ssh nor systemd, so the test writes the settings and keeps the guards running.
-"""
+"""Two nodes with a real etcd as their only fence device, judged by the nodes' kernels."""
 
 import contextlib
 import os
-import pathlib
-import subprocess
 import time
 import unittest
 
+from tests.cluster import switch_witness
+from tests.cluster.switch_witness import GUARD
 from tests.harness import lab as labs
 from tests.harness.operated import OperatedTest
 
 LONG = unittest.skipUnless(os.environ.get("LAB_LONG"), "a long test: set LAB_LONG=1")
-ETCD = pathlib.Path(__file__).resolve().parents[2] / "build/etcd-server/usr/bin/etcd"
-GUARD = "/usr/lib/pacemaker/systole-guard"
 STATE = "/run/resource-agents/Dummy-program.state"
-START_GUARD = """if mkdir /run/guard-started; then
-    mkdir -p /etc/systole /var/lib/systole /srv/etc/witness /srv/state
-    mount --bind /srv/etc /etc/systole
-    mount --bind /srv/state /var/lib/systole
-    echo systole-witness-settings-1 id=lab urls={url} >/etc/systole/witness/settings
-    while sleep 0.2; do [ -e /run/guard-broken ] || {guard}; done &
-fi
-"""
 SERVICE = """<group id="web">
 <meta_attributes id="sticky"><nvpair id="stays" name="resource-stickiness" value="100"/></meta_attributes>
 <primitive id="address" class="ocf" provider="systole" type="ip">
@@ -42,19 +29,13 @@ class Witness(OperatedTest):
 
     def setUp(self):
         super().setUp()
-        self.address, url = f"{self.lab.subnet}.100", f"http://{self.lab.subnet}.254:2379"
-        labs.run("ip", "-n", self.lab.switch, "link", "set", "lo", "up")
-        self.etcd = self.enterContext(subprocess.Popen(  # pylint: disable=consider-using-with  # enterContext() does that.
-            ["ip", "netns", "exec", self.lab.switch, ETCD, "--data-dir", self.lab.directory / "etcd", "--listen-client-urls", url,
-             "--advertise-client-urls", url], stderr=subprocess.DEVNULL, env={"PATH": os.environ["PATH"]}))
-        self.addCleanup(self.etcd.kill)
+        self.address = f"{self.lab.subnet}.100"
+        self.etcd = self.enterContext(switch_witness.running(self.lab))
         self.first, self.second = self.lab.nodes
         for node in self.lab.nodes:
-            node.install("before-manager", START_GUARD.format(url=url, guard=GUARD))
             node.boot()
         self.wait_for_coordinator()
-        self.until(lambda: self.first.succeeds(f"{GUARD} create /etc/systole/witness/settings"), "etcd has the record")
-        self.first.run(f"crm_attribute --name fence-witness --update {url}")
+        switch_witness.enable(self.first)
         self.first.run("cibadmin", "--create", "--scope", "resources", "--xml-text", SERVICE.format(address=self.address))
         self.taken_over_by(self.first)
         self.assert_undisturbed(self.first)

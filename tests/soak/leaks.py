@@ -1,0 +1,155 @@
+"""Keeps two nodes with a witness and a dashboard busy, and fails if a daemon grows during the second half of the run.
+
+An operation is one run of a resource agent, which the agent counts itself. Each round moves all services, lets one fail, cleans it
+up, adds or removes another, changes an attribute with an alert, and reads the status, the history and the metrics.
+"""
+
+import argparse
+import collections
+import pathlib
+import signal
+import statistics
+import sys
+import time
+
+from tests.bench.scale_cluster import ScaleLab
+from tests.cluster import switch_witness
+from tests.cluster.node_dashboard import NodeDashboard
+from tests.harness import cluster, machines, operated
+from tests.harness import lab as labs
+from tests.soak import observe
+from tests.soak.cluster import BEFORE_MANAGER
+from tests.soak.steps import MANAGER_DAEMONS
+
+SERVICES = [f"service{number}" for number in range(20)]
+DAEMONS = (*MANAGER_DAEMONS, "systole-guard")
+MEMORY_LIMIT = 0.02
+WINDOW = 15  # samples
+AGENT = """#!/bin/sh
+state=/run/$OCF_RESOURCE_INSTANCE.state
+echo "$1" >>/srv/operations
+case $1 in
+    meta-data) echo '<resource-agent name="Service"><version>1.1</version><parameters/><actions/></resource-agent>' ;;
+    start) echo started >"$state" ;;
+    stop) : >"$state" ;;
+    monitor) [ -s "$state" ] || exit 7 ;;
+esac
+"""
+ALERT = '<alerts><alert id="log" path="/srv/alert"><select><select_attributes/></select></alert></alerts>'
+
+
+class Lab(ScaleLab, operated.OperatedLab):
+    """Its token comes to rest early, and its nodes start guards."""
+
+
+def service(name):
+    """XML of a primitive."""
+    return cluster.dummy(name, "ocf:soak:Service", "3s")
+
+
+def level(samples):
+    """What a daemon holds between requests, at the end of these samples."""
+    last = samples[-WINDOW:]
+    return observe.Usage(statistics.median_low(each.memory_kib for each in last), min(each.descriptors for each in last))
+
+
+def has_grown(before, after):
+    """Whether the change of a level is a leak."""
+    return after.descriptors > before.descriptors or after.memory_kib > before.memory_kib * (1 + MEMORY_LIMIT)
+
+
+class Workload:
+    """The running cluster, and the samples of its daemons."""
+
+    def __init__(self, lab):
+        self.nodes = lab.nodes
+        self.rounds = 0
+        self.samples = collections.defaultdict(list)
+        for node in self.nodes:
+            node.install("Service", AGENT)
+            node.install("before-manager", BEFORE_MANAGER + observe.read(node.directory / "srv/before-manager"))
+            node.boot()
+            machines.prefer(node.init_pid)
+        first = self.nodes[0]
+        labs.wait_until(lambda: first.run("systole status", check=False).stdout.count(" online ") == 2, 120, "both are online", 1)
+        text = cluster.configuration("".join(map(service, SERVICES)), count=2).replace("<nodes>", ALERT + "<nodes>")
+        first.run("cibadmin", "--replace", "--scope", "configuration", "--xml-text", text)
+        switch_witness.enable(first)
+        self.dashboard = NodeDashboard(first, "--user", "hacluster")
+        self.pids = {f"{name} on {node.name}": observe.programs(node)[name] for node in self.nodes for name in DAEMONS}
+        self.pids[f"systole-dashboard on {first.name}"] = observe.children(self.dashboard.process.pid)[0]
+
+    def operations(self):
+        """How often each action has run."""
+        return collections.Counter("".join(observe.read(node.directory / "srv/operations") for node in self.nodes).split())
+
+    @staticmethod
+    def wait_for_services(node):
+        """Returns when all services run on this node."""
+        labs.wait_until(lambda: all(observe.read(f"/proc/{node.init_pid}/root/run/{name}.state") for name in SERVICES), 300,
+                        f"all services run on {node.name}", 0.3)
+
+    def run_round(self):
+        """The nodes take turns."""
+        number, node = self.rounds, self.nodes[self.rounds % 2]
+        failing, extra = SERVICES[number % len(SERVICES)], f"extra{number // 2 % 10}"
+        node.run("cibadmin", "--replace", "--scope", "constraints", "--xml-text",
+                 f'<constraints><rsc_location id="turn" rsc-pattern="^service" node="{node.name}" score="100"/></constraints>')
+        self.wait_for_services(node)
+        node.run(f": >/run/{failing}.state")
+        self.wait_for_services(node)
+        node.run(f"crm_resource --cleanup --resource {failing} && attrd_updater --name round --update {number}")
+        node.run("cibadmin", "--delete" if number % 2 else "--create", "--scope", "resources", "--xml-text", service(extra))
+        node.run("systole status; systole history events --since 10s")
+        for path in ("/metrics", "/api/v1/status"):
+            if failing.encode() not in self.dashboard.read(path):
+                raise labs.LabError(f"the dashboard's {path} lacks {failing}")
+        self.rounds += 1
+        for name, pid in self.pids.items():
+            if not (usage := observe.usage(pid)):
+                raise labs.LabError(f"{name} has ended")
+            self.samples[name].append(usage)
+
+    def run(self, seconds, operations):
+        """Spreads the operations over the time, or over more if the machine is slow. Returns the daemons' levels."""
+        began, before = time.monotonic(), self.operations().total()
+        while True:
+            elapsed, done = (time.monotonic() - began) / seconds, (self.operations().total() - before) / operations
+            if elapsed >= 1 and done >= 1:
+                return {name: level(samples) for name, samples in self.samples.items()}
+            if done < elapsed + 0.02:
+                self.run_round()
+            else:
+                time.sleep(1)
+
+
+def main():
+    """Returns the exit status."""
+    parser = argparse.ArgumentParser(prog="./dev soak leaks", description=__doc__)
+    parser.add_argument("--stage", type=pathlib.Path, default="build/stage", help="installed tree of this project")
+    parser.add_argument("--minutes", type=int, default=120, help="(default: 120)")
+    parser.add_argument("--operations", type=int, default=100_000, help="(default: 100000)")
+    parser.add_argument("--lab", default="soak-leaks", help="name of the lab: two runs at a time need two")
+    args = parser.parse_args()
+    if min(args.minutes, args.operations) < 1:
+        parser.error("--minutes and --operations must be positive")
+    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
+    # A long token timeout lets the run share the machine with other tests.
+    with (Lab(args.lab, args.stage.resolve(), count=2, token=15_000, manager="/srv/manager", quorum="    two_node: 1\n") as lab,
+          switch_witness.running(lab)):
+        workload, began, tenths = Workload(lab), time.monotonic(), []
+        for _ in range(10):
+            tenths.append(workload.run(6 * args.minutes, args.operations / 10))
+            print(f"{(time.monotonic() - began) / 60:5.1f} min, {workload.operations().total():7} operations, KiB:",
+                  *(usage.memory_kib for usage in tenths[-1].values()), flush=True)
+        print(f"{workload.rounds} rounds:", ", ".join(f"{count} {name}" for name, count in workload.operations().most_common()))
+    middle, end = tenths[4], tenths[9]
+    for name, before in middle.items():
+        after = end[name]
+        print(f"{name:28} {before.memory_kib:6} to {after.memory_kib:6} KiB ({after.memory_kib / before.memory_kib - 1:+.1%}), "
+              f"{before.descriptors} to {after.descriptors} descriptors{'  FAILED' if has_grown(before, after) else ''}")
+    return int(any(has_grown(middle[name], end[name]) for name in middle))
+
+
+if __name__ == "__main__":
+    sys.exit(main())
