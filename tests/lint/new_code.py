@@ -1,4 +1,4 @@
-"""Runs pylint, mypy, shellcheck and clang-tidy on the files that were added since release 1.
+"""Runs pylint, mypy, shellcheck, eslint and clang-tidy on the files that were added since release 1.
 
     python3 -m tests.lint.new_code [--list] [--all | --includers] [--record] [--tool TOOL] [PATH...]
 
@@ -21,7 +21,8 @@ from tests.lint import changes, history, lint, scripts, tidy
 
 ROOT = Path(__file__).resolve().parents[2]
 RELEASE_1 = "c2cad39"
-SCRIPT_CHECKS = {"pylint": scripts.check_pylint, "mypy": scripts.check_mypy, "shellcheck": scripts.check_shellcheck}
+SCRIPT_CHECKS = {"pylint": scripts.check_pylint, "mypy": scripts.check_mypy, "shellcheck": scripts.check_shellcheck,
+                 "eslint": scripts.check_eslint}
 TOOLS = [*SCRIPT_CHECKS, "clang-tidy"]
 
 

@@ -18,7 +18,7 @@ class FolderTest(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.folder)
         self.root = self.folder / "project"
         self.root.mkdir()
-        for name in (".pylintrc", "mypy.ini", ".clang-tidy"):
+        for name in (".pylintrc", "mypy.ini", ".clang-tidy", ".eslintrc.json"):
             shutil.copy(lint.ROOT / name, self.root)
 
     def write(self, path, text):
@@ -146,7 +146,7 @@ class Changes(FolderTest):
 
 
 class Scripts(FolderTest):
-    """pylint, mypy and shellcheck."""
+    """pylint, mypy, shellcheck and eslint."""
 
     def test_pylint_reports_a_warning_in_a_script_without_a_suffix(self):
         clean = '#!/usr/bin/env python3\n"""A tool."""\n'
@@ -174,6 +174,13 @@ class Scripts(FolderTest):
     def test_shellcheck_reports_an_unquoted_variable(self):
         self.assertEqual(scripts.check_shellcheck(self.root, [self.write("agent", '#!/bin/sh\nls "$1"\n')]), [])
         self.assertIn("SC2086", scripts.check_shellcheck(self.root, [self.write("agent", "#!/bin/sh\nls $1\n")])[0])
+
+    def test_eslint_reads_modern_syntax_and_reports_an_unknown_name(self):
+        clean = 'export const title = document.body?.title ?? "";\n'
+        paths = [self.write("clean.js", clean), self.write("faulty.js", clean.replace("document", "documnet"))]
+        report, = scripts.check_eslint(self.root, paths)
+        self.assertRegex(report, r"faulty\.js:1:.*no-undef")
+        self.assertNotIn("clean.js", report)
 
 
 class ClangTidy(FolderTest):

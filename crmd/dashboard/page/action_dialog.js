@@ -73,7 +73,7 @@ function draw() {
 }
 
 /** `outcome` says why the action is planned again. */
-async function plan(state, outcome) {
+async function requestPlan(state, outcome) {
   Object.assign(state, { plan: null, steps: null, outcome, isBusy: true });
   force.checked = false;
   draw();
@@ -111,7 +111,7 @@ async function apply(state) {
     const reason = error.message.includes("the plan is now") ? "Nothing was done, because the cluster has changed. This is the new plan." : null;
     if (error.status === 409) {
       show();
-      return plan(state, ["warn", reason ?? sentence(reasonOf(error))]);
+      return requestPlan(state, ["warn", reason ?? sentence(reasonOf(error))]);
     }
     if (error.status) state.outcome = ["bad", `Nothing was changed: ${error.message}`];
   }
@@ -128,7 +128,7 @@ export function openAction([action, ...words]) {
   if (current?.steps && current.isBusy) return;
   current = { action, arguments: words };
   fill(byId("action-title"), el("code", ["systole", action, ...words].join(" ")));
-  plan(current);
+  requestPlan(current);
 }
 
 /** A plan that is on the screen cannot be confirmed while there is a reason against it. */

@@ -62,7 +62,9 @@ export function onTimeChosen(listener) {
 
 export async function refreshTimeRange() {
   if (recordedSince) return;
-  recordedSince = await get("history?view=events&limit=1").then((answer) => Date.parse(answer.recorded_since) || null, () => null);
+  const since = await get("history?view=events&limit=1").then((answer) => Date.parse(answer.recorded_since) || null, () => null);
+  // Another request may have succeeded meanwhile.
+  recordedSince ??= since;
   draw();
   drawRange();
 }
