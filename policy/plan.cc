@@ -43,6 +43,16 @@ bool is_half_blocked(const ActionPlan& actions, RscId id, const Resource& resour
   return arrives && departure && !actions.action(*departure).runnable;
 }
 
+/// Whether a start on a remote node has replaced the resource's migration. A migration precedes a
+/// move of the node's connection, whereas a start must follow it.
+bool starts_on_remote_instead(const ActionPlan& actions, RscId id) {
+  const auto arrival = actions.find_key(id, {.task = Task::kMigrateFrom}, std::nullopt);
+  if (!arrival) return false;
+  const Action& action = actions.action(*arrival);
+  return !action.runnable && action.node &&
+         actions.status().node(*action.node).kind == NodeKind::kRemote;
+}
+
 /// Orders can rule a migration out: it is part of a loop, only one of its halves can run, or what
 /// the resource needs stops. The resource then has to stop and start, which takes another plan.
 /// Returns whether there was such a case.
@@ -57,7 +67,10 @@ bool give_up_blocked_migrations(const ActionPlan& actions, Status& status) {
     Resource& resource = status.resources[i];
     const RscId id(i);
     if (!resource.allow_migrate) continue;
-    if (!is_half_blocked(actions, id, resource) && !follows_stopping_group(actions, id)) continue;
+    if (!is_half_blocked(actions, id, resource) && !follows_stopping_group(actions, id) &&
+        !starts_on_remote_instead(actions, id)) {
+      continue;
+    }
     resource.allow_migrate = false;
     found = true;
   }

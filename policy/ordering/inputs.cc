@@ -58,6 +58,9 @@ bool is_input(const ActionPlan& plan, const Action& then, const Action& first, B
   constexpr Bits kWeak = kOrder | kFirstShows | kThenShows;
   if (!first.runnable) {
     if ((effects & ~kWeak) == 0) return false;
+    // A connection is kept for a probe only if that probe can run.
+    const bool is_probe = first.task == Task::kMonitor && first.key.interval_ms == 0;
+    if (is_probe && (effects & ~(kWeak | kGuestAllowed)) == 0) return false;
     // A stop and a start take the place of a migration that cannot run.
     if (first.task == Task::kMigrateTo || first.task == Task::kMigrateFrom) return false;
     if ((effects & (kMinimum | kUnmigratableBlocks)) != 0) return false;
