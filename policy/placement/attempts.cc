@@ -24,15 +24,13 @@ class Attempts {
     for (const FailureBans::Ban& ban : bans_.list()) {
       if (has_just_failed_here(ban.resource)) broken.insert(ban.resource);
     }
-    const auto is_of_retried = [&](const FailureBans::Ban& ban) {
-      const Resource& banned = status_.resource(ban.resource);
-      return is_retried(banned) && !banned.is_fence_device();
-    };
-    if (!broken.empty() || std::ranges::any_of(bans_.list(), is_of_retried))
-      hold_ties(movable_, pins_, placement_);
+    const std::set<RscId> banned = banned_services();
+    if (!broken.empty() || !banned.empty()) hold_ties(movable_, pins_, placement_);
+    cancel_wishes(banned);
     if (broken.empty()) return std::move(placement_);
     std::set<RscId> retried = with_idle_supports(status_, placement_, broken);
     cancel_influence(broken, retried);
+    cancel_influence_of_dependents(broken, retried);
     for (auto due = bans_.due_attempts(placement_); !due.empty();
          due = bans_.due_attempts(placement_)) {
       if (due.size() > 1 && try_attempts(due)) continue;
@@ -45,9 +43,21 @@ class Attempts {
   }
 
  private:
-  Placement place_with(const FailureBans& bans, const Pins& pins) const {
+  Placement place_with(const FailureBans& bans, const Pins& pins,
+                       const std::set<RscId>& muted = {}) const {
     if (watch_ != nullptr) ++watch_->placements;
-    return Placer(status_, watch_).run(bans, pins);
+    return Placer(status_, watch_).run(bans, pins, muted);
+  }
+
+  /// The top-level resources with the retry policy that a failure keeps off some node.
+  std::set<RscId> banned_services() const {
+    std::set<RscId> services;
+    for (const FailureBans::Ban& ban : bans_.list()) {
+      const Resource& banned = status_.resource(ban.resource);
+      if (is_retried(banned) && !banned.is_fence_device())
+        services.insert(top_of(status_, ban.resource, true));
+    }
+    return services;
   }
 
   /// Whether it runs where it has recently failed. A short failure-timeout may have cleared the
@@ -56,7 +66,9 @@ class Attempts {
     const Resource& resource = status_.resource(id);
     if (resource.failure_timeout_ms <= 0 || resource.active_on.empty()) return false;
     const auto time = measured_failure_time(status_, resource, resource.active_on.front());
-    return time && status_.snapshot->now < *time + 2 * kLongestRetryPauseSeconds;
+    // Each other node that has a ban has had its turn since then.
+    const auto turns = 1 + std::ranges::count(bans_.list(), id, &FailureBans::Ban::resource);
+    return time && status_.snapshot->now < *time + (turns + 1) * kLongestRetryPauseSeconds;
   }
 
   /// The working primitives outside of `ignored` that `placement` interrupts.
@@ -87,7 +99,8 @@ class Attempts {
 
   /// Between equal scores, the number of resources on each node decides, which each attempt
   /// changes. This places again until no working resource moves for that reason.
-  void hold_ties(const std::set<RscId>& ignored, Pins& pins, Placement& placement) const {
+  void hold_ties(const std::set<RscId>& ignored, Pins& pins, Placement& placement,
+                 const std::set<RscId>& muted = {}) const {
     for (;;) {
       const std::size_t count = pins.size();
       for (const RscId id : leaving(placement, ignored)) {
@@ -101,7 +114,7 @@ class Attempts {
           pins.emplace(id, here);
       }
       if (pins.size() == count) return;
-      placement = place_with(bans_, pins);
+      placement = place_with(bans_, pins, muted);
     }
   }
 
@@ -115,9 +128,40 @@ class Attempts {
     }
     Placement reference = place_with(bans_, absent);
     hold_ties(retried, absent, reference);
+    follow(reference, retried);
+  }
+
+  /// What is ordered after a broken service comes and goes with it, although it always has a node.
+  void cancel_influence_of_dependents(std::set<RscId> broken, std::set<RscId> retried) {
+    if (leaving(placement_, retried).empty()) return;
+    const std::set<RscId> dependents = ordered_after(status_, broken);
+    if (dependents.empty()) return;
+    broken.insert(dependents.begin(), dependents.end());
+    retried.insert(dependents.begin(), dependents.end());
+    cancel_influence(broken, retried);
+  }
+
+  /// A service that failures have driven off a node neither pulls nor pushes a working resource
+  /// through an optional colocation.
+  void cancel_wishes(const std::set<RscId>& banned) {
+    const auto is_wish = [&](const Colocation& each) {
+      return !each.mandatory() && banned.contains(top_of(status_, each.dependent, true));
+    };
+    if (banned.empty() || std::ranges::none_of(placement_.colocations, is_wish) ||
+        leaving(placement_, movable_).empty()) {
+      return;
+    }
+    Pins pins = pins_;
+    Placement reference = place_with(bans_, pins, banned);
+    hold_ties(movable_, pins, reference, banned);
+    follow(reference, movable_);
+  }
+
+  /// Holds the working resources to `reference`, unless that leaves another one without a node.
+  void follow(const Placement& reference, const std::set<RscId>& ignored) {
     Pins pins = pins_;
     Placement held = place_with(bans_, pins);
-    hold_to(reference, retried, bans_, pins, held);
+    hold_to(reference, ignored, bans_, pins, held);
     for (std::size_t i = 0; i < held.resources.size(); ++i) {
       // The moves are needed, as when a dependent must leave its node.
       if (placement_.resources[i].node && !held.resources[i].node &&

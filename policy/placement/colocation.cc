@@ -58,7 +58,9 @@ bool Placer::has_influence(const Colocation& colocation) const {
   const bool connection_of_bundle =
       dependent.is_remote_connection && bundle_of(status_, colocation.dependent).has_value();
   if (connection_of_bundle && !primary.failed && primary.active_on.size() == 1) return false;
-  return colocation.influence || primary.active_on.empty();
+  const bool is_muted = !muted_.empty() && !colocation.mandatory() &&
+                        muted_.contains(top_of(status_, colocation.dependent, true));
+  return (colocation.influence && !is_muted) || primary.active_on.empty();
 }
 
 Placer::Effect Placer::effect_of(RscId dependent, RscId primary,

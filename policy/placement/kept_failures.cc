@@ -49,7 +49,13 @@ bool keeps_failing(const Status& status, const FailureBans::Ban& ban) {
   if (resource.failure_timeout_ms > 0) {
     quiet = model::to_seconds(resource.failure_timeout_ms);
     // A short timeout can pass in the pause between two attempts on another node.
-    if (last > last_on(ban.node) + quiet) quiet += kLongestRetryPauseSeconds;
+    const auto is_outlasted = [&](NodeId node) {
+      // If only the newest ban of a stopped resource ended, no other node would get its turn.
+      const bool counts = node == ban.node || (resource.active_on.empty() &&
+                                               has_ban_expired(status, ban.resource, node));
+      return counts && last > last_on(node) + quiet;
+    };
+    if (std::ranges::any_of(status.node_order, is_outlasted)) quiet += kLongestRetryPauseSeconds;
   }
   status.next_change.consider(last + quiet, status.snapshot->now);
   return last + quiet > status.snapshot->now;

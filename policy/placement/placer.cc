@@ -67,7 +67,8 @@ Placer::Placer(const Status& status, LoadWatch* watch)
   for (const Node& node : status.nodes) out_.nodes.push_back(placed_node(node));
 }
 
-Placement Placer::run(const FailureBans& failure_bans, const Pins& pins) && {
+Placement Placer::run(const FailureBans& failure_bans, const Pins& pins, std::set<RscId> muted) && {
+  muted_ = std::move(muted);
   failure_bans_ = &failure_bans;
   pins_ = &pins;
   add_health_locations();

@@ -30,7 +30,8 @@ using Pins = std::map<RscId, std::optional<NodeId>>;
 class Placer {
  public:
   explicit Placer(const Status& status, LoadWatch* watch = nullptr);
-  Placement run(const FailureBans& failure_bans, const Pins& pins) &&;
+  /// The optional colocations of the top-level resources in `muted` move no active resource.
+  Placement run(const FailureBans& failure_bans, const Pins& pins, std::set<RscId> muted = {}) &&;
   /// The location constraints alone, in the order of the configuration.
   std::vector<Location> locations() &&;
 
@@ -214,6 +215,7 @@ class Placer {
   LoadWatch* const watch_;
   const FailureBans* failure_bans_ = nullptr;  ///< set by run()
   const Pins* pins_ = nullptr;                 ///< set by run()
+  std::set<RscId> muted_;                      ///< set by run()
   const ClonePresence presence_;
   Placement out_;
   std::vector<Location> locations_;

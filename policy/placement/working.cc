@@ -43,11 +43,15 @@ void add_idle_primaries(const Status& status, const Placement& placement, std::s
   }
 }
 
+bool is_advisory(const model::OrderConstraint& order) {
+  return order.kind == "Optional" || order.kind == "Serialize";
+}
+
 /// Removes from `movable` what the order names before a working resource that is not movable. A
 /// move would restart that resource, unless it goes down with a broken one anyway.
 void spare_ordered(const Status& status, const model::OrderConstraint& order,
                    const std::set<RscId>& broken, std::set<RscId>& movable) {
-  if (order.kind == "Optional" || order.kind == "Serialize") return;
+  if (is_advisory(order)) return;
   std::vector<model::Text> names;
   if (order.sets.empty()) names = {order.first, order.then};
   for (const model::ResourceSet& set : order.sets)
@@ -66,7 +70,34 @@ void spare_ordered(const Status& status, const model::OrderConstraint& order,
   }
 }
 
+/// The primitives of the resource, template or tag with this name.
+std::vector<RscId> primitives_named(const Status& status, model::Text name) {
+  std::vector<RscId> ids;
+  const Reference reference = resolve_reference(status, name).value_or(Reference());
+  for (const RscId named : reference.resources)
+    for_each_primitive(status, named, [&](RscId id) { ids.push_back(id); });
+  return ids;
+}
+
 }  // namespace
+
+std::set<RscId> ordered_after(const Status& status, const std::set<RscId>& broken) {
+  std::set<RscId> found;
+  const auto is_down = [&](RscId id) {
+    return found.contains(id) || (broken.contains(id) && !clone_of(status, id));
+  };
+  for (bool grows = true; std::exchange(grows, false);) {
+    for (const model::Constraint& constraint : status.snapshot->constraints) {
+      const auto* order = std::get_if<model::OrderConstraint>(&constraint);
+      if (order == nullptr || !order->sets.empty() || is_advisory(*order)) continue;
+      if (std::ranges::none_of(primitives_named(status, order->first), is_down)) continue;
+      for (const RscId id : primitives_named(status, order->then)) {
+        if (!broken.contains(id) && found.insert(id).second) grows = true;
+      }
+    }
+  }
+  return found;
+}
 
 bool works(const Status& status, RscId id) {
   const Resource& resource = status.resource(id);

@@ -22,6 +22,10 @@ std::vector<RscId> interrupted(const Status& status, const Placement& before,
 std::set<RscId> with_idle_supports(const Status& status, const Placement& placement,
                                    std::set<RscId> broken);
 
+/// The other primitives that mandatory orders keep from running without those of `broken`. An
+/// instance of a clone keeps nothing from running, because another instance may work.
+std::set<RscId> ordered_after(const Status& status, const std::set<RscId>& broken);
+
 /// Whether the clone has working instances, which all stay, and only attempts change the others.
 /// What is ordered after it then has no reason to restart.
 bool changes_only_by_attempts(const Status& status, const Placement& placement, RscId clone);

@@ -185,6 +185,46 @@ TEST_F(RetryPolicy, MovesNoWorkingService_WhateverTheColocation) {
   }
 }
 
+TEST_F(RetryPolicy, MovesNoWorkingService_ThatPrefersADependentOfTheBrokenOne) {
+  use({.resources = primitive("web", meta("failure-policy", "retry")) +
+                    primitive("app", meta("resource-stickiness", "1")) +
+                    primitive("db", meta("resource-stickiness", "1")),
+       .constraints = "<rsc_order id='o' first='web' then='app'/>"
+                      "<rsc_colocation id='c' rsc='app' with-rsc='web' score='-INFINITY'/>"
+                      "<rsc_colocation id='d' rsc='db' with-rsc='app' score='5000'/>"});
+  for (int i = 0; i < 16; ++i) {
+    if (i == 8) touched_.clear();
+    crash(find("web").nodes.at(0));
+    wait(20);
+  }
+  EXPECT_THAT(touched_, ElementsAre("app", "web"));
+}
+
+TEST_F(RetryPolicy, MovesNoWorkingService_AfterOneThatOnlyPrefersIt) {
+  use({.resources = primitive("db") + "<group id='top'>" + meta("failure-policy", "retry") +
+                    primitive("web") + "</group>",
+       .constraints = "<rsc_location id='l' rsc='top' node='a' score='3000'/>"
+                      "<rsc_colocation id='c' rsc='top' with-rsc='db' score='5000'/>"});
+  touched_.clear();
+  for (int i = 0; i < 3; ++i) crash("a");
+  wait(1000);
+  EXPECT_THAT(find("web").nodes, ElementsAre("b"));
+  EXPECT_THAT(touched_, ElementsAre("web"));
+}
+
+TEST_F(RetryPolicy, TriesEachNode_IfThePauseExceedsTheFailureTimeout) {
+  broken_ = {"start a", "start b"};
+  configure("group", primitive("web", meta("failure-timeout", "10s")));
+  model::Snapshot later = model_->snapshot();
+  later.now += 100;
+  later.failure_times["web"] = {{"a", later.now - 20}, {"b", later.now - 40}};
+  ClusterModel model(later);
+  const Prediction prediction = settle(model, {});
+  const auto& resources = prediction.after.resources;
+  EXPECT_THAT(std::ranges::find(resources, "web", &policy::view::Resource::id)->nodes,
+              ElementsAre("b"));
+}
+
 TEST_F(RetryPolicy, DoesNotMoveThePromotedRoleOfAWorkingService) {
   broken_ = {"start a", "start b"};
   use({.resources = "<clone id='all'>" + meta("promotable", "true") + primitive("db") +
