@@ -128,11 +128,14 @@ base::Result<Coverage> track_history(Source& source, Time now, OutageTracker& tr
     // No event is linked to a decision or a fencing, so the next one has the same link.
     const bool follows =
         event.previous != EventId() && (event.previous == last || event.previous == before_last);
-    if (last != EventId() && !follows) chain_broken_at = event.time;
-    before_last = event.previous;
+    // The link of a fencing can be older still, so within a gap the next event decides.
+    if (event.as<Fencing>() == nullptr || gap == gaps.end() || event.time > gap->end) {
+      if (last != EventId() && !follows) chain_broken_at = event.time;
+      before_last = event.previous;
+      last = event.id;
+    }
     pass_gaps(event.time, event.id);
     tracker.add(event);
-    last = event.id;
     last_time = event.time;
   });
   if (!read) return read.error();

@@ -243,7 +243,13 @@ void OutageTracker::add_roll_call(const Event& event, const RollCall& call) {
       const Doubt* doubt = instances.doubt_of(node);
       // A remote node reports nothing itself, so its status is news only after a gap.
       if (is_remote && (doubt == nullptr || !doubt->is_from_gap)) continue;
-      const bool is_disputed = doubt != nullptr && doubt->guess != Doubt::Guess::kUnknown;
+      // A node cannot vouch for the past of an instance that a gap has put in doubt as well, but it
+      // knows that the instance runs now.
+      const bool has_survived =
+          call.quorate && doubt != nullptr && doubt->guess == Doubt::Guess::kEnded;
+      const bool is_disputed =
+          doubt != nullptr && doubt->guess != Doubt::Guess::kUnknown && !has_survived;
+      if (has_survived) instances.note_unseen({doubt->since, event.time});
       if (is_disputed || instances.has_ended_since(node, event.time - kStatusAge)) continue;
       instances.found(node, event.time, event.time);
     }

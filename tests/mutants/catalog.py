@@ -125,9 +125,8 @@ MUTANTS = [
            "} else if (BUG || past_required_steps(operation)) {"),
     Mutant("watchdog-is-not-awaited", "fencing/core/watchdog.cc", ".after = lost ? wait.time : left",
            ".after = lost ? (BUG ? milliseconds(1000) : wait.time) : left", ("--watchdogs",)),
-    # Without --no-history, seed 55 fails first, on an open bug of the history (doc/internals/simulation.md).
     Mutant("watchdog-wait-ignores-membership", "fencing/core/watchdog.cc", "&& !is_there(state, node) &&",
-           "&& (BUG || !is_there(state, node)) &&", ("--watchdogs", "--no-history")),
+           "&& (BUG || !is_there(state, node)) &&", ("--watchdogs",)),
     # The planner.
     skip("start-does-not-wait-for-stop", "policy/ordering/implied.cc",
          "store(id, Task::kStop, id, Task::kStart, kOrder | kFirstImpliesThen | kRestart);", *UNGATED),

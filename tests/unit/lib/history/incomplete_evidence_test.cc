@@ -47,6 +47,33 @@ TEST_F(HistoryOfACluster, GoesOnWithAnOutage_WhileTheStatusShowsAFailedInstanceA
   EXPECT_EQ(row("web").unplanned, Milliseconds(41'000));
 }
 
+TEST_F(HistoryOfACluster, BelievesTheRollCallOfALostNode_IfAGapEndsWithTheSplit) {
+  coverage_ = {{at(0), at(5'000)}, {at(40'000), at(100'000)}};
+  start(0, "web", "node1");
+  change(40'000, Kind::kLost, "node1", true, {"node2"});
+  change(40'001, Kind::kLost, "node2", true, {"node1"});
+  add(40'002, RollCall{true, {"node1"}, {{"node1", "web"}}});
+  EXPECT_FALSE(row("web").down);
+  EXPECT_EQ(row("web").unplanned, Milliseconds(0));
+}
+
+TEST_F(HistoryOfACluster, IgnoresTheStateAfterAGap_IfOnlyAFencingHasAnOlderLink) {
+  coverage_ = {{at(0), at(10'000)}, {at(30'000), at(100'000)}};
+  status_ = R"(<node_state id="1" uname="node1" in_ccm="true"><lrm><lrm_resources>
+      <lrm_resource id="web"><lrm_rsc_op operation="start" call-id="1" rc-code="0" op-status="0"
+      interval="0"/></lrm_resource></lrm_resources></lrm></node_state>)";
+  const EventId first = start(0, "web", "node1");
+  start(1'000, "ip", "node1");
+  start(2'000, "app", "node1");
+  add(20'100, action("stop", "web", "node1", kOnlyInstance));
+  start(50'000, "web", "node1");
+  link_and_shift(0, 0);
+  add(15'000, Fencing{});
+  Timeline::events.back().previous = first;
+  Timeline::events.back().elapsed = Milliseconds(15'000);
+  EXPECT_EQ(row("web").planned, Milliseconds(20'000));
+}
+
 TEST_F(HistoryOfACluster, DoesNotKnowAService_ThatARestartedControllerDoesNotList) {
   start(0, "web", "node1");
   start(0, "app", "node1");
