@@ -49,10 +49,28 @@ std::string place_text(const std::vector<std::string>& places) {
   return places.empty() ? "stopped" : cat("on ", base::join(places, ", "));
 }
 
+/// The resource, and the members of its group that each attempt takes along.
+ResourceIds retried_beside(const view::View& state, const view::Resource& broken) {
+  ResourceIds ids = {broken.configured_id};
+  for (const view::Resource& other : state.resources) {
+    if (other.is_retried && other.parent && other.parent == broken.parent)
+      ids.insert(other.configured_id);
+  }
+  return ids;
+}
+
 /// What the cluster keeps trying whatever the change does, and what is down behind it. A step that
 /// only starts such a resource is one more attempt.
-std::set<std::string_view> retried_resources(const prediction::Prediction& prediction) {
-  const ResourceIds retried = retried_in(prediction);
+std::set<std::string_view> retried_resources(const prediction::Prediction& prediction,
+                                             const view::View& actual) {
+  ResourceIds retried = retried_in(prediction);
+  // A prediction expects a broken service to work on a node that has just booted or resumed.
+  for (const view::Resource& resource : actual.resources) {
+    if (resource.is_retried &&
+        std::ranges::count(prediction.before.fail_counts, resource.configured_id,
+                           &view::FailCount::resource) > 0)
+      retried.merge(retried_beside(actual, resource));
+  }
   std::set<std::string_view> ids;
   if (retried.empty()) return ids;
   for (const view::Resource& resource : prediction.before.resources) {
@@ -153,7 +171,7 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
                                           const std::vector<Operation>& operations) {
   std::set<std::string_view> planned;
   for (const prediction::Step& step : prediction.steps) planned.insert(step.configured_id);
-  const std::set<std::string_view> ignored = retried_resources(prediction);
+  const std::set<std::string_view> ignored = retried_resources(prediction, actual);
   // A fence device goes to the node with the fewest resources, and works from any.
   const ResourceIds devices = fence_devices_in(prediction.after);
   std::set<std::string_view> touched;

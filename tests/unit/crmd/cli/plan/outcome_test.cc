@@ -31,5 +31,24 @@ TEST(Outcome, AfterAGuessedPromotionANewResourceMayStartOnAnyNode) {
   EXPECT_EQ(find_differences(prediction, with_address_on({"n2"}), {}).size(), 1U);
 }
 
+TEST(Outcome, AServiceThatWasAlreadyBrokenMayFailOnAResumedNode) {
+  prediction::Prediction prediction;
+  prediction.before = with_address_on({});
+  prediction.after = with_address_on({"n2"});
+  prediction::Step& start = prediction.steps.emplace_back();
+  start.configured_id = "address";
+  start.action.kind = view::ActionKind::kStart;
+  view::View actual = with_address_on({});
+  actual.resources[0].is_retried = true;
+  const std::vector<Operation> failed = {{"address", "n2", "start", true}};
+  EXPECT_EQ(find_differences(prediction, actual, failed).size(), 2U);
+
+  prediction.before.fail_counts.emplace_back().resource = "address";
+  EXPECT_EQ(find_differences(prediction, actual, failed).size(), 0U);
+
+  start.interrupts = true;
+  EXPECT_EQ(find_differences(prediction, actual, failed).size(), 2U);
+}
+
 }  // namespace
 }  // namespace systole::crmd::change
