@@ -65,6 +65,8 @@ void stop_extra_copies(ActionPlan& plan) {
     }
   }
   for (const ExtraCopy& copy : copies) {
+    const auto demotion = plan.find(copy.resource, {.task = Task::kDemote, .node = copy.node});
+    if (demotion) plan.order(*demotion, copy.stop, effect::kOrder);
     order_after_later_members(plan, copy);
     repeat_monitors_after(plan, copy);
     const auto shutdown = plan.plain.find(base::cat("do_shutdown-", status.node(copy.node).name));
