@@ -54,9 +54,10 @@ std::string nodes_section(Dice& dice, const Shape& shape) {
 
 }  // namespace
 
-GeneratedCluster generate_cluster(Dice& dice, Situation situation) {
+GeneratedCluster generate_cluster(Dice& dice, Situation situation, bool services) {
   GeneratedCluster out;
   Shape& shape = out.shape;
+  shape.services = services;
   shape.fencing = dice.chance(75);
   shape.tickets = dice.chance(15);
   const int nodes = dice.pick(2, 4);

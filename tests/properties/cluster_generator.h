@@ -20,7 +20,8 @@ struct GeneratedCluster {
   std::string cib;  ///< valid XML of schema 3.9
 };
 
-/// A random small cluster of nodes, resources, constraints and status.
-GeneratedCluster generate_cluster(Dice& dice, Situation situation);
+/// A random small cluster of nodes, resources, constraints and status. Only with `services` does it
+/// use what Pacemaker lacks: see Shape::services.
+GeneratedCluster generate_cluster(Dice& dice, Situation situation, bool services = false);
 
 }  // namespace systole::properties

@@ -24,12 +24,13 @@ struct Arguments {
 /// The life of one cluster: plans, what they do, and what happens in between.
 class Life {
  public:
-  Life(std::uint64_t seed, bool verbose) : dice_(seed), verbose_(verbose) {}
+  Life(std::uint64_t seed, bool verbose)
+      : dice_(seed), services_(seed % 4 == 3), verbose_(verbose) {}
 
   Violations run() {
     const Situation situation = dice_.chance(50) ? Situation::kCold : Situation::kRandom;
     trust_ = situation == Situation::kCold ? Trust::kPlausible : Trust::kRandom;
-    TestCluster cluster(generate_cluster(dice_, situation).cib);
+    TestCluster cluster(generate_cluster(dice_, situation, services_).cib);
     const int turns = dice_.pick(1, 4);
     for (int turn = 0; turn < turns && violations_.empty(); ++turn) {
       if (turn > 0) happen(cluster);
@@ -107,6 +108,7 @@ class Life {
   }
 
   Dice dice_;
+  bool services_;
   bool verbose_;
   int later_plans_ = 0;
   Trust trust_ = Trust::kPlausible;
@@ -134,7 +136,7 @@ bool parse(int argc, char** argv, Arguments& out) {
     if (!number) return false;
     if (word == "--clusters") {
       out.clusters = *number;
-    } else if (word == "--seed") {
+    } else if (word == "--first" || word == "--seed") {
       out.seed = *number;
     } else {
       return false;
@@ -156,6 +158,9 @@ struct Tally {
       std::printf("seed %llu: %s: %s\n", static_cast<unsigned long long>(seed),
                   violation.property.c_str(), violation.text.c_str());
     }
+    if (violations.empty()) return;
+    std::puts(
+        base::cat("  replay: policy_properties --first ", seed, " --clusters 1 --verbose").c_str());
   }
 };
 
@@ -201,12 +206,12 @@ int run(const Arguments& arguments) {
 }  // namespace systole::properties
 
 /// Plans for random clusters and checks what must hold for every one. A seed gives the same cluster
-/// each time in builds of one compiler: `--seed N --clusters 1 --verbose` shows it.
+/// each time in builds of one compiler: `--first N --clusters 1 --verbose` shows it.
 int main(int argc, char** argv) {
   systole::properties::Arguments arguments;
   if (!systole::properties::parse(argc, argv, arguments)) {
     std::fputs(
-        "usage: policy_properties [--clusters N] [--seed N] [--verbose] [--save FOLDER]\n"
+        "usage: policy_properties [--clusters N] [--first SEED] [--verbose] [--save FOLDER]\n"
         "       policy_properties --file CIB [--verbose]\n",
         stderr);
     return 2;

@@ -32,6 +32,13 @@ bool may_run_beside(const Status& status, const Resource& rsc, NodeId id) {
   return !reachable && (!rsc.needs_fencing() || !status.options.fencing_enabled);
 }
 
+/// The manual's rule, for the resources that the generator makes.
+bool may_run_twice(const Resource& rsc) {
+  return rsc.meta.value_or("stateless", "") == "true" && rsc.instance < 0 && !rsc.allow_migrate &&
+         !rsc.is_remote_connection && !rsc.meta.find("remote-node") &&
+         rsc.meta.value_or("requires", "") != "fencing";
+}
+
 class PlanChecker {
  public:
   PlanChecker(const Planned& planned, Trust trust, Violations& violations)
@@ -65,6 +72,7 @@ class PlanChecker {
         report("one-copy", cat(name(*action->resource), " is started twice"));
       }
       check_one_copy(*action);
+      check_service_first(*action);
     }
     for (std::size_t i = 0; i < status_.resources.size(); ++i) {
       const RscId id(static_cast<std::uint32_t>(i));
@@ -186,10 +194,30 @@ class PlanChecker {
 
   void check_one_copy(const Action& start) {
     const Resource& rsc = status_.resource(*start.resource);
+    // The restart of a stateless copy adds none, and need not wait for the stop of an extra one.
+    if (may_run_twice(rsc) && policy::is_active_on(rsc, *start.node)) return;
     for (const NodeId node : rsc.active_on) {
       if (node == start.node || may_run_beside(status_, rsc, node)) continue;
       if (has_left(*start.resource, node, start)) continue;
       report("one-copy", cat(name(start), " while it is active on ", name(node)));
+    }
+  }
+
+  void check_service_first(const Action& start) {
+    const Resource& check = status_.resource(*start.resource);
+    if (check.agent.type != "url" || !check.launcher || trust_ != Trust::kPlausible) return;
+    const auto brings_service = [&](const Action& action) {
+      return action.resource == check.launcher && action.node == start.node &&
+             action.task == Task::kStart;
+    };
+    if (any_before(start, brings_service)) return;
+    const auto ends_service = [&](const Action* action) {
+      return action->resource == check.launcher && action->node == start.node &&
+             action->task == Task::kStop;
+    };
+    if (!policy::is_active_on(status_.resource(*check.launcher), *start.node) ||
+        std::ranges::any_of(operations_, ends_service)) {
+      report("checked", cat(name(start), " without ", name(*check.launcher)));
     }
   }
 
@@ -308,6 +336,28 @@ void check_repeatable(const TestCluster& cluster, const Planned& planned, Violat
   };
   if (text(again.plan) != text(planned.plan)) {
     violations.push_back({"repeatable", "two plans for one input differ"});
+  }
+}
+
+/// The other checks believe the planner about where a resource is active and what it requires.
+void check_stateless(const TestCluster& cluster, const Planned& planned, Violations& violations) {
+  constexpr std::string_view kAttribute = R"(name="stateless")";
+  std::string cib = cluster.text();
+  std::size_t place = cib.find(kAttribute);
+  if (place == std::string::npos) return;
+  for (; place != std::string::npos; place = cib.find(kAttribute, place)) {
+    cib.replace(place, kAttribute.size(), R"(name="unused")");
+  }
+  const Planned without = TestCluster(cib, cluster.now()).plan();
+  const Status& plain = *without.plan.status;
+  for (const Resource& rsc : planned.plan.status->resources) {
+    const auto same = policy::find_resource(plain, rsc.id);
+    if (!rsc.is_primitive() || rsc.removed || may_run_twice(rsc) || !same) continue;
+    const Resource& expected = plain.resource(*same);
+    if (rsc.need != expected.need || rsc.multiple_active != expected.multiple_active ||
+        rsc.active_on != expected.active_on) {
+      violations.push_back({"stateless", cat("it changes the protection of ", rsc.id)});
+    }
   }
 }
 
@@ -460,6 +510,7 @@ std::vector<std::string> real_actions(const model::TransitionGraph& graph) {
 void check_plan(const TestCluster& cluster, const Planned& planned, Trust trust,
                 Violations& violations) {
   PlanChecker(planned, trust, violations).check();
+  check_stateless(cluster, planned, violations);
   check_repeatable(cluster, planned, violations);
   check_unrelated(cluster, planned, violations);
 }

@@ -26,6 +26,8 @@ enum class Trust { kPlausible, kRandom };
 ///   one-promoted  no more instances are promoted at any time than the clone allows
 ///   clean-target  nothing is started or looked for on a node that is lost, unclean or pending
 ///   fenced-first  what an unclean node may run starts elsewhere only after its fencing
+///   checked       a health check starts only where its service runs, and after that one's start
+///   stateless     the attribute takes no protection from a resource to which it does not apply
 ///   repeatable    the same input gives the same plan
 ///   unrelated     one more resource that is stopped changes nothing for the others
 void check_plan(const TestCluster& cluster, const Planned& planned, Trust trust,

@@ -148,6 +148,8 @@ class ResourceGenerator {
       agent.migratable = true;
       meta.emplace_back("allow-migrate", "true");
     }
+    // Also where it must have no effect, as in a clone.
+    if (shape_.services && dice_.chance(40)) meta.emplace_back("stateless", "true");
     Pairs utilization;
     if (dice_.chance(15)) utilization.emplace_back("cpu", cat(dice_.pick(1, 3)));
     std::string provider;
@@ -208,7 +210,19 @@ class ResourceGenerator {
     }
     const int members = dice_.pick(1, 3);
     for (int i = 0; i < members; ++i) out += primitive({.id = cat(id, "-", i)}, {});
+    if (shape_.services && dice_.chance(60)) out += health_check(cat(id, "-", members - 1));
     return out + "</group>";
+  }
+
+  /// As `systole service add --check` writes it.
+  std::string health_check(const std::string& checked) {
+    const std::string id = checked + "-check";
+    shape_.agents.push_back({.id = id, .provider = "systole", .type = "url", .monitored = true});
+    Pairs meta{{"container", checked}};
+    if (dice_.chance(40)) meta.emplace_back("stateless", "true");
+    return cat("<primitive id='", id, "' class='ocf' provider='systole' type='url'>",
+               attribute_block("meta_attributes", id + "-meta", meta), "<operations>",
+               operation(id, "monitor", "10s", ""), "</operations></primitive>");
   }
 
   std::string clone(int number) {

@@ -39,6 +39,7 @@ struct ResourceShape {
 struct Shape {
   bool fencing = true;
   bool tickets = false;
+  bool services = false;  ///< some resources are stateless, and some groups have a health check
   std::vector<NodeShape> nodes;
   std::vector<ResourceShape> resources;
   std::vector<AgentShape> agents;
