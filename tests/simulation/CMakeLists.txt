@@ -113,7 +113,8 @@ systole_test(simulation_test
   SOURCES regression_test.cc simulation_test.cc
   DEPS simulation
 )
-# The default run simulates a few clusters. The long tests add the seeds that once failed, and the tests of the simulator's checks.
+# The default run simulates a few clusters and a few seeds that once failed. The long tests add the other such seeds,
+# and the tests of the simulator's checks.
 set_tests_properties(simulation_test PROPERTIES LABELS "simulation" TIMEOUT 1200 COST 200
-                     ENVIRONMENT "GTEST_FILTER=Simulation.*")
-systole_long_test(simulation_regressions simulation_test -Simulation.* 600)
+                     ENVIRONMENT "GTEST_FILTER=Simulation.*:QuickRegression.*")
+systole_long_test(simulation_regressions simulation_test -Simulation.*:QuickRegression.* 600)

@@ -55,11 +55,14 @@ Each seed draws its own cluster. These options fix parts of it:
 
 /// From so many seeds on, a run fails if a kind of fault has never struck.
 constexpr std::uint64_t kLongRun = 1000;
+/// From so many seeds on, a run fails if it uses an exception too often.
+constexpr std::uint64_t kSmallestSample = 300;
 
 struct Arguments {
   Options options;
   std::uint64_t seeds = 10;
   std::uint64_t cpu_seconds = 0;  ///< 0: no limit
+  std::string mode;  ///< the arguments that do not choose the seeds, each after a space
   bool help = false;
   std::optional<bool> retries;
   bool quiet = false;
@@ -165,11 +168,17 @@ bool parse_value(std::string_view option, std::string_view value, Arguments& out
 std::string parse(int argc, char** argv, Arguments& out) {
   using systole::simulation::QuorumMode;
   for (int i = 1; i < argc; ++i) {
-    if (parse_flag(argv[i], out)) continue;
+    const std::string_view option = argv[i];
+    if (parse_flag(option, out)) {
+      out.mode += cat(" ", option);
+      continue;
+    }
     if (i + 1 >= argc || !parse_value(argv[i], argv[i + 1], out)) {
       return cat("option ", argv[i], " is unknown, or its value is missing or invalid");
     }
     ++i;
+    if (option != "--first" && !option.starts_with("--seed"))
+      out.mode += cat(" ", option, " ", argv[i]);
   }
   const Options& options = out.options;
   if (!options.plan_inputs.empty() && !std::filesystem::is_directory(options.plan_inputs)) {
@@ -181,7 +190,7 @@ std::string parse(int argc, char** argv, Arguments& out) {
 }
 
 /// What to print if the current seed crashes. A signal handler cannot format it.
-std::array<char, 96> last_words{};
+std::array<char, 512> last_words{};
 
 void tell_crash(int signal) {
   std::fflush(stdout);
@@ -256,10 +265,22 @@ void print_history(const systole::simulation::HistoryTotals& history) {
                 .c_str());
 }
 
-bool keeps_ceilings(const Totals& totals) {
+/// The ceilings are meant for 1,000 clusters of all kinds. A smaller run varies more, and one kind
+/// of cluster can need an exception more often than the average.
+std::uint64_t ceiling_in(systole::simulation::Exception exception, const Options& options,
+                         bool is_full_sample) {
+  constexpr std::uint64_t kQuorumModes = 8;
+  if (is_full_sample) return ceiling_of(exception);
+  const bool is_concentrated = exception == systole::simulation::Exception::kTwoQuorums &&
+                               options.quorum == systole::simulation::QuorumMode::kLoweredVotes;
+  return (is_concentrated ? kQuorumModes : 2) * ceiling_of(exception);
+}
+
+bool keeps_ceilings(const Totals& totals, const Options& options, bool is_full_sample) {
   bool kept = true;
   for (std::size_t i = 0; i < kExceptionNames.size(); ++i) {
-    const std::uint64_t ceiling = ceiling_of(static_cast<systole::simulation::Exception>(i));
+    const std::uint64_t ceiling =
+        ceiling_in(static_cast<systole::simulation::Exception>(i), options, is_full_sample);
     if (1000 * totals.exceptions.at(i) <= ceiling * totals.seeds) continue;
     std::puts(cat("FAILED: more than ", ceiling, " in 1000 runs have used the exception ",
                   kExceptionNames.at(i))
@@ -269,18 +290,19 @@ bool keeps_ceilings(const Totals& totals) {
   return kept;
 }
 
-bool summarize_witness(const Totals& totals) {
+bool summarize_witness(const Totals& totals, const Options& options) {
   std::printf("%s seeds in %.1f s of processor time: %s\n", cat(totals.seeds).c_str(),
               processor_seconds(), counts_of(totals.sum).c_str());
   for (const auto& [name, count] : totals.sum.witness)
     std::puts(cat("  ", name, ": ", count).c_str());
   std::puts(cat(totals.failed, " of ", totals.seeds, " runs failed").c_str());
-  return totals.failed == 0;
+  return (totals.seeds < kSmallestSample || keeps_ceilings(totals, options, false)) &&
+         totals.failed == 0;
 }
 
 /// Returns whether the run as a whole has passed.
 bool summarize(const Totals& totals, const Options& options) {
-  if (options.witness) return summarize_witness(totals);
+  if (options.witness) return summarize_witness(totals, options);
   // Options that fix a part of the cluster rule some faults out.
   const bool all_drawn = !options.nodes && !options.quorum && !options.protocol &&
                          !options.remotes && !options.faulty && !options.watchdogs &&
@@ -302,8 +324,9 @@ bool summarize(const Totals& totals, const Options& options) {
   if (incomplete) std::printf("FAILED: these never happened:%s\n", missing.c_str());
   if (totals.failed != 0)
     std::puts(cat(totals.failed, " of ", totals.seeds, " runs failed").c_str());
-  const bool is_sample = all_drawn && options.with.empty() && totals.seeds >= kLongRun;
-  return (!is_sample || keeps_ceilings(totals)) && totals.failed == 0 && !incomplete;
+  const bool is_sample = options.with.empty() && totals.seeds >= kSmallestSample;
+  return (!is_sample || keeps_ceilings(totals, options, all_drawn && totals.seeds >= kLongRun)) &&
+         totals.failed == 0 && !incomplete;
 }
 
 }  // namespace
@@ -324,15 +347,16 @@ int main(int argc, char** argv) {
     const auto limit = static_cast<double>(arguments.cpu_seconds);
     if (limit > 0 && processor_seconds() >= limit) break;
     last_words.fill('\0');
-    cat("FAILED seed ", options.seed, ": the program aborted\n")
+    const std::string replay =
+        cat("  replay: systole-sim", arguments.mode, " --seed ", options.seed, " --verbose\n");
+    cat("FAILED seed ", options.seed, ": the program aborted\n", replay)
         .copy(last_words.data(), last_words.size() - 1);
     // By the seed itself, so that the other draws of a seed stay the same.
     options.retries = arguments.retries.value_or(!options.basic && options.seed % 3 == 0);
     const Verdict verdict = systole::simulation::simulate(options);
     totals.add(verdict);
     if (verdict.violation) {
-      std::printf("FAILED %s\n  again with the same options and: --seed %s --verbose\n",
-                  verdict.violation->c_str(), cat(options.seed).c_str());
+      std::printf("FAILED %s\n%s", verdict.violation->c_str(), replay.c_str());
     } else if (!arguments.quiet) {
       std::puts(cat("seed ", options.seed, ": ", counts_of(verdict)).c_str());
     }

@@ -1,5 +1,5 @@
 // The seeds that have ever failed. A change to the simulator or to the product changes what a seed
-// does, so most of these bugs have a unit test as well. Only the long tests run this file.
+// does, so most of these bugs have a unit test as well. The default run has only QuickRegression.
 #include <gtest/gtest.h>
 
 #include <initializer_list>
@@ -21,20 +21,39 @@ void replay(std::initializer_list<std::uint64_t> seeds) {
   for (const std::uint64_t seed : seeds) expect_no_violation({.seed = seed});
 }
 
-TEST(SimulationRegression, MigrationFromAFencedSource_IsNotStartedTwice) {
+TEST(QuickRegression, MigrationFromAFencedSource_IsNotStartedTwice) {
   expect_no_violation({.seed = 39, .resources = 7});
 }
 
-TEST(SimulationRegression, UnfinishedMigrationToARemoteNode_IsNotStartedTwice) {
+TEST(QuickRegression, UnfinishedMigrationToARemoteNode_IsNotStartedTwice) {
   replay({290});
 }
 
-TEST(SimulationRegression, ReloadOfThePromotedInstance_DoesNotPromoteASecondOne) {
+TEST(QuickRegression, ReloadOfThePromotedInstance_DoesNotPromoteASecondOne) {
   replay({741});
 }
 
-TEST(SimulationRegression, WatchdogsWithLastManStanding_DoNotStartAResourceTwice) {
+TEST(QuickRegression, WatchdogsWithLastManStanding_DoNotStartAResourceTwice) {
   replay({796});
+}
+
+TEST(QuickRegression, GapThatEndsWithASplit_BeginsNoLastingOutage) {
+  EXPECT_EQ(simulate({.seed = 7421543, .splits = true, .devices = true}).violation.value_or(""),
+            "");
+}
+
+TEST(QuickRegression, WishOfABannedService_MovesNoHealthyOne) {
+  EXPECT_EQ(simulate({.seed = 35122226, .constant_fault = true}).violation.value_or(""), "");
+}
+
+TEST(SimulationRegression, ConstantFault_IsTriedEverywhereAndMovesNothingHealthy) {
+  for (const std::uint64_t seed : {35121111, 35121342, 35121714, 35122062}) {
+    EXPECT_EQ(simulate({.seed = seed, .constant_fault = true}).violation.value_or(""), "");
+  }
+}
+
+TEST(SimulationRegression, FencingInAGap_ShortensNoOutage) {
+  EXPECT_EQ(simulate({.seed = 55, .watchdogs = true}).violation.value_or(""), "");
 }
 
 TEST(SimulationRegression, Stop_WaitsForTheProbeOfADependent) {
