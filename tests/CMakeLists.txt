@@ -1,3 +1,13 @@
+# The scheduler corpus is not part of the repository. The tests that need it are skipped without it.
+set(SYSTOLE_CORPUS "" CACHE PATH "Folder of the scheduler corpus; the default is in the environment")
+if(NOT SYSTOLE_CORPUS)
+  set_property(CACHE SYSTOLE_CORPUS PROPERTY VALUE "$ENV{SYSTOLE_CORPUS}")
+endif()
+set(corpus "${SYSTOLE_CORPUS}")
+if(NOT corpus)
+  set(corpus "${CMAKE_BINARY_DIR}/no-corpus")
+endif()
+
 # Sub-folders of tests/, lowest first.
 add_subdirectory(unit)
 add_subdirectory(simulation)
@@ -18,3 +28,7 @@ set_tests_properties(package_version PROPERTIES LABELS "unit"
 
 add_test(NAME glibc_symbols COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/lint/glibc_symbols.py ${CMAKE_BINARY_DIR})
 set_tests_properties(glibc_symbols PROPERTIES LABELS "conformance")
+
+add_test(NAME mutant_patches COMMAND python3 -B -m unittest tests.mutants.test_patches
+         WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+set_tests_properties(mutant_patches PROPERTIES LABELS "unit")

@@ -7,7 +7,7 @@ systole_test(schema_oracle_test
 )
 add_dependencies(schema_oracle_test schemas)
 target_compile_definitions(schema_oracle_test
-                           PRIVATE SYSTOLE_CORPUS="${SYSTOLE_SHARED}/scheduler-corpus/xml")
+                           PRIVATE SYSTOLE_CORPUS="${corpus}/xml")
 
 systole_test(cibadmin_oracle_test
   SOURCES
@@ -29,12 +29,12 @@ set_tests_properties(reasons_conformance PROPERTIES SKIP_REGULAR_EXPRESSION "${g
 
 add_test(NAME scheduler_conformance
          COMMAND sh -c [[[ -e "$0" ] || { echo "skipped: $0 does not exist"; exit 77; }; exec "$0" "$@"]]
-                 "${SYSTOLE_SHARED}/tools/check-scheduler" --simulate $<TARGET_FILE:crm_simulate>)
+                 "${corpus}/../tools/check-scheduler" --simulate $<TARGET_FILE:crm_simulate>)
 
 # The script runs with Debian's Python, which has the jsonschema module.
 set(check_status ${CMAKE_CURRENT_SOURCE_DIR}/status_schema_test.py $<TARGET_FILE:systole>
                  ${CMAKE_SOURCE_DIR}/schemas/api/status-1.schema.json)
-add_test(NAME status_schema_corpus COMMAND ${check_status} "${SYSTOLE_SHARED}/scheduler-corpus/xml")
+add_test(NAME status_schema_corpus COMMAND ${check_status} "${corpus}/xml")
 add_test(NAME status_schema_scenarios COMMAND ${check_status} ${CMAKE_SOURCE_DIR}/tests/scenarios)
 
 set_tests_properties(scheduler_conformance status_schema_corpus PROPERTIES SKIP_RETURN_CODE 77)

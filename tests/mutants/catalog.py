@@ -181,7 +181,7 @@ MUTANTS = [
          *only("guests"), *UNGATED),
     Mutant("watchdog-wait-assumes-both-sides-notice-at-once", "fencing/core/watchdog.cc", "time : std::max(time, least);",
            "time : BUG ? watchdog + milliseconds(4000) : std::max(time, least);",
-           (*only("one-way"), "--watchdogs", "--nodes", "3", "--resources", "1", "--no-history")),
+           (*only("one-way"), "--watchdogs", "--nodes", "3", "--resources", "1")),
     Mutant("old-level-is-outvoted", "lib/base/peer_protocol.cc", "if (support(offer.range.highest) > support(choice.level))",
            "if (BUG ? offer.range.highest > choice.level : support(offer.range.highest) > support(choice.level))",
            only("levels")),

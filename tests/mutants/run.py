@@ -28,6 +28,7 @@ from tests.mutants.earlier_fixes import FIXES, PROGRAM
 from tests.mutants.interlock_rules import RULE_MUTANTS
 
 ROOT = Path(__file__).resolve().parents[2]
+ALL_MUTANTS = [*MUTANTS, *RULE_MUTANTS, *(fix.mutant for fix in FIXES)]
 
 
 @dataclass(frozen=True)
@@ -40,7 +41,7 @@ class Failure:
 
 def build(work: Path, jobs: int, definitions: list[str], targets: set[str]) -> Path:
     """Returns the build folder, whose programs have all mutants. `definitions` are variables for CMake."""
-    plant.plant(ROOT, work, [*MUTANTS, *RULE_MUTANTS, *(fix.mutant for fix in FIXES)])
+    plant.plant(ROOT, work, ALL_MUTANTS)
     for command in (["cmake", "--preset", "release", *(f"-D{definition}" for definition in definitions)],
                     ["ninja", "-C", "build/release", "-j", str(jobs), *sorted(targets)]):
         done = subprocess.run(command, cwd=work, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)

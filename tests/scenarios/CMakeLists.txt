@@ -12,11 +12,7 @@ systole_test(reasons_test
   DEPS policy_explain policy_core lib_cib_model lib_xml
 )
 
-# The scheduler corpus, where it lies beside the checkout: what every configuration that this
-# project claims to understand must give.
-set(SYSTOLE_SHARED "${CMAKE_SOURCE_DIR}/../shared" CACHE PATH
-    "Folder with the scheduler corpus and the tool that compares with it")
 # The corpus has a test of its own in tests/conformance, which is not among the quick ones.
 set_tests_properties(reasons_test PROPERTIES ENVIRONMENT "GTEST_FILTER=Reasons.*")
 target_compile_definitions(reasons_test
-                           PRIVATE SYSTOLE_CORPUS="${SYSTOLE_SHARED}/scheduler-corpus/xml")
+                           PRIVATE SYSTOLE_CORPUS="${corpus}/xml")

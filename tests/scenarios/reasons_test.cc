@@ -272,7 +272,7 @@ TEST(Reasons, DoNotChangeThePlan) {
 
 TEST(CorpusReasons, AskForChangesThatComeTrue) {
   const auto files = xml_files(SYSTOLE_CORPUS);
-  if (files.empty()) GTEST_SKIP() << "the corpus is not beside the checkout";
+  if (files.empty()) GTEST_SKIP() << "SYSTOLE_CORPUS names no corpus";
   // "All else being as it is" does not hold where resources that go together have a say, so a few
   // changes are not enough.
   const Tally tally = try_all_changes(files);
@@ -281,7 +281,7 @@ TEST(CorpusReasons, AskForChangesThatComeTrue) {
 
 TEST(CorpusReasons, AddUpToTheScores_InEveryCase) {
   const auto files = xml_files(SYSTOLE_CORPUS);
-  if (files.empty()) GTEST_SKIP() << "the corpus is not beside the checkout";
+  if (files.empty()) GTEST_SKIP() << "SYSTOLE_CORPUS names no corpus";
   for (const std::string& path : files) audit_file(path);
 }
 
