@@ -84,6 +84,15 @@ std::set<std::string_view> retried_resources(const prediction::Prediction& predi
   return ids;
 }
 
+/// A start can be under way when a change disables its resource. Its result no longer matters.
+bool is_overtaken(const Operation& operation, const view::View& predicted) {
+  return operation.name == "start" &&
+         std::ranges::any_of(predicted.resources, [&](const view::Resource& resource) {
+           return resource.configured_id == configured_id(operation.resource) &&
+                  resource.stop_reason == view::StopReason::kDisabled;
+         });
+}
+
 /// Whether both have as many instances, and as many promoted ones.
 bool have_same_roles(const std::vector<std::string>& left, const std::vector<std::string>& right) {
   const auto is_promoted = [](const std::string& place) { return place.ends_with(kPromotedMark); };
@@ -178,7 +187,7 @@ std::vector<std::string> find_differences(const prediction::Prediction& predicti
   std::vector<std::string> differences;
   for (const Operation& operation : operations) {
     const std::string_view resource = configured_id(operation.resource);
-    if (ignored.contains(resource)) continue;
+    if (ignored.contains(resource) || is_overtaken(operation, prediction.after)) continue;
     touched.insert(resource);
     if (operation.failed) {
       differences.push_back(operation.text());

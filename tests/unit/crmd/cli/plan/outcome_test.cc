@@ -50,5 +50,17 @@ TEST(Outcome, AServiceThatWasAlreadyBrokenMayFailOnAResumedNode) {
   EXPECT_EQ(find_differences(prediction, actual, failed).size(), 2U);
 }
 
+TEST(Outcome, AStopSucceedsAlthoughTheStartBeforeItFails) {
+  prediction::Prediction prediction;
+  prediction.before = with_address_on({"n1"});
+  prediction.after = with_address_on({});
+  prediction.after.resources[0].stop_reason = view::StopReason::kDisabled;
+  EXPECT_EQ(
+      find_differences(prediction, prediction.after, {{"address", "n1", "start", true}}).size(),
+      0U);
+  EXPECT_EQ(
+      find_differences(prediction, prediction.after, {{"address", "n1", "stop", true}}).size(), 1U);
+}
+
 }  // namespace
 }  // namespace systole::crmd::change
