@@ -67,7 +67,10 @@ std::string fence_error(std::string_view output,
   std::vector<std::string> lines;
   bool in_traceback = false;
   for (const std::string_view raw : base::split(output, "\r\n")) {
-    in_traceback = raw.starts_with("Traceback (") || (in_traceback && raw.starts_with(' '));
+    // Python also indents the line of code that a warning is about.
+    in_traceback = raw.starts_with("Traceback (") ||
+                   raw.find(": DeprecationWarning: ") != std::string_view::npos ||
+                   (in_traceback && raw.starts_with(' '));
     const std::string_view line = base::trim(without_log_prefix(raw));
     if (in_traceback || is_noise(line)) continue;
     std::string masked = without_secrets(std::string(line), parameters);

@@ -84,6 +84,10 @@ TEST(FenceAgentError, KeepsTheCauses_WithoutNoiseOrSecrets) {
             "Failed: You have to set login name; tool -A md5 -P **** ERROR: refused");
   EXPECT_EQ(fence_error("Traceback (most recent call last):\n  File x\nOSError: no route\n", {}),
             "OSError: no route");
+  EXPECT_EQ(fence_error("/usr/sbin/fence_ipmilan:5: DeprecationWarning: 'pipes' is deprecated\n"
+                        "  from pipes import quote\nFailed: no route\n",
+                        {}),
+            "Failed: no route");
   EXPECT_EQ(fence_error("WARNING:root:Parse error: Ignoring unknown option 'nodeid=1'\n",
                         {{"username", "a"}}),
             "check the address, the user and the password");
