@@ -6,13 +6,13 @@ if(SYSTOLE_FUZZ)
 endif()
 
 # Knows the fuzzer's functions as ones that may be missing.
-set_source_files_properties(smoke_main.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(smoke_main.cc seed_corpus.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # systole_fuzzer(NAME [SEEDED [RUNS N]] SOURCES ... [DEPS ...])
 function(systole_fuzzer name)
   cmake_parse_arguments(ARG "SEEDED" "RUNS" "SOURCES;DEPS" ${ARGN})
   if(SYSTOLE_FUZZ)
-    add_executable(${name} ${ARG_SOURCES})
+    add_executable(${name} ${ARG_SOURCES} seed_corpus.cc)
     target_link_options(${name} PRIVATE -fsanitize=fuzzer)
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/fuzz)
     add_dependencies(fuzzers ${name})
@@ -48,6 +48,9 @@ systole_fuzzer(supervisor_request_fuzz SOURCES supervisor_request_fuzz.cc DEPS c
 systole_fuzzer(agent_output_fuzz SOURCES agent_output_fuzz.cc DEPS lib_ocf)
 systole_fuzzer(executor_record_fuzz SOURCES executor_record_fuzz.cc DEPS agents_executor_shell)
 systole_fuzzer(witness_fuzz SOURCES witness_fuzz.cc DEPS fencing_witness)
+systole_fuzzer(mirror_fuzz SOURCES mirror_fuzz.cc DEPS agents_native_mirror_control)
+systole_fuzzer(fence_faults_fuzz SOURCES fence_faults_fuzz.cc DEPS fencing_core)
+systole_fuzzer(services_file_fuzz SOURCES services_file_fuzz.cc DEPS crmd_services)
 # A plan takes longer than a parser's answer: fewer runs.
 systole_fuzzer(cib_plan_fuzz SEEDED RUNS 1500
   SOURCES cib_plan_fuzz.cc cib_mutator.cc

@@ -15,8 +15,8 @@ extern "C" std::size_t LLVMFuzzerCustomMutator(std::uint8_t* data, std::size_t s
 
 namespace systole::fuzz {
 
-/// Inputs of this fuzzer to start from. The smoke test mutates them; with `--write-seeds FOLDER` it
-/// writes them as a first corpus for libFuzzer.
+/// Inputs of this fuzzer to start from. The smoke test mutates them, and `./dev fuzz` gives them
+/// to libFuzzer.
 std::vector<std::string> seeds();
 
 }  // namespace systole::fuzz

@@ -1,6 +1,5 @@
 // Runs a fuzzer without libFuzzer: over its seeds and a number of mutations of them (--runs), the
-// same ones each time. With files as arguments it runs those; with --write-seeds FOLDER it writes
-// the seeds there.
+// same ones each time. With files as arguments it runs those.
 
 #include <algorithm>
 #include <cstdio>
@@ -86,16 +85,6 @@ void run_mutations(int runs) {
   }
 }
 
-int write_seeds(const std::string& folder) {
-  int number = 0;
-  for (const std::string& input : seeds()) {
-    std::ofstream file(folder + "/seed-" + std::to_string(number++), std::ios::binary);
-    file << input;
-    if (!file) return 1;
-  }
-  return 0;
-}
-
 int run_file(const char* path) {
   std::ifstream file(path, std::ios::binary);
   std::stringstream text;
@@ -109,9 +98,6 @@ int run_file(const char* path) {
 }  // namespace systole::fuzz
 
 int main(int argc, char** argv) {
-  if (argc == 3 && std::string(argv[1]) == "--write-seeds") {
-    return systole::fuzz::write_seeds(argv[2]);
-  }
   if (argc == 1) systole::fuzz::run_mutations(systole::fuzz::kRuns);
   if (argc == 3 && std::string(argv[1]) == "--runs") {
     systole::fuzz::run_mutations(std::stoi(argv[2]));

@@ -7,6 +7,17 @@
 #include "fencing/witness/etcd.h"
 #include "lib/base/strings.h"
 #include "lib/witness/board.h"
+#include "tests/fuzz/fuzz_target.h"
+
+std::vector<std::string> systole::fuzz::seeds() {
+  return {"systole-witness-settings-1 id=r urls=http://192.0.2.30:2379",
+          to_text(witness::Board()),
+          to_text(witness::Promises()),
+          to_text(witness::PeerMessage()),
+          to_text(model::WitnessReport()),
+          R"({"header":{"revision":"3"},"succeeded":true,"responses":[{"response_range":)"
+          R"({"kvs":[{"value":"MQ==","mod_revision":"3"}]}}]})"};
+}
 
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -18,6 +29,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto board = witness::parse_board(text);
       board && witness::parse_board(to_text(*board)) != board)
     __builtin_trap();
+  systole::model::parse_witness_report(text);
+  witness::parse_boot_memory(text);
   witness::Guard guard("r", {}, witness::parse_promises(text).value_or(witness::Promises()), {});
   witness::Observation seen{.name = "a", .is_peer_member = true};
   for (const std::string_view line : systole::base::split(text, "\n")) {

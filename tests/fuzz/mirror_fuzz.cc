@@ -1,0 +1,40 @@
+// What a mirror's watcher reads from the kernel, its peer and its disk, and the report that it
+// writes.
+#include "agents/native/mirror/core/drbd_state.h"
+#include "agents/native/mirror/core/peer_message.h"
+#include "agents/native/mirror/core/verification.h"
+#include "lib/model/mirror_report.h"
+#include "tests/fuzz/fuzz_target.h"
+
+namespace {
+
+/// What a reader accepts must mean the same after it has been written again.
+template <typename Reader>
+void read_twice(Reader read, std::string_view text) {
+  if (const auto value = read(text); value && read(to_text(*value)) != value) __builtin_trap();
+}
+
+}  // namespace
+
+std::vector<std::string> systole::fuzz::seeds() {
+  return {
+      " 0: cs:SyncSource ro:Primary/Secondary ds:UpToDate/Inconsistent C r-----\n"
+      "    ns:1 nr:2 dw:3 dr:4 al:5 bm:0 lo:0 pe:1 ua:0 ap:0 ep:1 wo:f oos:4096\n"
+      "\t[==>.................] sync'ed: 15.0% (4096/8192)K\n",
+      "call helper name:db conn-name:peer volume:0 helper:split-brain",
+      to_text(mirror::PeerMessage{.token = "a", .lease_seconds = 9, .is_linked = true}),
+      to_text(mirror::VerifyRecord{.first_seen = 1, .verified = 2}),
+      to_text(model::MirrorReport())};
+}
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  namespace mirror = systole::mirror;
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  mirror::parse_proc_drbd(text, 0);
+  mirror::DrbdEvents events;
+  mirror::read_event(text, events);
+  read_twice(mirror::parse_peer_message, text);
+  read_twice(mirror::parse_verify_record, text);
+  read_twice(systole::model::parse_mirror_report, text);
+  return 0;
+}

@@ -1,0 +1,31 @@
+// The reader of the services' YAML file.
+#include "crmd/services/file/services_file.h"
+
+#include "tests/fuzz/fuzz_target.h"
+
+std::vector<std::string> systole::fuzz::seeds() {
+  return {R"(version: 1
+properties:
+  cluster-recheck-interval: 5min
+services:
+  db:
+    mirror: /dev/sdb,/var/lib/mysql
+    unit: &units [mariadb, "a,b"]
+  shop:
+    address:
+      - 192.0.2.100/24
+    unit: *units
+    stateless: true
+)",
+          "\xef\xbb\xbf---\r\n{version: 1, services: {web: {unit: nginx}}}\r\n...\r\n"};
+}
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  namespace services = systole::crmd::services;
+  const std::string text(reinterpret_cast<const char*>(data), size);
+  services::is_services_file(text);
+  if (const auto file = services::parse_services_file(text);
+      !file.ok() && file.error().message.empty())
+    __builtin_trap();
+  return 0;
+}
