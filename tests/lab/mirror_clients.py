@@ -15,10 +15,9 @@ PAUSE_SECONDS = 0.25
 class Clients(contextlib.AbstractContextManager):
     """Two clients of one mirror's database. They commit until stop(), or the end of a `with`."""
 
-    def __init__(self, site: Site, mirror: Mirror = DB) -> None:
+    def __init__(self, site: Site, mirror: Mirror = DB, kind: type[SqlClient] = SqlClient, pause: float = PAUSE_SECONDS) -> None:
         self.mirror = mirror
-        self.sides = {node.name: SqlClient(site.lab, mirror.address, PAUSE_SECONDS, mirror_network.side_of(node))
-                      for node in site.nodes}
+        self.sides = {node.name: kind(site.lab, mirror.address, pause, mirror_network.side_of(node)) for node in site.nodes}
 
     def times(self, side: str | None = None) -> list[float]:
         """When the client on a node's side, or either client, got an acknowledgement, on the monotonic clock."""
@@ -44,7 +43,7 @@ class Clients(contextlib.AbstractContextManager):
         def read() -> subprocess.CompletedProcess[str] | None:
             for client in self.sides.values():
                 with contextlib.suppress(labs.LabError, subprocess.TimeoutExpired):
-                    return labs.run(*client.command, "read", timeout=20)
+                    return labs.run(*client.command, "read", timeout=max(20, seconds / 2))
             return None
 
         return acknowledged - set(labs.wait_until(read, seconds, f"a client reads {self.mirror.name}", 1).stdout.split())

@@ -59,9 +59,15 @@ def broken_replication(lab: Machines) -> Fault:
     return dropping(lab, "forward", "tcp dport 7789-7790", "tcp sport 7789-7790")
 
 
+def ipmi_address(node: Machine) -> str:
+    """Where the node's IPMI device listens, if it has one."""
+    return f"{MANAGEMENT_NETWORK}.1{node.number}"
+
+
 def no_fence_device(*nodes: Machine) -> Fault:
     """These nodes cannot be fenced: an attempt of the peer fails after 20 s."""
-    return dropping(nodes[0].lab, "input", *(f"iifname != p{node.number} tcp dport {labs.POWER_PORT}" for node in nodes))
+    return dropping(nodes[0].lab, "input", *(f"iifname != p{node.number} tcp dport {labs.POWER_PORT}" for node in nodes),
+                    *(f"ip daddr {ipmi_address(node)}" for node in nodes))
 
 
 @contextlib.contextmanager

@@ -32,7 +32,7 @@ WITNESS_UNITS = ("pacemaker.service", "systole-guard.service", "systole-lone-sta
 
 @dataclasses.dataclass(frozen=True)
 class Mirror:
-    """A service with an instance of PostgreSQL on a mirror."""
+    """A service on a mirror."""
 
     name: str
     minor: int
@@ -50,6 +50,7 @@ class Mirror:
 
 DB = Mirror("db", 0, "/dev/sdb", "/var/lib/postgresql", "10.99.0.100", "postgresql@15-main")
 SECOND = Mirror("second", 1, "/dev/sdc", "/srv/second", "10.99.0.101", "postgresql@15-second")
+MAIL = Mirror("mail", 1, "/dev/sdc", "/srv/mail", "10.99.0.101", "cyrus-imapd")
 
 # The log of PostgreSQL must fit the small disk, and DRBD must not report the installation to its makers.
 CONFIGURE = f"""
@@ -93,6 +94,7 @@ class Site(contextlib.AbstractContextManager):
         self.nodes: list[Machine] = lab.nodes
         self.witness = witness.Witness(lab)
         self.has_power_device = True
+        self.power_device_command = "systole fence add netns socket=/power.socket node1=node1 node2=node2"
 
     @classmethod
     def create(cls, name: str, made: image.Image, stage: pathlib.Path | None = None) -> "Site":
@@ -145,7 +147,7 @@ class Site(contextlib.AbstractContextManager):
         if self.witness.exists:
             self.nodes[0].run(f"systole fence add witness {self.witness.url} --yes", timeout=SECONDS)
         if self.has_power_device:
-            self.nodes[0].run(f"systole fence add netns socket=/power.socket node1=node1 node2=node2 {YES}", timeout=SECONDS)
+            self.nodes[0].run(f"{self.power_device_command} {YES}", timeout=SECONDS)
         self._add(DB)
 
     def add_second_mirror(self) -> None:
@@ -205,9 +207,13 @@ class Site(contextlib.AbstractContextManager):
             node.run(f"systole move {mirror.name} {node.name} {YES}", timeout=SECONDS)
             self.wait_until_ready()
 
+    def status_on(self, node: Machine) -> Status:
+        """The JSON of `systole status`; empty if the node does not answer."""
+        return node.status()
+
     def status(self) -> Status:
         """The JSON of `systole status` on the first node that has one; otherwise empty."""
-        return next((status for status in map(Machine.status, self.nodes) if "health" in status), {})
+        return next((status for status in map(self.status_on, self.nodes) if "health" in status), {})
 
     def is_whole(self) -> bool:
         """Whether both kernels say that all copies are connected and current."""

@@ -2,6 +2,7 @@
 
 import unittest
 
+from tests.harness import examples
 from tests.harness import lab as labs
 from tests.lab.mirror_clients import Clients
 from tests.lab.mirror_site import SECONDS, Site
@@ -31,12 +32,17 @@ class MirrorTest(unittest.TestCase):
         self.assertLessEqual(set(self.site.fencings()[self.earlier_fencings:]), {node.name for node in fenced})
 
     def systole(self, node, arguments, *texts, code=0):
-        """Runs a command, and checks its exit status and output."""
+        """Runs a command, checks its exit status and output, and returns the output."""
         done = node.run(f"systole {arguments}", timeout=SECONDS, check=False)
         print(f"{node.name}# systole {arguments}\n{done.stdout}", flush=True)
         self.assertEqual(done.returncode, code, f"{arguments}\n{done.stdout}")
         for text in texts:
             self.assertIn(text, done.stdout)
+        return done.stdout
+
+    def compare(self, example, output):
+        """The manual calls the first primary node1."""
+        examples.compare(example, output, names={self.primary.name: "node1", self.standby.name: "node2"}, varies=[r"\d+ %"])
 
     def wait_for_problem(self, node, kind):
         """Returns the problem as that node's status has it."""

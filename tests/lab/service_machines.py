@@ -16,6 +16,7 @@ from tests.lab import systemd_machines
 SECONDS = 300
 YES = "--yes --allow-interruption"
 CLIENT = pathlib.Path(__file__).with_name("sql_client.py")
+COMMIT = re.compile(r"(\d+) (\S+)\n")
 # The disk has all packages, with their units disabled. Installing one starts its unit, as on Debian.
 PRELUDE = r"""
 cd /
@@ -25,6 +26,7 @@ apt() {
     for package; do
         case $package in
         postgresql) systemctl enable postgresql; systemctl start postgresql postgresql@15-main ;;
+        cyrus-imapd) systemctl enable --now cyrus-imapd ;;
         mariadb-server) systemctl enable --now mariadb ;;
         nfs-kernel-server) systemctl enable --now nfs-server ;;
         esac
@@ -66,21 +68,33 @@ class Machines(systemd_machines.Machines):
 class SqlClient:
     """Writes numbers to PostgreSQL from the lab's switch or another namespace, and notes which were committed and when."""
 
+    program = CLIENT
+
     def __init__(self, lab: labs.Lab, hosts: str, pause: float = 0.1, netns: str | None = None) -> None:
         # Debian's Python has the module for PostgreSQL.
-        self.command = ["ip", "netns", "exec", netns or lab.switch, "/usr/bin/python3", str(CLIENT), hosts]
+        self.command = ["ip", "netns", "exec", netns or lab.switch, "/usr/bin/python3", str(self.program), hosts]
         self.notes = lab.directory / f"commits-{time.monotonic_ns()}"
         self.notes.touch()
+        self._parsed: tuple[int, list[tuple[str, float]]] = 0, []
         # pylint: disable-next=consider-using-with
         self.process = subprocess.Popen([*self.command, "write", str(self.notes), str(pause)], stdin=subprocess.DEVNULL)
 
     def commits(self) -> list[tuple[str, float]]:
         """Each number with its time on the monotonic clock."""
-        return [(number, float(when)) for number, when in re.findall(r"(\d+) (\S+)\n", self.notes.read_text())]
+        offset, known = self._parsed
+        text = self.notes.read_text()
+        known = known + [(number, float(when)) for number, when in COMMIT.findall(text, offset)]
+        self._parsed = text.rfind("\n") + 1, known
+        return known
 
     def servers(self) -> set[str]:
         """The start time of each server process that has answered."""
         return set(re.findall(r"server=(\S+)\n", self.notes.read_text()))
+
+    def sessions(self) -> list[tuple[str, float, float]]:
+        """For each connection with commits, its server and the times of the first and the last."""
+        parts = ((part.partition("\n")[0], COMMIT.findall(part)) for part in self.notes.read_text().split("server="))
+        return [(server, float(found[0][1]), float(found[-1][1])) for server, found in parts if found]
 
     def wait_for_commits(self) -> None:
         """Waits for five more."""
@@ -101,6 +115,12 @@ class SqlClient:
         """Ends the process."""
         self.process.kill()
         self.process.wait()
+
+
+class MailClient(SqlClient):
+    """Stores each number as a mail, with IMAP. It cannot tell the servers apart."""
+
+    program = CLIENT.with_name("mail_client.py")
 
 
 class ServiceTest(unittest.TestCase):

@@ -36,14 +36,16 @@ fi
 if [ -d /etc/postgresql ]; then
     # A test enables the services that it needs.
     if [ ! -e /etc/lab-has-booted ]; then
-        systemctl --root=/ --quiet disable postgresql mariadb nfs-server rpcbind nginx patroni etcd
+        if [ -e /etc/imapd.conf ]; then others=(cyrus-imapd); else others=(mariadb nfs-server rpcbind nginx patroni); fi
+        systemctl --root=/ --quiet disable postgresql etcd "${others[@]}"
         touch /etc/lab-has-booted
     fi
     mkdir -p /var/log/nginx /var/log/crmsh
     install -d -m 1775 -g postgres /var/log/postgresql
 fi
 
-unwanted=(apt-daily.timer apt-daily-upgrade.timer getty.target openipmi.service ipmievd.service e2scrub_reap.service)
+unwanted=(apt-daily.timer apt-daily-upgrade.timer getty.target openipmi.service ipmievd.service e2scrub_reap.service
+    {exim4,saslauthd,cron}.service exim4-base.timer)
 if [ "${LAB_CLUSTER:-yes}" = yes ]; then
     unwanted+=(corosync-qnetd.service)
 else

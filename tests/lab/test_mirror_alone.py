@@ -46,7 +46,9 @@ class Alone(MirrorTest):
         """The other catches up without a split brain."""
         for node, text in ((self.primary, "was serving"), (self.standby, "last contact")):
             self.boot_alone(node)
-            self.systole(node, UNBLOCK, text)
+            output = self.systole(node, UNBLOCK, text)
+            if node is self.primary:
+                self.compare("mirror.md#unblock", output)
             self.clients.wait_for_commits()
             node.peer.start()
             self.assert_whole()

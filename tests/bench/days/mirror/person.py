@@ -7,8 +7,8 @@ from tests.lab.mirror_machines import Machine
 from tests.lab.mirror_site import SECONDS, Site
 
 # A word in capitals after a command is a placeholder, for which the person has no value.
-COMMAND = re.compile(r"(systole (?:fence confirm|cluster unblock|cleanup|mirror (?!status)[a-z][a-z-]*)"
-                     r"(?: (?:db|second|node\d|--)[\w@-]*)*)( [A-Z]{2,})?")
+COMMAND = re.compile(r"(systole (?:fence confirm|cluster unblock|cluster start|cleanup|restart|mirror (?!status)[a-z][a-z-]*)"
+                     r"(?: (?:db|second|mail|front|fence|node\d|--)[\w@-]*)*)( [A-Z]{2,})?")
 
 
 def named_commands(text: str) -> list[str]:
@@ -27,7 +27,7 @@ class Person:
 
     def read_status(self, node: Machine) -> tuple[str | None, str]:
         """The health and the problems."""
-        status = node.status()
+        status = self.site.status_on(node)
         problems = "".join(f"\n{problem['message']}" for problem in status.get("problems", []))
         self.notes.append((time.monotonic(), f"the status on {node.name} is {status.get('health', 'not available')}{problems}"))
         return status.get("health"), problems

@@ -74,10 +74,10 @@ class Trial:
         while not condition() and self.person.help(reason):
             becomes_true(condition, REPAIR_SECONDS)
 
-    def count_lost(self) -> int | None:
+    def count_lost(self, seconds: float = 30) -> int | None:
         """A commit that was missing once stays lost, even if a later choice of the other copy brings it back."""
         try:
-            self.lost.update(*(each.lost() for each in self.clients))
+            self.lost.update(*(each.lost(seconds) for each in self.clients))
         except labs.LabError:
             return len(self.lost) or None
         return len(self.lost)
@@ -136,14 +136,18 @@ class Trial:
             if day.recovering != day.victims:
                 ending = ended = time.monotonic()
         self.wait_for_copies()
-        return outcome.Observations(
-            day=(began, time.monotonic()), fault_ended=ended, readings=readings, changes=self.changes,
-            commits={each.mirror.name: [each.times(node.name) for node in site.nodes] for each in self.clients},
-            lost_commits=self.count_lost(), promotions=self.promotions() - promotions,
+        return self.observations(
+            (began, ended), readings, promotions=self.promotions() - promotions, both_off=both_off, status=status,
             apart=(in_effect, ending) if day.row.fault in SPLITS else None,
-            served_by=site.roles()[0].name if self.is_served() else None, both_off=both_off, status=status,
-            needs_person=self.person.summary(), notes=self.person.notes, findings=self.findings,
-            restarts=sum(each.restarts() for each in self.clients))
+            served_by=site.roles()[0].name if self.is_served() else None)
+
+    def observations(self, fault: health.Period, readings: list[health.Reading], **more) -> outcome.Observations:
+        """What was seen from the start of the fault until now."""
+        return outcome.Observations(
+            day=(fault[0], time.monotonic()), fault_ended=fault[1], readings=readings, changes=self.changes,
+            commits={each.mirror.name: [each.times(node.name) for node in self.site.nodes] for each in self.clients},
+            lost_commits=self.count_lost(), needs_person=self.person.summary(), notes=self.person.notes, findings=self.findings,
+            restarts=sum(each.restarts() for each in self.clients), **more)
 
 
 def observe(site: Site, day: Day) -> outcome.Observations:

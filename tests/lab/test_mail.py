@@ -1,0 +1,49 @@
+"""The three commands of the README and doc/admin/recipes/mail.md, with a witness as the only fencing."""
+
+from tests.cluster.recipe import ADDRESS
+from tests.harness import examples
+from tests.lab import service_machines
+from tests.lab.service_machines import SECONDS, MailClient
+
+NAMES = {"10.99.0.1": "192.0.2.11", "10.99.0.2": "192.0.2.12", "10.99.0.11": "192.0.2.30", ADDRESS: "192.0.2.100"}
+
+
+class Machines(service_machines.Machines):
+    """The server becomes the witness."""
+
+    kind = "lab-year"
+
+
+class Mail(service_machines.ServiceTest):
+    """A client judges whether its mails survive."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.lab = cls.enterClassContext(Machines())
+        cls.lab.boot()
+
+    def show(self, example, node, seconds=0):
+        """Runs an example on a node."""
+        examples.follow(example, lambda command: self.lab.shell(node, command, check=not seconds).stdout, names=NAMES,
+                        seconds=seconds, varies=[r"\d+ %"])
+
+    def test_a_pulled_plug_loses_no_mail(self):
+        """The recipe's last command is the README's, so its repetition changes nothing."""
+        first, second = self.lab.nodes
+        self.lab.follow("mail.md", slice(2))
+        self.show("README.md#mirrored-service", first)
+        self.wait_healthy()
+        self.show("README.md#result", first, 10)
+        self.lab.follow("mail.md", slice(2, None))
+        self.exits(0, "systole check --ignore single-link", "0 errors, 0 warnings")
+        client = MailClient(self.lab, ADDRESS, 0.5)
+        self.addCleanup(client.stop)
+        client.wait_for_commits()
+        first.run("sync", timeout=SECONDS)
+        first.kill()
+        client.wait_for_commits()
+        self.assertEqual(client.lost(), set())
+        self.show("recipes/mail.md#failover", second, 30)
+        first.start()
+        self.wait_healthy()
+        self.assertEqual(client.lost(), set())

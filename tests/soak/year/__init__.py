@@ -1,0 +1,1 @@
+"""One cluster on real kernels that lives through many faults and administrative tasks."""

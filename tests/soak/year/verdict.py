@@ -1,0 +1,97 @@
+"""Judges one event. Nothing here touches a machine."""
+
+import dataclasses
+import itertools
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from tests.bench.days.mirror import outcome
+from tests.bench.days.rows import NODES, Day
+from tests.bench.days.server import State
+from tests.soak.year.events import Event
+from tests.soak.year.tasks import TASKS
+
+# The kind of failure in `systole what-if` that a row is. A pulled plug also kills the node's fence device, if it has one.
+PREDICTED = {"power-off": "node", "hang": "node", "reboot": "node", "pulled-plug": "fence-device", "standby-plug": "fence-device",
+             "split": "partition", "serving-cable": "partition", "idle-cable": "partition", "witness-lost": "witness",
+             "read-only": "resource"}
+DATABASE_FAULTS = ("primary-stalls", "primary-errors", "both-errors", "read-only", "fs-errors", "full")
+# No service may stop for these, apart from the database for its own faults, and no machine may go down.
+MILD_FAULTS = (*DATABASE_FAULTS[1:], "standby-stalls", "both-stall", "slow-disk", "witness-lost", "guard-killed")
+# The row itself takes more nodes down than its victims.
+WIDER_FAULTS = ("one-returns", "stale-returns", "witness-lost-reboot")
+# A command can keep the single processor of a node busy for several seconds.
+PAUSE_SECONDS = 15
+
+
+@dataclasses.dataclass(frozen=True)
+class Record:
+    """What happened to the services, beside the observations of a mirror's day."""
+
+    before: Mapping[str, Sequence[str]]  # the holders of each service's address
+    after: Mapping[str, Sequence[str]]
+    starts: Mapping[str, int]  # of each service's unit
+    sessions: Sequence[tuple[str, float, float]] = ()  # the database's server, and the times of its first and last commit
+    is_promised: bool = False
+    has_survived: bool = True  # all clients were served again without a person
+    problems: Sequence[str] = ()  # of the status at the end
+
+
+def is_promised(day: Day, prediction: Mapping[str, Any], services: Iterable[str]) -> bool:
+    """Whether the JSON of `systole what-if` says that these services survive the day."""
+    kind = PREDICTED.get(day.name.removeprefix("mirror-"))
+    kind = "node" if kind == "fence-device" and day.has_witness else kind
+    failures = [each for each in prediction["failures"] if each["kind"] == kind
+                and (kind not in ("node", "fence-device") or each["nodes"] == list(day.victims))]
+    return bool(failures) and not any(change["resource"] in services and change["effect"] in ("stops", "blocked")
+                                      for each in failures for end in each["outcomes"] for change in end["service_changes"])
+
+
+def two_servers(sessions: Iterable[tuple[str, float, float]], since: float) -> bool:
+    """Whether a server process has committed after the first commit of its successor. Clients note a commit a moment late."""
+    terms: dict[str, tuple[float, float]] = {}
+    for server, first, last in sessions:
+        known = terms.get(server, (first, last))
+        terms[server] = min(first, known[0]), max(last, known[1])
+    return any(earlier[1] > max(later[0] + 1, since) for earlier, later in itertools.pairwise(sorted(terms.values())))
+
+
+def needless_harm(event: Event, seen: outcome.Observations, record: Record) -> list[str]:
+    """The machines and services that have stopped although the event did not concern them."""
+    row = event.day.name.removeprefix("mirror-") if event.day else None
+    stops = TASKS[event.task].stops if event.task else "nothing"
+    fenced = {change.node for change in seen.changes if change.is_fencing or change.is_reset}
+    down = {change.node for change in seen.changes if change.after is not State.RUNNING}
+    hit = set(NODES if row in WIDER_FAULTS else event.day.victims if row and row not in MILD_FAULTS else ()) & set(NODES)
+    found = [f"{node} was fenced or reset without cause" for node in sorted(fenced - hit)]
+    if len(fenced) == 2 and row not in WIDER_FAULTS:
+        found.append("both nodes were fenced or reset")
+    # A fault of both nodes, such as a split, must leave the winner's services alone.
+    excused = down | (hit if len(hit) == 1 else set()) | (set(NODES) - {event.node} if stops == "other node" else set())
+    for service, holders in record.before.items():
+        if (excused & set(holders) or (service == event.service and stops == "service")
+                or (service == "db" and row in DATABASE_FAULTS)):
+            continue
+        if record.starts.get(service) or record.after[service] != holders:
+            found.append(f"{service} was restarted or moved without cause")
+        # After a fault, writes may have to wait for the other copy.
+        elif row in (None, "witness-lost") or (row in MILD_FAULTS and service != "db"):
+            found += [f"{service} did not answer for {end - begin:.0f} s without cause" for begin, end
+                      in outcome.gaps(itertools.chain(*seen.commits[service]), seen.day) if end - begin > PAUSE_SECONDS]
+    return found
+
+
+def findings(event: Event, seen: outcome.Observations, record: Record) -> list[str]:
+    """The promises that were broken."""
+    mirrors = dataclasses.replace(seen, commits={name: seen.commits[name] for name in record.starts})
+    falsely_healthy = outcome.judge(seen).falsely_healthy
+    checks = {
+        "a mirror cannot be read": seen.lost_commits is None,
+        f"{seen.lost_commits} completed writes or mails are lost": seen.lost_commits,
+        "two nodes have written": outcome.two_writers(mirrors) or two_servers(record.sessions, seen.day[0]),
+        "the cluster was healthy, and did not survive a failure as predicted": record.is_promised and not record.has_survived,
+        f"the status was healthy for {falsely_healthy:.0f} s of an outage": falsely_healthy > outcome.MOST_FALSELY_HEALTHY_SECONDS,
+        f"the named commands did not repair: {'; '.join(record.problems)}": record.problems,
+        f"not every address has one holder: {record.after}": any(len(nodes) != 1 for nodes in record.after.values()),
+    }
+    return [*seen.findings, *(text for text, has_failed in checks.items() if has_failed), *needless_harm(event, seen, record)]
