@@ -34,6 +34,8 @@ class LongRunner(unittest.TestCase):
         shutil.copy(ROOT / "dev", self.root)
         stages = shutil.copytree(ROOT / "tests/long", self.root / "tests/long") / "stages.sh"
         stages.write_text(stages.read_text().partition("\nlong_")[0] + STAGES)
+        (self.root / ".gitignore").write_text("build\ncount\nfixed\n")
+        subprocess.run(["git", "init", "--quiet", self.root], check=True)
 
     def results(self, status, *words):
         """The last word of each row of the summary."""
@@ -47,6 +49,15 @@ class LongRunner(unittest.TestCase):
         self.assertEqual(self.results(1, "--summary"), ["passed", "failed", "failed"])
         self.assertEqual(self.results(0, "--resume"), ["passed"] * 3)
         self.assertEqual((self.root / "count").read_text(), "ran\n")
+
+    def test_a_pass_counts_only_for_the_same_product(self):
+        self.results(0, "a-good")
+        (self.root / "tests/new_test.py").touch()
+        self.assertEqual(self.results(0, "--summary", "a-good")[0], "passed")
+        (self.root / "daemon.cc").touch()
+        self.assertEqual(self.results(1, "--summary", "a-good")[0], "product")
+        self.assertEqual(self.results(0, "--resume", "a-good")[0], "passed")
+        self.assertEqual((self.root / "count").read_text(), "ran\n" * 2)
 
     def test_a_stage_runs_alone(self):
         self.assertEqual(self.results(0, "a-good"), ["passed", "run", "run"])

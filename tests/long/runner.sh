@@ -10,7 +10,8 @@ unexpected_skips() {
 }
 
 run_stage() {
-    local name=$1 log=$long_results/$1.log began=$SECONDS result=passed commit skips
+    local name=$1 log=$long_results/$1.log began=$SECONDS result=passed commit product skips
+    product=$(product_checksum)
     commit=$(git describe --always --dirty --exclude='*' 2>/dev/null || echo unknown)
     say "stage $name, see $log"
     # This stays if the run is interrupted.
@@ -24,17 +25,19 @@ run_stage() {
         result=failed
         printf 'These tests were skipped unexpectedly:\n%s\n' "$skips" | tee -a "$log"
     fi
-    echo "$commit $((SECONDS - began)) $result" >"$long_results/$name.result"
+    echo "$commit $((SECONDS - began)) $result $product" >"$long_results/$name.result"
 }
 
-has_passed() { grep -qs ' passed$' "$long_results/$1.result"; }
+# A pass counts only for the product that the stage has tested.
+has_passed() { grep -qsF " passed $(product_checksum)" "$long_results/$1.result"; }
 
 print_summary() {
     local name commit seconds result
     printf '%-16s %-15s %8s  %s\n' stage commit time result
     for name; do
         commit=- seconds=0 result='not run'
-        [ ! -f "$long_results/$name.result" ] || read -r commit seconds result <"$long_results/$name.result"
+        [ ! -f "$long_results/$name.result" ] || read -r commit seconds result _ <"$long_results/$name.result"
+        [ "$result" != passed ] || has_passed "$name" || result='passed with another product'
         printf '%-16s %-15s %5d:%02d  %s\n' "$name" "$commit" $((seconds / 60)) $((seconds % 60)) "$result"
     done
 }

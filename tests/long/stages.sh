@@ -17,6 +17,9 @@ run_inside() {
 failed_tests=''
 go_on() { "$@" || failed_tests+=$'\n'"    $*"; }
 
+# Each commit has seeds of its own. A repetition on the same commit meets the same failures, so it cannot pass by luck.
+first_seed() { echo "${SYSTOLE_FIRST_SEED:-$((16#$(git rev-parse HEAD | cut -c 1-7)))}"; }
+
 prepare_clusters() {
     verb_deps "${test_packages[@]}" debootstrap
     stage cluster_group_probe lib_cluster_corosync_test
@@ -63,10 +66,11 @@ long_unit() { # the unit tests with GCC; then the slow ones and those with the l
     run_ctest debug -L long --no-tests=ignore
 }
 
-long_simulation() { # 6,000 simulated clusters, with every quorum mode
+long_simulation() { # 7,300 new simulated clusters, with every quorum mode
     install_packages "${build_packages[@]}"
     build release systole-sim
-    local mode simulate=build/release/bin/systole-sim
+    local mode simulate
+    simulate="go_on build/release/bin/systole-sim --first $(first_seed)"
     $simulate --seeds 1000
     for mode in 2:two-node 2:two-node-no-wait 2:device 3:weighted 3:lowered-votes 4:tie-breaker 4:last-man-standing; do
         say "${mode%:*} nodes with quorum mode ${mode#*:}"
@@ -83,11 +87,15 @@ long_simulation() { # 6,000 simulated clusters, with every quorum mode
     $simulate --seeds 1000 --remotes 2
 }
 
-long_scheduler() { # the properties of 100,000 plans, and all takeovers
+long_scheduler() { # the properties of 100,000 new plans, and all takeovers
     install_packages "${build_packages[@]}"
     build release policy_properties policy_takeovers
-    go_on build/release/bin/policy_properties --clusters 100000
+    go_on build/release/bin/policy_properties --first "$(first_seed)" --clusters 100000
     build/release/bin/policy_takeovers
+}
+
+long_fuzz() { # each fuzzer for half a minute
+    verb_fuzz 30
 }
 
 long_models() { # the models of the interlock and of the mirror, with Spin
@@ -112,11 +120,10 @@ long_upgrade() { # rolling upgrades from all earlier releases
     verb_upgrade
 }
 
-long_generated() { # imports beside keepalived on generated set-ups, and the audits of the exerciser
+long_generated() { # imports beside keepalived on new generated set-ups
     prepare_clusters
     python3 -m unittest tests.generated.keepalived.test_excuses
-    go_on python3 -m tests.generated.run keepalived --stage build/stage --first 240821307 --seeds 30
-    python3 -m tests.soak.run --stage build/stage --self-test
+    python3 -m tests.generated.run keepalived --stage build/stage --first "$(first_seed)" --seeds 30
 }
 
 long_packages_12() { # the packages on Debian 12
@@ -166,6 +173,23 @@ long_witness() { # faults of a web server and of a mirror whose only fence devic
     local days=(./dev bench days --packages build/package --device witness)
     go_on "${days[@]}" hang pulled-plug serving-cable one-returns witness no-fork starved-30 --runs 2 --jobs 4
     "${days[@]}" mirror-pulled-plug mirror-split mirror-witness
+}
+
+long_soak() { # the audits of the exerciser, and 50 of its steps on two nodes and on five
+    go_on ./dev soak --self-test
+    ./dev soak --seed "$(first_seed)" --steps 50
+}
+
+long_leaks() { # 100,000 operations in two hours
+    ./dev soak leaks
+}
+
+long_year_ipmi() { # 50 faults and tasks on one cluster with IPMI
+    verb_soak year --device ipmi --seed "$(first_seed)"
+}
+
+long_year_witness() { # the same with a witness
+    verb_soak year --device witness --seed "$(first_seed)"
 }
 
 long_rpm() { # the RPMs, with rpmlint
