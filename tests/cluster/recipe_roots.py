@@ -21,6 +21,14 @@ echo "* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_hosts
 ROOTS = {"criu": ("criu nfs-common", ":"),
          "sites": ("resource-agents booth-pacemaker bind9 bind9-dnsutils nginx curl openssh-server", SSH_KEYS)}
 FENCE_AGENT = labs.SOURCE / "fencing/agents/fence_netns"
+# The staged programs need the host's version of this library, which Debian 13 does not have.
+HOST_LIBRARIES = sorted(pathlib.Path("/usr/lib").glob("*/libyaml-cpp.so.*"))
+
+
+def add_host_libraries(root):
+    """Copies HOST_LIBRARIES into a root."""
+    for library in HOST_LIBRARIES:
+        shutil.copy(library, root.file(str(library)))
 
 
 def main(name):
@@ -36,7 +44,9 @@ def main(name):
 
     work = roots.work_folder(pathlib.Path(os.environ.get("LAB_ROOTS", labs.SOURCE / "build/roots")).resolve(), "13")
     inputs = [f"{COMMON} {packages} {script}".encode(), FENCE_AGENT.read_bytes()]
-    print(*roots.made(work, name, [roots.make_base(work, "13")], inputs, fill), sep="\n")
+    system = roots.made(work, name, [roots.make_base(work, "13")], inputs, fill)
+    libraries = [library.read_bytes() for library in HOST_LIBRARIES]
+    print(*roots.made(work, f"{name}-libraries", system, libraries, add_host_libraries), sep="\n")
 
 
 def layers(name):
