@@ -8,6 +8,7 @@ SUBSTITUTIONS list everything that differs from the page.
 import os
 import re
 
+from tests.harness import examples
 from tests.harness import lab as labs
 from tests.harness.cluster import FORM_SECONDS, SETTLE_SECONDS, ClusterTest
 
@@ -61,7 +62,7 @@ class BareNode(labs.Node):
         labs.wait_until(lambda: self.run("test -e /run/power/socket", check=False).returncode == 0, FORM_SECONDS,
                         f"{self.name} has booted")
         self.run(f"ip addr add 10.98.0.{self.number}/24 dev eth0")  # the page's second network
-        self.run("mkdir /var/log/crmsh && mount -t tmpfs tmpfs /var/cache")  # crmsh writes there
+        self.run("mkdir -p /var/log/crmsh && mount -t tmpfs tmpfs /var/cache")  # crmsh writes there
 
     def run_script(self, script):
         """Runs shell commands and returns their output; the first one that fails raises LabError."""
@@ -118,6 +119,7 @@ class ByHand(ClusterTest):
         node1, node2 = self.lab.nodes
         self.follow_page()
         self.assertEqual(self.where("web-server"), ["node2"])
+        examples.follow("by-hand.md#status", node1.run_script)
         self.assertIn("nginx", self.lab.http_get(SERVICE_ADDRESS, timeout=5))
 
         node2.kill()

@@ -5,13 +5,14 @@ import urllib.request
 
 from tests.cluster.node_dashboard import NodeDashboard
 from tests.cluster.test_fence_test import validate
-from tests.harness import history
+from tests.harness import examples, history
 from tests.harness.operated import OperatedTest
 
 ON_NODE2 = '<rsc_location id="prefer" rsc="service" node="node2" score="100"/>'
 ACLS = ('<acls><acl_role id="reader"><acl_permission id="read-cib" kind="read" xpath="/cib"/></acl_role>'
         '<acl_target id="nobody"><role id="reader"/></acl_target></acls>')
 RELEASE = "systole claims release service node2"
+IN_MANUAL = {"service": "db", "renamed": "orders"}
 
 
 class Claims(OperatedTest):
@@ -68,6 +69,7 @@ class Claims(OperatedTest):
         self.assertIn('kind="interlock_refusal",node="node2",resource="renamed"} 1', self.metrics())
         self.assertIn("interlock", [each["kind"] for each in history.entries(self.one, "incidents")])
         validate(self.dashboard.get("/api/v1/status"), "status-1.schema.json")
+        examples.follow("guarantees.md#refusal", lambda command: self.one.run(command, check=False).stdout, names=IN_MANUAL)
 
         self.assert_fails(RELEASE, "--yes")
         self.assert_fails("systole claims release service node1 --yes", "there is no claim")
@@ -81,7 +83,7 @@ class Claims(OperatedTest):
         self.assertEqual([(each["resource"], each["deleted"], each["node_down"]) for each in report["claims"]],
                          [("service", True, True)])
 
-        self.one.run(f"{RELEASE} --yes")
+        examples.follow("guarantees.md#release", lambda command: self.one.run(command).stdout, names=IN_MANUAL)
         self.wait_where("renamed", ["node1"])
         self.assert_reported("claim-released", "release")
         self.until(lambda: not self.refusals(), "the problem ends")

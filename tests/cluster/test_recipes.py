@@ -1,10 +1,12 @@
 """The recipes of the manual that need no kernel of their own. tests/lab has the others."""
 
 import os
+import shutil
 import unittest
 
 from tests.cluster import recipe
 from tests.cluster.test_by_hand import CRMSH, BareLab, BareNode
+from tests.harness import examples
 from tests.harness import lab as labs
 from tests.harness.cluster import SETTLE_SECONDS, ClusterTest
 
@@ -68,6 +70,8 @@ class Haproxy(RecipeTest):
         self.assert_clean()
 
         active, standby = self.roles("address")
+        examples.follow("recipes/haproxy.md#services", lambda command: active.run(command).stdout,
+                        names={"10.99.0": "192.0.2"}, varies=[r"node\d(?= 192)"])
         active.run("kill -KILL $(cat /run/haproxy.pid)")
         recipe.wait_for_answers(self.lab, ["web1", "web2"], SETTLE_SECONDS)
         self.settle()
@@ -101,7 +105,7 @@ class QuorumDevice(RecipeTest):
         super().setUp()
 
     def test_the_arbiter_decides_a_split(self):
-        """Both nodes reach the arbiter. node1 gets its vote and takes over, and stops the service when the arbiter dies too."""
+        """Both nodes reach the arbiter. The serving node wins. Later its peer takes over, and stops when the arbiter dies too."""
         node1, node2 = self.lab.nodes
         *preparation, service = recipe.blocks("quorum-device.md")
         for block in preparation:
@@ -109,16 +113,31 @@ class QuorumDevice(RecipeTest):
         for node in self.lab.nodes:
             node.wait_for_output("3", "corosync-quorumtool -s | awk '/^Total votes/ { print $3 }'", seconds=SETTLE_SECONDS)
         self.wait_for_coordinator()
+        examples.follow("recipes/quorum-device.md#votes", lambda command: node1.run(command).stdout)
         self.run_block(*service)
         self.settle()
         self.assert_clean()
         node1.run("crm_resource -r address --move --node node2 && crm_resource --wait && crm_resource -r address --clear")
         self.wait_where("address", ["node2"])
 
+        labs.wait_until(lambda: [node.succeeds("test -e /run/crm/should-survive") for node in self.lab.nodes] == [False, True],
+                        SETTLE_SECONDS, "the heuristic passes only on node2")
         for node in self.lab.nodes:
             labs.run("bridge", "-n", self.lab.switch, "link", "set", "dev", f"p{node.number}", "isolated", "on")
+        labs.wait_until(lambda: node1.unshare_pid is None, SETTLE_SECONDS, "node1 is fenced")
+        self.settle()
+        self.assertIn(recipe.ADDRESS, node2.run("ip address").stdout)
+
+        labs.run("bridge", "-n", self.lab.switch, "link", "set", "dev", "p2", "isolated", "off")
+        node1.boot()
+        # At a boot, the lab writes its own corosync.conf.
+        shutil.copy(node2.directory / "etc-corosync/corosync.conf", node1.directory / "etc-corosync")
+        self.run_block("node1", "systemctl start corosync corosync-qdevice pacemaker")
+        self.wait_for_coordinator()
+        self.settle()
+        node2.kill()
         self.wait_where("address", ["node1"])
-        self.assertIsNone(node2.unshare_pid, "node2 is fenced")
+        self.assertTrue(self.fence_events("node2", node1))
         self.assertIn(recipe.ADDRESS, node1.run("ip address").stdout)
 
         self.arbiter.run("kill $(cat /run/corosync-qnetd/corosync-qnetd.pid)")

@@ -5,6 +5,7 @@ import threading
 import unittest
 
 from tests.cluster import geo_lab, recipe, recipe_roots
+from tests.harness import examples
 from tests.harness import lab as labs
 from tests.harness.cluster import ClusterTest
 
@@ -137,6 +138,7 @@ class TwoSites(recipe.RecipeMixin, unittest.TestCase):
         self.assertEqual(self.witness.sites, [])
         self.run_block(*grant)
         self.assert_served_by(site_a)
+        examples.follow("recipes/two-sites.md#ticket", lambda command: site_a.nodes[0].run(command).stdout)
         for site in self.sites:
             cluster_at(site).assert_clean()
         self.run_block(*revoke)

@@ -4,6 +4,7 @@ import os
 import unittest
 
 from tests.cluster.watched import primitive
+from tests.harness import examples
 from tests.harness import lab as labs
 from tests.harness.cluster import SETTLE_SECONDS, ClusterTest, configuration, dummy
 
@@ -67,6 +68,7 @@ class EitherDaemonMixin:
 
     def test_it_runs_services_and_is_shown_as_remote(self):
         self.assertEqual(self.node_kind("remote1"), "remote")
+        examples.follow("remote-nodes.md#status", lambda command: self.running()[0].run(command, check=False).stdout)
         self.running()[0].run("crm_standby", "--node", "remote1", "--update", "on")
         labs.wait_until(lambda: self.where("web") not in (None, [], ["remote1"]), SETTLE_SECONDS, "the service left the node in standby")
 

@@ -80,6 +80,8 @@ def commands(example: str, names: Mapping[str, str] | None = None) -> list[str]:
 def stable_lines(text: str, varies: Sequence[str]) -> list[str]:
     """The lines that are not empty, with single spaces, and with a placeholder for each variable part."""
     text = "\n".join(" ".join(line.split()) for line in text.splitlines() if line.strip())
+    # The table of nodes marks whichever node was elected.
+    text = re.sub(r"(?<=\d) DC$", "", text, flags=re.M)
     for kind, pattern in (*(("varies", each) for each in varies), *VARIABLE.items()):
         text = re.sub(pattern, f"<{kind}>", text)
     return text.splitlines()

@@ -3,7 +3,7 @@
 import os
 import unittest
 
-from tests.harness import cluster, machines
+from tests.harness import cluster, examples, machines
 from tests.harness import lab as labs
 from tests.lab import image
 from tests.lab.machine_test import SECONDS, primitive
@@ -125,3 +125,10 @@ class Traffic(unittest.TestCase):
         self.assertIn("the node that has the virtual address", done.stdout)
         self.add_address("192.0.2.103")
         self.assertIn("active connections: 0", self.node.run("systole", "lvs", "drain", "192.0.2.11", "--wait").stdout)
+
+    def test_the_example_of_the_manual(self):
+        self.add_address("192.0.2.104")
+        self.configure("www-director", service="192.0.2.104:80", check_address="192.0.2.11", real_servers="192.0.2.21 192.0.2.22")
+        self.wait_for("2", "sh", "-c", "systole lvs list | grep -c ' up$'")
+        examples.follow("lvs.md#drain", lambda command: self.node.run(command, timeout=SECONDS).stdout,
+                        names={"192.0.2.104": "192.0.2.102"})

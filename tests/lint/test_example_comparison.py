@@ -30,7 +30,8 @@ class Matching(unittest.TestCase):
         for shown, real in (("03:12:04 lost", "2027-01-02 17:00:59.123 lost"), ("down 2.6 s.", "down 1 min 3 s."),
                             ("version 0.4.0.", "version 0.12.3."), ("a   b\n\nc", "a b\nc\n"), ("a\n  b", "a b"),
                             ("Plan f12cef049908:", "Plan 94b1bf08bca3:"), ("(DC node1, quorum)", "(DC node2, quorum)"),
-                            ("a\n...\nd", "a\nb\nc\nd"), ("...\na\n...", "a"), ("a ... d", "a b c d"), ("", "\n")):
+                            ("a\n...\nd", "a\nb\nc\nd"), ("...\na\n...", "a"), ("a ... d", "a b c d"), ("", "\n"),
+                            ("a online 3 DC\nb online 1", "a online 3\nb online 1 DC")):
             self.assertTrue(examples.matches(shown, real), (shown, real))
 
     def test_all_other_differences_count(self) -> None:

@@ -1,7 +1,7 @@
 """Compose projects as services, with Debian's Docker."""
 
 from tests.harness import root as roots
-from tests.package import engines, rack, scenarios
+from tests.package import engines, rack, reader, scenarios
 from tests.package.cluster_commands import FORCED, expect_exit, findings
 from tests.package.engines import ADD, DISK, MOUNT, expect_on, write
 
@@ -77,6 +77,7 @@ def objections(site: rack.Rack) -> None:
     expect_exit(first, f"{ADD} app --compose {FILE}", 3, "systole sync /srv/app/.env")
     first.run("systole sync /srv/app/.env --yes")
     expect_exit(first, f"{ADD} db --compose /srv/db/compose.yml", 3, "volume rows", "/srv/db/logs", "lacks /etc/absent")
+    reader.type_example(first, "containers.md#objection", status=3)
     expect_exit(first, f"{ADD} bad --compose /srv/bad/compose.yml", 3, "failed")
     expect_exit(first, f"{ADD} none --compose /srv/none.yml", 3, "/srv/none.yml")
     expect_on(site, SERVER, 1)
@@ -103,6 +104,15 @@ def take_over(site: rack.Rack) -> None:
     assert "engine-autostart:app-compose" in findings(first)
     expect_exit(first, command, 0, "Turning off the autostart")
     scenarios.expect(engines.processes(first, SERVER), server, "the process after the repair")
+
+
+def reported_failure(site: rack.Rack) -> None:
+    """The status names a container that has ended."""
+    first = site.nodes[0]
+    first.run(f"docker kill {container('web')}")
+    reader.await_example(first, "containers.md#failure")
+    engines.settle(first)
+    first.run(f"systole cleanup {FORCED}")
 
 
 def failures(site: rack.Rack) -> None:
@@ -161,5 +171,5 @@ def set_up(site: rack.Rack) -> None:
 def run_projects(lab: scenarios.Lab) -> None:
     """Each part begins where the one before has ended."""
     with rack.new_rack(lab, 2, PACKAGES + (" docker-cli" if lab.debian != "12" else ""), prepare) as site:
-        for part in (set_up, without_engine, objections, take_over, failures, housekeeping, power, on_mount):
+        for part in (set_up, without_engine, objections, take_over, reported_failure, failures, housekeeping, power, on_mount):
             part(site)

@@ -1,44 +1,16 @@
 """Follows doc/admin/first-cluster.md word for word on a terminal, with IPMI devices. Then it splits that cluster many times."""
 
-import os
-import pty
 import random
 import re
-import select
 import time
 
 from tests.harness import lab as labs
 from tests.harness import systemd_machine as machines
 from tests.package import cluster_commands, founding, ipmi, rack, scenarios
+from tests.package.reader import await_example, type_example
 
 PAGE = labs.SOURCE / "doc/admin/first-cluster.md"
 PARTITIONS = 20
-# What the reader types when the output ends with such a question.
-ANSWERS = {r"password[^\n]*: $": ipmi.PASSWORD, r"\[y/N\] $": "y"}
-SILENCE_SECONDS = 300
-
-
-def type_command(machine: machines.Machine, command: str) -> int:
-    """Runs a command on a terminal, answers its questions, and returns its exit status."""
-    print(f"$ {command}", flush=True)
-    words = machine.command(command)
-    pid, terminal = pty.fork()
-    if pid == 0:
-        os.execvp(words[0], words)
-    unanswered = ""
-    with open(terminal, "r+b", buffering=0) as screen:
-        while select.select([screen], [], [], SILENCE_SECONDS)[0]:
-            try:
-                text = screen.read(65536).decode(errors="replace").replace("\r", "")
-            except OSError:  # The command has ended.
-                break
-            print(text, end="", flush=True)
-            unanswered += text
-            for question, answer in ANSWERS.items():
-                if re.search(question, unanswered):
-                    screen.write(f"{answer}\n".encode())
-                    unanswered = ""
-    return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
 
 
 def serving_nodes(site: rack.Rack) -> list[machines.Machine]:
@@ -102,20 +74,23 @@ def split_repeatedly(site: rack.Rack) -> None:
 def follow_page(lab: scenarios.Lab, with_splits: bool = True) -> None:
     """The packages of the first block are installed before the machines boot, because the rack has no mirror."""
     blocks = re.findall(r"^```sh\n# On (.*?)\n(.*?)^```$", PAGE.read_text(), re.M | re.S)
-    scenarios.expect([place for place, _ in blocks], ["both nodes", "node1", "node1"], "the blocks of the page")
+    scenarios.expect([place for place, _ in blocks], ["both nodes"], "the blocks of the page")
     packages = re.fullmatch(r"apt install \./systole\*\.deb (.*)\n", blocks[0][1])
     assert packages, blocks[0][1]
     with rack.new_rack(lab, 2, f"{packages[1]} openipmi") as site:
         ipmi.start_devices(site)
-        for _, script in blocks[1:]:
-            began = time.monotonic()
-            for command in script.splitlines():
-                # The warning about the single link has the exit status 1.
-                scenarios.expect(type_command(site.nodes[0], command), int(command == "systole check"), command)
-            print(f"This block took {time.monotonic() - began:.1f} s.", flush=True)
+        first = site.nodes[0]
+        began = time.monotonic()
+        for example in ("first-cluster.md#create", "first-cluster.md#fence", "first-cluster.md#service"):
+            type_example(first, example)
+        print(f"The three commands took {time.monotonic() - began:.1f} s.", flush=True)
+        await_example(first, "first-cluster.md#status")
+        type_example(first, "first-cluster.md#move")
+        type_example(first, "first-cluster.md#check", status=1)
         scenarios.expect(cluster_commands.findings(site.nodes[1]), {"single-link:", "fence-shares-power:"},
                          "the findings in the new cluster")
         cut_power(site)
+        await_example(first, "first-cluster.md#history")
         if with_splits:
             split_repeatedly(site)
 

@@ -4,7 +4,7 @@ import uuid
 
 from tests.harness import root as roots
 from tests.harness import systemd_machine as machines
-from tests.package import engines, founding, rack, scenarios
+from tests.package import engines, founding, rack, reader, scenarios
 from tests.package.cluster_commands import FENCE, FORCED, expect_exit, findings
 from tests.package.engines import ADD, DISK, MOUNT, expect_on, write
 
@@ -109,7 +109,7 @@ def take_over(site: rack.Rack) -> None:
     await_counts(site, "mail", 2, 1)
     expect_exit(first, "virsh list --autostart --name", 0, "mail")
     expect_exit(second, "virsh domstate mail", 1)
-    expect_exit(first, f"{ADD} mail --vm mail", 0)
+    reader.type_example(first, "virtual-machines.md#add", names={"mail": "wiki"})
     expect_exit(second, f"{ADD} mail --vm mail --output-as=json", 0, '"unchanged"')
     await_counts(site, "mail", 3, 2)
     scenarios.expect(first.output("virsh list --all --autostart --name"), "other", "the guests with autostart")
@@ -119,9 +119,11 @@ def take_over(site: rack.Rack) -> None:
 def migrate(site: rack.Rack) -> None:
     """The guest does not boot again when it moves, even if the nodes' names do not resolve."""
     site.nodes[1].run("sed -i /node1/d /etc/hosts && : >/etc/resolv.conf")
-    for number in (2, 1):
-        expect_exit(site.nodes[0], f"systole move mail node{number} {FORCED}", 0)
-        expect_on(site, qemu("mail"), number)
+    site.nodes[0].run(f"systole move mail node1 {FORCED}")
+    reader.type_example(site.nodes[0], "virtual-machines.md#move", names={"mail": "wiki"})
+    expect_on(site, qemu("mail"), 2)
+    expect_exit(site.nodes[0], f"systole move mail node1 {FORCED}", 0)
+    expect_on(site, qemu("mail"), 1)
     scenarios.expect(counts(site, "mail"), (3, 2), "the boots and shutdowns")
 
 

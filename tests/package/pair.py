@@ -4,6 +4,7 @@ is restarted and no node is fenced."""
 import shutil
 
 from tests.clients import installed
+from tests.harness import examples
 from tests.harness import root as roots
 from tests.package import founding, live, scenarios
 
@@ -23,8 +24,6 @@ pcs resource create state ocf:pacemaker:Stateful promotable
 """
 STATUS = (r"Online: \[ node1 node2 \]", "first.*Started node1", "second.*Started node2",
           r"\* Promoted|Promoted node", r"Unpromoted")
-CHECK = "dpkg-deb -x /packages/systole-cli-utils_*.deb new && dpkg-deb -x /packages/systole-common_*.deb new && " \
-        "new/usr/sbin/systole check --switch"
 
 
 def services(pair):
@@ -87,7 +86,7 @@ def switch_pair(lab):
         pair[0].run("set -e" + CONFIGURE)
         expect_settled(pair, "Pacemaker")
         print(f"pair: {pair[0].output('pacemakerd --version').splitlines()[0]}, CIB {versions(pair[0])}", flush=True)
-        pair[0].run(CHECK)
+        examples.follow("switching.md#check", lambda command: pair[0].output(f"cd /packages; {command}"))
         switch(pair, "/packages/systole*.deb", "Systole")
         move_first(pair)
         expect_settled(pair, "Systole")

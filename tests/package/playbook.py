@@ -3,6 +3,7 @@
 import json
 import re
 
+from tests.harness import examples
 from tests.harness import lab as labs
 from tests.package import ipmi, rack, scenarios
 from tests.package.cluster_commands import FORCED, expect_exit
@@ -15,11 +16,11 @@ def run_playbook(site: rack.Rack) -> None:
     """Only the first run and an edit change something."""
     first, hub = site.nodes[0], site.hub
     blocks = dict(re.findall(r"^```\w+\n# ([^\n]+)\n(.*?)^```", PAGE.read_text(), re.M | re.S))
-    command = "cd /root && " + blocks.pop("On the control machine")
+    command = "cd /root && " + examples.commands("ansible.md#run")[0]
     for name, text in {**blocks, "secrets.yaml": json.dumps({"ipmi_password": ipmi.PASSWORD})}.items():
         hub.root.file(f"/root/{name}").write_text(text)
     ipmi.start_devices(site)
-    expect_exit(hub, command, 0, "changed=5 ")
+    examples.compare("ansible.md#run", expect_exit(hub, command, 0, "changed=5 "))
     hub.run("curl --fail http://192.0.2.100/")
     expect_exit(hub, command, 0, "changed=0 ")
 

@@ -16,8 +16,8 @@ import traceback
 from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.package import (bad_days, cluster_commands, containers, fence_devices, fence_levels, first_cluster, first_year,
-                           foreign_cluster, founding, guests, habits, live, pair, playbook, reconfiguring, remote, scenarios,
-                           service_values, services, streaming, units, witness)
+                           foreign_cluster, founding, guests, habits, live, manual, pair, playbook, reconfiguring, remote,
+                           scenarios, service_values, services, streaming, units, witness)
 
 TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
          "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote, "days": bad_days.survive,
@@ -28,6 +28,7 @@ TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": 
          "tutorial": first_cluster.follow_page_only, **fence_devices.TESTS,
          "reconfigure": reconfiguring.reconfigure, "witness": witness.live_with_witness,
          "values": service_values.keep_services_as_values,
+         "manual": manual.with_ipmi, "manual-witness": manual.with_witness,
          "containers": containers.run_projects, "guests": guests.run_guests, "ansible": playbook.follow_page,
          "qdevice": cluster_commands.with_quorum_device, "sbd": cluster_commands.with_sbd_disk}
 

@@ -6,7 +6,7 @@ import shlex
 from tests.bench.days import site as sites
 from tests.cluster import recipe
 from tests.harness import systemd_machine as machines
-from tests.package import first_year, scenarios
+from tests.package import first_year, reader, scenarios
 from tests.package.cluster_commands import FORCED, expect_exit
 
 STAND_INS = """cd /
@@ -56,6 +56,7 @@ def switch_and_fail_over(lab: scenarios.Lab) -> None:
         follow_recipe(site, version)
         query(site, "CREATE TABLE numbers AS SELECT 1")
         wait_for_standby(site, "node2")
+        reader.await_example(first, "recipes/postgresql-paf.md#status")
         assert "error" not in expect_exit(first, "systole check --ignore single-link", 1).replace("0 errors", "")
         first.run("systole config show >/root/cluster.xml")
         query(site, "INSERT INTO numbers VALUES (2)")

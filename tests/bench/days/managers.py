@@ -52,7 +52,7 @@ PACEMAKER_FIRST_CIB = """<cib validate-with="pacemaker-3.9" admin_epoch="0" epoc
 
 def tutorial_command(beginning: str) -> str:
     """The first command of the tutorial that begins with these words."""
-    found = re.search(f"^{beginning} .*", first_cluster.PAGE.read_text(), re.M)
+    found = re.search(rf"(?<=^\$ ){beginning} .*", first_cluster.PAGE.read_text(), re.M)
     if not found:
         raise labs.LabError(f"{first_cluster.PAGE} has no command '{beginning}'")
     return found[0]
