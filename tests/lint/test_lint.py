@@ -178,7 +178,7 @@ class Scripts(FolderTest):
     def test_eslint_reads_modern_syntax_and_reports_an_unknown_name(self):
         clean = 'export const title = document.body?.title ?? "";\n'
         paths = [self.write("clean.js", clean), self.write("faulty.js", clean.replace("document", "documnet"))]
-        report, = scripts.check_eslint(self.root, paths)
+        report = scripts.check_eslint(self.root, paths)[0]
         self.assertRegex(report, r"faulty\.js:1:.*no-undef")
         self.assertNotIn("clean.js", report)
 
