@@ -262,6 +262,15 @@ def drill_of_fencing(site: sites.Site) -> None:
     sudo(second, "check --no-ssh", 1, "drill-failed")
 
 
+def move_after_drill(site: sites.Site) -> None:
+    """The drill's guards live for another second, and must leave the next command's constraint alone."""
+    for _ in site.nodes:
+        before = page(site)
+        wait_for(site.nodes[0], "status", "healthy")
+        site.nodes[0].run(f"systole drill --yes && systole move web {FORCED}")
+        assert page(site) not in ("", before), "the service has moved"
+
+
 def drills(lab: scenarios.Lab) -> None:
     """`systole drill`, judged by a client and by the power switch."""
     with tutorial(lab) as site:
@@ -269,5 +278,6 @@ def drills(lab: scenarios.Lab) -> None:
         sudo(site.nodes[0], "fence test", 0, "fence-node2-ipmilan")
         sudo(site.nodes[0], "fence remove fence-node2-ipmilan --yes", 3, "node2 could no longer be fenced")
         drill_of_services(site)
+        move_after_drill(site)
         drill_with_firewalls(site)
         drill_of_fencing(site)

@@ -31,6 +31,9 @@ bool keep_watch(const facts::Source& source, const GuardOrder& order, const Scen
                 bool is_orphan) {
   const Record& record = scene.record;
   if (record.time != order.drill) return is_orphan;
+  // A drill that has passed has left nothing behind, so a temporary constraint is another
+  // command's.
+  if (record.result == model::kDrillPassed) return true;
   if (!record.is_running() && !scene.has_temporary) return true;
   if (!scene.view.cluster.quorate) return false;
   Rehearsal rehearsal(source, order.timeout, record, [](const std::string&) {});
