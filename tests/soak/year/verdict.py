@@ -20,6 +20,8 @@ DATABASE_FAULTS = ("primary-stalls", "primary-errors", "both-errors", "read-only
 MILD_FAULTS = (*DATABASE_FAULTS[1:], "standby-stalls", "both-stall", "slow-disk", "witness-lost", "guard-killed")
 # The row itself takes more nodes down than its victims.
 WIDER_FAULTS = ("one-returns", "stale-returns", "witness-lost-reboot")
+# A stateless address has lost its network too, and rightly starts on the node whose port returns first.
+SWITCH_RESTARTS = ("switch-restart", "long-switch-restart")
 # A command can keep the single processor of a node busy for several seconds.
 PAUSE_SECONDS = 15
 
@@ -70,7 +72,7 @@ def needless_harm(event: Event, seen: outcome.Observations, record: Record) -> l
     excused = down | (hit if len(hit) == 1 else set()) | (set(NODES) - {event.node} if stops == "other node" else set())
     for service, holders in record.before.items():
         if (excused & set(holders) or (service == event.service and stops == "service")
-                or (service == "db" and row in DATABASE_FAULTS)):
+                or (service == "db" and row in DATABASE_FAULTS) or (service == "front" and row in SWITCH_RESTARTS)):
             continue
         if record.starts.get(service) or record.after[service] != holders:
             found.append(f"{service} was restarted or moved without cause")

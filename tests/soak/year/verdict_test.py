@@ -52,7 +52,9 @@ class Verdict(unittest.TestCase):
             self.assertEqual(judge(name, starts=both), "mail was restarted or moved without cause")
         self.assertEqual(judge("patch", starts=both), "db was restarted or moved without cause")
         self.assertEqual(judge("mirror-split", fenced("node2"), starts=both), "db was restarted or moved without cause")
-        self.assertIn("front was restarted or moved", judge("backup", after={**PLACES, "front": ["node1"]}))
+        moved = {**PLACES, "front": ["node1"]}
+        self.assertIn("front was restarted or moved", judge("mirror-split", after=moved))
+        self.assertEqual(judge("mirror-switch-restart", after=moved), "")
 
     def test_a_fencing_needs_a_cause(self):
         self.assertEqual(judge("mirror-idle-cable", fenced("node2")), "")
