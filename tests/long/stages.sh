@@ -66,31 +66,37 @@ long_unit() { # the unit tests with GCC; then the slow ones and those with the l
     run_ctest debug -L long --no-tests=ignore
 }
 
-long_simulation() { # 7,300 new simulated clusters, with every quorum mode
-    install_packages "${build_packages[@]}"
-    build release systole-sim
-    local mode simulate
-    simulate="go_on build/release/bin/systole-sim --first $(first_seed)"
-    $simulate --seeds 1000
-    for mode in 2:two-node 2:two-node-no-wait 2:device 3:weighted 3:lowered-votes 4:tie-breaker 4:last-man-standing; do
-        say "${mode%:*} nodes with quorum mode ${mode#*:}"
-        $simulate --seeds 500 --nodes "${mode%:*}" --quorum "${mode#*:}"
-    done
-    say "splits of two nodes and slow fence devices"
-    $simulate --seeds 500 --splits
-    $simulate --seeds 500 --devices
-    say "two nodes with a witness"
-    $simulate --seeds 300 --witness
-    say "one constant fault"
-    $simulate --seeds 500 --constant-fault
-    say "remote nodes"
-    $simulate --seeds 1000 --remotes 2
+# The first seeds are known to pass, so a failure there is a regression. A fifth as many new ones look for unknown bugs.
+simulate() {
+    go_on build/release/bin/systole-sim --seeds "$1" "${@:2}"
+    go_on build/release/bin/systole-sim --first "$(first_seed)" --seeds $(($1 / 5)) "${@:2}"
 }
 
-long_scheduler() { # the properties of 100,000 new plans, and all takeovers
+long_simulation() { # 7,300 known and 1,460 new simulated clusters, with every quorum mode
+    install_packages "${build_packages[@]}"
+    build release systole-sim
+    local mode
+    simulate 1000
+    for mode in 2:two-node 2:two-node-no-wait 2:device 3:weighted 3:lowered-votes 4:tie-breaker 4:last-man-standing; do
+        say "${mode%:*} nodes with quorum mode ${mode#*:}"
+        simulate 500 --nodes "${mode%:*}" --quorum "${mode#*:}"
+    done
+    say "splits of two nodes and slow fence devices"
+    simulate 500 --splits
+    simulate 500 --devices
+    say "two nodes with a witness"
+    simulate 300 --witness
+    say "one constant fault"
+    simulate 500 --constant-fault
+    say "remote nodes"
+    simulate 1000 --remotes 2
+}
+
+long_scheduler() { # the properties of 100,000 known and 5,000 new clusters, and all takeovers
     install_packages "${build_packages[@]}"
     build release policy_properties policy_takeovers
-    go_on build/release/bin/policy_properties --first "$(first_seed)" --clusters 100000
+    go_on build/release/bin/policy_properties --clusters 100000
+    go_on build/release/bin/policy_properties --first "$(first_seed)" --clusters 5000
     build/release/bin/policy_takeovers
 }
 
