@@ -72,6 +72,9 @@ class Storage(MirrorTest):
 
     def test_a_nearly_full_mirror_grows(self):
         """It needs both disks to be larger, and the other node can then serve."""
+        # The manual's table has the primary in its first row.
+        self.site.place(self.site.nodes[0])
+        self.primary, self.standby = self.site.nodes  # pylint: disable=attribute-defined-outside-init  # setUp() defines them.
         free = int(self.primary.run(f"df --output=avail -m {DB.directory}").stdout.split()[-1])
         self.primary.run(f"fallocate --length {free - 20}M {DB.directory}/filler")
         self.wait_for_problem(self.standby, "mirror_low_space")
