@@ -1,3 +1,5 @@
+#include <malloc.h>
+
 #include <csignal>
 #include <filesystem>
 
@@ -147,6 +149,9 @@ base::Result<Inputs> open_inputs(const cli::Call& call) {
 
 base::Result<int> run(cli::Call& call) {
   std::signal(SIGPIPE, SIG_IGN);
+  // Without a fixed value, glibc raises its thresholds after a large request. The arena of each
+  // thread then keeps that request's peak.
+  mallopt(M_MMAP_THRESHOLD, 128 << 10);
   auto inputs = open_inputs(call);
   if (!inputs) return inputs.error();
   const auto account = choose_account(call.value(kUser));
