@@ -1,12 +1,13 @@
 """Keeps two nodes with a witness and a dashboard busy, and fails if a daemon grows during the second half of the run.
 
-An operation is one run of a resource agent, which the agent counts itself. Each round moves all services, lets one fail, cleans it
-up, adds or removes another, changes an attribute with an alert, and reads the status, the history and the metrics.
+An operation is one run of a resource agent, which the agent counts itself. Each round moves all services, lets one fail,
+cleans it up, adds or removes another, changes an attribute with an alert, and reads the status, the history and the metrics.
 """
 
 import argparse
 import collections
 import pathlib
+import resource
 import signal
 import statistics
 import sys
@@ -24,7 +25,7 @@ from tests.soak.steps import MANAGER_DAEMONS
 SERVICES = [f"service{number}" for number in range(20)]
 DAEMONS = (*MANAGER_DAEMONS, "systole-guard")
 MEMORY_LIMIT = 0.02
-WINDOW = 15  # samples
+WINDOW = 60  # samples; the memory of a recorder swings by a quarter within minutes
 AGENT = """#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE.state
 echo "$1" >>/srv/operations
@@ -53,9 +54,20 @@ def level(samples):
     return observe.Usage(statistics.median_low(each.memory_kib for each in last), min(each.descriptors for each in last))
 
 
-def has_grown(before, after):
-    """Whether the change of a level is a leak."""
-    return after.descriptors > before.descriptors or after.memory_kib > before.memory_kib * (1 + MEMORY_LIMIT)
+def resident_kib(pid):
+    """All the memory that a process has in use, including its code."""
+    return int(observe.read(f"/proc/{pid}/statm").split()[1]) * resource.getpagesize() // 1024
+
+
+def compare(name, before, after, resident):
+    """Prints the change of a daemon's level, and returns whether it is within the limits.
+
+    Only anonymous memory counts as growth, because the kernel drops and reloads the pages of files at any time."""
+    growth = (after.memory_kib - before.memory_kib) / resident
+    is_level = after.descriptors <= before.descriptors and growth <= MEMORY_LIMIT
+    print(f"{name:28} {before.memory_kib:6} to {after.memory_kib:6} KiB anonymous, {growth:+.1%} of {resident} KiB resident, "
+          f"{before.descriptors} to {after.descriptors} descriptors{'' if is_level else '  FAILED'}")
+    return is_level
 
 
 class Workload:
@@ -143,12 +155,8 @@ def main():
             print(f"{(time.monotonic() - began) / 60:5.1f} min, {workload.operations().total():7} operations, KiB:",
                   *(usage.memory_kib for usage in tenths[-1].values()), flush=True)
         print(f"{workload.rounds} rounds:", ", ".join(f"{count} {name}" for name, count in workload.operations().most_common()))
-    middle, end = tenths[4], tenths[9]
-    for name, before in middle.items():
-        after = end[name]
-        print(f"{name:28} {before.memory_kib:6} to {after.memory_kib:6} KiB ({after.memory_kib / before.memory_kib - 1:+.1%}), "
-              f"{before.descriptors} to {after.descriptors} descriptors{'  FAILED' if has_grown(before, after) else ''}")
-    return int(any(has_grown(middle[name], end[name]) for name in middle))
+        verdicts = [compare(name, tenths[4][name], tenths[9][name], resident_kib(pid)) for name, pid in workload.pids.items()]
+    return 0 if all(verdicts) else 1
 
 
 if __name__ == "__main__":
