@@ -45,8 +45,8 @@ def write(host, path, pause):
                     if connection.append("INBOX", None, None, f"Subject: {number}\r\n\r\nBody: {number}\r\n".encode())[0] != "OK":
                         break
                     print(number, time.monotonic(), file=notes)
-                    time.sleep(pause)
-            time.sleep(pause)
+                    time.sleep(float(pause))
+            time.sleep(float(pause))
 
 
 def read(host):
@@ -59,7 +59,4 @@ def read(host):
 
 
 if __name__ == "__main__":
-    if sys.argv[2] == "write":
-        write(sys.argv[1], sys.argv[3], float(sys.argv[4]))
-    else:
-        read(sys.argv[1])
+    {"write": write, "read": read}[sys.argv[2]](sys.argv[1], *sys.argv[3:])

@@ -39,7 +39,8 @@ def parse_arguments() -> argparse.Namespace:
         parser.error("--first must be between 1 and the number of events")
     dice = random.Random(args.seed)
     try:
-        args.events = [events.named(name, args.device, dice) for name in args.names] or events.draw(args.seed, args.device, args.events)
+        named = [events.named(name, args.device, dice) for name in args.names]
+        args.events = named or events.draw(args.seed, args.device, args.events)
     except ValueError as error:
         parser.error(str(error))
     if not any(args.packages.glob("systole*.deb")):
@@ -70,6 +71,13 @@ def set_up(args: argparse.Namespace, stack: contextlib.ExitStack) -> Site:
     return site
 
 
+def summary(event: events.Event, seen: outcome.Observations, findings: list[str]) -> str:
+    """One line for the event, and one for each finding."""
+    person = f"; person: {seen.needs_person}" if seen.needs_person else ""
+    return "\n    ".join([f"{event}: {'FAILED' if findings else 'ok'}, {outcome.judge(seen).lost:.0f} s of outage{person}",
+                          *findings])
+
+
 def live(args: argparse.Namespace, stack: contextlib.ExitStack) -> bool:
     """Whether all events pass. The year goes on after a finding, unless data are lost or the cluster stays broken."""
     site = set_up(args, stack)
@@ -82,10 +90,9 @@ def live(args: argparse.Namespace, stack: contextlib.ExitStack) -> bool:
             print(f"{time.strftime('%T', time.gmtime())} {number:3} ", end="", flush=True)
             event, seen, record = trial.observe(site, drawn, clients)
             found = verdict.findings(event, seen, record)
-            line = (f"{event}: {'FAILED' if found else 'ok'}, {outcome.judge(seen).lost:.0f} s of outage"
-                    + (f"; person: {seen.needs_person}" if seen.needs_person else "") + "".join(f"\n    {each}" for each in found))
-            print(line, flush=True)
-            texts += [line, f"The addresses were on {record.before}, and are on {record.after}.", report.timeline(seen)]
+            texts += [summary(event, seen, found), f"The addresses were on {record.before}, and are on {record.after}.",
+                      report.timeline(seen)]
+            print(texts[0], flush=True)
         passed, predictions = passed + (not found), predictions + record.is_promised
         if record.problems or seen.lost_commits != 0:
             break

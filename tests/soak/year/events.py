@@ -43,7 +43,7 @@ def named(name: str, device: str, dice: random.Random) -> Event:
     """The event "ROW", "TASK" or "TASK+ROW". Raises ValueError for another name."""
     task, _, row = name.partition("+") if name.partition("+")[0] in TASKS else (None, "", name)
     if (row or not task) and row not in fault_names(device):
-        raise ValueError(f"unknown event '{name}'; the tasks are {', '.join(TASKS)}, and the rows {', '.join(fault_names(device))}")
+        raise ValueError(f"unknown event '{name}'; choose from {', '.join([*TASKS, *fault_names(device)])}")
     day = rows.draw(row, dice.randrange(1_000_000)) if row else None
     if day:
         # The administrator needs the nodes back to finish the task.

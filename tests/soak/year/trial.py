@@ -113,4 +113,5 @@ def observe(site: Site, event: Event, clients: Sequence[Clients]) -> tuple[Event
         seen = steps.run(stack.enter_context(health.polling(readers, lambda: not steps.is_served(), POLL_SECONDS)))
     return event, seen, verdict.Record(
         before, site.holders(), {name: count - starts[name] for name, count in site.starts().items()},
-        [session for side in clients[0].sides.values() for session in side.sessions()], is_promised, steps.has_survived, steps.problems)
+        [session for side in clients[0].sides.values() for session in side.sessions()],
+        is_promised, steps.has_survived, steps.problems)

@@ -70,9 +70,10 @@ def needless_harm(event: Event, seen: outcome.Observations, record: Record) -> l
         found.append("both nodes were fenced or reset")
     # A fault of both nodes, such as a split, must leave the winner's services alone.
     excused = down | (hit if len(hit) == 1 else set()) | (set(NODES) - {event.node} if stops == "other node" else set())
+    concerned = {"db" if row in DATABASE_FAULTS else "front" if row in SWITCH_RESTARTS else None,
+                 event.service if stops == "service" else None}
     for service, holders in record.before.items():
-        if (excused & set(holders) or (service == event.service and stops == "service")
-                or (service == "db" and row in DATABASE_FAULTS) or (service == "front" and row in SWITCH_RESTARTS)):
+        if excused & set(holders) or service in concerned:
             continue
         if record.starts.get(service) or record.after[service] != holders:
             found.append(f"{service} was restarted or moved without cause")
@@ -86,13 +87,13 @@ def needless_harm(event: Event, seen: outcome.Observations, record: Record) -> l
 def findings(event: Event, seen: outcome.Observations, record: Record) -> list[str]:
     """The promises that were broken."""
     mirrors = dataclasses.replace(seen, commits={name: seen.commits[name] for name in record.starts})
-    falsely_healthy = outcome.judge(seen).falsely_healthy
+    hidden = outcome.judge(seen).falsely_healthy
     checks = {
         "a mirror cannot be read": seen.lost_commits is None,
         f"{seen.lost_commits} completed writes or mails are lost": seen.lost_commits,
         "two nodes have written": outcome.two_writers(mirrors) or two_servers(record.sessions, seen.day[0]),
         "the cluster was healthy, and did not survive a failure as predicted": record.is_promised and not record.has_survived,
-        f"the status was healthy for {falsely_healthy:.0f} s of an outage": falsely_healthy > outcome.MOST_FALSELY_HEALTHY_SECONDS,
+        f"the status was healthy for {hidden:.0f} s of an outage": hidden > outcome.MOST_FALSELY_HEALTHY_SECONDS,
         f"the named commands did not repair: {'; '.join(record.problems)}": record.problems,
         f"not every address has one holder: {record.after}": any(len(nodes) != 1 for nodes in record.after.values()),
     }

@@ -23,7 +23,8 @@ def event(name, device="ipmi"):
 
 def judge(name, seen=None, **record):
     """The findings as one text."""
-    return "; ".join(verdict.findings(event(name), dataclasses.replace(SEEN, **seen or {}), dataclasses.replace(RECORD, **record)))
+    seen = dataclasses.replace(SEEN, **seen or {})
+    return "; ".join(verdict.findings(event(name), seen, dataclasses.replace(RECORD, **record)))
 
 
 def fenced(*nodes):
@@ -70,7 +71,8 @@ class Verdict(unittest.TestCase):
 
     def test_a_prediction_must_hold(self):
         def failure(kind, resource):
-            return {"kind": kind, "nodes": ["node1"], "outcomes": [{"service_changes": [{"resource": resource, "effect": "blocked"}]}]}
+            return {"kind": kind, "nodes": ["node1"],
+                    "outcomes": [{"service_changes": [{"resource": resource, "effect": "blocked"}]}]}
         prediction = {"failures": [failure("node", "broken"), failure("fence-device", "db")]}
         self.assertTrue(verdict.is_promised(event("mirror-hang").day, prediction, PLACES))
         self.assertFalse(verdict.is_promised(event("mirror-pulled-plug").day, prediction, PLACES))
