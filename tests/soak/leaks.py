@@ -9,7 +9,6 @@ import collections
 import pathlib
 import resource
 import signal
-import statistics
 import sys
 import time
 
@@ -51,7 +50,7 @@ def service(name):
 def level(samples):
     """What a daemon holds between requests, at the end of these samples."""
     last = samples[-WINDOW:]
-    return observe.Usage(statistics.median_low(each.memory_kib for each in last), min(each.descriptors for each in last))
+    return observe.Usage(min(each.memory_kib for each in last), min(each.descriptors for each in last))
 
 
 def resident_kib(pid):
