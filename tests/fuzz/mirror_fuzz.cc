@@ -17,14 +17,14 @@ void read_twice(Reader read, std::string_view text) {
 }  // namespace
 
 std::vector<std::string> systole::fuzz::seeds() {
-  return {
+  const std::string proc_drbd =
       " 0: cs:SyncSource ro:Primary/Secondary ds:UpToDate/Inconsistent C r-----\n"
       "    ns:1 nr:2 dw:3 dr:4 al:5 bm:0 lo:0 pe:1 ua:0 ap:0 ep:1 wo:f oos:4096\n"
-      "\t[==>.................] sync'ed: 15.0% (4096/8192)K\n",
-      "call helper name:db conn-name:peer volume:0 helper:split-brain",
-      to_text(mirror::PeerMessage{.token = "a", .lease_seconds = 9, .is_linked = true}),
-      to_text(mirror::VerifyRecord{.first_seen = 1, .verified = 2}),
-      to_text(model::MirrorReport())};
+      "\t[==>.................] sync'ed: 15.0% (4096/8192)K\n";
+  return {proc_drbd, "call helper name:db conn-name:peer volume:0 helper:split-brain",
+          to_text(mirror::PeerMessage{.token = "a", .lease_seconds = 9, .is_linked = true}),
+          to_text(mirror::VerifyRecord{.first_seen = 1, .verified = 2}),
+          to_text(model::MirrorReport())};
 }
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -10,13 +10,15 @@
 #include "tests/fuzz/fuzz_target.h"
 
 std::vector<std::string> systole::fuzz::seeds() {
+  const std::string answer =
+      R"({"header":{"revision":"3"},"succeeded":true,"responses":[{"response_range":)"
+      R"({"kvs":[{"value":"MQ==","mod_revision":"3"}]}}]})";
   return {"systole-witness-settings-1 id=r urls=http://192.0.2.30:2379",
           to_text(witness::Board()),
           to_text(witness::Promises()),
           to_text(witness::PeerMessage()),
           to_text(model::WitnessReport()),
-          R"({"header":{"revision":"3"},"succeeded":true,"responses":[{"response_range":)"
-          R"({"kvs":[{"value":"MQ==","mod_revision":"3"}]}}]})"};
+          answer};
 }
 
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
