@@ -7,7 +7,6 @@ cleans it up, adds or removes another, changes an attribute with an alert, and r
 import argparse
 import collections
 import pathlib
-import resource
 import signal
 import sys
 import time
@@ -24,7 +23,7 @@ from tests.soak.steps import MANAGER_DAEMONS
 SERVICES = [f"service{number}" for number in range(20)]
 DAEMONS = (*MANAGER_DAEMONS, "systole-guard")
 MEMORY_LIMIT = 0.02
-WINDOW = 60  # samples; the memory of a recorder swings by a quarter within minutes
+WINDOW = 60  # samples; a recorder fills the cache of SQLite and frees it again every few seconds
 AGENT = """#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE.state
 echo "$1" >>/srv/operations
@@ -53,18 +52,13 @@ def level(samples):
     return observe.Usage(min(each.memory_kib for each in last), min(each.descriptors for each in last))
 
 
-def resident_kib(pid):
-    """All the memory that a process has in use, including its code."""
-    return int(observe.read(f"/proc/{pid}/statm").split()[1]) * resource.getpagesize() // 1024
-
-
-def compare(name, before, after, resident):
+def compare(name, before, after):
     """Prints the change of a daemon's level, and returns whether it is within the limits.
 
     Only anonymous memory counts as growth, because the kernel drops and reloads the pages of files at any time."""
-    growth = (after.memory_kib - before.memory_kib) / resident
+    growth = after.memory_kib / before.memory_kib - 1
     is_level = after.descriptors <= before.descriptors and growth <= MEMORY_LIMIT
-    print(f"{name:28} {before.memory_kib:6} to {after.memory_kib:6} KiB anonymous, {growth:+.1%} of {resident} KiB resident, "
+    print(f"{name:28} {before.memory_kib:6} to {after.memory_kib:6} KiB anonymous ({growth:+.1%}), "
           f"{before.descriptors} to {after.descriptors} descriptors{'' if is_level else '  FAILED'}")
     return is_level
 
@@ -154,7 +148,7 @@ def main():
             print(f"{(time.monotonic() - began) / 60:5.1f} min, {workload.operations().total():7} operations, KiB:",
                   *(usage.memory_kib for usage in tenths[-1].values()), flush=True)
         print(f"{workload.rounds} rounds:", ", ".join(f"{count} {name}" for name, count in workload.operations().most_common()))
-        verdicts = [compare(name, tenths[4][name], tenths[9][name], resident_kib(pid)) for name, pid in workload.pids.items()]
+        verdicts = [compare(name, tenths[4][name], tenths[9][name]) for name in workload.pids]
     return 0 if all(verdicts) else 1
 
 
