@@ -17,7 +17,7 @@ import re
 import sys
 from pathlib import Path
 
-from tests.lint import changes, history, lint, scripts, tidy
+from tests.lint import changes, history, lint, scripts, tidy, tidy_batches
 
 ROOT = Path(__file__).resolve().parents[2]
 RELEASE_1 = "c2cad39"
@@ -79,7 +79,8 @@ def main() -> int:
             reports = SCRIPT_CHECKS[tool](ROOT, paths)
         else:
             changed = paths if arguments.all else changes.to_check(ROOT, paths, arguments.includers)
-            reports = tidy.check_clang_tidy(ROOT, without_included_headers(ROOT, changed), new)
+            reports = tidy.check_clang_tidy(ROOT, without_included_headers(ROOT, changed), new,
+                                            tidy_batches.check_in_batches if arguments.all else tidy.check_each)
         if tool == "pylint" and not arguments.paths:
             reports += errors_in_older_files(new)
         if reports:

@@ -4,10 +4,11 @@ import dataclasses
 import shutil
 import tempfile
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest import mock
 
-from tests.lint import changes, history, lint, new_code, scripts, tidy
+from tests.lint import changes, history, lint, new_code, scripts, tidy, tidy_batches
 
 
 class FolderTest(unittest.TestCase):
@@ -232,6 +233,17 @@ class ClangTidy(FolderTest):
         for text in ("unknown type;\n", '#include "missing.h"\n'):
             self.write("lib/a.h", text)
             self.assertTrue(self.check("lib/a.cc").findings)
+
+    def test_a_batch_reports_what_single_checks_report(self):
+        (self.root / tidy.BUILD_FOLDER).mkdir(parents=True)
+        # The first two do not compile together.
+        texts = [self.CLEAN, self.FAULTY, "int two() { return 2; }\n", "int divide() { int zero = 0; return 1 / zero; }\n"]
+        paths = [self.write(f"lib/b{number}.cc", "#include <cstddef>\n" + text) for number, text in enumerate(texts)]
+        checker, files = self.checker(*paths), [self.root / path for path in paths]
+        with ThreadPoolExecutor() as pool:
+            results = tidy_batches.check_in_batches(checker, files, pool)
+            self.assertEqual([bool(result.findings) for result in results], [False, True, False, True])
+            self.assertEqual(results, tidy.check_each(checker, files, pool))
 
     def test_a_clean_result_is_shared_between_checkouts(self):
         self.assertEqual(self.check("lib/a.cc"), tidy.Result([], cached=False))

@@ -9,6 +9,7 @@ import shlex
 import shutil
 import subprocess
 import time
+from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -61,6 +62,16 @@ class Result:
 
 
 @dataclasses.dataclass(frozen=True)
+class Job:
+    """A file that has no cached result."""
+
+    file: Path
+    command: list[str]
+    inputs: list[Path]
+    entry: Path
+
+
+@dataclasses.dataclass(frozen=True)
 class Checker:
     """Checks files of the checkout at `root`. Findings in its files are reported only if the file is in `new`."""
 
@@ -95,27 +106,39 @@ class Checker:
                 found.append(done.stdout[match.start():end].rstrip().replace(f"{self.root}/", ""))
         return found
 
-    def check(self, file: Path) -> Result:
-        """Checks one source or header, unless the cache has a clean result for the same inputs."""
+    def run(self, file: Path, command: list[str], inputs: Iterable[Path], label: str) -> list[str]:
+        """Runs clang-tidy, and returns its findings."""
+        headers = "|".join(re.escape(str(path.relative_to(self.root))) for path in inputs if path in self.new)
+        started = time.monotonic()
+        done = subprocess.run(["clang-tidy", "--quiet", f"--header-filter=/({headers})$", str(file), "--", *command[1:]],
+                              cwd=self.root, capture_output=True, text=True, errors="replace", check=False)
+        print(f"clang-tidy: {label} ({time.monotonic() - started:.0f} s)", flush=True)
+        return self.findings(done)
+
+    def prepare(self, file: Path) -> Job | Result:
+        """The work for one file, or its result if that is known without clang-tidy."""
         command = compile_command(self.database, file)
         listed = subprocess.run([*command, "-M", "-MT", "inputs", str(file)], capture_output=True, text=True, check=False)
         if listed.returncode != 0:
             return Result([f"{file}: cannot list the included files:\n{listed.stderr}"])
         inputs = [Path(word).resolve() for word in shlex.split(listed.stdout.replace("\\\n", " "))[1:]]
         entry = self.cache_entry(file, command, inputs)
-        if entry.exists():
-            return Result([], cached=True)
-        headers = "|".join(re.escape(str(path.relative_to(self.root))) for path in inputs if path in self.new)
-        started = time.monotonic()
-        done = subprocess.run(["clang-tidy", "--quiet", f"--header-filter=/({headers})$", str(file), "--", *command[1:]],
-                              cwd=self.root, capture_output=True, text=True, errors="replace", check=False)
-        print(f"clang-tidy: {file.relative_to(self.root)} ({time.monotonic() - started:.0f} s)", flush=True)
-        findings = self.findings(done)
+        return Result([], cached=True) if entry.exists() else Job(file, command, inputs, entry)
+
+    def finish(self, job: Job, findings: list[str]) -> Result:
+        """Caches a clean result."""
         # If an input was edited during the run, the result may not belong to this entry.
-        if not findings and entry == self.cache_entry(file, command, inputs):
+        if not findings and job.entry == self.cache_entry(job.file, job.command, job.inputs):
             self.cache.mkdir(parents=True, exist_ok=True)
-            entry.touch()
+            job.entry.touch()
         return Result(findings)
+
+    def check(self, file: Path) -> Result:
+        """Checks one source or header, unless the cache has a clean result for the same inputs."""
+        job = self.prepare(file)
+        if isinstance(job, Result):
+            return job
+        return self.finish(job, self.run(file, job.command, job.inputs, str(file.relative_to(self.root))))
 
 
 def tool_version() -> str:
@@ -124,7 +147,13 @@ def tool_version() -> str:
     return "\n".join(line for line in output.splitlines() if "version" in line)
 
 
-def check_clang_tidy(root: Path, paths: list[str], new: list[str]) -> list[str]:
+def check_each(checker: Checker, files: list[Path], pool: ThreadPoolExecutor) -> list[Result]:
+    """Runs clang-tidy once for each file."""
+    return list(pool.map(checker.check, files))
+
+
+def check_clang_tidy(root: Path, paths: list[str], new: list[str],
+                     check: Callable[[Checker, list[Path], ThreadPoolExecutor], list[Result]] = check_each) -> list[str]:
     """Checks the C++ files among `paths` and returns the findings in the `new` files.
 
     A header is checked as a file of its own, because the sources that include it may all be old."""
@@ -133,7 +162,7 @@ def check_clang_tidy(root: Path, paths: list[str], new: list[str]) -> list[str]:
         return []
     checker = Checker(root, configure(root), frozenset(root / path for path in new), default_cache(), tool_version())
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        results = list(pool.map(checker.check, files))
+        results = check(checker, files, pool)
     print(f"clang-tidy: {len(files)} files, {sum(result.cached for result in results)} cached in {checker.cache}")
     # Every file that includes a header repeats its findings.
     return list(dict.fromkeys(finding for result in results for finding in result.findings))
