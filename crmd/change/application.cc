@@ -257,8 +257,10 @@ void Application::follow(const Preview& preview, const Commit& done) {
                    settling.read_error.empty() ? "see systole status" : settling.read_error));
     return;
   }
+  ResourceIds edited;
+  for (const ObjectChange& change : preview.changes) edited.insert(change.id);
   const std::vector<std::string> differences =
-      find_differences(preview.prediction, *settling.final_state, settling.operations);
+      find_differences(preview.prediction, *settling.final_state, settling.operations, edited);
   if (differences.empty()) {
     verdict_ = Verdict::kSettled;
     say("The cluster has settled as predicted.");

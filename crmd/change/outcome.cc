@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 
-#include "crmd/change/own_actions.h"
 #include "crmd/change/placement.h"
 #include "lib/base/strings.h"
 #include "lib/text/masking.h"
@@ -59,14 +58,20 @@ ResourceIds retried_beside(const view::View& state, const view::Resource& broken
   return ids;
 }
 
+/// Whether the change touches the resource, or a group or clone around it.
+bool is_edited(const view::View& state, const view::Resource& resource, const ResourceIds& edited) {
+  return edited.contains(resource.configured_id) ||
+         (resource.parent && is_edited(state, state.resources[*resource.parent], edited));
+}
+
 /// What the cluster keeps trying whatever the change does, and what is down behind it. A step that
 /// only starts such a resource is one more attempt.
 std::set<std::string_view> retried_resources(const prediction::Prediction& prediction,
-                                             const view::View& actual) {
+                                             const view::View& actual, const ResourceIds& edited) {
   ResourceIds retried = retried_in(prediction);
   // A prediction expects a broken service to work on a node that has just booted or resumed.
   for (const view::Resource& resource : actual.resources) {
-    if (resource.is_retried &&
+    if (resource.is_retried && !is_edited(actual, resource, edited) &&
         std::ranges::count(prediction.before.fail_counts, resource.configured_id,
                            &view::FailCount::resource) > 0)
       retried.merge(retried_beside(actual, resource));
@@ -177,10 +182,11 @@ void OperationLog::read(xml::Element entry, std::string_view resource, std::stri
 
 std::vector<std::string> find_differences(const prediction::Prediction& prediction,
                                           const view::View& actual,
-                                          const std::vector<Operation>& operations) {
+                                          const std::vector<Operation>& operations,
+                                          const ResourceIds& edited) {
   std::set<std::string_view> planned;
   for (const prediction::Step& step : prediction.steps) planned.insert(step.configured_id);
-  const std::set<std::string_view> ignored = retried_resources(prediction, actual);
+  const std::set<std::string_view> ignored = retried_resources(prediction, actual, edited);
   // A fence device goes to the node with the fewest resources, and works from any.
   const ResourceIds devices = fence_devices_in(prediction.after);
   std::set<std::string_view> touched;

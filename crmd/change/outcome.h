@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "crmd/change/own_actions.h"
 #include "crmd/prediction/prediction.h"
 #include "lib/xml/element.h"
 
@@ -46,9 +47,11 @@ class OperationLog {
 };
 
 /// Sentences that say how the settled cluster `actual`, and the way there, differ from
-/// `prediction`. Empty if the prediction was true.
+/// `prediction`. Empty if the prediction was true. `edited` has the objects that the change
+/// touches.
 std::vector<std::string> find_differences(const prediction::Prediction& prediction,
                                           const policy::view::View& actual,
-                                          const std::vector<Operation>& operations);
+                                          const std::vector<Operation>& operations,
+                                          const ResourceIds& edited = {});
 
 }  // namespace systole::crmd::change

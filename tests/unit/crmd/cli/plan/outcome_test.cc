@@ -46,6 +46,10 @@ TEST(Outcome, AServiceThatWasAlreadyBrokenMayFailOnAResumedNode) {
   prediction.before.fail_counts.emplace_back().resource = "address";
   EXPECT_EQ(find_differences(prediction, actual, failed).size(), 0U);
 
+  // A change of the service itself is meant to repair it.
+  EXPECT_EQ(find_differences(prediction, actual, failed, {"address"}).size(), 2U);
+  EXPECT_EQ(find_differences(prediction, actual, failed, {"other"}).size(), 0U);
+
   start.interrupts = true;
   EXPECT_EQ(find_differences(prediction, actual, failed).size(), 2U);
 }
