@@ -197,7 +197,10 @@ class EitherDaemonMixin:
         labs.wait_until(lambda: any(node.run(running, check=False).returncode == 0 for node in self.lab.nodes), SETTLE_SECONDS,
                         "the service runs elsewhere")
         self.assertGreater(len(self.fence_events("remote1")), fenced)
+        # The machine can need longer to boot than the short timeout allows.
+        self.change("cibadmin", "--delete", "--xml-text", '<op id="remote1-start"/>')
         self.change("crm_resource", "--cleanup")
+        labs.wait_until(lambda: self.node_kind("remote1") == "remote", SETTLE_SECONDS, "the node is back")
 
     def test_its_own_tools_reach_the_cluster(self):
         self.assertEqual(self.far.run("crm_node", "--name").stdout.strip(), "remote1")
