@@ -115,7 +115,7 @@ long_mutants() { # planted bugs that the tests must find, and earlier fixes that
 }
 
 long_cluster() { # the cluster tests that the default run skips, except those of the next two stages
-    run_skipped_cluster_tests -v '^test_(recipes|rolling_upgrade|fence_test)'
+    run_skipped_cluster_tests -v '^test_(recipes|rolling_upgrade|fence_test|history\.BesideEarlierRelease)'
 }
 
 long_recipes() { # the recipes that need no kernel of their own
