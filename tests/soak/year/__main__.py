@@ -21,6 +21,8 @@ from tests.lab import image, mirror_ipmi
 from tests.soak.year import events, trial, verdict
 from tests.soak.year.site import KIND, Site
 
+FULL_YEAR = 50  # events
+
 
 def parse_arguments() -> argparse.Namespace:
     """Replaces the number of the events by their list."""
@@ -28,7 +30,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("names", nargs="*", metavar="EVENT", help="ROW, TASK or TASK+ROW, instead of the events of the seed")
     parser.add_argument("--device", choices=(IPMI, WITNESS), default=IPMI, help="the fencing (default: ipmi)")
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000), help="(default: random)")
-    parser.add_argument("--events", type=int, default=50, help="the last event (default: 50)")
+    parser.add_argument("--events", type=int, default=FULL_YEAR, help="the last event (default: %(default)s)")
     parser.add_argument("--first", type=int, default=1, help="the first event")
     parser.add_argument("--packages", type=pathlib.Path, default="build/package", help="where this project's .deb files are")
     parser.add_argument("--stage", type=pathlib.Path, help="an installed tree to lay over the packages, to try a fix")
@@ -99,6 +101,9 @@ def live(args: argparse.Namespace, stack: contextlib.ExitStack) -> bool:
     total = len(args.events) - args.first + 1
     print(f"{passed} of {total} events passed, with {len(clients[0].times())} commits, {len(clients[1].times())} mails"
           f" and {predictions} tested predictions.")
+    if total >= FULL_YEAR and not predictions:
+        print("FAILED: what-if has promised nothing")
+        return False
     return passed == total
 
 

@@ -21,6 +21,8 @@ from tests.soak.year.site import SERVICES, Site
 from tests.soak.year.tasks import TASKS, Administrator
 
 POLL_SECONDS = 10
+# After a task without a fault, all clients must be served within this time.
+TASK_SECONDS = 60
 # The status may show a problem that ends by itself within this time.
 SETTLING_SECONDS = 330
 # The person lets the cluster deal with these, although their messages can name a command.
@@ -89,6 +91,7 @@ class Trial(trial.Trial):
         if not self.day:
             self.work()
             ended = time.monotonic()
+            self.has_survived = becomes_true(self.is_served, TASK_SECONDS)
             self.wait_for_copies()
             return self.observations((began, ended), readings)
         with concurrent.futures.ThreadPoolExecutor() as threads:

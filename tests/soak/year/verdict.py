@@ -66,10 +66,13 @@ def needless_harm(event: Event, seen: outcome.Observations, record: Record) -> l
     down = {change.node for change in seen.changes if change.after is not State.RUNNING}
     hit = set(NODES if row in WIDER_FAULTS else event.day.victims if row and row not in MILD_FAULTS else ()) & set(NODES)
     found = [f"{node} was fenced or reset without cause" for node in sorted(fenced - hit)]
+    patched = set(NODES) - {event.node} if stops == "other node" else set()
+    if not row or row in MILD_FAULTS:
+        found += [f"{node} went down without cause" for node in NODES if node in down - fenced - patched]
     if len(fenced) == 2 and row not in WIDER_FAULTS:
         found.append("both nodes were fenced or reset")
     # A fault of both nodes, such as a split, must leave the winner's services alone.
-    excused = down | (hit if len(hit) == 1 else set()) | (set(NODES) - {event.node} if stops == "other node" else set())
+    excused = down | (hit if len(hit) == 1 else set()) | patched
     concerned = {"db" if row in DATABASE_FAULTS else "front" if row in SWITCH_RESTARTS else None,
                  event.service if stops == "service" else None}
     for service, holders in record.before.items():
@@ -93,6 +96,7 @@ def findings(event: Event, seen: outcome.Observations, record: Record) -> list[s
         f"{seen.lost_commits} completed writes or mails are lost": seen.lost_commits,
         "two nodes have written": outcome.two_writers(mirrors) or two_servers(record.sessions, seen.day[0]),
         "the cluster was healthy, and did not survive a failure as predicted": record.is_promised and not record.has_survived,
+        "a service did not return after the task": not event.day and not record.has_survived,
         f"the status was healthy for {hidden:.0f} s of an outage": hidden > outcome.MOST_FALSELY_HEALTHY_SECONDS,
         f"the named commands did not repair: {'; '.join(record.problems)}": record.problems,
         f"not every address has one holder: {record.after}": any(len(nodes) != 1 for nodes in record.after.values()),

@@ -47,6 +47,12 @@ class Verdict(unittest.TestCase):
         self.assertEqual(judge("mirror-hang", sessions=[("a", 0, 10), ("b", 30, 99)]), "")
         self.assertIn("two nodes", judge("mirror-hang", sessions=[("a", 0, 10), ("b", 30, 99), ("a", 40, 40)]))
 
+    def test_a_task_leaves_the_machines_and_services_running(self):
+        crash = {"changes": [Change(10, "node2", State.RUNNING, State.OFF, False)]}
+        self.assertEqual(judge("patch", crash), "")
+        self.assertEqual(judge("move", crash), "node2 went down without cause")
+        self.assertIn("did not return", judge("move", has_survived=False))
+
     def test_a_restart_needs_a_cause(self):
         both = {"db": 1, "mail": 1}
         for name in ("mirror-hang", "mirror-read-only", "restart"):
