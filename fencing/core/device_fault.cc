@@ -28,7 +28,7 @@ std::string faults_value(const std::vector<DeviceFault>& faults) {
 std::vector<DeviceFault> parse_faults_value(std::string_view value) {
   std::vector<DeviceFault> faults;
   for (const std::string_view item : base::split(value, "|")) {
-    const std::vector<std::string_view> words = base::split(item, " ");
+    const std::vector<std::string_view> words = base::split(item, " \t\n");
     if (words.size() < 4) continue;
     const auto* kind = std::ranges::find(kFaultKindNames, words[0]);
     if (kind == kFaultKindNames.end()) continue;

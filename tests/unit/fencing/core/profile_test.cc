@@ -52,6 +52,7 @@ TEST(DeviceFaults, SurviveTheAttribute_WithoutWhatCannotBeRead) {
   EXPECT_EQ(parse_faults_value("later a b c||wrong f|" + faults_value(faults)), faults);
   EXPECT_THAT(parse_faults_value(faults_value({{{}, "f", "n1", "a|wrong g n2 b"}})),
               testing::SizeIs(1));
+  EXPECT_THAT(parse_faults_value("wrong f \t reason"), testing::IsEmpty());
 }
 
 }  // namespace
