@@ -41,6 +41,17 @@ base::Result<void> require_same_id(machines::Machine& source, machines::Machine&
 
 }  // namespace
 
+base::Result<Mount> find_mount(machines::Machine& node, const std::string& device) {
+  const auto found = node.attempt({{"findmnt", "--noheadings", "--first-only", "--output",
+                                    "FSTYPE,TARGET", "--source", device}});
+  if (!found) return found.error();
+  const std::vector<std::string_view> words = base::split(found->out, " \n");
+  if (words.size() != 2) {
+    return {base::Errc::kBusy, "the mirror is not mounted; start its service first"};
+  }
+  return Mount{std::string(words[0]), std::string(words[1])};
+}
+
 base::Result<Directory> inspect_directory(machines::Machine& node, const std::string& path) {
   const auto found = node.list(path, machines::Depth::kItself);
   if (!found) return found.error();
@@ -63,9 +74,10 @@ base::Result<Directory> inspect_directory(machines::Machine& node, const std::st
 }
 
 base::Result<void> require_same_ids(machines::Machine& source, machines::Machine& peer,
-                                    const std::string& path) {
+                                    const std::string& path, int levels) {
   const auto owners = source.run(
-      {{"sh", "-c", R"(find "$0" -printf 'passwd %U %u\ngroup %G %g\n' | sort -u)", path},
+      {{"sh", "-c", R"(find "$0" -maxdepth "$1" -printf 'passwd %U %u\ngroup %G %g\n' | sort -u)",
+        path, base::cat(levels)},
        "",
        kWalkTimeout});
   if (!owners) return owners.error();

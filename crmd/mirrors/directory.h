@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <limits>
 #include <string>
 
 #include "crmd/machines/machine.h"
@@ -14,13 +15,22 @@ struct Directory {
   std::uint64_t bytes = 0;
 };
 
+struct Mount {
+  std::string type;
+  std::string directory;
+};
+
+/// Where the device of a mirror is mounted. Errors: kBusy if it is not.
+base::Result<Mount> find_mount(machines::Machine& node, const std::string& device);
+
 /// A missing directory is empty. Errors: kUnsafe if it is a link or a file, or contains a mount.
 base::Result<Directory> inspect_directory(machines::Machine& node, const std::string& path);
 
 /// kUnsafe unless each user and group that owns something in the directory on `source` has the
-/// same id on `peer`.
+/// same id on `peer`. It looks at most `levels` deep.
 base::Result<void> require_same_ids(machines::Machine& source, machines::Machine& peer,
-                                    const std::string& path);
+                                    const std::string& path,
+                                    int levels = std::numeric_limits<int>::max());
 
 /// kBusy if a process has a file in the directory open, because the copy would miss its writes.
 base::Result<void> require_unused(machines::Machine& node, const std::string& path);

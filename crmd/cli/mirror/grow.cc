@@ -5,6 +5,7 @@
 #include "crmd/cli/mirror/actions.h"
 #include "crmd/machines/retry.h"
 #include "crmd/mirrors/configured.h"
+#include "crmd/mirrors/directory.h"
 #include "crmd/mirrors/disk.h"
 #include "crmd/mirrors/ends.h"
 #include "crmd/mirrors/resource_file.h"
@@ -14,18 +15,13 @@ namespace systole::crmd::mirror_command {
 namespace {
 
 base::Result<machines::Job> file_system_job(machines::Machine& primary, const std::string& device) {
-  const auto found = primary.attempt({{"findmnt", "--noheadings", "--first-only", "--output",
-                                       "FSTYPE,TARGET", "--source", device}});
-  if (!found) return found.error();
-  const std::vector<std::string_view> words = base::split(found->out, " \n");
-  if (words.size() != 2) {
-    return {base::Errc::kBusy, "the mirror is not mounted; start its service first"};
-  }
+  const auto mount = mirrors::find_mount(primary, device);
+  if (!mount) return mount.error();
   constexpr std::chrono::hours kResizeTimeout{6};
-  if (words[0] == "ext4") return machines::Job{{"resize2fs", device}, "", kResizeTimeout};
-  if (words[0] == "xfs")
-    return machines::Job{{"xfs_growfs", std::string(words[1])}, "", kResizeTimeout};
-  return {base::Errc::kUnsupported, base::cat("cannot grow a file system of type ", words[0])};
+  if (mount->type == "ext4") return machines::Job{{"resize2fs", device}, "", kResizeTimeout};
+  if (mount->type == "xfs")
+    return machines::Job{{"xfs_growfs", mount->directory}, "", kResizeTimeout};
+  return {base::Errc::kUnsupported, base::cat("cannot grow a file system of type ", mount->type)};
 }
 
 /// Returns when the device has its new size. The peer's answer can come after drbdadm has ended.

@@ -7,6 +7,7 @@
 #include "crmd/machines/retry.h"
 #include "crmd/machines/running_cluster.h"
 #include "crmd/mirrors/configured.h"
+#include "crmd/mirrors/directory.h"
 #include "crmd/mirrors/disk.h"
 #include "crmd/mirrors/drbd.h"
 #include "crmd/mirrors/resource_file.h"
@@ -87,6 +88,15 @@ class Repair {
     auto blank = mirrors::require_blank(disk_);
     if (!blank || disk_.size >= model->size) return blank;
     return mirrors::require_room(disk_, size.value_or(model->size));
+  }
+
+  /// A new installation can give the service's user another id. Only the top of the tree is read,
+  /// because a walk through millions of files would slow the running service down.
+  base::Result<void> compare_owners() const {
+    constexpr int kLevels = 2;
+    const auto mount = mirrors::find_mount(*keeper_, mirrors::device_in(text_));
+    if (!mount) return {};
+    return mirrors::require_same_ids(*keeper_, target_, mount->directory, kLevels);
   }
 
   std::string replacement_text() const {
@@ -310,8 +320,15 @@ bool reports_split_brain(const Invocation& invocation) {
 base::Result<int> replace_copy(const Invocation& invocation) {
   auto repair = survey_repair(invocation);
   if (!repair) return repair.error();
-  return run_replace(invocation.application, *repair, clone_of(invocation),
-                     invocation.words.size() > 1 ? invocation.words[1] : "");
+  const auto owners = repair->compare_owners();
+  auto code = run_replace(invocation.application, *repair, clone_of(invocation),
+                          invocation.words.size() > 1 ? invocation.words[1] : "");
+  // The second copy protects the data anyway, so this is no reason to refuse it.
+  if (code && !owners && owners.error().code == base::Errc::kUnsafe) {
+    invocation.call.warn(base::cat("warning: a failover to ", repair->target(),
+                                   " may fail, because ", owners.error().message));
+  }
+  return code;
 }
 
 base::Result<int> discard_changes(const Invocation& invocation) {

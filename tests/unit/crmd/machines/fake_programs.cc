@@ -151,6 +151,7 @@ JobResult fake_sh(const Process& process) {
   if (mentions("rm \"$0\""))
     return fake_rm({process.world, process.host, {"rm", process.argv.at(3)}});
   if (mentions("umount")) return run_program({process.world, process.host, {"umount"}});
+  if (mentions("passwd %U")) return printed(process.host.recall("owners"));
   // These scripts look for obstacles, and find none.
   const Words queries = {"corosync -t", "command -v", "drbdadm dump", "find ", "cksum", "dpkg"};
   EXPECT_TRUE(std::ranges::any_of(queries, mentions)) << "unknown script: " << process.argv[2];
@@ -167,6 +168,7 @@ Programs all_programs() {
                   {"cat", fake_cat},
                   {"grep", fake_grep},
                   {"sh", fake_sh}};
+  all["getent"] = [](const Process& process) { return printed(process.host.recall("passwd")); };
   all["stat"] = [](const Process&) { return printed("@2"); };
   for (const char* name : {"test", "sync", "modprobe", "modinfo", "udevadm", "du", "df", "cmp",
                            "mirror", "dpkg-query"}) {

@@ -111,6 +111,20 @@ TEST_F(ServiceCommands, MirrorReplace) {
   expect_survives_faults(cat("mirror replace web node2 /dev/sdc", kConsent));
 }
 
+TEST_F(ServiceCommands, MirrorReplaceWarnsOfOtherUserIds) {
+  given(cat(kAddMirror, kConsent));
+  for (const char* key : {"role", "resource", "mirror size", "file system"})
+    host("node2").memory.erase(key);
+  host("node1").memory["owners"] = "passwd 105 cyrus\n";
+  host("node2").memory["passwd"] = "cyrus:x:150:8";
+  const std::string line = cat("mirror replace web node2 /dev/sdc", kConsent);
+  // The second run has nothing to copy, like the first on a reinstalled node that kept its disk.
+  for (int run = 0; run < 2; ++run)
+    EXPECT_TRUE(given(line).says("cyrus has the id 105 on node1, but the id 150 on node2"));
+  host("node2").memory["passwd"] = "cyrus:x:105:8";
+  EXPECT_FALSE(given(line).says("cyrus"));
+}
+
 TEST_F(ServiceCommands, MirrorDiscard) {
   given(cat(kAddMirror, kConsent));
   host("node2").memory["split"] = "yes";
