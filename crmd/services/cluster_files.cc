@@ -242,8 +242,10 @@ base::Result<void> write_files(machines::Machine& node, const StoredFiles& files
     return node.execute({{"systemctl", "daemon-reload"}});
   };
   return runner.run(
-      {{.description = base::cat("Writing ", files.size(), " files and folders on ", node.name(),
-                                 ". What they replace is kept in ", node.backup_folder(), "."),
+      {{.description =
+            base::cat("Writing ", files.size(),
+                      files.size() == 1 ? " file or folder on " : " files and folders on ",
+                      node.name(), ". What they replace is kept in ", node.backup_folder(), "."),
         .run = write}});
 }
 
