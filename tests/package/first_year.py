@@ -155,7 +155,7 @@ def lost_nodes(site: sites.Site) -> None:
     machines.wait_until(lambda: first.state is State.RUNNING, 120, "node1 has booted")
     wait_for(first.machine, "status", "systole cluster unblock")
     sudo(first.machine, "cluster unblock --confirm --yes")
-    machines.wait_until(lambda: page(site) == "node1", 120, "node1 serves alone")
+    machines.wait_until(lambda: page(site) == "node1", 120, lambda: f"node1 serves alone\n{evidence(site)}")
     site.set_ipmi_power(second, True)
     second.power_on()
     wait_for(first.machine, "status", "node2  online")
@@ -267,7 +267,7 @@ def move_after_drill(site: sites.Site) -> None:
     for _ in site.nodes:
         before = page(site)
         wait_for(site.nodes[0], "status", "healthy")
-        site.nodes[0].run(f"systole drill --yes && systole move web {FORCED}")
+        sudo(site.nodes[0], f"drill --yes && sudo systole move web {FORCED}")
         assert page(site) not in ("", before), "the service has moved"
 
 
