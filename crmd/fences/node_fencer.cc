@@ -3,17 +3,23 @@
 #include <algorithm>
 #include <thread>
 
+#include "crmd/facts/source.h"
+#include "crmd/machines/retry.h"
 #include "lib/base/duration.h"
 #include "lib/base/strings.h"
 #include "lib/client/fencer_connection.h"
 #include "lib/model/execution.h"
 #include "lib/text/masking.h"
+#include "policy/plan.h"
+#include "policy/status/node_named.h"
 
 namespace systole::crmd::fences {
 namespace {
 
 /// Just after a boot, the fencer answers before it has read its devices from the CIB.
 constexpr std::chrono::seconds kFencerReadsCib{3};
+constexpr std::chrono::seconds kConfirmationShows{3};
+constexpr int kConfirmations = 3;
 
 base::Result<xml::Document> call_fencer(const client::FencerCall& call,
                                         const xml::Document& input) {
@@ -38,6 +44,24 @@ base::Result<void> request_fencing(const client::FenceRequest& request, int opti
           base::cat(request.target, " was not fenced: ", reason)};
 }
 
+bool is_lost(const std::string& name) {
+  const auto cib = facts::Source().read_cib();
+  if (!cib) return false;
+  const policy::Plan plan = policy::plan(*cib->snapshot);
+  const auto id = policy::node_named(*plan.status, name);
+  if (!id) return false;
+  const policy::Node& node = plan.status->node(*id);
+  return node.unclean && !node.online && !node.pending;
+}
+
+/// Whether the node is still absent and unclean when a confirmation should have taken effect.
+bool stays_lost(const std::string& name) {
+  return !machines::retry(kConfirmationShows, [&]() -> base::Result<void> {
+    if (is_lost(name)) return {base::Errc::kBusy, "the node is unclean"};
+    return {};
+  });
+}
+
 }  // namespace
 
 base::Result<void> fence_now(const std::string& node, const std::string& action,
@@ -54,7 +78,11 @@ base::Result<void> fence_now(const std::string& node, const std::string& action,
 }
 
 base::Result<void> confirm_off(const std::string& node) {
-  return request_fencing({.target = node, .action = "off"}, client::fencer_wire::kManualAck);
+  // The fencer tells only a controller that is connected, which it is not just after their start.
+  for (int attempt = 1;; ++attempt) {
+    auto done = request_fencing({.target = node, .action = "off"}, client::fencer_wire::kManualAck);
+    if (!done || attempt == kConfirmations || !stays_lost(node)) return done;
+  }
 }
 
 bool was_confirmed_off(const std::string& node, std::chrono::seconds period) {

@@ -78,6 +78,18 @@ class OneOfTwo(WayOutTest):
             self.wait_where("service", ["node2"])
 
     @LONG
+    def test_a_confirmation_counts_just_after_the_fencer_has_started(self) -> None:
+        """The command often reaches the new fencer before the controller does."""
+        _, node2 = self.lab.nodes
+        self.form()
+        node2.run(BREAK_DEVICE)
+        for _ in range(4):
+            self.boot_alone(node2)
+            node2.run("kill", "-KILL", *node2.pids("pacemaker-fenced"))
+            node2.run("until systole fence confirm node1 --yes; do :; done")
+            self.await_status(node2, "node1 is offline")
+
+    @LONG
     def test_fencing_and_confirming_with_quorum(self) -> None:
         """A person fences the serving node. The second time the device is broken."""
         node1, node2 = self.lab.nodes
