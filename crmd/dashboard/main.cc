@@ -152,6 +152,8 @@ base::Result<int> run(cli::Call& call) {
   // Without a fixed value, glibc raises its thresholds after a large request. The arena of each
   // thread then keeps that request's peak.
   mallopt(M_MMAP_THRESHOLD, 128 << 10);
+  // Each scrape has new threads, which would scatter the kept events over more and more arenas.
+  mallopt(M_ARENA_MAX, 1);
   auto inputs = open_inputs(call);
   if (!inputs) return inputs.error();
   const auto account = choose_account(call.value(kUser));

@@ -44,6 +44,9 @@ void RecorderKeeper::start() {
   auto command = child_command(Child::kController, options_, false);
   if (!command) return restart_later(command.error().message);
   command->argv = {options_.folder + "/systole-recorder"};
+  // Records have every size, so glibc's cache of freed blocks would go on filling for hours, and
+  // keep the recorder from returning their pages.
+  command->environment.emplace_back("GLIBC_TUNABLES=glibc.malloc.tcache_count=0");
   pid_ = find_process(command->argv.front(), child_user(Child::kController));
   if (pid_) {
     auto watch = loop_.on_process_exit(*pid_, [this] { restart_later("it has ended"); });
