@@ -115,6 +115,7 @@ TEST_F(ServiceCommands, MirrorReplaceWarnsOfOtherUserIds) {
   given(cat(kAddMirror, kConsent));
   for (const char* key : {"role", "resource", "mirror size", "file system"})
     host("node2").memory.erase(key);
+  host("node1").memory["role"] = "Primary";
   host("node1").memory["owners"] = "passwd 105 cyrus\n";
   host("node2").memory["passwd"] = "cyrus:x:150:8";
   const std::string line = cat("mirror replace web node2 /dev/sdc", kConsent);
