@@ -9,11 +9,15 @@ import re
 import subprocess
 import sys
 
+from tests.harness import examples
 from tests.harness import lab as labs
 
 PAGES = labs.SOURCE / "doc/admin/recipes"
 ADDRESS = "10.99.0.100"
 BLOCK_SECONDS = 900
+NODE_ADDRESSES = {"10.99.0.1": "192.0.2.11", "10.99.0.2": "192.0.2.12"}
+# The counters in the output of `systole lvs list`.
+CONNECTIONS = r"\d+ \d+(?= up)"
 
 SUBSTITUTIONS = (
     (r"192\.0\.2\.1([12])\b", r"10.99.0.\1"),
@@ -61,6 +65,12 @@ def blocks(page, substitutions=()):
             script = re.sub(pattern, replacement, script)
         found.append((re.match(r"# On (.*)\n", script).group(1), script))
     return found
+
+
+def show(example, node, varies=(), names=None):
+    """Waits until a node prints what an example shows. Either node may have the service."""
+    examples.follow(example, lambda command: node.run(command, check=False).stdout,
+                    names={"10.99.0": "192.0.2", **(names or {})}, varies=[r"node\d", *varies], seconds=30)
 
 
 class RecipeMixin:

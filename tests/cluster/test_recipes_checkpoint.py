@@ -154,6 +154,7 @@ class Recipe(recipe.RecipeMixin, ClusterTest):
         source, target = self.roles("count")
         count.wait_for_progress(source)
         self.assert_clean()
+        recipe.show("recipes/checkpoint.md#services", source)
 
         self.run_block(*move)
         self.assertEqual(self.where("count"), [target.name])

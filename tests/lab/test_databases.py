@@ -4,6 +4,7 @@ import os
 import random
 import time
 
+from tests.cluster import recipe
 from tests.cluster.recipe import ADDRESS
 from tests.harness import lab as labs
 from tests.lab.service_machines import SECONDS, YES, ServiceTest, SqlClient
@@ -46,6 +47,7 @@ class Postgresql(ServiceTest):  # pylint: disable=too-many-public-methods  # The
         type(self).client = SqlClient(self.lab, ADDRESS)
         self.addClassCleanup(self.client.stop)
         self.assert_whole()
+        recipe.show("recipes/postgresql.md#services", self.lab.nodes[0])
 
     def test_1b_habits_on_the_standby_start_no_server(self):
         """A handler of a playbook, and the scripts of the package."""
@@ -210,6 +212,7 @@ class Mariadb(ServiceTest):
         self.lab.follow("mariadb.md", slice(2, None))
         active, standby = self.roles(ADDRESS)
         self.wait_healthy()
+        recipe.show("recipes/mariadb.md#services", active)
         self.sql(standby, "INSERT INTO numbers VALUES (2)")
         self.cut_power(active)
         self.wait(lambda: standby.run("systemctl is-active mariadb", check=False).returncode == 0, "the standby has taken over")

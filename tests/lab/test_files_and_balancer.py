@@ -91,6 +91,7 @@ class Upkeep(FilesTest):
         self.exits(0, ADD)
         self.wait_healthy()
         active, standby = self.roles(FILES)
+        recipe.show("recipes/nfs.md#services", active)
         active.run("chmod 777 /srv/files")
         self.lab.follow("nfs.md", slice(2, None), {"a client": lambda script: self.lab.shell(self.lab.servers[0], script)})
         self.start_writing()
@@ -191,6 +192,7 @@ class FilesAndBalancer(FilesTest):
             "each real server": lambda script: [server.run("sh", "-ec", script) for server in web]})
         self.lab.follow("nfs.md", slice(2, None), {"a client": lambda script: self.lab.shell(client, script)})
         recipe.wait_for_answers(self.lab, ["web1", "web2"], SECONDS, BALANCED)
+        recipe.show("recipes/lvs-directors.md#servers", self.roles(BALANCED)[0], [recipe.CONNECTIONS])
         self.exits(0, "systole check --ignore single-link")
         active, standby = self.roles(FILES)
         refusal = standby.run("systole sync /srv/files --delete --force --yes", check=False).stdout

@@ -1,5 +1,6 @@
 """The recipe that sets up DRBD by hand."""
 
+from tests.cluster import recipe
 from tests.lab.recipe_test import RecipeTest
 
 
@@ -12,6 +13,7 @@ class Drbd(RecipeTest):
         self.follow("README.md", "drbd.md")
         self.wait_active("data", node1)
         self.assert_clean()
+        recipe.show("recipes/drbd.md#services", node1)
         node1.run("echo first >/data/lines && sync")
         self.cut_power(node1)
         self.wait_active("data", node2)

@@ -14,6 +14,7 @@ class Streamlined(RecipeTest):
         recipe.wait_for_answers(self.lab, ["node1", "node2"], SECONDS)
         self.assert_clean()
         active, other = self.roles("address")
+        recipe.show("recipes/lvs-streamlined.md#servers", active, [recipe.CONNECTIONS], recipe.NODE_ADDRESSES)
         self.assertEqual(other.run("ipvsadm", "-Sn").stdout, "", "only one node balances")
 
         self.cut_power(active)

@@ -74,6 +74,7 @@ class QuorumDisk(RecipeTest):
             self.run_block(*block)
         self.wait_for_coordinator()
         self.run_block(*service)
+        recipe.show("recipes/quorum-disk.md#slots", self.lab.nodes[0])
         # To save time at later boots. No test lets a node rejoin while it is being fenced.
         self.run_block("both nodes", "echo SBD_DELAY_START=no >>/etc/default/sbd; sync")
         self.assert_clean()

@@ -60,6 +60,7 @@ class SharedDisk(RecipeTest):
         self.follow("shared-disk.md")
         both_keys = self.keys()
         self.assertEqual(len(both_keys), 2)
+        recipe.show("recipes/shared-disk.md#keys", node1, [r"0x[0-9a-f]+"])
         self.assert_clean()
         node1.run("crm_resource -r data --ban --node node1 && crm_resource --wait && crm_resource -r data --clear")
         self.wait_active("data", node2)

@@ -21,6 +21,7 @@ def problems(root: Path) -> list[str]:
     index = "".join(TASK_ROW.findall((root / "doc/README.md").read_text(encoding="utf-8")))
     tasks = set(re.findall(r"\(admin/([\w/-]+\.md)", index)) - WITHOUT_TASK
     found = [] if tasks else ["the index lists no tasks"]
+    tasks |= {f"recipes/{path.name}" for path in root.glob("doc/admin/recipes/*.md") if path.name != "README.md"}
     shown = set()
     for path in manual.pages(root):
         page, text = str(path).removeprefix("doc/admin/"), (root / path).read_text(encoding="utf-8")
