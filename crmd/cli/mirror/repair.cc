@@ -320,13 +320,15 @@ bool reports_split_brain(const Invocation& invocation) {
 base::Result<int> replace_copy(const Invocation& invocation) {
   auto repair = survey_repair(invocation);
   if (!repair) return repair.error();
-  const auto owners = repair->compare_owners();
   auto code = run_replace(invocation.application, *repair, clone_of(invocation),
                           invocation.words.size() > 1 ? invocation.words[1] : "");
-  // The second copy protects the data anyway, so this is no reason to refuse it.
-  if (code && !owners && owners.error().code == base::Errc::kUnsafe) {
-    invocation.call.warn(base::cat("warning: a failover to ", repair->target(),
-                                   " may fail, because ", owners.error().message));
+  if (!code || *code != 0) return code;
+  // The second copy comes first, and reading a mirror whose writes wait can block.
+  if (const auto owners = repair->compare_owners(); !owners) {
+    const bool differ = owners.error().code == base::Errc::kUnsafe;
+    invocation.call.warn(
+        base::cat("warning: a failover to ", repair->target(), " may fail, because ",
+                  differ ? "" : "the user ids could not be compared: ", owners.error().message));
   }
   return code;
 }
