@@ -19,7 +19,8 @@ base::Result<void> fence_now(const std::string& node, const std::string& action,
                              const policy::ClusterOptions& options, Delays delays);
 
 /// Records a person's statement that the node is off. If that is wrong, its services can run twice.
-/// It repeats the statement if the cluster has missed it.
+/// It repeats the statement twice at most, while the node stays unclean. Success means only that
+/// the fencer has taken it.
 base::Result<void> confirm_off(const std::string& node);
 
 /// Whether a person has made that statement within the last `period`. False if that is unknown.
