@@ -70,7 +70,8 @@ class Haproxy(RecipeTest):
         self.assert_clean()
 
         active, standby = self.roles("address")
-        recipe.show("recipes/haproxy.md#services", active)
+        examples.follow("recipes/haproxy.md#services", lambda command: active.run(command).stdout,
+                        names={"10.99.0": "192.0.2"}, varies=[r"node\d(?= 192)"])
         active.run("kill -KILL $(cat /run/haproxy.pid)")
         recipe.wait_for_answers(self.lab, ["web1", "web2"], SETTLE_SECONDS)
         self.settle()
