@@ -18,11 +18,12 @@ SLOW_TO_STOP = """
 </primitive>"""
 
 # sbd runs without a watchdog device (-W twice) and resets the node itself, which ends its namespace of processes. The
-# kernel's own trigger for resets would end this machine.
+# kernel's own trigger for resets would end this machine. sbd must not flush first: it would wait for the host's disks, and no
+# device would end that wait.
 MANAGER = """#!/bin/sh
 set -e
 if [ -e /proc/sysrq-trigger ]; then : >/srv/trigger; mount --bind /srv/trigger /proc/sysrq-trigger; fi
-export SBD_WATCHDOG_TIMEOUT=5 SBD_TIMEOUT_ACTION=flush,reboot
+export SBD_WATCHDOG_TIMEOUT=5 SBD_TIMEOUT_ACTION=noflush,reboot
 [ -e /run/sbd.pid ] || setsid /usr/sbin/sbd -W -W -R -P -n "$(hostname)" -p /run/sbd.pid watch </dev/null
 exec pacemakerd
 """
@@ -68,6 +69,12 @@ class Watchdog(ClusterTest):
             return "watchdog" in self.lab.node("node1").run("stonith_admin", "--list", "node2").stdout
         labs.wait_until(lambda: listed() == counts, 30, f"the watchdog {'counts' if counts else 'does not count'} for node2")
 
+    def assert_has_been_reset(self, node):
+        """The node can run nothing now. Its killed processes may take longer to disappear, if they wait for the host's disk."""
+        with self.assertRaises(labs.LabError, msg=f"{node.name} still runs commands"):
+            node.run("true")
+        labs.wait_until(lambda: not node.is_on(), 60, f"the processes of {node.name} are gone")
+
     def test_the_watchdog_does_not_count_while_sbd_is_disconnected(self):
         node = self.lab.node("node2")
         # While the supervisor is paused, nothing replaces the controller.
@@ -107,7 +114,7 @@ class Watchdog(ClusterTest):
     def test_services_of_a_node_that_is_cut_off_start_elsewhere_once_it_has_ended(self):
         self.lab.node("node2").link(False)
         self.wait_for_move("service", ["node1", "node3"], 90)
-        self.assertIsNone(self.lab.node("node2").unshare_pid, "sbd has reset it")
+        self.assert_has_been_reset(self.lab.node("node2"))
 
     def test_a_clean_shutdown_in_maintenance_mode_and_a_fatal_start_reset_nothing(self):
         node = self.lab.node("node2")
@@ -157,5 +164,5 @@ class Watchdog(ClusterTest):
 
     def test_a_live_node_resets_itself_when_it_is_to_be_fenced(self):
         self.lab.node("node1").run("stonith_admin", "--reboot", "node2", timeout=90)
-        self.assertIsNone(self.lab.node("node2").unshare_pid)
+        self.assert_has_been_reset(self.lab.node("node2"))
         self.wait_for_move("service", ["node1", "node3"], 90)
