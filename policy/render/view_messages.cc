@@ -83,6 +83,19 @@ std::string resource_message(const view::Resource& resource, ProblemKind kind) {
   }
 }
 
+/// The ban stays until it expires if the node that ran the command has died.
+std::string temporary_ban_advice(const view::View& view, const view::Problem& problem) {
+  const view::Resource* resource = &view.resources[problem.subject];
+  const bool is_stopped = problem.kind == ProblemKind::kResourceDown && resource->nodes.empty();
+  if (!is_stopped && problem.kind != ProblemKind::kNotPromoted) return {};
+  while (!resource->has_temporary_ban && resource->parent) {
+    resource = &view.resources[*resource->parent];
+  }
+  if (!resource->has_temporary_ban) return {};
+  return base::cat(" (a command has set a temporary ban; if it no longer runs, run systole start ",
+                   resource->configured_id, ")");
+}
+
 std::string low_disk_message(const std::string& node, const model::LowDisk& disk) {
   return base::cat("The disk of ", node, " is nearly full: less than ", disk.below_mib,
                    " MiB are free for ", disk.path);
@@ -389,8 +402,9 @@ std::string problem_message(const view::View& view, const view::Problem& problem
     case ProblemKind::kLinkDown:
       return link_message(view.lost_links[problem.subject]);
     default:
-      return problem.resource ? resource_message(view.resources[problem.subject], problem.kind)
-                              : node_message(view.nodes[problem.subject], problem.kind);
+      if (!problem.resource) return node_message(view.nodes[problem.subject], problem.kind);
+      return resource_message(view.resources[problem.subject], problem.kind) +
+             temporary_ban_advice(view, problem);
   }
 }
 

@@ -3,7 +3,9 @@
 
 #include "lib/base/strings.h"
 #include "lib/model/carrier.h"
+#include "lib/model/records.h"
 #include "policy/placement/failure_bans.h"
+#include "policy/placement/locations.h"
 #include "policy/status/queries.h"
 #include "policy/status/stateless.h"
 #include "policy/view/parts.h"
@@ -61,6 +63,23 @@ ResourceState combined_state(const std::vector<ResourceState>& states) {
   return best <= ResourceState::kPartial && worst != ResourceState::kRunning
              ? ResourceState::kPartial
              : worst;
+}
+
+std::set<RscId> temporarily_banned(const Status& status) {
+  const auto is_temporary = [](const model::Constraint& constraint) {
+    const auto* location = std::get_if<model::LocationConstraint>(&constraint);
+    return location != nullptr && location->id.starts_with(model::kTemporaryPrefix);
+  };
+  std::set<RscId> banned;
+  // Evaluating all rules is expensive, and these constraints are rare.
+  if (std::ranges::none_of(status.snapshot->constraints, is_temporary)) return banned;
+  for (const Location& location : location_constraints(status)) {
+    if (!location.why.detail.starts_with(model::kTemporaryPrefix)) continue;
+    for (const auto& [node, score] : location.scores) {
+      if (score.value() < 0 && status.node(node).available()) banned.insert(location.resource);
+    }
+  }
+  return banned;
 }
 
 /// An instance of a clone or a replica of a bundle, as its parent counts it.
@@ -131,6 +150,7 @@ class ResourceLister {
     resource.blocked = source.blocked || intents_[id.value()].frozen;
     resource.anonymous = source.is_clone() ? !source.unique : in_anonymous_clone(status_, id);
     resource.implicit = source.internal;
+    resource.has_temporary_ban = banned_.contains(id);
     std::set<NodeId> nodes;
     for_each_primitive(status_, id, [&](RscId member) {
       const policy::Resource& primitive = status_.resource(member);
@@ -307,6 +327,7 @@ class ResourceLister {
   const Plan& plan_;
   const Status& status_;
   const std::vector<Intent>& intents_;
+  const std::set<RscId> banned_ = temporarily_banned(status_);
   std::vector<Resource> list_;
 };
 

@@ -166,6 +166,8 @@ struct Resource {
   bool anonymous = false;  ///< a clone of interchangeable instances, or a part of one
   bool implicit = false;   ///< created by the cluster for a bundle or a guest node
   bool multiple_active = false;
+  /// A constraint with model::kTemporaryPrefix names it and keeps it off an available node.
+  bool has_temporary_ban = false;
   /// A promotable clone of which no unpromoted instance may be promoted.
   bool lacks_standby = false;
   /// Set for a top-level resource and its running members, which are then down.

@@ -113,14 +113,33 @@ class Verbs(ClusterTest):
         self.assertIn("review the new plan", self.systole(f"drain node1 --force --expect {shown['id']}", 1))
         self.systole("maintenance off web more")
 
-    def test_start_removes_the_ban_of_a_restart_that_was_cut_off(self):
-        """The ban would otherwise last until it expires."""
+    def leave_ban(self, resource, end="2999-01-01", role=""):
+        """Sets the constraint that stays behind if the node of a restart dies, and returns the status."""
         self.node.run("cibadmin", "--create", "--scope", "constraints", "--xml-text",
-                      '<rsc_location id="systole-temporary-web" rsc="web"><rule id="ban" score="-INFINITY">'
-                      '<expression id="all" attribute="#uname" operation="defined"/></rule></rsc_location>')
+                      f'<rsc_location id="systole-temporary-{resource}" rsc="{resource}"><rule id="ban" score="-INFINITY" {role}>'
+                      '<expression id="all" attribute="#uname" operation="defined"/>'
+                      f'<date_expression id="expiry" operation="lt" end="{end}"/></rule></rsc_location>')
         self.settle()
-        self.systole("start web")
-        self.assertNotEqual(self.where("web-Dummy"), [])
+        return self.node.run("systole status", check=False).stdout
+
+    def test_the_ban_of_a_restart_that_was_cut_off_is_named_and_can_be_removed(self):
+        """The ban would otherwise last until it expires."""
+        self.node.run("cibadmin", "--create", "--scope", "resources", "--xml-text", STATEFUL)
+        for verb, resource, role in (("start", "web", ""), ("restart", "web", ""), ("restart", "web-Dummy", ""),
+                                     ("restart", "db", ""), ("start", "db", 'role="Promoted"')):
+            self.assertIn(f"run systole start {resource})", self.leave_ban(resource, role=role))
+            self.systole(f"{verb} {resource}")
+            self.assertNotIn("rsc_location", self.constraints())
+            self.assertEqual([len(self.where("web-Dummy")), len(self.where("state"))], [1, 2])
+
+    def test_an_expired_ban_is_not_blamed(self):
+        """The service is down for another reason."""
+        for node in self.lab.nodes:
+            self.node.run(f"crm_resource --ban --resource web --node {node.name}")
+        status = self.leave_ban("web", end="2001-01-01")
+        self.assertIn("should run but is stopped", status)
+        self.assertNotIn("temporary ban", status)
+        self.assertIn("web is not running", self.systole("restart web", 1))
 
     def test_an_interrupted_addition_admits_its_commit(self):
         """The service stays configured, so the command must not say that nothing has changed."""

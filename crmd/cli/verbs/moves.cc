@@ -161,12 +161,32 @@ Result<int> run_move(cli::Call& call) {
   return application->finish();
 }
 
+/// Whether an earlier restart has stopped the resource and left its ban behind.
+bool is_half_restarted(const View& view, const std::string& id) {
+  const auto found = std::ranges::find(view.resources, id, &policy::view::Resource::configured_id);
+  return found != view.resources.end() && found->has_temporary_ban && found->nodes.empty();
+}
+
+Result<int> finish_restart(cli::Call& call, Application& application, const std::string& id) {
+  const auto review = [&](Preview& preview, Review& found) {
+    preview.warnings.push_back(cat("An earlier command has stopped ", id, " already."));
+    return change::object_to_outages(preview, application.source(), found);
+  };
+  const auto done =
+      application.run({.request = change::set_temporary({}, id, {}), .review = review});
+  if (!done) return done.error();
+  return finish_if_running(call, application, {id});
+}
+
 Result<int> run_restart(cli::Call& call) {
   auto application = open_on_cluster(call);
   if (!application) return application.error();
   const facts::Source& source = application->source();
   const auto view = change::read_view(source);
-  const auto subject = view ? change::find_subject(*view, call.arguments().front()) : view.error();
+  if (!view) return view.error();
+  const std::string& name = call.arguments().front();
+  if (is_half_restarted(*view, name)) return finish_restart(call, *application, name);
+  const auto subject = change::find_subject(*view, name);
   if (!subject) return subject.error();
   // A constraint cannot name a resource inside a clone.
   const std::string& id = subject->is_multiple ? subject->top : subject->id;
