@@ -9,12 +9,14 @@ from tests.harness import parallel
 
 
 class Result(unittest.TextTestResult):
-    """Counts what passed, and prints each test's time beside its sentence."""
+    """Counts what passed, and prints each test's time and failures beside its sentence."""
 
     passed = 0
+    earlier_failures = ()
 
     def startTest(self, test):
         self.began = time.monotonic()
+        self.earlier_failures = self.failures + self.errors
         super().startTest(test)
 
     def addSuccess(self, test):
@@ -24,6 +26,11 @@ class Result(unittest.TextTestResult):
     def stopTest(self, test):
         super().stopTest(test)
         self.stream.writeln(f"      {time.monotonic() - self.began:.1f} s")
+        # The full report comes at the end, which can be hours away, and never in an interrupted run.
+        for failure in self.failures + self.errors:
+            if failure not in self.earlier_failures:
+                self.stream.writeln(failure[1])
+        self.stream.flush()
 
 
 def flatten(suite):
