@@ -22,18 +22,26 @@ class Mail(service_machines.ServiceTest):
         cls.lab = cls.enterClassContext(Machines())
         cls.lab.boot()
 
-    def show(self, example, node, seconds=0):
-        """Runs an example on a node."""
-        examples.follow(example, lambda command: self.lab.shell(node, command, check=not seconds).stdout, names=NAMES,
+    def show(self, example, node, seconds=0, nodes=()):
+        """Runs an example on a node. The page calls `nodes` node1 and node2."""
+        names = NAMES | {"cluster-node1": "cluster-node1"} | {each.name: f"node{number}" for number, each in enumerate(nodes, 1)}
+        examples.follow(example, lambda command: self.lab.shell(node, command, check=not seconds).stdout, names=names,
                         seconds=seconds, varies=[r"\d+ %"])
+
+    def boot_ids(self):
+        """They change with each boot."""
+        return [node.output("cat /proc/sys/kernel/random/boot_id") for node in self.lab.nodes]
 
     def test_a_pulled_plug_loses_no_mail(self):
         """The recipe's last command is the README's, so its repetition changes nothing."""
-        first, second = self.lab.nodes
+        boots = self.boot_ids()
         self.lab.follow("mail.md", slice(2))
-        self.show("README.md#mirrored-service", first)
+        self.show("README.md#mirrored-service", self.lab.nodes[0])
         self.wait_healthy()
-        self.show("README.md#result", first, 10)
+        self.assertEqual(self.boot_ids(), boots, "the set-up has reset no node")
+        # The new copies are equal, so either may be promoted.
+        first, second = nodes = self.roles(ADDRESS)
+        self.show("README.md#result", first, 10, nodes)
         self.lab.follow("mail.md", slice(2, None))
         self.exits(0, "systole check --ignore single-link", "0 errors, 0 warnings")
         client = MailClient(self.lab, ADDRESS, 0.5)
@@ -43,7 +51,7 @@ class Mail(service_machines.ServiceTest):
         first.kill()
         client.wait_for_commits()
         self.assertEqual(client.lost(), set())
-        self.show("recipes/mail.md#failover", second, 30)
+        self.show("recipes/mail.md#failover", second, 30, nodes)
         first.start()
         self.wait_healthy()
         self.assertEqual(client.lost(), set())
