@@ -7,7 +7,8 @@ from tests.lab.mirror_machines import Machine
 from tests.lab.mirror_site import SECONDS, Site
 
 # A word in capitals after a command is a placeholder, for which the person has no value.
-COMMAND = re.compile(r"(systole (?:fence confirm|cluster unblock|cluster start|cleanup|(?:re)?start|mirror (?!status)[a-z][a-z-]*)"
+COMMAND = re.compile(r"(systole (?:fence confirm|cluster unblock|cluster start|cleanup|start|restart|"
+                     r"mirror (?!status)[a-z][a-z-]*)"
                      r"(?: (?:db|second|mail|front|fence|node\d|--)[\w@-]*)*)( [A-Z]{2,})?")
 
 
