@@ -92,7 +92,7 @@ std::string temporary_ban_advice(const view::View& view, const view::Problem& pr
     resource = &view.resources[*resource->parent];
   }
   if (!resource->has_temporary_ban) return {};
-  return base::cat(" (a command has set a temporary ban; if it no longer runs, run systole start ",
+  return base::cat(" (banned by a command; if that command has ended, run systole start ",
                    resource->configured_id, ")");
 }
 

@@ -138,7 +138,7 @@ class Verbs(ClusterTest):
             self.node.run(f"crm_resource --ban --resource web --node {node.name}")
         status = self.leave_ban("web", end="2001-01-01")
         self.assertIn("should run but is stopped", status)
-        self.assertNotIn("temporary ban", status)
+        self.assertNotIn("banned by a command", status)
         self.assertIn("web is not running", self.systole("restart web", 1))
 
     def test_an_interrupted_addition_admits_its_commit(self):
