@@ -4,6 +4,7 @@
 #include "lib/base/strings.h"
 #include "lib/model/carrier.h"
 #include "lib/model/records.h"
+#include "lib/model/unit_restarts.h"
 #include "policy/placement/failure_bans.h"
 #include "policy/placement/locations.h"
 #include "policy/status/queries.h"
@@ -47,10 +48,11 @@ bool has_active_part(const Status& status, RscId id) {
                              [&](NodeId node) { return counts_as_active(status, resource, node); });
 }
 
-/// An address stays on a node without a carrier if no other node is better.
-bool lacks_carrier(const Status& status, const policy::Resource& primitive) {
+/// Whether each node on which `primitive` is active lists its id in `attribute`.
+bool is_listed_in(const Status& status, const policy::Resource& primitive,
+                  std::string_view attribute) {
   return std::ranges::all_of(primitive.active_on, [&](NodeId node) {
-    const model::Text ids = status.node(node).attributes.value_or(model::kNoCarrierAttribute, "");
+    const model::Text ids = status.node(node).attributes.value_or(attribute, "");
     return std::ranges::count(base::split(ids, " "), primitive.base_id) > 0;
   });
 }
@@ -178,7 +180,9 @@ class ResourceLister {
         })) {
       return ResourceState::kUnknown;
     }
-    return source.start_pending ? ResourceState::kStarting : ResourceState::kRunning;
+    const bool starts =
+        source.start_pending || is_listed_in(status_, source, model::kRestartingAttribute);
+    return starts ? ResourceState::kStarting : ResourceState::kRunning;
   }
 
   /// An administrator who has made a resource unmanaged may also stop it.
@@ -198,8 +202,9 @@ class ResourceLister {
     }
     const bool migrating = source.partial_source && source.active_on.size() == 2;
     resource.multiple_active = current_node(status_, id).clean > 1 && !migrating;
-    const bool serves =
-        resource.state == ResourceState::kRunning && !lacks_carrier(status_, source);
+    // An address stays on a node without a carrier if no other node is better.
+    const bool serves = resource.state == ResourceState::kRunning &&
+                        !is_listed_in(status_, source, model::kNoCarrierAttribute);
     if (serves || !is_missed(id, resource)) return;
     if (!redundant) {
       resource.health = health_when_missing(id, resource);

@@ -42,6 +42,22 @@ def standby(site: rack.Rack) -> None:
     second.run("systemctl disable app && crm_resource --wait --timeout 60s")
 
 
+def slow_restart(site: rack.Rack) -> None:
+    """The service is down during both halves of a restart by hand, and the cluster does not interfere."""
+    first, second = site.nodes
+    wait = "/bin/sh -c 'while [ -e /run/hold-{} ]; do sleep 0.2; done'"
+    write_units(site, {"slow.service": f"[Service]\nExecStartPre={wait.format('start')}\nExecStop={wait.format('stop')}\n{APP}"})
+    expect_exit(first, f"{ADD} slow --unit slow --prefer node1", 0)
+    for half in ("stop", "start"):
+        first.run(f"touch /run/hold-{half} && systemctl restart --no-block slow")
+        await_status(second, "is still starting on node1")
+        expect_exit(second, "systole status", 2)
+        first.run(f"rm /run/hold-{half}")
+        await_status(second, "is healthy")
+    expect_running(site, "slow", 1)
+    expect_exit(first, f"systole service remove slow {FORCED}", 0)
+
+
 def full_run(site: rack.Rack) -> None:
     """The cluster's own start needs no space."""
     first, second = site.nodes
@@ -142,6 +158,7 @@ def live_with_habits(lab: scenarios.Lab) -> None:
     with rack.new_rack(lab, 2, "needrestart") as site:
         write_units(site, UNITS)
         site.nodes[0].run(f"{CREATE} --tolerate 10s && {FENCE}")
-        for part in (standby, full_run, maintenance, without_guard, older_than_mount, pulled_in, host_programs, removal):
+        for part in (slow_restart, standby, full_run, maintenance, without_guard, older_than_mount, pulled_in, host_programs,
+                     removal):
             part(site)
         scenarios.expect(site.cuts, [], "the nodes that were fenced")

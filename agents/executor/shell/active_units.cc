@@ -13,8 +13,16 @@ void ActiveUnits::follow(std::set<std::string> units) {
 }
 
 bool ActiveUnits::is_active(const std::string& unit) const {
+  return state_of(unit) != State::kDown;
+}
+
+bool ActiveUnits::is_changing(const std::string& unit) const {
+  return state_of(unit) == State::kChanging;
+}
+
+ActiveUnits::State ActiveUnits::state_of(const std::string& unit) const {
   const auto path = paths_.find(unit);
-  return path != paths_.end() && active_.at(path->second);
+  return path == paths_.end() ? State::kDown : states_.at(path->second);
 }
 
 void ActiveUnits::connect_later() {
@@ -25,7 +33,7 @@ void ActiveUnits::connect() {
   bus_.reset();
   next_attempt_.cancel();
   paths_.clear();
-  active_.clear();
+  states_.clear();
   changed_();
   if (units_.empty()) return;
   auto opened = open_system_bus();
@@ -52,7 +60,7 @@ void ActiveUnits::ask_state(const std::string& unit) {
   const auto on_loaded = [this, unit](const base::Result<sd_bus_message*>& loaded) {
     if (!loaded) return;
     const std::string path = paths_[unit] = read_path(*loaded);
-    active_.try_emplace(path, false);
+    states_.try_emplace(path, State::kDown);
     bus_->call({kSystemdBusName, path.c_str(), kProperties, "Get"}, {kUnitInterface, "ActiveState"},
                [this, path](const base::Result<sd_bus_message*>& state) {
                  if (state) note_state(path, read_variant_string(*state));
@@ -62,10 +70,12 @@ void ActiveUnits::ask_state(const std::string& unit) {
 }
 
 void ActiveUnits::note_state(const std::string& path, const std::string& state) {
-  const auto known = active_.find(path);
-  if (known == active_.end() || state.empty()) return;
-  const bool is_up = state != "inactive" && state != "failed";
-  if (std::exchange(known->second, is_up) != is_up) changed_();
+  const auto known = states_.find(path);
+  if (known == states_.end() || state.empty()) return;
+  State now = State::kUp;
+  if (state == "inactive" || state == "failed") now = State::kDown;
+  if (state == "activating" || state == "deactivating") now = State::kChanging;
+  if (std::exchange(known->second, now) != now) changed_();
 }
 
 }  // namespace systole::executor

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -22,8 +23,13 @@ class ActiveUnits {
   /// Replaces the units that are followed.
   void follow(std::set<std::string> units);
   bool is_active(const std::string& unit) const;
+  /// Whether systemd is starting or stopping the unit, which also counts as active.
+  bool is_changing(const std::string& unit) const;
 
  private:
+  enum class State : std::uint8_t { kDown, kChanging, kUp };
+
+  State state_of(const std::string& unit) const;
   void connect();
   void connect_later();
   void ask_state(const std::string& unit);
@@ -33,7 +39,7 @@ class ActiveUnits {
   std::function<void()> changed_;
   std::set<std::string> units_;
   std::map<std::string, std::string> paths_;  ///< of the units' objects; aliases share one
-  std::map<std::string, bool> active_;        ///< by path
+  std::map<std::string, State> states_;       ///< by path
   daemon::Timer next_attempt_;
   std::unique_ptr<BusConnection> bus_;
 };

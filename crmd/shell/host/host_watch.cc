@@ -11,6 +11,7 @@
 #include "lib/model/agent_traits.h"
 #include "lib/model/carrier.h"
 #include "lib/model/unit_guard.h"
+#include "lib/model/unit_restarts.h"
 #include "lib/ocf/unit_name.h"
 
 namespace systole::crmd {
@@ -106,6 +107,11 @@ void HostWatch::review() {
   read_configuration();
   mark_maintenance();
   permit_unmanaged_units();
+  publish(model::kStrayUnitsAttribute, stray_units());
+  publish(model::kRestartingAttribute, restarting_resources());
+}
+
+HostWatch::Names HostWatch::stray_units() const {
   const interlock::Ledger& ledger = context_.controller.ledger();
   Names strays;
   for (const auto& [id, unit] : units_) {
@@ -119,11 +125,28 @@ void HostWatch::review() {
       strays.erase(unit);
     }
   }
-  const std::string value = base::join(std::vector(strays.begin(), strays.end()), " ");
+  return strays;
+}
+
+HostWatch::Names HostWatch::restarting_resources() const {
+  const interlock::Ledger& ledger = context_.controller.ledger();
+  Names restarting;
+  for (const auto& [id, unit] : units_) {
+    if (!active_.is_changing(unit) || is_left_to_people(ledger, id)) continue;
+    const interlock::Claim* const claim = find_claim(ledger, {ledger.own.name, id});
+    // The cluster's own start pins the claim, and its own stop is an expected proof.
+    if (claim != nullptr && claim->has_run && !claim->is_pinned() && claim->proofs.empty())
+      restarting.insert(id);
+  }
+  return restarting;
+}
+
+void HostWatch::publish(std::string_view attribute, const Names& names) {
+  const std::string value = base::join(std::vector(names.begin(), names.end()), " ");
   cib::Values own = transient_attributes(context_.controller.document().root(), context_.node_id);
-  if (own[model::kStrayUnitsAttribute] == value) return;
+  if (own[attribute] == value) return;
   event::AttributeCall call;
-  call.request.name = model::kStrayUnitsAttribute;
+  call.request.name = attribute;
   if (!value.empty()) call.request.value = value;
   context_.deliver(std::move(call));
 }

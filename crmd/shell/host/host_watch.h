@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "agents/executor/shell/active_units.h"
@@ -16,7 +17,8 @@ namespace systole::crmd {
 
 /// Keeps this machine's systemd and the cluster informed of each other (lib/model/unit_guard.h). It
 /// lifts the guards of the units that the cluster does not manage, marks the addresses that it does
-/// not manage, and reports the managed units that run here without a claim. It does not poll.
+/// not manage, and reports the managed units that run here without a claim, or that restart
+/// without an order. It does not poll.
 class HostWatch {
  public:
   struct Context {
@@ -50,6 +52,9 @@ class HostWatch {
   void read_configuration();
   void mark_maintenance();
   void permit_unmanaged_units();
+  Names stray_units() const;
+  Names restarting_resources() const;
+  void publish(std::string_view attribute, const Names& names);
 
   Context context_;
   std::string configuration_version_;

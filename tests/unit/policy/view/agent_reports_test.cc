@@ -68,6 +68,14 @@ class AgentReports : public testing::Test {
   View view_;
 };
 
+TEST_F(AgentReports, AUnitThatRestartsIsDown_OnlyIfItsOwnNodeSaysSo) {
+  build("lvs", nvpair("#systole-restarting-1", "gone ip"),
+        nvpair("#systole-restarting-1", "other"));
+  EXPECT_EQ(health("db"), Health::kDown);
+  EXPECT_EQ(health("other"), Health::kHealthy);
+  EXPECT_THAT(text(), HasSubstr("ip is still starting on a"));
+}
+
 TEST_F(AgentReports, AVerifyIsNoProblem) {
   mirror("primary free=40 verifying=3 differing-kib=0 verified=86400");
   EXPECT_EQ(kinds(), "");
