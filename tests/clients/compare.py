@@ -13,7 +13,7 @@ MONTH = r"(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)"
 MASKS = [
     (DAY + " " + MONTH + r" +\d+ \d\d:\d\d:\d\d \d{4}", "TIME"),
     (r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:\.\d+)?(?: ?[+-]\d\d:?\d\d|Z)?", "TIME"),
-    (MONTH + r" \d\d \d\d:\d\d:\d\d", "TIME"),
+    (MONTH + r" [ \d]\d \d\d:\d\d:\d\d", "TIME"),
     (r"\b2\.1\.5(?:-[0-9a-z+~]+)?(?: \((?:Build: )?[0-9a-z]+\))?", "VERSION"),
     (r"\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b", "UUID"),
     (r"((?:exec|queue|exec-time|queue-time)=\"?)\d+(?:ms)?", "DURATION"),
