@@ -61,7 +61,13 @@ bool Services::is_idle() const {
   });
 }
 
+Microseconds Services::operation_begin(const Run& run) const {
+  const auto killed = killed_runs_.find({run.operation.resource, run.operation.action, run.begin});
+  return killed == killed_runs_.end() ? run.begin : killed->second;
+}
+
 void Services::abort(const Run& run) {
+  killed_runs_[{run.operation.resource, run.operation.action, world_.now()}] = operation_begin(run);
   busy_.erase(run.operation.resource);
   if (run.operation.action == "stop" || run.operation.action == "demote") {
     failed_runs_.push_back({service_of(run.operation.resource), run.begin, world_.now()});
@@ -183,7 +189,7 @@ executor::AgentResult Services::finish(const Run& run) {
   note_result(operation, result.code);
   if (was_running && operation.action != "notify" && result.code != ExitCode::kOk &&
       result.code != ExitCode::kRunningPromoted) {
-    failed_runs_.push_back({service_of(operation.resource), run.begin, world_.now()});
+    failed_runs_.push_back({service_of(operation.resource), operation_begin(run), world_.now()});
   }
   audit_.agent_ended(*this, operation, result);
   return result;

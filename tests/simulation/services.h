@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -151,6 +152,8 @@ class Services {
   Instance& at(const std::string& id) { return instances_[service_of(id)]; }
 
  private:
+  /// The executor repeats a killed agent at once, and reports all attempts as one operation.
+  Microseconds operation_begin(const Run& run) const;
   void draw_faults(Run& run);
   void set_seeming(const std::string& id, bool started, bool promoted, bool by_fault);
   void note_result(const executor::Operation& operation, model::ExitCode code);
@@ -173,6 +176,8 @@ class Services {
   std::map<std::string, Instance> instances_;
   std::map<std::pair<std::string, bool>, End> ends_;
   std::vector<FailedRun> failed_runs_;
+  /// The begin of each operation whose agent was killed, by resource, action and time of the kill.
+  std::map<std::tuple<std::string, std::string, Microseconds>, Microseconds> killed_runs_;
   std::uint64_t changes_ = 0;
   std::set<std::string> busy_;
   std::map<std::string, Microseconds> monitored_ids_;
