@@ -55,7 +55,7 @@ Result<void> expect_loaded(Machine& node, const corosync_conf::Settings& wanted)
 
 Result<void> reload_conf(const std::vector<Machine*>& nodes,
                          const corosync_conf::Settings& wanted) {
-  Result<void> done = nodes.back()->execute({{"corosync-cfgtool", "-R"}});
+  Result<void> done = reload_corosync(*nodes.back());
   for (Machine* node : nodes) {
     if (done) done = retry(std::chrono::seconds(10), [&] { return expect_loaded(*node, wanted); });
   }
@@ -65,7 +65,7 @@ Result<void> reload_conf(const std::vector<Machine*>& nodes,
 /// A reload of files that differ could split the cluster.
 Result<void> reload_restored_conf(const std::vector<Machine*>& nodes) {
   if (auto same = expect_same_conf(nodes); !same) return same;
-  if (nodes.back()->execute({{"corosync-cfgtool", "-R"}})) return {};
+  if (reload_corosync(*nodes.back())) return {};
   return {Errc::kInternal,
           "the previous corosync.conf is restored, but Corosync does not reload that either. First "
           "fix the cause; see journalctl -u corosync."};
@@ -126,6 +126,17 @@ Result<void> test_new_conf(Machine& node, const std::string& text) {
   if (!refusal->has_value()) return {};
   return {Errc::kInvalidArgument,
           cat(node.name(), ": Corosync refuses the new corosync.conf: ", refusal->value_or(""))};
+}
+
+Result<void> reload_corosync(Machine& node) {
+  const Job job{{"corosync-cfgtool", "-R"}};
+  auto result = node.attempt(job);
+  // The tool of Corosync 3.1.9 prints the error, but exits with 0.
+  if (result && result->code == 0 && result->err.find("Could not reload") != std::string::npos) {
+    return {Errc::kInternal, cat(node.name(), ": corosync-cfgtool -R: ", last_lines(result->err))};
+  }
+  const auto output = node.output_of(job, std::move(result));
+  return output ? Result<void>() : output.error();
 }
 
 Result<void> expect_same_conf(const std::vector<Machine*>& nodes) {

@@ -22,6 +22,9 @@ base::Result<void> test_new_conf(Machine& node, const std::string& text);
 /// kUnsafe unless these nodes have the same corosync.conf, as a reload requires.
 base::Result<void> expect_same_conf(const std::vector<Machine*>& nodes);
 
+/// Has all members of the node's Corosync read their files again. Fails if this node refuses them.
+base::Result<void> reload_corosync(Machine& node);
+
 /// Writes `text` on `nodes` in their order, and has Corosync load it unless it has. Taking that
 /// back restores and reloads the previous files.
 Step conf_rollout(const std::string& text, const std::vector<Machine*>& nodes);

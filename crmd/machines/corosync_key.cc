@@ -27,8 +27,8 @@ base::Result<Steps> plan_key_reload(const std::vector<Machine*>& nodes) {
   // way back, because the previous files may differ from each other.
   for (Machine* node : *running) {
     steps.push_back(
-        job_step(steps.empty() ? "Reloading Corosync, so that it uses the new key." : "", *node,
-                 {{"corosync-cfgtool", "-R"}}));
+        {.description = steps.empty() ? "Reloading Corosync, so that it uses the new key." : "",
+         .run = [node] { return reload_corosync(*node); }});
   }
   return steps;
 }

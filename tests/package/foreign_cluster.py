@@ -46,7 +46,8 @@ def failed_changes(pair: list[machines.Machine]) -> None:
     for text, tolerance, message in ((CONF, "1s", "needs a consensus of 1200 ms"), (many_retransmits, "1s", "Corosync refuses"),
                                      (other_address, "9s", "previous corosync.conf is restored")):
         write(pair, text)
-        assert message in pair[0].run(f"systole cluster tune --tolerate {tolerance} --yes", check=False).stdout, message
+        output = pair[0].run(f"systole cluster tune --tolerate {tolerance} --yes", check=False).stdout
+        assert message in output, output
         expect_conf(pair, text)
 
 

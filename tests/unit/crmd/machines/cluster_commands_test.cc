@@ -151,6 +151,17 @@ TEST_F(ClusterCommands, Rekey) {
   expect_refusal("cluster rekey", "no route to host");
 }
 
+TEST_F(ClusterCommands, RekeyFailsIfCorosyncRefusesTheReload) {
+  given(kCreate);
+  for (const char* node : {"node1", "node2"}) {
+    std::string& loaded = host(node).memory["conf"];
+    loaded.replace(loaded.find(".2.12"), 5, ".2.22");
+  }
+  const Outcome outcome = run("cluster rekey");
+  EXPECT_NE(outcome.code, 0);
+  EXPECT_TRUE(outcome.says("Could not reload")) << outcome.out << outcome.err;
+}
+
 TEST_F(ClusterCommands, NothingIsReloadedWhileTheKeysDiffer) {
   given(kCreate);
   run("cluster rekey", {Fault::Kind::kCutOff, 2});

@@ -45,7 +45,10 @@ bool may_reload(const corosync_conf::Settings& before, const corosync_conf::Sett
 JobResult reload_corosync(const Process& process) {
   const std::string conf = process.host.text(machines::kConfPath);
   const std::string key = process.host.text(machines::kKeyPath);
-  if (!may_reload(loaded_settings(process.host), *corosync_conf::parse(conf))) return exited(1);
+  if (!may_reload(loaded_settings(process.host), *corosync_conf::parse(conf))) {
+    // As Corosync 3.1.9 does.
+    return {0, "", "Could not reload configuration. Error CS_ERR_INVALID_PARAM\n"};
+  }
   for (auto& [name, host] : process.world.hosts) {
     if (!host.runs("corosync")) continue;
     EXPECT_TRUE(host.text(machines::kConfPath) == conf && host.text(machines::kKeyPath) == key)
