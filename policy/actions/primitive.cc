@@ -38,6 +38,15 @@ void order_stops_after_failed_sources(ActionPlan& plan, RscId id,
   }
 }
 
+bool is_starting_on(const Resource& resource, NodeId node) {
+  const auto is_pending_start = [](const model::HistoryOperation& op) {
+    return op.operation == "start" && op.status == op_status::kPending;
+  };
+  return std::ranges::any_of(resource.history, [&](const HistoryLink& link) {
+    return link.node == node && std::ranges::any_of(link.entry->operations, is_pending_start);
+  });
+}
+
 }  // namespace
 
 void Planner::plan_multiple_active(RscId id, Course& course) {
@@ -98,7 +107,9 @@ void Planner::create_primitive(RscId id) {
   plan_multiple_active(id, course);
   course.moving = course.current && course.target && *course.current != *course.target &&
                   at.next_role >= Role::kStarted;
-  if (resource.start_pending && course.target) {
+  // The pending start of an extra copy says nothing about the copy that stays.
+  if (resource.start_pending && course.target &&
+      (!course.keeps_copy || is_starting_on(resource, *course.target))) {
     const ActionId action = request(id, Task::kStart, course.target, true);
     plan_.action(action).forced = true;
   }
