@@ -25,8 +25,9 @@ class Manual(unittest.TestCase):
             self.assertEqual(manual.broken_links(root), ["README.md: doc/page.md#comment", "README.md: doc/gone.md"])
 
     def test_the_figures_of_the_readme_are_those_of_the_measurements(self):
-        def times(text):
-            return set(re.findall(r"\d[\d.,]* m?s\b", text))
-        headlines = times((ROOT / "README.md").read_text().split("## Figures")[1].split("\n## ")[0])
-        self.assertTrue(headlines)
-        self.assertEqual(headlines - times((ROOT / "doc/measurements.md").read_text()), set())
+        section = (ROOT / "README.md").read_text().split("## Figures")[1].split("\n## ")[0]
+        with_times = [block for block in section.split("\n\n") if re.search(r"\d m?s\b", block)]
+        self.assertTrue(with_times)
+        # A whole table must match, so that each figure also has the same row and column.
+        for block in with_times:
+            self.assertIn(block, (ROOT / "doc/measurements.md").read_text().split("\n\n"))
