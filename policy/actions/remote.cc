@@ -59,13 +59,6 @@ bool is_probed_before_guest_leaves(const ActionPlan& plan, const Action& action,
   return state == Connection::kStopped && is_doubted_on(status, *action.resource, *action.node);
 }
 
-/// Whether the action is a recorded monitor on a node that its resource leaves.
-bool is_monitor_left_behind(const ActionPlan& plan, const Action& action) {
-  if (!action.resource || action.key.interval_ms == 0 || !action.optional) return false;
-  const PlacedResource& placed = plan.resource(*action.resource);
-  return placed.managed && placed.node != action.node && action.expected_rc != rc::kNotRunning;
-}
-
 }  // namespace
 
 /// Whether the connection to a remote node failed and will not be made again.
@@ -189,7 +182,6 @@ void Planner::order_on_guest(ActionId id) {
     default:
       // Monitors begin again with each new connection; nothing has to be cancelled for it.
       if (action.task == Task::kCancel) return;
-      if (container && rsc(*container).failed && is_monitor_left_behind(plan_, action)) return;
       const bool stops_first = action.key == OpKey{.task = Task::kMonitor} &&
                                may_have_to_stop_first(*action.resource, node);
       if (is_probed_before_guest_leaves(plan_, action, connection, stops_first)) {

@@ -159,6 +159,9 @@ void TestCluster::fence(const policy::Status& status, const model::GraphAction& 
   const auto node = status.node_by_name.find(action.node);
   const bool remote =
       node != status.node_by_name.end() && status.node(node->second).is_remote_kind();
+  for (const policy::Resource& resource : status.resources) {
+    stopped_.emplace(resource.id, action.node);
+  }
   if (!remote && !state_of(action.node_uuid)) {
     xml::Element state = root().first_child("status").append("node_state");
     state.set_attribute("id", action.node_uuid);
