@@ -152,8 +152,10 @@ put packaging/debian/systole.systole-lone-start.service %{_unitdir}/systole-lone
 put agents/remote/pacemaker_remote.service %{_unitdir}/pacemaker_remote.service
 put packaging/debian/docker.service.d/40-systole.conf %{_unitdir}/docker.service.d/40-systole.conf
 put packaging/debian/docker.service.d/41-systole-compose.conf %{_unitdir}/docker.service.d/41-systole-compose.conf
-for unit in libvirt-guests libvirtd virtqemud; do
-    put packaging/debian/41-systole-vm.conf %{_unitdir}/$unit.service.d/41-systole-vm.conf
+put packaging/debian/41-systole-vm.conf %{_unitdir}/libvirtd.service.d/41-systole-vm.conf
+for unit in libvirt-guests virtqemud; do
+    install -d %{buildroot}%{_unitdir}/$unit.service.d
+    ln -s ../libvirtd.service.d/41-systole-vm.conf %{buildroot}%{_unitdir}/$unit.service.d/
 done
 put packaging/debian/etc/needrestart/conf.d/systole.conf %{_sysconfdir}/needrestart/conf.d/systole.conf
 put packaging/debian/etc/default/pacemaker %{settingsdir}/pacemaker
