@@ -263,12 +263,16 @@ class Archives(unittest.TestCase):
                 self.assertEqual("damaged" in done.stderr or "archive" in done.stderr or "cron.d" in done.stderr, content != good)
 
     def test_a_huge_file_or_member_is_refused_with_little_memory(self):
-        """The limit on the address space is below the size of each."""
+        """The memory limit is below the size of each."""
+        limit = ["prlimit", f"--as={500 << 20}"]
+        # AddressSanitizer reserves terabytes of address space at its start, so it has to enforce the limit itself.
+        if b"__asan_init" in SYSTOLE.read_bytes():
+            limit = ["env", "ASAN_OPTIONS=hard_rss_limit_mb=500:max_allocation_size_mb=500"]
         with tempfile.TemporaryDirectory() as folder:
             subprocess.run("truncate --size=900M zeros manifest.xml && tar --sparse -czf member manifest.xml"
                            " && echo text | gzip >padded && truncate --size=2G padded", shell=True, cwd=folder, check=True)
             for name, text in (("zeros", "not in gzip format"), ("member", "manifest.xml is too large"), ("padded", "too large")):
-                done = subprocess.run(["prlimit", f"--as={500 << 20}", SYSTOLE, "restore", f"{folder}/{name}"],
+                done = subprocess.run([*limit, SYSTOLE, "restore", f"{folder}/{name}"],
                                       capture_output=True, text=True, check=False)
                 self.assertEqual(done.returncode, FAILED, done.stderr)
                 self.assertIn(text, done.stderr)
