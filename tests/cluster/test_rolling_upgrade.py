@@ -11,7 +11,7 @@ RELEASE_1 = os.environ.get("LAB_RELEASE_1")
 RELEASE_2 = os.environ.get("LAB_RELEASE_2")
 RELEASE_3 = os.environ.get("LAB_RELEASE_3")
 NOT_BUILT = "needs a build of that release: ./dev upgrade"
-LEVEL = 6  # the highest peer protocol level of this build
+LEVEL = 7  # the highest peer protocol level of this build
 
 
 class ThreeNodes(OperatedTest):
