@@ -1,11 +1,15 @@
 """The three commands of the README and doc/admin/recipes/mail.md, with a witness as the only fencing."""
 
+import re
+
 from tests.cluster.recipe import ADDRESS
 from tests.harness import examples
-from tests.lab import service_machines
+from tests.lab import service_machines, write_log
 from tests.lab.service_machines import SECONDS, MailClient
 
 NAMES = {"10.99.0.1": "192.0.2.11", "10.99.0.2": "192.0.2.12", "10.99.0.11": "192.0.2.30", ADDRESS: "192.0.2.100"}
+# Only this command sees the mount.
+READ_MAILBOX = """unshare --mount sh -ec 'mount -t ext4 -o loop {} /srv/mail; /usr/lib/cyrus/bin/mbexamine user.office 2>&1'"""
 
 
 class Machines(service_machines.Machines):
@@ -20,6 +24,8 @@ class Mail(service_machines.ServiceTest):
     @classmethod
     def setUpClass(cls):
         cls.lab = cls.enterClassContext(Machines())
+        for node in cls.lab.nodes:
+            write_log.prepare(node)
         cls.lab.boot()
 
     def show(self, example, node, seconds=0, nodes=()):
@@ -32,8 +38,22 @@ class Mail(service_machines.ServiceTest):
         """They change with each boot."""
         return [node.output("cat /proc/sys/kernel/random/boot_id") for node in self.lab.nodes]
 
+    def check_power_cuts(self, standby):
+        """Cyrus reads the mailbox on the standby's copy, as a power cut after each write of five mails would leave it."""
+        client = MailClient(self.lab, ADDRESS, 0.5)
+        self.addCleanup(client.stop)
+        client.wait_for_commits()
+        with write_log.recording(standby):
+            client.wait_for_commits()
+        client.stop()
+        outputs = [standby.run(READ_MAILBOX.format(disk), check=False).stdout for disk in write_log.power_cuts(standby)]
+        counts = [int(found[1]) for output in outputs if (found := re.search(r"Number of Messages: (\d+)", output))]
+        self.assertEqual(len(counts), len(outputs), "the mailbox is readable after each power cut")
+        self.assertEqual(counts, sorted(counts), "no mail disappears")
+        self.assertGreaterEqual(counts[-1] - counts[0], 3, "the log has the writes of several mails")
+
     def test_a_pulled_plug_loses_no_mail(self):
-        """The recipe's last command is the README's, so its repetition changes nothing."""
+        """The recipe's `service add` is the README's, so its repetition changes nothing."""
         boots = self.boot_ids()
         self.lab.follow("mail.md", slice(2))
         self.show("README.md#mirrored-service", self.lab.nodes[0])
@@ -44,6 +64,7 @@ class Mail(service_machines.ServiceTest):
         self.show("README.md#result", first, 10, nodes)
         self.lab.follow("mail.md", slice(2, None))
         self.exits(0, "systole check --ignore single-link", "0 errors, 0 warnings")
+        self.check_power_cuts(second)
         client = MailClient(self.lab, ADDRESS, 0.5)
         self.addCleanup(client.stop)
         client.wait_for_commits()

@@ -46,10 +46,12 @@ class Site(mirror_site.Site):
 
     def set_up(self, cluster_options: str = "") -> None:
         super().set_up(cluster_options)
-        for place, script in recipe.blocks("mail.md")[:2]:
+        for place, script in recipe.blocks("mail.md", (("/dev/sdb", MAIL.disk), (r"192\.0\.2\.100", MAIL.address))):
             for node in self.nodes if place == "both nodes" else self.nodes[:1]:
-                node.run("bash", "-ec", PRELUDE + script, timeout=SECONDS)
-        self._add(MAIL)
+                node.run("bash", "-ec", PRELUDE + script, timeout=3 * SECONDS)
+        for node in self.nodes:
+            node.run("sync")
+        self.wait_until_ready()
         self.add_small_services()
 
     def add_small_services(self) -> None:
