@@ -33,7 +33,7 @@ def prepare(node: labs.Node) -> None:
 
 
 def switch(node: labs.Node, target: str) -> None:
-    """Stops the disk's requests until RESUME, and gives it another target."""
+    """Holds the disk's requests. The command RESUME then sends them to this target of the device mapper."""
     node.run(f"dmsetup load data --table {TABLE.format(target)} && dmsetup suspend --noudevsync --nolockfs data")
 
 
