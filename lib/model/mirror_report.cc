@@ -23,6 +23,10 @@ constexpr auto kMirrorReportFields = std::to_array<WordField<MirrorReport>>({
     {.name = "differing-kib", .number = &MirrorReport::differing_kib},
     {.name = "verifying", .number = &MirrorReport::verify_percent},
     {.name = "verified", .number = &MirrorReport::verified_at},
+    {.name = "disk", .text = &MirrorReport::disk},
+    {.name = "disk-fault", .text = &MirrorReport::disk_fault},
+    {.name = "found", .text = &MirrorReport::found_disks},
+    {.name = "untested-driver", .text = &MirrorReport::untested_driver},
 });
 
 }  // namespace

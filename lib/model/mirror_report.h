@@ -20,6 +20,18 @@ inline constexpr std::string_view kMirrorAgent = "ocf:systole:mirror";
 /// The name of the mirror follows.
 inline constexpr std::string_view kMirrorReportPrefix = "systole-copy-";
 
+/// The values of MirrorReport::disk_fault.
+namespace disk_fault {
+/// No readable disk holds the copy.
+inline constexpr std::string_view kMissing = "missing";
+/// The usual disk is missing, and those in `found_disks` may be snapshots or second paths.
+inline constexpr std::string_view kUncertain = "uncertain";
+/// Something other than the agent has attached a disk with another file system.
+inline constexpr std::string_view kForeign = "foreign";
+/// The disk's sectors are larger than those of the file system.
+inline constexpr std::string_view kSectors = "sectors";
+}  // namespace disk_fault
+
 /// Each flag but `is_primary` is a problem of the cluster.
 struct MirrorReport {
   std::string peer{};  ///< the node with the other copy
@@ -62,6 +74,12 @@ struct MirrorReport {
   std::optional<std::int64_t> differing_kib{};
   std::optional<std::int64_t> verify_percent{};  ///< set while a verify runs, which is no problem
   std::optional<std::int64_t> verified_at{};     ///< the end of the last one, in Unix time
+
+  /// Release 0.5 reports none of these four.
+  std::string disk{};             ///< the present or last name of the copy's disk
+  std::string disk_fault{};       ///< empty if there is none
+  std::string found_disks{};      ///< separated by commas
+  std::string untested_driver{};  ///< the version of DRBD, unless it is the tested one
 
   bool operator==(const MirrorReport&) const = default;
 };
