@@ -32,3 +32,5 @@ systole_library(crmd_machines
     witness_files.cc
   DEPS crmd_facts crmd_prediction lib_ocf lib_process_child lib_witness
 )
+
+install(PROGRAMS set_id.py DESTINATION share/systole RENAME set-id)

@@ -224,6 +224,7 @@ fi
 %{_mandir}/man8/pacemakerd.8*
 %{_datadir}/systole/dashboard
 %{_datadir}/systole/prometheus
+%{_datadir}/systole/set-id
 
 %files remote
 %dir %{daemondir}

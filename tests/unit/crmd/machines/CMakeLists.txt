@@ -16,3 +16,6 @@ systole_test(crmd_machines_test
        crmd_cli_sync crmd_simulate
 )
 systole_long_test(crmd_machines_all_faults crmd_machines_test "*Commands.*" 900)
+
+add_test(NAME set_id COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/set_id_test.py)
+set_tests_properties(set_id PROPERTIES LABELS "unit;release" TIMEOUT 300 SKIP_RETURN_CODE 77)
