@@ -1,3 +1,6 @@
+# The output of `systemctl show`, which the observer reads too.
+systole_library(crmd_machines_unit SOURCES unit.cc DEPS lib_base)
+
 # Work on the machines of a cluster: connections, steps and their runner.
 systole_library(crmd_machines
   SOURCES
@@ -23,14 +26,13 @@ systole_library(crmd_machines
     ssh_routes.cc
     step.cc
     timeouts.cc
-    unit.cc
     unit_containers.cc
     unit_files.cc
     unit_guards.cc
     unit_survey.cc
     watched_paths.cc
     witness_files.cc
-  DEPS crmd_facts crmd_prediction lib_ocf lib_process_child lib_witness
+  DEPS crmd_machines_unit crmd_observer_request crmd_facts crmd_prediction lib_ocf lib_process_child lib_witness
 )
 
 install(PROGRAMS set_id.py DESTINATION share/systole RENAME set-id)

@@ -9,7 +9,7 @@ systole_library(crmd_supervisor
     child_command.cc
     process_finder.cc
     protocol.cc
-    recorder_keeper.cc
+    helper_keeper.cc
     reset_guard.cc
     sbd_watcher.cc
     shell.cc

@@ -4,8 +4,8 @@
 
 #include <string_view>
 
+#include "crmd/supervisor/helper_keeper.h"
 #include "crmd/supervisor/process_finder.h"
-#include "crmd/supervisor/recorder_keeper.h"
 #include "crmd/supervisor/reset_guard.h"
 #include "crmd/supervisor/sbd_watcher.h"
 #include "crmd/supervisor/shell.h"
@@ -197,8 +197,10 @@ ExitCode supervise(bool standby) {
   if (!on_terminate) return fail(on_terminate.error(), ExitCode::kOsError);
   if (!on_interrupt) return fail(on_interrupt.error(), ExitCode::kOsError);
   shell.handle(event::Started{daemon::has_activity_marker(kRunFolder)});
-  std::optional<RecorderKeeper> recorder;
-  if (daemon::records_history()) recorder.emplace(loop, ChildOptions{.folder = daemon_folder()});
+  std::optional<HelperKeeper> recorder;
+  if (daemon::records_history())
+    recorder.emplace(loop, kRecorder, ChildOptions{.folder = daemon_folder()});
+  HelperKeeper observer(loop, kObserver, {.folder = daemon_folder()});
   loop.run();
   return static_cast<ExitCode>(shell.exit_code().value_or(0));
 }

@@ -62,6 +62,8 @@ LAYERS = {
     # The row of each command's folder. No command may use another, or the dashboard.
     "crmd/cli": [*BELOW_COMMANDS, *COMMAND_PARTS, "agents/tester"],
     "crmd/recorder": ["lib", "policy"],
+    "crmd/observer/core": ["lib/base", "lib/model"],
+    "crmd/observer": ["lib", "crmd/machines/unit.h", "fencing/shell/standing.h"],
     "crmd/dashboard": ["lib", "policy", "crmd/facts", "crmd/prediction"],
     "agents/command": ["lib", "agents/native/common"],
     "agents/native": ["lib"],
@@ -90,7 +92,7 @@ RESTRICTED = {
 }
 
 CORES = ("lib/base", "lib/model", "lib/import", "policy", "crmd/core", "agents/executor/core", "fencing/core",
-         "agents/native/mirror/core", "fencing/witness/core")
+         "agents/native/mirror/core", "fencing/witness/core", "crmd/observer/core")
 NOT_CORES = ("policy/render", "policy/verify")
 
 # What a core may not do -> what it does instead.

@@ -7,6 +7,7 @@
 #include "lib/base/log.h"
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
+#include "lib/model/readiness.h"
 #include "lib/model/witness.h"
 #include "lib/text/time_text.h"
 
@@ -40,6 +41,7 @@ void NodeWarnings::observe() {
   // A controller that was restarted goes on from what its predecessor found.
   links_ = model::parse_links_value(shown(model::kLinksAttribute));
   disk_ = model::parse_disk_value(shown(model::kDiskAttribute));
+  readiness_ = shown(model::kReadinessAttribute);
   const auto on_loop = [&loop = context_.loop, alive = std::weak_ptr(alive_)](auto handle) {
     return [&loop, alive, handle](auto... values) {
       loop.post([alive, handle, values...] {
@@ -57,6 +59,10 @@ void NodeWarnings::observe() {
        .silence = on_loop([this](const Silence& silence) { on_silence(silence); }),
        .disk = on_loop([this](const std::optional<model::LowDisk>& disk) { on_disk(disk); }),
        .impairments = on_loop([this](const ImpairmentNews& news) { on_impairments(news); }),
+       .readiness = on_loop([this](const std::string& report) {
+         readiness_ = report;
+         publish();
+       }),
        .clock_jumped = on_loop([this] { clocks_.note_jump(); }),
        .failed = on_loop(failed)});
   if (!observer) {
@@ -161,6 +167,7 @@ void NodeWarnings::publish() {
        {std::pair(model::kLinksAttribute, model::links_value(links_)),
         std::pair(model::kDiskAttribute, model::disk_value(disk_)),
         std::pair(model::kImpairmentsAttribute, model::impairments_value(impairments_)),
+        std::pair(model::kReadinessAttribute, readiness_),
         std::pair(model::kClocksAttribute, model::clocks_value(clocks_.offsets()))}) {
     if (shown(name) == value) continue;
     event::AttributeCall call;

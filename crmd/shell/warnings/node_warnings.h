@@ -59,6 +59,7 @@ class NodeWarnings {
   std::vector<model::DownLink> links_;
   std::set<std::pair<std::string, std::int64_t>> judged_links_;  ///< by this process
   std::optional<model::LowDisk> disk_;
+  std::string readiness_;
   model::Impairments impairments_;
   ClockCheck clocks_;
   ExpiryReminder expiry_;

@@ -12,6 +12,9 @@
 #include "lib/base/strings.h"
 #include "lib/cluster/statistics.h"
 #include "lib/daemon/threads.h"
+#include "lib/model/readiness.h"
+#include "lib/process/boot_clock.h"
+#include "lib/process/file.h"
 
 namespace systole::crmd {
 namespace {
@@ -108,12 +111,23 @@ std::chrono::nanoseconds wall_clock_lead() {
          std::chrono::steady_clock::now().time_since_epoch();
 }
 
+/// The file has the milliseconds since the boot, a blank, and the report.
+std::string read_readiness() {
+  const std::string text = process::read_file(model::kReadinessFile).value_or("");
+  const std::size_t blank = text.find(' ');
+  const auto written = base::parse_integer<std::int64_t>(text.substr(0, blank));
+  const auto oldest = process::time_since_boot() - model::kReadinessLifetime;
+  return blank != std::string::npos && written && *written > oldest.count() ? text.substr(blank + 1)
+                                                                            : "";
+}
+
 void observe_node(int stop, const std::vector<std::string>& folders, const std::string& run,
                   std::optional<model::LowDisk> disk, const Observer::Handlers& handlers) {
   NetworkReader network(handlers);
   std::chrono::nanoseconds lead = wall_clock_lead();
   ImpairmentWatch impairments;
   SteadyTime sample_due;
+  std::optional<std::string> readiness;
   while (true) {
     const std::chrono::milliseconds wait = network.step(std::chrono::steady_clock::now());
     if (const SteadyTime now = std::chrono::steady_clock::now(); now >= sample_due) {
@@ -121,6 +135,10 @@ void observe_node(int stop, const std::vector<std::string>& folders, const std::
       MachineSample sample = sample_machine(run);
       sample.retransmissions = network.retransmissions();
       if (auto news = impairments.add(sample, now)) handlers.impairments(*std::move(news));
+      if (std::string report = read_readiness(); report != readiness) {
+        readiness = report;
+        handlers.readiness(std::move(report));
+      }
     }
     if (auto low = find_low_disk(read_disk_space(folders), disk); low != disk) {
       disk = low;

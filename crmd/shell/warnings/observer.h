@@ -27,6 +27,8 @@ class Observer {
     std::function<void(Silence)> silence;
     std::function<void(std::optional<model::LowDisk>)> disk;
     std::function<void(ImpairmentNews)> impairments;
+    /// The report of systole-observer; empty if that has none, or has stopped renewing it.
+    std::function<void(std::string)> readiness;
     std::function<void()> clock_jumped;
     /// The statistics have not been readable for a minute. Called once until they are again.
     std::function<void(base::Error)> failed;

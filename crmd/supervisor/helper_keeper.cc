@@ -1,4 +1,4 @@
-#include "crmd/supervisor/recorder_keeper.h"
+#include "crmd/supervisor/helper_keeper.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -20,34 +20,33 @@ namespace {
 
 constexpr std::chrono::milliseconds kFirstRestartDelay{250};
 constexpr std::chrono::milliseconds kLongestRestartDelay{60'000};
-constexpr int kRecorderStopLimitMs = 1000;
+constexpr int kHelperStopLimitMs = 1000;
 
 }  // namespace
 
-RecorderKeeper::RecorderKeeper(daemon::EventLoop& loop, ChildOptions options)
-    : loop_(loop), options_(std::move(options)) {
+HelperKeeper::HelperKeeper(daemon::EventLoop& loop, Helper helper, ChildOptions options)
+    : loop_(loop), helper_(helper), options_(std::move(options)) {
   start();
 }
 
-RecorderKeeper::~RecorderKeeper() {
+HelperKeeper::~HelperKeeper() {
   if (!pid_) return;
   const process::UniqueFd handle(static_cast<int>(syscall(SYS_pidfd_open, *pid_, 0)));
   kill(*pid_, SIGTERM);
   pollfd ended{handle.get(), POLLIN, 0};
-  // The database survives a kill, and the other nodes have the events.
-  if (poll(&ended, 1, kRecorderStopLimitMs) != 1) kill(*pid_, SIGKILL);
+  // Its files survive a kill, and the other nodes have the same data.
+  if (poll(&ended, 1, kHelperStopLimitMs) != 1) kill(*pid_, SIGKILL);
 }
 
-void RecorderKeeper::start() {
+void HelperKeeper::start() {
   started_ = std::chrono::steady_clock::now();
-  // It has the controller's user and environment.
-  auto command = child_command(Child::kController, options_, false);
+  auto command = child_command(helper_.model, options_, false);
   if (!command) return restart_later(command.error().message);
-  command->argv = {options_.folder + "/systole-recorder"};
+  command->argv = {base::cat(options_.folder, "/systole-", helper_.name)};
   // Records have every size, so glibc's cache of freed blocks would go on filling for hours, and
-  // keep the recorder from returning their pages.
+  // keep the helper from returning their pages.
   command->environment.emplace_back("GLIBC_TUNABLES=glibc.malloc.tcache_count=0");
-  pid_ = find_process(command->argv.front(), child_user(Child::kController));
+  pid_ = find_process(command->argv.front(), child_user(helper_.model));
   if (pid_) {
     auto watch = loop_.on_process_exit(*pid_, [this] { restart_later("it has ended"); });
     if (!watch) return restart_later(watch.error().message);
@@ -57,7 +56,7 @@ void RecorderKeeper::start() {
   }
 }
 
-base::Result<void> RecorderKeeper::spawn(const process::Command& command) {
+base::Result<void> HelperKeeper::spawn(const process::Command& command) {
   const process::UniqueFd null(open("/dev/null", O_RDWR | O_CLOEXEC));
   const auto spawned =
       process::spawn(command, {.in = null.get(), .out = null.get(), .err = null.get()});
@@ -68,8 +67,8 @@ base::Result<void> RecorderKeeper::spawn(const process::Command& command) {
       return restart_later(base::cat("it exited with status ", WEXITSTATUS(status)));
     }
     pid_.reset();
-    base::log(base::LogLevel::kError,
-              "The recorder exited with a fatal error; this node records no history");
+    base::log(base::LogLevel::kError, "The ", helper_.name, " exited with a fatal error; ",
+              helper_.loss);
   });
   if (!watch) {
     kill(spawned->pid, SIGKILL);
@@ -81,12 +80,12 @@ base::Result<void> RecorderKeeper::spawn(const process::Command& command) {
   return {};
 }
 
-void RecorderKeeper::restart_later(std::string_view why) {
+void HelperKeeper::restart_later(std::string_view why) {
   pid_.reset();
   const bool ran_long = std::chrono::steady_clock::now() - started_ > kLongestRestartDelay;
   delay_ = std::clamp(ran_long ? kFirstRestartDelay : delay_ * 2, kFirstRestartDelay,
                       kLongestRestartDelay);
-  base::log(base::LogLevel::kWarning, "Starting the recorder again in ", delay_.count(),
+  base::log(base::LogLevel::kWarning, "Starting the ", helper_.name, " again in ", delay_.count(),
             " ms: ", why);
   restart_ = loop_.call_after(delay_, [this] { start(); });
 }

@@ -1,0 +1,61 @@
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+/// What the name of a file says about its importance for a failover.
+namespace systole::observer {
+
+/// Whether `path` is `folder` or below it.
+bool lies_in(std::string_view path, std::string_view folder);
+/// The same for several folders, separated by blanks.
+bool lies_in_any(std::string_view path, std::string_view folders);
+bool lies_in_any(std::string_view path, const std::vector<std::string>& folders);
+
+std::string_view folder_of(std::string_view path);
+std::string_view name_of(std::string_view path);
+/// An absolute path without ".", ".." and extra slashes.
+std::string normal_path(std::string_view path);
+
+inline constexpr std::string_view kHostsFile = "/etc/hosts";
+inline constexpr std::string_view kShadowFile = "/etc/shadow";
+
+enum class PathClass : std::uint8_t {
+  kOrdinary,
+  kScratch,   ///< a cache, a lock, a temporary file or an editor's backup
+  kLog,       ///< only its folder matters
+  kIdentity,  ///< each node has its own
+  kTable,     ///< the accounts and the host names, which are compared entry by entry
+};
+PathClass classify(std::string_view path);
+
+/// Whether an entry of /etc belongs to the machine or to other programs, although packages add
+/// files to it.
+bool is_machine_entry(std::string_view entry);
+
+/// Where a program with the name of this unit or init script keeps its settings by convention.
+std::set<std::string> conventional_settings(const std::string& unit);
+
+/// The paths in /etc/systemd/system of a unit, and of its template if it is an instance.
+std::set<std::string> administrators_unit_paths(const std::string& unit);
+
+bool is_certificate(std::string_view path);
+
+/// The directory that should move to the mirror if a service writes `file`: "/var/lib/mysql" for
+/// "/var/lib/mysql/shop/orders.ibd". It is the file itself if every such directory belongs to the
+/// system or contains one of `mounts`.
+std::string data_directory_of(std::string_view file, const std::vector<std::string>& mounts);
+
+/// The words of a settings file that are absolute paths or the paths of logs, without comments.
+std::vector<std::string> mentioned_paths(std::string_view text);
+
+/// Whether a line that is no comment has this address or host name as a whole word.
+bool mentions(std::string_view text, std::string_view word);
+
+/// `text` with a placeholder for each occurrence of the host name as a whole word.
+std::string without_host_name(std::string_view text, std::string_view host);
+
+}  // namespace systole::observer

@@ -1,0 +1,57 @@
+#include "crmd/observer/core/report_filter.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "crmd/observer/core/paths.h"
+#include "lib/base/strings.h"
+
+namespace systole::observer {
+namespace {
+
+std::string finding_key(const model::ServiceReadiness& service,
+                        const model::ReadinessFinding& finding) {
+  return base::cat(service.service, " ", finding.rule, " ", finding.subject);
+}
+
+}  // namespace
+
+ReportFilter::ReportFilter(const model::ReadinessReport& published) {
+  for (const model::ServiceReadiness& service : published.services) {
+    for (const model::ReadinessFinding& each : service.findings)
+      due_[finding_key(service, each)] = {};
+  }
+}
+
+model::ReadinessReport ReportFilter::apply(model::ReadinessReport report, std::string_view accepted,
+                                           Time now) {
+  const auto is_accepted = [&](const model::ReadinessFinding& each) {
+    return model::is_accepted(accepted, each.rule, each.subject);
+  };
+  std::erase_if(report.of_node, is_accepted);
+  std::map<std::string, Time> before = std::exchange(due_, {});
+  for (model::ServiceReadiness& service : report.services) {
+    for (model::ReadinessFinding& finding : std::exchange(service.findings, {})) {
+      const std::string key = finding_key(service, finding);
+      const Time due = due_[key] = before.emplace(key, now + kConfirmationTime).first->second;
+      const auto contains_it = [&](const model::ReadinessFinding& each) {
+        return each.rule == finding.rule && lies_in(finding.subject, each.subject) &&
+               each.subject.starts_with('/');
+      };
+      if (is_accepted(finding) || std::ranges::any_of(service.findings, contains_it)) continue;
+      if (now < due) {
+        service.is_complete = false;
+      } else if (service.findings.size() < kMostPublishedFindings) {
+        service.findings.push_back(std::move(finding));
+      } else {
+        ++service.omitted;
+      }
+    }
+  }
+  std::erase_if(report.services, [](const model::ServiceReadiness& each) {
+    return !each.is_complete && each.findings.empty();
+  });
+  return report;
+}
+
+}  // namespace systole::observer

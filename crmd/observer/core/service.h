@@ -1,0 +1,59 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace systole::observer {
+
+/// A resource, as far as the observer needs to know it.
+struct Member {
+  enum class Kind : std::uint8_t {
+    kUnit,     ///< `name` is the unit
+    kAgent,    ///< an agent or init script that starts a program; `name` is its path
+    kProject,  ///< `name` is the Compose file
+    kGuest,    ///< `name` is the guest
+    kMount,    ///< `name` is the directory
+    kAddress,  ///< `name` is the address
+    kKernel,   ///< the kernel serves the clients, as with NFS
+    kOther,
+  };
+
+  std::string id;
+  Kind kind = Kind::kOther;
+  std::string name{};
+  std::vector<std::string> files{};  ///< the absolute paths among its parameters
+
+  bool is_program() const { return kind <= Kind::kGuest; }
+  bool operator==(const Member&) const = default;
+};
+
+struct Service {
+  std::string name;
+  std::vector<Member> members{};
+  /// Further files and whole folders to compare, whatever is in them.
+  std::vector<std::string> paths{};
+  /// It runs on several nodes and has no standby, so only commands compare it.
+  bool is_cloned = false;
+
+  std::vector<std::string> names_of(Member::Kind kind) const {
+    std::vector<std::string> names;
+    for (const Member& member : members) {
+      if (member.kind == kind) names.push_back(member.name);
+    }
+    return names;
+  }
+  bool operator==(const Service&) const = default;
+};
+
+/// The parts of the configuration that concern all services.
+struct ClusterFacts {
+  std::vector<std::string> mounts{};  ///< the directories that the cluster mounts
+  std::vector<std::string> nodes{};
+  std::string accepted{};                ///< the value of model::kAcceptedProperty
+  std::vector<std::string> addresses{};  ///< of all services
+
+  bool operator==(const ClusterFacts&) const = default;
+};
+
+}  // namespace systole::observer

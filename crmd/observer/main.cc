@@ -1,0 +1,130 @@
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/file.h>
+#include <sys/resource.h>
+
+#include <array>
+#include <cerrno>
+#include <cstdio>
+
+#include "crmd/observer/core/paths.h"
+#include "crmd/observer/node/inspection.h"
+#include "crmd/observer/node/owners.h"
+#include "crmd/observer/observer.h"
+#include "crmd/observer/request.h"
+#include "lib/base/log.h"
+#include "lib/base/strings.h"
+#include "lib/cluster/corosync_group.h"
+#include "lib/daemon/process_setup.h"
+#include "lib/process/file.h"
+#include "lib/process/priority.h"
+
+namespace systole::observer {
+namespace {
+
+constexpr int kNiceness = 10;
+constexpr int kExitUsage = 64;
+
+std::string wake_path() {
+  return base::cat(folder_of(model::kReadinessFile), "/wake");
+}
+
+/// Makes the daemon's folder, and in it the pipe through which `refresh` wakes the daemon. The lock
+/// on the pipe keeps a second daemon out.
+base::Result<process::UniqueFd> open_wake_pipe() {
+  const std::string folder(folder_of(model::kReadinessFile));
+  mkdir(folder.c_str(), 0700);
+  mkfifo(wake_path().c_str(), 0600);
+  process::UniqueFd pipe(open(wake_path().c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC));
+  if (!pipe || flock(pipe.get(), LOCK_EX | LOCK_NB) != 0 ||
+      chown(folder.c_str(), 0, daemon::daemon_account().value_or(daemon::Account()).gid) != 0 ||
+      chmod(folder.c_str(), 0750) != 0)
+    return process::system_error("use " + wake_path(), errno);
+  return pipe;
+}
+
+base::Result<void> run_daemon() {
+  process::keep_priority_from_children();
+  process::restore_priority();
+  daemon::set_up_process("systole-observer");
+  const auto pipe = open_wake_pipe();
+  if (!pipe) return pipe.error();
+  daemon::EventLoop loop;
+  const auto on_term = loop.on_signal(SIGTERM, [&] { loop.stop(); });
+  if (!on_term) return on_term.error();
+  std::unique_ptr<cluster::Group> group;
+  Observer observer(loop, [&](std::string bytes) { return group->multicast(std::move(bytes)); });
+  // The services come first. Only the watch keeps its priority, or it would miss short processes.
+  setpriority(PRIO_PROCESS, 0, kNiceness);
+  const auto on_wake = loop.watch(pipe->get(), {.readable = true}, [&](daemon::Readiness) {
+    std::array<char, 256> bytes{};
+    if (read(pipe->get(), bytes.data(), bytes.size()) > 0) observer.refresh();
+  });
+  if (!on_wake) return on_wake.error();
+  base::Result<void> result;
+  auto joined = cluster::CorosyncGroup::join(
+      loop, kObserverGroup,
+      {.on_view = [&](const cluster::View& view) { observer.on_view(view); },
+       .on_message = [&](const cluster::Member& sender,
+                         const std::string& bytes) { observer.on_message(sender, bytes); }},
+      [&](const base::Error& error) {
+        result = error;
+        loop.stop();
+      });
+  if (!joined) return joined.error();
+  group = *std::move(joined);
+  loop.run();
+  observer.save();
+  return result;
+}
+
+/// It reads the daemon's memory, but never writes it.
+base::Result<std::string> answer(std::string_view verb) {
+  const auto request = parse_request(process::read_all(STDIN_FILENO, "the request").value_or(""));
+  if (!request || request->key.empty())
+    return {base::Errc::kProtocol, "the request has an unknown format"};
+  const std::string address = read_own_node().value_or({}).address;
+  const OwnNode node{request->node, address.empty() ? request->node : address, request->key};
+  const std::vector<Service> services = {request->service};
+  Caches caches;
+  MemoryStore memories;
+  Memory& memory = memories.of(request->service.name);
+  Survey survey(caches, node, request->cluster, services);
+  if (verb == "describe")
+    return to_text(describe_service(survey, request->service, Caller::kCommand, memory));
+  const auto profile = parse_profile(request->profile);
+  if (!profile) return {base::Errc::kProtocol, "the profile has an unknown format"};
+  model::ServiceReadiness readiness{profile->service, profile->node, profile->needs.is_complete,
+                                    profile->findings};
+  if (profile->node != node.name)
+    readiness = judge_standby(survey, request->service, *profile, memory);
+  return model::readiness_value({probe_system_disk(node.name), {readiness}});
+}
+
+int run(const std::vector<std::string>& words) {
+  if (words.empty()) {
+    const auto done = run_daemon();
+    if (!done) base::log(base::LogLevel::kError, "The observer cannot run: ", done.error().message);
+    return done ? 0 : 1;
+  }
+  if (words[0] == "owners") return print_owners({words.begin() + 1, words.end()});
+  if (words[0] == "refresh") {
+    const process::UniqueFd pipe(open(wake_path().c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC));
+    return !pipe || process::write_all(pipe.get(), "\n") ? 0 : 1;
+  }
+  if (words[0] != "describe" && words[0] != "compare") {
+    std::fputs("systole-observer is an internal program; pacemakerd and systole start it\n",
+               stderr);
+    return kExitUsage;
+  }
+  const auto text = answer(words[0]);
+  if (!text) std::fprintf(stderr, "systole-observer: %s\n", text.error().message.c_str());
+  return text && process::write_all(STDOUT_FILENO, *text) ? 0 : 1;
+}
+
+}  // namespace
+}  // namespace systole::observer
+
+int main(int argc, char** argv) {
+  return systole::observer::run({argv + 1, argv + argc});
+}

@@ -1,0 +1,162 @@
+#include "crmd/observer/observer.h"
+
+#include <malloc.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "crmd/observer/node/inspection.h"
+#include "lib/base/log.h"
+#include "lib/base/strings.h"
+#include "lib/process/boot_clock.h"
+#include "lib/process/file.h"
+
+namespace systole::observer {
+namespace {
+
+constexpr std::chrono::seconds kRoundInterval{30};
+constexpr std::chrono::seconds kFirstRoundDelay{5};
+constexpr std::chrono::seconds kGatheringDelay{1};
+/// SIGALRM ends an observer that hangs, and the supervisor starts a new one.
+constexpr unsigned kHangSeconds = 900;
+
+model::ReadinessReport last_report() {
+  const std::string text = read_text(model::kReadinessFile);
+  return model::parse_readiness_value(std::string_view(text).substr(text.find(' ') + 1));
+}
+
+}  // namespace
+
+Observer::Observer(daemon::EventLoop& loop, Multicast multicast)
+    : loop_(loop),
+      multicast_(std::move(multicast)),
+      has_systemd_(access("/run/systemd/system", F_OK) == 0),
+      filter_(last_report()) {
+  schedule_round(kFirstRoundDelay);
+  if (!has_systemd_) return;
+  auto watch = FileWatch::start();
+  if (!watch) {
+    base::log(base::LogLevel::kWarning,
+              "The readiness of standbys stays unknown: ", watch.error().message);
+    return;
+  }
+  watch_ = *std::move(watch);
+  // The first services start before the first round.
+  watch_->configure({{"/"}}, {});
+}
+
+void Observer::on_view(const cluster::View& view) {
+  for (const cluster::Departure& each : view.left) exchange_.forget(each.member.node);
+  if (view.joined.empty() || served_.empty()) return;
+  exchange_.repeat();
+  schedule_round(kGatheringDelay);
+}
+
+void Observer::on_message(const cluster::Member& sender, std::string_view message) {
+  if (sender.node.value() == view_.node().id) return;
+  const bool is_news = exchange_.receive(sender.node, message, process::time_since_boot());
+  if (!is_news || !has_systemd_ || view_.node().key.empty() || comparison_.pending()) return;
+  // A whole round could change our own profiles, and the nodes would keep waking each other.
+  comparison_ = loop_.call_after(kGatheringDelay, [this] {
+    if (!view_.update()) return;
+    Survey survey(caches_, view_.node(), view_.facts(), view_.services());
+    report(&survey);
+  });
+}
+
+void Observer::refresh() {
+  caches_.queries.forget();
+  schedule_round({});
+}
+
+void Observer::schedule_round(std::chrono::seconds delay) {
+  round_ = loop_.call_after(delay, [this] {
+    alarm(kHangSeconds);
+    run_round();
+    malloc_trim(0);
+    schedule_round(kRoundInterval);
+  });
+}
+
+void Observer::run_round() {
+  // The report expires if the controller or Corosync stays unavailable.
+  if (!view_.update()) return;
+  served_.clear();
+  if (!has_systemd_ || view_.node().key.empty() || view_.services().empty()) return report(nullptr);
+  caches_.contents.forget_unused();
+  Survey survey(caches_, view_.node(), view_.facts(), view_.services());
+  memories_.keep_only(view_.services());
+  watch_owners(survey);
+  take_sightings();
+  describe_services(survey);
+  report(&survey);
+  memories_.save();
+}
+
+void Observer::watch_owners(Survey& survey) {
+  if (!watch_) return;
+  owners_.clear();
+  std::set<std::string> names;
+  for (const Service& service : view_.services()) {
+    for (const Member& member : service.members) {
+      for (const std::string& owner : survey.owners_of(member)) {
+        owners_[owner] = {service.name, member.id};
+        names.insert(owner);
+      }
+    }
+  }
+  watches_all_ = watch_->configure({survey.disk().own_mounts(), survey.disk().is_root_lent()},
+                                   std::move(names));
+}
+
+void Observer::take_sightings() {
+  for (const auto& [owner, place] : owners_)
+    memories_.of(place.first).usage.merge(watch_->take(owner), place.second);
+}
+
+void Observer::save() {
+  take_sightings();
+  memories_.save();
+}
+
+void Observer::describe_services(Survey& survey) {
+  Exchange::Profiles profiles;
+  for (const Service& service : view_.services()) {
+    if (!view_.runs_here(service)) continue;
+    Profile profile =
+        describe_service(survey, service, Caller::kDaemon, memories_.of(service.name));
+    if (!watches_all_ && !profile.needs.programs.empty()) profile.needs.is_complete = false;
+    served_.push_back({service.name, profile.node, profile.needs.is_complete,
+                       std::exchange(profile.findings, {})});
+    profiles[service.name] = to_text(profile);
+  }
+  for (std::string& message : exchange_.announce(profiles)) {
+    if (!multicast_(std::move(message))) return exchange_.repeat();
+  }
+}
+
+void Observer::report(Survey* survey) {
+  comparison_.cancel();
+  model::ReadinessReport found{probe_system_disk(view_.node().name)};
+  for (const Service& service : view_.services()) {
+    if (view_.runs_here(service)) {
+      const auto own = std::ranges::find(served_, service.name, &model::ServiceReadiness::service);
+      if (own != served_.end()) found.services.push_back(*own);
+      continue;
+    }
+    const auto profile =
+        parse_profile(exchange_.profile_of(service.name, process::time_since_boot()));
+    if (profile && survey != nullptr)
+      found.services.push_back(
+          judge_standby(*survey, service, *profile, memories_.of(service.name)));
+  }
+  const auto now = process::time_since_boot();
+  const std::string value =
+      model::readiness_value(filter_.apply(std::move(found), view_.facts().accepted, now));
+  if (const auto written = process::replace_file(
+          model::kReadinessFile, base::cat(now.count(), " ", value), {.mode = 0644});
+      !written)
+    base::log(base::LogLevel::kDebug, written.error().message, ", ignoring");
+}
+
+}  // namespace systole::observer
