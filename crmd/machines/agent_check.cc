@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "crmd/machines/fence_package.h"
 #include "lib/base/strings.h"
 #include "lib/cib/version.h"
 #include "lib/model/execution.h"
@@ -153,7 +154,10 @@ AgentReport check_agent(const AgentRequest& request) {
   const auto program = ocf::agent_path(agent);
   if (!program) return {State::kInvalid, program.error().message};
   if (::access(program->c_str(), X_OK) != 0) {
-    return {State::kMissing, base::cat("the agent ", ocf::to_string(agent), " is not installed")};
+    const std::string advice =
+        agent.type.starts_with("fence_") ? "; " + fence_package_advice(agent.type) : "";
+    return {State::kMissing,
+            base::cat("the agent ", ocf::to_string(agent), " is not installed", advice)};
   }
   if (agent.standard == "lsb") return check_init_script(*program);
   return agent.standard == "ocf" ? validate(request, *program) : AgentReport{.program = *program};

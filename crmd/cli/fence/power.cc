@@ -12,6 +12,7 @@
 #include "crmd/facts/node_names.h"
 #include "crmd/fences/profiles.h"
 #include "crmd/fences/race.h"
+#include "crmd/machines/fence_package.h"
 #include "crmd/machines/running_cluster.h"
 #include "crmd/machines/site.h"
 #include "fencing/core/profile.h"
@@ -106,6 +107,10 @@ Result<base::Milliseconds> ask_status(machines::Machine& executor, const fences:
   const auto began = std::chrono::steady_clock::now();
   const auto result = executor.attempt(job);
   const auto duration = std::chrono::steady_clock::now() - began;
+  if (!result && result.error().code == Errc::kNoSuchFile) {
+    return {Errc::kNoSuchFile,
+            cat(result.error().message, "; ", machines::fence_package_advice(plan.agent))};
+  }
   if (!result) return result.error();
   if (result->code == 0) return std::chrono::ceil<base::Milliseconds>(duration);
   std::string said =
@@ -257,9 +262,9 @@ Result<ocf::Metadata> read_fence_metadata(const std::string& agent) {
   const auto path = ocf::agent_path(name);
   const auto text = machines::Site::current().agent_metadata(name);
   if (!text && (!path || ::access(path->c_str(), X_OK) != 0)) {
-    return {
-        Errc::kNoSuchFile,
-        cat(agent, " is not installed; 'stonith_admin --list-installed' lists the fence agents")};
+    return {Errc::kNoSuchFile,
+            cat(agent, " is not installed; ", machines::fence_package_advice(agent),
+                ", or choose an agent from 'stonith_admin --list-installed'")};
   }
   return text ? ocf::parse_metadata(*text) : text.error();
 }

@@ -207,6 +207,13 @@ class SbdSetup {
     if (unit->state != machines::AgentReport::State::kReady) {
       return {base::Errc::kNoSuchFile, base::cat(node.name(), " needs the package sbd")};
     }
+    if (!disks_.empty()) {
+      const auto agent = node.check_agent({{"stonith", "", "fence_sbd"}, "sbd"});
+      if (!agent) return agent.error();
+      if (agent->state == machines::AgentReport::State::kMissing) {
+        objections_.push_back(base::cat(node.name(), ": ", agent->reason));
+      }
+    }
     if (const std::string& host = node.greeting()[2]; host != node.name() && !disks_.empty()) {
       objections_.push_back(base::cat("sbd would know ", node.name(), " by its host name ", host));
     }
