@@ -1,6 +1,6 @@
 # The standard headers and GoogleTest are parsed once for a build instead of once for each unit.
 #
-#   systole_use_headers(TARGET standard_headers|less_optimized_headers|test_headers)
+#   systole_use_headers(TARGET standard_headers|less_optimized_headers|size_optimized_headers|test_headers)
 #
 # Like the unity build, this can hide a missing #include, so both are on or off together. The lint uses neither.
 
@@ -46,9 +46,11 @@ set(standard algorithm array chrono cstdint cstring deque filesystem fstream fun
              sstream string string_view tuple unordered_map utility variant vector)
 systole_precompile(standard_headers ${standard})
 systole_precompile(less_optimized_headers ${standard})
+systole_precompile(size_optimized_headers ${standard})
 systole_precompile(test_headers ${standard} gmock/gmock.h gtest/gtest.h)
 if(TARGET test_headers)
   target_compile_options(less_optimized_headers PRIVATE ${less_optimized})
+  target_compile_options(size_optimized_headers PRIVATE -Os)
   target_compile_options(test_headers PRIVATE -O0)
   target_link_libraries(test_headers PRIVATE GTest::gtest GTest::gmock)
 endif()

@@ -2,7 +2,7 @@
 #
 #   systole_library(NAME SOURCES ... [DEPS ...] [SYSTEM ...])       adapter, shell or tool library
 #   systole_core_library(NAME SOURCES ... [DEPS ...])               pure core: link-tested against DEPS alone
-#   systole_executable(NAME OUTPUT FILE SOURCES ... [DEPS ...] [INSTALL DIR])
+#   systole_executable(NAME OUTPUT FILE SOURCES ... [DEPS ...] [INSTALL DIR [COMBINED tools|daemons]])   see combined_programs.cmake
 #   systole_test(NAME SOURCES ... [DEPS ...])                       GoogleTest program, registered with CTest
 #   systole_test_program(NAME SOURCES ... [DEPS ...])               the same, for another test to run
 #   systole_long_test(NAME PROGRAM FILTER TIMEOUT)                  tests of a program again, with all seeds of tests/unit/seeds.h
@@ -22,6 +22,9 @@ set(CMAKE_CXX_FLAGS_DEBUG "-Og -g1 -fno-omit-frame-pointer ${compiler_heap}")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 ${compiler_heap}")
 set(CMAKE_CXX_FLAGS_DEMO "-O0 -g0 ${compiler_heap}")
 set(less_optimized $<IF:$<CONFIG:Debug,Demo>,-O0,-O1>)
+if(NOT CMAKE_BUILD_TYPE MATCHES "^(Debug|Demo)$")
+  set(SYSTOLE_SMALL_PROGRAMS ON)
+endif()
 
 find_program(SYSTOLE_CCACHE ccache)
 if(SYSTOLE_CCACHE)
@@ -93,6 +96,7 @@ find_package(Threads REQUIRED)
 # The folders of crmd/ that make up the program systole.
 set(SYSTOLE_COMMAND_FOLDERS "backups|change|cli|fences|machines|mirrors|services")
 
+include(cmake/combined_programs.cmake)
 include(cmake/precompiled_headers.cmake)
 
 # Everything that `cmake --install` copies, without the tests.
@@ -123,17 +127,30 @@ endfunction()
 # Links the optimized strings first. With sanitizers, that makes the slowest tests a quarter faster.
 function(systole_add_program name)
   add_executable(${name} $<$<TARGET_EXISTS:optimized_strings>:$<TARGET_OBJECTS:optimized_strings>> ${ARGN})
+  if(SYSTOLE_SMALL_PROGRAMS)
+    target_link_options(${name} PRIVATE -Wl,--gc-sections)
+  endif()
 endfunction()
 
-# Optimizes a target less if its speed does not matter.
+# Optimizes a target less, or for size, if its speed does not matter.
 function(systole_optimize name)
+  # The commands are the largest part of the packages, and mostly wait for other machines.
+  set(large "^(agents/tester|crmd/(${SYSTOLE_COMMAND_FOLDERS})|lib/import)(/|$)")
+  # Small programs use only a few functions of these, and the linker can drop only whole sections.
+  set(partly_used "^(crmd/tools$|lib/)")
   # These spend their time in other libraries or wait for other processes. With -O1 they compile in two thirds of the time.
-  set(idle_in_release "^(agents/tester|crmd/(${SYSTOLE_COMMAND_FOLDERS}|supervisor|tools)|fencing/(shell|tools)|lib/(client|import))(/|$)")
+  set(idle_in_release "^(crmd/(supervisor|tools)|fencing/(shell|tools)|lib/client)(/|$)")
   # The tests spend their time in these. With -O0, the others compile in half the time.
   set(busy_in_tests "^(lib/(base|cib|cib_model|model|xml)|policy)(/|$)")
   file(RELATIVE_PATH folder ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
-  if((CMAKE_BUILD_TYPE STREQUAL Release AND folder MATCHES "${idle_in_release}") OR
-     (CMAKE_BUILD_TYPE STREQUAL Debug AND NOT SYSTOLE_FUZZ AND NOT folder MATCHES "${busy_in_tests}"))
+  if(SYSTOLE_SMALL_PROGRAMS AND folder MATCHES "${partly_used}")
+    target_compile_options(${name} PRIVATE -ffunction-sections -fdata-sections)
+  endif()
+  if(SYSTOLE_SMALL_PROGRAMS AND folder MATCHES "${large}")
+    target_compile_options(${name} PRIVATE -Os)
+    set(headers size_optimized_headers)
+  elseif((CMAKE_BUILD_TYPE STREQUAL Release AND folder MATCHES "${idle_in_release}") OR
+         (CMAKE_BUILD_TYPE STREQUAL Debug AND NOT SYSTOLE_FUZZ AND NOT folder MATCHES "${busy_in_tests}"))
     target_compile_options(${name} PRIVATE ${less_optimized})
     set(headers less_optimized_headers)
   else()
@@ -165,21 +182,29 @@ function(systole_core_library name)
   set_property(GLOBAL APPEND PROPERTY SYSTOLE_CORES ${name})
 endfunction()
 
-# Makes a program part of the product, unless SYSTOLE_PROGRAMS leaves it out.
+# Makes a program part of the product, unless SYSTOLE_PROGRAMS leaves it out. A third argument names its combined file.
 function(systole_install_program name folder)
   get_target_property(file ${name} OUTPUT_NAME)
   if(NOT SYSTOLE_PROGRAMS OR file MATCHES "^(${SYSTOLE_PROGRAMS})$")
-    install(TARGETS ${name} RUNTIME DESTINATION ${folder})
+    if(ARGN)
+      set_property(GLOBAL APPEND PROPERTY SYSTOLE_COMBINED_${ARGN} ${name})
+    else()
+      install(TARGETS ${name} RUNTIME DESTINATION ${folder})
+    endif()
     add_dependencies(product ${name})
   endif()
 endfunction()
 
 function(systole_executable name)
-  cmake_parse_arguments(ARG "" "OUTPUT;INSTALL" "SOURCES;DEPS;SYSTEM" ${ARGN})
-  systole_add_program(${name} ${ARG_SOURCES})
-  target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR})
+  cmake_parse_arguments(ARG "" "OUTPUT;INSTALL;COMBINED" "SOURCES;DEPS;SYSTEM" ${ARGN})
+  if(ARG_COMBINED)
+    systole_add_combinable_program(${name} "${ARG_SOURCES}" "${ARG_DEPS};${ARG_SYSTEM}")
+  else()
+    systole_add_program(${name} ${ARG_SOURCES})
+    target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR})
+    systole_optimize(${name})
+  endif()
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} ${ARG_SYSTEM})
-  systole_optimize(${name})
   set_target_properties(${name} PROPERTIES OUTPUT_NAME ${ARG_OUTPUT}
                                            RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   string(FIND ${CMAKE_CURRENT_SOURCE_DIR}/ ${CMAKE_SOURCE_DIR}/tests/ position)
@@ -187,7 +212,7 @@ function(systole_executable name)
     systole_build_for_tests(${name})
   endif()
   if(ARG_INSTALL)
-    systole_install_program(${name} ${ARG_INSTALL})
+    systole_install_program(${name} ${ARG_INSTALL} ${ARG_COMBINED})
     # What has a man page of its own: tools by their help, daemons by their metadata.
     if(ARG_INSTALL STREQUAL sbin)
       set_property(GLOBAL APPEND PROPERTY SYSTOLE_TOOLS ${name})

@@ -8,6 +8,6 @@ systole_executable(agents_executor
   OUTPUT pacemaker-execd
   SOURCES main.cc
   DEPS agents_executor_shell lib_daemon
-  INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
+  INSTALL ${SYSTOLE_DAEMON_DIRECTORY} COMBINED daemons
 )
 add_dependencies(agents_executor agents_executor_finder agents_executor_keeper)

@@ -57,7 +57,7 @@ void make_agents_folder() {
 
 }  // namespace
 
-int main() {
+int main(int /*argc*/, char** /*argv*/) {
   systole::process::keep_priority_from_children();
   systole::daemon::set_up_process(kName);
   systole::process::raise_descriptor_limit();

@@ -15,5 +15,5 @@ systole_library(crmd_recorder
 systole_executable(crmd_recorder_main OUTPUT systole-recorder
   SOURCES main.cc
   DEPS crmd_recorder lib_client lib_cluster
-  INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
+  INSTALL ${SYSTOLE_DAEMON_DIRECTORY} COMBINED daemons
 )

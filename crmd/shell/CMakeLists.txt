@@ -98,12 +98,12 @@ foreach(daemon based attrd schedulerd)
   systole_executable(crmd_stand_in_${daemon} OUTPUT pacemaker-${daemon}
     SOURCES stand_in_main.cc
     DEPS crmd_shell_protocol
-    INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
+    INSTALL ${SYSTOLE_DAEMON_DIRECTORY} COMBINED daemons
   )
 endforeach()
 
 systole_executable(crmd_controller OUTPUT pacemaker-controld
   SOURCES main.cc
   DEPS crmd_shell lib_cli policy_core
-  INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
+  INSTALL ${SYSTOLE_DAEMON_DIRECTORY} COMBINED daemons
 )

@@ -71,15 +71,18 @@ systole_library(crmd_tools
        crmd_schema_notice crmd_tickets policy_core policy_render
 )
 
-foreach(tool attrd_updater cibadmin cibsecret crm_attribute crm_diff crm_error crm_node
+foreach(tool attrd_updater cibadmin cibsecret crm_attribute crm_diff crm_error
              crm_resource crm_shadow crm_ticket crmadmin)
   systole_executable(tool_${tool}
     OUTPUT ${tool}
     SOURCES ${tool}/main.cc
     DEPS crmd_tools
-    INSTALL sbin
+    INSTALL sbin COMBINED tools
   )
 endforeach()
+
+# It is in other packages than the rest, and a hard link cannot cross packages.
+systole_executable(tool_crm_node OUTPUT crm_node SOURCES crm_node/main.cc DEPS crmd_tools INSTALL sbin)
 
 # Special cases of crm_attribute, whose mains share a folder.
 foreach(tool crm_failcount crm_master crm_standby)
@@ -87,7 +90,7 @@ foreach(tool crm_failcount crm_master crm_standby)
     OUTPUT ${tool}
     SOURCES wrappers/${tool}_main.cc
     DEPS crmd_tools
-    INSTALL sbin
+    INSTALL sbin COMBINED tools
   )
 endforeach()
 

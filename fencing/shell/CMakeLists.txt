@@ -26,5 +26,5 @@ systole_library(fencing_shell
 systole_executable(pacemaker_fenced OUTPUT pacemaker-fenced
   SOURCES main.cc
   DEPS fencing_shell
-  INSTALL ${SYSTOLE_DAEMON_DIRECTORY}
+  INSTALL ${SYSTOLE_DAEMON_DIRECTORY} COMBINED daemons
 )

@@ -10,5 +10,5 @@ systole_library(fencing_tools
 systole_executable(tool_stonith_admin OUTPUT stonith_admin
   SOURCES main.cc
   DEPS fencing_tools
-  INSTALL sbin
+  INSTALL sbin COMBINED tools
 )

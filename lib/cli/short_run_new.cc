@@ -2,6 +2,8 @@
 // lib_cli_short_run) it replaces the global operators. Objects have no headers and come one behind
 // the other, freed ones are used again for their size, and nothing is ever given back. A large plan
 // is made of a million of them; with malloc they take a tenth of its time more.
+// Until prepare_heap_for_short_run() the operators use malloc, because crm_simulate shares its file
+// with tools that run for months.
 #include <sys/mman.h>
 
 #include <array>
@@ -20,6 +22,9 @@ constexpr std::size_t kLargest = 512;  // what is larger is rare, and left to ma
 constexpr std::size_t kBlock = std::size_t{128} << 10;
 constexpr std::size_t kReserved = std::size_t{16} << 30;  // address space, not memory
 
+/// Region::begin once the region exists. Reading this does not create it.
+constinit std::atomic<std::byte*> pooled_from = nullptr;
+
 /// Addresses for small objects. Empty where the system does not give that many.
 struct Region {
   Region() {
@@ -27,6 +32,7 @@ struct Region {
                            MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (got == MAP_FAILED) return;
     begin = static_cast<std::byte*>(got);
+    pooled_from = begin;
   }
   std::byte* begin = nullptr;
   std::atomic<std::size_t> used = 0;
@@ -57,6 +63,7 @@ void* large(std::size_t size) {
 }
 
 void* from_new_block(std::size_t size) {
+  if (!systole::cli::is_short_run()) return large(size);
   Region& all = region();
   if (all.begin == nullptr) return large(size);
   const std::size_t place = all.used.fetch_add(kBlock);
@@ -70,10 +77,10 @@ void* from_new_block(std::size_t size) {
 }
 
 bool is_pooled(const void* object) {
-  const Region& all = region();
+  const std::byte* const begin = pooled_from.load(std::memory_order_relaxed);
   const auto offset =
-      reinterpret_cast<std::uintptr_t>(object) - reinterpret_cast<std::uintptr_t>(all.begin);
-  return all.begin != nullptr && offset < kReserved;
+      reinterpret_cast<std::uintptr_t>(object) - reinterpret_cast<std::uintptr_t>(begin);
+  return begin != nullptr && offset < kReserved;
 }
 
 }  // namespace

@@ -22,3 +22,5 @@ systole_library(lib_process
     runner.cc
   DEPS lib_process_child lib_daemon
 )
+
+systole_library(lib_process_combined_program SOURCES combined_program.cc)

@@ -8,5 +8,5 @@ systole_executable(crm_rule
   OUTPUT crm_rule
   SOURCES main.cc
   DEPS crmd_rule
-  INSTALL sbin
+  INSTALL sbin COMBINED tools
 )

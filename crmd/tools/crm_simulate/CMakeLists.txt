@@ -21,5 +21,5 @@ systole_executable(crm_simulate
   OUTPUT crm_simulate
   SOURCES main.cc
   DEPS crmd_simulate lib_cli lib_cli_short_run lib_xml
-  INSTALL sbin
+  INSTALL sbin COMBINED tools
 )

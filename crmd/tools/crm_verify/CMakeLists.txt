@@ -8,5 +8,5 @@ systole_executable(crm_verify
   OUTPUT crm_verify
   SOURCES main.cc
   DEPS crmd_verify
-  INSTALL sbin
+  INSTALL sbin COMBINED tools
 )

@@ -8,5 +8,5 @@ systole_executable(iso8601
   OUTPUT iso8601
   SOURCES main.cc
   DEPS crmd_iso8601
-  INSTALL sbin
+  INSTALL sbin COMBINED tools
 )

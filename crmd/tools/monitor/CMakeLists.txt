@@ -22,4 +22,4 @@ systole_library(crmd_monitor
     lib_cli_fence_history lib_xml
 )
 
-systole_executable(crm_mon OUTPUT crm_mon SOURCES main.cc DEPS crmd_monitor INSTALL sbin)
+systole_executable(crm_mon OUTPUT crm_mon SOURCES main.cc DEPS crmd_monitor INSTALL sbin COMBINED tools)
