@@ -61,6 +61,8 @@ Requires(pre):  %{name}-common = %{version}-%{release}
 Requires(pre):  shadow-utils
 Recommends:     resource-agents
 Suggests:       criu
+Suggests:       drbd-utils
+Suggests:       fence-agents-all
 Provides:       pacemaker = %{pacemaker_version}
 Provides:       pcmk-cluster-manager = %{pacemaker_version}
 Conflicts:      pacemaker

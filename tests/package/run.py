@@ -5,6 +5,7 @@ units of systemd run as resources, and our own commands set up clusters.
 Usage: python3 -m tests.package.run --packages DIR --work DIR [--debian 12|13] [TEST...].
 DIR of --packages has the .deb files; --work keeps the base system and
 downloads between runs. Needs root and the mirror that apt on this machine uses.
+The test "upgrade" exists if LAB_RELEASE_5_PACKAGES names the folder with the packages of release 0.5.
 """
 
 import argparse
@@ -16,10 +17,10 @@ import traceback
 from tests.harness import lab as labs
 from tests.harness import root as roots
 from tests.package import (bad_days, cluster_commands, containers, fence_devices, fence_levels, first_cluster, first_year,
-                           foreign_cluster, founding, guests, habits, live, manual, pair, playbook, reconfiguring, remote,
-                           scenarios, service_values, services, streaming, units, witness)
+                           footprint, foreign_cluster, founding, guests, habits, live, manual, pair, playbook, reconfiguring,
+                           remote, scenarios, service_values, services, streaming, units, witness)
 
-TESTS = {**scenarios.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
+TESTS = {**scenarios.TESTS, **footprint.TESTS, "live": live.live, "pair": pair.switch_pair, "pcs": founding.with_pcs,
          "crmsh": founding.with_crmsh, "units": units.units, "remote": remote.remote, "days": bad_days.survive,
          "first": first_cluster.follow_page, "setup": cluster_commands.set_up_cluster, "levels": fence_levels.fence_through_levels,
          "foreign": foreign_cluster.without_names, "foreign-sbd": foreign_cluster.beside_sbd,
