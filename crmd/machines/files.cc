@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <filesystem>
 
+#include "crmd/observer/core/paths.h"
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/cib/store/durable_file.h"
@@ -160,7 +161,7 @@ Result<void> install_file(const FileInfo& file, std::string_view content,
 }
 
 bool lies_in(std::string_view path, std::string_view folder) {
-  return folder == "/" || path == folder || path.starts_with(cat(folder, "/"));
+  return observer::lies_in(path, folder);
 }
 
 std::string difference_of(const FileInfo& file, const FileInfo& other) {

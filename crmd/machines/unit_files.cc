@@ -4,8 +4,8 @@
 #include <filesystem>
 
 #include "crmd/machines/unit_survey.h"
+#include "crmd/observer/core/paths.h"
 #include "lib/base/strings.h"
-#include "lib/model/unit_guard.h"
 
 namespace systole::crmd::machines {
 namespace {
@@ -21,34 +21,8 @@ else
   rpm --query --list --file "$0"
 fi | grep '^/etc/')sh";
 
-/// These entries of /etc belong to the machine or to other programs, although packages add files to
-/// them.
-constexpr std::string_view kMachineEntries =
-    "NetworkManager X11 alternatives apparmor apt avahi ca-certificates chrony dbus-1 default dhcp "
-    "dpkg emacs "
-    "firewalld fstab hostname hosts init iscsi kernel logcheck lvm machine-id monit netplan "
-    "network "
-    "networkd-dispatcher pki ppp resolvconf runit security selinux skel ssh ssl sv sysconfig "
-    "systemd udev ufw xdg";
-
-bool is_machine_entry(std::string_view entry) {
-  return entry.ends_with(".d") || entry.starts_with("cron") ||
-         std::ranges::count(base::split(kMachineEntries, " "), entry) > 0;
-}
-
 bool is_packaged(std::string_view path) {
   return lies_in(path, "/lib") || (lies_in(path, "/usr") && !lies_in(path, "/usr/local"));
-}
-
-/// The unit, and its template if it is an instance.
-std::set<std::string> own_paths_of(const std::string& unit) {
-  std::set<std::string> paths = {base::cat(model::kAdministratorsUnits, "/", unit)};
-  const std::size_t at = unit.find('@');
-  const std::size_t dot = unit.rfind('.');
-  if (at < dot && dot != std::string::npos)
-    paths.insert(
-        base::cat(model::kAdministratorsUnits, "/", unit.substr(0, at + 1), unit.substr(dot)));
-  return paths;
 }
 
 base::Result<void> add_package_settings(Machine& node, UnitFiles& files) {
@@ -57,7 +31,7 @@ base::Result<void> add_package_settings(Machine& node, UnitFiles& files) {
   if (!listed) return listed.error();
   for (const std::string_view path : base::split(listed->out, "\n")) {
     const std::vector<std::string_view> parts = base::split(path, "/");
-    if (parts.size() > 1 && !is_machine_entry(parts[1]))
+    if (parts.size() > 1 && !observer::is_machine_entry(parts[1]))
       files.settings.insert(base::cat("/etc/", parts[1]));
   }
   return {};
@@ -65,16 +39,9 @@ base::Result<void> add_package_settings(Machine& node, UnitFiles& files) {
 
 }  // namespace
 
-std::set<std::string> conventional_settings(const std::string& unit) {
-  const std::string name = unit.substr(0, std::min(unit.find('@'), unit.rfind('.')));
-  if (name.empty() || name.starts_with('.') || is_machine_entry(name)) return {};
-  return {"/etc/" + name, base::cat("/etc/", name, ".conf"), base::cat("/etc/", name, ".d"),
-          "/etc/default/" + name};
-}
-
 base::Result<std::vector<FileInfo>> links_of_unit(Machine& node, const std::string& unit) {
   std::vector<FileInfo> links;
-  for (const std::string& path : own_paths_of(unit)) {
+  for (const std::string& path : observer::administrators_unit_paths(unit)) {
     auto found = node.list(path, Depth::kItself);
     if (!found) return found;
     if (!found->empty() && found->front().kind == FileInfo::Kind::kLink)
@@ -90,8 +57,9 @@ base::Result<UnitFiles> find_unit_files(Machine& node, const std::string& unit) 
   const Unit& shown = survey.show(unit);
   UnitFiles files;
   files.can_reload = shown.value("CanReload") == "yes";
-  files.settings = conventional_settings(unit);
-  for (const std::string& path : own_paths_of(unit)) files.definition.insert({path, path + ".d"});
+  files.settings = observer::conventional_settings(unit);
+  for (const std::string& path : observer::administrators_unit_paths(unit))
+    files.definition.insert({path, path + ".d"});
   for (const FileInfo& link : *links)
     files.definition.insert(
         (std::filesystem::path(link.path).parent_path() / link.target).lexically_normal());
@@ -103,11 +71,8 @@ base::Result<UnitFiles> find_unit_files(Machine& node, const std::string& unit) 
     files.environment.insert(entry.substr(0, entry.rfind(" (")));
   // Each machine has its own tables of disks, and generates its own files in /run.
   const auto is_left_out = [](const std::string& path) {
-    const auto contains = [&](std::string_view folder) { return lies_in(path, folder); };
     return !path.starts_with('/') || is_packaged(path) ||
-           std::ranges::any_of(
-               base::split("/dev /proc /run /var/run /tmp /etc/crypttab /etc/fstab", " "),
-               contains);
+           observer::lies_in_any(path, "/dev /proc /run /var/run /tmp /etc/crypttab /etc/fstab");
   };
   std::erase_if(files.definition, is_left_out);
   std::erase_if(files.environment, is_left_out);

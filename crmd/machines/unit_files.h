@@ -20,9 +20,6 @@ struct UnitFiles {
 
 base::Result<UnitFiles> find_unit_files(Machine& node, const std::string& unit);
 
-/// Where a program with the name of this unit or init script keeps its settings by convention.
-std::set<std::string> conventional_settings(const std::string& unit);
-
 /// The symbolic links in /etc/systemd/system that have the name of the unit or of its template.
 base::Result<std::vector<FileInfo>> links_of_unit(Machine& node, const std::string& unit);
 

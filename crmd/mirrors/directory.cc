@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::mirrors {
@@ -30,13 +31,18 @@ base::Result<void> require_same_id(machines::Machine& source, machines::Machine&
   if (!entry) return entry.error();
   const std::vector<std::string_view> fields = base::split(entry->out, ":");
   if (fields.size() > 2 && fields[2] == owner[1]) return {};
+  const std::string name = base::shell_quote(owner[2]);
   const bool is_user = owner[0] == "passwd";
   return {base::Errc::kUnsafe,
           base::cat("the ", is_user ? "user " : "group ", owner[2], " has the id ", owner[1],
                     " on ", source.name(), ", but ",
                     fields.size() > 2 ? base::cat("the id ", fields[2]) : "does not exist", " on ",
-                    peer.name(), ". Give it the same id on both nodes (",
-                    is_user ? "usermod --uid" : "groupmod --gid", "), and chown its files")};
+                    peer.name(), " (run there: ",
+                    is_user && fields.size() <= 2
+                        ? base::cat("useradd --system --no-user-group ", name, " && ")
+                        : "",
+                    "/usr/share/systole/set-id ", is_user ? "user " : "group ", name, " ", owner[1],
+                    ")")};
 }
 
 }  // namespace
@@ -81,10 +87,15 @@ base::Result<void> require_same_ids(machines::Machine& source, machines::Machine
        "",
        kWalkTimeout});
   if (!owners) return owners.error();
+  std::vector<std::string> differences;
   for (const std::string_view line : base::split(*owners, "\n")) {
-    if (auto same = require_same_id(source, peer, base::split(line, " ")); !same) return same;
+    auto same = require_same_id(source, peer, base::split(line, " "));
+    if (same) continue;
+    if (same.error().code != base::Errc::kUnsafe) return same;
+    differences.push_back(same.error().message);
   }
-  return {};
+  if (differences.empty()) return {};
+  return {base::Errc::kUnsafe, base::join(differences, "; and ")};
 }
 
 base::Result<void> require_unused(machines::Machine& node, const std::string& path) {

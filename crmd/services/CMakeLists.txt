@@ -24,6 +24,9 @@ systole_library(crmd_services
     file/services_file.cc
     file/yaml_tree.cc
     ${kinds}
-  DEPS agents_native_health_target crmd_mirrors
+    comparison.cc
+    guest_definition.cc
+    standby_review.cc
+  DEPS agents_native_health_target crmd_mirrors crmd_observer_request
   SYSTEM PkgConfig::YAML_CPP
 )

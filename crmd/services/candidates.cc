@@ -14,8 +14,11 @@ xml::Element top_level_of(xml::Element resource) {
   return resource;
 }
 
+enum class Moves : std::uint8_t { kCount, kIgnore };
+
 /// A rule counts as allowing every node.
-bool may_run_on(xml::Element configuration, xml::Element top, const std::string& node) {
+bool may_run_on(xml::Element configuration, xml::Element top, const std::string& node,
+                Moves moves) {
   const xml::Element properties = configuration.first_child("crm_config");
   const xml::Element constraints = configuration.first_child("constraints");
   if (!properties || !constraints) return true;
@@ -25,6 +28,7 @@ bool may_run_on(xml::Element configuration, xml::Element top, const std::string&
           .value_or(true);
   const std::vector<xml::Element> parts = change::elements_in(top);
   for (const xml::Element each : constraints.children("rsc_location")) {
+    if (moves == Moves::kIgnore && each.id().starts_with("cli-ban-")) continue;
     if (each.attribute("role") ||
         !base::equal_ignoring_case(each.attribute_or("node", node), node) ||
         std::ranges::count(parts, each.attribute_or("rsc", "?"), &xml::Element::id) == 0)
@@ -44,7 +48,7 @@ std::set<std::string> excluded_nodes_of(const change::Preview& preview, xml::Ele
       member.is(model::AgentRole::kMirror) ? member.identity() : std::string(top.id()));
   std::set<std::string> excluded;
   for (const policy::view::Node& node : preview.prediction.after.nodes) {
-    if (!may_run_on(configuration, top, node.name) ||
+    if (!may_run_on(configuration, top, node.name, Moves::kCount) ||
         (!mirrored.empty() && std::ranges::count(mirrored, node.name) == 0))
       excluded.insert(node.name);
   }
@@ -107,12 +111,20 @@ std::vector<Candidate> find_candidates(const change::Preview& preview,
   return candidates;
 }
 
+bool is_standby_for(xml::Element configuration, xml::Element top, const std::string& node) {
+  const std::vector<std::string> mirrored =
+      mirrors::nodes_of_mirror(configuration, std::string(top.id()));
+  return !only_votes(configuration, node) && may_run_on(configuration, top, node, Moves::kIgnore) &&
+         (mirrored.empty() || std::ranges::count(mirrored, node) > 0);
+}
+
 base::Result<void> validate_candidate(machines::Machine& node, const Candidate& candidate,
                                       Work& work) {
   using State = machines::AgentReport::State;
   const Member& member = candidate.member;
   const auto report = node.check_agent({member.agent, member.id, member.parameters});
   if (!report) return report.error();
+  if (report->is_active) work.origins[member.id].running.insert(node.name());
   const bool is_invalid = report->state == State::kInvalid;
   const bool is_sure =
       report->state == State::kIncomplete || (is_invalid && member.traits().is_native);

@@ -12,6 +12,9 @@ namespace systole::crmd::services {
 std::vector<Candidate> find_candidates(const change::Preview& preview,
                                        const std::set<std::string>& also);
 
+/// Whether a node is meant to take over a top-level resource. The ban of a move does not count.
+bool is_standby_for(xml::Element configuration, xml::Element top, const std::string& node);
+
 /// Lets the agent validate a candidate on a node.
 base::Result<void> validate_candidate(machines::Machine& node, const Candidate& candidate,
                                       Work& work);

@@ -5,6 +5,7 @@
 
 #include "crmd/services/candidates.h"
 #include "crmd/services/kind.h"
+#include "crmd/services/standby_review.h"
 #include "crmd/services/unit_takeover.h"
 #include "lib/base/strings.h"
 
@@ -71,6 +72,7 @@ base::Result<void> EditReview::examine(const change::Preview& preview) {
     if (own.candidates.empty()) continue;
     if (auto done = kind->take_over(own); !done) return done;
   }
+  review_standbys(all);
   nodes_.ask([&](machines::Machine& node) { return plan_guarding(all, node); });
   return {};
 }

@@ -58,6 +58,46 @@ void review_data(const EngineTakeover& takeover, const std::string& title,
   }
 }
 
+/// The observer names a file by its path without links.
+void add_names(machines::Machine& node, const std::string& path, std::set<std::string>& names) {
+  const auto real = node.run({{"realpath", "--canonicalize-missing", "--", path}});
+  names.insert({path, real ? std::string(base::trim(*real)) : path});
+}
+
+/// The comparison of the nodes cannot find what the source itself lacks.
+void find_origin(EngineTakeover& takeover, const std::string& title, Nodes& nodes) {
+  Origin& origin = takeover.work.origins[takeover.member.id];
+  for (const EngineSurvey& survey : takeover.surveys) {
+    if (survey.has("running")) origin.running.insert(survey.node->name());
+    if (survey.has("defined")) origin.defined.insert(survey.node->name());
+  }
+  takeover.source = &*std::ranges::max_element(takeover.surveys, {}, [&](const EngineSurvey& each) {
+    return origin.rank_of(each.node->name(), nodes);
+  });
+  machines::Machine& node = *takeover.source->node;
+  for (const std::string& path : values_on_any(takeover.surveys, "file")) {
+    if (!takeover.is_in_mounts(path)) add_names(node, path, origin.equal_files);
+  }
+  for (const std::string& network : takeover.source->values("needs-network")) {
+    origin.networks.insert(network.substr(network.find(' ') + 1));
+    if (std::ranges::count(takeover.source->values("has-network"), network) == 0)
+      takeover.work.objections.insert(
+          base::cat(node.name(), " lacks the active ", network, ", which ", title, " needs"));
+  }
+}
+
+/// Docker would put an empty directory in the place of a missing path, and a guest would not
+/// start. That also holds for the sockets and the files in /var that the observer leaves out.
+void require_media(const EngineTakeover& takeover, const std::string& title) {
+  for (const std::string& path : values_on_any(takeover.surveys, "medium")) {
+    for (const EngineSurvey& survey : takeover.surveys) {
+      if (takeover.is_in_mounts(path) || survey.node->execute({{"test", "-e", path}})) continue;
+      takeover.work.objections.insert(
+          base::cat(survey.node->name(), " lacks ", path, ", which ", title, " needs"));
+    }
+  }
+}
+
 void review_survey(const EngineSurvey& survey, const std::string& title, Work& work) {
   const std::string& node = survey.node->name();
   for (const std::string& problem : survey.values("problem"))
@@ -165,7 +205,9 @@ base::Result<void> EngineKind::take_over(const Takeover& takeover) const {
       return {};
     });
     if (one.surveys.empty()) continue;
+    find_origin(one, title(member), takeover.nodes);
     examine(one);
+    require_media(one, title(member));
     review_data(one, title(member), configuration);
     for (const EngineSurvey& survey : one.surveys) {
       review_survey(survey, title(member), one.work);

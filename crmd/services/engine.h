@@ -18,6 +18,7 @@ namespace systole::crmd::services {
 ///   starter    a unit of systemd that starts the member
 ///   data       a path that the member writes
 ///   file       a path that must be equal on all nodes
+///   medium     a path that the member reads
 ///   problem    why the cluster cannot take the member over, as a clause
 struct EngineSurvey {
   machines::Machine* node = nullptr;
@@ -50,6 +51,7 @@ struct EngineTakeover {
   EngineSurveys surveys;
   std::vector<std::string> mounts;  ///< the directories that its service mounts before it starts
   Work& work;
+  const EngineSurvey* source = nullptr;  ///< of the node with which the others are compared
 
   bool is_in_mounts(const std::string& path) const;
 };

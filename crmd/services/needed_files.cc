@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "crmd/machines/unit_files.h"
+#include "crmd/observer/core/paths.h"
 #include "crmd/services/cluster_files.h"
 #include "crmd/services/kind.h"
 #include "lib/base/strings.h"
@@ -18,12 +18,6 @@ constexpr std::string_view kVolatileEndings = ".pid .log .lock .state .sock .img
 constexpr std::string_view kSettingsFolders =
     "/etc /root /usr/local/bin /usr/local/etc /usr/local/sbin";
 
-bool lies_in_any(const std::string& path, std::string_view folders) {
-  return std::ranges::any_of(base::split(folders, " "), [&](std::string_view folder) {
-    return machines::lies_in(path, folder);
-  });
-}
-
 }  // namespace
 
 std::string restart_command(const Member& member) {
@@ -36,17 +30,18 @@ NeededFiles files_in_parameters(const Member& member) {
   for (const auto& parameter : member.parameters) {
     const std::string path = std::filesystem::path(parameter.second).lexically_normal();
     const auto ends = [&](std::string_view ending) { return path.ends_with(ending); };
-    if (!path.starts_with('/') || lies_in_any(path, kVolatileFolders) ||
+    if (!path.starts_with('/') || observer::lies_in_any(path, kVolatileFolders) ||
         std::ranges::any_of(base::split(kVolatileEndings, " "), ends))
       continue;
     // A fence agent reads its key at each call.
-    files.push_back({.path = path,
-                     .reload = is_device ? "" : restart_command(member),
-                     .is_copied = lies_in_any(path, kSettingsFolders) ||
-                                  (is_device && !lies_in_any(path, "/bin /lib /sbin /usr"))});
+    files.push_back(
+        {.path = path,
+         .reload = is_device ? "" : restart_command(member),
+         .is_copied = observer::lies_in_any(path, kSettingsFolders) ||
+                      (is_device && !observer::lies_in_any(path, "/bin /lib /sbin /usr"))});
   }
   if (ocf::resolved_standard(member.agent) != "lsb") return files;
-  for (const std::string& path : machines::conventional_settings(member.agent.type)) {
+  for (const std::string& path : observer::conventional_settings(member.agent.type)) {
     files.push_back({.path = path,
                      .depth = machines::Depth::kTree,
                      .reload = restart_command(member),

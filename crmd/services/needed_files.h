@@ -6,7 +6,8 @@
 #include "crmd/machines/machine.h"
 #include "crmd/services/service.h"
 
-/// The one list of the files that resources need, for `check`, `sync`, `backup` and `cluster add`.
+/// The files that the definitions of resources name, for `backup`, `cluster add` and the advice of
+/// `sync`. The observer finds what a running program uses; see comparison.h.
 namespace systole::crmd::services {
 
 /// A file or folder that a resource needs on each of its nodes. It need not exist.
@@ -14,7 +15,7 @@ struct NeededFile {
   std::string path;
   machines::Depth depth = machines::Depth::kItself;
   std::string reload{};  ///< the command that puts a change into effect; empty if none is needed
-  /// `check` compares every file. `backup` and `cluster add` leave out what a package installs and
+  /// `backup` and `cluster add` leave out what a package installs and
   /// what may be the service's data.
   bool is_copied = true;
   /// A file of the package that the path belongs to. A node without that file gets no copy.

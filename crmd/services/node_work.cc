@@ -46,6 +46,14 @@ void Nodes::ask(const Question& question) {
   }
 }
 
+int Origin::rank_of(const std::string& node, Nodes& nodes) const {
+  // A package starts its unit on every node, so the user's own node decides a tie.
+  const auto cluster = nodes.cluster();
+  const corosync_conf::Node* entry = cluster ? (*cluster)->find(node) : nullptr;
+  const bool is_own = entry != nullptr && machines::is_this_machine(*entry);
+  return (defined.contains(node) ? 4 : 0) + (running.contains(node) ? 2 : 0) + (is_own ? 1 : 0);
+}
+
 void Takeover::ask(const Question& question) const {
   nodes.ask([&](machines::Machine& node) -> base::Result<void> {
     for (const Candidate& each : candidates) {

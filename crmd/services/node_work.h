@@ -42,6 +42,17 @@ class Nodes {
   std::map<std::string, std::string> unreachable_;
 };
 
+/// Where a program is before the cluster takes it over, and what the other nodes must have of it.
+struct Origin {
+  std::set<std::string> running;  ///< nodes
+  std::set<std::string> defined;  ///< the nodes that have the project or guest
+  std::set<std::string> equal_files;
+  std::set<std::string> networks;
+
+  /// The node with the highest rank is the model for the others.
+  int rank_of(const std::string& node, Nodes& nodes) const;
+};
+
 /// What the kinds have found, and what has to happen on the machines before the commit.
 struct Work {
   std::set<std::string> objections;  ///< clauses
@@ -51,6 +62,7 @@ struct Work {
   std::vector<std::string> last_words;  ///< lines that are printed at the end
   /// The services that the cluster must have stopped, because their data move.
   std::set<std::string> must_be_stopped;
+  std::map<std::string, Origin> origins;  ///< by member
   std::set<std::string> new_mirror_disks;
   std::string new_mirror_files;  ///< their texts
 

@@ -19,7 +19,8 @@ CORE_PARTS = [f"crmd/core/{part}" for part in
 
 # What the commands share, lowest first.
 COMMAND_PARTS = ["crmd/change", "crmd/machines", "crmd/mirrors", "crmd/fences", "crmd/services", "crmd/backups"]
-BELOW_COMMANDS = ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core", "agents/native"]
+BELOW_COMMANDS = ["lib", "policy", "crmd/facts", "crmd/prediction", "fencing/core", "agents/native",
+                  "crmd/observer/core", "crmd/observer/request.h"]
 
 # Folder -> folders whose headers it may include (itself always). The longest matching prefix holds.
 LAYERS = {

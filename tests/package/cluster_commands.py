@@ -66,6 +66,22 @@ def standby(first: machines.Machine, second: machines.Machine) -> None:
     scenarios.expect(findings(first), {"single-link:"}, "the findings after the copy")
 
 
+def service_copies(first: machines.Machine, second: machines.Machine) -> None:
+    """On the standby, `sync web` fetches settings and a large sparse file. Until then, a drill does not begin."""
+    large = "/etc/nginx/large.bin"
+    first.run(f"head -c 9M /dev/urandom >{large} && truncate -s 80M {large} && chown www-data {large} && chmod 640 {large}")
+    second.run(f"truncate -s 80M {large} && echo '# later' >>/etc/nginx/nginx.conf")
+    expect_exit(second, "systole drill --yes", 3, "/etc/nginx/")
+    expect_exit(second, "cd /root && touch web && systole sync web --dry-run", 2, "means ./web")
+    expect_exit(second, "cd / && systole sync web --yes", 0, "-# later", "on node2 is newer", "in pieces")
+    state = f"md5sum {large} /etc/nginx/nginx.conf; stat -c %U:%a {large}; ls -A /etc/nginx"
+    scenarios.expect(second.output(state), first.output(state), "the copies")
+    second.run(f"test -s /var/lib/systole/replaced/*{large} && test $(du -m {large} | cut -f1) -lt 20")
+    expect_exit(second, "cd / && systole sync web --dry-run", 0)
+    expect_exit(first, f"rm {large} && systole sync web --delete --yes", 0, "Removing")
+    scenarios.expect(findings(first), {"single-link:"}, "the findings after the copies")
+
+
 def careful_copies(first: machines.Machine, second: machines.Machine) -> None:
     """`sync` follows a link that it is given, and a file stays as private as its folder makes it."""
     first.run("mkdir -m 700 /opt/private && echo secret >/opt/private/key")
@@ -149,6 +165,7 @@ def set_up_cluster(lab: scenarios.Lab) -> None:
         create_with_sudo(first, site.nodes)
         three_commands(first, second)
         standby(first, second)
+        service_copies(first, second)
         careful_copies(first, second)
         refusals(first, second)
         edit_with_crmsh(first)

@@ -206,6 +206,8 @@ def drill_of_services(site: sites.Site) -> None:
     sudo(second, "check", 1, "Last drill: passed")
     sudo(second, "history changes", 0, "predicted", "ann (as root) changed")
     second.run("cp /etc/nginx/nginx.conf /root && echo broken >>/etc/nginx/nginx.conf")
+    sudo(first, "drill --yes", 3, "/etc/nginx/nginx.conf on node2 differs")
+    sudo(first, "set cluster check-ignore=file-differs:/etc/nginx --yes")
     sudo(first, "drill --yes", 4, "start of web-nginx on node2 failed", "All services run")
     scenarios.expect(page(site), "node1", "the serving node after the failed drill")
     expect_nothing_left(first)

@@ -190,7 +190,7 @@ def snapshot(site: rack.Rack) -> None:
     expect_exit(second, f"systole move wiki node1 {FORCED}", 4, "had other disks on node2")
     engines.settle(second)
     expect_on(site, qemu("wiki"), 2)
-    expect_exit(second, f"systole sync /etc/libvirt/qemu/wiki.xml --yes && systole cleanup wiki {FORCED}", 0)
+    expect_exit(second, f"systole sync wiki --yes && systole cleanup wiki {FORCED}", 0)
     expect_exit(second, f"systole move wiki node1 {FORCED}", 0)
     expect_exit(site.nodes[0], "virsh domblklist wiki", 0, "wiki.top")
 

@@ -22,10 +22,11 @@ systole_library(crmd_cli_check_rules
     suggestions.cc
     takeover_rules.cc
     witness_rules.cc
+    readiness_rules.cc
   DEPS crmd_facts crmd_services lib_ocf
 )
 
 systole_library(crmd_cli_check
-  SOURCES ask_nodes.cc boot_units.cc check.cc gather.cc report.cc switch_check.cc
+  SOURCES ask_nodes.cc boot_units.cc check.cc gather.cc report.cc switch_check.cc compare_nodes.cc
   DEPS crmd_cli_check_rules lib_ipc lib_process
 )

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <future>
 
+#include "crmd/cli/check/compare_nodes.h"
 #include "crmd/machines/conf_rollout.h"
 #include "crmd/machines/running_cluster.h"
 #include "crmd/machines/unit_containers.h"
 #include "crmd/machines/unit_guards.h"
 #include "crmd/machines/watched_paths.h"
+#include "crmd/observer/request.h"
 #include "crmd/services/kind.h"
 #include "crmd/services/needed_files.h"
 #include "lib/base/strings.h"
@@ -30,8 +32,8 @@ base::Result<void> ask_agents(machines::Machine& node, const NodeQuestions& ques
         (report->state == State::kInvalid && questions.cloned.contains(request.resource));
     const bool was_validated = request.agent.standard == "ocf" && report->state != State::kMissing;
     if (is_excused && was_validated) report->state = State::kReady;
-    // Each node generates its own units, so their source is compared instead.
-    if (!report->program.empty() && !machines::lies_in(report->program, "/run"))
+    if (!report->program.empty() &&
+        std::ranges::count(questions.members, request.resource, &services::Member::id) > 0)
       answers.asked.try_emplace(report->program, machines::Depth::kItself);
     answers.agents.emplace(request.resource, *std::move(report));
   }
@@ -115,28 +117,30 @@ base::Result<void> ask_engines(machines::Machine& node, const NodeQuestions& que
 }
 
 base::Result<NodeAnswers> ask_node(const cli::Call& call, const corosync_conf::Node& machine,
-                                   const NodeQuestions& questions) {
-  const auto node = machines::Connector(call, machines::Prompts::kNever).connect(machine);
-  if (!node) return node.error();
+                                   const NodeQuestions& questions,
+                                   std::unique_ptr<machines::Machine>& session) {
+  auto opened = machines::Connector(call, machines::Prompts::kNever).connect(machine);
+  if (!opened) return opened.error();
+  session = *std::move(opened);
+  machines::Machine& node = *session;
   NodeAnswers answers{.asked = questions.paths};
-  if (auto asked = ask_agents(**node, questions, answers); !asked) return asked.error();
-  if (auto asked = ask_units(**node, questions, answers); !asked) return asked.error();
-  if (auto asked = ask_needed_paths(**node, questions, answers.asked); !asked) return asked.error();
-  if (auto asked = ask_engines(**node, questions, answers); !asked) return asked.error();
+  if (auto asked = ask_agents(node, questions, answers); !asked) return asked.error();
+  if (auto asked = ask_units(node, questions, answers); !asked) return asked.error();
+  if (auto asked = ask_needed_paths(node, questions, answers.asked); !asked) return asked.error();
+  if (auto asked = ask_engines(node, questions, answers); !asked) return asked.error();
   for (const auto& [path, depth] : answers.asked) {
-    const auto files = (*node)->list(path, depth);
+    const auto files = node.list(path, machines::Depth::kItself);
     if (!files) return files.error();
     for (const machines::FileInfo& file : *files) {
       // A folder that a parameter names holds the service's data, and need not exist before it
       // starts.
-      if (depth == machines::Depth::kTree || !file.digest.empty())
-        answers.files.emplace(file.path, file);
+      if (depth == machines::Depth::kTree || !file.digest.empty()) answers.present.insert(path);
     }
   }
   // A remote node has no links, and no Corosync.
   if (machine.links.empty()) return answers;
-  const auto conf = (*node)->read(machines::kConfPath);
-  const auto refusal = conf ? machines::conf_refusal(**node, conf->value_or("")) : conf;
+  const auto conf = node.read(machines::kConfPath);
+  const auto refusal = conf ? machines::conf_refusal(node, conf->value_or("")) : conf;
   if (!refusal) return refusal.error();
   answers.conf_refusal = *refusal;
   return answers;
@@ -156,6 +160,17 @@ Paths cluster_paths(const cli::Call& call, const Facts& facts, std::vector<std::
   return paths;
 }
 
+/// The members whose files the observer finds by itself. It does not know an agent's defaults.
+std::set<std::string> observed_members(xml::Element configuration) {
+  std::set<std::string> ids;
+  for (const observer::Service& service : observer::read_services(configuration)) {
+    for (const observer::Member& each : service.members) {
+      if (each.is_program() && each.kind != observer::Member::Kind::kAgent) ids.insert(each.id);
+    }
+  }
+  return ids;
+}
+
 std::string on_one_line(const std::string& message) {
   std::vector<std::string> lines;
   for (const std::string_view line : base::split(message, "\n"))
@@ -167,30 +182,38 @@ std::string on_one_line(const std::string& message) {
 
 }  // namespace
 
-std::vector<std::string> ask_nodes(const cli::Call& call, Facts& facts) {
+std::vector<std::string> ask_nodes(const cli::Call& call, xml::Element configuration,
+                                   Facts& facts) {
   std::vector<std::string> gaps;
   const Paths common = cluster_paths(call, facts, gaps);
   const std::vector<corosync_conf::Node> members =
       facts.corosync ? facts.corosync->nodes : std::vector<corosync_conf::Node>();
+  const std::set<std::string> observed = observed_members(configuration);
+  std::map<std::string, std::unique_ptr<machines::Machine>> sessions;
   std::map<std::string, std::future<base::Result<NodeAnswers>>> pending;
   for (auto& [name, questions] : standby_questions(facts)) {
     const auto member = std::ranges::find(members, name, &corosync_conf::Node::name);
     for (const auto& [path, depth] : member != members.end() ? common : Paths())
       questions.paths[path] = depth;
+    std::erase_if(questions.members,
+                  [&](const services::Member& each) { return observed.contains(each.id); });
     pending[name] =
         std::async(std::launch::async, ask_node, std::cref(call),
                    member != members.end() ? *member : corosync_conf::Node{0, name, 1, {}},
-                   std::move(questions));
+                   std::move(questions), std::ref(sessions[name]));
   }
+  std::vector<machines::Machine*> nodes;
   for (auto& [name, future] : pending) {
     auto answers = future.get();
     if (answers) {
       facts.standby.emplace(name, *std::move(answers));
+      nodes.push_back(sessions[name].get());
     } else {
       gaps.push_back(
           base::cat("The agents and files on ", on_one_line(answers.error().message), "."));
     }
   }
+  std::ranges::move(compare_nodes(nodes, configuration, facts), std::back_inserter(gaps));
   return gaps;
 }
 

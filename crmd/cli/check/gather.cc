@@ -161,7 +161,7 @@ base::Result<Gaps> gather(const cli::Call& call, const Source& source, xml::Elem
   const bool asks_nodes = may_ask && ::geteuid() == 0 && facts.whole_cib;
   gather_agents(source, asks_nodes, facts, gaps);
   if (asks_nodes) {
-    const Gaps more = ask_nodes(call, facts);
+    const Gaps more = ask_nodes(call, cib.first_child("configuration"), facts);
     gaps.insert(gaps.end(), more.begin(), more.end());
   } else if (may_ask) {
     gaps.emplace_back("The agents and files on each node: run the command as root, or with sudo.");

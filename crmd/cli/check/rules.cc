@@ -7,6 +7,13 @@
 namespace systole::crmd::check_command {
 namespace {
 
+namespace readiness = model::readiness_rule;
+
+template <const std::string_view& kId>
+constexpr Rule observed(Severity severity) {
+  return {kId, severity, [](const Facts& facts) { return find_observed(facts, kId); }, true};
+}
+
 constexpr Rule kRules[] = {
     {"fencing-disabled", Severity::kError, find_disabled_fencing, false},
     {"node-without-fencing", Severity::kError, find_nodes_without_fencing, true},
@@ -30,9 +37,20 @@ constexpr Rule kRules[] = {
     {"engine-autostart", Severity::kError, find_engine_autostarts, true},
     {"umbrella-unit", Severity::kError, find_umbrella_units, true},
     {"agent-missing", Severity::kError, find_missing_agents, true},
+    observed<readiness::kPortTaken>(Severity::kError),
+    observed<readiness::kAddressMissing>(Severity::kError),
+    observed<readiness::kNetworkMissing>(Severity::kError),
+    observed<readiness::kDiskNotWritable>(Severity::kError),
+    observed<readiness::kDataOutside>(Severity::kError),
     {"unit-not-guarded", Severity::kWarning, find_unguarded_units, true},
     {"agent-invalid", Severity::kWarning, find_invalid_agents, true},
-    {"file-differs", Severity::kWarning, find_differing_files, true},
+    observed<readiness::kFileDiffers>(Severity::kWarning),
+    observed<readiness::kPackageDiffers>(Severity::kWarning),
+    observed<readiness::kAccountDiffers>(Severity::kWarning),
+    observed<readiness::kHostDiffers>(Severity::kWarning),
+    observed<readiness::kImageDiffers>(Severity::kWarning),
+    observed<readiness::kGuestDiffers>(Severity::kWarning),
+    observed<readiness::kNotListening>(Severity::kWarning),
     {"fence-race", Severity::kWarning, find_fence_race, true},
     {"fence-delay-short", Severity::kWarning, find_short_fence_delay, true},
     {"vote-ignores-service", Severity::kWarning, find_vote_for_lowest_id, false},
@@ -70,7 +88,8 @@ base::Result<std::vector<Suppression>> parse_suppressions(std::string_view text)
   for (const std::string_view word : base::split(text, ", \t\n")) {
     const std::string_view id = word.substr(0, word.find(':'));
     const auto is_named = [id](const Rule& rule) { return rule.id == id; };
-    if (std::none_of(std::begin(kRules), std::end(kRules), is_named)) {
+    // The status shares the property, and has one rule of its own.
+    if (id != "no-failover" && std::none_of(std::begin(kRules), std::end(kRules), is_named)) {
       std::vector<std::string> ids;
       for (const Rule& rule : kRules) ids.emplace_back(rule.id);
       std::sort(ids.begin(), ids.end());
@@ -92,7 +111,9 @@ Findings run_rules(const Facts& facts, const std::vector<Suppression>& suppressi
       finding.severity = rule.severity;
       finding.suppressed =
           std::any_of(suppressions.begin(), suppressions.end(), [&](const Suppression& each) {
-            return each.id == rule.id && (each.subject.empty() || each.subject == finding.subject);
+            return model::is_accepted(
+                base::cat(each.id, each.subject.empty() ? "" : ":", each.subject), rule.id,
+                finding.subject);
           });
       findings.push_back(std::move(finding));
     }

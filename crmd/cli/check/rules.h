@@ -38,7 +38,7 @@ struct Rule {
 std::span<const Rule> all_rules();
 
 /// The cluster property that suppresses findings; its value is as for parse_suppressions().
-inline constexpr std::string_view kIgnoreProperty = "check-ignore";
+inline constexpr std::string_view kIgnoreProperty = model::kAcceptedProperty;
 
 struct Suppression {
   std::string id;
@@ -59,6 +59,8 @@ Findings find_single_link(const Facts& facts);
 Findings find_leftover_constraints(const Facts& facts);
 Findings find_enabled_units(const Facts& facts);
 Findings find_maintenance(const Facts& facts);
+// readiness_rules.cc
+Findings find_observed(const Facts& facts, std::string_view rule);
 // corosync_rules.cc
 Findings find_short_consensus(const Facts& facts);
 Findings find_refused_corosync_conf(const Facts& facts);
@@ -100,7 +102,6 @@ Findings find_missing_stickiness(const Facts& facts);
 // standby_rules.cc
 Findings find_missing_agents(const Facts& facts);
 Findings find_invalid_agents(const Facts& facts);
-Findings find_differing_files(const Facts& facts);
 // unit_rules.cc
 Findings find_umbrella_units(const Facts& facts);
 Findings find_other_starters(const Facts& facts);

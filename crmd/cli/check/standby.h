@@ -11,6 +11,7 @@
 #include "crmd/machines/unit_survey.h"
 #include "crmd/services/autostart.h"
 #include "crmd/services/service.h"
+#include "lib/model/readiness.h"
 
 /// Whether each node could take over: what it is asked, and what it has answered.
 namespace systole::crmd::check_command {
@@ -34,8 +35,10 @@ std::map<std::string, NodeQuestions> standby_questions(const Facts& facts);
 
 struct NodeAnswers {
   std::map<std::string, machines::AgentReport> agents{};  ///< by resource
+  /// The paths that it needs beyond those that the observer finds, and those of them that it has.
   std::map<std::string, machines::Depth> asked{};
-  std::map<std::string, machines::FileInfo> files{};    ///< by path
+  std::set<std::string> present{};
+  model::ReadinessFindings differences{};
   std::optional<std::string> conf_refusal{};            ///< why Corosync refuses its corosync.conf
   std::map<std::string, machines::UnitReport> units{};  ///< by resource
   std::map<std::string, std::string> boot_mounts{};     ///< what else mounts it, by resource

@@ -2,7 +2,6 @@
 
 #include "crmd/cli/check/rules.h"
 #include "crmd/facts/setting_names.h"
-#include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 #include "lib/model/agent_traits.h"
 #include "policy/status/queries.h"
@@ -12,10 +11,6 @@ namespace {
 
 using base::cat;
 using AgentState = machines::AgentReport::State;
-
-bool is_below(std::string_view path, std::string_view folder) {
-  return path == folder || path.starts_with(cat(folder, "/"));
-}
 
 bool is_banned(const Facts& facts, policy::RscId id, const policy::Node& node) {
   bool is_allowed = facts.status.options.symmetric;
@@ -98,7 +93,7 @@ void add_question(const Facts& facts, policy::RscId id, policy::NodeId node,
       {request.resource, request.agent, values_of(request, facts.metadata(resource))});
   for (const auto& parameter : questions.members.back().parameters) {
     const auto contains = [&](std::string_view folder) {
-      return is_below(parameter.second, folder);
+      return machines::lies_in(parameter.second, folder);
     };
     if (std::ranges::any_of(questions.mounted, contains) &&
         !model::traits_of(request.agent).is_mount_agent())
@@ -143,32 +138,6 @@ Findings find_agents(const Facts& facts, const std::vector<AgentState>& states,
   return findings;
 }
 
-bool was_asked_for(const NodeAnswers& answers, const std::string& path) {
-  return std::ranges::any_of(answers.asked, [&](const auto& question) {
-    return question.second == machines::Depth::kTree ? is_below(path, question.first)
-                                                     : path == question.first;
-  });
-}
-
-/// How `other` differs from a file that `node` has; empty if it does not, or was not asked.
-std::string sentence_on(const std::string& node, const machines::FileInfo& file,
-                        const std::string& name, const NodeAnswers& other) {
-  const auto found = other.files.find(file.path);
-  if (found == other.files.end()) {
-    const std::string folder = file.path.substr(0, file.path.rfind('/'));
-    // One finding is enough for a folder that is missing.
-    const bool lacks_folder = was_asked_for(other, folder) && !other.files.contains(folder);
-    const bool is_missing = was_asked_for(other, file.path) && !lacks_folder;
-    return is_missing ? cat(file.path, " exists on ", node, ", but not on ", name, ".") : "";
-  }
-  std::string difference = machines::difference_of(file, found->second);
-  if (difference.empty() && file.digest != found->second.digest)
-    difference = "the content behind the link";
-  return difference.empty() ? ""
-                            : cat(file.path, " on ", name, " differs from that on ", node, " in ",
-                                  difference, ".");
-}
-
 }  // namespace
 
 std::map<std::string, NodeQuestions> standby_questions(const Facts& facts) {
@@ -193,36 +162,24 @@ std::map<std::string, NodeQuestions> standby_questions(const Facts& facts) {
 }
 
 Findings find_missing_agents(const Facts& facts) {
-  return find_agents(facts, {AgentState::kMissing, AgentState::kIncomplete},
-                     "Install the package there, or ban the resource from that node.");
+  Findings findings = find_observed(facts, model::readiness_rule::kAgentMissing);
+  // The agents also know what they need themselves, and whether even the serving node lacks it.
+  for (Finding& each :
+       find_agents(facts, {AgentState::kMissing, AgentState::kIncomplete},
+                   "Install the package there, or ban the resource from that node.")) {
+    const auto observed = std::ranges::find(findings, each.subject, &Finding::subject);
+    if (observed == findings.end()) {
+      findings.push_back(std::move(each));
+    } else {
+      observed->problem = each.problem;
+      observed->consequence = each.consequence;
+    }
+  }
+  return findings;
 }
 
 Findings find_invalid_agents(const Facts& facts) {
   return find_agents(facts, {AgentState::kInvalid}, "Correct the node or the parameters.");
-}
-
-Findings find_differing_files(const Facts& facts) {
-  std::map<std::string, std::string> problems;
-  for (const auto& [node, answers] : facts.standby) {
-    for (const auto& [path, file] : answers.files) {
-      for (const auto& [name, other] : facts.standby) {
-        std::string sentence = sentence_on(node, file, name, other);
-        if (!sentence.empty()) problems.try_emplace(path, std::move(sentence));
-      }
-    }
-  }
-  Findings findings;
-  for (const auto& [path, sentence] : problems) {
-    const bool is_packaged = is_below(path, "/usr") || is_below(path, "/lib");
-    findings.push_back(
-        {.subject = path,
-         .problem = sentence,
-         .consequence = "After a failover, the service may behave differently or fail to start.",
-         .fix = is_packaged ? "Install the same version of its package on all nodes."
-                            : "Copy it from the node that has the right version, or delete it."});
-    if (!is_packaged) findings.back().commands = {cat("systole sync ", base::shell_quote(path))};
-  }
-  return findings;
 }
 
 }  // namespace systole::crmd::check_command

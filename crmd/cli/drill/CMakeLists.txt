@@ -6,5 +6,5 @@ systole_library(crmd_cli_drill
     reachability.cc
     record.cc
     rehearsal.cc
-  DEPS agents_native_health_target crmd_fences
+  DEPS agents_native_health_target crmd_fences crmd_services
 )

@@ -12,6 +12,8 @@
 #include "crmd/fences/questions.h"
 #include "crmd/fences/race.h"
 #include "crmd/machines/running_cluster.h"
+#include "crmd/observer/request.h"
+#include "crmd/services/comparison.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
@@ -298,6 +300,34 @@ base::Result<int> report_end(cli::Call& call, const facts::Source& source) {
   return report_drill(call, source, *scene);
 }
 
+/// The status shows a difference only after a while, and a move could damage the service's data.
+base::Result<void> object_to_standbys(cli::Call& call, machines::RunningCluster& cluster,
+                                      const facts::Source& source, DrillPlan& plan) {
+  const auto cib = source.read_cib();
+  if (!cib) return cib.error();
+  const xml::Element configuration = cib->document.root().first_child("configuration");
+  const observer::ClusterFacts common = observer::read_cluster_facts(configuration);
+  const std::vector<observer::Service> all = observer::read_services(configuration);
+  for (const PlannedMove& move : plan.moves) {
+    const auto service = std::ranges::find(all, move.service, &observer::Service::name);
+    if (service == all.end() || service->is_cloned) continue;
+    const auto home = cluster.session(plan.homes.at(move.service));
+    const auto standby = home ? cluster.session(move.node) : home;
+    services::Comparison found =
+        standby ? services::compare_nodes(*service, common, **home, {*home, *standby})
+                : services::Comparison{{}, {base::cat(move.node, ": ", standby.error().message)}};
+    found.drop_accepted(common);
+    for (const std::string& gap : found.gaps)
+      call.warn(base::cat(move.service, " was not compared on ", gap));
+    for (const services::NodeFinding& each : found.findings) {
+      std::string line = services::finding_line(each);
+      if (std::ranges::count(plan.objections, line) == 0)
+        plan.objections.push_back(std::move(line));
+    }
+  }
+  return {};
+}
+
 base::Result<int> rehearse(cli::Call& call, const facts::Source& source, const Scene& scene) {
   const auto timeout = call.duration(kStepTimeout, std::chrono::minutes(30),
                                      std::chrono::seconds(10), std::chrono::days(1));
@@ -315,6 +345,8 @@ base::Result<int> rehearse(cli::Call& call, const facts::Source& source, const S
     plan->objections = plan->lines;
     plan->objections.emplace_back("No service can move to another node.");
   }
+  if (auto compared = object_to_standbys(call, *cluster, source, *plan); !compared)
+    return compared.error();
   if (!plan->objections.empty()) return refuse_drill(call, plan->objections);
   if (call.wants_text()) {
     call.print("The drill takes these steps:\n");

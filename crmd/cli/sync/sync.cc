@@ -1,23 +1,19 @@
-#include <sys/stat.h>
-
 #include <algorithm>
 #include <filesystem>
 
 #include "crmd/change/application.h"
+#include "crmd/cli/sync/copies.h"
+#include "crmd/cli/sync/service_sync.h"
+#include "crmd/machines/corosync_key.h"
 #include "crmd/machines/running_cluster.h"
+#include "crmd/machines/site.h"
 #include "crmd/machines/watched_paths.h"
+#include "crmd/machines/witness_files.h"
+#include "crmd/observer/request.h"
 #include "crmd/services/cluster_files.h"
+#include "crmd/services/comparison.h"
 #include "lib/base/printable.h"
 #include "lib/base/strings.h"
-#include "lib/process/child.h"
-
-#include <set>
-#include "crmd/machines/corosync_key.h"
-#include "crmd/machines/site.h"
-#include "crmd/machines/witness_files.h"
-#include "crmd/services/needed_files.h"
-#include "lib/process/find_program.h"
-#include "lib/text/masking.h"
 
 namespace systole::crmd::sync_command {
 namespace {
@@ -25,16 +21,11 @@ namespace {
 using base::cat;
 using base::Errc;
 using base::Result;
-using machines::FileInfo;
 using machines::lies_in;
 using machines::Machine;
-using Kind = FileInfo::Kind;
 
 constexpr cli::CommandOption kForget{"forget", 0, "",
                                      "Stop watching these paths, and copy nothing"};
-constexpr cli::CommandOption kDelete{"delete", 0, "",
-                                     "Also remove the files that only other nodes have"};
-constexpr auto kOnlyShow = change::kDryRun.with_help("Only show the differences");
 
 constexpr std::string_view kSyncHelp =
     "Copies files and folders from this node to all others, with their owner and mode. It shows\n"
@@ -42,23 +33,17 @@ constexpr std::string_view kSyncHelp =
     "/var/lib/systole/replaced, and also what --delete removes. 'systole check' compares these\n"
     "paths from then on. Without a path, the command copies those again. It needs root or sudo.\n"
     "\n"
-    "Example:\n"
+    "With a service, it copies what that service uses from the serving node to the standbys:\n"
+    "files, entries of /etc/hosts, and a guest's definition. It lists the other differences.\n"
+    "\n"
+    "Examples:\n"
+    "  Make the standby of a service ready, from any node:\n"
+    "    systole sync web\n"
     "  Give the standby the same web server configuration:\n"
     "    systole sync /etc/nginx\n"
     "\n"
     "Exit status: 0 copied or nothing to copy, 2 --dry-run has found differences. Failures of\n"
     "the command have codes from 64 up.";
-
-constexpr std::size_t kMostDiffLines = 60;
-/// These belong to one machine, so a copy would damage the others.
-constexpr std::string_view kOwnPaths =
-    "/dev /proc /sys /run /boot /etc/hostname /etc/machine-id /etc/fstab /etc/network /etc/ssh "
-    "/var/lib/pacemaker /var/lib/corosync /var/lib/systole";
-
-struct Copy {
-  Machine* node;
-  FileInfo file;
-};
 
 /// The path without links among its folders, and for a link also what that leads to.
 Result<std::vector<std::string>> real_paths(const std::string& word) {
@@ -75,154 +60,6 @@ Result<std::vector<std::string>> real_paths(const std::string& word) {
   if (!word.empty() && !error && std::ranges::all_of(paths, is_line)) return paths;
   return {Errc::kUsage, cat("'", word, "' cannot be copied; a path must be one line of text")};
 }
-
-Result<void> check_shareable(const std::string& path) {
-  for (const std::string_view own : base::split(kOwnPaths, " ")) {
-    if (!lies_in(path, own) && !lies_in(own, path)) continue;
-    return {Errc::kUnsafe,
-            cat(own, " differs between machines; to copy ", path, " anyway, add --force")};
-  }
-  return {};
-}
-
-/// Whether every user may read the file, so that its content may be shown.
-bool is_public(const std::string& path) {
-  for (std::filesystem::path each = path; each.has_relative_path(); each = each.parent_path()) {
-    struct stat status {};
-    if (::stat(each.c_str(), &status) != 0) return false;
-    if ((status.st_mode & (each == path ? S_IROTH : S_IXOTH)) == 0) return false;
-  }
-  return true;
-}
-
-/// One run of the command.
-class Synchronization {
- public:
-  Synchronization(cli::Call& call, machines::Runner& runner, Machine& own)
-      : call_(call), runner_(runner), own_(own) {}
-
-  /// Shows how the node differs, and notes what has to be copied.
-  Result<void> compare(Machine& node, const std::string& path, const std::vector<FileInfo>& own) {
-    const auto parents = compare_folder(node, std::filesystem::path(path).parent_path());
-    auto theirs = parents ? node.list(path, machines::Depth::kTree) : parents.error();
-    if (!theirs) return theirs.error();
-    for (const FileInfo& file : own) {
-      if (file.kind == Kind::kOther || machines::is_witness_path(file.path)) continue;
-      const auto other = std::ranges::find(*theirs, file.path, &FileInfo::path);
-      const bool exists = other != theirs->end();
-      const std::string difference = exists ? machines::difference_of(file, *other) : "";
-      if (exists && difference.empty()) continue;
-      runner_.say(exists ? cat(node.name(), ": ", file.path, " differs in ", difference, ".")
-                         : cat(node.name(), ": ", file.path, " is missing."));
-      copies_.push_back({&node, file});
-      if (exists && file.kind == Kind::kFile && other->kind == Kind::kFile &&
-          file.digest != other->digest && (other->mode & S_IROTH) != 0 && is_public(file.path)) {
-        show_changed_lines(node, file.path);
-      }
-    }
-    for (const FileInfo& other : *theirs) {
-      if (std::ranges::count(own, other.path, &FileInfo::path) > 0) continue;
-      if (machines::is_witness_path(other.path)) continue;
-      const bool deletes = call_.has(kDelete);
-      runner_.say(cat(node.name(), ": ", other.path, " exists only there, and ",
-                      deletes ? "will be removed." : "stays; see --delete."));
-      const auto contains = [&](const Copy& each) {
-        return each.node == &node && lies_in(other.path, each.file.path);
-      };
-      if (deletes && std::ranges::none_of(removals_, contains)) removals_.push_back({&node, other});
-    }
-    return {};
-  }
-
-  bool has_copies() const { return !copies_.empty() || !removals_.empty(); }
-
-  /// Whether a file at or below `path` is copied or removed.
-  bool changes(const std::string& path) const {
-    const auto is_inside = [&](const Copy& each) { return lies_in(each.file.path, path); };
-    return std::ranges::any_of(copies_, is_inside) || std::ranges::any_of(removals_, is_inside);
-  }
-
-  machines::Steps steps() const {
-    machines::Steps all;
-    all.reserve(removals_.size() + copies_.size());
-    for (const Copy& each : removals_) {
-      all.push_back(
-          {.description = cat("Removing ", each.file.path, " on ", each.node->name(), "."),
-           .run = [&each] { return each.node->move_aside(each.file.path); }});
-    }
-    for (const Copy& each : copies_)
-      all.push_back({.plan = [this, &each] { return plan_copy(each); }});
-    return all;
-  }
-
- private:
-  Result<machines::Steps> plan_copy(const Copy& copy) const {
-    // A step that can be taken back keeps both versions of its file in memory.
-    constexpr std::size_t kLargestReversible = 64U << 10U;
-    const bool is_file = copy.file.kind == Kind::kFile;
-    const auto content = is_file ? own_.read(copy.file.path) : std::optional<std::string>("");
-    if (!content) return content.error();
-    if (!content->has_value())
-      return {Errc::kNoSuchFile, cat(copy.file.path, " has just been deleted on this node")};
-    const std::string text = content->value_or("");
-    const std::string description = cat("Writing ", copy.file.path, " on ", copy.node->name(), ".");
-    if (!is_file || text.size() > kLargestReversible) {
-      return machines::Steps{{.description = description,
-                              .run = [&copy, text] { return copy.node->write(copy.file, text); }}};
-    }
-    machines::Step step = machines::write_step(description, *copy.node, copy.file, text);
-    // The file may differ only in its owner or mode.
-    step.is_done = nullptr;
-    return machines::Steps{step};
-  }
-
-  /// A file may be protected only by a folder above it, so the node must have that folder too.
-  Result<void> compare_folder(Machine& node, const std::filesystem::path& path) {
-    const auto is_noted = [&](const Copy& each) {
-      return each.node == &node && each.file.path == path.native();
-    };
-    if (!path.has_relative_path() || std::ranges::any_of(copies_, is_noted)) return {};
-    const auto above = compare_folder(node, path.parent_path());
-    const auto own = above ? own_.list(path, machines::Depth::kItself) : above.error();
-    const auto theirs = own ? node.list(path, machines::Depth::kItself) : own.error();
-    if (!theirs) return theirs.error();
-    if (own->empty()) return {};
-    const FileInfo& folder = own->front();
-    const bool is_more_open = !theirs->empty() && theirs->front().kind == Kind::kFolder &&
-                              (theirs->front().mode & ~folder.mode & (S_IXGRP | S_IXOTH)) != 0;
-    if (!theirs->empty() && !is_more_open) return {};
-    runner_.say(cat(node.name(), ": ", folder.path,
-                    is_more_open ? " differs in " + machines::difference_of(folder, theirs->front())
-                                 : " is missing",
-                    "."));
-    copies_.push_back({&node, folder});
-    return {};
-  }
-
-  void show_changed_lines(Machine& node, const std::string& path) {
-    const auto theirs = node.read(path);
-    if (!theirs || !call_.wants_text()) return;
-    const auto outcome =
-        process::run({.argv = {process::find_program("diff"), "--unified=1", "--label",
-                               cat(node.name(), ":", path), "--label", path, "-", path},
-                      .input = theirs->value_or("")},
-                     {.timeout = std::chrono::seconds(20)});
-    if (!outcome) return;
-    const std::vector<std::string_view> lines = base::split(outcome->out.head, "\n");
-    for (std::size_t i = 0; i < std::min(lines.size(), kMostDiffLines); ++i) {
-      std::string line = text::mask_text(lines[i]);
-      std::ranges::replace(line, '\t', ' ');
-      call_.print(cat("    ", base::printable(line), "\n"));
-    }
-    if (lines.size() > kMostDiffLines) call_.print("    ...\n");
-  }
-
-  cli::Call& call_;
-  machines::Runner& runner_;
-  Machine& own_;
-  std::vector<Copy> copies_;
-  std::vector<Copy> removals_;
-};
 
 Result<machines::WatchedPaths> named_paths(const cli::Call& call) {
   machines::WatchedPaths paths;
@@ -253,7 +90,7 @@ Result<void> check_outside_data(Machine& node, const machines::WatchedPaths& pat
   return {};
 }
 
-Result<void> compare_all(Synchronization& work, const std::vector<Machine*>& all,
+Result<void> compare_all(Copies& work, const std::vector<Machine*>& all,
                          const machines::WatchedPaths& paths) {
   if (auto safe = check_outside_data(*all.back(), paths); !safe) return safe;
   for (const std::string& path : paths) {
@@ -271,7 +108,7 @@ Result<void> compare_all(Synchronization& work, const std::vector<Machine*>& all
                   " belongs to the witness; to repair that, run: systole fence add witness HOST")};
     if (std::ranges::any_of(paths, contains)) continue;
     for (Machine* node : all) {
-      if (auto done = node == all.back() ? Result<void>() : work.compare(*node, path, *own); !done)
+      if (auto done = node == all.back() ? Result<void>() : work.add_tree(*node, path, *own); !done)
         return done;
     }
   }
@@ -279,7 +116,7 @@ Result<void> compare_all(Synchronization& work, const std::vector<Machine*>& all
 }
 
 /// Corosync must load its key if that is copied now, or was copied by a run that then failed.
-Result<machines::Steps> plan_copies(const Synchronization& work, const std::vector<Machine*>& all,
+Result<machines::Steps> plan_copies(Copies& work, const std::vector<Machine*>& all,
                                     const machines::WatchedPaths& compared,
                                     const std::string& key) {
   const bool covers_key =
@@ -290,56 +127,67 @@ Result<machines::Steps> plan_copies(const Synchronization& work, const std::vect
   return *must_load ? machines::key_rollout(all, work.steps()) : work.steps();
 }
 
-/// The files have been copied, so a failure here only costs the advice.
-void advise_on_reloads(const Synchronization& work, Machine& own, machines::Runner& runner) {
-  if (work.changes(machines::kConfPath))
-    runner.say("To put corosync.conf into effect, run: corosync-cfgtool -R");
-  const auto cib = machines::read_own_cib(own);
+/// The service that the arguments name. A file of the same name takes precedence.
+Result<std::vector<observer::Service>> named_service(const cli::Call& call,
+                                                     machines::Runner& runner,
+                                                     machines::RunningCluster& cluster) {
+  std::vector<observer::Service> named;
+  const auto own = cluster.own_session();
+  const auto cib = own ? machines::read_own_cib(**own) : own.error();
   const xml::Element configuration =
       cib ? cib->root().first_child("configuration") : xml::Element();
-  if (!configuration) return;
-  std::set<std::string> commands;
-  for (const services::NeededFile& file : services::needed_files(own, configuration).value_or({})) {
-    if (file.reload.empty() || !work.changes(file.path) || !commands.insert(file.reload).second)
-      continue;
-    const bool is_cluster_wide = file.reload.starts_with("systole ");
-    runner.say(cat("To put ", file.path, " into effect, run",
-                   is_cluster_wide ? "" : " on each node that uses it", ": ", file.reload));
+  if (!configuration || call.has(kForget)) return named;
+  for (observer::Service& each : observer::read_services(configuration)) {
+    if (std::ranges::count(call.arguments(), each.name) == 0) continue;
+    std::error_code error;
+    if (std::filesystem::exists(std::filesystem::symlink_status(each.name, error))) {
+      runner.say(cat(each.name, " means ./", each.name,
+                     " here. For the service, run the command in another folder."));
+    } else {
+      named.push_back(std::move(each));
+    }
   }
+  if (named.empty() || call.arguments().size() == 1) return named;
+  return {Errc::kUsage, "name either one service, or paths"};
 }
 
 Result<int> synchronize(cli::Call& call, machines::Runner& runner) {
+  auto cluster = machines::RunningCluster::open(call);
+  const auto service = cluster ? named_service(call, runner, *cluster) : cluster.error();
+  if (service && !service->empty()) return sync_service(call, runner, *cluster, service->front());
   auto paths = named_paths(call);
-  auto cluster = paths ? machines::RunningCluster::open(call) : paths.error();
-  const auto all = cluster ? cluster->sessions() : cluster.error();
+  if (!paths) return paths.error();
+  const auto all = service ? cluster->sessions() : service.error();
   auto watched = all ? machines::read_watched_paths(*all->back()) : all.error();
   if (!watched) return watched.error();
   if (paths->empty() && (call.has(kForget) || watched->empty()))
-    return {Errc::kUsage, "name a path"};
-  Synchronization work(call, runner, *all->back());
+    return {Errc::kUsage, "name a path or a service"};
+  Copies work(call, runner, *all->back());
   machines::WatchedPaths compared;
   if (call.has(kForget)) {
     std::erase_if(*watched, [&](const std::string& path) { return paths->contains(path); });
   } else {
     compared = paths->empty() ? *watched : *paths;
+    // An earlier release may have put an account database on the list.
+    for (const std::string& path : compared) {
+      if (auto safe = check_no_accounts(path); !safe && !call.has(change::kForce))
+        return safe.error();
+    }
     if (auto done = compare_all(work, *all, compared); !done) return done.error();
     watched->merge(*paths);
-    if (!work.has_copies()) runner.say("There is nothing to copy.");
+    if (work.empty()) runner.say("There is nothing to copy.");
   }
-  if (call.has(kOnlyShow)) return runner.finish() + (work.has_copies() ? 2 : 0);
-  if (work.has_copies() && !call.has(change::kYes)) {
-    if (auto answer = change::confirm(call.has(kDelete) ? "Copy and remove these files?"
-                                                        : "Copy these files?");
-        !answer)
-      return answer.error();
-  }
+  if (call.has(kOnlyShow)) return runner.finish() + (work.empty() ? 0 : 2);
+  if (auto agreed = work.empty() ? Result<void>() : confirm_copies(call); !agreed)
+    return agreed.error();
   auto steps = plan_copies(work, *all, compared, machines::key_path(cluster->conf()));
   if (!steps) return steps.error();
   for (Machine* node : *all) steps->push_back(machines::write_watched_paths(*node, *watched));
   if (auto done = runner.run(*steps); !done) return done.error();
-  if (work.has_copies()) {
+  if (!work.empty()) {
     runner.say(cat("Each node keeps what was replaced in ", all->back()->backup_folder(), "."));
-    advise_on_reloads(work, *all->back(), runner);
+    work.advise_on_reloads();
+    services::refresh_observers(*all);
   }
   return runner.finish();
 }
@@ -361,7 +209,7 @@ cli::Command command() {
   return {
       .name = "sync",
       .summary = "copy files to all nodes, and let 'systole check' watch them",
-      .usage = "[PATH...]",
+      .usage = "[SERVICE | PATH...]",
       .max_arguments = cli::kAnyNumber,
       .options = {change::kYes, kOnlyShow, kDelete, kForget, change::kForce, machines::kSshUser},
       .help = kSyncHelp,

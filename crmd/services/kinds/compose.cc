@@ -3,7 +3,6 @@
 #include <filesystem>
 
 #include "crmd/services/engine.h"
-#include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::services {
@@ -20,39 +19,6 @@ void review_project_file(const EngineTakeover& takeover) {
                                               " now, so its volumes and images were not checked."));
   } else if (!is_anywhere) {
     takeover.work.objections.insert(base::cat("no node has the file ", file));
-  }
-  for (const std::string& path : values_on_any(takeover.surveys, "file")) {
-    if (takeover.is_in_mounts(path)) continue;
-    std::set<std::string> digests;
-    for (const EngineSurvey& survey : takeover.surveys) {
-      const auto found = survey.node->list(path, machines::Depth::kItself);
-      digests.insert(found && !found->empty() ? found->front().digest : "missing");
-    }
-    if (digests.size() == 1) continue;
-    takeover.work.objections.insert(
-        base::cat(path, " is missing or different on a node; copy it with: systole sync ",
-                  base::shell_quote(path)));
-  }
-}
-
-/// Docker would put an empty directory in the place of a missing path.
-void review_read_only_paths(const EngineTakeover& takeover) {
-  for (const std::string& path : values_on_any(takeover.surveys, "medium")) {
-    for (const EngineSurvey& survey : takeover.surveys) {
-      if (takeover.is_in_mounts(path) || survey.node->execute({{"test", "-e", path}})) continue;
-      takeover.work.objections.insert(
-          base::cat(survey.node->name(), " lacks ", path, ", which a container reads"));
-    }
-  }
-}
-
-void review_images(const EngineTakeover& takeover) {
-  for (const std::string& image : values_on_any(takeover.surveys, "image")) {
-    for (const EngineSurvey& survey : takeover.surveys) {
-      if (survey.node->execute({{"docker", "image", "inspect", "--", image}})) continue;
-      takeover.work.warnings.insert(base::cat(survey.node->name(), " lacks the image ", image,
-                                              ", so the first start there must pull or build it."));
-    }
   }
 }
 
@@ -120,8 +86,6 @@ class ComposeKind final : public EngineKind {
 
   void examine(const EngineTakeover& takeover) const override {
     review_project_file(takeover);
-    review_read_only_paths(takeover);
-    review_images(takeover);
     for (const std::string& volume : values_on_any(takeover.surveys, "volume")) {
       takeover.work.objections.insert(base::cat(
           "the volume ", volume, " of ", takeover.member.identity(),

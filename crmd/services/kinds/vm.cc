@@ -5,6 +5,7 @@
 #include "agents/native/health/target.h"
 #include "crmd/machines/network.h"
 #include "crmd/services/engine.h"
+#include "crmd/services/guest_definition.h"
 #include "lib/base/cib_duration.h"
 #include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
@@ -23,30 +24,11 @@ machines::Job virsh_job(const std::string& verb, const std::string& guest,
   return job;
 }
 
-machines::Step define_step(machines::Machine& from, machines::Machine& to,
-                           const std::string& guest) {
-  const auto define = [&from, &to, guest]() -> base::Result<void> {
-    const auto text = from.run(virsh_job("dumpxml", guest, {"--inactive", "--security-info"}));
-    if (!text) return text.error();
-    return to.execute({{"virsh", kSystemLibvirt, "define", "/dev/stdin"}, *text});
-  };
-  const auto undefine = [&to, guest]() -> base::Result<void> {
-    const auto known = to.attempt(virsh_job("domstate", guest));
-    if (!known) return known.error();
-    if (known->code != 0) return {};
-    return to.execute(virsh_job("undefine", guest, {"--keep-nvram"}));
-  };
-  return {.description = base::cat("Defining the guest ", guest, " on ", to.name(), "."),
-          .run = define,
-          .take_back = undefine};
-}
-
 void plan_definitions(const EngineTakeover& takeover) {
   const std::string guest = takeover.member.identity();
   Work& work = takeover.work;
-  const auto source = std::ranges::find_if(
-      takeover.surveys, [](const EngineSurvey& each) { return each.has("defined"); });
-  if (source == takeover.surveys.end()) {
+  const EngineSurvey* source = takeover.source;
+  if (!source->has("defined")) {
     work.objections.insert(base::cat("the guest ", guest,
                                      " is defined on no node; see virsh list --all --persistent"));
     return;
@@ -61,23 +43,7 @@ void plan_definitions(const EngineTakeover& takeover) {
     work.announcements.push_back(base::cat(survey.node->name(),
                                            " gets the definition of the guest ", guest, " from ",
                                            source->node->name(), "."));
-    work.preparations.push_back(define_step(*source->node, *survey.node, guest));
-  }
-}
-
-/// A guest does not start without its installation medium or its network.
-void review_guest_needs(const EngineTakeover& takeover, const EngineSurvey& survey) {
-  const auto object = [&](const std::string& what) {
-    takeover.work.objections.insert(base::cat(survey.node->name(), " lacks ", what,
-                                              ", which the guest ", takeover.member.identity(),
-                                              " needs"));
-  };
-  for (const std::string& path : values_on_any(takeover.surveys, "medium")) {
-    if (!takeover.is_in_mounts(path) && !survey.node->execute({{"test", "-e", path}})) object(path);
-  }
-  for (const std::string& network : values_on_any(takeover.surveys, "needs-network")) {
-    if (std::ranges::count(survey.values("has-network"), network) == 0)
-      object("the active " + network);
+    work.preparations.push_back(define_guest_step(*source->node, *survey.node, guest));
   }
 }
 
@@ -211,7 +177,6 @@ class VmKind final : public EngineKind {
 
   void examine(const EngineTakeover& takeover) const override {
     plan_definitions(takeover);
-    for (const EngineSurvey& survey : takeover.surveys) review_guest_needs(takeover, survey);
     for (const std::string& path : values_on_any(takeover.surveys, "firmware")) {
       if (takeover.is_in_mounts(path) || is_on_shared_storage(takeover.surveys, path)) continue;
       takeover.work.warnings.insert(

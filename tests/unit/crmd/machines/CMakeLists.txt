@@ -12,6 +12,8 @@ systole_test(crmd_machines_test
     service_commands_test.cc
     ssh_routes_test.cc
     witness_commands_test.cc
+    fake_observer.cc
+    sync_commands_test.cc
   DEPS crmd_cli_apply crmd_cli_backup crmd_cli_cluster crmd_cli_fence crmd_cli_mirror crmd_cli_service
        crmd_cli_sync crmd_simulate
 )

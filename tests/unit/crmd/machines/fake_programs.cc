@@ -169,6 +169,7 @@ Programs all_programs() {
                   {"grep", fake_grep},
                   {"sh", fake_sh}};
   all["getent"] = [](const Process& process) { return printed(process.host.recall("passwd")); };
+  all["systole-observer"] = fake_observer;
   all["stat"] = [](const Process&) { return printed("@2"); };
   for (const char* name : {"test", "sync", "modprobe", "modinfo", "udevadm", "du", "df", "cmp",
                            "mirror", "dpkg-query"}) {

@@ -50,7 +50,7 @@ class FakeMachine final : public machines::Machine {
     const auto done = site_.perform(
         cat(name(), ": ", writes ? "write " + words[0] : base::join(words, " ")), host_, [&] {
           if (writes) return host_.put({machines::read_files(words).front(), request[1]});
-          result = run_program({site_.world(), host_, words});
+          result = run_program({site_.world(), host_, words, request[2]});
         });
     if (!done) return done.error();
     return Message{cat(result.code), result.out, result.err};

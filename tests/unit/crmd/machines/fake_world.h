@@ -60,6 +60,7 @@ struct Process {
   World& world;
   Host& host;
   Words argv;
+  std::string input{};
 
   bool has(std::string_view word) const;
 };
@@ -74,6 +75,7 @@ inline machines::JobResult exited(int code) {
 using Programs = std::map<std::string, machines::JobResult (*)(const Process&)>;
 Programs cluster_programs();
 Programs storage_programs();
+machines::JobResult fake_observer(const Process& process);
 
 /// A program that the fake does not know fails the test.
 machines::JobResult run_program(const Process& process);

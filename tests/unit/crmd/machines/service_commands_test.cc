@@ -122,6 +122,9 @@ TEST_F(ServiceCommands, MirrorReplaceWarnsOfOtherUserIds) {
   // The second run has nothing to copy, like the first on a reinstalled node that kept its disk.
   for (int run = 0; run < 2; ++run)
     EXPECT_TRUE(given(line).says("cyrus has the id 105 on node1, but the id 150 on node2"));
+  host("node1").memory["owners"] += "group 105 mail\n";
+  const Outcome both = given(line);
+  EXPECT_TRUE(both.says("set-id user cyrus 105") && both.says("set-id group mail 105"));
   host("node2").memory["passwd"] = "cyrus:x:105:8";
   EXPECT_FALSE(given(line).says("cyrus"));
 }

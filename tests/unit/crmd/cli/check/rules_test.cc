@@ -350,6 +350,22 @@ TEST_F(Rules, Suppression_ByRuleOrSubject) {
   EXPECT_FALSE(parse_suppressions("no-monitr").ok());
 }
 
+TEST_F(Rules, Readiness_EveryRuleOfTheObserverIsReportedAndCanBeAccepted) {
+  for (const std::string_view rule : model::readiness_rule::kAll) {
+    const model::ReadinessReport report{
+        .services = {{"web", "a", true, {{std::string(rule), "/srv/a b", "It differs"}}}}};
+    status = cat(
+        "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>"
+        "<transient_attributes id='2'><instance_attributes id='s'><nvpair id='r' name='",
+        model::kReadinessAttribute, "' value='", model::readiness_value(report),
+        "'/></instance_attributes></transient_attributes></node_state>");
+    EXPECT_EQ(found(cat(rule, ":/srv/a")), cat(rule, ":/srv/a b"));
+    EXPECT_EQ(found(cat(rule, ":/srv")), "");
+    EXPECT_EQ(found(model::acceptance_of(rule, "/srv/a b")), "");
+  }
+  EXPECT_TRUE(parse_suppressions("no-failover:web").ok());
+}
+
 TEST_F(Rules, ConcludeNothingFromAbsence_PartlyHiddenCib) {
   devices = "";
   properties = "maintenance-mode=true";

@@ -1,0 +1,11 @@
+#pragma once
+
+#include "crmd/services/node_work.h"
+
+namespace systole::crmd::services {
+
+/// Compares the nodes for each service with a program among the candidates. The source is the node
+/// that runs the application. A finding is a warning, unless Work::origins requires its subject.
+void review_standbys(const Takeover& takeover);
+
+}  // namespace systole::crmd::services
