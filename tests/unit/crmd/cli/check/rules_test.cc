@@ -355,7 +355,7 @@ TEST_F(Rules, Readiness_EveryRuleOfTheObserverIsReportedAndCanBeAccepted) {
     const model::ReadinessReport report{
         .services = {{"web", "a", true, {{std::string(rule), "/srv/a b", "It differs"}}}}};
     status = cat(
-        "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>"
+        "<node_state id='2' uname='b' in_ccm='100' crmd='online' join='member' expected='member'>"
         "<transient_attributes id='2'><instance_attributes id='s'><nvpair id='r' name='",
         model::kReadinessAttribute, "' value='", model::readiness_value(report),
         "'/></instance_attributes></transient_attributes></node_state>");
