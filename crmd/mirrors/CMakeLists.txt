@@ -11,5 +11,6 @@ systole_library(crmd_mirrors
     resource_file.cc
     setup.cc
     setup_steps.cc
+    request.cc
   DEPS agents_native_mirror_control crmd_change crmd_machines
 )

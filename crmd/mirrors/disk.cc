@@ -2,19 +2,22 @@
 
 #include <algorithm>
 
+#include "crmd/mirrors/drbd.h"
+#include "crmd/mirrors/resource_file.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::mirrors {
 namespace {
 
-/// Reads the rows "KNAME SIZE RO [MOUNTPOINT]" of the disk and of what is built on it.
+/// Reads the rows "KNAME SIZE RO LOG-SEC [MOUNTPOINT]" of the disk and of what is built on it.
 void read_block_rows(std::string_view text, Disk& disk) {
   for (const std::string_view line : base::split(text, "\n")) {
     const std::vector<std::string_view> words = base::split(line, " ");
-    if (words.size() < 3) continue;
+    if (words.size() < 4) continue;
     if (disk.kernel_name.empty()) {
       disk.kernel_name = words[0];
       disk.size = base::parse_integer<std::uint64_t>(words[1]).value_or(0);
+      disk.sector_bytes = base::parse_integer<std::int64_t>(words[3]).value_or(0);
       if (words[2] == "1") disk.obstacle = "is read-only";
     } else if (words[0].starts_with("drbd")) {
       disk.is_held_by_drbd = true;
@@ -22,11 +25,12 @@ void read_block_rows(std::string_view text, Disk& disk) {
     } else if (disk.obstacle.empty()) {
       disk.obstacle = base::cat("holds ", words[0]);
     }
-    if (words.size() > 3) disk.obstacle = base::cat("is mounted on ", words[3]);
+    if (words.size() > 4) disk.obstacle = base::cat("is mounted on ", words[4]);
   }
 }
 
-/// The kernel may give a name such as sdb to another disk at the next boot.
+/// A node of release 0.5 knows its disk only by name, and the kernel may give a name such as sdb to
+/// another disk at the next boot.
 std::string lasting_name(machines::Machine& node, const std::string& path, const Disk& disk) {
   if (path != "/dev/" + disk.kernel_name) return path;
   const std::string links =
@@ -38,16 +42,33 @@ std::string lasting_name(machines::Machine& node, const std::string& path, const
   return names.empty() ? path : base::cat("/dev/", std::ranges::max(names));
 }
 
-}  // namespace
-
-bool Disk::has_drbd_metadata() const {
-  return std::ranges::count(signatures, "drbd", &Signature::type) > 0;
+mirror::DiskFacts facts_of_signatures(const std::vector<Signature>& signatures) {
+  mirror::DiskFacts facts;
+  for (const Signature& each : signatures) {
+    if (each.type == "drbd") facts.has_metadata = true;
+    if (each.type == "ext4" || each.type == "xfs") facts.file_system = each.uuid;
+  }
+  facts.is_unused = facts.is_half_copied = facts.has_metadata && signatures.size() == 1;
+  return facts;
 }
 
-base::Result<Disk> inspect_disk(machines::Machine& node, const std::string& path) {
+}  // namespace
+
+bool Disk::is_complete_copy() const {
+  return !facts.file_system.empty() && !facts.is_half_copied &&
+         (facts.has_metadata || facts.is_proven);
+}
+
+bool Disk::is_copy_of(const std::string& file_system) const {
+  if (!facts.file_system.empty()) return facts.file_system == file_system;
+  return facts.is_half_copied && (facts.is_proven || (facts.is_unused && signatures.size() <= 1));
+}
+
+base::Result<Disk> inspect_disk(machines::Machine& node, const std::string& mirror,
+                                const std::string& path) {
   Disk disk{base::cat(path, " on ", node.name()), path};
   const auto rows = node.attempt({{"lsblk", "--bytes", "--noheadings", "--raw", "--output",
-                                   "KNAME,SIZE,RO,MOUNTPOINT", "--", path}});
+                                   "KNAME,SIZE,RO,LOG-SEC,MOUNTPOINT", "--", path}});
   if (!rows) return rows.error();
   read_block_rows(rows->out, disk);
   if (rows->code != 0 || disk.kernel_name.empty()) {
@@ -61,18 +82,49 @@ base::Result<Disk> inspect_disk(machines::Machine& node, const std::string& path
     if (words.empty()) continue;
     disk.signatures.push_back({std::string(words.front()), std::string(words.back())});
   }
-  disk.path = lasting_name(node, path, disk);
+  const auto shown = ask_about_disk(node, {"show", mirror, path});
+  if (!shown) return shown.error();
+  const std::optional<mirror::DiskFacts> facts = mirror::parse_disk_facts(*shown);
+  disk.facts = facts.value_or(facts_of_signatures(disk.signatures));
+  if (!facts) disk.path = lasting_name(node, path, disk);
   return disk;
+}
+
+base::Result<Disk> inspect_own_disk(machines::Machine& node, const std::string& mirror,
+                                    std::string_view text) {
+  const auto shown = ask_about_disk(node, {"show", mirror});
+  if (!shown) return shown.error();
+  const std::optional<mirror::DiskFacts> facts = mirror::parse_disk_facts(*shown);
+  const bool is_found = facts && !facts->path.empty();
+  auto disk = inspect_disk(node, mirror, is_found ? facts->path : disk_in(text, node.name()));
+  if (disk && !is_found) disk->facts.is_proven = !facts && disk->facts.has_metadata;
+  return disk;
+}
+
+base::Result<void> require_sectors(const Disk& disk, const Disk& copy) {
+  const std::int64_t largest = copy.facts.largest_sector.value_or(copy.sector_bytes);
+  if (disk.sector_bytes <= largest) return {};
+  return {base::Errc::kUnsupported,
+          base::cat(disk.title, " has sectors of ", disk.sector_bytes,
+                    " bytes, but the mirror's file system needs a disk with sectors of at most ",
+                    largest, " bytes")};
 }
 
 base::Result<void> require_blank(const Disk& disk) {
   if (!disk.obstacle.empty())
     return {base::Errc::kUnsafe, base::cat(disk.title, " ", disk.obstacle)};
+  if (disk.facts.has_metadata && !disk.facts.file_system.empty()) {
+    return {
+        base::Errc::kUnsafe,
+        base::cat(disk.title, " holds a copy of ",
+                  disk.facts.owner.empty() ? "another mirror" : "the mirror " + disk.facts.owner,
+                  ", which may be the only one; choose a blank disk")};
+  }
+  // No advice to erase it: a copy can also hide in a partition, a volume or a disk that has grown.
   if (!disk.signatures.empty()) {
     return {base::Errc::kUnsafe,
             base::cat(disk.title, " has a signature of the type ", disk.signatures.front().type,
-                      ". This command never erases a disk; if you no longer need its data, erase "
-                      "it there with wipefs --all")};
+                      ". This command never erases a disk; choose a blank one")};
   }
   if (!disk.is_held_by_drbd) return {};
   return {base::Errc::kUnsafe, base::cat(disk.title, " belongs to a running DRBD resource")};
@@ -82,6 +134,7 @@ base::Result<void> require_blank_or_own(Disk disk, const std::string& uuid) {
   std::erase_if(disk.signatures,
                 [&](const Signature& each) { return each.type == "drbd" || each.uuid == uuid; });
   disk.is_held_by_drbd = false;
+  if (disk.facts.file_system == uuid) disk.facts = {};
   return require_blank(disk);
 }
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "agents/native/mirror/control/disk_facts.h"
 #include "crmd/machines/machine.h"
 
 /// Looks at the disks that are to hold a mirror. Nothing here writes to a disk.
@@ -16,18 +17,32 @@ struct Signature {
 
 struct Disk {
   std::string title;  ///< "/dev/sdb on node1"
-  std::string path;   ///< a name that survives a reboot, if the disk has one
+  std::string path;
   std::string kernel_name{};
   std::uint64_t size = 0;
+  std::int64_t sector_bytes = 0;
   std::string obstacle{};  ///< such as "is mounted on /srv"; empty if it is free
   bool is_held_by_drbd = false;
   std::vector<Signature> signatures{};
+  /// For a node of release 0.5, it has only what the signatures tell.
+  mirror::DiskFacts facts{};
 
-  bool has_drbd_metadata() const;
+  bool is_complete_copy() const;
+  /// Also true for a copy that has not received any data yet.
+  bool is_copy_of(const std::string& file_system) const;
 };
 
 /// Errors: kNoSuchFile if the node has no such block device.
-base::Result<Disk> inspect_disk(machines::Machine& node, const std::string& path);
+base::Result<Disk> inspect_disk(machines::Machine& node, const std::string& mirror,
+                                const std::string& path);
+
+/// The disk that the node's agent has found for the mirror. If there is none, it is the one that
+/// `text`, the resource file, names, and is not proven.
+base::Result<Disk> inspect_own_disk(machines::Machine& node, const std::string& mirror,
+                                    std::string_view text);
+
+/// kUnsupported if the file system of `copy` does not work on the sectors of `disk`.
+base::Result<void> require_sectors(const Disk& disk, const Disk& copy);
 
 /// kUnsafe, with the disk's name, if it is in use or has any signature.
 base::Result<void> require_blank(const Disk& disk);

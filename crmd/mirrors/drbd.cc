@@ -40,7 +40,7 @@ base::Result<void> require_drbd(machines::Machine& node) {
   if (module->code != 0) {
     return {base::Errc::kNoSuchFile,
             base::cat("the kernel of ", node.name(),
-                      " has no module drbd; install Debian's standard kernel, not a cloud kernel")};
+                      " has no module drbd; boot a kernel that has it, such as Debian's")};
   }
   if (!module->out.starts_with("9.")) return {};
   return {base::Errc::kUnsupported,
@@ -61,6 +61,33 @@ base::Result<void> ask_agent(machines::Machine& node, const std::string& name,
   return node.execute({{std::string(mirror::kProgramPath), "ask", name, std::move(request)}});
 }
 
+base::Result<std::string> ask_about_disk(machines::Machine& node, std::vector<std::string> words) {
+  constexpr int kUnknownRequest = 2;
+  if (const auto installed = require_native_agent(node); !installed) {
+    if (installed.error().code == base::Errc::kNoSuchFile) return std::string();
+    return installed.error();
+  }
+  words.insert(words.begin(), {std::string(mirror::kProgramPath), "disk"});
+  const machines::Job job{std::move(words)};
+  auto result = node.attempt(job);
+  if (result && result->code == kUnknownRequest) return std::string();
+  return node.output_of(job, std::move(result));
+}
+
+base::Result<void> tell_about_disk(machines::Machine& node, std::vector<std::string> words) {
+  const auto output = ask_about_disk(node, std::move(words));
+  return output ? base::Result<void>() : output.error();
+}
+
+base::Result<void> create_copy(machines::Machine& node, const std::string& name,
+                               const std::string& disk) {
+  base::Result<void> done = node.execute({{"modprobe", "drbd"}});
+  // Otherwise the agent could put the old disk back into the file, and create-md would destroy it.
+  if (done) done = tell_about_disk(node, {"reserve", name, disk});
+  if (done) done = drbdadm(node, name, {"create-md", "--force"});
+  return done ? tell_about_disk(node, {"claim", name, disk}) : done;
+}
+
 base::Result<void> drbdadm(machines::Machine& node, const std::string& name,
                            std::vector<std::string> words) {
   words.insert(words.begin(), "drbdadm");
@@ -70,8 +97,9 @@ base::Result<void> drbdadm(machines::Machine& node, const std::string& name,
 }
 
 base::Result<void> bring_up(machines::Machine& node, const std::string& name) {
-  const auto loaded = node.execute({{"modprobe", "drbd"}});
-  return loaded ? drbdadm(node, name, {"adjust"}) : loaded;
+  base::Result<void> done = node.execute({{"modprobe", "drbd"}});
+  if (done) done = tell_about_disk(node, {"find", name});
+  return done ? drbdadm(node, name, {"adjust"}) : done;
 }
 
 base::Result<void> await_connection(machines::Machine& node, const std::string& name) {

@@ -33,6 +33,16 @@ base::Result<void> require_native_agent(machines::Machine& node);
 /// Sends a request of agents/native/mirror/control/channel.h. An error unless the answer is yes.
 base::Result<void> ask_agent(machines::Machine& node, const std::string& name, std::string request);
 
+/// Runs a request of agents/native/mirror/agent/disk_command.h, and returns its output. On a node
+/// of an earlier release it does nothing, and the output is empty.
+base::Result<std::string> ask_about_disk(machines::Machine& node, std::vector<std::string> words);
+/// The same without the output.
+base::Result<void> tell_about_disk(machines::Machine& node, std::vector<std::string> words);
+
+/// Writes new metadata to the disk, and makes it the node's copy. The resource file must name it.
+base::Result<void> create_copy(machines::Machine& node, const std::string& name,
+                               const std::string& disk);
+
 /// Keeps the agent from repairing DRBD while a command works on it. It does nothing for a mirror
 /// that is stopped or has LINBIT's agent.
 class RepairHold {
@@ -56,7 +66,7 @@ class RepairHold {
 base::Result<void> drbdadm(machines::Machine& node, const std::string& name,
                            std::vector<std::string> words);
 
-/// Loads the module, and makes the resource run as its file says.
+/// Loads the module, finds the disk, and makes the resource run as its file says.
 base::Result<void> bring_up(machines::Machine& node, const std::string& name);
 
 /// Waits until the two ends talk to each other.

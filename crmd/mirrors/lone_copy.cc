@@ -102,7 +102,8 @@ base::Result<machines::Machine*> LoneCopies::session(const std::string& node) {
 
 Data LoneCopies::read_metadata(const LoneCopy& copy) {
   const auto node = session(copy.node);
-  if (!node) return Data::kUnreadable;
+  // The flags of another disk could let this node start alone.
+  if (!node || !tell_about_disk(**node, {"find", copy.mirror})) return Data::kUnreadable;
   // Without quorum, the cluster has not started DRBD. A disk that has grown needs check-resize.
   const machines::Job job{
       {"sh", "-c", R"(modprobe drbd; drbdadm check-resize "$0" >&2; drbdadm get-gi "$0")",

@@ -5,12 +5,12 @@
 #include <vector>
 
 #include "agents/native/mirror/control/settings.h"
-#include "lib/base/check.h"
 #include "lib/base/strings.h"
 
 namespace systole::crmd::mirrors {
 namespace {
 
+using mirror::resource_words;
 using Words = std::vector<std::string_view>;
 
 constexpr int kFirstDrbdPort = 7789;
@@ -24,28 +24,8 @@ std::string handler_line() {
   return base::cat("        fence-peer \"", mirror::kProgramPath, " fence-peer\";\n");
 }
 
-/// Without comments and punctuation. The words point into `text`.
-Words words_of(std::string_view text) {
-  Words words;
-  for (const std::string_view line : base::split(text, "\n")) {
-    const Words more = base::split(line.substr(0, line.find('#')), " \t\r;{}\"");
-    words.insert(words.end(), more.begin(), more.end());
-  }
-  return words;
-}
-
-std::string_view find_disk(std::string_view text, std::string_view host) {
-  const Words words = words_of(text);
-  bool is_inside = false;
-  for (std::size_t i = 0; i + 1 < words.size(); ++i) {
-    if (words[i] == "on") is_inside = base::equal_ignoring_case(words[i + 1], host);
-    if (is_inside && words[i] == "disk" && words[i + 1].starts_with('/')) return words[i + 1];
-  }
-  return {};
-}
-
 std::string_view find_address(std::string_view text, std::string_view address) {
-  for (const std::string_view word : words_of(text)) {
+  for (const std::string_view word : resource_words(text)) {
     if (word.starts_with(base::cat(address, ":"))) return word.substr(0, address.size());
     if (word.starts_with(base::cat("[", address, "]:"))) return word.substr(1, address.size());
   }
@@ -61,13 +41,10 @@ std::string end_text(const MirrorEnd& end, int port) {
 
 }  // namespace
 
-std::string resource_path(std::string_view name) {
-  return base::cat("/etc/drbd.d/", name, ".res");
-}
-
 std::string resource_text(const MirrorSpec& spec) {
   return base::cat(
-      "# Written by 'systole service add'. Only the cluster may start this resource.\n"
+      mirror::kResourceHeading,
+      " Only the cluster may start this resource.\n"
       "resource ",
       spec.name, " {\n    device /dev/drbd", spec.minor,
       ";\n"
@@ -111,12 +88,12 @@ std::string with_fencing(std::string text, DrbdFencing fencing) {
 }
 
 std::string for_native_agent(std::string_view text) {
-  const Words all = words_of(text);
+  const Words all = resource_words(text);
   std::string result;
   while (!text.empty()) {
     const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
     text.remove_prefix(line.size());
-    const Words words = words_of(line);
+    const Words words = resource_words(line);
     const std::string_view code = line.substr(0, line.find('#'));
     const bool is_one_setting = words.size() >= 2 && std::ranges::count(code, ';') == 1 &&
                                 code.find_first_of("{}") == std::string_view::npos;
@@ -125,17 +102,17 @@ std::string for_native_agent(std::string_view text) {
                                                                          : std::string(line);
     if (!is_one_setting || words[0] != "protocol") continue;
     for (const std::string_view setting : kAddedNetSettings) {
-      if (std::ranges::count(all, words_of(setting).front()) == 0) result += setting;
+      if (std::ranges::count(all, resource_words(setting).front()) == 0) result += setting;
     }
   }
   return result;
 }
 
 base::Result<void> check_for_native_agent(std::string_view name, std::string_view text) {
-  const Words words = words_of(text);
+  const Words words = resource_words(text);
   for (const std::string& setting :
        {handler_line(), std::string(kFencingOn), std::string("protocol C;")}) {
-    const Words wanted = words_of(setting);
+    const Words wanted = resource_words(setting);
     if (std::search(words.begin(), words.end(), wanted.begin(), wanted.end()) != words.end())
       continue;
     return {
@@ -144,24 +121,6 @@ base::Result<void> check_for_native_agent(std::string_view name, std::string_vie
                   " has been edited, and needs this setting on both nodes: ", base::trim(setting))};
   }
   return {};
-}
-
-std::string device_in(std::string_view text) {
-  const Words words = words_of(text);
-  const auto found = std::ranges::find(words, "device");
-  const bool has_path = words.end() - found > 1 && (found + 1)->starts_with("/dev/drbd");
-  return has_path ? std::string(*(found + 1)) : "";
-}
-
-std::string disk_in(std::string_view text, std::string_view host) {
-  return std::string(find_disk(text, host));
-}
-
-std::string with_disk(std::string text, std::string_view host, std::string_view disk) {
-  const std::string_view old = find_disk(text, host);
-  CHECK(!old.empty());
-  text.replace(static_cast<std::size_t>(old.data() - text.data()), old.size(), disk);
-  return text;
 }
 
 std::string with_address(std::string text, std::string_view from, std::string_view to) {
@@ -176,7 +135,7 @@ bool has_address(std::string_view text, std::string_view address) {
 }
 
 int free_minor(std::string_view used) {
-  const Words words = words_of(used);
+  const Words words = resource_words(used);
   for (int minor = 0;; ++minor) {
     const std::string number = base::cat(minor);
     const auto names_it = [&](std::string_view a, std::string_view b) {
@@ -187,7 +146,7 @@ int free_minor(std::string_view used) {
 }
 
 int free_port(std::string_view used) {
-  const Words words = words_of(used);
+  const Words words = resource_words(used);
   for (int port = kFirstDrbdPort;; ++port) {
     const std::string ending = base::cat(":", port);
     const auto has_it = [&](std::string_view word) { return word.ends_with(ending); };

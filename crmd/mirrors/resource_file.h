@@ -5,10 +5,16 @@
 #include <string>
 #include <string_view>
 
+#include "agents/native/mirror/control/resource_text.h"
 #include "lib/base/result.h"
 
 /// The text of a resource file of DRBD 8.4. The readers also accept a file that a user has edited.
 namespace systole::crmd::mirrors {
+
+using mirror::device_in;
+using mirror::disk_in;
+using mirror::resource_path;
+using mirror::with_disk;
 
 struct MirrorEnd {
   std::string host;
@@ -24,7 +30,6 @@ struct MirrorSpec {
   std::array<MirrorEnd, 2> ends{};
 };
 
-std::string resource_path(std::string_view name);
 std::string resource_text(const MirrorSpec& spec);
 
 /// DRBD's fencing needs the cluster's resource. Before that exists, it would block all writes for
@@ -37,13 +42,6 @@ std::string with_fencing(std::string text, DrbdFencing fencing);
 std::string for_native_agent(std::string_view text);
 /// kUnsupported if the user's changes would keep that agent from starting.
 base::Result<void> check_for_native_agent(std::string_view name, std::string_view text);
-
-/// These two are empty if the text does not have them.
-std::string device_in(std::string_view text);
-std::string disk_in(std::string_view text, std::string_view host);
-
-/// REQUIRES: disk_in() is not empty.
-std::string with_disk(std::string text, std::string_view host, std::string_view disk);
 
 /// Replaces the IP address `from` of an end with `to`, of the same family. The port stays.
 std::string with_address(std::string text, std::string_view from, std::string_view to);

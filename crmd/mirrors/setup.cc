@@ -1,9 +1,7 @@
 #include "crmd/mirrors/setup.h"
 
 #include <algorithm>
-#include <filesystem>
 
-#include "agents/native/mirror/control/settings.h"
 #include "crmd/machines/network.h"
 #include "crmd/mirrors/drbd.h"
 #include "crmd/mirrors/resource_file.h"
@@ -18,10 +16,6 @@ using base::Errc;
 using base::Result;
 using Stage = MirrorSetup::Stage;
 
-/// A node cannot do without these or the folders above them.
-constexpr std::string_view kSystemFolders =
-    "/boot /dev /etc/corosync /etc/drbd.d /proc /root /run /sys /tmp /usr/bin /usr/lib /usr/sbin "
-    "/var/lib/corosync /var/lib/pacemaker /var/lib/systole /var/log/pacemaker";
 /// Two new installations of one database differ by less than this.
 constexpr std::uint64_t kSameSize = 16 << 10;
 
@@ -98,34 +92,96 @@ Result<std::string> read_earlier_work(MirrorSetup& setup) {
   return holder;
 }
 
-/// An existing resource file decides which disks are meant.
+/// The disk of a mirror that has a resource file. The requested one counts only if it has the
+/// mirror's data, and the node cannot find the usual one.
+Result<Disk> existing_disk(const MirrorSetup& setup, machines::Machine& node,
+                           const Result<Disk>& requested) {
+  const std::string& name = setup.request.name;
+  if (!setup.uuid.empty() && setup.stage == Stage::kEmpty)
+    return inspect_disk(node, name, disk_in(setup.text, node.name()));
+  const auto usual = inspect_own_disk(node, name, setup.text);
+  const bool is_renamed =
+      !(usual && usual->facts.is_proven) && requested && requested->facts.owner == name;
+  return is_renamed ? requested : usual;
+}
+
 Result<void> inspect_disks(MirrorSetup& setup) {
-  bool is_as_requested = false;
+  int as_requested = 0;
   for (MirrorSide& side : setup.sides) {
-    const std::string known = disk_in(setup.text, side.node->name());
-    const auto requested = inspect_disk(*side.node, setup.request.disk);
-    auto disk = known.empty() ? requested : inspect_disk(*side.node, known);
+    const std::string& node = side.node->name();
+    const std::string path = setup.request.disk_on(node);
+    if (path.empty()) return {Errc::kUsage, cat("--mirror names no disk for ", node)};
+    const bool is_known = !disk_in(setup.text, node).empty();
+    const auto requested = inspect_disk(*side.node, setup.request.name, path);
+    auto disk = is_known ? existing_disk(setup, *side.node, requested) : requested;
+    if (!disk && !is_known && disk.error().code == Errc::kNoSuchFile) {
+      return {Errc::kNoSuchFile, cat(disk.error().message,
+                                     "; name each node's disk with --mirror "
+                                     "NODE=DISK,NODE=DISK,DIRECTORY")};
+    }
     if (!disk) return disk.error();
-    const bool is_same = requested && requested->kernel_name == disk->kernel_name;
-    is_as_requested = is_as_requested || (is_same && known.empty() == setup.text.empty());
+    // A services file stays valid when its disks get other names.
+    const bool is_same = (requested && requested->kernel_name == disk->kernel_name) ||
+                         (disk->facts.is_proven && disk->facts.first_name == path);
+    if (is_same && is_known != setup.text.empty()) ++as_requested;
     side.disk = *std::move(disk);
   }
+  // One name for both disks still stands for the mirror when one of them has been replaced.
+  const bool is_as_requested = as_requested >= (setup.request.names_each_disk() ? 2 : 1);
   if (is_as_requested && (setup.text.empty() || !device_in(setup.text).empty())) return {};
   return {Errc::kExists, cat(resource_path(setup.request.name), " describes another mirror; give ",
                              "its disk, or choose another name for the service")};
 }
 
-Result<void> check_filled(MirrorSetup& setup) {
-  for (const MirrorSide& side : setup.sides) {
-    for (const Signature& signature : side.disk.signatures) {
-      if (signature.type != "drbd") setup.request.type = signature.type;
-    }
-    if (side.disk.has_drbd_metadata() || setup.stage == Stage::kInUse) continue;
-    return {Errc::kUnsafe, cat("the mirror ", setup.request.name, " exists, but ", side.disk.title,
-                               " has no copy; first run: systole mirror replace ",
-                               setup.request.name, " ", side.node->name())};
+/// Refuses a copy that something else uses, or would use when it starts.
+Result<void> require_available(const MirrorSetup& setup, const MirrorSide& side) {
+  const Disk& disk = side.disk;
+  if (!disk.obstacle.empty() || (disk.is_held_by_drbd && !disk.facts.is_proven) ||
+      (!disk.facts.owner.empty() && disk.facts.owner != setup.request.name)) {
+    return require_blank(disk);
+  }
+  if (!setup.text.empty()) return {};
+  const auto listed = side.node->attempt({{"drbdadm", "sh-ll-dev", "all"}});
+  if (!listed) return listed.error();
+  for (const std::string_view path : base::split(listed->out, "\n")) {
+    const auto other = inspect_disk(*side.node, setup.request.name, std::string(path));
+    if (other && other->kernel_name == disk.kernel_name)
+      return {Errc::kUnsafe, cat(disk.title, " belongs to another DRBD resource")};
   }
   return {};
+}
+
+/// The disks must be two copies of this mirror, or one copy and a blank disk.
+Result<void> check_filled(MirrorSetup& setup) {
+  const std::string& name = setup.request.name;
+  if (!setup.sides[0].disk.is_complete_copy()) std::swap(setup.sides[0], setup.sides[1]);
+  const Disk& source = setup.sides[0].disk;
+  const Disk& peer = setup.sides[1].disk;
+  const auto is_ours = [&](const Disk& disk) {
+    return disk.is_complete_copy() &&
+           (setup.text.empty() || disk.facts.is_proven || disk.facts.owner == name);
+  };
+  for (const MirrorSide& side : setup.sides) {
+    auto fits = require_available(setup, side);
+    if (fits) fits = require_sectors(side.disk, source);
+    if (!fits) return fits;
+  }
+  if (!is_ours(source) && !is_ours(peer)) {
+    return {Errc::kUnsafe, cat(source.title, " and ", peer.title,
+                               " are not both blank, and neither "
+                               "has a complete copy of the mirror ",
+                               name)};
+  }
+  for (const Signature& signature : source.signatures) {
+    if (signature.type != "drbd") setup.request.type = signature.type;
+  }
+  if (peer.is_copy_of(source.facts.file_system)) return {};
+  if (peer.is_complete_copy())
+    return {Errc::kUnsafe,
+            cat(source.title, " and ", peer.title, " are copies of different mirrors")};
+  setup.has_one_copy = true;
+  if (auto blank = require_blank(peer); !blank || peer.size >= source.size) return blank;
+  return require_room(peer, source.size);
 }
 
 /// Without --from, the data are those of the only node that has some, or else of this node.
@@ -203,44 +259,18 @@ std::string note_path(std::string_view name) {
   return cat(machines::kStateFolder, "/unfinished-mirrors/", name);
 }
 
-std::vector<std::string> mkfs_command(std::string_view type, const std::string& uuid) {
-  if (type == "ext4") return {"mkfs.ext4", "-q", "-F", "-E", "nodiscard", "-U", uuid};
-  if (type == "xfs") return {"mkfs.xfs", "-q", "-f", "-K", "-m", "uuid=" + uuid};
-  return {};
-}
-
-Result<MirrorRequest> parse_mirror(const std::string& name, const std::string& text) {
-  const std::vector<std::string_view> parts = base::split(text, ",");
-  if (parts.size() < 2 || parts.size() > 3 || !parts[0].starts_with("/dev/") ||
-      !parts[1].starts_with('/') || text.find_first_of(" \t\n\"\\#;{}*?[") != std::string::npos) {
-    return {Errc::kUsage, "--mirror takes DISK,DIRECTORY[,TYPE], such as /dev/sdb,/srv/data"};
-  }
-  if (!mirror::is_mirror_name(name)) {
-    return {Errc::kUsage, cat("'", name, "' cannot be the name of a mirror; choose another")};
-  }
-  std::string directory = std::filesystem::path(parts[1]).lexically_normal();
-  if (directory.size() > 1 && directory.ends_with('/')) directory.pop_back();
-  for (const std::string_view folder : base::split(kSystemFolders, " ")) {
-    if (!machines::lies_in(folder, directory)) continue;
-    return {Errc::kUsage, cat("each node needs its own ", folder, "; choose another directory")};
-  }
-  const std::string type(parts.size() > 2 ? parts[2] : "ext4");
-  if (mkfs_command(type, "").empty()) {
-    return {Errc::kUsage, cat("the type of a mirror is ext4 or xfs, not '", type, "'")};
-  }
-  return MirrorRequest{name, std::string(parts[0]), std::move(directory), type};
-}
-
 Result<MirrorSetup> survey_mirror(machines::RunningCluster& cluster, MirrorRequest request,
                                   bool is_in_use) {
   MirrorSetup setup{std::move(request)};
+  if (setup.request.type.empty()) setup.request.type = "ext4";
   const auto chosen = choose_nodes(cluster, setup);
   const auto earlier = chosen ? read_earlier_work(setup) : chosen.error();
   Result<void> done = earlier ? inspect_disks(setup) : earlier.error();
   if (!done) return done.error();
-  const bool has_metadata =
-      setup.sides[0].disk.has_drbd_metadata() || setup.sides[1].disk.has_drbd_metadata();
-  if (earlier->empty() && !setup.text.empty() && has_metadata) setup.stage = Stage::kFilled;
+  const bool has_copy = std::ranges::any_of(setup.sides, [](const MirrorSide& side) {
+    return side.disk.facts.has_metadata && !side.disk.facts.file_system.empty();
+  });
+  if (earlier->empty() && has_copy) setup.stage = Stage::kFilled;
   if (is_in_use) setup.stage = Stage::kInUse;
   setup.text = for_native_agent(setup.text);
   for (MirrorSide& side : setup.sides) {
@@ -254,12 +284,14 @@ Result<MirrorSetup> survey_mirror(machines::RunningCluster& cluster, MirrorReque
   if (setup.stage == Stage::kEmpty) {
     done = choose_source(cluster, setup, *earlier);
     if (done) done = check_empty(setup);
-    if (done && setup.text.empty()) done = compose_file(setup);
-  } else {
+  } else if (!is_in_use) {
     make_source(setup, *earlier);
     done = check_filled(setup);
   }
+  if (done && setup.text.empty() && !is_in_use) done = compose_file(setup);
   if (!done) return done.error();
+  for (const MirrorSide& side : setup.sides)
+    setup.text = with_disk(setup.text, side.node->name(), side.disk.path);
   return setup;
 }
 

@@ -7,6 +7,7 @@
 #include "crmd/machines/running_cluster.h"
 #include "crmd/mirrors/directory.h"
 #include "crmd/mirrors/disk.h"
+#include "crmd/mirrors/request.h"
 
 /// Makes the mirror of `systole service add --mirror`.
 ///
@@ -15,21 +16,6 @@
 /// After it, no run does. A note on the source node tells an unfinished mirror from one that is in
 /// use.
 namespace systole::crmd::mirrors {
-
-struct MirrorRequest {
-  std::string name;
-  std::string disk;
-  std::string directory;
-  std::string type{};                ///< empty: that of an existing mirror, or ext4
-  std::string from{};                ///< the node that has the data; may be empty
-  std::vector<std::string> nodes{};  ///< empty in a cluster of two
-  /// The resource files of the other mirrors that the same command makes, whose devices and ports
-  /// are taken.
-  std::string planned_files{};
-};
-
-/// Reads DISK,DIRECTORY[,TYPE]. Errors: kUsage.
-base::Result<MirrorRequest> parse_mirror(const std::string& name, const std::string& text);
 
 struct MirrorSide {
   machines::Machine* node = nullptr;
@@ -54,6 +40,7 @@ struct MirrorSetup {
   std::string original{};                    ///< the new name of the source's directory
   bool is_text_new = false;                  ///< no node has the resource file
   std::vector<std::string> outward_links{};  ///< in the source's directory
+  bool has_one_copy = false;                 ///< it is filled, but the second disk is blank
 };
 
 /// Checks the nodes, the disks and the data, and changes nothing. --force overrides none of its
@@ -74,8 +61,5 @@ machines::Steps mirror_steps(const MirrorSetup& setup, const std::string& primit
 /// The note's path. Its lines are kNoteHeading, the UUID and the name of the original.
 std::string note_path(std::string_view name);
 inline constexpr std::string_view kNoteHeading = "systole-unfinished-mirror 1";
-
-/// The command that makes this file system; empty for an unknown type.
-std::vector<std::string> mkfs_command(std::string_view type, const std::string& uuid);
 
 }  // namespace systole::crmd::mirrors

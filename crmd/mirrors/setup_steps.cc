@@ -50,6 +50,13 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
     return steps;
   }
 
+  machines::Steps taking_back() {
+    machines::Steps steps = {
+        step("Taking the existing copies back.", &MirrorBuilder::claim_copies)};
+    steps.back().take_back = nullptr;
+    return steps;
+  }
+
   machines::Steps handing_over() {
     machines::Steps steps = {
         clearing(source_), clearing(peer_),
@@ -159,6 +166,7 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
       if (done && has_written_disks_) done = wipe_own_signatures(side);
     }
     for (const MirrorSide& side : setup_.sides) {
+      if (done && setup_.is_text_new) done = forget_disk(*side.node);
       if (done && setup_.is_text_new)
         done = side.node->execute({{"rm", "-f", "--", resource_path(name_)}});
     }
@@ -166,7 +174,7 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
   }
 
   base::Result<void> wipe_own_signatures(const MirrorSide& side) const {
-    const auto disk = inspect_disk(*side.node, side.disk.path);
+    const auto disk = inspect_disk(*side.node, name_, side.disk.path);
     const auto is_own = disk ? require_blank_or_own(*disk, setup_.uuid) : disk.error();
     return is_own ? side.node->execute({{"wipefs", "--all", "--", side.disk.path}}) : is_own;
   }
@@ -182,7 +190,36 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
     if (done) done = source_.execute({{"mkdir", "-p", "--", directory_}});
     if (done) done = write_note();
     if (done) done = remove_note(peer_);
+    if (done && setup_.is_text_new) done = on_both(&MirrorBuilder::forget_disk);
     return done ? on_both(&MirrorBuilder::write_unfenced_file) : done;
+  }
+
+  /// An earlier mirror may have had the same name.
+  base::Result<void> forget_disk(machines::Machine& node) {
+    return node.execute(
+        {{"rm", "-f", "--", mirror::uuid_path(name_), mirror::disk_record_path(name_)}});
+  }
+
+  base::Result<void> claim_copy(const MirrorSide& side) {
+    machines::Machine& node = *side.node;
+    // The question may have been open for hours.
+    const auto disk = inspect_disk(node, name_, side.disk.path);
+    if (!disk) return disk.error();
+    if (disk->facts.file_system != side.disk.facts.file_system)
+      return {base::Errc::kUnsafe, base::cat(disk->title, " has changed meanwhile")};
+    const bool is_new = setup_.has_one_copy && &node == &peer_;
+    base::Result<void> done = is_new ? require_blank(*disk) : base::Result<void>();
+    if (done) done = write_resource_file(node, name_, setup_.text);
+    if (!done || (side.disk.facts.is_proven && !is_new)) return done;
+    return is_new ? create_copy(node, name_, side.disk.path)
+                  : tell_about_disk(node, {"claim", name_, side.disk.path});
+  }
+
+  base::Result<void> claim_copies() {
+    base::Result<void> done;
+    if (setup_.is_text_new) done = on_both(&MirrorBuilder::forget_disk);
+    if (done) done = claim_copy(setup_.sides[0]);
+    return done ? claim_copy(setup_.sides[1]) : done;
   }
 
   base::Result<void> write_unfenced_file(machines::Machine& node) {
@@ -203,10 +240,10 @@ class MirrorBuilder : public std::enable_shared_from_this<MirrorBuilder> {
     base::Result<void> done = on_both(&MirrorBuilder::tear_down);
     for (const MirrorSide& side : setup_.sides) {
       // The question may have been open for hours, so the disk is looked at again.
-      const auto disk = done ? inspect_disk(*side.node, side.disk.path) : done.error();
+      const auto disk = done ? inspect_disk(*side.node, name_, side.disk.path) : done.error();
       done = disk ? require_blank_or_own(*disk, setup_.uuid) : disk.error();
       has_written_disks_ = has_written_disks_ || done.ok();
-      if (done) done = drbdadm(*side.node, name_, {"create-md", "--force"});
+      if (done) done = create_copy(*side.node, name_, side.disk.path);
     }
     return done;
   }
@@ -350,7 +387,7 @@ machines::Steps mirror_steps(const MirrorSetup& setup, const std::string& primit
   CHECK(setup.stage != MirrorSetup::Stage::kInUse);
   const auto builder = std::make_shared<MirrorBuilder>(setup, primitive, connector);
   machines::Steps steps =
-      setup.stage == MirrorSetup::Stage::kEmpty ? builder->filling() : machines::Steps();
+      setup.stage == MirrorSetup::Stage::kEmpty ? builder->filling() : builder->taking_back();
   machines::append(steps, builder->handing_over());
   return steps;
 }

@@ -182,6 +182,7 @@ getent passwd systole-dashboard >/dev/null ||
 # An upgrade neither stops nor starts a node. It restarts the dashboard if that runs. Debian's rpm lacks these macros.
 %if %{defined systemd_post}
 %post
+%{ocfdir}/systole/mirror disk learn-all || :
 %systemd_post pacemaker.service systole-dashboard.service systole-actions.socket systole-actions.service systole-lone-start.service
 
 %preun

@@ -43,18 +43,30 @@ std::string disconnected_text(const view::View& view, const std::string& mirror)
          "without it, see systole mirror --help)";
 }
 
+std::string diskless_text(const view::MirrorCopy& copy, const model::MirrorReport& report) {
+  const std::string lost =
+      base::cat(" has lost its disk", report.disk.empty() ? "" : " ", report.disk);
+  const std::string replace =
+      base::cat("systole mirror replace ", copy.mirror, " ", copy.node, " ");
+  if (report.disk_fault != model::disk_fault::kUncertain) {
+    return base::cat(lost,
+                     "; it tries to attach it again, except in maintenance (to use a new one, run ",
+                     replace, "DISK)");
+  }
+  const bool is_one = report.found_disks.find(',') == std::string::npos;
+  return base::cat(
+      lost, is_one ? "; " : "; each of ", report.found_disks,
+      " has its data, but may be a snapshot or a second path (if it is the disk itself, run ",
+      replace, is_one ? report.found_disks : "DISK", ")");
+}
+
 /// For a copy of ocf:systole:mirror. What needs a person has a problem of its own.
 std::string repair_text(const view::MirrorCopy& copy, const model::MirrorReport& report) {
   if (report.is_half_copied) {
     return base::cat(" is incomplete, because its resync was interrupted; only the copy on ",
                      report.peer, " can complete it");
   }
-  if (copy.state == "diskless") {
-    return base::cat(
-        " has lost its disk; it tries to attach it again, except in maintenance (to use a new one, "
-        "run systole mirror replace ",
-        copy.mirror, " ", copy.node, " DISK)");
-  }
+  if (copy.state == "diskless") return diskless_text(copy, report);
   if (copy.state != "standalone" && copy.state != "disconnected") {
     return base::cat(" is ", copy.state, " and cannot take over");
   }

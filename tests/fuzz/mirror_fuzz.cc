@@ -1,6 +1,7 @@
 // What a mirror's watcher reads from the kernel, its peer and its disk, and the report that it
 // writes.
 #include "agents/native/mirror/core/drbd_state.h"
+#include "agents/native/mirror/core/driver.h"
 #include "agents/native/mirror/core/peer_message.h"
 #include "agents/native/mirror/core/verification.h"
 #include "lib/model/mirror_report.h"
@@ -31,6 +32,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   namespace mirror = systole::mirror;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   mirror::parse_proc_drbd(text, 0);
+  mirror::parse_driver(text);
   mirror::DrbdEvents events;
   mirror::read_event(text, events);
   read_twice(mirror::parse_peer_message, text);

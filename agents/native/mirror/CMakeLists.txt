@@ -10,13 +10,22 @@ systole_core_library(agents_native_mirror_core
     core/stall.cc
     core/verification.cc
     core/write_rule.cc
+    core/disk_choice.cc
+    core/disk_label.cc
+    core/driver.cc
   DEPS lib_base lib_model
 )
 
 # How the agent reaches the watcher. `systole` uses the names and paths.
 systole_library(agents_native_mirror_control
-  SOURCES control/channel.cc control/settings.cc
+  SOURCES control/channel.cc control/settings.cc control/disk_facts.cc control/resource_text.cc
   DEPS agents_native_common agents_native_mirror_core
+)
+
+# The machine's block devices, and what it remembers about them.
+systole_library(agents_native_mirror_disk
+  SOURCES disk/block_devices.cc disk/memory.cc
+  DEPS agents_native_mirror_control lib_process lib_witness
 )
 
 systole_library(agents_native_mirror_watcher
@@ -30,10 +39,11 @@ systole_library(agents_native_mirror_watcher
     watcher/storage_probe.cc
     watcher/watcher.cc
     watcher/witness_access.cc
-  DEPS agents_native_mirror_control fencing_configuration lib_client lib_daemon lib_mounts lib_process lib_witness
+    watcher/disk_follower.cc
+  DEPS agents_native_mirror_disk fencing_configuration lib_client lib_daemon lib_mounts lib_process lib_witness
 )
 
 systole_native_agent(agents_native_mirror AGENT mirror
-  SOURCES agent/actions.cc agent/handler.cc main.cc
+  SOURCES agent/actions.cc agent/disk_command.cc agent/handler.cc agent/own_disk.cc main.cc
   DEPS agents_native_mirror_watcher
 )

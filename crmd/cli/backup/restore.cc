@@ -222,7 +222,8 @@ class Restoration {
       // The disk of a mirror may have been replaced since the backup.
       std::erase_if(*files, [&](const services::StoredFile& file) {
         return machine.state == NewNode::State::kRunning &&
-               file.info.path.starts_with("/etc/drbd.d/") && file.info.path.ends_with(".res") &&
+               file.info.path.starts_with("/etc/drbd.d/") &&
+               (file.info.path.ends_with(".res") || file.info.path.ends_with(".uuid")) &&
                machine.session->read(file.info.path).value_or({});
       });
       pending_.push_back(*std::move(files));

@@ -128,4 +128,29 @@ Findings find_unconverted_mirrors(const Facts& facts) {
   return findings;
 }
 
+Findings find_untested_drivers(const Facts& facts) {
+  std::map<std::string, std::string> drivers;
+  for (const policy::RscId id : facts.primitives) {
+    const model::AgentTraits traits = model::traits_of(facts.status.resource(id).agent);
+    if (!traits.is(model::AgentRole::kMirror)) continue;
+    const std::string name =
+        cat(model::kMirrorReportPrefix, parameter_of(facts, id, traits.identity));
+    for (const auto& node : facts.status.nodes) {
+      const auto report = model::parse_mirror_report(node.attributes.value_or(name, ""));
+      if (report && !report->untested_driver.empty())
+        drivers.emplace(node.name, report->untested_driver);
+    }
+  }
+  Findings findings;
+  for (const auto& [node, driver] : drivers) {
+    findings.push_back(
+        {.subject = node,
+         .problem = cat("The kernel of ", node, " has DRBD ", driver,
+                        ", with which mirrors have not been tested."),
+         .consequence = "A mirror relies on details of DRBD 8.4.11 to lose no write in a failover.",
+         .fix = "Boot a kernel with that driver, such as the standard kernel of Debian 12 or 13."});
+  }
+  return findings;
+}
+
 }  // namespace systole::crmd::check_command

@@ -58,6 +58,7 @@ constexpr Rule kRules[] = {
     {"interlock-not-enforced", Severity::kWarning, find_unenforced_interlock, false},
     {"fence-shares-power", Severity::kWarning, find_fencing_that_shares_power, true},
     {"kdump-misplaced", Severity::kWarning, find_misplaced_kdump, true},
+    {"untested-drbd-driver", Severity::kWarning, find_untested_drivers, false},
     {"single-link", Severity::kWarning, find_single_link, false},
     {"consensus-short", Severity::kWarning, find_short_consensus, false},
     {"qdevice-odd-nodes", Severity::kWarning, find_qdevice_with_odd_nodes, false},

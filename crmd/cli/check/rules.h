@@ -115,5 +115,6 @@ Findings find_failed_drill(const Facts& facts);
 // drbd_rule.cc
 Findings find_unconstrained_drbd_mounts(const Facts& facts);
 Findings find_unconverted_mirrors(const Facts& facts);
+Findings find_untested_drivers(const Facts& facts);
 
 }  // namespace systole::crmd::check_command

@@ -247,10 +247,11 @@ class SbdSetup {
           probe ? node->attempt({{"cmp", "--bytes=1048576", disk, "/dev/zero"}}) : probe;
       if (!start) return start.error();
       if (probe->code == kBlank && start->code == 0) continue;
-      return {base::Errc::kUnsafe,
-              base::cat(disk, " on ", node->name(),
-                        " is not blank. If its content is of no use, erase ",
-                        "it with wipefs --all, and fill its first MiB with zeros")};
+      return {
+          base::Errc::kUnsafe,
+          base::cat(
+              disk, " on ", node->name(),
+              " is not blank; choose a disk without a signature, whose first MiB has only zeros")};
     }
     blank_disks_.push_back(disk);
     return {};

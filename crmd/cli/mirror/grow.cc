@@ -90,7 +90,7 @@ base::Result<int> grow(const Invocation& invocation) {
   if (!job) return job.error();
   std::vector<mirrors::Disk> disks;
   for (const mirrors::End& end : *ends) {
-    auto disk = mirrors::inspect_disk(*end.node, mirrors::disk_in(end.text, end.node->name()));
+    auto disk = mirrors::inspect_own_disk(*end.node, name, end.text);
     if (!disk) return disk.error();
     disks.push_back(*std::move(disk));
   }

@@ -45,6 +45,9 @@ constexpr std::string_view kMirrorReplaceHelp =
     "Give DISK unless the disk itself is the same. The command never erases a disk. The\n"
     "service runs while the copy catches up.\n"
     "\n"
+    "If DISK already holds a copy of this mirror, the node takes it back. That also works\n"
+    "while the other node is down or has no disk.\n"
+    "\n"
     "Example:\n"
     "  Use a new disk in node2:\n"
     "    systole mirror replace db node2 /dev/sdc";
@@ -79,7 +82,7 @@ std::vector<cli::CommandAction> mirror_actions() {
        kMirrorVerifyHelp},
       {"grow", "use the new space after you have enlarged both disks", "SERVICE", options,
        kMirrorGrowHelp},
-      {"replace", "give a node a new copy, on a blank disk", "SERVICE NODE [DISK]", options,
+      {"replace", "give a node a new copy, or take its copy back", "SERVICE NODE [DISK]", options,
        kMirrorReplaceHelp},
       {"discard", "drop the data that only one node's copy has", "SERVICE NODE", options,
        kMirrorDiscardHelp},

@@ -22,34 +22,38 @@ class Repair {
   Repair(std::string name, machines::Machine& target, machines::Runner& runner)
       : name_(std::move(name)), target_(target), runner_(runner) {}
 
+  /// It succeeds without the other node if the target has the resource file.
   base::Result<void> survey(machines::RunningCluster& cluster) {
     if (auto installed = mirrors::require_drbd(target_); !installed) return installed;
+    keeper_error_ = {base::Errc::kNotFound,
+                     base::cat("no other node has a mirror '", name_, "' with ", target_.name())};
     for (const corosync_conf::Node& node : cluster.settings().nodes) {
-      const auto other = node.name == target_.name() ? nullptr : cluster.session(node.name);
-      if (!other) return other.error();
-      if (*other == nullptr) continue;
-      const auto file = (*other)->read(mirrors::resource_path(name_));
-      if (!file) return file.error();
-      const std::string text = file->value_or("");
+      if (node.name == target_.name()) continue;
+      const auto other = cluster.session(node.name);
+      const auto file = other ? (*other)->read(mirrors::resource_path(name_)) : other.error();
+      if (!file) keeper_error_ = file.error();
+      const std::string text = file.value_or({}).value_or("");
       if (mirrors::disk_in(text, node.name).empty() ||
           mirrors::disk_in(text, target_.name()).empty())
         continue;
       keeper_ = *other;
       text_ = text;
     }
-    if (keeper_ == nullptr) {
-      return {base::Errc::kNotFound,
-              base::cat("no other node has a mirror '", name_, "' with ", target_.name())};
-    }
+    if (keeper_ == nullptr)
+      text_ = target_.read(mirrors::resource_path(name_)).value_or({}).value_or("");
+    if (mirrors::disk_in(text_, target_.name()).empty()) return keeper_error_;
     const auto own = mirrors::read_drbd_state(target_, name_);
-    const auto kept = own ? mirrors::read_drbd_state(*keeper_, name_) : own;
-    if (!kept) return kept.error();
+    if (!own) return own.error();
     state_ = *own;
+    if (keeper_ == nullptr) return {};
+    const auto kept = mirrors::read_drbd_state(*keeper_, name_);
+    if (!kept) return kept.error();
     keeper_state_ = *kept;
     return {};
   }
 
   base::Result<void> check_source() const {
+    if (keeper_ == nullptr) return keeper_error_;
     const std::string& disk = keeper_state_.disk;
     if (disk.empty() || disk == "UpToDate" || disk == "Consistent") return {};
     return {base::Errc::kUnsafe, base::cat("the copy on ", keeper_->name(), " is ", disk,
@@ -57,42 +61,46 @@ class Repair {
   }
 
   base::Result<void> check_replacement(const std::string& path) {
-    if (auto usable = check_source(); !usable) return usable;
-    const std::string old = mirrors::disk_in(text_, target_.name());
-    auto disk = mirrors::inspect_disk(target_, path.empty() ? old : path);
+    if (!path.empty() && !mirror::is_disk_path(path))
+      return {base::Errc::kUsage, base::cat("'", path, "' is not the name of a disk in /dev")};
+    const auto usual = mirrors::inspect_own_disk(target_, name_, text_);
+    auto disk = path.empty() ? usual : mirrors::inspect_disk(target_, name_, path);
     if (!disk && path.empty()) {
       return {disk.error().code,
               base::cat(disk.error().message, "; add the name of the new disk to the command")};
     }
-    const auto model =
-        disk ? mirrors::inspect_disk(*keeper_, mirrors::disk_in(text_, keeper_->name())) : disk;
-    if (!model) return model.error();
+    if (!disk) return disk.error();
     disk_ = *std::move(disk);
-    if (!model->has_drbd_metadata()) {
-      return {base::Errc::kUnsafe, base::cat(model->title, " has no copy of the mirror either")};
-    }
-    // An interrupted run has written the file and the metadata, and the resync may have begun.
-    has_metadata_ =
-        disk_.has_drbd_metadata() && disk_.obstacle.empty() &&
-        mirrors::inspect_disk(target_, old).value_or({}).kernel_name == disk_.kernel_name;
-    if (has_metadata_) return {};
+    const base::Result<mirrors::Disk> source = inspect_source();
+    has_source_ = source.ok();
+    way_ = choose_way(usual && usual->facts.is_proven && usual->kernel_name == disk_.kernel_name,
+                      source);
+    if (way_ == Way::kAttach) return {};
+    if (way_ == Way::kTakeBack && !has_disk()) return mirrors::require_sectors(disk_, disk_);
+    if (!source) return source.error();
     if (state_.role == "Primary") {
       return {base::Errc::kBusy, base::cat("the service runs on ", target_.name(),
                                            "; first run: systole move ", name_)};
     }
-    const std::string sectors = keeper_
-                                    ->run({{"lsblk", "--bytes", "--noheadings", "--output", "SIZE",
-                                            mirrors::device_in(text_)}})
-                                    .value_or("");
-    const auto size = base::parse_integer<std::uint64_t>(base::trim(sectors));
-    auto blank = mirrors::require_blank(disk_);
-    if (!blank || disk_.size >= model->size) return blank;
-    return mirrors::require_room(disk_, size.value_or(model->size));
+    if (way_ == Way::kTakeBack) {
+      return {base::Errc::kUnsafe, base::cat(target_.name(), " already has a copy of ", name_,
+                                             ", and ", disk_.title, " may be an older one")};
+    }
+    base::Result<void> fits = require_expendable(disk_);
+    if (fits) fits = mirrors::require_sectors(disk_, *source);
+    if (!fits || disk_.size >= source->size) return fits;
+    const std::string bytes = keeper_
+                                  ->run({{"lsblk", "--bytes", "--noheadings", "--output", "SIZE",
+                                          mirrors::device_in(text_)}})
+                                  .value_or("");
+    const auto size = base::parse_integer<std::uint64_t>(base::trim(bytes));
+    return mirrors::require_room(disk_, size.value_or(source->size));
   }
 
   /// A new installation can give the service's user another id. Only the top of the tree is read,
   /// because a walk through millions of files would slow the running service down.
   base::Result<void> compare_owners() const {
+    if (keeper_ == nullptr) return {};
     constexpr int kLevels = 2;
     const auto mount = mirrors::find_mount(*keeper_, mirrors::device_in(text_));
     if (!mount) return {};
@@ -100,23 +108,43 @@ class Repair {
   }
 
   std::string replacement_text() const {
-    return base::cat(disk_.title, has_metadata_ ? " is attached again" : " becomes a new copy",
-                     ", and gets the data from ", keeper_->name(), ".");
+    if (way_ == Way::kAttach || (way_ == Way::kTakeBack && disk_.facts.is_proven))
+      return base::cat(disk_.title, " is attached again, and keeps its data.");
+    if (way_ == Way::kTakeBack) {
+      return base::cat(disk_.title,
+                       " is taken back with its data. It must not be a snapshot, "
+                       "because DRBD may not notice that writes are missing.");
+    }
+    return base::cat(disk_.title,
+                     way_ == Way::kNew ? " becomes a new copy" : " may be an older copy",
+                     ", and gets all data from ", keeper_->name(), ".");
+  }
+
+  void add_objections(std::vector<std::string>& objections) const {
+    if (way_ != Way::kRefill || !disk_.facts.has_own_writes) return;
+    objections.push_back(
+        base::cat(disk_.title, " may have writes that ", keeper_->name(), " lacks"));
   }
 
   base::Result<void> replace() {
     const mirrors::RepairHold own(target_, name_);
-    const mirrors::RepairHold other(*keeper_, name_);
+    std::optional<mirrors::RepairHold> other;
+    if (has_source_) other.emplace(*keeper_, name_);
     return runner_.run(
-        {{.description = base::cat("Writing DRBD's metadata to ", disk_.title, "."),
-          .is_done = [this] { return has_metadata_; },
-          .run = [this] { return write_metadata(); }},
-         {.description = "Connecting the disks.", .run = [this] { return connect_disks(); }}});
+        {{.description = way_ == Way::kTakeBack
+                             ? base::cat("Taking ", disk_.title, " back.")
+                             : base::cat("Writing DRBD's metadata to ", disk_.title, "."),
+          .is_done = [this] { return way_ == Way::kAttach; },
+          .run = [this] { return change_disk(); }},
+         {.description = has_source_ ? "Connecting the disks." : "Attaching the disk.",
+          .run = [this] { return connect_disks(); }}});
   }
+
+  bool has_source() const { return has_source_; }
 
   /// Whether the disk is a copy that is current or is catching up.
   bool is_replaced() const {
-    return has_metadata_ && state_.connection == "Connected" &&
+    return way_ == Way::kAttach && state_.connection == "Connected" &&
            (state_.disk == "UpToDate" || state_.replication == "SyncTarget");
   }
 
@@ -171,8 +199,8 @@ class Repair {
   /// A start without a disk has failed, and the cluster would wait before it tries again.
   base::Result<void> forget_failures(const std::string& clone) {
     if (clone.empty()) return {};
-    return keeper_->execute(
-        {{"crm_resource", "--refresh", "--resource", clone, "--node", target_.name()}});
+    return (keeper_ == nullptr ? target_ : *keeper_)
+        .execute({{"crm_resource", "--refresh", "--resource", clone, "--node", target_.name()}});
   }
 
   /// Both sides of a split brain may have banned the other.
@@ -189,19 +217,76 @@ class Repair {
   const std::string& target() const { return target_.name(); }
 
  private:
-  base::Result<void> write_metadata() {
-    base::Result<void> done;
-    if (!state_.disk.empty() && state_.disk != "Diskless")
-      done = mirrors::drbdadm(target_, name_, {"detach"});
+  /// What `replace` does with the disk.
+  enum class Way : std::uint8_t {
+    kAttach,    ///< it is the node's copy already
+    kTakeBack,  ///< it becomes that, with its data
+    kRefill,    ///< it has the mirror's data, but of an unknown age
+    kNew,
+  };
+
+  bool has_disk() const { return !state_.disk.empty() && state_.disk != "Diskless"; }
+
+  base::Result<mirrors::Disk> inspect_source() const {
+    if (auto usable = check_source(); !usable) return usable.error();
+    auto disk = mirrors::inspect_own_disk(*keeper_, name_, text_);
+    if (!disk || disk->facts.is_proven) return disk;
+    return {base::Errc::kUnsafe, base::cat(disk->title, " has no copy of the mirror either")};
+  }
+
+  /// The UUID of the mirror's file system. If no node knows it, the user's choice decides.
+  std::string file_system(const base::Result<mirrors::Disk>& source) const {
+    if (source && !source->facts.file_system.empty()) return source->facts.file_system;
+    for (machines::Machine* node : {keeper_, &target_}) {
+      if (node == nullptr) continue;
+      std::string uuid =
+          mirror::parse_uuid_file(node->read(mirror::uuid_path(name_)).value_or({}).value_or(""));
+      if (!uuid.empty()) return uuid;
+    }
+    const bool is_unclaimed = !source && disk_.facts.has_metadata && disk_.facts.owner.empty();
+    return is_unclaimed ? disk_.facts.file_system : "";
+  }
+
+  Way choose_way(bool is_usual, const base::Result<mirrors::Disk>& source) const {
+    if (!disk_.obstacle.empty() || (disk_.is_held_by_drbd && !is_usual)) return Way::kNew;
+    if (disk_.is_held_by_drbd) return Way::kAttach;
+    if (!disk_.is_copy_of(file_system(source))) return Way::kNew;
+    if (is_usual) return Way::kAttach;
+    // DRBD takes a snapshot for current if the copies have not parted since it was made.
+    const bool can_refill = source && keeper_state_.role == "Primary";
+    return can_refill && !disk_.facts.is_proven ? Way::kRefill : Way::kTakeBack;
+  }
+
+  base::Result<void> require_expendable(const mirrors::Disk& disk) const {
+    return way_ == Way::kNew ? mirrors::require_blank(disk)
+                             : mirrors::require_blank_or_own(disk, disk_.facts.file_system);
+  }
+
+  base::Result<void> change_disk() {
+    // The question may have been open for hours, so both copies are looked at again.
+    const auto disk = mirrors::inspect_disk(target_, name_, disk_.path);
+    base::Result<void> done = disk ? require_expendable(*disk) : disk.error();
+    if (done && way_ == Way::kRefill &&
+        mirrors::read_drbd_state(*keeper_, name_).value_or({}).disk != "UpToDate") {
+      return {base::Errc::kUnsafe,
+              base::cat("the copy on ", keeper_->name(), " is no longer current")};
+    }
+    if (done && has_disk()) done = mirrors::drbdadm(target_, name_, {"detach"});
+    // With its name in the file, the agent could attach the disk before it has new metadata.
+    if (done && way_ == Way::kRefill)
+      done = mirrors::tell_about_disk(target_, {"reserve", name_, disk_.path});
     const std::string text = mirrors::with_disk(text_, target_.name(), disk_.path);
-    if (done) done = mirrors::write_resource_file(*keeper_, name_, text);
+    if (done && keeper_ != nullptr) done = mirrors::write_resource_file(*keeper_, name_, text);
     if (done) done = mirrors::write_resource_file(target_, name_, text);
-    const auto disk = done ? mirrors::inspect_disk(target_, disk_.path) : done.error();
-    done = disk ? mirrors::require_blank(*disk) : disk.error();
-    return done ? mirrors::drbdadm(target_, name_, {"create-md", "--force"}) : done;
+    if (!done) return done;
+    return way_ == Way::kTakeBack ? mirrors::tell_about_disk(target_, {"claim", name_, disk_.path})
+                                  : mirrors::create_copy(target_, name_, disk_.path);
   }
 
   base::Result<void> connect_disks() {
+    // The agents connect the copies when both have a disk.
+    if (!has_source_)
+      return state_.role.empty() ? base::Result<void>() : mirrors::bring_up(target_, name_);
     base::Result<void> done = mirrors::bring_up(*keeper_, name_);
     if (done) done = mirrors::bring_up(target_, name_);
     return done ? mirrors::await_connection(target_, name_) : done;
@@ -214,11 +299,13 @@ class Repair {
   machines::Machine& target_;
   machines::Runner& runner_;
   machines::Machine* keeper_ = nullptr;
+  base::Error keeper_error_{};  ///< why there is no keeper
   std::string text_;
   mirrors::DrbdState state_;
   mirrors::DrbdState keeper_state_;
   mirrors::Disk disk_;
-  bool has_metadata_ = false;
+  Way way_ = Way::kNew;
+  bool has_source_ = false;
 };
 
 constexpr std::string_view kCatchingUp =
@@ -244,12 +331,13 @@ base::Result<int> run_replace(change::Application& application, Repair& repair,
     found.has_work =
         !repair.is_replaced() || has_fail_count(preview.cib.root(), clone, repair.target());
     if (found.has_work) preview.warnings.push_back(repair.replacement_text());
+    repair.add_objections(found.objections);
     return base::Result<void>();
   };
   const auto prepare = [&](const change::Preview&) {
     base::Result<void> done = repair.replace();
     if (done) done = repair.forget_failures(clone);
-    if (done) application.say(kCatchingUp);
+    if (done && repair.has_source()) application.say(kCatchingUp);
     return done;
   };
   return application.complete({.review = review, .prepare = prepare});

@@ -87,16 +87,15 @@ base::Result<void> check_existing_mirror(const Completion& completion, const Mem
   if (!request) return {};
   const std::vector<std::string> nodes =
       names_in(base::to_lower(completion.before.existing(member.id)->note("nodes")));
-  const bool states_type = std::ranges::count(word, ',') > 1;
   if (mount == nullptr || request->directory != mount->identity() ||
-      (states_type && request->type != mount->parameter("fstype")) ||
+      (!request->type.empty() && request->type != mount->parameter("fstype")) ||
       !std::ranges::is_permutation(nodes, names_in(base::to_lower(member.note("nodes"))))) {
     return {base::Errc::kUsage,
             "the directory, the type and the nodes of a mirror cannot be changed; see systole "
             "mirror --help"};
   }
-  if (!completion.nodes.is_local() || request->disk == mount->parameter("device") ||
-      request->disk == member.note("disk"))
+  if (!completion.nodes.is_local() || request->disks == mount->parameter("device") ||
+      request->disks == member.note("disk"))
     return {};
   // Only the nodes know whether this is another name of the same disk. One of them may be down.
   const auto setup = survey_wanted_mirror(completion, member);
@@ -131,6 +130,12 @@ base::Result<void> complete_new_mirror(const Completion& completion, Member& mem
   for (const std::string& link : setup->outward_links)
     work.objections.insert(
         base::cat(link, " leads out of the mirror, so a failover would lack the data there"));
+  if (setup->has_one_copy) {
+    const mirrors::Disk& copy = setup->sides[0].disk;
+    work.objections.insert(
+        base::cat("only ", copy.title, " has a copy of the mirror, and it ",
+                  copy.facts.is_outdated ? "is outdated" : "may lack the last writes"));
+  }
   std::ranges::copy(mirrors::announce_mirror(*setup), std::back_inserter(work.announcements));
   work.must_be_stopped.insert(completion.after.name);
   machines::append(
@@ -143,11 +148,12 @@ class MirrorKind final : public Kind {
  public:
   std::vector<Word> words() const override { return {kMirror, kFrom, kOn}; }
   std::string_view help() const override {
-    return "--mirror sets up DRBD on the same blank disk of two nodes, with ext4 or xfs. It copies "
-           "the\n"
-           "directory's data, by default from this node, and keeps the original as\n"
-           "DIRECTORY.before-mirror. It never erases a disk. After an interruption, run it "
-           "again.\n";
+    return "--mirror sets up DRBD on a blank disk in each of two nodes, with ext4 or xfs. If "
+           "their\n"
+           "names differ, write NODE=DISK,NODE=DISK for DISK. It copies the directory's data, by\n"
+           "default from this node, and keeps the original as DIRECTORY.before-mirror. It never\n"
+           "erases a disk, and takes the disks of an earlier mirror back with their data. After\n"
+           "an interruption, run it again.\n";
   }
   bool runs(const ocf::AgentName& agent) const override {
     return model::traits_of(agent).is(model::AgentRole::kMirror);
@@ -164,7 +170,7 @@ class MirrorKind final : public Kind {
       member.notes["on"] = member.notes["nodes"];
     // The CIB does not have the disk.
     const auto text = process::read_file(mirrors::resource_path(service));
-    if (text && !nodes.empty()) member.notes["disk"] = mirrors::disk_in(*text, nodes.front());
+    if (text) member.notes["disk"] = mirrors::disks_in(*text, nodes);
   }
 
   void describe(const Service& service, const Member& member, Words& words) const override {
@@ -190,6 +196,7 @@ class MirrorKind final : public Kind {
                       .agent = mirrors::native_agent(),
                       .rank = Rank::kOfCompanion,
                       .notes = {{"word", words.value(kMirror)}, {"from", words.value(kFrom)}}});
+    if (request->names_each_disk()) wishes.back().notes["nodes"] = base::join(request->nodes, " ");
     if (words.has(kOn)) wishes.back().notes["nodes"] = base::join(words.values(kOn), " ");
     return {};
   }

@@ -6,6 +6,8 @@
 #include <functional>
 #include <thread>
 
+#include "agents/native/mirror/agent/disk_command.h"
+#include "agents/native/mirror/agent/own_disk.h"
 #include "agents/native/mirror/control/channel.h"
 #include "agents/native/mirror/watcher/drbd_tools.h"
 #include "agents/native/mirror/watcher/publisher.h"
@@ -151,8 +153,15 @@ Result<void> ensure_watcher(const Call& call, const Device& device, Milliseconds
   auto settings = settings_of(call);
   if (!settings) return settings.error();
   settings->minor = device.minor;
-  Result<void> done;
-  if (read_settings(name).value_or({}) != *settings) done = write_settings(name, *settings);
+  const Settings present = read_settings(name).value_or({});
+  // A watcher outlives an upgrade in maintenance. Its lease ends with it, so it is replaced only
+  // while its successor can get a new one, or while it has none.
+  const bool is_old = present.minor && !present.finds_disk;
+  const bool replaces = is_old && call.action() == "monitor" &&
+                        (device.state.is_in_sync() || device.state.disk == DiskState::kDiskless);
+  settings->finds_disk = !is_old || replaces;
+  Result<void> done = replaces ? stop_watcher(name) : Result<void>();
+  if (done && present != *settings) done = write_settings(name, *settings);
   if (done) done = start_watcher(name);
   if (!done || ask_watcher(name, Request::kNone, patience)) return done;
   base::log(base::LogLevel::kWarning, "The watcher does not answer; starting a new one");
@@ -178,9 +187,11 @@ Result<Device> bring_up(const Call& call) {
   if (auto running = find_device(call); running) return running;
   const std::string name = name_of(call);
   tolerate(remove_settings(name));
-  // If the disk has grown while DRBD was down, this moves the metadata to its new end.
-  static_cast<void>(tool(call, {"drbdadm", "check-resize", name}));
-  const Result<void> started = tool(call, {"drbdadm", "up", name});
+  const Result<void> found = prepare_disk(name);
+  if (!found && found.error().code != Errc::kNotFound) return found.error();
+  tolerate(found);
+  Result<void> started = tool(call, {"drbdadm", found ? "up" : "new-resource", name});
+  if (started && !found) started = tool(call, {"drbdadm", "new-minor", name});
   auto device = find_device(call);
   if (!device && !started) return started.error();
   // The watcher reports a missing disk or address, and keeps trying.
@@ -188,12 +199,25 @@ Result<Device> bring_up(const Call& call) {
   return device;
 }
 
-Outcome start(const Call& call) {
-  // Without the module, drbdadm would read the file in the syntax of another version.
+Result<void> load_driver(const Call& call) {
   const Result<void> loaded =
       is_module_loaded() ? Result<void>() : tool(call, {"modprobe", "drbd"});
+  const Driver driver = read_driver();
+  if (loaded && driver.is_usable()) return {};
+  tolerate(loaded);
+  utsname host{};
+  uname(&host);
+  return {Errc::kUnsupported,
+          cat("the kernel ", std::string_view(host.release), " cannot run the mirror: ",
+              loaded ? "it has DRBD " + driver.version : "modprobe drbd failed",
+              "; boot a kernel with DRBD 8.4")};
+}
+
+Outcome start(const Call& call) {
+  // Without the right module, drbdadm would read the file in the syntax of another version.
+  const Result<void> loaded = load_driver(call);
+  if (!loaded && settings_of(call)) return {Exit::kInstalled, loaded.error().message};
   if (Outcome valid = validate(call); !valid.ok()) return valid;
-  if (!loaded) return {Exit::kInstalled, loaded.error().message};
   const auto device = bring_up(call);
   const auto watched = device ? ensure_watcher(call, *device, call.timeout() / 4) : device.error();
   if (!watched) return native::failed(watched.error());
@@ -210,6 +234,7 @@ Outcome stop(const Call& call) {
   const std::string name = name_of(call);
   if (!is_mirror_name(name)) return {};
   static_cast<void>(await_answer(name, Request::kHold, call.timeout() / 8));
+  const bool had_disk = find_device(call).value_or({}).state.disk > DiskState::kDiskless;
   // udev opens the device for a moment after a write.
   Result<void> done = repeat(call.timeout() / 2, [&]() -> Result<void> {
     const auto device = find_device(call);
@@ -220,6 +245,10 @@ Outcome stop(const Call& call) {
   if (done) done = remove_settings(name);
   if (!done) return {Exit::kGeneric, done.error().message};
   tolerate(Publisher().publish(attributes_after_stop(name, primitive_of(call)), {}, {}));
+  if (had_disk) {
+    const auto disk = OwnDisk::open(name);
+    tolerate(disk ? disk->seal() : disk.error());
+  }
   return {};
 }
 
@@ -244,6 +273,8 @@ Outcome promote(const Call& call) {
   const auto device = find_device(call);
   Result<void> done = device ? ensure_watcher(call, *device, call.timeout() / 4) : device.error();
   if (!done || device->state.is_primary) return native::outcome_of(done);
+  // Something else may have started DRBD, with a name that now leads to another disk.
+  if (done = require_own_disk(name_of(call), device->minor); !done) return native::outcome_of(done);
   return native::outcome_of(repeat(call.timeout() / 4, [&]() -> Result<void> {
     const auto answer = await_answer(name_of(call), Request::kPromote, call.timeout() / 4);
     if (!answer) return answer.error();

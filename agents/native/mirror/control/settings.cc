@@ -23,6 +23,7 @@ constexpr auto kSettingsFields = std::to_array<model::WordField<Settings>>({
     {.name = "minor", .number = &Settings::minor},
     {.name = "stall-seconds", .number = &Settings::stall_seconds},
     {.name = "verify-days", .number = &Settings::verify_days},
+    {.name = "finds-disk", .flag = &Settings::finds_disk},
 });
 /// The path of the socket must fit into its address.
 constexpr std::size_t kLongestName = 79;
@@ -51,11 +52,16 @@ base::Result<Settings> read_settings(std::string_view mirror) {
   return {base::Errc::kVersion, path + " is damaged or from a later release"};
 }
 
-base::Result<void> write_settings(std::string_view mirror, const Settings& settings) {
+base::Result<void> make_run_folder() {
   // Whoever can reach the socket in this folder can have a stale copy promoted.
   if (mkdir(kRunFolder, 0700) != 0 && errno != EEXIST) {
     return native::system_error(base::cat("create ", kRunFolder), errno);
   }
+  return {};
+}
+
+base::Result<void> write_settings(std::string_view mirror, const Settings& settings) {
+  if (auto made = make_run_folder(); !made) return made;
   return native::replace_file(
       run_path(mirror, kSettingsEnding),
       model::write_words<Settings>(kSettingsVersion, kSettingsFields, settings) + "\n");

@@ -19,6 +19,7 @@ inline constexpr std::string_view kRecordFolder = "/var/lib/systole/mirrors";
 /// A file of a mirror in /run. The folder is fixed, because the kernel starts the handler without
 /// the cluster's environment.
 std::string run_path(std::string_view mirror, std::string_view ending);
+base::Result<void> make_run_folder();
 
 bool is_mirror_name(std::string_view name);
 
@@ -30,6 +31,8 @@ struct Settings {
   std::optional<std::int64_t> minor{};
   std::optional<std::int64_t> stall_seconds{};
   std::optional<std::int64_t> verify_days{};
+  /// False while a watcher of release 0.5 runs, which attaches whatever has the disk's name.
+  bool finds_disk = false;
 
   bool operator==(const Settings&) const = default;
 };

@@ -4,6 +4,7 @@
 
 #include "lib/base/strings.h"
 #include "lib/cib/properties.h"
+#include "lib/model/mirror_report.h"
 #include "lib/model/records.h"
 
 namespace systole::mirror {
@@ -96,6 +97,13 @@ ClusterFacts read_cluster(xml::Element cib, std::string_view mirror, const Setti
            attribute.second == "current";
   });
   return facts;
+}
+
+std::string read_peer_disk(xml::Element cib, std::string_view mirror, const Settings& settings) {
+  const cib::Values values = transient_attributes(cib, settings.peer);
+  const auto report = values.find(base::cat(model::kMirrorReportPrefix, mirror));
+  if (report == values.end()) return "";
+  return model::parse_mirror_report(report->second).value_or(model::MirrorReport()).disk;
 }
 
 }  // namespace systole::mirror

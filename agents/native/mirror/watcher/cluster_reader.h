@@ -16,4 +16,7 @@ cib::Values transient_attributes(xml::Element cib, std::string_view node);
 ClusterFacts read_cluster(xml::Element cib, std::string_view mirror, const Settings& settings,
                           const FencingFacts& fencing);
 
+/// The name that the peer reports for its disk; empty if it reports none.
+std::string read_peer_disk(xml::Element cib, std::string_view mirror, const Settings& settings);
+
 }  // namespace systole::mirror

@@ -15,7 +15,8 @@ constexpr const char* kProcFile = "/proc/drbd";
 }  // namespace
 
 process::Command tool_command(std::vector<std::string> argv) {
-  const std::string path = process::find_program(argv.front());
+  const std::string path =
+      argv.front().starts_with('/') ? argv.front() : process::find_program(argv.front());
   argv.front() = path.empty() ? "/sbin/" + argv.front() : path;
   return {.argv = std::move(argv),
           .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C",
@@ -38,6 +39,10 @@ base::Result<std::string> run_tool(std::vector<std::string> argv, base::Millisec
 
 bool is_module_loaded() {
   return access(kProcFile, F_OK) == 0;
+}
+
+Driver read_driver() {
+  return parse_driver(process::read_file(kProcFile).value_or(""));
 }
 
 base::Result<std::optional<DrbdState>> read_drbd(std::int64_t minor) {

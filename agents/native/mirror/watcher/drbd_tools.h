@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "agents/native/mirror/core/drbd_state.h"
+#include "agents/native/mirror/core/driver.h"
 #include "lib/base/result.h"
 #include "lib/process/command.h"
 
@@ -22,6 +23,7 @@ base::Result<std::string> output_of(const process::Command& command,
 base::Result<std::string> run_tool(std::vector<std::string> argv, base::Milliseconds timeout);
 
 bool is_module_loaded();
+Driver read_driver();
 
 /// Nothing if the device does not exist. This starts no process, and waits for no disk.
 base::Result<std::optional<DrbdState>> read_drbd(std::int64_t minor);

@@ -7,10 +7,10 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
-#include <filesystem>
 #include <mutex>
 #include <thread>
 
+#include "agents/native/mirror/disk/block_devices.h"
 #include "lib/base/strings.h"
 #include "lib/mounts/mount_table.h"
 #include "lib/process/file.h"
@@ -23,14 +23,6 @@ constexpr Seconds kReadInterval{2};
 constexpr Seconds kFileSystemInterval{5};
 constexpr unsigned kDrbdMajor = 147;
 constexpr std::size_t kBlockSize = 4096;
-
-/// The kernel's name, such as "sdb". Empty if no disk is attached.
-std::string backing_disk(std::int64_t minor) {
-  std::error_code error;
-  const std::filesystem::directory_iterator first(base::cat("/sys/block/drbd", minor, "/slaves"),
-                                                  error);
-  return first == std::filesystem::directory_iterator() ? "" : first->path().filename().string();
-}
 
 /// The numbers in a file of sysfs, with zeros for those that it lacks.
 std::array<std::uint64_t, 17> numbers_in(const std::string& path) {

@@ -12,6 +12,7 @@
 #include "agents/native/common/small_file.h"
 #include "agents/native/mirror/control/channel.h"
 #include "agents/native/mirror/watcher/cluster_reader.h"
+#include "agents/native/mirror/watcher/disk_follower.h"
 #include "agents/native/mirror/watcher/drbd_tools.h"
 #include "agents/native/mirror/watcher/event_feed.h"
 #include "agents/native/mirror/watcher/log_lines.h"
@@ -48,7 +49,7 @@ std::vector<std::string> command_for(Job job, const std::string& mirror) {
     case Job::kDisconnect:
       return {"drbdadm", "disconnect", "--force", mirror};
     case Job::kAttach:
-      return {"drbdadm", "attach", mirror};
+      return {std::string(kProgramPath), "disk", "attach", mirror};
     case Job::kOutdate:
       return {"drbdadm", "outdate", mirror};
     case Job::kVerify:
@@ -83,6 +84,7 @@ class Watcher {
         events_(loop, mirror_, [this] { step(); }),
         witness_(mirror_),
         probe_(settings_.minor.value_or(0)),
+        disk_(loop, mirror_, settings_.peer),
         runner_(loop),
         cib_(loop, std::string(kWatcherProgram),
              {.changed = [this](const xml::Document& cib,
@@ -113,6 +115,7 @@ class Watcher {
       fencing_ = read_fencing(cib, settings_.node, settings_.peer);
       configuration_version_ = std::move(version);
     }
+    disk_.set_peer_disk(read_peer_disk(cib, mirror_, settings_));
     const ClusterFacts facts = read_cluster(cib, mirror_, settings_, fencing_);
     if (std::exchange(cluster_, facts) != facts) step();
   }
@@ -157,6 +160,8 @@ class Watcher {
     Decision decision = copy_.step(
         *seen, {Seconds(settings_.stall_seconds.value_or(0)), settings_.verify_days.value_or(0)},
         request);
+    disk_.follow(*seen);
+    disk_.complete(decision.report);
     log_changes(mirror_, last_, decision);
     if (witness_.store_mark(decision.is_marked)) {
       // The state and a yield depend on the stored mark.
@@ -224,6 +229,7 @@ class Watcher {
   EventFeed events_;
   WitnessAccess witness_;
   StorageProbe probe_;
+  DiskFollower disk_;
   process::Runner runner_;
   client::CibWatcher cib_;
   daemon::Timer tick_;

@@ -3,6 +3,7 @@
 
 #include "crmd/mirrors/configured.h"
 #include "crmd/mirrors/lone_copy.h"
+#include "crmd/mirrors/request.h"
 #include "crmd/mirrors/resource_file.h"
 #include "lib/base/strings.h"
 
@@ -56,6 +57,29 @@ TEST(MirrorConversion, ChangesTheAgent_AndRemovesWhatOnlyTheOldOneNeeds) {
   EXPECT_THAT(document->compact(),
               AllOf(HasSubstr("drbd-fence-by-other"), Not(HasSubstr("drbd-fence-by-db")),
                     Not(HasSubstr("db-cop")), Not(HasSubstr("drbd_resource"))));
+}
+
+TEST(MirrorRequest, HasOneDisk_OrOneForEachNode) {
+  EXPECT_EQ(parse_mirror("db", "/dev/disk/by-id/a=b,/srv/x")->disk_on("a"), "/dev/disk/by-id/a=b");
+  const auto each = parse_mirror("db", "a=/dev/sdb,B=/dev/x=y,/srv/x/,xfs");
+  ASSERT_TRUE(each);
+  EXPECT_EQ(each->disk_on("b"), "/dev/x=y");
+  EXPECT_EQ(each->disk_on("c"), "");
+  EXPECT_EQ(each->directory + each->type, "/srv/xxfs");
+  for (const char* text : {"", "a=/dev/x,/srv/x", "a=/dev/x,b=/dev/y", "a=/dev/x,A=/dev/y,/srv/x",
+                           "=/dev/x,b=/dev/y,/srv/x", "a=x,b=y,/srv/x", "/dev/x,/dev/y,/srv/x",
+                           "/dev/x,b=/dev/y,/srv/x", "a=/dev/x,b=/dev/y,c=/dev/z,/srv/x"})
+    EXPECT_FALSE(parse_mirror("db", text)) << text;
+}
+
+TEST(ResourceFile, KeepsTheNameOfARefusedDisk) {
+  const std::string text = "on a { disk /dev/x; }\r\non b {\n# disk /dev/z;\n\tdisk \"/dev/y\"; }";
+  const std::string refused = with_disk(text, "b", base::cat("/dev/y", mirror::kRefusedSuffix));
+  EXPECT_NE(refused, text);
+  EXPECT_EQ(disks_in(refused, {"a", "b"}), "a=/dev/x,b=/dev/y");
+  EXPECT_EQ(with_disk(refused, "b", "/dev/y"), text);
+  EXPECT_EQ(with_disk(text, "c", "/dev/y"), text);
+  EXPECT_FALSE(mirror::is_disk_path("/dev/x\";}"));
 }
 
 TEST(LoneCopy, IsJudgedByDrbdsFlags) {

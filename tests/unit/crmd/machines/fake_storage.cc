@@ -68,7 +68,8 @@ JobResult fake_drbdsetup(const Process& process) {
 
 JobResult fake_lsblk(const Process& process) {
   if (process.has("SIZE")) return printed(cat(mebibytes(process.host, "mirror size") << 20U));
-  return printed(cat("sdb ", mebibytes(process.host, "disk size") << 20U, " 0\n"));
+  return printed(cat("sdb ", mebibytes(process.host, "disk size") << 20U, " 0 ",
+                     process.host.memory.contains("large sectors") ? 4096 : 512, "\n"));
 }
 
 JobResult fake_wipefs(const Process& process) {

@@ -2,6 +2,7 @@
 #include "agents/native/mirror/control/settings.h"
 #include "crmd/change/temporary.h"
 #include "crmd/mirrors/configured.h"
+#include "crmd/mirrors/request.h"
 #include "lib/base/strings.h"
 #include "tests/unit/crmd/machines/fault_fixture.h"
 
@@ -95,6 +96,59 @@ TEST_F(ServiceCommands, SyncSaysWhatPutsItsFilesIntoEffect) {
   EXPECT_TRUE(outcome.says("run: systole restart web")) << outcome.out;
   host("node1").put("/srv/unrelated", "edited");
   EXPECT_FALSE(given("sync /srv/unrelated --yes").says("into effect"));
+}
+
+TEST_F(ServiceCommands, EachNodeCanHaveADiskOfAnotherName) {
+  const std::string add = cat("service add web", kConsent, " --mirror NODE2=/dev/vda,");
+  EXPECT_TRUE(run(add + "node3=/dev/sdc,/srv/data --on node1,node2").says("no disk for node1"));
+  given(add + "node1=/dev/sdc,/srv/data");
+  EXPECT_EQ(mirrors::disks_in(host("node2").text("/etc/drbd.d/web.res"), {"node1", "node2"}),
+            "node1=/dev/sdc,node2=/dev/vda");
+  expect_unchanged_by(add + "node1=/dev/sdc,/srv/data");
+}
+
+/// Only the disks are left of a mirror.
+class RebuiltMirrorCommands : public ServiceCommands {
+ protected:
+  void give_copy(const std::string& node, const std::string& uuid) {
+    host(node).memory.insert(
+        {{"mirror size", "1023"}, {"file system", "ext4 " + uuid}, {"data", "old rows"}});
+  }
+};
+
+TEST_F(RebuiltMirrorCommands, AddTakesBothCopiesBack) {
+  give_copy("node1", "a");
+  give_copy("node2", "a");
+  expect_survives_faults(cat(kAddMirror, kConsent));
+  for (const char* node : {"node1", "node2"}) EXPECT_EQ(host(node).recall("data"), "old rows");
+}
+
+TEST_F(RebuiltMirrorCommands, AddTakesTheOnlyCopyBack_WithForce) {
+  give_copy("node2", "a");
+  EXPECT_EQ(run(cat(kAddMirror, kConsent)).changes, Words());
+  expect_survives_faults(cat(kAddMirror, kConsent, " --force"));
+  EXPECT_EQ(host("node2").recall("data"), "old rows");
+}
+
+TEST_F(RebuiltMirrorCommands, AddRefusesCopiesOfDifferentMirrors) {
+  give_copy("node1", "a");
+  give_copy("node2", "b");
+  const Outcome refused = run(cat(kAddMirror, kConsent, " --force"));
+  EXPECT_TRUE(refused.says("different mirrors")) << refused.err;
+  EXPECT_EQ(refused.changes, Words());
+}
+
+TEST_F(ServiceCommands, MirrorReplaceRefusesAForeignCopy_AndLargerSectors) {
+  given(cat(kAddMirror, kConsent));
+  const std::string line = cat("mirror replace web node2 /dev/sdc --force", kConsent);
+  host("node2").memory.erase("role");
+  host("node2").memory["file system"] = "ext4 another";
+  const Outcome foreign = run(line);
+  EXPECT_TRUE(foreign.says("may be the only one") && !foreign.says("wipefs")) << foreign.err;
+  EXPECT_EQ(foreign.changes, Words());
+  for (const char* key : {"mirror size", "file system"}) host("node2").memory.erase(key);
+  host("node2").memory["large sectors"] = "yes";
+  EXPECT_TRUE(run(line).says("has sectors of 4096 bytes"));
 }
 
 TEST_F(ServiceCommands, MirrorGrow) {

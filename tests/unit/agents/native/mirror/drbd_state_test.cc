@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "agents/native/mirror/core/driver.h"
+
 namespace systole::mirror {
 namespace {
 
@@ -19,6 +21,17 @@ constexpr std::string_view kProc = R"(version: 8.4.11 (api:1/proto:86-101)
 
 DrbdState device(int minor) {
   return parse_proc_drbd(kProc, minor).value_or(DrbdState{.percent = -1});
+}
+
+TEST(Driver, IsTested_OnlyWithTheVersionAndWithoutAnotherCore) {
+  const std::string heading = "version: 8.4.11 (api:1/proto:86-101)\nsrcversion: 96ED19D4 \n";
+  EXPECT_EQ(parse_driver(heading).untested_name(), "");
+  EXPECT_EQ(parse_driver(heading + "core: 9.3.1\n").untested_name(), "9.3.1");
+  EXPECT_EQ(parse_driver(heading + "(core:9.3.1)").untested_name(), "9.3.1");
+  EXPECT_TRUE(parse_driver(heading + "core: 9.3.1").is_usable());
+  EXPECT_EQ(parse_driver("version: 8.4.12 (api:1)").untested_name(), "8.4.12");
+  EXPECT_FALSE(parse_driver("version: 9.2.8 (api:2/proto:86-122)").is_usable());
+  EXPECT_FALSE(parse_driver("").is_usable());
 }
 
 TEST(ProcDrbd, KeepsTheDevicesApart) {

@@ -1,0 +1,93 @@
+#include "crmd/mirrors/request.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "agents/native/mirror/control/settings.h"
+#include "crmd/machines/files.h"
+#include "crmd/mirrors/resource_file.h"
+#include "lib/base/strings.h"
+
+namespace systole::crmd::mirrors {
+namespace {
+
+using base::cat;
+using base::Errc;
+using base::Result;
+
+/// A node cannot do without these or the folders above them.
+constexpr std::string_view kSystemFolders =
+    "/boot /dev /etc/corosync /etc/drbd.d /proc /root /run /sys /tmp /usr/bin /usr/lib /usr/sbin "
+    "/var/lib/corosync /var/lib/pacemaker /var/lib/systole /var/log/pacemaker";
+
+/// Reads the disks from the first parts, and removes those. False if they are malformed.
+bool take_disks(std::vector<std::string_view>& parts, MirrorRequest& request) {
+  if (parts.size() < 2) return false;
+  if (parts[0].starts_with("/dev/")) {
+    request.disks = parts[0];
+    parts.erase(parts.begin());
+    return true;
+  }
+  for (const std::string_view part : {parts[0], parts[1]}) {
+    const std::string_view node = part.substr(0, part.find_first_of("=/"));
+    if (node.empty() || !part.substr(node.size()).starts_with("=/dev/")) return false;
+    request.nodes.emplace_back(node);
+  }
+  request.disks = cat(parts[0], ",", parts[1]);
+  parts.erase(parts.begin(), parts.begin() + 2);
+  return !base::equal_ignoring_case(request.nodes[0], request.nodes[1]);
+}
+
+}  // namespace
+
+std::string MirrorRequest::disk_on(std::string_view node) const {
+  if (!names_each_disk()) return disks;
+  for (const std::string_view part : base::split(disks, ",")) {
+    if (base::equal_ignoring_case(part.substr(0, part.find('=')), node))
+      return std::string(part.substr(node.size() + 1));
+  }
+  return "";
+}
+
+std::string disks_in(std::string_view text, const std::vector<std::string>& nodes) {
+  if (nodes.size() != 2) return "";
+  const std::string first = disk_in(text, nodes[0]);
+  const std::string second = disk_in(text, nodes[1]);
+  if (first.empty() || second.empty()) return "";
+  return first == second ? first : cat(nodes[0], "=", first, ",", nodes[1], "=", second);
+}
+
+std::vector<std::string> mkfs_command(std::string_view type, const std::string& uuid) {
+  // The other disk, or a later one, may have sectors of 4 KiB.
+  if (type == "ext4") return {"mkfs.ext4", "-q", "-F", "-b", "4096", "-E", "nodiscard", "-U", uuid};
+  if (type == "xfs") return {"mkfs.xfs", "-q", "-f", "-K", "-s", "size=4096", "-m", "uuid=" + uuid};
+  return {};
+}
+
+Result<MirrorRequest> parse_mirror(const std::string& name, const std::string& text) {
+  std::vector<std::string_view> parts = base::split(text, ",");
+  MirrorRequest request{name, "", ""};
+  if (!take_disks(parts, request) || parts.empty() || parts.size() > 2 ||
+      !parts[0].starts_with('/') || parts[0].starts_with("/dev/") ||
+      text.find_first_of(" \t\n\"\\#;{}*?[") != std::string::npos) {
+    return {Errc::kUsage,
+            "--mirror takes DISK,DIRECTORY[,TYPE], such as /dev/sdb,/srv/data; for disks with "
+            "different names, write node1=/dev/sdb,node2=/dev/vda,/srv/data"};
+  }
+  if (!mirror::is_mirror_name(name)) {
+    return {Errc::kUsage, cat("'", name, "' cannot be the name of a mirror; choose another")};
+  }
+  std::string directory = std::filesystem::path(parts[0]).lexically_normal();
+  if (directory.size() > 1 && directory.ends_with('/')) directory.pop_back();
+  for (const std::string_view folder : base::split(kSystemFolders, " ")) {
+    if (!machines::lies_in(folder, directory)) continue;
+    return {Errc::kUsage, cat("each node needs its own ", folder, "; choose another directory")};
+  }
+  request.directory = std::move(directory);
+  if (parts.size() == 1) return request;
+  request.type = parts[1];
+  if (!mkfs_command(request.type, "").empty()) return request;
+  return {Errc::kUsage, cat("the type of a mirror is ext4 or xfs, not '", request.type, "'")};
+}
+
+}  // namespace systole::crmd::mirrors

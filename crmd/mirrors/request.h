@@ -1,0 +1,36 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "lib/base/result.h"
+
+/// The value of --mirror.
+namespace systole::crmd::mirrors {
+
+struct MirrorRequest {
+  std::string name;
+  std::string disks;  ///< DISK, or NODE=DISK,NODE=DISK
+  std::string directory;
+  std::string type{};                ///< empty: that of an existing mirror, or ext4
+  std::string from{};                ///< the node that has the data; may be empty
+  std::vector<std::string> nodes{};  ///< may be empty in a cluster of two
+  /// The resource files of the other mirrors that the same command makes, whose devices and ports
+  /// are taken.
+  std::string planned_files{};
+
+  bool names_each_disk() const { return !disks.starts_with('/'); }
+  /// Empty if the disks are those of other nodes.
+  std::string disk_on(std::string_view node) const;
+};
+
+/// Reads DISKS,DIRECTORY[,TYPE]. Errors: kUsage.
+base::Result<MirrorRequest> parse_mirror(const std::string& name, const std::string& text);
+
+/// MirrorRequest::disks for the text of a resource file; empty unless it has both nodes.
+std::string disks_in(std::string_view text, const std::vector<std::string>& nodes);
+
+/// The command that makes this file system; empty for an unknown type.
+std::vector<std::string> mkfs_command(std::string_view type, const std::string& uuid);
+
+}  // namespace systole::crmd::mirrors
