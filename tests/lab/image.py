@@ -41,8 +41,8 @@ ENGINE_PACKAGES = (*MIRROR_PACKAGES, "docker.io", "docker-compose", "busybox-sta
 YEAR_PACKAGES = (*MIRROR_PACKAGES, "postgresql", "cyrus-imapd", "sasl2-bin", "libsasl2-modules", "fence-agents", "ipmitool",
                  "openipmi", "etcd-server")
 # The packages of each kind of disk.
-KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES, "lab-services": SERVICE_PACKAGES, "lab-mirror": MIRROR_PACKAGES,
-         "lab-engines": ENGINE_PACKAGES, "lab-year": YEAR_PACKAGES}
+KINDS = {"lab": PACKAGES, "lab-systemd": SYSTEMD_PACKAGES, "lab-services": SERVICE_PACKAGES,
+         "lab-mirror": (*MIRROR_PACKAGES, "etcd-server", "xfsprogs"), "lab-engines": ENGINE_PACKAGES, "lab-year": YEAR_PACKAGES}
 # The libraries that our programs need and Debian's Pacemaker does not. An installed tree cannot pull them in as a package does.
 LIBRARIES = ("libsqlite3-0", "libmicrohttpd12", "libcurl3-gnutls", "libmnl0", "libmount1", "libblkid1", "libfmt9", "zlib1g",
              "libyaml-cpp0.7")

@@ -2,9 +2,11 @@
 # Gives a machine of mirror_machines.py a disk and a network card that can fail. systemd_init.sh sources this at each boot.
 
 modprobe -a dm-mod macvlan
-dmsetup create data --noudevsync --table "0 $(</lab/sectors) linear /dev/ubdb 0"
-ln -sf ../dm-0 /dev/mapper/data
-ln -sf dm-0 /dev/sdb
+if [ ! -e /lab/plain-disks ]; then
+    dmsetup create data --noudevsync --table "0 $(</lab/sectors) linear /dev/ubdb 0"
+    ln -sf ../dm-0 /dev/mapper/data
+    ln -sf dm-0 /dev/sdb
+fi
 
 # vec0 cannot lose its carrier, so the cluster gets eth0. vec0 leads to the fence devices and the lab's shell.
 number=${LAB_ADDRESS##*.}
@@ -39,7 +41,7 @@ END
     # Each process costs much in user-mode Linux, so the boot leaves out what the cluster does not need.
     cd /etc/systemd/system || exit
     systemctl --root=/ --quiet mask {man-db,e2scrub_all,fstrim,dpkg-db-backup}.timer nfs-client.target \
-        {ipvsadm,logd,modprobe@,kmod-static-nodes,blk-availability}.service dev-mqueue.mount \
+        {etcd,ipvsadm,logd,modprobe@,kmod-static-nodes,blk-availability}.service dev-mqueue.mount \
         systemd-{logind,update-utmp,update-utmp-runlevel,random-seed,binfmt,sysusers,journal-flush}.service
     mkdir -p systemd-udev-trigger.service.d ../system-generators
     printf '%s\n' '[Service]' ExecStart= 'ExecStart=udevadm trigger --action=add --subsystem-match=block --sysname-match=ubd*' \

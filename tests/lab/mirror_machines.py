@@ -78,6 +78,16 @@ class Machine(systemd_machines.Machine):
         if not (self.directory / "sectors").exists():
             (self.directory / "sectors").write_text(str(DATA_MIB * SECTORS_PER_MIB))
 
+    def use_plain_disks(self) -> None:
+        """Before the first boot: /dev/sdb becomes a disk like /dev/sdc, without the faults of mirror_disks.py."""
+        self.directory.mkdir(parents=True, exist_ok=True)
+        (self.directory / "plain-disks").touch()
+
+    def swap_disks(self) -> None:
+        """The two plain disks of a machine that is off change places. They have no serial numbers."""
+        for old, new in (("own", "swapped"), ("second", "own"), ("swapped", "second")):
+            (self.directory / f"{old}.img").rename(self.directory / f"{new}.img")
+
     def kill(self) -> None:
         """Cuts the power. A fence device or start() switches the machine on again."""
         self.boots_ended_by_test.add(self.unshare_pid)

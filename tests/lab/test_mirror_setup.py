@@ -1,4 +1,4 @@
-"""A new mirror on small machines. The default test run has the test of the power cut."""
+"""A new mirror on small machines. The default test run has the test of the pulled plug."""
 
 import os
 import pathlib
@@ -15,21 +15,22 @@ class NewMirror(unittest.TestCase):
     def setUp(self):
         stage = pathlib.Path(os.environ["LAB_STAGE"]) if os.environ["LAB_STAGE"] else None
         self.site = self.enterContext(Site.create(os.environ["LAB_NAME"], image.of_this_run("lab-mirror"), stage))
+        self.site.add_witness()
         systemd_machines.boot(self.site.nodes)
         for node in self.site.nodes:
             node.run("sed -i '/usage-count/s/yes/no/' /etc/drbd.d/global_common.conf")
 
     def add_mirror(self):
-        """Runs the three commands. The long tolerance is for a busy host."""
+        """Runs the three commands of the README. The long tolerance is for a busy host."""
         members = " ".join(f"{node.name}={node.address}" for node in self.site.nodes)
         for command in (f"cluster create {members} --tolerate 10s",
-                        f"fence add netns socket=/power.socket node1=node1 node2=node2 {YES}",
+                        f"fence add witness {self.site.witness.url} --yes",
                         f"service add files --mirror /dev/sdb,/srv/files {YES}"):
             self.site.nodes[0].run(f"systole {command}", timeout=SECONDS)
         self.site.wait_until_ready()
 
-    def test_synced_data_outlive_a_power_cut(self):
-        """The other node reads them."""
+    def test_synced_data_outlive_a_pulled_plug(self):
+        """The other node reads them, with only the witness to let it take over."""
         self.add_mirror()
         primary, standby = self.site.roles()
         data = os.urandom(1 << 20)

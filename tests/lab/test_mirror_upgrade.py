@@ -1,42 +1,107 @@
-"""A mirror that the packages of release 0.4 have made goes through a rolling upgrade and the conversion."""
+"""Mirrors that the packages of earlier releases have made go through a rolling upgrade."""
 
 import os
 import pathlib
 import shutil
 import unittest
 
+from tests.harness import lab as labs
 from tests.lab import image
-from tests.lab.mirror_site import DB, KIND, SECONDS, YES, Site
+from tests.lab.mirror_clients import Clients
+from tests.lab.mirror_site import DB, KIND, SECOND, SECONDS, YES, Site
 from tests.lab.mirror_test_case import MirrorTest
 
-OLD_PACKAGES = os.environ.get("LAB_RELEASE_4_PACKAGES", "")
 CHECK = "check --ignore single-link"
 
 
-@unittest.skipUnless(OLD_PACKAGES, "it needs the packages of release 0.4: run ./dev lab")
-class Upgrade(MirrorTest):
+class UpgradeTest(MirrorTest):
     """The client commits throughout."""
+
+    release: int
 
     @classmethod
     def setUpClass(cls):
-        packages = sorted(pathlib.Path(OLD_PACKAGES).glob("systole*.deb"))
-        made = image.install(packages, pathlib.Path(os.environ["LAB_WORK"]), KIND, "release-4")
+        folder = os.environ.get(f"LAB_RELEASE_{cls.release}_PACKAGES")
+        if not folder:
+            raise unittest.SkipTest(f"it needs the packages of release 0.{cls.release}: run ./dev lab")
+        packages = sorted(pathlib.Path(folder).glob("systole*.deb"))
+        made = image.install(packages, pathlib.Path(os.environ["LAB_WORK"]), KIND, f"release-{cls.release}")
         cls.site = cls.enterClassContext(Site.create(os.environ["LAB_NAME"], made))
+        for node in cls.site.nodes:
+            node.use_plain_disks()
         cls.site.set_up("--tolerate 6s")
 
-    def upgrade(self, node):
+    def install(self, node):
         """The steps of upgrading.md."""
         for package in pathlib.Path(os.environ["LAB_PACKAGES"]).glob("systole*.deb"):
             shutil.copy(package, node.directory)
         node.run("systemctl stop pacemaker && dpkg --install /lab/systole*.deb && sync && systemctl start pacemaker",
                  timeout=3 * SECONDS)
+
+    def upgrade(self, node):
+        """The node's services move meanwhile."""
+        self.install(node)
         self.assert_whole()
+
+    def swap_disks(self, node):
+        """The node shuts down for that."""
+        node.shut_down()
+        node.swap_disks()
+        node.start()
+        self.assert_whole()
+
+
+class UpgradeFrom5(UpgradeTest):
+    """Two mirrors, so that each finds the other's copy under its name."""
+
+    release = 5
+
+    def test_every_row_survives_swapped_disks(self):
+        """One node is upgraded with its services running, and one without."""
+        self.site.add_second_mirror()
+        second = self.enterContext(Clients(self.site, SECOND))
+        second.wait_for_commits()
+        self.upgrade(self.standby)
+        self.swap_disks(self.standby)
+        for node in self.site.nodes:
+            self.systole(node, DB.add_command.removeprefix("systole "), "No changes")
+
+        resyncs = self.primary.run("dmesg").stdout.count("Began resync")
+        self.systole(self.primary, "maintenance on --yes")
+        self.install(self.primary)
+        labs.wait_until(lambda: "health" in self.primary.status(), SECONDS, "the node has joined", 2)
+        self.systole(self.standby, "maintenance off --yes")
+        labs.wait_until(lambda: len({node.ask("cat /etc/drbd.d/*") for node in self.site.nodes}) == 1, SECONDS,
+                        "the nodes agree on the disks", 2)
+        self.assert_whole()
+        self.assertEqual(self.clients.restarts(), 0)
+        self.assertEqual(self.primary.run("dmesg").stdout.count("Began resync"), resyncs)
+        self.systole(self.primary, "config show --services | systole plan --prune -", "No changes")
+
+        for node in self.site.nodes:
+            node.kill()
+        for node in self.site.nodes:
+            node.swap_disks()
+            node.start()
+        self.assert_whole()
+        for node in self.site.nodes:
+            for mirror, clients in ((DB, self.clients), (SECOND, second)):
+                self.site.place(node, mirror)
+                clients.wait_for_commits()
+                self.assertEqual(clients.lost(), set())
+
+
+class UpgradeFrom4(UpgradeTest):
+    """The mirror has LINBIT's agent until its conversion."""
+
+    release = 4
 
     def test_every_row_survives(self):
         """The converted mirror then fails over."""
         self.upgrade(self.standby)
         self.systole(self.standby, f"mirror convert db {YES}", "upgrade Systole there first", code=1)
         self.upgrade(self.primary)
+        self.swap_disks(self.site.roles()[1])
         node = self.site.roles()[0]
         # Release 0.4 gave its units no guards, so the first repetition adds them.
         self.systole(node, DB.add_command.removeprefix("systole "), "0 changes, 0 actions")
