@@ -133,9 +133,11 @@ PathClass classify(std::string_view path) {
   if (lies_in_any(path, kScratchFolders) || ends_with_any(path, kScratchEndings) ||
       has_folder_named(path, kScratchFolderNames))
     return PathClass::kScratch;
-  const bool is_log = lies_in(path, "/var/log") || ends_with_any(path, ".log _log") ||
-                      (name_of(path).find(".log.") != std::string_view::npos) ||
-                      has_folder_named(path, "log logs");
+  // Databases such as LevelDB and Kafka keep their data in files with a number and ".log".
+  const bool is_segment = name_of(path).starts_with("00");
+  const bool is_log =
+      lies_in(path, "/var/log") || (ends_with_any(path, ".log _log") && !is_segment) ||
+      (name_of(path).find(".log.") != std::string_view::npos) || has_folder_named(path, "log logs");
   return is_log ? PathClass::kLog : PathClass::kOrdinary;
 }
 

@@ -1,0 +1,171 @@
+#include "crmd/observer/core/comparison.h"
+
+#include <gmock/gmock.h>
+
+#include "crmd/observer/core/accounts.h"
+#include "lib/base/md5.h"
+#include "lib/base/strings.h"
+
+namespace systole::observer {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+class StandbyComparison : public testing::Test {
+ protected:
+  /// "RULE:SUBJECT NODE REPAIR" for each finding.
+  static std::vector<std::string> lines(const model::ReadinessFindings& findings) {
+    std::vector<std::string> all;
+    for (const auto& each : findings)
+      all.push_back(
+          base::cat(each.rule, ":", each.subject, " ", each.repair_node, " ", each.repair));
+    return all;
+  }
+
+  std::vector<std::string> findings(UnixTime now = 1000, std::string_view accepted = "") {
+    EXPECT_EQ(parse_profile(to_text(profile)), profile);
+    return lines(compare({service, profile, has, "b", "10.0.0.2"}, accepted, now, since));
+  }
+
+  void set_accounts(const Accounts& serving, const Accounts& standby, const AccountUse& use) {
+    serving.list_all(base::md5_hex, serving_passwords, needs);
+    keep_needed_accounts(use, needs);
+    standby.list_all(base::md5_hex, standby_passwords, has);
+  }
+
+  static File packaged(const std::string& digest, const std::string& package = "app") {
+    return {.type = File::Type::kFile, .digest = digest, .package = package};
+  }
+
+  Service service{"web",
+                  {{"m", Member::Kind::kMount, "/srv"},
+                   {"ip", Member::Kind::kAddress, "10.0.0.9"},
+                   {"u", Member::Kind::kUnit, "app.service"}}};
+  Profile profile{"web", "a"};
+  Inventory& needs = profile.needs;
+  Inventory has;
+  std::map<std::string, UnixTime> since;
+  PasswordRecords serving_passwords;
+  PasswordRecords standby_passwords;
+};
+
+TEST_F(StandbyComparison, GivesAnotherVersionSevenDays_ThatFurtherUpdatesDoNotExtend) {
+  needs.files = {{"/usr/bin/app", packaged("2")}, {"/usr/lib/new.so", packaged("1", "libnew")}};
+  needs.packages = {{"app", {"1.10", 1000}}, {"libnew", {"1", 990, true}}};
+  has.files = {{"/usr/bin/app", packaged("1")}};
+  has.packages = {{"app", {"1.9", 5}}};
+  EXPECT_THAT(findings(999 + kPackageGrace - 10), IsEmpty());
+  needs.files.erase("/usr/lib/new.so");
+  needs.packages["app"] = {"1.11", kPackageGrace};
+  EXPECT_THAT(findings(1000 + kPackageGrace),
+              ElementsAre("package-differs:app b apt-get install --only-upgrade app"));
+  EXPECT_THAT(findings(1000 + kPackageGrace, "file-differs:/usr/bin/app"), IsEmpty());
+}
+
+TEST_F(StandbyComparison, ReportsAnEdit_DuringARollingUpdate) {
+  needs.files = {{"/etc/a", packaged("2", "")}, {"/etc/b", packaged("1")}};
+  has.files = {{"/etc/a", packaged("1")}, {"/etc/b", packaged("2", "")}};
+  needs.packages = {{"app", {"2", 1000}}};
+  has.packages = {{"app", {"1", 1000}}};
+  EXPECT_THAT(findings(), ElementsAre("file-differs:/etc/a  systole sync web",
+                                      "file-differs:/etc/b  systole sync web"));
+}
+
+TEST_F(StandbyComparison, NamesAMissingPackageOnce) {
+  needs.files = {{"/usr/lib/app.service", packaged("1")},
+                 {"/usr/lib/a.so", packaged("1", "extension")},
+                 {"/usr/lib/b.so", packaged("1", "extension")}};
+  needs.packages = {{"app", {"1", 1000}}, {"extension", {"1", 1000, true}}};
+  needs.programs["app.service"] = {"u", "loaded", "/usr/lib/app.service"};
+  has.programs["app.service"] = {"u", "not-found"};
+  EXPECT_THAT(findings(), ElementsAre("agent-missing:u b apt-get install app",
+                                      "package-differs:extension b apt-get install extension"));
+  EXPECT_THAT(findings(1000, "agent-missing:u"), ElementsAre(HasSubstr("agent-missing:u")));
+}
+
+TEST_F(StandbyComparison, UnmasksAUnit) {
+  needs.programs["app.service"] = {"u", "loaded"};
+  has.programs["app.service"] = {"u", "masked"};
+  has.files["/etc/systemd/system/app.service"] = {File::Type::kLink};
+  EXPECT_THAT(findings(), ElementsAre("agent-missing:u b systemctl unmask app.service"));
+}
+
+TEST_F(StandbyComparison, FindsWhatAProjectOrAGuestLacks) {
+  needs.images = {{"gone", {"1"}}, {"old", {"2"}}, {"same", {"1"}}};
+  has.images = {{"old", {"1"}}, {"same", {"1"}}};
+  needs.networks = {{Network::Kind::kDocker, "proxy"}};
+  needs.guests = {{"vm", "1"}};
+  EXPECT_THAT(findings(),
+              ElementsAre("image-differs:gone a docker save gone | ssh 10.0.0.2 docker load",
+                          HasSubstr("image-differs:old"),
+                          "network-missing:proxy b docker network create proxy",
+                          "guest-differs:vm  systole sync web"));
+}
+
+TEST_F(StandbyComparison, CountsAPort_OnlyIfTheAddressesOverlap) {
+  needs.listeners = {{"53/udp", "10.0.0.9"}, {"80/tcp", "10.0.0.9"}};
+  has.listeners = {
+      {"53/udp", "127.0.0.53"}, {"80/udp", "::"}, {"80/tcp", "0.0.0.0", "x", "stop x"}};
+  EXPECT_THAT(findings(), ElementsAre("port-taken:80/tcp b stop x"));
+}
+
+TEST_F(StandbyComparison, ComparesHostsByName_WithoutTheNodesOwn) {
+  needs.has_hosts = true;
+  needs.hosts =
+      read_hosts("127.0.1.1 a.example a\r\n10.0.0.2 b\r\n10.0.0.7\tDB # main\r\n10.0.0.8 api",
+                 {"a", "b"}, base::md5_hex);
+  has.hosts = read_hosts("10.0.0.6 api\n10.0.0.7 db\n127.0.1.1 b\n", {"a", "b"}, base::md5_hex);
+  EXPECT_THAT(findings(), ElementsAre("host-differs:api  systole sync web"));
+}
+
+TEST_F(StandbyComparison, ComparesTheIdsOfPeopleAndOwners_AndNoOthers) {
+  const Accounts serving("db:x:101:0\nmta:x:102:0\nsales:x:1000:0\n", "", "");
+  const Accounts standby("db:x:102:0\nmta:x:101:0\nsales:x:1001:0\n", "", "");
+  set_accounts(serving, standby, {.process_users = {101, 102}, .owning_users = {101}});
+  EXPECT_THAT(findings(),
+              ElementsAre("account-differs:db b /usr/share/systole/set-id user db 101"));
+  set_accounts(serving, standby, {.process_users = {0, 102}});
+  EXPECT_THAT(findings(),
+              ElementsAre("account-differs:sales b /usr/share/systole/set-id user sales 1000"));
+}
+
+TEST_F(StandbyComparison, FindsRightsThatOnlyTheStandbyGives) {
+  set_accounts(
+      {"u:x:1000:0\n", "team:x:1005:\ncdrom:x:24:\n", "u:!h:1\n"},
+      {"u:x:1000:0\nleft:x:1001:0\n", "team:x:1005:u\ncdrom:x:24:u\n", "u:h:1\nleft:h:1\n"},
+      {.process_users = {0}});
+  EXPECT_THAT(findings(), ElementsAre(HasSubstr("account-differs:left b usermod --lock"),
+                                      "account-differs:u b gpasswd -d u team && usermod --lock u"));
+}
+
+TEST_F(StandbyComparison, AcceptsOtherSalts_ButNotAChangeOnOneNode) {
+  const Accounts standby("u:x:1000:0\n", "", "u:salt-b:7\n");
+  set_accounts({"u:x:1000:0\n", "", "u:salt-a:7\n"}, standby, {.reads_passwords = true});
+  EXPECT_THAT(findings(), IsEmpty());
+  const Accounts changed("u:x:1000:0\n", "", "u:secret:7\n");
+  set_accounts(changed, standby, {.reads_passwords = true});
+  EXPECT_THAT(findings(), ElementsAre(HasSubstr("chpasswd -e")));
+  EXPECT_THAT(to_text(profile), testing::Not(HasSubstr("secret")));
+  set_accounts(changed, changed, {.reads_passwords = true});
+  EXPECT_THAT(findings(), IsEmpty());
+}
+
+TEST_F(StandbyComparison, FindsDataOutside_OnlyIfTheServiceHasAMount) {
+  const std::vector<LocalData> data = {{LocalData::Kind::kDirectory, "/var/lib/db"}};
+  EXPECT_THAT(lines(judge_serving_node(service, profile, data, {})),
+              ElementsAre(HasSubstr("data-outside:/var/lib/db a")));
+  service.members.erase(service.members.begin());
+  EXPECT_THAT(judge_serving_node(service, profile, data, {}), IsEmpty());
+}
+
+TEST_F(StandbyComparison, FindsAServiceThatListensOnlyElsewhere) {
+  EXPECT_THAT(lines(judge_serving_node(service, profile, {}, {{"80/tcp", "127.0.0.1"}})),
+              ElementsAre(HasSubstr("not-listening:10.0.0.9")));
+  EXPECT_THAT(judge_serving_node(service, profile, {}, {{"9/tcp", "127.0.0.1"}, {"80/tcp", "::"}}),
+              IsEmpty());
+}
+
+}  // namespace
+}  // namespace systole::observer

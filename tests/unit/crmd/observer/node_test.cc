@@ -1,0 +1,186 @@
+// The observer against the real kernel. Each test has an empty /opt in a private mount namespace.
+
+#include <gmock/gmock.h>
+#include <sched.h>
+#include <sys/mount.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "crmd/observer/memory_store.h"
+#include "crmd/observer/node/inspection.h"
+#include "crmd/observer/node/open_events.h"
+#include "lib/base/md5.h"
+
+namespace systole::observer {
+namespace {
+
+namespace fs = std::filesystem;
+
+class ObservedNode : public testing::Test {
+ protected:
+  void SetUp() override {
+    if (unshare(CLONE_NEWNS) != 0) GTEST_SKIP() << "it needs root";
+    ASSERT_EQ(mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr), 0);
+    ASSERT_EQ(mount_memory("/opt"), 0);
+  }
+
+  static int mount_memory(const char* path) {
+    fs::create_directories(path);
+    return mount("tmpfs", path, "tmpfs", 0, nullptr);
+  }
+
+  static void write(const fs::path& path, const std::string& text) {
+    fs::create_directories(path.parent_path());
+    std::ofstream(path) << text;
+  }
+
+  Profile describe() {
+    Survey survey(caches, node, cluster, services);
+    return describe_service(survey, services[0], Caller::kDaemon, memory);
+  }
+
+  /// The subjects of the findings, with this machine as it is now for the standby.
+  std::vector<std::string> differences(const Profile& profile) {
+    Survey survey(caches, node, cluster, services);
+    std::vector<std::string> subjects;
+    for (const auto& each : judge_standby(survey, services[0], profile, standby_memory).findings)
+      subjects.push_back(each.subject);
+    return subjects;
+  }
+
+  Caches caches;
+  OwnNode node{"a", "a", "key"};
+  ClusterFacts cluster{.mounts = {"/opt/mirror"}};
+  std::vector<Service> services = {{"web", {{"m"}}}};
+  Memory memory;
+  Memory standby_memory;
+};
+
+TEST_F(ObservedNode, FollowsACertificateThroughItsLink) {
+  write("/opt/app/app.conf", "cert /opt/live/cert.pem\n");
+  write("/opt/live/cert1.pem", "one");
+  write("/opt/live/cert2.pem", "two");
+  fs::create_symlink("../live/cert2.pem", "/opt/live/cert.pem");
+  memory.usage.note("/opt/app/app.conf", Access::kRead, "m");
+  const Profile profile = describe();
+  EXPECT_THAT(differences(profile), testing::IsEmpty());
+  EXPECT_EQ(standby_memory.usage, memory.usage);
+  fs::remove("/opt/live/cert2.pem");
+  fs::remove("/opt/live/cert.pem");
+  fs::create_symlink("cert1.pem", "/opt/live/cert.pem");
+  EXPECT_THAT(differences(profile),
+              testing::ElementsAre("/opt/live/cert.pem", "/opt/live/cert2.pem"));
+}
+
+TEST_F(ObservedNode, ComparesAWholeApplication_WithoutItsLogsAndData) {
+  const std::vector<std::string> others = {"/opt/app/unused.py", "/opt/app/logs/out",
+                                           "/opt/app/state"};
+  for (const std::string& path : others) write(path, "1");
+  write("/opt/app/main.py", "");
+  memory.usage.note("/opt/app/main.py", Access::kRead, "m");
+  memory.usage.note("/opt/app/state", Access::kWrite, "m");
+  const Profile profile = describe();
+  for (const std::string& path : others) write(path, "2");
+  EXPECT_THAT(differences(profile), testing::ElementsAre("/opt/app/unused.py"));
+}
+
+TEST_F(ObservedNode, FindsExtraSettings_ButNotTheOwnHostName) {
+  ASSERT_EQ(unshare(CLONE_NEWUTS), 0);
+  ASSERT_EQ(sethostname("left", 4), 0);
+  write("/opt/etc/main.cf", "name = left.example\n");
+  services[0].paths = {"/opt/etc"};
+  const Profile profile = describe();
+  ASSERT_EQ(sethostname("right", 5), 0);
+  write("/opt/etc/main.cf", "name = right.example\n");
+  write("/opt/etc/main.cf~", "");
+  write("/opt/etc/extra.cf", "");
+  EXPECT_THAT(differences(profile), testing::ElementsAre("/opt/etc/extra.cf"));
+}
+
+TEST_F(ObservedNode, PublishesOnlyKeyedDigests) {
+  write("/opt/password", "sesame");
+  services[0].paths = {"/opt/password"};
+  const Profile profile = describe();
+  EXPECT_EQ(to_text(profile).find("sesame"), std::string::npos);
+  node.key = "another";
+  EXPECT_NE(describe().needs.files, profile.needs.files);
+  EXPECT_THAT(differences(profile), testing::IsEmpty());
+}
+
+TEST_F(ObservedNode, NeverEntersAMountOfTheCluster_NotEvenThroughALink) {
+  write("/opt/mirror/data/file", "1");
+  fs::create_symlink("mirror/data", "/opt/link");
+  fs::create_symlink("loop", "/opt/loop");
+  Disk disk(cluster.mounts);
+  EXPECT_EQ(disk.resolve("/opt/link/file").path, "/opt/mirror");
+  EXPECT_FALSE(disk.status_of("/opt/link/file"));
+  EXPECT_FALSE(disk.resolve("/opt/loop/file").is_readable());
+}
+
+TEST_F(ObservedNode, HearsOpens_WithoutKeepingTheMountBusy) {
+  ASSERT_EQ(mount_memory("/opt/disk"), 0);
+  write("/opt/disk/in", "1");
+  auto events = OpenEvents::open();
+  if (!events || !events->mark({{"/opt/disk"}})) GTEST_SKIP() << "it needs fanotify and Linux 5.13";
+  write("/opt/disk/new.tmp", read_text("/opt/disk/in"));
+  fs::rename("/opt/disk/new.tmp", "/opt/disk/out");
+  Usage usage;
+  events->read([](pid_t pid) { return pid == getpid(); },
+               [&](const std::string& path, Access access) { usage.note(path, access, "m"); });
+  EXPECT_EQ(usage, (Usage{.read = {{"/opt/disk/in", "m"}}, .written = {{"/opt/disk/out", "m"}}}));
+  write("/opt/disk/unread", "1");
+  EXPECT_EQ(umount("/opt/disk"), 0);
+}
+
+TEST_F(ObservedNode, SeesTheFilesThatAProcessHasOpenAlready) {
+  write("/opt/site/in", "1");
+  const std::ifstream in("/opt/site/in");
+  const std::ofstream log("/opt/site/access.log");
+  ProcessSample sample;
+  sample_processes({getpid()}, "m", sample);
+  EXPECT_TRUE(sample.usage.read.contains("/opt/site/in"));
+  EXPECT_TRUE(sample.usage.log_folders.contains("/opt/site"));
+}
+
+TEST_F(ObservedNode, ReportsAReadOnlySystemDisk) {
+  ASSERT_EQ(mount_memory("/var"), 0);
+  fs::create_directories("/var/lib/corosync");
+  EXPECT_THAT(probe_system_disk("a"), testing::IsEmpty());
+  EXPECT_EQ(mount(nullptr, "/var", nullptr, MS_REMOUNT | MS_RDONLY, nullptr), 0);
+  EXPECT_EQ(probe_system_disk("a").size(), 1U);
+  EXPECT_EQ(umount("/var"), 0);
+}
+
+TEST_F(ObservedNode, KnowsThePackageOfAFile_UnlessItWasEdited) {
+  write("/opt/dpkg/status",
+        "Package: app\nStatus: install ok installed\nArchitecture: amd64\nVersion: 1\n\n"
+        "Package: old\nStatus: deinstall ok config-files\nVersion: 1\n\n"
+        "Package: common\nStatus: install ok installed\nArchitecture: all\nSource: app "
+        "(1)\nVersion: 1\nConffiles:\n /etc/app/a " +
+            base::md5_hex("a") + "\n");
+  write("/opt/dpkg/info/app:amd64.list", "/lib/app.service\n/etc/default/app\n");
+  write("/opt/dpkg/info/common.list", "/etc/app/a\n");
+  Packages packages("/opt");
+  packages.refresh();
+  packages.look_up({"/usr/lib/app.service", "/etc/app/a"});
+  EXPECT_THAT(packages.settings_beside("/usr/lib/app.service"), testing::ElementsAre("/etc/app"));
+  EXPECT_EQ(packages.package_of("/etc/app/a", base::md5_hex("a")), "common");
+  EXPECT_EQ(packages.package_of("/etc/app/a", base::md5_hex("b")), "");
+  EXPECT_FALSE(packages.find("old"));
+}
+
+TEST_F(ObservedNode, RemembersAcrossARestart_AndLeavesALaterFormatAlone) {
+  write("/opt/state/new", "observer-memory,2");
+  MemoryStore store("/opt/state");
+  for (const char* name : {"web", "new", "removed"})
+    store.of(name).usage.note("/etc/a", Access::kRead, "m");
+  store.save();
+  store.keep_only(services);
+  EXPECT_EQ(MemoryStore("/opt/state").of("web"), store.of("web"));
+  EXPECT_EQ(read_text("/opt/state/new"), "observer-memory,2");
+  EXPECT_FALSE(fs::exists("/opt/state/removed"));
+}
+
+}  // namespace
+}  // namespace systole::observer

@@ -1,0 +1,90 @@
+#include <gmock/gmock.h>
+
+#include "crmd/observer/core/exchange.h"
+#include "crmd/observer/core/report_filter.h"
+#include "crmd/observer/request.h"
+#include "lib/base/strings.h"
+#include "lib/xml/document.h"
+
+namespace systole::observer {
+namespace {
+
+using namespace std::chrono_literals;
+
+model::ReadinessReport report_on(const std::vector<std::string>& paths) {
+  model::ReadinessReport report{.services = {{"web", "a", true}}};
+  for (const std::string& path : paths)
+    report.services[0].findings.push_back({"file-differs", path, "It differs, 100%"});
+  return report;
+}
+
+TEST(ReadinessReport, SurvivesTheAttribute_WithAnyBytes) {
+  const model::ReadinessReport report = report_on({"/a b,c%41\n\xff"});
+  EXPECT_EQ(model::parse_readiness_value(model::readiness_value(report)), report);
+  EXPECT_EQ(model::parse_readiness_value("readiness,2 service,web,a"), model::ReadinessReport());
+}
+
+TEST(ReportFilter, SaysUnknown_UntilAFindingHasLasted) {
+  ReportFilter filter;
+  EXPECT_TRUE(filter.apply(report_on({"/a"}), "", 0s).services.empty());
+  EXPECT_EQ(filter.apply(report_on({}), "", 30s), report_on({}));
+  EXPECT_TRUE(filter.apply(report_on({"/a"}), "", 60s).services.empty());
+  EXPECT_EQ(filter.apply(report_on({"/a"}), "", 120s), report_on({"/a"}));
+}
+
+TEST(ReportFilter, KeepsAFinding_AfterARestart) {
+  EXPECT_EQ(ReportFilter(report_on({"/a"})).apply(report_on({"/a", "/a/b"}), "", 1s),
+            report_on({"/a"}));
+}
+
+TEST(ReportFilter, SaysReady_IfEverythingIsAccepted) {
+  const std::string accepted =
+      "single-link,file-differs:/etc/x/ " + model::acceptance_of("file-differs", "/a b");
+  EXPECT_EQ(ReportFilter().apply(report_on({"/etc/x/y", "/a b"}), accepted, 0s), report_on({}));
+  EXPECT_FALSE(model::is_accepted(accepted, "file-differs", "/etc/xy"));
+  EXPECT_FALSE(model::is_accepted(accepted, "data-outside", "/etc/x"));
+}
+
+TEST(ReportFilter, CountsTheFindingsBeyondItsLimit) {
+  std::vector<std::string> paths(kMostPublishedFindings + 5);
+  for (std::size_t i = 0; i < paths.size(); ++i) paths[i] = base::cat("/", i);
+  EXPECT_EQ(ReportFilter(report_on(paths)).apply(report_on(paths), "", 1s).services.at(0).omitted,
+            5U);
+}
+
+TEST(Exchange, SendsAProfileOnce_AndKeepsItOnlyWhileItIsAnnounced) {
+  Exchange serving;
+  Exchange standby;
+  const auto round = [&](const Exchange::Profiles& profiles, Exchange::Time now) {
+    const std::vector<std::string> messages = serving.announce(profiles);
+    for (const std::string& each : messages) standby.receive(base::NodeNumber(1), each, now);
+    return messages.size();
+  };
+  EXPECT_EQ(round({{"web", "a b"}}, 100s), 2U);
+  EXPECT_EQ(round({{"web", "a b"}}, 180s), 1U);
+  EXPECT_EQ(standby.profile_of("web", 260s), "a b");
+  EXPECT_EQ(standby.profile_of("web", 280s), "");
+  serving.repeat();
+  EXPECT_EQ(round({{"web", "a b"}}, 300s), 2U);
+  EXPECT_EQ(round({}, 330s), 1U);
+  EXPECT_EQ(standby.profile_of("web", 330s), "");
+  EXPECT_EQ(round({}, 360s), 0U);
+}
+
+TEST(ObserverRequest, HasTheMembersAndMountsOfTheConfiguration) {
+  const auto cib = xml::Document::parse(R"(<configuration><resources>
+    <template id="t" class="ocf" provider="heartbeat" type="Filesystem"/>
+    <group id="web">
+      <primitive id="m" template="t"><instance_attributes id="i"><nvpair id="p" name="directory" value="/srv//a/"/>
+      </instance_attributes></primitive>
+      <primitive id="n" class="systemd" type="srv-b\x2dc.mount"/><primitive id="u" class="systemd" type="nginx"/>
+    </group></resources></configuration>)");
+  const Request request{read_services(cib->root()).at(0), read_cluster_facts(cib->root()), "a", "k",
+                        "p q"};
+  EXPECT_THAT(request.cluster.mounts, testing::ElementsAre("/srv/a", "/srv/b-c"));
+  EXPECT_EQ(request.service.members.back(), (Member{"u", Member::Kind::kUnit, "nginx.service"}));
+  EXPECT_EQ(parse_request(to_text(request)), request);
+}
+
+}  // namespace
+}  // namespace systole::observer
