@@ -7,9 +7,11 @@
 
 #include "crmd/facts/daemons.h"
 #include "crmd/facts/fencing_status.h"
+#include "crmd/facts/takeovers.h"
 #include "crmd/facts/witness_reports.h"
 #include "lib/base/iso8601.h"
 #include "lib/base/strings.h"
+#include "lib/cib/properties.h"
 #include "lib/cib/storage_notices.h"
 #include "lib/cib_model/waits_reader.h"
 #include "lib/cli/local_time.h"
@@ -18,6 +20,7 @@
 #include "lib/history/access_filter.h"
 #include "lib/history/open_source.h"
 #include "lib/ipc/credentials.h"
+#include "lib/model/readiness.h"
 #include "lib/text/masking.h"
 #include "lib/text/time_text.h"
 #include "policy/status/queries.h"
@@ -265,6 +268,10 @@ policy::view::View status_view(const policy::Plan& plan, xml::Element cib, bool 
     add_fencing_status(*plan.status, cib, corosync, view);
   }
   add_witness_status(cib, view);
+  if (!is_partial) {
+    view.accepted = cib::property_text(cib, model::kAcceptedProperty);
+    add_readiness(*plan.status, find_takeovers(plan, view, corosync), view);
+  }
   return view;
 }
 

@@ -42,6 +42,12 @@ systole_library(crmd_shell_carrier
   DEPS lib_cib lib_model lib_netlink lib_xml
 )
 
+# Decides which problems of the status are announced, and when.
+systole_library(crmd_shell_problems
+  SOURCES problems/alarms.cc problems/announcements.cc problems/announcer.cc
+  DEPS policy_render_view policy_view lib_model lib_base
+)
+
 systole_library(crmd_shell
   SOURCES
     adapters/agent_catalogue.cc
@@ -89,8 +95,9 @@ systole_library(crmd_shell
     host/marker_set.cc
     host/own_attributes.cc
     host/reach_watch.cc
+    problems/problem_watch.cc
   DEPS agents_executor_bus crmd_shell_carrier crmd_shell_history crmd_shell_protocol crmd_shell_warnings crmd_core lib_base lib_cib lib_client lib_cib_store lib_cib_model lib_cluster lib_daemon lib_ipc
-       lib_ocf lib_process lib_remote policy_core
+       lib_ocf lib_process lib_remote policy_core crmd_facts crmd_shell_problems
 )
 
 # One program under the name of each daemon whose work the controller does.

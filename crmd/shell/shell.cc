@@ -125,17 +125,22 @@ Shell::Shell(daemon::EventLoop& loop, std::unique_ptr<cluster::Cluster> cluster,
              .marker_folder = settings_.run,
              .lasting_folder = std::filesystem::path(settings_.cib).parent_path(),
              .deliver = [this](Event event) { deliver(std::move(event)); }}),
-      warnings_(
+      warnings_({.loop = loop,
+                 .controller = controller_,
+                 .history = history_,
+                 .cluster = cluster_.cluster(),
+                 .folders = {settings_.cib, history::Paths().folder},
+                 .run = settings_.run,
+                 .deliver = [this](Event event) { deliver(std::move(event)); },
+                 .alert = [this](const LinkAlert& alert) { alert_of_link(alert); }}),
+      problems_(
           {.loop = loop,
            .controller = controller_,
-           .history = history_,
-           .cluster = cluster_.cluster(),
-           .folders = {settings_.cib, history::Paths().folder},
-           .run = settings_.run,
+           .self = context_.self,
+           .file = settings_.cib + "/announced-problems",
            .deliver = [this](Event event) { deliver(std::move(event)); },
-           .alert = [this](const LinkAlert& alert) { alert_of_link(alert); },
-           .remind =
-               [this](const ConfigurationAlert& alert) { carry_out(effect::Alert{alert}); }}) {}
+           .alert = [this](const ConfigurationAlert& alert) { send_alert(alert); },
+           .record = [this](history::Notice notice) { history_.record(std::move(notice)); }}) {}
 
 Shell::~Shell() = default;
 
@@ -201,6 +206,7 @@ Result<void> Shell::start() {
   executor_.start();
   fencer_.start();
   warnings_.start();
+  problems_.start();
   carriers_.note_change();
   host_.note_change();
   return {};
@@ -342,6 +348,7 @@ void Shell::carry_out(const effect::NotifyCib& effect) {
   if (cib_endpoint_) cib_endpoint_->notify(effect);
   history_.note_patch(effect.patchset);
   warnings_.note_change();
+  problems_.note_change(effect.patchset);
   carriers_.note_change();
   host_.note_change();
   for (event::AttributeCall& call : reach_.note_change(
@@ -431,8 +438,12 @@ void Shell::carry_out(const effect::Plan& effect) {
 
 void Shell::carry_out(const effect::Alert& effect) {
   if (const auto* alert = std::get_if<ConfigurationAlert>(&effect.event)) history_.record(*alert);
+  send_alert(effect.event);
+}
+
+void Shell::send_alert(const AlertEvent& event) {
   for (client::AlertRequest& call :
-       alert_calls(controller_.document().root(), effect.event, alert_time_now())) {
+       alert_calls(controller_.document().root(), event, alert_time_now())) {
     executor_.alert(std::move(call));
   }
 }

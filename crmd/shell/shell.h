@@ -20,6 +20,7 @@
 #include "crmd/shell/history/history_feed.h"
 #include "crmd/shell/host/host_watch.h"
 #include "crmd/shell/host/reach_watch.h"
+#include "crmd/shell/problems/problem_watch.h"
 #include "crmd/shell/remote/remote_connections.h"
 #include "crmd/shell/storage/checkpoint_file.h"
 #include "crmd/shell/storage/persistence.h"
@@ -71,6 +72,7 @@ class Shell {
   void open_when_ready();
   void take_start_state();
   void resume_alone();
+  void send_alert(const AlertEvent& event);
   void alert_of_link(const LinkAlert& alert);
   base::Result<event::Started> make_started();
   /// Runs on the planner's thread.
@@ -132,6 +134,7 @@ class Shell {
   HostWatch host_;
   ReachWatch reach_;
   NodeWarnings warnings_;
+  ProblemWatch problems_;
   std::unique_ptr<CibEndpoint> cib_endpoint_;
   std::unique_ptr<AttributeEndpoint> attribute_endpoint_;
   std::unique_ptr<SchedulerEndpoint> scheduler_endpoint_;

@@ -116,4 +116,16 @@ void OutageTracker::follow_migration(const Event& event, const Action& action) {
   }
 }
 
+void OutageTracker::add_obstacle(const Event& event, const Notice& notice) {
+  const bool begins = notice.kind == Notice::Kind::kProblem;
+  for (const std::string& id : notice.unavailable) {
+    ServiceLog& log = service({id, false});
+    if (!log.instances().known_since()) log.instances().presume(notice.node);
+    // A node that is cut off can report its hold after the other one has taken over.
+    if (begins && std::ranges::count(log.instances().nodes(), notice.node) == 0) continue;
+    log.add(begins ? ServiceLog::Turn::kObstructed : ServiceLog::Turn::kServes,
+            {notice.node, event.id, event.time});
+  }
+}
+
 }  // namespace systole::history

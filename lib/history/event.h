@@ -144,7 +144,7 @@ struct ConfigurationChange {
   std::string sudo_user{};  ///< who ran the client with sudo; may be empty
 };
 
-/// A storage problem, an act of the interlock, or a change of the status that led to a decision.
+/// A problem, an act of the interlock, or a change of the status that led to a decision.
 struct Notice {
   enum class Kind : std::uint8_t {
     kAttribute,
@@ -158,10 +158,14 @@ struct Notice {
     kInterlockWarning,
     kImpairment,  ///< see lib/model/impairments.h
     kClaimReleased,
+    kProblem,  ///< a problem of the status has lasted
+    kProblemEnded,
   };
   Kind kind = Kind::kAttribute;
   std::string node;  ///< empty for a ticket
   std::string text;
+  /// Of a problem and its end: the primitives that run on `node`, but that it keeps from serving.
+  std::vector<std::string> unavailable{};
 };
 
 /// One device as one node found it in a fence test.
@@ -250,7 +254,9 @@ struct IsProblem {
   bool operator()(const ConfigurationChange&) const { return false; }
   bool operator()(const Notice& it) const {
     return it.kind == Notice::Kind::kConflict || it.kind == Notice::Kind::kDiskFailed ||
-           it.kind == Notice::Kind::kInterlockRefusal || it.kind == Notice::Kind::kInterlockWarning;
+           it.kind == Notice::Kind::kInterlockRefusal ||
+           it.kind == Notice::Kind::kInterlockWarning ||
+           (it.kind == Notice::Kind::kProblem && !it.unavailable.empty());
   }
   bool operator()(const FenceTest&) const { return false; }
   // These are warnings. They begin no incident, but one that follows names them.

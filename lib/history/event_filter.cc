@@ -63,7 +63,7 @@ struct AboutResource {
   bool operator()(const ConfigurationChange& it) const {
     return std::ranges::any_of(resources, [&](const std::string& id) { return mentions(it, id); });
   }
-  bool operator()(const Notice&) const { return false; }
+  bool operator()(const Notice& it) const { return any(it.unavailable, std::identity()); }
   bool operator()(const FenceTest& it) const { return any(it.paths, &TestedPath::device); }
   bool operator()(const LinkChange&) const { return false; }
   bool operator()(const NearMiss&) const { return false; }

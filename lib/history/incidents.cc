@@ -102,6 +102,7 @@ struct SignificanceOf {
   Significance operator()(const ConfigurationChange&) const { return {kConfiguration}; }
   Significance operator()(const Notice& notice) const {
     if (notice.kind == Notice::Kind::kShutdown) return {kNodeLeft};
+    if (notice.kind == Notice::Kind::kProblem && problem) return {kResourceFailed};
     if (notice.kind == Notice::Kind::kClaimReleased) return {kOther, true};
     if (notice.kind == Notice::Kind::kInterlockRefusal ||
         notice.kind == Notice::Kind::kInterlockWarning) {

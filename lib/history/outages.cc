@@ -166,6 +166,7 @@ void OutageTracker::add(const Event& event) {
     withdraw_starts(expected_, notice->node);
   }
   if (notice != nullptr && notice->kind == Notice::Kind::kCleanup) add_cleanup(event, *notice);
+  if (notice != nullptr) add_obstacle(event, *notice);
   if (const auto* change = event.as<ConfigurationChange>()) {
     // The change may withdraw a start, but the next decision does not list one that has begun.
     std::erase_if(expected_, [&](const auto& entry) {

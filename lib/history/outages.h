@@ -100,6 +100,7 @@ class OutageTracker {
   /// migrate_to has no result, the service may have arrived there.
   void note_unreported_arrival(const std::string& resource, const std::string& node, Time time);
   void add_cleanup(const Event& event, const Notice& notice);
+  void add_obstacle(const Event& event, const Notice& notice);
   void add_decision(const Event& event, const Decision& decision);
   void add_edit(const Event& event, const ResourceEdit& edit);
   void add_node_maintenance(const Event& event, const ResourceEdit& edit);

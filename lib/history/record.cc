@@ -41,7 +41,7 @@ void fields(auto& archive, ConfigurationChange& v) {
   archive(v.node, v.user, v.client, v.version, v.hunks, v.sudo_user);
 }
 void fields(auto& archive, Notice& v) {
-  archive(v.kind, v.node, v.text);
+  archive(v.kind, v.node, v.text, v.unavailable);
 }
 void fields(auto& archive, TestedPath& v) {
   archive(v.executor, v.device, v.result, v.duration, v.reason);

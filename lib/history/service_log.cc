@@ -57,6 +57,8 @@ class OutageList {
       case Turn::kUnwatched:
       case Turn::kWatched:
       case Turn::kMonitored:
+      case Turn::kObstructed:
+      case Turn::kServes:
         return;
     }
   }
@@ -165,6 +167,44 @@ std::vector<Period> unwatched_periods(const std::vector<std::pair<Turn, Occasion
   return periods;
 }
 
+/// The times in which the resource ran without serving. A start ends them too, because a node that
+/// is lost cannot report the end.
+std::vector<Outage> obstructions(const std::vector<std::pair<Turn, Occasion>>& turns,
+                                 const std::string& resource) {
+  std::vector<Outage> outages;
+  for (const auto& [turn, at] : turns) {
+    if (outages.empty() || outages.back().end) {
+      if (turn != Turn::kObstructed) continue;
+      outages.push_back(
+          {.resource = resource, .node = at.node, .event = at.event, .begin = at.time});
+    } else if (turn == Turn::kStarted || turn == Turn::kDeleted ||
+               (turn == Turn::kServes && at.node == outages.back().node)) {
+      outages.back().end = std::max(at.time, outages.back().begin);
+    }
+  }
+  return outages;
+}
+
+/// Adds the parts of the obstructions that are no outage yet.
+void add_obstructions(const std::vector<Outage>& obstructed, ServiceLog::Summary& summary) {
+  if (obstructed.empty()) return;
+  const auto period_of = [](const Outage& each) {
+    return Period{each.begin, each.end.value_or(kLatest)};
+  };
+  Coverage down(summary.outages.size());
+  std::ranges::transform(summary.outages, down.begin(), period_of);
+  down = merged(std::move(down));
+  for (const Outage& whole : obstructed) {
+    summary.unknown = without(summary.unknown, {period_of(whole)});
+    for (const Period& part : uncovered(period_of(whole), down, Milliseconds(1))) {
+      Outage& outage = summary.outages.emplace_back(whole);
+      outage.begin = part.begin;
+      if (part.end != kLatest) outage.end = part.end;
+    }
+  }
+  std::ranges::stable_sort(summary.outages, {}, &Outage::begin);
+}
+
 void note_unknown_beginnings(ServiceLog::Summary& summary) {
   for (Outage& outage : summary.outages) {
     const Time before = outage.begin - kUnknownMargin;
@@ -207,6 +247,7 @@ ServiceLog::Summary ServiceLog::summary() const {
   std::vector<Period> unknown = unwatched_periods(turns_);
   unknown.insert(unknown.end(), instances.unknown.begin(), instances.unknown.end());
   Summary summary = std::move(list).finish(merged(std::move(unknown)));
+  add_obstructions(obstructions(turns_, resource_), summary);
   note_unknown_beginnings(summary);
   return summary;
 }

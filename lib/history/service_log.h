@@ -19,7 +19,7 @@ struct Phases {
   Milliseconds start{};   ///< until the resource ran again; this includes stops and dependencies
 };
 
-/// A time in which a resource ran nowhere, or in which no instance of it was promoted. Where a
+/// A time in which a resource served nowhere, or in which no instance of it was promoted. Where a
 /// planned outage turns into an unplanned one or the other way round, a new one begins.
 struct Outage {
   std::string resource;
@@ -48,9 +48,11 @@ class ServiceLog {
     kEnabled,   ///< the same setting is withdrawn
     kDeleted,
     kAdded,
-    kUnwatched,  ///< maintenance has ended its monitors; Occasion::node names whose setting it is
-    kWatched,    ///< the same setting is withdrawn
-    kMonitored,  ///< a recurring monitor has begun, so no maintenance is in effect
+    kUnwatched,   ///< maintenance has ended its monitors; Occasion::node names whose setting it is
+    kWatched,     ///< the same setting is withdrawn
+    kMonitored,   ///< a recurring monitor has begun, so no maintenance is in effect
+    kObstructed,  ///< it runs on Occasion::node, but cannot serve
+    kServes,      ///< that obstacle is gone
   };
   struct Summary {
     std::vector<Outage> outages;  ///< in ascending order

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <vector>
 
+#include "lib/base/shell_quote.h"
 #include "lib/base/strings.h"
+#include "lib/model/readiness.h"
 #include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
 
@@ -54,6 +56,36 @@ std::string service_notes(const view::View& view, const view::Service& service) 
   }
   if (count > 1) notes.push_back(base::cat(count - 1, " more problem", count > 2 ? "s" : ""));
   return base::join(notes, ", ");
+}
+
+std::string standby_text(const view::Service& service) {
+  std::string text(service.standby ? name_of(*service.standby) : "");
+  std::ranges::replace(text, '_', ' ');
+  return text;
+}
+
+std::string accept_command(const view::View& view, const view::Finding& finding) {
+  std::string entries;
+  for (const std::string_view entry : base::split(view.accepted, ", \t\r\n"))
+    entries += base::cat(entry, " ");
+  entries += model::acceptance_of(finding.rule, finding.subject);
+  return base::cat("systole set cluster ", model::kAcceptedProperty, "=",
+                   base::shell_quote(entries));
+}
+
+std::string finding_message(const view::View& view, const view::Finding& finding) {
+  using base::cat;
+  std::string text = finding.service.empty() ? cat("Node ", finding.node) : finding.service;
+  text += finding.kind == view::ProblemKind::kNoFailover ? " cannot fail over: "
+                                                         : " is not ready for a failover: ";
+  text += finding.text;
+  if (finding.omitted > 0) text += cat("; systole check lists ", finding.omitted, " more");
+  text += " (";
+  if (!finding.repair.empty()) {
+    text += cat("to repair that", finding.repair_node.empty() ? "" : " on ", finding.repair_node,
+                ", run ", finding.repair, "; ");
+  }
+  return cat(text, "to accept it, run ", accept_command(view, finding), ")");
 }
 
 }  // namespace systole::policy::render

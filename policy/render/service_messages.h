@@ -4,7 +4,7 @@
 
 #include "policy/view/view.h"
 
-/// The short texts in the row of a service. They are not escaped.
+/// The texts about a service and its standby. They are not escaped.
 namespace systole::policy::render {
 
 /// "current", or "node2 syncing, 40 %". Empty for a service without a mirror.
@@ -12,5 +12,14 @@ std::string mirror_summary(const view::View& view, const view::Service& service)
 
 /// What is wrong or unusual: "maintenance", "resource down (web-nginx), 1 more problem".
 std::string service_notes(const view::View& view, const view::Service& service);
+
+/// "ready", "not ready" or "unknown". Empty for a service that does not run.
+std::string standby_text(const view::Service& service);
+
+/// The command that adds the finding to the accepted ones.
+std::string accept_command(const view::View& view, const view::Finding& finding);
+
+/// What is wrong, and how to repair or accept it.
+std::string finding_message(const view::View& view, const view::Finding& finding);
 
 }  // namespace systole::policy::render

@@ -9,6 +9,7 @@
 #include "policy/render/view_messages.h"
 #include "policy/render/view_names.h"
 #include "policy/render/witness_messages.h"
+#include "policy/view/readiness.h"
 
 namespace systole::policy::render {
 namespace {
@@ -54,9 +55,19 @@ Json json_value(const std::optional<T>& value) {
 }
 
 Json json_object(const view::View& view, const view::Problem& problem) {
-  return {{"kind", json_value(problem.kind)},         {"severity", json_value(problem.severity)},
-          {"resource", json_value(problem.resource)}, {"node", json_value(problem.node)},
-          {"since", json_value(problem.since)},       {"message", problem_message(view, problem)}};
+  Json object = {
+      {"kind", json_value(problem.kind)},         {"severity", json_value(problem.severity)},
+      {"resource", json_value(problem.resource)}, {"node", json_value(problem.node)},
+      {"since", json_value(problem.since)},       {"message", problem_message(view, problem)}};
+  if (const view::Finding* finding = view::finding_of(view, problem)) {
+    object["rule"] = finding->rule;
+    object["subject"] = finding->subject;
+    object["repair"] = cli::or_null(finding->repair);
+    object["repair_node"] = cli::or_null(finding->repair_node);
+    object["accept"] = accept_command(view, *finding);
+    object["omitted"] = finding->omitted;
+  }
+  return object;
 }
 
 Json json_object(const view::Drill& drill) {
@@ -163,6 +174,7 @@ Json json_object(const view::View& view, const view::Service& service) {
           {"companions", cli::json_array(service.companions, id_of)},
           {"mirror", json_value(service.mirror)},
           {"mirror_summary", cli::or_null(mirror_summary(view, service))},
+          {"standby", json_value(service.standby)},
           {"problems", service.problems},
           {"notes", service_notes(view, service)}};
 }

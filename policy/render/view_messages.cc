@@ -5,9 +5,11 @@
 
 #include "lib/base/strings.h"
 #include "policy/render/mirror_messages.h"
+#include "policy/render/service_messages.h"
 #include "policy/render/times.h"
 #include "policy/render/view_names.h"
 #include "policy/render/witness_messages.h"
+#include "policy/view/readiness.h"
 #include "policy/view/without_fencing.h"
 
 namespace systole::policy::render {
@@ -352,6 +354,7 @@ std::string unclean_message(const view::View& view, const view::Problem& problem
 }  // namespace
 
 std::string problem_message(const view::View& view, const view::Problem& problem) {
+  if (const auto* finding = view::finding_of(view, problem)) return finding_message(view, *finding);
   if (view::is_witness_problem(problem.kind)) return witness_message(view, problem);
   switch (problem.kind) {
     case ProblemKind::kNoQuorum:
@@ -395,6 +398,7 @@ std::string problem_message(const view::View& view, const view::Problem& problem
     case ProblemKind::kMirrorSplitBrain:
     case ProblemKind::kMirrorLowSpace:
     case ProblemKind::kMirrorFileSystemErrors:
+    case ProblemKind::kMirrorDiskUnfit:
     case ProblemKind::kMirrorCopiesDiffer:
       return mirror_message(view, view.mirror_copies[problem.subject], problem.kind);
     case ProblemKind::kNoRealServer:

@@ -14,6 +14,18 @@ std::string_view name_of(view::Health health) {
   return {};
 }
 
+std::string_view name_of(view::Readiness readiness) {
+  switch (readiness) {
+    case view::Readiness::kReady:
+      return "ready";
+    case view::Readiness::kUnknown:
+      return "unknown";
+    case view::Readiness::kNotReady:
+      return "not_ready";
+  }
+  return {};
+}
+
 std::string_view name_of(view::NodeState state) {
   switch (state) {
     case view::NodeState::kOnline:
@@ -150,6 +162,12 @@ std::string_view name_of(view::ProblemKind kind) {
       return "interlock_refusal";
     case view::ProblemKind::kNodeImpaired:
       return "node_impaired";
+    case view::ProblemKind::kNoFailover:
+      return "no_failover";
+    case view::ProblemKind::kStandbyNotReady:
+      return "standby_not_ready";
+    case view::ProblemKind::kNodeNotReady:
+      return "node_not_ready";
     case view::ProblemKind::kNoStandby:
       return "no_standby";
     case view::ProblemKind::kMirrorNotCurrent:
@@ -166,6 +184,8 @@ std::string_view name_of(view::ProblemKind kind) {
       return "mirror_low_space";
     case view::ProblemKind::kMirrorFileSystemErrors:
       return "mirror_file_system_errors";
+    case view::ProblemKind::kMirrorDiskUnfit:
+      return "mirror_disk_unfit";
     case view::ProblemKind::kMirrorCopiesDiffer:
       return "mirror_copies_differ";
     case view::ProblemKind::kNoRealServer:

@@ -14,6 +14,7 @@ std::string_view name_of(view::ResourceState state);
 std::string_view name_of(view::StopReason reason);
 std::string_view name_of(view::ActionKind kind);
 std::string_view name_of(view::ProblemKind kind);
+std::string_view name_of(view::Readiness readiness);
 std::string_view name_of(NodeKind kind);
 std::string_view name_of(Role role);
 std::string_view name_of(NoQuorumPolicy policy);

@@ -128,7 +128,8 @@ std::string_view state_text(const view::Resource& resource) {
 std::vector<Row> service_table(const view::View& view) {
   constexpr std::size_t kMostNodesNamed = 3;
   const auto or_dash = [](const std::string& text) { return text.empty() ? "-" : text; };
-  std::vector<Row> rows = {{"HEALTH", "SERVICE", "STATE", "NODE", "ADDRESS", "MIRROR", "NOTES"}};
+  std::vector<Row> rows = {
+      {"HEALTH", "SERVICE", "STATE", "NODE", "ADDRESS", "MIRROR", "STANDBY", "NOTES"}};
   for (const view::Service& service : view.services) {
     const view::Resource& top = view.resources[service.main];
     const std::string_view health = service.health == view::Health::kHealthy    ? "ok"
@@ -143,6 +144,7 @@ std::vector<Row> service_table(const view::View& view) {
                     or_dash(nodes),
                     or_dash(base::join(service.addresses, ", ")),
                     or_dash(mirror_summary(view, service)),
+                    or_dash(standby_text(service)),
                     service_notes(view, service)});
   }
   return rows;

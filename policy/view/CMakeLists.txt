@@ -14,5 +14,6 @@ systole_core_library(policy_view
     standbys.cc
     warnings.cc
     witness.cc
+    readiness.cc
   DEPS policy_core lib_model lib_base
 )

@@ -123,12 +123,6 @@ std::vector<model::Wait> list_leftover_claims(const model::Waits& waits,
   return claims;
 }
 
-void judge(View& view) {
-  view.problems = find_problems(view);
-  judge_services(view);
-  view.health = view.problems.empty() ? Health::kHealthy : view.problems.front().severity;
-}
-
 bool is_to_be_fenced(const View& view, const std::string& name, bool unfencing) {
   const auto is_unclean = [&](const Node& node) {
     return node.name == name && node.state == NodeState::kUnclean;
@@ -142,6 +136,12 @@ bool is_to_be_fenced(const View& view, const std::string& name, bool unfencing) 
 }
 
 }  // namespace
+
+void judge(View& view) {
+  view.problems = find_problems(view);
+  judge_services(view);
+  view.health = view.problems.empty() ? Health::kHealthy : view.problems.front().severity;
+}
 
 View build_view(const Plan& plan, const std::vector<NodeStorage>& storage,
                 const model::Waits& waits) {
@@ -216,6 +216,7 @@ void mark_as_partial(View& view) {
     resource.stop_reason.reset();
     resource.health = Health::kHealthy;
   }
+  for (Service& service : view.services) service.standby = Readiness::kUnknown;
   for (Node& node : view.nodes) {
     if (hides_devices) node.can_be_fenced = view.cluster.quorate;
   }

@@ -62,6 +62,8 @@ std::vector<Problem> find_problems(const View& view);
 void add_services(const Status& status, View& view);
 /// Sets the health and the problems of each service. `view` has its problems.
 void judge_services(View& view);
+/// Sets the problems and the health of the view and of its services.
+void judge(View& view);
 
 inline bool lacks_fence_device(const Status& status) {
   return status.options.fencing_enabled && !status.fencing_possible;

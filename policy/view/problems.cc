@@ -150,6 +150,16 @@ void add_failure_problems(const View& view, std::vector<Problem>& problems) {
   }
 }
 
+void add_finding_problems(const View& view, std::vector<Problem>& problems) {
+  for (std::size_t i = 0; i < view.findings.size(); ++i) {
+    const Finding& finding = view.findings[i];
+    problems.push_back({.kind = finding.kind,
+                        .resource = unless_empty(finding.service),
+                        .node = unless_empty(finding.node),
+                        .subject = i});
+  }
+}
+
 /// These problems of the witness already say why a node could not be fenced, and what to do.
 void drop_consequences_of_witness(const View& view, std::vector<Problem>& problems) {
   using enum ProblemKind;
@@ -177,6 +187,7 @@ std::vector<Problem> find_problems(const View& view) {
   add_director_problems(view, problems);
   for (std::size_t i = 0; i < view.resources.size(); ++i) add_resource_problems(view, i, problems);
   add_failure_problems(view, problems);
+  add_finding_problems(view, problems);
   drop_consequences_of_witness(view, problems);
   std::ranges::stable_sort(problems, std::greater(), &Problem::severity);
   return problems;

@@ -104,6 +104,7 @@ struct Node {
   std::vector<std::string> impairments;
   /// The units that run on an online node although the cluster has not started them there.
   std::vector<std::string> stray_units;
+  bool is_observed = false;  ///< its observer has completed the comparison of a service
 };
 
 enum class ResourceState : std::uint8_t {
@@ -331,6 +332,7 @@ enum class ProblemKind : std::uint8_t {
   kMirrorSplitBrain,
   kMirrorLowSpace,
   kMirrorFileSystemErrors,
+  kMirrorDiskUnfit,
   kMirrorCopiesDiffer,
   kNoRealServer,
   kLeftoverClaim,
@@ -347,7 +349,26 @@ enum class ProblemKind : std::uint8_t {
   kWitnessExpiring,
   kWitnessOneSided,
   kWitnessUncovered,
+  kNoFailover,       ///< the planner would not recover a service after the loss of its node
+  kStandbyNotReady,  ///< an observer's finding for a service
+  kNodeNotReady,     ///< an observer's finding for all services
 };
+
+/// A reason why a failover would not work. See model::ReadinessFinding for most fields.
+struct Finding {
+  ProblemKind kind = ProblemKind::kStandbyNotReady;
+  std::string service{};  ///< empty for kNodeNotReady
+  std::string node{};     ///< that has reported it, or that is excluded; may be empty
+  std::string rule{};
+  std::string subject{};
+  std::string text{};
+  std::string repair{};
+  std::string repair_node{};
+  std::size_t omitted = 0;  ///< the further findings that did not fit into the node's report
+};
+
+/// Ordered from best to worst.
+enum class Readiness : std::uint8_t { kReady, kUnknown, kNotReady };
 
 /// One reason why the cluster is not healthy.
 struct Problem {
@@ -360,8 +381,8 @@ struct Problem {
   /// kOperationFailed in View::failures, for kThresholdReached and kAwaitsRepair in
   /// View::fail_counts, for kFencingFailed in View::failed_fencings, for kLinkDown in
   /// View::lost_links, for kInterlockRefusal in View::refusals, for kNoRealServer in
-  /// View::unserved_directors, and for a mirror's problem in View::mirror_copies. Unused for any
-  /// other problem.
+  /// View::unserved_directors, for a mirror's problem in View::mirror_copies, and for a
+  /// finding in View::findings. Unused for any other problem.
   std::size_t subject = 0;
 };
 
@@ -374,6 +395,10 @@ struct Service {
   std::optional<std::string> mirror{};   ///< a MirrorCopy::mirror
   std::vector<std::size_t> problems{};   ///< positions in View::problems, the most severe first
   Health health = Health::kHealthy;
+  /// Absent unless it runs, and before add_readiness().
+  std::optional<Readiness> standby{};
+  /// No observer's report on it is missing, so a finding that is not listed does not exist.
+  bool is_compared = false;
 };
 
 struct View {
@@ -397,6 +422,8 @@ struct View {
   std::vector<model::Wait> leftover_claims;  ///< that no refusal names
   std::vector<MirrorCopy> mirror_copies;     ///< by mirror, then in the order of the nodes
   std::vector<UnservedDirector> unserved_directors;
+  std::vector<Finding> findings;  ///< without the accepted ones
+  std::string accepted;           ///< the value of the property check-ignore
   /// Access control hides a part of the CIB. There are no planned actions then.
   bool partial = false;
 };

@@ -120,15 +120,51 @@ class Alerts(ClusterTest):
         labs.wait_until(lambda: not self.lab.node("node2").pids("sleep"), 30, "nothing of the slow agent is left")
         self.lab.nodes[0].run("crm_resource", "--resource", "service", "--clear")
 
-    def test_a_problem_of_a_mirror_is_told_when_it_begins_and_ends(self):
-        coordinator = self.coordinator()
+    def tasks(self, prefix):
+        """The tasks that begin with `prefix`, of the alerts of all nodes."""
+        return sorted(run["CRM_alert_task"] for node in self.lab.nodes for run in self.told(node.name, "configuration")
+                      if run["CRM_alert_task"].startswith(prefix))
+
+    def report_copy(self, node, words, task):
+        """Publishes the report of a mirror's copy, and waits for an alert from any node."""
+        node.run(f"attrd_updater -n systole-copy-db -U '1 {words}' && attrd_updater -n systole-mirror-db -U current")
+        labs.wait_until(lambda: task in self.tasks(task), 60, f"the alert {task}", 0.2)
+
+    def test_a_problem_has_one_alert_and_one_all_clear_although_the_coordinator_is_lost(self):
+        first = self.lab.node(self.coordinator())
+        other = next(node for node in self.lab.nodes if node is not first)
         self.forget()
-        for report in ("1 free=5 low-space", "1 free=4 low-space", "1 free=50"):
-            self.lab.node("node2").run("attrd_updater", "-n", "systole-copy-db", "-U", report)
-        for task in ("mirror-low-space", "mirror-low-space-ended"):
-            self.wait_told(coordinator, "configuration", task=task, node="node2")
-        self.assertEqual(len(self.told(coordinator, "configuration")), 2)
-        self.assertNotIn("conflict", self.lab.node(coordinator).run("systole history --output-as=json").stdout)
+        self.report_copy(other, "free=5 low-space", "mirror-low-space")
+        self.wait_told(first.name, "configuration", task="mirror-low-space", node=other.name)
+        labs.wait_until(lambda: "mirror-low-space" in other.output("cibadmin --query"), 30, "the alert is on record", 0.2)
+        first.kill()
+        self.report_copy(other, "free=4 low-space fs-errors", "mirror-file-system-errors")
+        self.report_copy(other, "free=50 fs-errors", "mirror-low-space-ended")
+        # The node returns with an outdated record.
+        self.wait_told(other.name, "fencing", node=first.name, rc="0")
+        first.start()
+        self.wait_for_coordinator()
+        self.report_copy(other, "free=50", "mirror-file-system-errors-ended")
+        self.assertEqual(self.tasks("mirror-"), ["mirror-file-system-errors", "mirror-file-system-errors-ended",
+                                                 "mirror-low-space", "mirror-low-space-ended"])
+        labs.wait_until(lambda: "Ended: The file system" in other.output("systole history events"), 30, "the history has it", 0.5)
+        self.assertNotIn("conflict", other.run("systole history --output-as=json").stdout)
+
+    def test_waiting_writes_are_an_outage_with_one_alert_although_all_controllers_restart(self):
+        node = self.lab.node("node2")
+        self.forget()
+        node.run("attrd_updater -n systole-mirror-service -U current && attrd_updater -n systole-copy-service -U '1 writes-wait'")
+        for each in self.lab.nodes:
+            labs.wait_until(lambda each=each: each.succeeds("grep -q writes-wait /var/lib/pacemaker/cib/announced-problems"),
+                            60, "the node has stored the record", 0.2)
+        labs.wait_until(lambda: "writes wait; service is still down" in node.output("systole history"), 30, "the outage", 0.5)
+        for each in self.lab.nodes:
+            each.run("kill", "-KILL", *each.pids("pacemaker-controld"))
+        self.wait_for_coordinator()
+        node.run("attrd_updater -n systole-copy-service -U 1")
+        labs.wait_until(lambda: self.tasks("mirror-writes-wait-ended"), 60, "the all-clear", 0.2)
+        self.assertEqual(self.tasks("mirror-"), ["mirror-writes-wait", "mirror-writes-wait-ended"])
+        labs.wait_until(lambda: "writes wait; service was down" in node.output("systole history"), 30, "its end", 0.5)
 
     def test_a_change_of_the_configuration_holds_at_once(self):
         coordinator = self.coordinator()

@@ -94,7 +94,8 @@ class PageTest(OperatedTest):
         page = self.browser
         page.wait_for("#banner h1", "Healthy")
         page.wait_for(cell("service", "node2"), "Here")
-        self.assertRegex(page.text("#services tbody"), r"^web\s+Running\s+node2\s+db\s+Running 3/3\s+node1, node2, node3\s*$")
+        self.assertRegex(page.text("#services tbody"),
+                         r"^web\s+Running\s+node2\s+(ready|unknown)\s+db\s+Running 3/3\s+node1, node2, node3\s+ready\s*$")
         page.wait_for(cell("db", "node1"), "Promoted")
         page.wait_for(cell("db", "node3"), "Unpromoted")
         self.assertEqual(page.text("#stale, #no-quorum, #failures, #partial"), "")

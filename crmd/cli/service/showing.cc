@@ -11,9 +11,10 @@
 #include "lib/cib/services.h"
 #include "lib/cli/table.h"
 #include "lib/text/masking.h"
+#include "policy/render/service_messages.h"
 #include "policy/render/view_json.h"
+#include "policy/render/view_messages.h"
 #include "policy/render/view_text.h"
-#include "policy/view/build_view.h"
 
 namespace systole::crmd::service_command {
 namespace {
@@ -62,9 +63,34 @@ std::string state_text(const policy::view::View& view, std::string_view id) {
   if (found == view.resources.end() || found->nodes.empty()) {
     return found != view.resources.end() && found->should_run() ? "is not running" : "is stopped";
   }
-  const bool is_whole = found->state == policy::view::ResourceState::kRunning;
+  if (found->obstacle) {
+    return base::cat("cannot serve on ", base::join(found->nodes, ", "), ": ",
+                     policy::render::obstacle_text(*found->obstacle));
+  }
+  const bool is_whole = found->state == policy::view::ResourceState::kRunning &&
+                        found->health != policy::view::Health::kDown;
   return base::cat(is_whole ? "runs on " : "is not fully running on ",
                    base::join(found->nodes, ", "));
+}
+
+/// The standby and the problems, as the status has them.
+std::string health_text(const policy::view::View& view, std::string_view id) {
+  const auto service = std::ranges::find(view.services, id, &policy::view::Service::name);
+  if (service == view.services.end()) return {};
+  std::string text;
+  if (service->standby)
+    text = base::cat("  Standby: ", policy::render::standby_text(*service), "\n");
+  for (const std::size_t index : service->problems) {
+    const std::string message = policy::render::problem_message(view, view.problems[index]);
+    text += base::cat("  Problem: ", base::printable(message), "\n");
+  }
+  return text;
+}
+
+policy::view::View whole_view(const facts::Source& source, const facts::Cib& cib) {
+  return facts::status_view(
+      policy::plan(*cib.snapshot), cib.document.root(), cib.is_partial,
+      [&] { return facts::read_failed_fencings(source); }, source.corosync_file());
 }
 
 std::string service_text(xml::Element configuration, xml::Element resource,
@@ -81,7 +107,8 @@ std::string service_text(xml::Element configuration, xml::Element resource,
       base::printable(base::cat(resource.id(), " ", state_text(view, resource.id()), "."));
   for (const std::string& clause : clauses)
     out += base::cat("\n  It ", base::printable(clause), ".");
-  return base::cat(out, "\n", cli::table_text(rows, terminal, {.indent = 2}));
+  return base::cat(out, "\n", cli::table_text(rows, terminal, {.indent = 2}),
+                   health_text(view, resource.id()));
 }
 
 std::vector<xml::Element> all_services(xml::Element configuration) {
@@ -107,7 +134,7 @@ base::Result<int> show_services(cli::Call& call, const std::string& name) {
     if (!named) return named.error();
     services = {*named};
   }
-  const policy::view::View view = policy::view::build_view(policy::plan(*cib->snapshot));
+  const policy::view::View view = whole_view(*source, *cib);
   std::vector<std::string> texts(services.size());
   std::ranges::transform(services, texts.begin(), [&](xml::Element each) {
     return service_text(configuration, each, view, call.terminal());
@@ -120,9 +147,7 @@ base::Result<int> list_services(cli::Call& call) {
   const auto source = facts::choose_source(call);
   const auto cib = source ? source->read_cib() : source.error();
   if (!cib) return cib.error();
-  const policy::view::View view = facts::status_view(
-      policy::plan(*cib->snapshot), cib->document.root(), cib->is_partial,
-      [&] { return facts::read_failed_fencings(*source); }, source->corosync_file());
+  const policy::view::View view = whole_view(*source, *cib);
   if (call.wants_json()) {
     call.print(policy::render::view_json(view));
   } else {

@@ -7,8 +7,6 @@ systole_core_library(crmd_core_attributes
     attribute_table.cc
     attributes.cc
     node_lifecycle.cc
-    mirror_alerts.cc
-    witness_alerts.cc
     planned_attributes.cc
   DEPS crmd_core_membership
 )

@@ -6,9 +6,7 @@
 
 #include "crmd/core/attributes/attribute_queue.h"
 #include "crmd/core/attributes/attribute_table.h"
-#include "crmd/core/attributes/mirror_alerts.h"
 #include "crmd/core/attributes/planned_attributes.h"
-#include "crmd/core/attributes/witness_alerts.h"
 #include "crmd/core/membership/membership.h"
 #include "crmd/core/replication/alerts.h"
 #include "crmd/core/replication/change.h"
@@ -20,8 +18,6 @@
 #include "lib/base/release.h"
 #include "lib/base/strings.h"
 #include "lib/cib/access.h"
-#include "lib/model/mirror_report.h"
-#include "lib/model/witness.h"
 
 namespace systole::crmd {
 namespace {
@@ -57,10 +53,9 @@ class StatusWriter {
   explicit StatusWriter(const AttributeContext& state)
       : state_(state), status_(xml::Document::create("status")) {}
 
-  /// Returns the value that this one replaces, which is empty for a new attribute. Returns nothing
-  /// if the CIB needs no change.
-  std::optional<std::string> add(const std::string& name, const Attribute& attribute,
-                                 const std::string& node, const AttributeTable::Value& value) {
+  /// Returns whether the value in the CIB changes.
+  bool add(const std::string& name, const Attribute& attribute, const std::string& node,
+           const AttributeTable::Value& value) {
     const std::string id = attribute_node_id(state_.replica, node);
     const bool is_utilization =
         state_.replica.level >= kPacemaker3Level && attribute.set.starts_with(kUtilizationSet);
@@ -69,7 +64,7 @@ class StatusWriter {
     const std::string set = named.empty() ? base::cat("status-", id) : named;
     const std::string pair_id = base::cat(set, "-", id_part(name));
     const xml::Element old = shown(id, tag, set, pair_id);
-    if (!value.value && !old) return std::nullopt;
+    if (!value.value && !old) return false;
     const bool changes = !value.value || !old || old.attribute("value") != *value.value;
     xml::Element entry = branch(status_.root(), "node_state", id);
     if (!node_state(state_.replica, id)) entry.set_attribute("uname", node);
@@ -84,8 +79,7 @@ class StatusWriter {
     needs_plan_ = needs_plan_ || (old && old.attribute("name") != name) ||
                   coordinator_of(state_.agreement, state_.members) != state_.self() ||
                   plans_may_read(state_.replica.document.root(), name);
-    if (!changes) return std::nullopt;
-    return std::string(old ? old.attribute_or("value", "") : "");
+    return changes;
   }
 
   void write() {
@@ -111,39 +105,6 @@ class StatusWriter {
   bool needs_plan_ = false;
 };
 
-bool sends_alerts_about(const AttributeContext& state, const std::string& node) {
-  // Writes begin to wait when a node is lost, and that node may have been the coordinator.
-  const auto coordinator = coordinator_of(state.agreement, state.members);
-  return coordinator ? *coordinator == state.self()
-                     : node == node_name(state.replica, state.self());
-}
-
-void alert_of_witness(const AttributeContext& state, const Attribute& attribute,
-                      const std::string& node, std::string_view before) {
-  if (!sends_alerts_about(state, node)) return;
-  WitnessReportChange change{node, attribute_node_id(state.replica, node), before, {}};
-  for (const auto& [each, value] : attribute.nodes) {
-    if (value.value) (each == node ? change.after : change.of_peer) = *value.value;
-  }
-  for (ConfigurationAlert& alert : witness_alerts(change))
-    state.out.push_back(effect::Alert{std::move(alert)});
-}
-
-void alert_of_mirror(const AttributeContext& state, std::string_view name,
-                     const Attribute& attribute, const std::string& node, std::string_view before) {
-  if (!sends_alerts_about(state, node)) return;
-  MirrorReportChange change{name.substr(model::kMirrorReportPrefix.size()),
-                            node,
-                            attribute_node_id(state.replica, node),
-                            before,
-                            {}};
-  for (const auto& [each, value] : attribute.nodes) {
-    if (value.value) (each == node ? change.after : change.of_peer) = *value.value;
-  }
-  for (ConfigurationAlert& alert : mirror_alerts(change))
-    state.out.push_back(effect::Alert{std::move(alert)});
-}
-
 /// Marks and writes the unwritten values of the named attributes.
 void write_values(const AttributeContext& state, const std::vector<std::string>& names) {
   StatusWriter writer(state);
@@ -154,13 +115,8 @@ void write_values(const AttributeContext& state, const std::vector<std::string>&
     if (attribute.is_private) continue;
     for (auto& [node, value] : attribute.nodes) {
       if (value.written) continue;
-      const std::optional<std::string> before = writer.add(name, attribute, node, value);
-      if (before && name.starts_with(model::kMirrorReportPrefix)) {
-        alert_of_mirror(state, name, attribute, node, *before);
-      }
-      if (before && name == model::kWitnessAttribute)
-        alert_of_witness(state, attribute, node, *before);
-      if (before && coordinator_of(state.agreement, state.members) == state.self()) {
+      const bool changes = writer.add(name, attribute, node, value);
+      if (changes && coordinator_of(state.agreement, state.members) == state.self()) {
         alert_of_attribute(state, node, name, value.value);
       }
       value.written = true;

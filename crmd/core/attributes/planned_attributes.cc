@@ -4,6 +4,8 @@
 #include <array>
 
 #include "lib/base/strings.h"
+#include "lib/model/announced_problems.h"
+#include "lib/model/readiness.h"
 
 namespace systole::crmd {
 namespace {
@@ -33,7 +35,10 @@ bool names_attribute(xml::Element element, std::string_view name) {
 
 bool plans_may_read(xml::Element cib, std::string_view name) {
   const auto begins = [&](std::string_view prefix) { return name.starts_with(prefix); };
-  if (std::ranges::any_of(kPlannedPrefixes, begins) || std::ranges::count(kPlannedNames, name) > 0)
+  const bool only_reports =
+      name == model::kReadinessAttribute || name == model::kAnnouncedAttribute;
+  if ((!only_reports && std::ranges::any_of(kPlannedPrefixes, begins)) ||
+      std::ranges::count(kPlannedNames, name) > 0)
     return true;
   const xml::Element configuration = cib.first_child("configuration");
   return configuration && names_attribute(configuration, name);

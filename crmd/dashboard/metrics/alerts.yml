@@ -149,6 +149,13 @@ groups:
         annotations:
           summary: "A service in cluster {{ $labels.cluster }} has no current copy of its data that could take over"
           description: "Run `systole status` to see which copy is behind."
+      - alert: SystoleStandbyNotReady
+        expr: max by (job, cluster) (systole_problem{kind=~"no_failover|standby_not_ready|node_not_ready"})
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A service in cluster {{ $labels.cluster }} would not survive a failover"
+          description: "Run `systole status` to see the cause and the repair."
       - alert: SystoleResourceBanned
         expr: max by (job, cluster, resource, node) (systole_problem{kind="threshold_reached"})
         labels: {severity: warning}

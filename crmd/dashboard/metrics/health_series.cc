@@ -57,6 +57,19 @@ void append_mirror_series(std::string& out, const policy::view::View& view) {
   }
 }
 
+void append_standby_series(std::string& out, const policy::view::View& view) {
+  using policy::view::Readiness;
+  Family standby(out, "systole_service_standby", MetricType::kGauge,
+                 "Whether the standby of the running service is in the state.");
+  for (const policy::view::Service& service : view.services) {
+    if (!service.standby) continue;
+    for (const Readiness state : {Readiness::kReady, Readiness::kNotReady, Readiness::kUnknown}) {
+      standby.add_flag({{"service", service.name}, {"state", policy::render::name_of(state)}},
+                       service.standby == state);
+    }
+  }
+}
+
 void append_drill_series(std::string& out, const policy::view::Drill& drill) {
   Family(out, "systole_drill_timestamp_seconds", MetricType::kGauge, "When the last drill began.")
       .add({}, static_cast<double>(drill.time.time_since_epoch().count()));
@@ -115,6 +128,7 @@ void append_health_series(std::string& out, const policy::view::View& view) {
     if (node.kind != policy::NodeKind::kCluster) continue;
     conflicts.add({{"node", node.name}}, static_cast<double>(node.conflict_files.size()));
   }
+  append_standby_series(out, view);
   append_mirror_series(out, view);
   append_report_series(out, view);
   if (view.cluster.witness) append_witness_series(out, *view.cluster.witness);

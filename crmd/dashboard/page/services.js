@@ -25,6 +25,7 @@ function rowOf(service, status) {
     service.nodes.length > MOST_NODES ? count(service.nodes.length, "node") : service.nodes.join(", "),
     service.addresses.join(", "),
     service.mirror_summary,
+    service.standby && `${PHONE.matches ? "standby " : ""}${service.standby.replace("_", " ")}`,
     messages.length > 0 && el("span", { title: messages.join("\n") }, sentence(service.notes))];
 }
 
@@ -32,7 +33,8 @@ export function showServices(status, query) {
   const shown = PHONE.matches ? SHOWN_ON_PHONE : SHOWN;
   const services = (status.services ?? []).filter((each) => matches(query, each.name, each.nodes, each.addresses, each.notes));
   if (services.length > shown) services.sort((a, b) => SEVERITY.indexOf(a.health) - SEVERITY.indexOf(b.health));
-  const list = (part) => table(["Service", "State", "Node", "Address", "Mirror", "Problems"], part.map((each) => rowOf(each, status)));
+  const list = (part) => table(["Service", "State", "Node", "Address", "Mirror", "Standby", "Problems"],
+    part.map((each) => rowOf(each, status)));
   byId("services").hidden = !services.length;
   fill(byId("services"), el("header", el("h2", "Services"), el("span.tag", services.length)), list(services.slice(0, shown)),
     services.length > shown && disclosure("services", `${services.length - shown} more`, () => el("div",

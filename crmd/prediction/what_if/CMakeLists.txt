@@ -3,11 +3,9 @@ systole_library(crmd_what_if
   SOURCES
     analysis.cc
     by_service.cc
-    components.cc
     ending.cc
     failures.cc
     lean_snapshot.cc
-    quorum.cc
     report.cc
     report_json.cc
     simulation.cc

@@ -18,18 +18,10 @@ namespace systole::crmd::what_if {
 namespace {
 
 using base::Errc;
+using facts::Member;
+using facts::members_of;
 using policy::view::ResourceIndex;
 using policy::view::View;
-
-std::vector<Member> members_of(const policy::Status& status) {
-  std::vector<Member> members;
-  for (const policy::NodeId id : status.node_order) {
-    const policy::Node& node = status.node(id);
-    if (node.is_remote_kind()) continue;
-    members.push_back({std::string(node.name), std::string(node.id), node.online && !node.unclean});
-  }
-  return members;
-}
 
 bool is_ignored(const View& view, ResourceIndex index, const std::set<std::string>& ignored) {
   for (std::optional<ResourceIndex> at = index; at; at = view.resources[*at].parent) {
@@ -205,7 +197,7 @@ base::Result<Report> analyze(const model::Snapshot& snapshot, const facts::Fence
     if (member.online) online.push_back(member.name);
   }
   if (online.empty()) return {Errc::kInvalidArgument, "no cluster node is online in this CIB"};
-  const auto quorum = Quorum::create(corosync, members, status.quorate);
+  const auto quorum = facts::Quorum::create(corosync, members, status.quorate);
   if (!quorum) return quorum.error();
   report.quorum = quorum->describe() + (corosync ? "" : " (assumed)");
   const prediction::ClusterModel start(options.lean ? lean_snapshot(status) : cluster.snapshot());

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "crmd/facts/fence_routes.h"
+#include "crmd/facts/quorum.h"
 #include "crmd/prediction/cluster_model.h"
-#include "crmd/prediction/what_if/quorum.h"
 #include "crmd/prediction/what_if/report.h"
 #include "crmd/prediction/what_if/slices.h"
 #include "policy/plan.h"
@@ -22,7 +22,7 @@ struct Baseline {
   const policy::Status& status;  ///< of the cluster, with its whole history
   const policy::view::View& view;
   const facts::FenceRoutes& fencing;
-  const Quorum& quorum;
+  const facts::Quorum& quorum;
   NodeNames online;                   ///< the members of the cluster, without remote nodes
   std::optional<Slicer> slicer = {};  ///< if the failure of a resource can be tried on a slice
   std::vector<Service> services = {};

@@ -18,6 +18,7 @@ namespace systole::crmd::what_if {
 
 namespace {
 
+using facts::Quorum;
 using prediction::ClusterModel;
 using prediction::OutageCause;
 using prediction::Prediction;

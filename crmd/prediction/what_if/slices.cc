@@ -18,7 +18,8 @@ bool is_separable(const policy::Status& status) {
          std::ranges::none_of(status.resources, &policy::Resource::is_bundle) &&
          std::ranges::none_of(status.nodes, &policy::Node::is_remote_kind) &&
          std::ranges::none_of(status.resources, is_left_over) && status.curtailed.empty() &&
-         status.snapshot->owed_work.empty() && !reads_attributes_of_resources(*status.snapshot);
+         status.snapshot->owed_work.empty() &&
+         !prediction::reads_attributes_of_resources(*status.snapshot);
 }
 
 bool has_work(const policy::Plan& plan) {
@@ -42,35 +43,6 @@ bool has_same_surroundings(const policy::Plan& a, const policy::Plan& b) {
          a.status->fencing_possible == b.status->fencing_possible &&
          a.status->quorate == b.status->quorate &&
          std::ranges::none_of(a.graph.synapses, concerns_node);
-}
-
-/// Everything but the resources, the constraints and the states of the nodes.
-model::Snapshot surroundings_of(const model::Snapshot& whole) {
-  model::Snapshot out;
-  out.pool = whole.pool;
-  out.now = whole.now;
-  out.utc_offset = whole.utc_offset;
-  out.execution_date = whole.execution_date;
-  out.quorate = whole.quorate;
-  out.no_quorum_panic = whole.no_quorum_panic;
-  out.dc_uuid = whole.dc_uuid;
-  out.feature_set = whole.feature_set;
-  out.from_file = whole.from_file;
-  out.limited_status = whole.limited_status;
-  out.cluster_properties = whole.cluster_properties;
-  out.nodes = whole.nodes;
-  out.resource_defaults = whole.resource_defaults;
-  out.operation_defaults = whole.operation_defaults;
-  out.templates = whole.templates;
-  out.tags = whole.tags;
-  out.tickets = whole.tickets;
-  return out;
-}
-
-model::NodeState without_history(const model::NodeState& state) {
-  return {state.id,     state.name,       state.in_ccm,      state.crmd,
-          state.join,   state.expected,   state.node_fenced, state.node_in_maintenance,
-          state.remote, state.attributes, state.utilization, {}};
 }
 
 }  // namespace
@@ -118,27 +90,7 @@ bool Slice::has(std::string_view resource) const {
 }
 
 model::Snapshot Slice::snapshot() const {
-  const model::Snapshot& whole = *slicer_.plan_.status->snapshot;
-  model::Snapshot slice = surroundings_of(whole);
-  // The resources refer to each other by their positions, so the others leave gaps.
-  slice.resources.reserve(whole.resources.size());
-  for (const model::ResourceConfig& config : whole.resources) {
-    slice.resources.push_back(has(config.id) ? config : model::ResourceConfig());
-  }
-  for (const model::ConfigId id : whole.top_level) {
-    if (has(whole.resource(id).id)) slice.top_level.push_back(id);
-  }
-  for (std::size_t i = 0; i < whole.constraints.size(); ++i) {
-    const auto component = slicer_.components_.of_constraint(i);
-    if (!component || included_[*component]) slice.constraints.push_back(whole.constraints[i]);
-  }
-  for (const model::NodeState& state : whole.states) {
-    auto& history = slice.states.emplace_back(without_history(state)).history;
-    for (const model::HistoryResource& entry : state.history) {
-      if (has(entry.id)) history.push_back(entry);
-    }
-  }
-  return slice;
+  return slicer_.components_.part_of(*slicer_.plan_.status->snapshot, included_);
 }
 
 policy::Plan Slice::plan(const model::Snapshot& state) {

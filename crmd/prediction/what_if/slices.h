@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "crmd/prediction/what_if/components.h"
+#include "crmd/prediction/components.h"
 #include "policy/plan.h"
 
 namespace systole::crmd::what_if {
@@ -30,7 +30,7 @@ class Slicer {
 
   policy::Plan plan_;
   std::vector<Turn> turns_;
-  Components components_;
+  prediction::Components components_;
   /// By component: every slice has it, because it has a fence device or follows the nodes' loads.
   std::vector<bool> always_;
 };

@@ -51,8 +51,7 @@ void HistoryFeed::record(const event::FenceObserved& fencing) {
 
 void HistoryFeed::record(const ConfigurationAlert& alert) {
   // The history has no kind of notice for these alerts, and would show them as conflicts.
-  if (!server_ || alert.task.starts_with("mirror-") || alert.task.starts_with("failure-")) return;
-  if (alert.task.starts_with("witness-") || alert.task.starts_with("node-held")) return;
+  if (!server_ || alert.task.starts_with("failure-")) return;
   Notice::Kind kind = Notice::Kind::kConflict;
   if (alert.task == "disk-failed") kind = Notice::Kind::kDiskFailed;
   if (alert.task == "disk-recovered") kind = Notice::Kind::kDiskRecovered;
@@ -89,6 +88,11 @@ void HistoryFeed::record(history::NearMiss miss) {
   const std::string key =
       base::cat("near miss ", static_cast<int>(miss.kind), " ", miss.silence.count());
   record_local(key, std::move(miss));
+}
+
+void HistoryFeed::record(Notice notice) {
+  const std::string key = notice.text;
+  record_local(key, std::move(notice));
 }
 
 void HistoryFeed::record_impairment(const std::string& text) {

@@ -28,6 +28,7 @@ class HistoryFeed {
   /// Records what this node has just seen of the network. Its recorder tells the other nodes.
   void record(history::LinkChange change);
   void record(history::NearMiss miss);
+  void record(history::Notice notice);
   void record_impairment(const std::string& text);
   void note_patch(const std::string& patchset);
 

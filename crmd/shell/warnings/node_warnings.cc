@@ -8,7 +8,6 @@
 #include "lib/base/strings.h"
 #include "lib/cib/document.h"
 #include "lib/model/readiness.h"
-#include "lib/model/witness.h"
 #include "lib/text/time_text.h"
 
 namespace systole::crmd {
@@ -32,7 +31,6 @@ void NodeWarnings::note_change() {
   review_ = context_.loop.call_after(std::chrono::seconds(1), [this] {
     review_.cancel();
     if (context_.controller.synchronized() && !std::exchange(observes_, true)) observe();
-    check_certificates();
     publish();
   });
 }
@@ -145,20 +143,6 @@ void NodeWarnings::on_impairments(const ImpairmentNews& news) {
   }
   impairments_ = news.present;
   publish();
-}
-
-void NodeWarnings::check_certificates() {
-  if (!observes_) return;
-  const std::string report = shown(model::kWitnessAttribute);
-  if (report.empty()) return;
-  expiry_check_ = context_.loop.call_after(std::chrono::hours(1), [this] { note_change(); });
-  const auto text = expiry_.remind(
-      report, std::chrono::sys_seconds(std::chrono::seconds(alert_time_now().seconds)));
-  if (!text) return;
-  base::log(base::LogLevel::kWarning, *text);
-  context_.remind({context_.cluster.local_name(),
-                   std::to_string(context_.cluster.local_node().value()), "witness-expiring",
-                   *text});
 }
 
 void NodeWarnings::publish() {

@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "crmd/core/attributes/witness_alerts.h"
 #include "crmd/core/controller.h"
 #include "crmd/shell/adapters/alert_calls.h"
 #include "crmd/shell/history/history_feed.h"
@@ -31,7 +30,6 @@ class NodeWarnings {
     std::string run;                   ///< the daemons' folder in /run
     std::function<void(Event)> deliver;
     std::function<void(const LinkAlert&)> alert;
-    std::function<void(const ConfigurationAlert&)> remind;  ///< of the witness's certificates
   };
 
   /// The objects that `context` refers to outlive this.
@@ -50,7 +48,6 @@ class NodeWarnings {
   void on_silence(const Silence& silence);
   void on_disk(std::optional<model::LowDisk> disk);
   void on_impairments(const ImpairmentNews& news);
-  void check_certificates();
   void publish();
   std::string shown(std::string_view attribute) const;
   std::string name_of(NodeNumber node) const;
@@ -62,8 +59,6 @@ class NodeWarnings {
   std::string readiness_;
   model::Impairments impairments_;
   ClockCheck clocks_;
-  ExpiryReminder expiry_;
-  daemon::Timer expiry_check_;
   daemon::Timer review_;
   daemon::Timer retry_;  ///< of an observer that could not be started
   bool observes_ = false;

@@ -20,7 +20,8 @@ add_test(NAME fence_add COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fence_add_test.py)
 add_test(NAME small_changes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/changes_test.py)
 add_test(NAME whole_services COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/whole_services_test.py)
 add_test(NAME witness_status COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/witness_status_test.py)
-set_tests_properties(witness_status fence_add small_changes whole_services PROPERTIES
+add_test(NAME standby_status COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/standby_status_test.py)
+set_tests_properties(witness_status standby_status fence_add small_changes whole_services PROPERTIES
   LABELS "unit;release"
   TIMEOUT 300
   ENVIRONMENT "SYSTOLE=${CMAKE_BINARY_DIR}/bin/systole;PCMK_schema_directory=${CMAKE_BINARY_DIR}/schemas"

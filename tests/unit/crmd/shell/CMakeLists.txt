@@ -39,3 +39,7 @@ systole_test(crmd_shell_warnings_test
     warnings/impairment_watch_test.cc
   DEPS crmd_shell_warnings
 )
+systole_test(crmd_shell_problems_test
+  SOURCES ../../policy/cluster.cc problems/announcer_test.cc
+  DEPS crmd_shell_problems crmd_facts
+)

@@ -8,6 +8,7 @@ systole_test(lib_history_test
     secrets_test.cc
     storage_test.cc
     time_text_test.cc
+    obstacles_test.cc
   DEPS lib_history
 )
 set_tests_properties(lib_history_test PROPERTIES TIMEOUT 600)

@@ -81,8 +81,8 @@ TEST(ViewText, HasServicesThenProblemsThenActionsThenTables) {
   EXPECT_EQ(view_text(view::build_view(plan_for(cluster).plan)),
             "Cluster has resources DOWN (DC a, quorum, fencing disabled)\n"
             "\n"
-            "HEALTH  SERVICE  STATE    NODE  ADDRESS  MIRROR  NOTES\n"
-            "DOWN    site     partial  a     -        -       resource down (web)\n"
+            "HEALTH  SERVICE  STATE    NODE  ADDRESS  MIRROR  STANDBY  NOTES\n"
+            "DOWN    site     partial  a     -        -       -        resource down (web)\n"
             "\n"
             "Problems:\n"
             "  * DOWN: web should run but is stopped\n"

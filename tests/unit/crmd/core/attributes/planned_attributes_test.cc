@@ -46,6 +46,8 @@ class AttributePlans : public PlannedGroup {
 TEST_F(AttributePlans, AreNotMadeForAnAttributeThatNothingReads) {
   form();
   EXPECT_FALSE(causes_plan("temperature"));
+  EXPECT_FALSE(causes_plan("#systole-readiness"));
+  EXPECT_FALSE(causes_plan("#systole-announced"));
   EXPECT_TRUE(causes_plan("standby"));
 }
 

@@ -1,7 +1,6 @@
 // What alert agents are told, by which node, and that nothing is told twice.
 #include <gtest/gtest.h>
 
-#include "crmd/core/attributes/witness_alerts.h"
 #include "tests/unit/crmd/core/group.h"
 
 namespace systole::crmd {
@@ -216,95 +215,10 @@ TEST_F(Alerts, OfAttributes_ComeFromTheCoordinatorOnce) {
   EXPECT_EQ(told(coordinator), Told({base::cat("color of node", other, " ", other, ": ")}));
 }
 
-class WitnessAlerts : public Alerts {
- protected:
-  /// What all nodes together send when one publishes a report.
-  Told report(std::uint32_t node, std::optional<std::string> text) {
-    group_.clear();
-    set(node, "#systole-witness", std::move(text));
-    Told all;
-    for (const std::uint32_t each : {1U, 2U, 3U})
-      std::ranges::copy(told(each), std::back_inserter(all));
-    return all;
-  }
-
-  static bool is_only(const Told& all, std::string_view words) {
-    return all.size() == 1 && all.front().find(words) != std::string::npos;
-  }
-};
-
-TEST_F(WitnessAlerts, ReportATroubleOnce_AlthoughBothNodesSeeIt) {
-  EXPECT_EQ(report(1, "1 id=a trouble=unarmed"), Told());
-  EXPECT_EQ(report(1, "1 id=a"), Told());
-  EXPECT_TRUE(is_only(report(1, "1 id=a trouble=silent"), "does not answer"));
-  EXPECT_EQ(report(2, "1 id=a trouble=silent"), Told());
-  EXPECT_EQ(report(1, "1 id=a"), Told());
-  EXPECT_TRUE(is_only(report(2, "1 id=a"), "can use the witness again"));
-}
-
-TEST_F(WitnessAlerts, GiveNoAllClear_WhenTheReportIsWithdrawn) {
-  EXPECT_TRUE(is_only(report(2, "1 trouble=no-guard"), "systole-guard"));
-  EXPECT_TRUE(is_only(report(2, std::nullopt), "no longer uses"));
-}
-
-TEST_F(WitnessAlerts, ReportAHoldAndItsEnd) {
-  EXPECT_TRUE(is_only(report(2, "1 id=a held"), "has suspended"));
-  EXPECT_EQ(report(2, "1 id=a held barred"), Told());
-  EXPECT_TRUE(is_only(report(2, "1 id=a"), "no longer suspends"));
-}
-
-TEST(ExpiryReminder, RemindsDaily_FromThirtyDaysBeforeTheEnd) {
-  ExpiryReminder reminder;
-  const auto on_day = [&](int day) {
-    const std::chrono::sys_days now{std::chrono::days(day)};
-    const std::string text = reminder.remind("1 expires=8640000", now).value_or("");
-    return text.substr(0, text.find(';'));
-  };
-  EXPECT_EQ(on_day(69), "");
-  EXPECT_EQ(on_day(70), "A certificate for the witness expires within 30 days");
-  EXPECT_EQ(on_day(70), "");
-  EXPECT_EQ(on_day(99), "A certificate for the witness expires within 1 day");
-  EXPECT_EQ(on_day(100), "A certificate for the witness has expired");
-}
-
-class MirrorAlerts : public Alerts {
- protected:
-  /// What all nodes together send about the mirror when one publishes a report.
-  Told report(std::uint32_t node, std::optional<std::string> text) {
-    group_.clear();
-    set(node, "systole-copy-db", std::move(text));
-    Told all;
-    for (const std::uint32_t each : {1U, 2U, 3U}) {
-      for (const std::string& line : told(each)) {
-        if (line.starts_with("Mirror")) all.push_back(line);
-      }
-    }
-    return all;
-  }
-};
-
-TEST_F(MirrorAlerts, ReportTheBeginningAndTheEndOnce_WhateverThePercentages) {
-  EXPECT_EQ(report(2, "1 primary free=50"), Told());
-  for (const std::string flag : {"writes-wait", "stalled", "low-space", "fs-errors",
-                                 "differing-kib=4", "split-brain", "needs-consent"}) {
-    EXPECT_EQ(report(2, "1 free=9 " + flag).size(), 1U) << flag;
-    EXPECT_EQ(report(2, "1 free=8 verifying=3 " + flag), Told()) << flag;
-    EXPECT_EQ(report(2, "1 free=50").size(), 1U) << flag;
-  }
-}
-
-TEST_F(MirrorAlerts, ReportDifferingCopiesOnce_AlthoughBothNodesSeeThem) {
-  EXPECT_EQ(report(2, "1 differing-kib=4"),
-            Told({"Mirror db on node2: the copies differ; see systole status"}));
-  EXPECT_EQ(report(3, "1 differing-kib=8"), Told());
-  EXPECT_EQ(report(2, "1 differing-kib=0"), Told());
-  EXPECT_EQ(report(3, "1"), Told({"Mirror db on node3: the copies no longer differ"}));
-}
-
-TEST_F(MirrorAlerts, ClaimNoRepair_WhenTheNodeStopsLooking) {
-  report(2, "1 free=1 low-space stalled");
-  EXPECT_TRUE(report(2, "1 stalled").at(0).starts_with("Mirror db on node2: unmounted"));
-  EXPECT_TRUE(report(2, std::nullopt).at(0).starts_with("Mirror db on node2: stopped"));
+TEST_F(Alerts, OfTheReportsOnStandbysAndProblems_AreNone) {
+  set(2, "#systole-readiness", "readiness,1");
+  set(2, "#systole-announced", "announced,1");
+  EXPECT_TRUE(told(group_[1].coordinator()->value()).empty());
 }
 
 TEST_F(Alerts, OfPrivateAttributes_AreNone) {

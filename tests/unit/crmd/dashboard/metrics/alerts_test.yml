@@ -166,3 +166,13 @@ tests:
           - {labels: '{alertname="SystoleWitnessUnusable", cluster="bad"}', value: 1}
           - {labels: '{alertname="SystoleNodeHeld", cluster="bad"}', value: 1}
           - {labels: '{alertname="SystoleWitnessCertificateExpiring", cluster="bad"}', value: 1}
+
+  - name: a standby that is not ready raises an alert
+    interval: 1m
+    input_series:
+      - {series: 'systole_problem{instance="a", cluster="drift", kind="standby_not_ready", resource="web"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="SystoleStandbyNotReady"}', value: 1}

@@ -53,6 +53,16 @@ TEST(HealthSeries, HasTheNumbersThatACopyReports) {
   EXPECT_THAT(out, testing::Not(HasSubstr("systole_mirror_verify")));
 }
 
+TEST(HealthSeries, HasTheStandbyOfEachRunningService) {
+  policy::view::View view;
+  view.services = {{.name = "web", .standby = policy::view::Readiness::kNotReady}, {.name = "off"}};
+  std::string out;
+  append_health_series(out, view);
+  EXPECT_THAT(out, HasSubstr("systole_service_standby{service=\"web\",state=\"not_ready\"} 1\n"));
+  EXPECT_THAT(out, HasSubstr("systole_service_standby{service=\"web\",state=\"ready\"} 0\n"));
+  EXPECT_THAT(out, testing::Not(HasSubstr("service=\"off\"")));
+}
+
 TEST(HealthSeries, HasTheWitnessOfEachNode_AndTheFirstExpiry) {
   policy::view::View view;
   add_witness({.reports = {{"a", {.expires = 90}}, {"b", {.trouble = "silent", .expires = 70}}}},

@@ -1,11 +1,11 @@
-#include "crmd/prediction/what_if/quorum.h"
+#include "crmd/facts/quorum.h"
 
 #include <algorithm>
 
 #include "crmd/facts/fence_routes.h"
 #include "lib/base/strings.h"
 
-namespace systole::crmd::what_if {
+namespace systole::crmd::facts {
 
 namespace {
 
@@ -39,6 +39,16 @@ const corosync_conf::Node* find_voter(const Settings& settings, const Member& me
 
 }  // namespace
 
+std::vector<Member> members_of(const policy::Status& status) {
+  std::vector<Member> members;
+  for (const policy::NodeId id : status.node_order) {
+    const policy::Node& node = status.node(id);
+    if (node.is_remote_kind()) continue;
+    members.push_back({std::string(node.name), std::string(node.id), node.online && !node.unclean});
+  }
+  return members;
+}
+
 base::Result<Quorum> Quorum::create(const std::optional<Settings>& settings,
                                     const std::vector<Member>& members, bool quorate) {
   Quorum quorum;
@@ -49,7 +59,7 @@ base::Result<Quorum> Quorum::create(const std::optional<Settings>& settings,
     rules.expected_votes -= std::min(rules.expected_votes, rules.device->votes);
     rules.device.reset();
   }
-  rules.two_node = facts::uses_two_node(rules);
+  rules.two_node = uses_two_node(rules);
   for (const Member& member : members) {
     if (!member.online) continue;
     const corosync_conf::Node* node = find_voter(rules, member);
@@ -157,4 +167,4 @@ std::string Quorum::describe() const {
   return text;
 }
 
-}  // namespace systole::crmd::what_if
+}  // namespace systole::crmd::facts

@@ -6,11 +6,13 @@
 #include <string>
 #include <vector>
 
-#include "crmd/prediction/what_if/report.h"
 #include "lib/base/result.h"
 #include "lib/corosync_conf/settings.h"
+#include "policy/status/status.h"
 
-namespace systole::crmd::what_if {
+namespace systole::crmd::facts {
+
+using NodeNames = std::vector<std::string>;
 
 /// A cluster node as the CIB knows it.
 struct Member {
@@ -19,6 +21,8 @@ struct Member {
   bool online = false;          ///< it is in Corosync's membership
   bool should_survive = false;  ///< it is the fencing::preferred_survivor()
 };
+
+std::vector<Member> members_of(const policy::Status& status);
 
 /// Which partitions have quorum, by the rules of votequorum(5) and corosync-qdevice(8).
 class Quorum {
@@ -69,4 +73,4 @@ class Quorum {
   bool lowered_ = false;  ///< an administrator has lowered the expected votes at run time
 };
 
-}  // namespace systole::crmd::what_if
+}  // namespace systole::crmd::facts

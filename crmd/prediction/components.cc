@@ -1,4 +1,4 @@
-#include "crmd/prediction/what_if/components.h"
+#include "crmd/prediction/components.h"
 
 #include <algorithm>
 #include <numeric>
@@ -6,7 +6,7 @@
 
 #include "policy/placement/references.h"
 
-namespace systole::crmd::what_if {
+namespace systole::crmd::prediction {
 namespace {
 
 model::Text without_instance_number(model::Text id) {
@@ -64,6 +64,35 @@ bool constraint_reads(const model::Constraint& constraint) {
   return colocation != nullptr && may_belong_to_resource(colocation->node_attribute);
 }
 
+/// Everything but the resources, the constraints and the states of the nodes.
+model::Snapshot surroundings_of(const model::Snapshot& whole) {
+  model::Snapshot out;
+  out.pool = whole.pool;
+  out.now = whole.now;
+  out.utc_offset = whole.utc_offset;
+  out.execution_date = whole.execution_date;
+  out.quorate = whole.quorate;
+  out.no_quorum_panic = whole.no_quorum_panic;
+  out.dc_uuid = whole.dc_uuid;
+  out.feature_set = whole.feature_set;
+  out.from_file = whole.from_file;
+  out.limited_status = whole.limited_status;
+  out.cluster_properties = whole.cluster_properties;
+  out.nodes = whole.nodes;
+  out.resource_defaults = whole.resource_defaults;
+  out.operation_defaults = whole.operation_defaults;
+  out.templates = whole.templates;
+  out.tags = whole.tags;
+  out.tickets = whole.tickets;
+  return out;
+}
+
+model::NodeState without_history(const model::NodeState& state) {
+  return {state.id,     state.name,       state.in_ccm,      state.crmd,
+          state.join,   state.expected,   state.node_fenced, state.node_in_maintenance,
+          state.remote, state.attributes, state.utilization, {}};
+}
+
 }  // namespace
 
 Components::Components(const policy::Status& status) : leaders_(status.snapshot->resources.size()) {
@@ -113,10 +142,38 @@ std::optional<Components::Id> Components::join_names(const policy::Status& statu
   return joined;
 }
 
+model::Snapshot Components::part_of(const model::Snapshot& whole,
+                                    const std::vector<bool>& included) const {
+  const auto has = [&](model::Text resource) {
+    const auto component = of_resource(resource);
+    return component && included[*component];
+  };
+  model::Snapshot slice = surroundings_of(whole);
+  // The resources refer to each other by their positions, so the others leave gaps.
+  slice.resources.reserve(whole.resources.size());
+  for (const model::ResourceConfig& config : whole.resources) {
+    slice.resources.push_back(has(config.id) ? config : model::ResourceConfig());
+  }
+  for (const model::ConfigId id : whole.top_level) {
+    if (has(whole.resource(id).id)) slice.top_level.push_back(id);
+  }
+  for (std::size_t i = 0; i < whole.constraints.size(); ++i) {
+    const auto component = of_constraint(i);
+    if (!component || included[*component]) slice.constraints.push_back(whole.constraints[i]);
+  }
+  for (const model::NodeState& state : whole.states) {
+    auto& history = slice.states.emplace_back(without_history(state)).history;
+    for (const model::HistoryResource& entry : state.history) {
+      if (has(entry.id)) history.push_back(entry);
+    }
+  }
+  return slice;
+}
+
 bool reads_attributes_of_resources(const model::Snapshot& snapshot) {
   return sets_read(snapshot.resource_defaults) || sets_read(snapshot.operation_defaults) ||
          std::ranges::any_of(snapshot.resources, resource_reads) ||
          std::ranges::any_of(snapshot.constraints, constraint_reads);
 }
 
-}  // namespace systole::crmd::what_if
+}  // namespace systole::crmd::prediction

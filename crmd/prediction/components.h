@@ -7,7 +7,7 @@
 
 #include "policy/status/status.h"
 
-namespace systole::crmd::what_if {
+namespace systole::crmd::prediction {
 
 /// The resources of a cluster, in sets that no constraint or container connects with each other.
 class Components {
@@ -22,6 +22,8 @@ class Components {
   std::optional<Id> of_constraint(std::size_t position) const { return constraints_[position]; }
   /// Each id is less than this.
   std::size_t id_limit() const { return leaders_.size(); }
+  /// `whole`, the snapshot of the status, with only the components that `included` marks.
+  model::Snapshot part_of(const model::Snapshot& whole, const std::vector<bool>& included) const;
 
  private:
   Id leader_of(Id id) const;
@@ -38,4 +40,4 @@ class Components {
 /// resource can then move another, which no constraint connects with it.
 bool reads_attributes_of_resources(const model::Snapshot& snapshot);
 
-}  // namespace systole::crmd::what_if
+}  // namespace systole::crmd::prediction
