@@ -176,6 +176,16 @@ std::string mirror_message(const view::View& view, const view::MirrorCopy& copy,
     case kMirrorFileSystemErrors:
       return cat("The file system of the mirror ", place,
                  " has errors (to check and repair it, run systole restart ", copy.mirror, ")");
+    case kMirrorDiskUnfit:
+      if (report.disk_fault == model::disk_fault::kForeign) {
+        return cat("The disk ", report.disk, " of the mirror ", place,
+                   " has another file system, and is not promoted (to attach the right disk, run "
+                   "systole drain ",
+                   copy.node, " and systole resume ", copy.node, ")");
+      }
+      return cat("The disk ", report.disk, " of the mirror ", place,
+                 " has larger sectors than its file system allows (run systole mirror replace ",
+                 copy.mirror, " ", copy.node, " DISK with a disk that has sectors of 512 bytes)");
     case kMirrorCopiesDiffer:
       return cat("The copies of the mirror ", copy.mirror, " differ in ",
                  report.differing_kib.value_or(0), " KiB (", discard_advice(view, copy.mirror),

@@ -65,6 +65,9 @@ void add_mirror_problems(const View& view, std::vector<Problem>& problems) {
     if (report.has_split_brain) add_for_both_copies(kMirrorSplitBrain);
     if (!copy.is_current())
       problems.push_back({.kind = kMirrorNotCurrent, .node = copy.node, .subject = i});
+    if (report.disk_fault == model::disk_fault::kSectors ||
+        report.disk_fault == model::disk_fault::kForeign)
+      add(kMirrorDiskUnfit);
     if (report.is_low_on_space) add(kMirrorLowSpace);
     if (report.has_file_system_errors) add(kMirrorFileSystemErrors);
     if (report.differing_kib > 0) add_for_both_copies(kMirrorCopiesDiffer);

@@ -25,9 +25,9 @@ using policy::view::View;
 
 bool is_about_copy(const Problem& problem) {
   using enum policy::view::ProblemKind;
-  constexpr std::array kKinds = {kMirrorNotCurrent,       kMirrorWritesWait,  kMirrorStalled,
-                                 kMirrorNeedsConsent,     kMirrorSplitBrain,  kMirrorLowSpace,
-                                 kMirrorFileSystemErrors, kMirrorCopiesDiffer};
+  constexpr std::array kKinds = {kMirrorNotCurrent,       kMirrorWritesWait, kMirrorStalled,
+                                 kMirrorNeedsConsent,     kMirrorSplitBrain, kMirrorLowSpace,
+                                 kMirrorFileSystemErrors, kMirrorDiskUnfit,  kMirrorCopiesDiffer};
   return std::ranges::count(kKinds, problem.kind) > 0;
 }
 

@@ -159,6 +159,18 @@ TEST_F(AgentReports, ListsAProblemOfBothCopiesOnce_AndNeverDiscardsThePrimary) {
   EXPECT_THAT(text(), Not(HasSubstr("drbdadm")));
 }
 
+TEST_F(AgentReports, SaysWhatIsWrongWithADisk) {
+  mirror("primary", "disk=/dev/x disk-fault=missing", "diskless");
+  EXPECT_THAT(text(), HasSubstr("has lost its disk /dev/x"));
+  mirror("primary", "disk=/dev/x disk-fault=uncertain found=/dev/y", "diskless");
+  EXPECT_THAT(text(), HasSubstr("systole mirror replace db b /dev/y"));
+  for (const char* fault : {"disk-fault=sectors", "disk-fault=foreign"}) {
+    mirror("primary", fault);
+    EXPECT_EQ(kinds(), "mirror_disk_unfit");
+    EXPECT_EQ(health("db"), Health::kDegraded);
+  }
+}
+
 TEST_F(AgentReports, OffersToStartOnlyAnIntactCopy) {
   mirror("", "needs-consent", "disconnected");
   EXPECT_THAT(text(), HasSubstr("systole cluster unblock on b"));

@@ -322,6 +322,19 @@ TEST_F(DrbdRule, IsSilent_DirectIndirectOrNoDrbd) {
   EXPECT_EQ(with("", "/dev/drbd/by-res/outside/0"), "");
 }
 
+TEST_F(Rules, UntestedDriver) {
+  resources = promotable("c", primitive("r0", "ocf:systole:mirror", "resource=r0", kRoleMonitors));
+  const auto with = [this](std::string_view report) {
+    nodes =
+        cat("<node id='1' uname='a'><instance_attributes id='n'><nvpair id='v' "
+            "name='systole-copy-r0' value='",
+            report, "'/></instance_attributes></node><node id='2' uname='b'/>");
+    return found();
+  };
+  EXPECT_EQ(with("1 peer=b"), "");
+  EXPECT_EQ(with("1 peer=b untested-driver=9.3.1"), "untested-drbd-driver:a");
+}
+
 TEST_F(Rules, EnabledAtBoot) {
   resources = primitive("web", "systemd:nginx");
   EXPECT_EQ(found(), "");
