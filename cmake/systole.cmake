@@ -136,8 +136,9 @@ endfunction()
 function(systole_optimize name)
   # The commands are the largest part of the packages, and mostly wait for other machines.
   set(large "^(agents/tester|crmd/(${SYSTOLE_COMMAND_FOLDERS})|lib/import)(/|$)")
-  # Small programs use only a few functions of these, and the linker can drop only whole sections.
-  set(partly_used "^(crmd/tools$|lib/)")
+  # Several programs use only a part of these, and the linker can drop only whole sections.
+  string(JOIN "|" partly_used "^lib/" "^agents/(executor/shell|native/(common|lvs|network))$" "^crmd/(facts|prediction|tools)$"
+              "^fencing/core$" "^policy/(explain|render|view)$")
   # These spend their time in other libraries or wait for other processes. With -O1 they compile in two thirds of the time.
   set(idle_in_release "^(crmd/(supervisor|tools)|fencing/(shell|tools)|lib/client)(/|$)")
   # The tests spend their time in these. With -O0, the others compile in half the time.

@@ -18,6 +18,7 @@
 #include "lib/daemon/process_setup.h"
 #include "lib/process/file.h"
 #include "lib/process/priority.h"
+#include "lib/remote/gnutls.h"
 
 namespace systole::observer {
 namespace {
@@ -102,6 +103,11 @@ base::Result<std::string> answer(std::string_view verb) {
 }
 
 int run(const std::vector<std::string>& words) {
+  // Without its digests, all files would look alike.
+  if (const auto gnutls = remote::load_gnutls(); !gnutls) {
+    std::fprintf(stderr, "systole-observer: %s\n", gnutls.error().message.c_str());
+    return 1;
+  }
   if (words.empty()) {
     const auto done = run_daemon();
     if (!done) base::log(base::LogLevel::kError, "The observer cannot run: ", done.error().message);

@@ -53,6 +53,8 @@ base::Result<GnuTls> load() {
           .find("gnutls_error_is_fatal", out.error_is_fatal)
           .find("gnutls_handshake", out.handshake)
           .find("gnutls_handshake_set_timeout", out.handshake_set_timeout)
+          .find("gnutls_hex_encode", out.hex_encode)
+          .find("gnutls_hmac_fast", out.hmac_fast)
           .find("gnutls_init", out.init)
           .find("gnutls_pk_bits_to_sec_param", out.pk_bits_to_sec_param)
           .find("gnutls_priority_deinit", out.priority_deinit)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <gnutls/crypto.h>
 #include <gnutls/gnutls.h>
 
 #include "lib/base/result.h"
@@ -24,6 +25,8 @@ struct GnuTls {
   decltype(&gnutls_error_is_fatal) error_is_fatal = nullptr;
   decltype(&gnutls_handshake) handshake = nullptr;
   decltype(&gnutls_handshake_set_timeout) handshake_set_timeout = nullptr;
+  decltype(&gnutls_hex_encode) hex_encode = nullptr;
+  decltype(&gnutls_hmac_fast) hmac_fast = nullptr;
   decltype(&gnutls_init) init = nullptr;
   decltype(&gnutls_pk_bits_to_sec_param) pk_bits_to_sec_param = nullptr;
   decltype(&gnutls_priority_deinit) priority_deinit = nullptr;

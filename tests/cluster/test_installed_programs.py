@@ -32,7 +32,8 @@ class InstalledPrograms(unittest.TestCase):
         for name in ("mine", "cibadmin"):
             (self.folder / name).symlink_to(self.tool)
             self.assert_is_crm_error(self.folder / name)
-            self.assert_is_crm_error("unshare", "--mount", "sh", "-c", 'mount -t tmpfs none /proc && "$0" "$@"', self.folder / name)
+            self.assert_is_crm_error("unshare", "--mount", "sh", "-c", 'mount -t tmpfs none /proc && "$0" "$@"',
+                                     self.folder / name)
 
     def test_copy_may_have_a_suffix(self):
         self.assert_is_crm_error(shutil.copy(self.tool, self.folder / "crm_error.distrib"))

@@ -1,8 +1,6 @@
 #include "crmd/observer/node/contents.h"
 
 #include <fcntl.h>
-#include <gnutls/crypto.h>
-#include <gnutls/gnutls.h>
 #include <unistd.h>
 
 #include <array>
@@ -12,6 +10,7 @@
 #include "lib/base/md5.h"
 #include "lib/base/strings.h"
 #include "lib/process/unique_fd.h"
+#include "lib/remote/gnutls.h"
 
 namespace systole::observer {
 
@@ -31,13 +30,14 @@ std::string Contents::digest(std::string_view text) const {
   // without an allocation.
   constexpr unsigned kKeptBytes = 7;
   std::array<unsigned char, 32> code{};
-  if (gnutls_hmac_fast(GNUTLS_MAC_SHA256, key_.data(), key_.size(), text.data(), text.size(),
-                       code.data()) < 0)
+  const auto gnutls = remote::load_gnutls();
+  if (!gnutls || (*gnutls)->hmac_fast(GNUTLS_MAC_SHA256, key_.data(), key_.size(), text.data(),
+                                      text.size(), code.data()) < 0)
     return "";
   const gnutls_datum_t kept{code.data(), kKeptBytes};
   std::array<char, 2 * kKeptBytes + 1> digits{};
   std::size_t size = digits.size();
-  return gnutls_hex_encode(&kept, digits.data(), &size) < 0 ? "" : digits.data();
+  return (*gnutls)->hex_encode(&kept, digits.data(), &size) < 0 ? "" : digits.data();
 }
 
 const Contents::Summary& Contents::summarize(const std::string& path, const struct stat& status) {
