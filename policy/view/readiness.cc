@@ -113,7 +113,12 @@ void add_takeover(const std::vector<Observation>& observations, const Takeover& 
   if (takeover.verdict == Takeover::Verdict::kUnknown)
     readiness = std::max(readiness, Readiness::kUnknown);
   if (view.resources[service.main].instances || takeover.is_tied) {
-    service.is_compared = true;
+    // A command's ban hides the findings only for the length of a move.
+    const auto is_moving = [&](ResourceIndex each) {
+      return view.resources[each].has_temporary_ban;
+    };
+    service.is_compared =
+        !is_moving(service.main) && std::ranges::none_of(service.companions, is_moving);
   } else {
     readiness = std::max(readiness, observed_readiness(observations, takeover, service, view));
   }

@@ -122,6 +122,13 @@ TEST_F(Announcing, GivesNoAllClear_WhileTheStandbyIsUnknown) {
   EXPECT_EQ(news_.back().text, "Ended: web is not ready for a failover: /etc/x differs");
 }
 
+TEST_F(Announcing, GivesNoAllClear_WhileACommandBansTheStandby) {
+  EXPECT_EQ(pass(compared(), drift_), Tasks{"standby-not-ready"});
+  cluster_.constraints =
+      "<rsc_location id='systole-temporary-web' rsc='web' node='b' score='-INFINITY'/>";
+  EXPECT_EQ(pass(compared(), drift_), Tasks());
+}
+
 TEST_F(Announcing, SaysThatAFindingWasAccepted) {
   pass(compared(), drift_);
   cluster_.properties = nvpair("check-ignore", "file-differs:/etc");
