@@ -20,7 +20,8 @@ NodeLosses::NodeLosses(const policy::Plan& plan,
     ++component.size;
     component.has_device |= resource.is_fence_device();
     component.is_intricate |= resource.is_bundle() || (resource.is_clone() && resource.unique) ||
-                              resource.launcher || !resource.managed;
+                              resource.launcher || !resource.managed ||
+                              (resource.is_clone() && resource.meta.contains("clone-min"));
     if (resource.is_bundle() || resource.is_remote_connection) is_separable_ = false;
     for (const Restriction& each : restrictions[i]) {
       if (status_.node(each.node).available()) component.closed.insert(each.node);
@@ -38,7 +39,9 @@ NodeLosses::NodeLosses(const policy::Plan& plan,
   for (const policy::ApartSet& set : plan.placement->apart_sets) {
     for (const RscId id : set.members) components_[component_of(id)].is_intricate = true;
   }
-  if (status_.options.placement_strategy != policy::PlacementStrategy::kDefault)
+  // The load of the other resources breaks ties, so a small cluster is planned as a whole.
+  const bool is_small = status_.resources.size() * status_.nodes.size() <= kMostPlannedResources;
+  if (is_small || status_.options.placement_strategy != policy::PlacementStrategy::kDefault)
     is_separable_ = false;
 }
 

@@ -16,8 +16,8 @@ namespace systole::crmd::facts {
 
 /// Asks the planner which services survive the loss of a node, if fencing works and the quorum
 /// holds. Planning the whole cluster once for each node would be too slow for the status. So it
-/// plans only the resources that are connected with the service, and only if no other node is open
-/// to all of them.
+/// plans only if no other node is open to all resources that are connected with the service, and in
+/// a large cluster only with those.
 class NodeLosses {
  public:
   using Verdict = policy::view::Takeover::Verdict;

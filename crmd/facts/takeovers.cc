@@ -80,6 +80,7 @@ class TakeoverFinder {
   TakeoverFinder(const policy::Plan& plan, const policy::view::View& view,
                  const std::optional<corosync_conf::Settings>& corosync)
       : status_(*plan.status),
+        placement_(*plan.placement),
         view_(view),
         restrictions_(find_restrictions(plan, view.accepted)),
         losses_(plan, restrictions_),
@@ -106,11 +107,13 @@ class TakeoverFinder {
     const bool is_hopeless = serving.size() == 1 && !may_go_anywhere(takeover, restrictions);
     takeover.verdict = Takeover::Verdict::kSurvives;
     for (const NodeId lost : serving) {
-      if (is_hopeless ||
-          blocks_recovery(*id, lost, is_redundant && shown.role != policy::Role::kPromoted)) {
+      if (is_hopeless || blocks_recovery(*id, lost, is_redundant)) {
         takeover.verdict = Takeover::Verdict::kStops;
       } else if (!is_redundant) {
         takeover.verdict = losses_.verdict(*id, lost);
+      } else if (shown.anonymous && losses_.verdict(*id, lost) == Takeover::Verdict::kStops) {
+        // The other instances depend on something that is lost.
+        takeover.verdict = Takeover::Verdict::kStops;
       }
       if (takeover.verdict == Takeover::Verdict::kSurvives) continue;
       if (takeover.verdict == Takeover::Verdict::kStops && shown.managed)
@@ -211,7 +214,8 @@ class TakeoverFinder {
       const policy::Resource& primitive = status_.resource(part);
       blocks = blocks || (lacks_quorum && primitive.need != policy::Requires::kNothing) ||
                (lacks_fencing && primitive.needs_fencing() && !policy::is_stateless(primitive)) ||
-               (!runs_elsewhere && !primitive.managed && policy::is_active_on(primitive, lost));
+               (!runs_elsewhere && (!primitive.managed || placement_.resource(part).blocked) &&
+                policy::is_active_on(primitive, lost));
     });
     return blocks;
   }
@@ -254,6 +258,7 @@ class TakeoverFinder {
   }
 
   const policy::Status& status_;
+  const policy::Placement& placement_;
   const policy::view::View& view_;
   const std::vector<std::vector<Restriction>> restrictions_;
   NodeLosses losses_;

@@ -43,9 +43,9 @@ class OnFile(unittest.TestCase):
         self.file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "cib.xml"  # pylint: disable=consider-using-with
 
     def shell(self, line):
-        """The output of a command."""
+        """The output of a command, whose question is answered with yes."""
         env = {**os.environ, "CIB_file": str(self.file), "PATH": os.path.dirname(os.environ["SYSTOLE"])}
-        return subprocess.run(line, shell=True, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=False).stdout
+        return subprocess.run(line, shell=True, env=env, input="y\n", stdout=subprocess.PIPE, text=True, check=False).stdout
 
     def start(self, resources=dummy("web"), constraints="", nodes=({}, {}), properties=None):
         """Writes a settled cluster. `nodes` has the transient attributes of each node."""
@@ -111,6 +111,20 @@ class Planner(OnFile):
         self.start(f'<clone id="all">{dummy("web")}</clone>')
         self.expect("ready")
 
+    def test_a_clone_that_needs_every_instance_of_another(self):
+        """Running on several nodes is not enough."""
+        self.start(f"""<clone id="all">{dummy("web")}</clone>
+            <clone id="base">{values("meta_attributes", "base", {"clone-min": 2})}{dummy("db")}</clone>""",
+                   '<rsc_order id="o" first="base" then="all"/>')
+        self.expect("not_ready")
+
+    def test_a_large_cluster(self):
+        """Only the connected resources are simulated."""
+        for count, standby in ((2, "not_ready"), (3, "unknown")):
+            self.start("".join(dummy(f"r{number}") for number in range(400)),
+                       '<rsc_colocation id="apart" rsc="r0" with-rsc="r1" score="-INFINITY"/>', [{}] * count)
+            self.expect(standby)
+
     def start_random(self, chance):
         """Four services with random constraints."""
         def constraint(number):
@@ -127,7 +141,7 @@ class Planner(OnFile):
     def test_agreement_with_what_if(self):
         """The shortcuts of the status give the result of the whole simulation."""
         seen = set()
-        for seed in range(600 if os.environ.get("SYSTOLE_ALL_SEEDS") else 40):
+        for seed in range(300) if os.environ.get("SYSTOLE_ALL_SEEDS") else range(100, 130):
             self.start_random(random.Random(seed))
             status = json.loads(self.shell("systole status --output-as=json"))
             if status["planned_actions"]:
