@@ -45,7 +45,8 @@ class OnFile(unittest.TestCase):
     def shell(self, line):
         """The output of a command, whose question is answered with yes."""
         env = {**os.environ, "CIB_file": str(self.file), "PATH": os.path.dirname(os.environ["SYSTOLE"])}
-        return subprocess.run(line, shell=True, env=env, input="y\n", stdout=subprocess.PIPE, text=True, check=False).stdout
+        return subprocess.run(line, shell=True, env=env, input="y\n", stdout=subprocess.PIPE, text=True,
+                              check=False).stdout
 
     def start(self, resources=dummy("web"), constraints="", nodes=({}, {}), properties=None):
         """Writes a settled cluster. `nodes` has the transient attributes of each node."""
@@ -99,10 +100,12 @@ class Planner(OnFile):
 
     def test_a_standby_without_connectivity_or_capacity(self):
         """Nobody has chosen these."""
-        self.start(nodes=({"pingd": 1}, {"pingd": 0}), constraints="""<rsc_location id="l" rsc="web"><rule id="r" score="-INFINITY">
+        self.start(nodes=({"pingd": 1}, {"pingd": 0}), constraints="""<rsc_location id="l" rsc="web">
+            <rule id="r" score="-INFINITY">
             <expression id="e" attribute="pingd" operation="lt" value="1"/></rule></rsc_location>""")
         self.expect("not_ready", "no_failover")
-        self.start("".join(dummy(name, values("utilization", name, {"cpu": 2}) + values("meta_attributes", name, {"priority": rank}))
+        self.start("".join(dummy(name, values("utilization", name, {"cpu": 2})
+                                 + values("meta_attributes", name, {"priority": rank}))
                            for rank, name in enumerate("ab")), properties={"placement-strategy": "utilization"})
         self.assertIn("capacity", self.expect("not_ready", "no_failover")[0]["message"])
 
@@ -135,7 +138,8 @@ class Planner(OnFile):
                                   f'score="{score}"/>',
                                   f'<rsc_order id="c{number}" first="{max(first, second)}" then="{min(first, second)}"/>'])
         meta = values("meta_attributes", "d", {"clone-max": chance.randint(1, 3), "promotable": chance.choice(["true", "false"])})
-        self.start(f'{dummy("a")}{dummy("b")}<group id="c">{dummy("x")}{dummy("y")}</group><clone id="d">{meta}{dummy("z")}</clone>',
+        self.start(f'{dummy("a")}{dummy("b")}<group id="c">{dummy("x")}{dummy("y")}</group>'
+                   f'<clone id="d">{meta}{dummy("z")}</clone>',
                    "".join(map(constraint, range(chance.randint(1, 6)))), [{"master-z": 5}] * chance.randint(2, 3))
 
     def test_agreement_with_what_if(self):
@@ -194,9 +198,10 @@ class Observers(OnFile):
 
     def test_the_copy_of_the_mirror_must_be_current(self):
         """Otherwise complete reports are not enough."""
-        mirror = f"""<group id="web">{dummy("app")}</group><clone id="web-mirror">{values("meta_attributes", "m", {"promotable": "true"})}
-            <primitive id="disk" class="ocf" provider="systole" type="mirror">{values("instance_attributes", "d", {"resource": "web"})}
-            </primitive></clone>"""
+        mirror = f"""<group id="web">{dummy("app")}</group>
+            <clone id="web-mirror">{values("meta_attributes", "m", {"promotable": "true"})}
+            <primitive id="disk" class="ocf" provider="systole" type="mirror">
+            {values("instance_attributes", "d", {"resource": "web"})}</primitive></clone>"""
         together = '<rsc_colocation id="c" rsc="web" with-rsc="web-mirror" with-rsc-role="Promoted" score="INFINITY"/>'
         well = {"#systole-readiness": f"readiness,1 {COMPLETE}", "systole-mirror-web": "current", "master-disk": 5}
         for state, ban, expected in (("current", "", ["ready"]), ("diskless", "", ["not_ready", "mirror_not_current"]),
