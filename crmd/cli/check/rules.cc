@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "lib/base/strings.h"
+#include "policy/view/readiness.h"
 
 namespace systole::crmd::check_command {
 namespace {
@@ -90,7 +91,8 @@ base::Result<std::vector<Suppression>> parse_suppressions(std::string_view text)
     const std::string_view id = word.substr(0, word.find(':'));
     const auto is_named = [id](const Rule& rule) { return rule.id == id; };
     // The status shares the property, and has one rule of its own.
-    if (id != "no-failover" && std::none_of(std::begin(kRules), std::end(kRules), is_named)) {
+    if (id != policy::view::kNoFailoverRule &&
+        std::none_of(std::begin(kRules), std::end(kRules), is_named)) {
       std::vector<std::string> ids;
       for (const Rule& rule : kRules) ids.emplace_back(rule.id);
       std::sort(ids.begin(), ids.end());
